@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { AccessView } from './views/access.ts'
+import type { AccessView, QuotaView, TokenSecret, TokensView } from './views/access.ts'
 import type {
   AppInfo,
   AuditEntry,
@@ -172,11 +172,12 @@ export const contract = {
   'local.setProperties': call<null>()(app.setLocalProperties),
   /** The listener with TLS and sign-in; null while the local cluster has none. */
   'local.security': call<LocalSecurity | null>()(nothing),
-  /**
-   * Opens that listener beside the plain one, which keeps working. Running brokers are restarted one after the other. Repeat it to add
-   * names to the certificate.
-   */
+  /** Opens that listener beside the plain one, which keeps working. Repeat it to add names to the certificate. */
   'local.secure': call<LocalSecurity>()(app.secureLocal),
+  /** Closes the plain listener of a secured cluster to applications, or opens it again. */
+  'local.closePlain': call<LocalSecurity>()(access.closePlain),
+  /** Lets the brokers pretend a mishap, until the next call or the end of the program. */
+  'local.rehearse': call<null>()(access.rehearse),
   /** The settings of a user for one kind of client, with the password: for the clipboard, never for a log. */
   'local.clientSettings': call<{ readonly text: string }>()(app.clientSettings),
   /** What users needed permission for since the brokers started, and the smallest set of permissions for that. */
@@ -379,6 +380,16 @@ export const contract = {
   /** Creates the user if there is none. The password leaves this machine only as a salted hash. */
   'access.setPassword': call<null>()(access.setPassword),
   'access.removeUser': call<null>()(access.onUser),
+  /** Null if the cluster does not tell. */
+  'access.quotas': call<readonly QuotaView[] | null>()(onConnection),
+  'access.setQuota': call<null>()(access.setQuota),
+  /** The delegation tokens that the user of the connection may see, without their secrets. */
+  'access.tokens': call<TokensView>()(onConnection),
+  'access.createToken': call<{ readonly tokenId: string }>()(access.createToken),
+  'access.renewToken': call<null>()(access.renewToken),
+  'access.expireToken': call<null>()(access.onToken),
+  /** For the clipboard, never for a log. */
+  'access.tokenSecret': call<TokenSecret>()(access.onToken),
 
   'transactions.list': call<TransactionList>()(onConnection),
   /** What the coordinators wrote down, from `__transaction_state`: in parts, until the signal ends. */

@@ -1,4 +1,5 @@
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../../broker-core/broker/storage/requested-maintenance.ts'
 
@@ -21,6 +22,8 @@ export interface BrokerHandle {
   maintain(request: MaintenanceRequest): Promise<MaintenanceResult>
   /** See RunningBroker. Rejects if the broker ends before it answers. */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
+  /** See RunningBroker. */
+  changeSecurity(change: SecurityChange): Promise<void>
   /** See RunningBroker. Rejects if the broker ends before it is done. */
   releaseLostClients(): Promise<readonly string[]>
 }

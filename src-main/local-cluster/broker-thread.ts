@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
+import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import { deferred } from '../base/deferred.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
@@ -83,6 +84,9 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
   const permissions = threadRequests<readonly string[] | undefined, PermissionReport | undefined>((id, learning) =>
     send({ kind: 'permissions', id, learning }),
   )
+  const changes = threadRequests<SecurityChange, string | undefined>((id, change) =>
+    send({ kind: 'change-security', id, change }),
+  )
   let failure: string | undefined
   let isEndRequested = false
   const ready = deferred<void>()
@@ -96,6 +100,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
     else if (message.kind === 'maintained') maintenance.answered(message.id, message.result)
     else if (message.kind === 'released') releases.answered(message.id, message.transactionalIds)
     else if (message.kind === 'permissions') permissions.answered(message.id, message.report)
+    else if (message.kind === 'security-changed') changes.answered(message.id, message.problem)
     else failure = reportFailure(message, onEvent)
   })
   worker.on('error', error => {
@@ -106,7 +111,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
       failure ??= isEndRequested ? undefined : `its thread ended unexpectedly (exit code ${code})`
       ready.reject(new Error(failure ?? 'stopped before it was ready'))
       pings.close()
-      for (const open of [maintenance, releases, permissions]) open.close(failure ?? 'the broker was stopped')
+      for (const open of [maintenance, releases, permissions, changes]) open.close(failure ?? 'the broker was stopped')
       resolve({ failure })
     })
   })
@@ -128,6 +133,10 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
     maintain: maintenance.ask,
     releaseLostClients: () => releases.ask(undefined),
     permissions: permissions.ask,
+    async changeSecurity(change) {
+      const problem = await changes.ask(change)
+      if (problem !== undefined) throw new Error(problem)
+    },
   }
 }
 

@@ -2,6 +2,7 @@ import { parentPort } from 'node:worker_threads'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
+import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { StorageFailure } from '../../broker-core/broker/storage/partition-log.ts'
@@ -34,6 +35,7 @@ port.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong', id: message.id })
   else if (message.kind === 'maintain') void maintain(message.id, message.request)
   else if (message.kind === 'release-lost-clients') void releaseLostClients(message.id)
+  else if (message.kind === 'change-security') void changeSecurity(message.id, message.change)
   else if (message.kind === 'permissions')
     send({ kind: 'permissions', id: message.id, report: broker?.permissions(message.learning) })
   else if (message.kind === 'start') void start(message.properties)
@@ -67,6 +69,14 @@ async function maintain(id: number, { topic, partition, task }: MaintenanceReque
     result = { ok: false, reason: error.message }
   }
   send({ kind: 'maintained', id, result })
+}
+
+async function changeSecurity(id: number, change: SecurityChange): Promise<void> {
+  const problem = await broker?.changeSecurity(change).then(
+    () => undefined,
+    (error: Error) => error.message,
+  )
+  send({ kind: 'security-changed', id, problem })
 }
 
 async function releaseLostClients(id: number): Promise<void> {

@@ -4,7 +4,7 @@ import { watched } from '../base/watch.ts'
 import type { Watched } from '../base/watch.ts'
 import { clusterMembers } from './cluster-members.ts'
 import type { ClusterMembers, MembersOptions } from './cluster-members.ts'
-import { bootstrapOf } from './cluster-shape.ts'
+import { bootstrapOf, securedBootstrapOf } from './cluster-shape.ts'
 import type { ClusterShape } from './cluster-shape.ts'
 import { type HostSecurity, hostSecurity, type SecurityActions } from './security/host-security.ts'
 import { hostEvents } from './host-events.ts'
@@ -14,7 +14,7 @@ import type { LocalBroker } from './local-broker.ts'
 /** A broker that takes longer than this to shut down is killed, so that the whole app ends within 5 s. */
 const stopWithinMs = 3_500
 
-export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'permissions'> {
+export interface ClusterHost extends Omit<HostSecurity, 'createMissingUsers'> {
   readonly shape: ClusterShape
   readonly bootstrap: string
   readonly view: Watched<LocalClusterView>
@@ -75,7 +75,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     return members
   }
   const restart = (brokerId: number) => restarted(openMembers().broker(brokerId))
-  const secured = hostSecurity({ ...options, members: openMembers, restart })
+  const secured = hostSecurity({ ...options, members: openMembers, onChange: publish })
   async function start(): Promise<void> {
     const startMs = options.nowMs()
     await Promise.all(
@@ -164,6 +164,7 @@ function viewOf(members: ClusterMembers, log: HostEvents, readyAfterMs: number |
   return {
     state: stateOf(views.map(broker => broker.state)),
     bootstrap: bootstrapOf(members.shape),
+    ...(members.shape.security?.isPlainClosed === true ? { onlySecured: securedBootstrapOf(members.shape) ?? '' } : {}),
     dataDirectory: members.shape.dataDirectory,
     brokers: views,
     readyAfterMs,

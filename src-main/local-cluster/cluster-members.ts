@@ -4,7 +4,7 @@ import type { BrokerFiles } from './broker-files.ts'
 import type { BrokerEvent, RunBroker } from './broker-runner.ts'
 import { brokersMax, freeBrokerId, isVoter, membersOf, nodeProperties } from './cluster-shape.ts'
 import type { AddedBroker, ClusterShape } from './cluster-shape.ts'
-import type { ClusterSecurity } from './security/cluster-security.ts'
+import type { ClusterSecurity, SecurityWish } from './security/cluster-security.ts'
 import { localBroker } from './local-broker.ts'
 import type { LocalBroker } from './local-broker.ts'
 
@@ -14,8 +14,8 @@ export interface MembersOptions {
   readonly onEvent: (brokerId: number, event: BrokerEvent) => void
   readonly nowMs: () => number
   readonly files: BrokerFiles
-  /** Ports, certificates and users for all brokers of a cluster that is secured, or will be; `names` are those that its certificate needs. */
-  readonly secure: (shape: ClusterShape, names: readonly string[]) => Promise<ClusterSecurity>
+  /** Ports, certificates and users for all brokers of a cluster that is secured, or will be. */
+  readonly secure: (shape: ClusterShape, wish: SecurityWish) => Promise<ClusterSecurity>
   /** Chooses a client port for a new broker. */
   readonly freePort: (shape: ClusterShape) => Promise<number>
   /** Saves the list of added brokers. Called before a broker is added or removed. */
@@ -27,7 +27,7 @@ export interface ClusterMembers {
   readonly shape: ClusterShape
   all(): LocalBroker[]
   /** Changes server properties or the security of each broker from its next start on. */
-  reshape(change: Pick<ClusterShape, 'chosen' | 'security'>): void
+  reshape(change: Pick<ClusterShape, 'chosen' | 'security' | 'pretence'>): void
   /** Running brokers whose properties have onChange since they were started. */
   brokersToRestart(): number[]
   /** Throws a FailureError with the code NOT_FOUND. */
@@ -75,7 +75,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     const brokerId = newBrokerId(shape, files, requestedId)
     const added = [...shape.added, { brokerId, port: await freePort(shape) }]
     setAdded(added.sort((a, b) => a.brokerId - b.brokerId))
-    if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, []) }
+    if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
     const broker = makeBroker(brokerId)
     brokers.set(brokerId, broker)
     return broker
@@ -102,6 +102,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
         refuseUnlessStopped(brokerId)
         if (isVoter(shape, brokerId)) throw refusal(`broker ${brokerId} is a controller of the cluster and cannot be removed`)
         setAdded(shape.added.filter(broker => broker.brokerId !== brokerId))
+        if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
         brokers.delete(brokerId)
         onChange()
         await files.remove(brokerId, 'all')
@@ -122,6 +123,7 @@ function newBroker(options: MembersOptions, shapeNow: () => ClusterShape, broker
     port: membersOf(shape).find(member => member.brokerId === brokerId)?.port ?? 0,
     isVoter: isVoter(shape, brokerId),
     properties: () => nodeProperties(shapeNow(), brokerId),
+    pretence: () => shapeNow().pretence,
     run: options.run,
     onChange,
     onEvent: event => options.onEvent(brokerId, event),

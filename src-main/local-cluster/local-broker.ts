@@ -1,3 +1,5 @@
+import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
+import type { Pretence } from '../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
@@ -5,6 +7,7 @@ import type { LocalBrokerState, LocalBrokerView, UncleanableView } from '../cont
 import { FailureError } from '../contract/failure.ts'
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { trackRecovery } from './recovery-progress.ts'
+import { withSecurityOf } from './security/secured-properties.ts'
 
 /** The allowed state transitions. */
 const transitions: Readonly<Record<LocalBrokerState, readonly LocalBrokerState[]>> = {
@@ -32,6 +35,8 @@ export interface LocalBroker {
   releaseLostClients(): Promise<readonly string[]>
   /** What users needed permission for; undefined when it is not running, or has no authorizer. */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
+  /** Gives it the security of today without a restart. A broker that does not run gets it with its next start. Throws FailureError. */
+  changeSecurity(how: Pick<SecurityChange, 'watchesAnew' | 'disconnects'>): Promise<void>
 }
 
 export interface LocalBrokerOptions {
@@ -41,6 +46,8 @@ export interface LocalBrokerOptions {
   readonly isVoter: boolean
   /** The properties for its next start. */
   readonly properties: () => ReadonlyMap<string, string>
+  /** What it has to pretend for a rehearsal. */
+  readonly pretence: () => Pretence | undefined
   readonly run: RunBroker
   readonly onChange: () => void
   readonly onEvent: (event: BrokerEvent) => void
@@ -52,7 +59,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const idle = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
   let view: LocalBrokerView = { brokerId, host, port, isVoter, state: 'stopped', ...idle }
   let handle: BrokerHandle | undefined
-  let startedWith = ''
+  let startedWith: ReadonlyMap<string, string> = new Map()
 
   const move = (state: LocalBrokerState, more: Partial<LocalBrokerView> = {}) => {
     if (!transitions[view.state].includes(state)) throw new Error(`broker ${brokerId} cannot go from ${view.state} to ${state}`)
@@ -83,6 +90,11 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     view = { ...view, ...change }
     options.onChange()
   }
+  const changeSecurity: LocalBroker['changeSecurity'] = async how => {
+    const properties = withSecurityOf(options.properties(), startedWith)
+    if (await changedSecurity(handle, () => view, { ...how, properties, pretence: options.pretence() ?? {} }))
+      startedWith = properties
+  }
 
   return {
     get view() {
@@ -93,11 +105,12 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       move('starting', { failure: null, startedAtMs: options.nowMs(), uncleanable: [] })
       const { onEvent, onRecovery } = startCallbacks(options, () => view, patch)
       const properties = options.properties()
-      startedWith = textOf(properties)
+      startedWith = properties
       const started = options.run(properties, onEvent, onRecovery)
       handle = started
       watchEnd(started)
       await started.ready
+      if (options.pretence() !== undefined) await changeSecurity({})
       if (view.state === 'starting') move('running', { recovery: null })
     },
     stop: (withinMs, how = { handsOver: true }) => end(running => running.stop(withinMs, how)),
@@ -105,7 +118,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       refuseUnless(handle !== undefined, 'killed')
       await end(running => running.kill())
     },
-    needsRestart: () => handle !== undefined && startedWith !== textOf(options.properties()),
+    needsRestart: () => handle !== undefined && textOf(startedWith) !== textOf(options.properties()),
     async measureDelay() {
       const running = handle
       if (running === undefined || view.state !== 'running') return
@@ -113,8 +126,24 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       if (handle === running && view.state === 'running') view = { ...view, eventLoopDelayMs: delayMs ?? null }
     },
     permissions: async learning => (view.state === 'running' ? await handle?.permissions(learning) : undefined),
+    changeSecurity,
     releaseLostClients: async () => (view.state === 'running' ? ((await handle?.releaseLostClients()) ?? []) : []),
     maintain: request => maintainReplica(view.state === 'running' ? handle : undefined, view, request),
+  }
+}
+
+/** False if the broker does not run, or has ended meanwhile. */
+async function changedSecurity(running: BrokerHandle | undefined, view: () => LocalBrokerView, change: SecurityChange) {
+  try {
+    await running?.ready
+    await running?.changeSecurity(change)
+    return running !== undefined
+  } catch (error) {
+    if (view().state !== 'running') return false
+    throw new FailureError(
+      { code: 'REFUSED', message: `broker ${view().brokerId}: ${(error as Error).message}` },
+      { cause: error },
+    )
   }
 }
 
@@ -132,7 +161,7 @@ async function maintainReplica(
   }
 }
 
-const textOf = (properties: ReadonlyMap<string, string>): string => JSON.stringify([...properties])
+const textOf = (properties: ReadonlyMap<string, string>): string => JSON.stringify([...properties].map(String).sort())
 
 /** Callbacks for one start of a broker. They pass its events on and keep in the view what a later visitor needs to see. */
 function startCallbacks(

@@ -18,7 +18,13 @@ import {
 import { DataDirectoryError, openDataDirectory, type DataDirectory, type Lock, newIdentity } from './data-directory.ts'
 import { serverPropertiesProblem } from './server-properties.ts'
 import { withStartableProperties } from './startable-properties.ts'
-import { type ClusterSecurity, isSecured, prepareSecurity, savedSecurity } from './security/cluster-security.ts'
+import {
+  type ClusterSecurity,
+  isSecured,
+  prepareSecurity,
+  savedSecurity,
+  type SecurityWish,
+} from './security/cluster-security.ts'
 import { createUsers } from './security/cluster-users.ts'
 import {
   anyFreePorts,
@@ -79,7 +85,7 @@ export async function openLocalCluster(wish: LocalClusterOptions, env: LocalClus
       files: brokerFiles(shape.dataDirectory),
       remember: added => directory.remember({ added: [...added] }),
       freePort: portForOneMore,
-      secure: (shape, names) => securityFor(shape, names, env),
+      secure: (shape, change) => securityFor(shape, change, env),
       createUsers,
       renew: shape => resetShape(shape, directory),
       saveProperties: shape => saveProperties(shape, directory),
@@ -115,11 +121,11 @@ async function decideShape(wish: LocalClusterOptions, directory: DataDirectory, 
 /** A cluster that was secured once stays so. */
 async function withSecurity(shape: ClusterShape, wish: LocalClusterOptions, env: LocalClusterEnv): Promise<ClusterShape> {
   if (wish.security === undefined && !isSecured(shape.dataDirectory)) return shape
-  return { ...shape, security: await securityFor(shape, wish.security?.names ?? [], env) }
+  return { ...shape, security: await securityFor(shape, wish.security ?? {}, env) }
 }
 
 /** Open ports stay; others are those of the last run, or the next free ones above all ports for clients. */
-async function securityFor(shape: ClusterShape, names: readonly string[], env: LocalClusterEnv): Promise<ClusterSecurity> {
+async function securityFor(shape: ClusterShape, wish: SecurityWish, env: LocalClusterEnv): Promise<ClusterSecurity> {
   const { controllerPorts, dataDirectory, security } = shape
   const saved = savedSecurity(dataDirectory, problem => env.notice('warning', 'Data directory', problem))
   const members = membersOf(shape)
@@ -129,11 +135,9 @@ async function securityFor(shape: ClusterShape, names: readonly string[], env: L
   const chosen = await chooseAddedPorts(host, taken, remembered, async (address, port) =>
     controllerPorts.includes(port) ? false : await isPortFree(address, port),
   )
-  const ports = {
-    ...security?.ports,
-    ...Object.fromEntries(missing.map(({ brokerId }, index) => [brokerId, chosen[index] as number])),
-  }
-  return await prepareSecurity({ dataDirectory, host, ports, names, saved, nowMs: env.nowMs() })
+  const portOf = (member: AddedBroker) => security?.ports[member.brokerId] ?? (chosen[missing.indexOf(member)] as number)
+  const ports = Object.fromEntries(members.map(member => [member.brokerId, portOf(member)]))
+  return await prepareSecurity({ dataDirectory, host, ports, saved, nowMs: env.nowMs() }, wish)
 }
 
 /** Prefers the controller ports of the last run, if all of them are free. */

@@ -1,4 +1,5 @@
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { BrokerEvent, MaintenanceRequest } from './broker-runner.ts'
@@ -14,6 +15,8 @@ export type ToWorker =
   | { readonly kind: 'maintain'; readonly id: number; readonly request: MaintenanceRequest }
   /** Answered with `permissions`. */
   | { readonly kind: 'permissions'; readonly id: number; readonly learning: readonly string[] | undefined }
+  /** Answered with `security-changed`. */
+  | { readonly kind: 'change-security'; readonly id: number; readonly change: SecurityChange }
   /** Answered with `released`. */
   | { readonly kind: 'release-lost-clients'; readonly id: number }
 
@@ -24,6 +27,7 @@ export type FromWorker =
   | { readonly kind: 'pong'; readonly id: number }
   | { readonly kind: 'maintained'; readonly id: number; readonly result: MaintenanceResult }
   | { readonly kind: 'permissions'; readonly id: number; readonly report: PermissionReport | undefined }
+  | { readonly kind: 'security-changed'; readonly id: number; readonly problem: string | undefined }
   | { readonly kind: 'released'; readonly id: number; readonly transactionalIds: readonly string[] }
   | { readonly kind: 'event'; readonly event: BrokerEvent }
   /** The last message: the broker could not start, or it failed. The thread ends. */

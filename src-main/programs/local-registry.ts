@@ -32,8 +32,11 @@ export async function openLocalRegistry(
   void retry(
     async () => {
       let isConnected = false
-      for await (const { state, brokers, bootstrap } of cluster.read(end.signal)) {
+      let signsIn = false
+      for await (const { state, brokers, bootstrap, onlySecured } of cluster.read(end.signal)) {
         const isDown = brokers.every(broker => broker.state !== 'running')
+        if (signsIn !== (onlySecured !== undefined) && !isDown) isConnected = false
+        signsIn = onlySecured !== undefined
         if (isConnected && isDown) {
           isConnected = false
           await registry.disconnect()
@@ -61,10 +64,11 @@ export async function openLocalRegistry(
 export async function openLocalRegistryAt(
   ports: readonly number[],
   cluster: Watched<LocalClusterView>,
+  options: RegistryOptions = {},
 ): Promise<LocalRegistry | undefined> {
   for (const port of ports)
     try {
-      return await openLocalRegistry(port, cluster, { isLazy: true })
+      return await openLocalRegistry(port, cluster, { ...options, isLazy: true })
     } catch (error) {
       if (!['EADDRINUSE', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
     }

@@ -10,7 +10,7 @@ const pauseAfterFailureMs = 1_000
 
 /** Reads and writes the schemas of a cluster. `serve` gets what answers requests from now on, or undefined while nothing can. */
 export function registryContent(
-  { isLazy = false }: RegistryOptions,
+  { isLazy = false, signIn }: RegistryOptions,
   serve: (serving: Serving | undefined) => void,
 ): Pick<SchemaRegistry, 'connect' | 'disconnect'> {
   let opened: { close(): Promise<unknown> } | undefined
@@ -26,7 +26,7 @@ export function registryContent(
   }
   const connect = async (bootstrap: string): Promise<void> => {
     await disconnect()
-    const client = { 'bootstrap.servers': bootstrap, 'client.id': 'schema-registry' }
+    const client = { ...signIn?.(), 'bootstrap.servers': bootstrap, 'client.id': 'schema-registry' }
     connected = client
     const lazy = isLazy ? await lazyRegistry(client, () => open(client)) : undefined
     // The cluster may have been stopped in the meantime.

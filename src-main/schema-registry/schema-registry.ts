@@ -14,6 +14,8 @@ export interface SchemaRegistry {
 export interface RegistryOptions {
   /** Leaves the cluster as it is until the first change, which creates the topic. */
   readonly isLazy?: boolean
+  /** The properties with which its clients sign in, asked at each `connect`. */
+  readonly signIn?: () => Readonly<Record<string, string>>
 }
 
 /** Listens on loopback. `port` 0 chooses a free one. Rejects if the port is in use. */

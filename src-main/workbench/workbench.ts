@@ -12,6 +12,7 @@ import { readJsonFile, writeJsonFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
 import { openSettings } from '../settings/settings.ts'
 import type { Settings } from '../settings/settings.ts'
+import { ownSignIn } from '../local-cluster/security/secured-properties.ts'
 import { accessHandlers } from './handlers/access-handlers.ts'
 import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
 import { openAuditLog } from './audit/audit-log.ts'
@@ -90,7 +91,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const reportProblem = (problem: string) => notices.add('warning', 'Settings', problem)
   const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, programName(opened))
   const connections = openConnections({ settings, store: options.secrets, opened, ...localAddresses(options) })
-  const securityOf = (id: string) => clientSecurity(connections.get(id).security, connections.secrets(id))
+  const securityOf = clientSecurities(connections, cluster)
   const clusters = openClusters(connections, clientEnvs(opened), securityOf)
   const nowMs = Date.now
   const [registryOf, filesOf] = [registryAddresses(connections), replicaFiles(cluster, opened)]
@@ -126,10 +127,11 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...localHandlers({
       ...{ host: cluster, clusters, connections, throttles },
       forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
+      reconnect: () => clusters.forget(localConnection).then(() => void monitors.of(localConnection)),
     }),
-    ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs }),
+    ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs, host: cluster }),
     ...groupHandlers({ clusters, monitors, nowMs, timelines }),
-    ...accessHandlers(clusters),
+    ...accessHandlers(clusters, cluster),
     ...transactionHandlers({ clusters, monitors, nowMs }),
     ...timelineHandlers({ monitors, timelines }),
     ...recordHandlers({ clusters, worker, nowMs, filesOf, registryOf }),
@@ -215,6 +217,13 @@ function programName(opened: OpenTarget | undefined): string {
   if (opened === undefined) return 'cluster'
   return opened.kind === 'directory' ? `folder ${resolve(opened.path)}` : 'other clusters'
 }
+
+const clientSecurities =
+  (connections: Connections, cluster: ClusterHost | undefined) =>
+  (id: string): ClientSecurity => {
+    const sasl = id === localConnection ? ownSignIn(cluster?.shape.security) : undefined
+    return sasl === undefined ? clientSecurity(connections.get(id).security, connections.secrets(id)) : { sasl }
+  }
 
 const foreignNames = (connections: Connections) => (id: string) => {
   const view = connections.list.value.find(it => it.id === id)

@@ -11,6 +11,7 @@ import type { RunBroker } from '../../src-main/local-cluster/broker-runner.ts'
 import type { ClusterHost } from '../../src-main/local-cluster/cluster-host.ts'
 import { openLocalCluster } from '../../src-main/local-cluster/open-local-cluster.ts'
 import type { LocalClusterOptions } from '../../src-main/local-cluster/open-local-cluster.ts'
+import { ownClients } from '../../src-main/local-cluster/security/secured-properties.ts'
 import type { CallName, InputOf, ItemOf, OutputOf, StreamName } from '../../src-main/contract/contract.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 import type { CallContext } from '../../src-main/base/calls/handlers.ts'
@@ -47,6 +48,7 @@ export function openWorkbenchOn(target: string | OpenTarget, startWorker: StartW
 
 export interface LocalWorkbench extends WorkbenchInProcess {
   readonly host: ClusterHost
+  readonly registryUrl: string | undefined
   /** The warnings and errors that the brokers have logged. */
   readonly complaints: readonly string[]
 }
@@ -73,14 +75,16 @@ export async function openLocalWorkbench(
       nowMs: Date.now,
     },
   )
-  const registry = hasRegistry ? await openLocalRegistry(0, cluster.host.view, { isLazy: true }) : undefined
+  const registry = hasRegistry
+    ? await openLocalRegistry(0, cluster.host.view, { ...ownClients(cluster.host), isLazy: true })
+    : undefined
   const workbench = workbenchIn(folder, cluster.host, undefined, startWorkerHere, registry?.url)
   const close = async () => {
     await registry?.close()
     await workbench.close()
     await cluster.close()
   }
-  return { ...inProcess(workbench, 'local', folder, close), host: cluster.host, complaints }
+  return { ...inProcess(workbench, 'local', folder, close), host: cluster.host, registryUrl: registry?.url, complaints }
 }
 
 const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery) => {
@@ -113,6 +117,7 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery) => {
     kill: () => ending('kill'),
     delayMs: () => Promise.resolve(0),
     permissions: async learning => (await started).permissions(learning),
+    changeSecurity: async change => await (await started).changeSecurity(change),
     releaseLostClients: async () => await (await started).releaseLostClients(),
     maintain: async ({ topic, partition, task }) => await (await started).maintainNow(topic, partition, task),
   }

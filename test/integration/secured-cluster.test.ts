@@ -1,9 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Kafka, logLevel } from 'kafkajs'
+import { connect } from 'node:tls'
+import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { PermissionView } from '../../src-main/contract/views/cluster.ts'
+import type { MishapView, PermissionView } from '../../src-main/contract/views/cluster.ts'
 import { securedListenerOf } from '../../src-main/local-cluster/security/secured-listener.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
@@ -14,25 +15,47 @@ let bench: LocalWorkbench
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
   const overrides = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '1' }
-  bench = await openLocalWorkbench(folder, { brokers: 1, port: await freePortRun(2), overrides })
+  bench = await openLocalWorkbench(folder, { brokers: 1, port: await freePortRun(4), overrides, hasRegistry: true })
   await bench.host.start()
+  await bench.call('local.addBroker', {})
 })
 afterAll(async () => {
   await bench.close()
   rmSync(folder, { recursive: true, force: true })
 })
 
-/** An application: it writes a message, and reads it as a member of a group. Rejects with the first refusal. */
-async function runApplication(): Promise<void> {
+function application(config: Partial<KafkaConfig> = {}): Kafka {
   const secured = securedListenerOf(bench.host.shape)
   if (secured === undefined) throw new Error('the cluster is not secured')
-  const { application, bootstrap, ca } = secured
-  const kafka = new Kafka({
+  const { bootstrap, ca } = secured
+  return new Kafka({
     ...{ clientId: 'shop', brokers: bootstrap.split(','), ssl: { ca }, logLevel: logLevel.NOTHING, retry: { retries: 0 } },
-    sasl: { mechanism: 'scram-sha-512', ...application },
+    sasl: { mechanism: 'scram-sha-512', ...secured.application },
+    ...config,
   })
+}
+
+/** Writes one message, which both brokers must have. */
+async function produce(kafka = application(), topic = 'orders'): Promise<void> {
   const producer = kafka.producer({ allowAutoTopicCreation: false })
-  const consumer = kafka.consumer({ groupId: 'billing', allowAutoTopicCreation: false, retry: { retries: 0 } })
+  try {
+    await producer.connect()
+    await producer.send({ topic, messages: [{ value: 'a' }], timeout: 5_000 })
+  } finally {
+    await producer.disconnect()
+  }
+}
+
+/** An application: it writes a message, and reads it as a member of a group. Rejects with the first refusal. */
+async function runApplication(): Promise<void> {
+  const kafka = application()
+  const producer = kafka.producer({ allowAutoTopicCreation: false })
+  const consumer = kafka.consumer({
+    groupId: 'billing',
+    maxWaitTimeInMs: 20,
+    allowAutoTopicCreation: false,
+    retry: { retries: 0 },
+  })
   try {
     await producer.connect()
     await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
@@ -47,38 +70,158 @@ async function runApplication(): Promise<void> {
   }
 }
 
+let changes = 0
+
 /** Replaces all permissions of the application. */
 async function allowOnly(permissions: readonly PermissionView[]): Promise<void> {
   const { rules } = await bench.call('access.read', { connection: 'local' })
   const remove = rules?.filter(({ principal }) => principal === 'User:app') ?? []
   await bench.call('access.changeRules', { connection: 'local', remove })
   await bench.call('access.changeRules', { connection: 'local', add: [...permissions] })
+  // A broker that has this topic has all metadata before it.
+  const topic = `after-${(changes += 1)}`
+  await bench.call('topics.create', { connection: 'local', topic, partitions: 1, replicationFactor: 2 })
+  for (const broker of bench.host.view.value.brokers)
+    await expect.poll(() => existsSync(join(folder, `broker-${broker.brokerId}`, `${topic}-0`)), { interval: 5 }).toBe(true)
 }
 
-it('a running cluster is secured, its plain listener keeps working, and both stay after a restart', async () => {
+it('a running cluster is secured without a restart, its plain listener keeps working, and both stay after a restart', async () => {
   expect(await bench.call('local.security', {})).toBeNull()
   await expect(bench.call('local.secure', { names: ['not a name'] })).rejects.toThrow(/neither a host name nor an address/)
+  const starts = () => bench.host.view.value.brokers.map(({ startedAtMs }) => startedAtMs)
+  const before = starts()
+  await bench.call('topics.create', { connection: 'local', topic: 'orders', partitions: 1, replicationFactor: 2 })
   const view = await bench.call('local.secure', { names: ['kafka.example'] })
+  await produce()
+  expect({ starts: starts(), toRestart: bench.host.brokersToRestart() }).toEqual({ starts: before, toRestart: [] })
   expect(view).toMatchObject({
     application: 'app',
     administrator: 'admin',
-    bootstrap: expect.stringMatching(/^127\.0\.0\.1:\d+$/),
+    bootstrap: expect.stringMatching(/^127\.0\.0\.1:\d+,127\.0\.0\.1:\d+$/),
   })
-  await bench.call('topics.create', { connection: 'local', topic: 'orders', partitions: 1, replicationFactor: 1 })
   await runApplication()
   const { text } = await bench.call('local.clientSettings', { client: 'java' })
   expect(text).toBe(readFileSync(join(view.clientFolder, 'java.properties'), 'utf8'))
-  await bench.call('local.restartBroker', { brokerId: 1 })
+  await bench.call('local.restartBroker', { brokerId: 2 })
   expect(await bench.call('local.security', {})).toEqual(view)
   await runApplication()
+})
+
+const shownNames = () =>
+  new Promise<string | undefined>((resolve, reject) => {
+    const { bootstrap = '', ca } = securedListenerOf(bench.host.shape) ?? {}
+    const socket = connect({ host: '127.0.0.1', port: Number(/\d+$/.exec(bootstrap)?.[0]), ca }, () => {
+      resolve(socket.getPeerCertificate().subjectaltname)
+      socket.destroy()
+    }).on('error', reject)
+  })
+
+it('a name that is added later is in the certificate at once', async () => {
+  await bench.call('local.secure', { names: ['later.example'] })
+  expect(await shownNames()).toMatch(/kafka\.example.*later\.example/)
+})
+
+const clients = async () => (await bench.call('local.permissions', {})).clients
+
+it('the closed plain listener refuses applications by name, while brokers, window and registry go on', async () => {
+  const plain = new Kafka({
+    clientId: 'old',
+    brokers: bench.host.bootstrap.split(','),
+    logLevel: logLevel.NOTHING,
+    retry: { retries: 0 },
+  })
+  const register = async (subject: string) => {
+    const headers = { 'content-type': 'application/json' }
+    return (
+      await fetch(`${bench.registryUrl}/subjects/${subject}/versions`, {
+        method: 'POST',
+        headers,
+        body: '{"schema":"\\"int\\""}',
+      })
+    ).status
+  }
+  await produce(plain)
+  expect(await bench.call('local.closePlain', { isClosed: true })).toMatchObject({ isPlainClosed: true })
+  await expect
+    .poll(() => produce(plain).then(() => [], clients), { timeout: 5_000 })
+    .toContainEqual(
+      expect.objectContaining({
+        clientId: 'old',
+        refusal: expect.objectContaining({ reason: expect.stringMatching(/is closed/) }),
+      }),
+    )
+  await produce()
+  await expect.poll(() => register('closed'), { timeout: 10_000 }).toBe(200)
+  expect((await bench.call('cluster.snippets', { connection: 'local' }))[0]?.code).toContain('SASL_SSL')
+  expect(JSON.stringify(await bench.call('cluster.overview', { connection: 'local' }))).not.toContain(
+    bench.host.shape.security?.own.password,
+  )
+  await bench.call('local.closePlain', { isClosed: false })
+  await produce(plain)
+})
+
+const writing = { principal: 'User:app', operation: 'WRITE', resourceType: 'TOPIC', resource: 'orders' }
+
+it.each<[MishapView, RegExp, RegExp]>([
+  [{ kind: 'expired-certificate' }, /certificate has expired/, /certificate/],
+  [{ kind: 'wrong-host-name' }, /does not match/, /certificate|^$/],
+  [{ kind: 'changed-password', user: 'app' }, /invalid credentials/, /wrong password/],
+  [{ kind: 'removed-permission', permission: writing }, /Not authorized/, /no permission to write the topic orders/],
+])('rehearses %j, and undoes it', async (mishap, error, cause) => {
+  const rules = await bench.call('access.read', { connection: 'local' })
+  const connected = application({ clientId: 'connected' }).producer()
+  await connected.connect()
+  await bench.call('local.rehearse', { mishap })
+  await expect(produce()).rejects.toThrow(error)
+  await expect.poll(async () => (await clients()).map(it => it.refusal?.reason ?? '').join('')).toMatch(cause)
+  await expect
+    .poll(async () => (await clients()).find(it => it.clientId === 'connected')?.connections)
+    .toBe(mishap.kind === 'removed-permission' ? 1 : 0)
+  expect(await bench.call('access.read', { connection: 'local' })).toEqual(rules)
+  await bench.call('local.rehearse', { mishap: null })
+  await produce()
+  await connected.disconnect()
+})
+
+it('quotas are set, changed and deleted', async () => {
+  const entity = [{ type: 'user', name: 'etl' } as const, { type: 'client-id', name: null } as const]
+  const after = async (limits: Record<string, number | null>, expected: unknown) => {
+    await bench.call('access.setQuota', { connection: 'local', entity, limits })
+    await expect.poll(() => bench.call('access.quotas', { connection: 'local' })).toEqual(expected)
+  }
+  await after({ producer_byte_rate: 1_000 }, [{ entity, limits: { producer_byte_rate: 1_000 } }])
+  await after({ producer_byte_rate: null, request_percentage: 2.5 }, [{ entity, limits: { request_percentage: 2.5 } }])
+  await after({ request_percentage: null }, [])
+  await expect(after({ speed: 1 }, [])).rejects.toThrow(/speed/)
+})
+
+it('a delegation token is created, renewed and deleted, and its secret is only told when asked for', async () => {
+  const tokens = async () => {
+    const view = await bench.call('access.tokens', { connection: 'local' })
+    return view.kind === 'listed' ? view.tokens : undefined
+  }
+  const { tokenId } = await bench.call('access.createToken', { connection: 'local', owner: 'User:app', renewers: ['User:etl'] })
+  await expect.poll(tokens).toMatchObject([{ tokenId, owner: 'User:app', requester: 'User:admin', renewers: ['User:etl'] }])
+  const { hmac } = await bench.call('access.tokenSecret', { connection: 'local', tokenId })
+  await bench.call('access.renewToken', { connection: 'local', tokenId, periodMs: 60_000 })
+  await expect.poll(async () => (await tokens())?.[0]?.expiresMs).toBeLessThan(Date.now() + 120_000)
+  expect(JSON.stringify(await tokens())).not.toContain(hmac)
+  await bench.call('access.expireToken', { connection: 'local', tokenId })
+  await expect.poll(tokens).toEqual([])
+})
+
+it('a new password of the application is in the files for clients', async () => {
+  await bench.call('access.setPassword', { connection: 'local', user: 'app', password: 'another-one' })
+  expect((await bench.call('local.clientSettings', { client: 'librdkafka' })).text).toContain('sasl.password=another-one\n')
+  await expect.poll(() => produce().then(() => true, String)).toBe(true)
 })
 
 it('users are created with a password, and deleted', async () => {
   const names = async () => (await bench.call('access.read', { connection: 'local' })).users?.map(({ name }) => name)
   await bench.call('access.setPassword', { connection: 'local', user: 'reporting', password: 'secret' })
-  expect(await names()).toEqual(['admin', 'app', 'reporting'])
+  await expect.poll(names).toEqual(['admin', 'app', 'reporting'])
   await bench.call('access.removeUser', { connection: 'local', user: 'reporting' })
-  expect(await names()).toEqual(['admin', 'app'])
+  await expect.poll(names).toEqual(['admin', 'app'])
 })
 
 it('rules and users of another cluster are read with its sign-in, and changed only if the connection allows it', async () => {
@@ -96,18 +239,19 @@ it('rules and users of another cluster are read with its sign-in, and changed on
   await bench.call('connections.update', { connection, readOnly: false })
   await bench.call('access.changeRules', { connection, add })
   const rule = { ...add[0], host: '*', permission: 'ALLOW' }
-  expect((await bench.call('access.read', { connection })).rules).toContainEqual(rule)
+  const rules = async () => (await bench.call('access.read', { connection })).rules
+  await expect.poll(rules).toContainEqual(rule)
   const wrong = [{ ...rule, operation: 'ANY' }] as never
   await expect(bench.call('access.changeRules', { connection, remove: wrong })).rejects.toThrow(/is no operation/)
   await bench.call('access.changeRules', { connection, remove: add })
-  expect((await bench.call('access.read', { connection })).rules).not.toContainEqual(rule)
+  await expect.poll(rules).not.toContainEqual(rule)
   await bench.call('connections.remove', { connection })
 })
 
 it('examples for the secured listener run as they are', async () => {
-  const { application, clientFolder } = securedListenerOf(bench.host.shape) ?? {}
+  const { application: user, clientFolder } = securedListenerOf(bench.host.shape) ?? {}
   const { text } = await bench.call('local.clientSettings', { client: 'kafkajs' })
-  expect(text).toContain(`password: '${application?.password}'`)
+  expect(text).toContain(`password: '${user?.password}'`)
   expect(text).toContain(`readFileSync('${clientFolder}/ca.pem')`)
 })
 
@@ -136,8 +280,21 @@ it('learns what an application needs: with that set it works, and without any on
       /authorized|group coordinator/i,
     )
   }
-  const { application, administrator } = securedListenerOf(bench.host.shape) ?? {}
+  const { administrator, application: user, own } = bench.host.shape.security ?? {}
   const shown = bench.complaints.join('\n')
   expect(shown).toContain('access.refused')
-  for (const { password } of [application, administrator].flatMap(user => user ?? [])) expect(shown).not.toContain(password)
+  for (const { password } of [user, administrator, own].flatMap(it => it ?? [])) expect(shown).not.toContain(password)
+})
+
+it('learns to create a topic, and that whoever writes needs nothing for idempotence', async () => {
+  await bench.call('local.learnPermissions', { principals: ['User:app'] })
+  const admin = application().admin()
+  await admin.createTopics({ topics: [{ topic: 'own', numPartitions: 1, replicationFactor: 1 }], waitForLeaders: false })
+  await admin.disconnect()
+  const producer = application({ retry: { retries: 5 } }).producer({ idempotent: true })
+  await producer.connect()
+  await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })
+  await producer.disconnect()
+  const { smallest } = await bench.call('local.learnPermissions', { principals: [] })
+  expect(smallest.map(({ operation, resource }) => `${operation} ${resource}`).sort()).toEqual(['CREATE own', 'WRITE orders'])
 })

@@ -126,6 +126,7 @@ describe('a clear refusal, which leaves others alone:', () => {
       'SCRAM-SHA-512 is not enabled',
     ],
     ['a plain client on a port with TLS', () => open('sasl', {}), /closed|reset/i, 'does not speak TLS'],
+    ['a client with TLS on a port without', () => open('open', { tls: trusting() }), /plain text/, 'the client speaks TLS'],
     [
       'a client that does not sign in',
       () => open('open', {}).then(it => it.call(metadata, 12, metadata.request.zero)),
@@ -178,7 +179,7 @@ describe('a clear refusal, which leaves others alone:', () => {
 
   it('a key store that is cut off keeps a broker from starting, and says which file', async () => {
     const path = join(folder, 'cut.pem')
-    writeFileSync(path, pemOf(authority).slice(0, 900))
+    writeFileSync(path, pemOf(authority).slice(0, -200))
     const properties = { 'ssl.keystore.location': path, 'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT' }
     await expect(startCluster({ brokers: 1, properties })).rejects.toThrow(new RegExp(`ssl.keystore.location ${path}`))
   })

@@ -21,6 +21,7 @@ import type { PermissionReport } from '../security/usage.ts'
 import { brokerSecurity, type BrokerSecurity } from '../security/broker-security.ts'
 import { closeListeners, openListeners, type ListenerPair } from './listener-pair.ts'
 import { metadataNode } from './metadata-node.ts'
+import type { SecurityChange } from './security-change.ts'
 import { openStorage, type OpenStorage } from './open-storage.ts'
 import { topicDefaults } from './static-defaults.ts'
 import { topicCreation } from './topic-creation.ts'
@@ -54,6 +55,8 @@ export interface RunningBroker {
    * need. Undefined without an authorizer.
    */
   permissions(learning?: readonly string[]): PermissionReport | undefined
+  /** Changes listeners, certificates and the authorizer without a restart. One change at a time; it waits for `ready`. */
+  changeSecurity(change: SecurityChange): Promise<void>
   /** Drops everything at once, like a crash: no checkpoint and no clean-shutdown marker. For tests and the fault panel. */
   kill(): Promise<void>
   /** Resolves with the error that stopped the broker (a bug, or its last log directory failed); never rejects. */
@@ -72,8 +75,10 @@ type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver) =
  * Opens directories and ports, joins the quorum and registers. Rejects with one clear error (LogDirectoryRefused, StorageFailure,
  * ConfigError, NetworkError for a port) and leaves nothing behind. Later events are reported by `ready` and `failed`.
  */
-export const startBroker: StartBroker = async (config, outside, observer = {}) => {
-  if (!config.isBroker) return startControllerOnly(config, outside)
+export const startBroker: StartBroker = async (first, outside, observer = {}) => {
+  if (!first.isBroker) return startControllerOnly(first, outside)
+  const given = new Map(first.given)
+  const config = { ...first, given }
   const env = { ...outside, logger: new BrokerLoggers(outside.logger) }
   const failure = brokerFailure()
   // Storage asks for topic configurations before there is any metadata.
@@ -85,7 +90,7 @@ export const startBroker: StartBroker = async (config, outside, observer = {}) =
     image: () => newest.metadata?.image() ?? nothingKnown,
   }
   const security = await brokerSecurity({ config, env, layers })
-  const shared = { config, env, layers, security }
+  const shared = { config, given, env, layers, security }
   const settings = coordinatorSettings(config, layers)
   const diskFailed: { report(failure: StorageFailure): void } = { report: failure.fail }
   const storage = openStorage(config, env, {

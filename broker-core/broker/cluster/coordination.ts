@@ -52,7 +52,7 @@ export function coordination(options: CoordinationOptions): Coordination {
     clientId: `broker-${config.nodeId}-coordinator`,
     requestTimeoutMs: peerTimeoutMs,
     env,
-    security: options.security.toBrokers,
+    security: () => options.security.toBrokers,
     endpointOf: nodeId => metadata.endpoint(nodeId, config.listener.name),
   })
   const coordinators = startCoordinators(

@@ -149,7 +149,6 @@ function followerLoop(options: DataPlaneOptions, leaderId: number, limit: CatchU
     inFlightMax: 1,
     // A follower writes what it reads at once.
     lendsBytes: true,
-    ...options.security.toBrokers,
   }
   return new FollowerLoop(
     {
@@ -162,7 +161,7 @@ function followerLoop(options: DataPlaneOptions, leaderId: number, limit: CatchU
         const leader = metadata.image().brokers.get(leaderId)
         const endpoint = leader?.endpoints.find(candidate => candidate.listener === config.listener.name)
         if (endpoint === undefined) throw new Error(`broker ${leaderId} has no endpoint ${config.listener.name}`)
-        const connection = await openConnection(endpoint, connectionOptions, env)
+        const connection = await openConnection(endpoint, { ...connectionOptions, ...options.security.toBrokers }, env)
         return leaderEndpoint({ brokerId: config.nodeId, brokerEpoch: options.brokerEpoch, connection })
       },
     },

@@ -161,23 +161,28 @@ function alteringConfigs({ config, directories, loggers, node }: HandlerParts): 
 type SecurityParts = Pick<HandlerParts, 'node' | 'security'>
 
 /** On both listeners, answered from the metadata. */
-function securityHandlers({ node, security: { authorizer, tokens } }: SecurityParts): Handler[] {
+function securityHandlers({ node, security }: SecurityParts): Handler[] {
   const image = () => node.metadata.image()
   return [
     saslHandshakeHandler(),
     saslAuthenticateHandler(),
-    describeAclsHandler({ hasAuthorizer: authorizer !== undefined, image }),
-    describeDelegationTokenHandler({ ...tokens, image }),
+    describeAclsHandler({ hasAuthorizer: () => security.authorizer !== undefined, image }),
+    describeDelegationTokenHandler({ ...security.tokens, image }),
     describeUserScramCredentialsHandler({ image }),
   ]
 }
 
+/** A request has `access` exactly while there is an authorizer. */
+const byAuthorizer = (ruled: Handler, open: Handler): Handler => ({
+  ...ruled,
+  handle: (request, context) => (context.access === undefined ? open : ruled).handle(request, context),
+})
+
 /** On the client listeners: permissions and tokens are changed by the controller. */
-function forwardedSecurity({ node: { channel }, security: { authorizer, tokens } }: SecurityParts): Handler[] {
+function forwardedSecurity({ node: { channel }, security: { tokens } }: SecurityParts): Handler[] {
   return [
-    ...(authorizer === undefined
-      ? [createNoAclsHandler(), deleteNoAclsHandler()]
-      : [forwardedHandler(createAcls, channel), forwardedHandler(deleteAcls, channel)]),
+    byAuthorizer(forwardedHandler(createAcls, channel), createNoAclsHandler()),
+    byAuthorizer(forwardedHandler(deleteAcls, channel), deleteNoAclsHandler()),
     askedTokenHandler(tokens, forwardedHandler(createDelegationToken, channel)),
     changedTokenHandler(renewDelegationToken, tokens, forwardedHandler(renewDelegationToken, channel)),
     changedTokenHandler(expireDelegationToken, tokens, forwardedHandler(expireDelegationToken, channel)),
@@ -185,11 +190,10 @@ function forwardedSecurity({ node: { channel }, security: { authorizer, tokens }
 }
 
 /** On the controller listener. */
-function decidedSecurity({ node: { controller }, security: { authorizer, tokens } }: SecurityParts): Handler[] {
+function decidedSecurity({ node: { controller }, security: { tokens } }: SecurityParts): Handler[] {
   return [
-    ...(authorizer === undefined
-      ? [createNoAclsHandler(), deleteNoAclsHandler()]
-      : [createAclsHandler(controller), deleteAclsHandler(controller)]),
+    byAuthorizer(createAclsHandler(controller), createNoAclsHandler()),
+    byAuthorizer(deleteAclsHandler(controller), deleteNoAclsHandler()),
     createDelegationTokenHandler(controller, tokens),
     renewDelegationTokenHandler(controller, tokens),
     expireDelegationTokenHandler(controller, tokens),
@@ -202,7 +206,7 @@ interface ControllerHandlerParts extends Pick<HandlerParts, 'config' | 'env' | '
 
 /** The handlers of the controller listener: requests of the quorum, and decisions of the active controller. */
 export function controllerListenerHandlers(parts: ControllerHandlerParts): Handler[] {
-  const { config, env, node, security } = parts
+  const { config, env, node } = parts
   const { controller, raft } = node
   const handlers = [
     ...controllerHandlers({
@@ -220,7 +224,7 @@ export function controllerListenerHandlers(parts: ControllerHandlerParts): Handl
       controllers: { leaderId: () => raft.leaderAndEpoch().leaderId ?? -1, nodes: () => votersOf(raft) },
     }),
   ]
-  return security.authorizer === undefined ? handlers : permitted(handlers, 'controller', () => node.metadata.image())
+  return permitted(handlers, 'controller', () => node.metadata.image())
 }
 
 const votersOf = (raft: RaftNode) =>

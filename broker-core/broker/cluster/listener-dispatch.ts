@@ -99,11 +99,9 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
     ...clientHandlers({ ...common, served: () => unlimited.served }),
     ...coordinatorHandlers({ env, metadata: node.metadata, replicas: data.replicas, coordination }),
   ]
-  const checks = accessChecks(security.authorizer)
+  const checks = accessChecks(security)
   const unlimited: Dispatch = createDispatch({
-    handlers: throttling.handlers(
-      security.authorizer === undefined ? ofClients() : permitted(ofClients(), 'broker', image, decidedByController),
-    ),
+    handlers: throttling.handlers(permitted(ofClients(), 'broker', image, decidedByController)),
     ...checks,
     listenerKind: 'broker',
     logger: env.logger,

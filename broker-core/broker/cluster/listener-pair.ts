@@ -7,8 +7,8 @@ import { openListener, type OpenListener } from './listeners.ts'
 export interface ListenerPair {
   /** The listener that brokers use among themselves. */
   readonly client: OpenListener
-  /** In the order of `otherListeners`. */
-  readonly others: readonly OpenListener[]
+  /** In the order of `otherListeners`. Securing a running broker adds one. */
+  readonly others: OpenListener[]
   /** Undefined unless the node is a controller. */
   readonly controller: OpenListener | undefined
 }
@@ -18,7 +18,7 @@ export async function openListeners(config: BrokerConfig, security: BrokerSecuri
   const { controllerListener, listener, otherListeners } = config
   const opened: OpenListener[] = []
   const openNext = async (wanted: ListenerConfig): Promise<OpenListener> => {
-    const next = await open(config, wanted, security, env)
+    const next = await openNamed(config, wanted, security, env)
     opened.push(next)
     return next
   }
@@ -43,7 +43,7 @@ export const closeListeners = async ({ client, controller, others }: ListenerPai
 /** Opens the port of a node that is a controller only. Rejects with an error that names the listener. */
 export function openControllerListener(config: BrokerConfig, security: BrokerSecurity, env: Env): Promise<OpenListener> {
   const { controllerListener, listener } = config
-  return open(config, controllerListener === undefined ? listener : boundTo(controllerListener), security, env)
+  return openNamed(config, controllerListener === undefined ? listener : boundTo(controllerListener), security, env)
 }
 
 /** As in Kafka, 0 means that idle connections are never closed. */
@@ -52,7 +52,13 @@ function idleMsOf(config: BrokerConfig): number {
   return idleMs < 0 ? Number.POSITIVE_INFINITY : idleMs
 }
 
-async function open(config: BrokerConfig, listener: ListenerConfig, security: BrokerSecurity, env: Env): Promise<OpenListener> {
+/** Rejects with an error that names the listener. */
+export async function openNamed(
+  config: BrokerConfig,
+  listener: ListenerConfig,
+  security: BrokerSecurity,
+  env: Env,
+): Promise<OpenListener> {
   const secured = await security.listener(listener.name)
   try {
     return await openListener(

@@ -24,6 +24,8 @@ export interface OpenListener {
   readonly port: number
   /** From now on requests are answered, and surplus connections are refused (QUO-08). */
   serve(dispatch: Dispatch, limits?: Limits): void
+  /** Closes the open connections, and lets this dispatch answer new ones. */
+  switchTo(dispatch: Dispatch): void
   /** Where the listener speaks TLS: new connections get this certificate. */
   renew?(identity: ServerIdentity): void
   connections(): Iterable<InboundConnection>
@@ -43,6 +45,7 @@ export async function openListener(options: ListenerOptions, env: Env): Promise<
     port: listener.port,
     ...(listener.renew === undefined ? {} : { renew: listener.renew }),
     serve: (dispatch, limits) => bound.serve(dispatch, limits),
+    switchTo: dispatch => bound.switchTo(dispatch),
     connections: () => bound.open,
     async close() {
       bound.close()
@@ -59,6 +62,9 @@ interface Held {
   end(): void
 }
 
+/** By node, because quotas tell connections of all listeners apart by their id. */
+const lastConnectionIds = new WeakMap<Env, number>()
+
 class BoundListener {
   readonly open = new Set<InboundConnection>()
   readonly #options: ListenerOptions
@@ -68,7 +74,6 @@ class BoundListener {
   readonly #past = new Map<InboundConnection, number>()
   readonly #serving: Promise<void>
   #startServing: () => void = () => {}
-  #lastConnectionId = 0
   #isClosed = false
   #dispatch: Dispatch | undefined
   #limits: Limits | undefined
@@ -91,15 +96,17 @@ class BoundListener {
     const verdict: Verdict = this.#limits?.verdict(socket.remoteAddress) ?? { kind: 'welcome' }
     if (verdict.kind !== 'welcome' && this.#held.size >= heldMax) return socket.destroy()
     const { name, frameBytesMax, idleMs, security } = this.#options
-    this.#lastConnectionId += 1
+    const connectionId = (lastConnectionIds.get(this.#env) ?? 0) + 1
+    lastConnectionIds.set(this.#env, connectionId)
     const connection = serveSocket(
       socket,
       {
         listener: name,
-        connectionId: this.#lastConnectionId,
+        connectionId,
         frameBytesMax,
         idleMs,
-        signInMs: security?.signInMs,
+        signInMs: security?.signInMs(),
+        refused: (reason, isSilent) => security?.refused(socket.remoteAddress, reason, isSilent),
         principal: security?.principalOf(socket),
         dispatch: (frame, from) => this.#answer(frame, from),
         closed: closed => this.#closed(closed),
@@ -112,6 +119,15 @@ class BoundListener {
 
   close(): void {
     this.#isClosed = true
+    this.#disconnect()
+  }
+
+  switchTo(dispatch: Dispatch): void {
+    this.#dispatch = dispatch
+    this.#disconnect()
+  }
+
+  #disconnect(): void {
     for (const connection of [...this.open, ...this.#held.keys()]) connection.close()
   }
 

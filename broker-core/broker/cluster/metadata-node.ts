@@ -50,6 +50,8 @@ export interface MetadataNode {
   join(): void
   /** Joins the quorum and registers as a broker. The controller listener must already serve. */
   start(): BrokerRegistration
+  /** Tells the controller the listeners of this configuration, if they are not those that it knows. */
+  announce(config: BrokerConfig): Promise<void>
   /** Leaves the quorum, and informs the others if this node leads it. */
   stop(): Promise<void>
   /** Falls silent at once. */
@@ -113,6 +115,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
       registration = registerBroker(registrationOptions(options, channel, metadata))
       return registration
     },
+    announce: async next => await registration?.announce(endpointsOf(next, options.listeners)),
     async stop() {
       silence()
       await raft.stop()
@@ -213,23 +216,27 @@ const isOwn = (options: MetadataNodeOptions, server: Endpoint): boolean =>
 const protocolNumber = (config: Pick<BrokerConfig, 'given'>, listener: string): number =>
   securityProtocols.indexOf(protocolOf(config.given, listener))
 
-function registrationOptions(options: MetadataNodeOptions, channel: ControllerChannel, metadata: MetadataLoader) {
-  const { config, env, listeners, storage } = options
-  const { advertised, nodeId, otherListeners, rack } = config
+function endpointsOf(config: BrokerConfig, listeners: ListenerPair) {
   const endpoint = ({ host, name, port }: ListenerConfig, realPort: number | undefined) => ({
     ...{ name, host, securityProtocol: protocolNumber(config, name) },
     port: port === 0 ? (realPort ?? 0) : port,
   })
+  return [
+    endpoint(config.advertised, listeners.client.port),
+    ...config.otherListeners.flatMap((other, index) =>
+      other.advertised === undefined ? [] : [endpoint(other.advertised, listeners.others[index]?.port)],
+    ),
+  ]
+}
+
+function registrationOptions(options: MetadataNodeOptions, channel: ControllerChannel, metadata: MetadataLoader) {
+  const { config, env, listeners, storage } = options
+  const { nodeId, rack } = config
   return {
     nodeId,
     clusterId: storage.clusterId,
     rack,
-    listeners: [
-      endpoint(advertised, listeners.client.port),
-      ...otherListeners.flatMap((other, index) =>
-        other.advertised === undefined ? [] : [endpoint(other.advertised, listeners.others[index]?.port)],
-      ),
-    ],
+    listeners: endpointsOf(config, listeners),
     logDirectoryIds: storage.directories.all.map(directory => directory.directoryId),
     offlineLogDirectoryIds: () =>
       storage.directories.all.filter(directory => directory.failure !== undefined).map(directory => directory.directoryId),

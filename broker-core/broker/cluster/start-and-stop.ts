@@ -13,12 +13,15 @@ import type { DataPlane } from './data-plane.ts'
 import { configKey } from '../controller/image-draft.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { closeListeners, type ListenerPair } from './listener-pair.ts'
+import { changeSecurity } from './security-change.ts'
 import type { MetadataNode } from './metadata-node.ts'
 import { maintenanceIntervals, type OpenStorage } from './open-storage.ts'
 
 /** The parts of one broker. */
 interface BrokerParts {
   readonly config: BrokerConfig
+  /** What `config.given` shows; its part about security may change. */
+  readonly given: Map<string, string>
   readonly security: BrokerSecurity
   readonly env: Env
   readonly failure: BrokerFailure
@@ -52,9 +55,9 @@ export function runBroker(parts: BrokerParts): BrokerRun {
   const { controller } = listeners
   controller?.serve(security.dispatch(controller.name, parts.controllerDispatch), parts.controllerLimits)
   const registration = node.start()
-  const all = [listeners.client, ...listeners.others, ...(controller === undefined ? [] : [controller])]
+  const all = () => [listeners.client, ...listeners.others, ...(controller === undefined ? [] : [controller])]
   node.metadata.subscribe(({ changedConfigKeys }) => {
-    if (changedConfigKeys.has(configKey(resourceTypes.broker, String(config.nodeId)))) void security.renew(all)
+    if (changedConfigKeys.has(configKey(resourceTypes.broker, String(config.nodeId)))) void security.renew(all())
   })
   const ready = Promise.all([whenRegistered(node, config.nodeId, registration).then(() => begin()), registration.ready]).then(
     () => {},
@@ -85,7 +88,8 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       clusterId: storage.clusterId,
       ready,
       failed: failure.failed,
-      permissions: learning => security.authorizer?.usage.report(learning),
+      permissions: learning => security.permissions(learning),
+      changeSecurity: change => ready.then(() => changeSecurity(parts, change)),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
       releaseLostClients: () => parts.coordination.releaseLostClients(),
       stop: ({ handsOver } = { handsOver: true }) => (ending ??= stop(parts, handsOver ? registration : undefined)),

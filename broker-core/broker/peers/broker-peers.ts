@@ -7,7 +7,7 @@ interface BrokerPeersOptions {
   readonly clientId: string
   readonly requestTimeoutMs: number
   readonly env: Pick<Env, 'network' | 'timers' | 'random' | 'digest'>
-  readonly security?: Pick<ConnectionOptions, 'tls' | 'sasl'>
+  security?(): Pick<ConnectionOptions, 'tls' | 'sasl'>
   /** On the listener between brokers; undefined when the broker is not registered or is fenced. */
   endpointOf(nodeId: number): Endpoint | undefined
 }
@@ -33,7 +33,7 @@ export function brokerPeers(options: BrokerPeersOptions): BrokerPeers {
       return present.opening
     }
     drop(nodeId)
-    const opening = openConnection(endpoint, { clientId, requestTimeoutMs, inFlightMax: 100, ...options.security }, env)
+    const opening = openConnection(endpoint, { clientId, requestTimeoutMs, inFlightMax: 100, ...options.security?.() }, env)
     const mine = { endpoint, opening }
     links.set(nodeId, mine)
     const forget = () => {

@@ -27,6 +27,8 @@ export interface BrokerRegistration {
    * `timeoutMs`.
    */
   controlledShutdown(timeoutMs: number): Promise<'allowed' | 'timed-out'>
+  /** Registers again with other listeners; epoch and partitions stay. Rejects when the controller does not take them. */
+  announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void>
   /** Another node leads the quorum now, and gets a heartbeat at once. */
   leaderChanged(): void
   /** Ends heartbeats; nothing is sent afterwards. */
@@ -78,7 +80,7 @@ export function registerBroker(options: BrokerRegistrationOptions): BrokerRegist
 
 class Registration implements BrokerRegistration {
   readonly ready: Promise<void>
-  readonly #options: BrokerRegistrationOptions
+  #options: BrokerRegistrationOptions
   readonly #incarnationId: string
   readonly #settleReady: { resolve(): void; reject(error: Error): void }
   #state: BrokerState = 'starting'
@@ -126,6 +128,18 @@ class Registration implements BrokerRegistration {
       }
       void this.#beat()
     })
+  }
+
+  async announce(listeners: BrokerRegistrationOptions['listeners']): Promise<void> {
+    const { channel, logDirectoryIds, nodeId, sessionTimeoutMs: timeoutMs } = this.#options
+    if (JSON.stringify(listeners) === JSON.stringify(this.#options.listeners)) return
+    const offline = this.#options.offlineLogDirectoryIds()
+    const next = { ...this.#options, listeners, logDirectoryIds: logDirectoryIds.filter(id => !offline.includes(id)) }
+    const { errorCode } = await channel.send(brokerRegistration, registrationRequest(next, this.#incarnationId), { timeoutMs })
+    if (errorCode !== 0) throw new Error(`broker ${nodeId} cannot register its listeners: ${errorName(errorCode)}`)
+    this.#options = next
+    // A registration does not say which directories are cordoned.
+    void this.#beat()
   }
 
   leaderChanged(): void {

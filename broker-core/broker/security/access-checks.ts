@@ -1,13 +1,16 @@
 import type { Access } from '../server/access.ts'
 import type { Caller } from '../server/dispatch.ts'
-import type { Authorizer } from './authorizer.ts'
+import type { BrokerSecurity } from './broker-security.ts'
 
-/** For a dispatch: what each connection may do, decided once for each until something changes. */
-export function accessChecks(authorizer: Authorizer | undefined): { accessOf?(caller: Caller, clientId: string | null): Access } {
-  if (authorizer === undefined) return {}
+type AccessOf = (caller: Caller, clientId: string | null) => Access | undefined
+
+/** For a dispatch: what each connection may do, decided once for each until something changes. The authorizer may come later. */
+export function accessChecks(security: Pick<BrokerSecurity, 'authorizer'>): { readonly accessOf: AccessOf } {
   const known = new WeakMap<Caller, { readonly principal: string; readonly access: Access }>()
   return {
     accessOf(caller, clientId) {
+      const { authorizer } = security
+      if (authorizer === undefined) return undefined
       const { principal, remoteAddress } = caller
       const present = known.get(caller)
       if (present?.principal === principal) return present.access

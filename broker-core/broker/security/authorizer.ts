@@ -1,9 +1,9 @@
 import { standardAuthorizer } from '../../kafka/model/broker-configs/restricted.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
 import type { MetadataImage } from '../controller/image.ts'
-import { type Access, operation } from '../server/access.ts'
+import { type Access, operation, resource as resourceTypes } from '../server/access.ts'
 import { AclIndex, type Asker, operationName, resourceTypeName } from './acl-index.ts'
-import type { SecurityEvents } from './security-events.ts'
+import { hostOf, type SecurityEvents } from './security-events.ts'
 import { PermissionUsage } from './usage.ts'
 
 interface Client {
@@ -95,11 +95,13 @@ class ClientAccess implements Access {
     let names = this.#known.get(kind)
     let isAllowed = names?.get(name)
     if (isAllowed === undefined) {
-      isAllowed = this.#decide(wanted, resourceType, name)
+      // A quiet question about the cluster is a short cut. Without it, the next question shows the least that is needed.
+      const isShortCut = isQuiet && resourceType === resourceTypes.cluster
+      isAllowed = !(isShortCut && this.#isLearning()) && this.#decide(wanted, resourceType, name)
       if (names === undefined) this.#known.set(kind, (names = new Map()))
       names.set(name, isAllowed)
       this.#knownCount += 1
-      if (!isQuiet) this.#note(wanted, resourceType, name)
+      if (isAllowed && !isQuiet) this.#note(wanted, resourceType, name)
     }
     if (!isAllowed && !isQuiet) this.#report(wanted, resourceType, name)
     return isAllowed
@@ -107,6 +109,7 @@ class ClientAccess implements Access {
 
   mayWithAny(wanted: number, resourceType: number): boolean {
     this.#forgetOutdated()
+    if (this.#isLearning()) return false
     // As in Kafka, a name that nobody has shows whether the user may do everything.
     if (this.#decide(wanted, resourceType, 'hardcode')) return true
     return this.#rules.index().allowsAny(this.#asker, wanted, resourceType)
@@ -121,9 +124,14 @@ class ClientAccess implements Access {
 
   #decide(wanted: number, resourceType: number, name: string): boolean {
     const { principal } = this.#asker
+    if (this.#rules.usage.isWithheld({ principal, operation: wanted, resourceType, resource: name })) return false
     if (this.#rules.isSuperUser(principal) || this.#rules.usage.isLearning(principal)) return true
     const verdict = this.#rules.index().verdict(this.#asker, wanted, resourceType, name)
     return verdict === 'allowed' || (verdict === 'no-entries' && this.#rules.isOpenByDefault)
+  }
+
+  #isLearning(): boolean {
+    return this.#rules.usage.isLearning(this.#asker.principal)
   }
 
   #forgetOutdated(): void {
@@ -138,6 +146,7 @@ class ClientAccess implements Access {
 
   #note(wanted: number, resourceType: number, name: string): void {
     const { principal } = this.#asker
+    if (this.#rules.isSuperUser(principal) && !this.#isLearning()) return
     this.#rules.usage.note({ principal, operation: wanted, resourceType, resource: name })
   }
 
@@ -156,10 +165,4 @@ class ClientAccess implements Access {
       resource: name,
     })
   }
-}
-
-const hostOf = (address: string): string => {
-  const port = address.lastIndexOf(':')
-  const host = port < 0 ? address : address.slice(0, port)
-  return host.startsWith('::ffff:') ? host.slice('::ffff:'.length) : host
 }

@@ -1,26 +1,25 @@
+import { toBase64 } from '../../kafka/base/bytes/base64.ts'
+import type { HashName } from '../../kafka/env/digest.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import type { ListenerTls, ServerIdentity, Socket, TlsOptions } from '../../kafka/env/network.ts'
 import type { ConnectionOptions } from '../../kafka/wire/outbound-connection.ts'
 import { configNumber, type BrokerConfig } from '../config/broker-config.ts'
 import { ConfigError } from '../config/config-error.ts'
 import { protocolOf, type SecurityProtocol } from '../config/security-protocol.ts'
-import type { BrokerLayers } from '../server/config-layers.ts'
-import type { Dispatch } from '../server/dispatch.ts'
-import { type Authorizer, authorizerOf } from './authorizer.ts'
-import { mechanismsOf, peerCredentials } from './mechanisms.ts'
-import { principalMapping } from './principal-mapping.ts'
-import { securityEvents, type SecurityEvents } from './security-events.ts'
-import { listenerSetting, type Setting, listOf } from './settings.ts'
-import { signedInDispatch } from './sign-in/signed-in-dispatch.ts'
-import { DiskError } from '../../kafka/env/disk.ts'
-import { KeyStoreProblem, type StoreContents } from '../../kafka/env/key-stores.ts'
-import { readWhole } from '../../kafka/env/whole-file.ts'
-import { toBase64 } from '../../kafka/base/bytes/base64.ts'
-import type { HashName } from '../../kafka/env/digest.ts'
 import type { TokenRules } from '../controller/decisions/delegation-tokens.ts'
 import type { MetadataImage } from '../controller/image.ts'
+import type { BrokerLayers } from '../server/config-layers.ts'
+import type { Dispatch } from '../server/dispatch.ts'
 import type { TokenGate } from '../server/handlers/38-create-delegation-token.ts'
+import { type Authorizer, authorizerOf } from './authorizer.ts'
+import { peerTls, serverIdentity, tlsRules } from './certificates.ts'
+import { mechanismsOf, peerCredentials } from './mechanisms.ts'
+import { principalMapping } from './principal-mapping.ts'
+import { securityLog, type SecurityLog } from './security-events.ts'
+import { listenerSetting } from './settings.ts'
 import { type ScramUser, storedPassword } from './sign-in/scram-server.ts'
+import { signedInDispatch } from './sign-in/signed-in-dispatch.ts'
+import type { PermissionReport, UsedPermission } from './usage.ts'
 
 /** How connections to other nodes are secured. */
 type PeerSecurity = Pick<ConnectionOptions, 'tls' | 'sasl'>
@@ -29,12 +28,21 @@ type PeerSecurity = Pick<ConnectionOptions, 'tls' | 'sasl'>
 export interface ListenerSecurity {
   readonly tls: ListenerTls | undefined
   /** Undefined where nobody signs in. */
-  readonly signInMs: number | undefined
+  signInMs(): number | undefined
   principalOf(socket: Socket): string | undefined
+  /** A connection is closed before its client got as far as a sign-in. `isSilent`: it has sent nothing. */
+  refused(client: string, reason: string, isSilent: boolean): void
+}
+
+/** What a broker pretends for a while. Nothing of it is stored. */
+export interface Pretence {
+  /** The password of this user counts as wrong. */
+  readonly changedPassword?: string
+  readonly removedPermission?: UsedPermission
 }
 
 export interface BrokerSecurity {
-  readonly events: SecurityEvents
+  readonly events: SecurityLog
   /** Undefined where everybody may do everything. */
   readonly authorizer: Authorizer | undefined
   readonly tokens: Tokens
@@ -42,10 +50,21 @@ export interface BrokerSecurity {
   listener(name: string): Promise<ListenerSecurity>
   /** Adds the sign-in to a listener that has one. */
   dispatch(name: string, dispatch: Dispatch): Dispatch
+  /** Read it for each new connection: it changes with the listener between brokers. */
   readonly toBrokers: PeerSecurity
   readonly toControllers: PeerSecurity
   /** Reads the certificates again and gives new ones to their listeners. Problems are logged, and the old ones stay. */
-  renew(listeners: readonly { readonly name: string; renew?(identity: ServerIdentity): void }[]): Promise<void>
+  renew(listeners: readonly Renewable[]): Promise<void>
+  /** Follows properties that have changed. An authorizer is switched on, but never off. Rejects with ConfigError. */
+  reload(): Promise<void>
+  pretend(pretence: Pretence): void
+  /** See RunningBroker. */
+  permissions(learning?: readonly string[]): PermissionReport | undefined
+}
+
+interface Renewable {
+  readonly name: string
+  renew?(identity: ServerIdentity): void
 }
 
 /** A client that has not signed in after so long is disconnected. */
@@ -61,160 +80,128 @@ const hasTls = (protocol: SecurityProtocol): boolean => protocol === 'SSL' || pr
 const hasSasl = (protocol: SecurityProtocol): boolean => protocol.startsWith('SASL')
 
 /** Everything about TLS and sign-in of one node, from its properties. Rejects with ConfigError. */
-export async function brokerSecurity({ config, env, layers }: SecurityParts): Promise<BrokerSecurity> {
-  const events = securityEvents(env.logger, env.clock)
-  const settingOf = (listener: string) => listenerSetting(layers, listener)
-  const protocol = (listener: string) => protocolOf(config.given, listener)
-  const controllers = config.controllerListener?.name ?? firstControllerName(config)
-  const toPeers = (listener: string, mechanism: string) => peerSecurity(protocol(listener), mechanism, settingOf(listener), env)
-  const mechanismAmong = (property: string) => layersValue(settingOf(config.listener.name), property)
-  const image = () => layers.image()
-  const tokens = delegationTokens(config, image, env)
-  /** What each listener shows now. */
-  const shown = new Map<string, string>()
-  return {
-    events,
-    authorizer: authorizerOf({ given: config.given, image, events, clock: env.clock }),
-    tokens,
-    async listener(name) {
-      const tls = hasTls(protocol(name)) ? await named(name, () => listenerTls(name, settingOf(name), env, events)) : undefined
-      if (tls !== undefined) shown.set(name, JSON.stringify(tls.identity))
-      const subjectToName = principalMapping(settingOf(name)('ssl.principal.mapping.rules') ?? 'DEFAULT')
-      return {
-        tls,
-        signInMs: hasSasl(protocol(name)) ? signInMsMax : undefined,
-        principalOf: ({ peerSubject }) => (peerSubject === undefined ? undefined : `User:${subjectToName(peerSubject)}`),
-      }
-    },
-    dispatch(name, dispatch) {
-      if (!hasSasl(protocol(name))) return dispatch
-      const setting = settingOf(name)
-      const mechanisms = mechanismsOf(setting, { env, image, tokenUser: tokens.userOf })
-      return signedInDispatch(dispatch, {
-        mechanisms: () => [...mechanisms.keys()],
-        begin(mechanism) {
-          const begin = mechanisms.get(mechanism)
-          if (begin === undefined) throw new ConfigError(`${mechanism} is not enabled`)
-          return begin()
-        },
-        reauthMs: mechanism => Number(setting(`${mechanism.toLowerCase()}.connections.max.reauth.ms`)),
-        failureDelayMs: configNumber(config, 'connection.failed.authentication.delay.ms'),
-        messageBytesMax: Number(setting('sasl.server.max.receive.size')),
-        env,
-        events,
-      })
-    },
-    toBrokers: await toPeers(config.listener.name, mechanismAmong('sasl.mechanism.inter.broker.protocol')),
-    toControllers: await toPeers(controllers, mechanismAmong('sasl.mechanism.controller.protocol')),
-    async renew(listeners) {
-      for (const listener of listeners.filter(one => one.renew !== undefined)) {
-        try {
-          const identity = await serverIdentity(settingOf(listener.name), env)
-          if (JSON.stringify(identity) === shown.get(listener.name)) continue
-          listener.renew?.(identity)
-          shown.set(listener.name, JSON.stringify(identity))
-          env.logger.write('info', 'certificate.renewed', { listener: listener.name })
-        } catch (error) {
-          env.logger.write('error', 'certificate.refused', { listener: listener.name, error: (error as Error).message })
-        }
-      }
-    },
-  }
+export async function brokerSecurity(parts: SecurityParts): Promise<BrokerSecurity> {
+  const security = new NodeSecurity(parts)
+  await security.reload()
+  return security
 }
 
-const layersValue = (setting: Setting, property: string): string => setting(property) ?? ''
+class NodeSecurity implements BrokerSecurity {
+  readonly events: SecurityLog
+  readonly tokens: Tokens
+  authorizer: Authorizer | undefined
+  toBrokers: PeerSecurity = {}
+  toControllers: PeerSecurity = {}
+  readonly #config: BrokerConfig
+  readonly #layers: BrokerLayers
+  readonly #env: Env
+  /** What each listener shows now. */
+  readonly #shown = new Map<string, string>()
+  #changedPassword: string | undefined
+
+  constructor({ config, env, layers }: SecurityParts) {
+    this.#config = config
+    this.#layers = layers
+    this.#env = env
+    this.events = securityLog(env.logger, env.clock)
+    this.tokens = delegationTokens(config, () => layers.image(), env)
+  }
+
+  async reload(): Promise<void> {
+    const { controllerListener, given, listener } = this.#config
+    const image = () => this.#layers.image()
+    this.authorizer ??= authorizerOf({ given, image, events: this.events, clock: this.#env.clock })
+    this.toBrokers = await this.#toPeers(listener.name, 'sasl.mechanism.inter.broker.protocol')
+    const controllers = controllerListener?.name ?? firstControllerName(this.#config)
+    this.toControllers = await this.#toPeers(controllers, 'sasl.mechanism.controller.protocol')
+  }
+
+  async listener(name: string): Promise<ListenerSecurity> {
+    const setting = listenerSetting(this.#layers, name)
+    const refused: ListenerSecurity['refused'] = (client, reason, isSilent) => {
+      if (isSilent) this.events.stayedSilent(client, name)
+      else this.events.signInRefused({ client, clientId: '', listener: name, mechanism: '', user: '', reason })
+    }
+    const identity = hasTls(this.#protocol(name)) ? await named(name, () => serverIdentity(setting, this.#env)) : undefined
+    if (identity !== undefined) this.#shown.set(name, JSON.stringify(identity))
+    const subjectToName = principalMapping(setting('ssl.principal.mapping.rules') ?? 'DEFAULT')
+    return {
+      tls: identity && { identity, ...tlsRules(setting), refused },
+      refused,
+      signInMs: () => (hasSasl(this.#protocol(name)) ? signInMsMax : undefined),
+      principalOf: ({ peerSubject }) => (peerSubject === undefined ? undefined : `User:${subjectToName(peerSubject)}`),
+    }
+  }
+
+  dispatch(name: string, dispatch: Dispatch): Dispatch {
+    if (!hasSasl(this.#protocol(name))) return dispatch
+    const setting = listenerSetting(this.#layers, name)
+    const mechanisms = mechanismsOf(setting, {
+      ...{ env: this.#env, image: () => this.#layers.image(), tokenUser: this.tokens.userOf },
+      hasChangedPassword: user => user === this.#changedPassword,
+    })
+    return signedInDispatch(dispatch, {
+      mechanisms: () => [...mechanisms.keys()],
+      begin(mechanism) {
+        const begin = mechanisms.get(mechanism)
+        if (begin === undefined) throw new ConfigError(`${mechanism} is not enabled`)
+        return begin()
+      },
+      reauthMs: mechanism => Number(setting(`${mechanism.toLowerCase()}.connections.max.reauth.ms`)),
+      failureDelayMs: configNumber(this.#config, 'connection.failed.authentication.delay.ms'),
+      messageBytesMax: Number(setting('sasl.server.max.receive.size')),
+      env: this.#env,
+      events: this.events,
+    })
+  }
+
+  async renew(listeners: readonly Renewable[]): Promise<void> {
+    const { logger } = this.#env
+    for (const listener of listeners.filter(one => one.renew !== undefined)) {
+      try {
+        const identity = await serverIdentity(listenerSetting(this.#layers, listener.name), this.#env)
+        if (JSON.stringify(identity) === this.#shown.get(listener.name)) continue
+        listener.renew?.(identity)
+        this.#shown.set(listener.name, JSON.stringify(identity))
+        logger.write('info', 'certificate.renewed', { listener: listener.name })
+      } catch (error) {
+        logger.write('error', 'certificate.refused', { listener: listener.name, error: (error as Error).message })
+      }
+    }
+  }
+
+  pretend({ changedPassword, removedPermission }: Pretence): void {
+    this.#changedPassword = changedPassword
+    this.authorizer?.usage.withhold(removedPermission)
+  }
+
+  permissions(learning?: readonly string[]): PermissionReport | undefined {
+    return this.authorizer && { ...this.authorizer.usage.report(learning), clients: this.events.clients.report() }
+  }
+
+  #protocol(listener: string): SecurityProtocol {
+    return protocolOf(this.#config.given, listener)
+  }
+
+  async #toPeers(listener: string, mechanismProperty: string): Promise<PeerSecurity> {
+    const [protocol, setting] = [this.#protocol(listener), listenerSetting(this.#layers, listener)]
+    const mechanism = listenerSetting(this.#layers, this.#config.listener.name)(mechanismProperty) ?? ''
+    const tls: TlsOptions | undefined = hasTls(protocol) ? await peerTls(setting, this.#env) : undefined
+    return {
+      ...(tls === undefined ? {} : { tls }),
+      ...(hasSasl(protocol) ? { sasl: peerCredentials(mechanism, setting, this.#env) } : {}),
+    }
+  }
+}
 
 const firstControllerName = (config: BrokerConfig): string =>
   (config.given.get('controller.listener.names') ?? 'CONTROLLER').split(',')[0]?.trim() ?? ''
-
-async function listenerTls(listener: string, setting: Setting, env: Env, events: SecurityEvents): Promise<ListenerTls> {
-  return {
-    identity: await serverIdentity(setting, env),
-    ...tlsRules(setting),
-    refused: (client, reason) => events.signInRefused({ client, listener, mechanism: 'TLS', user: '', reason }),
-  }
-}
-
-async function peerSecurity(protocol: SecurityProtocol, mechanism: string, setting: Setting, env: Env): Promise<PeerSecurity> {
-  const tls: TlsOptions | undefined = hasTls(protocol) ? await peerTls(setting, env) : undefined
-  return {
-    ...(tls === undefined ? {} : { tls }),
-    ...(hasSasl(protocol) ? { sasl: peerCredentials(mechanism, setting, env) } : {}),
-  }
-}
 
 async function named<T>(listener: string, read: () => Promise<T>): Promise<T> {
   try {
     return await read()
   } catch (error) {
     throw error instanceof ConfigError ? new ConfigError(`listener ${listener}: ${error.message}`, error.problems) : error
-  }
-}
-
-type CertificateEnv = Pick<Env, 'disk' | 'keyStores'>
-
-/** The certificate of a listener and the authorities of its clients. Rejects with ConfigError, which names property and file. */
-async function serverIdentity(setting: Setting, env: CertificateEnv): Promise<ServerIdentity> {
-  const own = await ownKey(setting, env)
-  if (own === undefined)
-    throw new ConfigError('ssl.keystore.location is missing: a listener with TLS needs a certificate and its key')
-  const caPem = await trustedPem(setting, env)
-  return { ...own, ...(caPem === undefined ? {} : { caPem }) }
-}
-
-/** For connections to other nodes of the cluster. Rejects with ConfigError. */
-async function peerTls(setting: Setting, env: CertificateEnv): Promise<TlsOptions> {
-  const own = await ownKey(setting, env)
-  const caPem = await trustedPem(setting, env)
-  const takesAnyName = (setting('ssl.endpoint.identification.algorithm') ?? '') === ''
-  return { ...own, ...(caPem === undefined ? {} : { caPem }), ...(takesAnyName ? { takesAnyName } : {}) }
-}
-
-/** How a listener speaks TLS, apart from its certificate. */
-function tlsRules(setting: Setting): Pick<ListenerTls, 'clientCertificates' | 'versions' | 'ciphers'> {
-  const wanted = setting('ssl.client.auth')
-  return {
-    clientCertificates: wanted === 'required' || wanted === 'requested' ? wanted : 'none',
-    versions: listOf(setting('ssl.enabled.protocols')),
-    ciphers: listOf(setting('ssl.cipher.suites')),
-  }
-}
-
-async function ownKey(setting: Setting, env: CertificateEnv) {
-  const inline = [setting('ssl.keystore.certificate.chain'), setting('ssl.keystore.key')].filter(text => text).join('\n')
-  const contents = await storeOf('ssl.keystore', inline, setting, env)
-  if (contents === undefined) return undefined
-  const { chain, keyPem } = contents
-  if (keyPem === null || chain.length === 0)
-    throw new ConfigError(`${sourceOf('ssl.keystore', setting)}: it needs a private key and the certificate that belongs to it`)
-  return { certificatePem: chain.join(''), keyPem }
-}
-
-async function trustedPem(setting: Setting, env: CertificateEnv): Promise<string | undefined> {
-  const contents = await storeOf('ssl.truststore', setting('ssl.truststore.certificates') ?? '', setting, env)
-  if (contents === undefined) return undefined
-  const certificates = [...contents.trusted, ...contents.chain]
-  if (certificates.length === 0) throw new ConfigError(`${sourceOf('ssl.truststore', setting)}: it has no certificate`)
-  return certificates.join('')
-}
-
-type Store = 'ssl.keystore' | 'ssl.truststore'
-
-const sourceOf = (store: Store, setting: Setting): string => {
-  const location = setting(`${store}.location`)
-  return location ? `${store}.location ${location}` : store
-}
-
-async function storeOf(store: Store, inline: string, setting: Setting, env: CertificateEnv): Promise<StoreContents | undefined> {
-  const location = setting(`${store}.location`)
-  if (inline === '' && !location) return undefined
-  try {
-    const bytes = inline === '' ? readWhole(location ?? '', env.disk) : new TextEncoder().encode(inline)
-    return await env.keyStores.read(bytes, setting(`${store}.password`), setting('ssl.key.password'))
-  } catch (error) {
-    if (!(error instanceof KeyStoreProblem) && !(error instanceof DiskError)) throw error
-    const reason = error instanceof DiskError ? error.kind : error.message
-    throw new ConfigError(`${sourceOf(store, setting)}: ${reason}`)
   }
 }
 
@@ -226,10 +213,10 @@ interface Tokens extends TokenRules, TokenGate {
 const iterations = 4096
 
 function delegationTokens(config: BrokerConfig, image: () => MetadataImage, env: Pick<Env, 'clock' | 'digest'>): Tokens {
-  const secret = new TextEncoder().encode(config.given.get('delegation.token.secret.key') ?? '')
-  const keyOf = (tokenId: string) => env.digest.hmac('sha-512', secret, new TextEncoder().encode(tokenId))
+  const secret = () => new TextEncoder().encode(config.given.get('delegation.token.secret.key') ?? '')
+  const keyOf = (tokenId: string) => env.digest.hmac('sha-512', secret(), new TextEncoder().encode(tokenId))
   return {
-    isEnabled: secret.length > 0,
+    isEnabled: () => secret().length > 0,
     maxLifetimeMs: configNumber(config, 'delegation.token.max.lifetime.ms'),
     renewalMs: configNumber(config, 'delegation.token.expiry.time.ms'),
     keyOf,
@@ -240,9 +227,9 @@ function delegationTokens(config: BrokerConfig, image: () => MetadataImage, env:
       return isByToken !== true && protocol !== 'PLAINTEXT' && !(protocol === 'SSL' && principal === 'User:ANONYMOUS')
     },
     userOf(tokenId, hash) {
-      const token = secret.length === 0 ? undefined : image().delegationTokens.get(tokenId)
+      const token = secret().length === 0 ? undefined : image().delegationTokens.get(tokenId)
       if (token === undefined || token.expirationTimestamp < env.clock.nowMs()) return undefined
-      const salt = env.digest.hmac('sha-256', secret, new TextEncoder().encode(`salt of ${tokenId}`))
+      const salt = env.digest.hmac('sha-256', secret(), new TextEncoder().encode(`salt of ${tokenId}`))
       return {
         password: storedPassword(hash, toBase64(keyOf(tokenId)), { salt, iterations }, env),
         user: { name: token.owner.slice(token.owner.indexOf(':') + 1), isByToken: true, expiresAtMs: token.expirationTimestamp },

@@ -25,6 +25,8 @@ interface MechanismParts {
   image(): MetadataImage
   /** A delegation token as a user who signs in with its id and its key. */
   tokenUser(tokenId: string, hash: HashName): ScramUser | undefined
+  /** Whether no password is right for this user, for a rehearsal. */
+  hasChangedPassword(user: string): boolean
 }
 
 /** The mechanisms of a listener. Throws ConfigError for one that is unknown, and for logins that cannot be read. */
@@ -54,7 +56,9 @@ function exchangesOf(name: string, setting: Setting, parts: MechanismParts): () 
   const find = (user: string, isToken: boolean): ScramUser | undefined => {
     if (isToken) return parts.tokenUser(user, hash)
     const password = parts.image().scramCredentials.get(scramKey(user, id))
-    return password === undefined ? undefined : { password, user: { name: user } }
+    if (password === undefined) return undefined
+    const storedKey = parts.hasChangedPassword(user) ? env.random.bytes(password.storedKey.length) : password.storedKey
+    return { password: { ...password, storedKey }, user: { name: user } }
   }
   return () => scramServer({ hash, mechanism: name, find, secret, env })
 }

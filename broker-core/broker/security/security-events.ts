@@ -1,12 +1,14 @@
 import type { Clock } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
+import { ClientActivities } from './client-activity.ts'
 
 interface RefusedSignIn {
   /** Its address. */
   readonly client: string
+  /** Empty, like `user`, when the client named none. */
+  readonly clientId: string
   readonly listener: string
   readonly mechanism: string
-  /** Empty when the client named none. */
   readonly user: string
   readonly reason: string
 }
@@ -14,60 +16,98 @@ interface RefusedSignIn {
 interface RefusedOperation {
   readonly client: string
   readonly clientId: string
+  /** A principal. */
   readonly user: string
   readonly operation: string
   readonly resourceType: string
   readonly resource: string
 }
 
-/** What the owner of a cluster should know about refusals. */
+/** What the owner of a cluster should know about its clients. */
 export interface SecurityEvents {
+  signedIn(client: Pick<RefusedSignIn, 'client' | 'clientId' | 'user'>, isClosed: () => boolean): void
   signInRefused(event: RefusedSignIn): void
   operationRefused(event: RefusedOperation): void
 }
+
+export interface SecurityLog extends SecurityEvents {
+  readonly clients: ClientActivities
+  /** A connection was closed because nothing came. Single ones are health checks, so only many are reported. */
+  stayedSilent(client: string, listener: string): void
+  /** A listener asks for a sign-in from now on. Other brokers need a moment to learn that, so its first refusals mean nothing. */
+  listenerChanged(listener: string): void
+}
+
+const silentReported = 20
+const settleMs = 500
+
+/** The address without its port. */
+export const hostOf = (address: string): string => {
+  const port = address.lastIndexOf(':')
+  const host = port < 0 ? address : address.slice(0, port)
+  return host.startsWith('::ffff:') ? host.slice('::ffff:'.length) : host
+}
+
+export function securityLog(logger: Logger, clock: Clock): SecurityLog {
+  const write = boundedLog(logger, clock)
+  const clients = new ClientActivities()
+  const changedAtMs = new Map<string, number>()
+  let silent = { count: 0, sinceMs: Number.NEGATIVE_INFINITY }
+
+  function signInRefused(event: RefusedSignIn): void {
+    const { client, clientId, listener, mechanism, reason, user } = event
+    if (clock.monotonicMs() < (changedAtMs.get(listener) ?? Number.NEGATIVE_INFINITY) + settleMs) return
+    const host = hostOf(client)
+    clients.refused({ host, clientId, user }, { step: 'sign-in', listener, reason }, clock.nowMs())
+    write('sign-in.refused', [host, listener, mechanism, user, reason], { ...event })
+  }
+  return {
+    clients,
+    signInRefused,
+    signedIn: ({ client, ...names }, isClosed) => clients.signedIn({ host: hostOf(client), ...names }, isClosed, clock.nowMs()),
+    operationRefused(event) {
+      const { client, clientId, operation, resource, resourceType, user } = event
+      const reason = `no permission to ${words(operation)} the ${words(resourceType)} ${resource}`
+      const refused = { host: hostOf(client), clientId, user: user.replace(/^User:/, '') }
+      clients.refused(refused, { step: 'permission', listener: '', reason }, clock.nowMs())
+      write('access.refused', [refused.host, user, operation, resourceType, resource], { ...event })
+    },
+    stayedSilent(client, listener) {
+      const nowMs = clock.monotonicMs()
+      if (nowMs - silent.sinceMs >= pauseMs) silent = { count: 0, sinceMs: nowMs }
+      silent.count += 1
+      const reason = 'many connections were opened and never began to sign in'
+      if (silent.count >= silentReported) signInRefused({ client, clientId: '', listener, mechanism: '', user: '', reason })
+    },
+    listenerChanged: listener => void changedAtMs.set(listener, clock.monotonicMs()),
+  }
+}
+
+const words = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
 
 /** The same refusal is reported once in this time, with the number of those that were left out. */
 const pauseMs = 10_000
 /** Different refusals that are reported in that time; further ones are only counted. */
 const eventsMax = 20
 
-/** Writes refusals to the log, bounded: a client that tries again and again does not fill it. */
-export function securityEvents(logger: Logger, clock: Clock): SecurityEvents {
+/** A client that tries again and again does not fill the log. Events with the same `identity` are the same refusal. */
+function boundedLog(logger: Logger, clock: Clock) {
   let sinceMs = Number.NEGATIVE_INFINITY
-  let seen = new Map<string, number>()
+  const seen = new Set<string>()
   let leftOut = 0
-
-  function write(event: string, key: string, fields: Readonly<Record<string, string>>): void {
+  return (event: string, identity: readonly string[], fields: Readonly<Record<string, string>>): void => {
     const nowMs = clock.monotonicMs()
     if (nowMs - sinceMs >= pauseMs) {
       sinceMs = nowMs
-      seen = new Map()
+      seen.clear()
     }
-    const count = seen.get(key) ?? 0
-    if (count > 0 || seen.size >= eventsMax) {
-      if (count > 0) seen.set(key, count + 1)
+    const key = JSON.stringify(identity)
+    if (seen.has(key) || seen.size >= eventsMax) {
       leftOut += 1
       return
     }
-    seen.set(key, 1)
+    seen.add(key)
     logger.write('warn', event, { ...fields, ...(leftOut === 0 ? {} : { repeated: leftOut }) })
     leftOut = 0
-  }
-  const hostOf = (client: string) => client.slice(0, Math.max(0, client.lastIndexOf(':')))
-  return {
-    signInRefused: event =>
-      write(
-        'sign-in.refused',
-        JSON.stringify([hostOf(event.client), event.listener, event.mechanism, event.user, event.reason]),
-        { ...event },
-      ),
-    operationRefused: event =>
-      write(
-        'access.refused',
-        JSON.stringify([hostOf(event.client), event.user, event.operation, event.resourceType, event.resource]),
-        {
-          ...event,
-        },
-      ),
   }
 }

@@ -1,3 +1,5 @@
+import type { ClientActivity } from './client-activity.ts'
+
 /** What one user did: everything that its requests needed permission for. */
 export interface UsedPermission {
   readonly principal: string
@@ -26,6 +28,7 @@ export interface PermissionReport {
   readonly used: readonly UsedPermission[]
   /** What would still be refused. */
   readonly refused: readonly RefusedPermission[]
+  readonly clients: readonly ClientActivity[]
 }
 
 /** Different permissions that are kept; further ones are left out, and `isComplete` turns false. */
@@ -44,6 +47,7 @@ export class PermissionUsage {
   #used = new Map<string, UsedPermission>()
   #isComplete = true
   #learning: ReadonlySet<string> = new Set()
+  #withheld: UsedPermission | undefined
   /** Changes whenever remembered decisions are outdated. */
   version = 0
   readonly #refused = new Map<string, Refusal>()
@@ -76,7 +80,7 @@ export class PermissionUsage {
   }
 
   /** With `learning`, these users may do everything from now on. What they used before is forgotten, so that one sees what they need. */
-  report(learning?: readonly string[]): PermissionReport {
+  report(learning?: readonly string[]): Omit<PermissionReport, 'clients'> {
     if (learning !== undefined) this.#learn(learning)
     const used = [...this.#used.values()]
     return { learning: [...this.#learning], isComplete: this.#isComplete, used, refused: this.#stillRefused() }
@@ -88,6 +92,17 @@ export class PermissionUsage {
     if (this.#used.size < permissionsMax) this.#isComplete = true
     this.#learning = new Set(principals)
     this.version += 1
+  }
+
+  /** Refuses this whatever the entries say, until the next call. The resource `*` stands for all names. */
+  withhold(permission: UsedPermission | undefined): void {
+    this.#withheld = permission
+    this.version += 1
+  }
+
+  isWithheld(wanted: UsedPermission): boolean {
+    const withheld = this.#withheld
+    return withheld !== undefined && keyOf(withheld) === keyOf(withheld.resource === '*' ? { ...wanted, resource: '*' } : wanted)
   }
 
   isLearning(principal: string): boolean {

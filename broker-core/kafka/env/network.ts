@@ -51,8 +51,8 @@ export interface ListenerTls {
   readonly versions: readonly string[]
   /** Names of OpenSSL or of Java; empty means the defaults. */
   readonly ciphers: readonly string[]
-  /** A client did not complete its handshake, with the reason in one sentence. */
-  refused(peer: string, reason: string): void
+  /** A client did not complete its handshake, with the reason in one sentence. `isSilent`: it has sent nothing at all. */
+  refused(peer: string, reason: string, isSilent: boolean): void
 }
 
 export interface Listener {

@@ -70,15 +70,14 @@ export function createFrameSplitter(frameBytesMax: number = frameBytesMaxDefault
 /** A TLS client begins with these bytes, which would be the size of a frame far beyond any limit. */
 const tlsHandshake = 0x16
 const tlsMajorVersion = 3
+export const speaksTls =
+  'the client speaks TLS, and this listener does not: it needs security.protocol=PLAINTEXT or SASL_PLAINTEXT'
 
 /** The size of a frame. Throws WireFormatError when it is negative or beyond the limit. */
 export function checkedSize(field: Uint8Array, frameBytesMax: number): number {
   const [a = 0, b = 0, c = 0, d = 0] = field
   const size = (a << 24) | (b << 16) | (c << 8) | d
-  if (a === tlsHandshake && b === tlsMajorVersion && size > frameBytesMax)
-    throw new WireFormatError(
-      'the client speaks TLS, and this listener does not: it needs security.protocol=PLAINTEXT or SASL_PLAINTEXT',
-    )
+  if (a === tlsHandshake && b === tlsMajorVersion && size > frameBytesMax) throw new WireFormatError(speaksTls)
   if (size < 0 || size > frameBytesMax) throw new WireFormatError(`a frame of ${size} bytes; the limit is ${frameBytesMax}`)
   return size
 }

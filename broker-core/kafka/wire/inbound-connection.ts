@@ -1,6 +1,6 @@
 import type { Env } from '../env/env.ts'
 import type { Socket } from '../env/network.ts'
-import { createFrameSplitter, frameBytesMaxDefault } from './frame-splitter.ts'
+import { createFrameSplitter, frameBytesMaxDefault, speaksTls } from './frame-splitter.ts'
 import { createReplySlots } from './reply-slots.ts'
 
 /** The chunks of a whole frame, including its size; undefined where the protocol has no response (WIRE-13). */
@@ -29,6 +29,8 @@ export interface InboundOptions {
   readonly signInMs?: number | undefined
   /** The user by the client's certificate; default `User:ANONYMOUS`. */
   readonly principal?: string | undefined
+  /** The client speaks TLS, or did not sign in in time. `isSilent`: it has sent nothing at all. */
+  refused?(reason: string, isSilent: boolean): void
   /** Called once when the connection has ended. */
   closed?(connection: InboundConnection): void
 }
@@ -98,7 +100,7 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
     failed: closeAfterReplies,
   })
   const idle = createIdleWatch(options.idleMs ?? idleMsDefault, env, slots.isIdle, () => socket.destroy())
-  const endSignIn = limitSignIn(socket, options, env)
+  const endSignIn = limitSignIn(socket, options, counts, env)
   const finish = (reason: string) => slots.endAfterReplies(new Error(reason))
   const connection = describe(socket, options, counts, { signedIn: endSignIn, finish })
 
@@ -132,6 +134,7 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
     if (connection.isClosed()) return
     const peer = socket.remoteAddress
     env.logger.write('info', 'connection.closing', { peer, listener: options.listener, reason: textOf(error) })
+    if (textOf(error) === speaksTls) options.refused?.(speaksTls, false)
     waiting.clear()
     socket.end()
     idle.linger()
@@ -155,11 +158,17 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
 }
 
 /** Closes the connection of a client that does not sign in. The returned function ends the limit. */
-function limitSignIn(socket: Socket, { listener, signInMs }: InboundOptions, env: InboundEnv): () => void {
+function limitSignIn(
+  socket: Socket,
+  { listener, refused, signInMs }: InboundOptions,
+  counts: ConnectionCounts,
+  env: InboundEnv,
+): () => void {
   if (signInMs === undefined) return () => {}
   return env.timers.after(signInMs, () => {
     const reason = `no sign-in within ${signInMs / 1000} s`
     env.logger.write('info', 'connection.closing', { peer: socket.remoteAddress, listener, reason })
+    refused?.(reason, counts.bytesIn === 0)
     socket.destroy()
   })
 }

@@ -25,4 +25,35 @@ export interface AccessView {
   readonly rules: readonly AccessRuleView[] | null
   /** Users who sign in with SCRAM; null if the cluster does not tell. */
   readonly users: readonly AccessUser[] | null
+  /** The names of the topics that are not internal; none for a cluster without an authorizer. */
+  readonly topics: readonly string[]
+}
+
+/** Limits for a user, a client id, both, or an address. */
+export interface QuotaView {
+  /** The name null stands for all that have no quota of their own. */
+  readonly entity: readonly { readonly type: 'user' | 'client-id' | 'ip'; readonly name: string | null }[]
+  /** By Kafka's names, such as `producer_byte_rate`. */
+  readonly limits: Readonly<Record<string, number>>
+}
+
+export interface TokenView {
+  readonly tokenId: string
+  /** Principals, like `requester` and `renewers`. */
+  readonly owner: string
+  readonly requester: string
+  readonly renewers: readonly string[]
+  readonly expiresMs: number
+  /** It cannot be renewed beyond this. */
+  readonly endsMs: number
+}
+
+export type TokensView =
+  | { readonly kind: 'listed'; readonly tokens: readonly TokenView[] }
+  /** `disabled`: the brokers have no key for tokens. `not-signed-in`: the connection has no user, or signs in with a token. */
+  | { readonly kind: 'disabled' | 'not-signed-in' }
+
+/** What a client signs in with: the token's id is its user name, and this its password. */
+export interface TokenSecret {
+  readonly hmac: string
 }

@@ -146,6 +146,8 @@ export type LocalBrokerState = 'stopped' | 'starting' | 'running' | 'stopping' |
 export interface LocalClusterView {
   readonly state: 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
   readonly bootstrap: string
+  /** While the plain listener is closed to applications: the address that they use instead. */
+  readonly onlySecured?: string
   readonly dataDirectory: string
   readonly brokers: readonly LocalBrokerView[]
   /** The time from the start until all brokers accepted requests; null until then. */
@@ -162,6 +164,9 @@ export interface LocalSecurity {
   readonly clientFolder: string
   readonly application: string
   readonly administrator: string
+  /** Names and addresses in the certificate of the brokers. */
+  readonly names: readonly string[]
+  readonly isPlainClosed: boolean
 }
 
 /** One permission, in the words of Kafka's tools: `WRITE` on the `TOPIC` orders. */
@@ -194,6 +199,41 @@ export interface LocalPermissions {
   readonly smallest: readonly PermissionView[]
   /** The newest first. */
   readonly refused: readonly RefusalView[]
+  /** Applications that have signed in or were refused, since the last rehearsal began. */
+  readonly clients: readonly ClientView[]
+  /** The one that runs, or the last one. */
+  readonly rehearsal: RehearsalView | null
+}
+
+/** The connections with the same address, client id and user. */
+export interface ClientView {
+  readonly host: string
+  /** Empty, like `user`, when the client was refused before it could say. */
+  readonly clientId: string
+  readonly user: string
+  readonly connections: number
+  readonly lastSignInMs: number | null
+  /** The last one, with the number of all. */
+  readonly refusal: {
+    readonly step: 'sign-in' | 'permission'
+    readonly reason: string
+    readonly count: number
+    readonly firstMs: number
+    readonly lastMs: number
+  } | null
+}
+
+/** Something that goes wrong in production. The resource `*` stands for all names. */
+export type MishapView =
+  | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
+  | { readonly kind: 'changed-password'; readonly user: string }
+  | { readonly kind: 'removed-permission'; readonly permission: PermissionView }
+
+export interface RehearsalView {
+  readonly mishap: MishapView
+  readonly sinceMs: number
+  /** Null while it runs. */
+  readonly untilMs: number | null
 }
 
 export interface LocalProperties {

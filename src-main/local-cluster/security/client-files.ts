@@ -45,12 +45,19 @@ const lines = (settings: Readonly<Record<string, string>>): string =>
     .map(([name, value]) => `${name}=${value}\n`)
     .join('')
 
+/** Inside quotes of a JAAS line, which is itself a value in a file of properties. */
+const jaasText = (text: string): string =>
+  text
+    .replaceAll(/["\\]/g, '\\$&')
+    .replaceAll('\\', '\\\\')
+    .replaceAll(/[^ -~]/g, letter => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
+
 const javaProperties = (files: ClientFiles, { name, password }: ClusterUser): string =>
   lines({
     'bootstrap.servers': files.bootstrap,
     'security.protocol': 'SASL_SSL',
     'sasl.mechanism': 'SCRAM-SHA-512',
-    'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required username="${name}" password="${password}";`,
+    'sasl.jaas.config': `org.apache.kafka.common.security.scram.ScramLoginModule required username="${name}" password="${jaasText(password)}";`,
     'ssl.truststore.type': 'PKCS12',
     'ssl.truststore.location': pathOf(files, 'truststore.p12'),
     'ssl.truststore.password': storePassword,
@@ -106,7 +113,8 @@ const oids = {
   anyUsage: '2.5.29.37.0',
   sha256: '2.16.840.1.101.3.4.2.1',
 }
-const macIterations = 10_000
+/** OpenSSL's default. The store holds no secret, and more would delay the click that secures a cluster. */
+const macIterations = 2048
 
 /** The same as PKCS12 (RFC 7292), which today's Java and OpenSSL prefer. Certificates are no secret, so only a seal protects them. */
 async function pkcs12TrustStore(certificatePem: string, password: string): Promise<Buffer> {

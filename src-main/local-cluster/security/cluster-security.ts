@@ -1,9 +1,9 @@
-import { randomBytes, X509Certificate } from 'node:crypto'
+import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
-import { type KeyAndCertificate, newAuthority, newServerCertificate } from './certificate-authority.ts'
+import { dayMs, type KeyAndCertificate, newAuthority, newServerCertificate, serverLifeMs } from './certificate-authority.ts'
 import { type ClusterUser, writeClientFiles } from './client-files.ts'
 
 const port = z.number().int().min(1).max(65_535)
@@ -16,6 +16,9 @@ const securityFile = z.object({
   names: z.array(z.string().min(1).max(253)).min(1),
   administrator: user,
   application: user,
+  own: user.optional(),
+  tokenKey: z.string().min(1).optional(),
+  isPlainClosed: z.boolean().optional(),
 })
 type SecurityFile = z.output<typeof securityFile>
 
@@ -25,6 +28,13 @@ export interface ClusterSecurity {
   readonly ports: Readonly<Record<string, number>>
   readonly administrator: ClusterUser
   readonly application: ClusterUser
+  /** The user of Brokerbench itself, for the plain listener while that is closed to others. */
+  readonly own: ClusterUser
+  readonly isPlainClosed: boolean
+  /** Signs delegation tokens. */
+  readonly tokenKey: string
+  /** Names and addresses in the certificate of the brokers. */
+  readonly names: readonly string[]
   /** PEM, with the key of the brokers' certificate. */
   readonly keyStore: string
   readonly authority: string
@@ -34,10 +44,11 @@ export interface ClusterSecurity {
 
 const folderOf = (dataDirectory: string): string => join(dataDirectory, 'security')
 const fileOf = (dataDirectory: string): string => join(folderOf(dataDirectory), 'security.json')
+const authorityOf = (dataDirectory: string): string => join(folderOf(dataDirectory), 'authority.pem')
 
 const alwaysNamed: readonly string[] = ['localhost', '127.0.0.1', '::1']
 /** A certificate that expires sooner is replaced at the next start. */
-const renewalMs = 30 * 86_400_000
+const renewalMs = 30 * dayMs
 
 export const isSecured = (dataDirectory: string): boolean => existsSync(fileOf(dataDirectory))
 
@@ -46,77 +57,98 @@ export function savedSecurity(dataDirectory: string, onProblem: (problem: string
   return readJsonFile(fileOf(dataDirectory), securityFile.nullable(), null, onProblem) ?? undefined
 }
 
-interface SecurityWish {
+/** What is left out stays as it is. */
+export interface SecurityWish {
+  /** More names by which clients reach the brokers, besides this computer's own. */
+  readonly names?: readonly string[]
+  readonly isPlainClosed?: boolean
+  /** A new password, for the files of clients. Only those of the administrator and the application are kept. */
+  readonly user?: ClusterUser
+}
+
+interface Place {
   readonly dataDirectory: string
   readonly host: string
   readonly ports: Readonly<Record<string, number>>
-  /** In addition to this computer's own names. */
-  readonly names: readonly string[]
   readonly saved: SecurityFile | undefined
   readonly nowMs: number
 }
 
 /** Creates what is missing: authority, certificate, passwords and the files for clients. */
-export async function prepareSecurity({
-  dataDirectory,
-  host,
-  nowMs,
-  ports,
-  saved,
-  ...wish
-}: SecurityWish): Promise<ClusterSecurity> {
+export async function prepareSecurity(place: Place, wish: SecurityWish): Promise<ClusterSecurity> {
+  const { dataDirectory, host, nowMs, ports, saved } = place
   const folder = folderOf(dataDirectory)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
-  const names = [...new Set([...alwaysNamed, ...(saved?.names ?? []), ...wish.names])]
-  const file: SecurityFile = {
-    ...{ version: 1, ports: { ...ports }, names },
-    administrator: saved?.administrator ?? newUser('admin'),
-    application: saved?.application ?? newUser('app'),
-  }
-  const authorityPath = join(folder, 'authority.pem')
-  const keyStore = join(folder, 'brokers.pem')
-  const authority = readPair(authorityPath) ?? (await newAuthority(nowMs))
-  const hasNewNames = names.length !== saved?.names.length
-  const present = hasNewNames ? undefined : readPair(keyStore)
-  if (present === undefined || expiresSoon(present, nowMs))
-    writePair(keyStore, await newServerCertificate(authority, names, nowMs))
-  writePair(authorityPath, authority)
+  const content = contentAfter(saved, wish)
+  const { authority, keyStore } = await prepareCertificates(place, content.names)
   const clientFolder = join(folder, 'clients')
   const bootstrap = Object.values(ports).map(each => `${host}:${each}`)
   await writeClientFiles({
     ...{ folder: clientFolder, bootstrap: bootstrap.join(), authorityPem: authority.certificatePem, nowMs },
-    ...{ administrator: file.administrator, application: file.application },
+    ...{ administrator: content.administrator, application: content.application },
   })
-  writeJsonFile(fileOf(dataDirectory), file)
-  const { administrator, application } = file
-  return { ports, administrator, application, keyStore, authority: join(clientFolder, 'ca.pem'), clientFolder }
+  writeJsonFile(fileOf(dataDirectory), { version: 1, ports, ...content } satisfies SecurityFile)
+  return { ...content, ports, keyStore, authority: join(clientFolder, 'ca.pem'), clientFolder }
 }
 
-const newUser = (name: string): ClusterUser => ({ name, password: randomBytes(18).toString('base64url') })
+function contentAfter(saved: SecurityFile | undefined, wish: SecurityWish) {
+  const userOf = (known: ClusterUser) => (wish.user?.name === known.name ? wish.user : known)
+  return {
+    names: [...new Set([...alwaysNamed, ...(saved?.names ?? []), ...(wish.names ?? [])])],
+    administrator: userOf(saved?.administrator ?? newUser('admin')),
+    application: userOf(saved?.application ?? newUser('app')),
+    own: saved?.own ?? newUser('brokerbench'),
+    tokenKey: saved?.tokenKey ?? newSecret(),
+    isPlainClosed: wish.isPlainClosed ?? saved?.isPlainClosed ?? false,
+  }
+}
+
+async function prepareCertificates({ dataDirectory, nowMs, saved }: Place, names: readonly string[]) {
+  const keyStore = join(folderOf(dataDirectory), 'brokers.pem')
+  const known = readPair(authorityOf(dataDirectory))
+  const authority = known ?? (await newAuthority(nowMs))
+  const present = known !== undefined && names.length === saved?.names.length ? readPair(keyStore) : undefined
+  if (present === undefined || expiresSoon(present, nowMs))
+    writePair(keyStore, await newServerCertificate(authority, names, nowMs))
+  if (known === undefined) writePair(authorityOf(dataDirectory), authority)
+  return { authority, keyStore }
+}
+
+/** Writes a certificate of the cluster's authority that clients must refuse, and returns its path. */
+export async function writeFaultyCertificate(
+  dataDirectory: string,
+  {
+    fault,
+    names,
+    nowMs,
+  }: { readonly fault: 'expired' | 'wrong-name'; readonly names: readonly string[]; readonly nowMs: number },
+): Promise<string> {
+  const authority = readPair(authorityOf(dataDirectory))
+  if (authority === undefined) throw new Error(`${authorityOf(dataDirectory)} is missing or damaged: restart Brokerbench`)
+  const path = join(folderOf(dataDirectory), 'rehearsal.pem')
+  const [shown, issuedMs] = fault === 'expired' ? [names, nowMs - serverLifeMs - dayMs] : [['another-host.invalid'], nowMs]
+  writePair(path, await newServerCertificate(authority, shown, issuedMs))
+  return path
+}
+
+const newSecret = (): string => randomBytes(18).toString('base64url')
+const newUser = (name: string): ClusterUser => ({ name, password: newSecret() })
 
 const expiresSoon = ({ certificatePem }: KeyAndCertificate, nowMs: number): boolean =>
   Date.parse(new X509Certificate(certificatePem).validTo) - nowMs < renewalMs
 
+/** Undefined for a file that is missing or damaged, which is then made anew. */
 function readPair(path: string): KeyAndCertificate | undefined {
   if (!existsSync(path)) return undefined
   const text = readFileSync(path, 'utf8')
   const at = text.indexOf('-----BEGIN CERTIFICATE-----')
-  return at <= 0 ? undefined : { keyPem: text.slice(0, at), certificatePem: text.slice(at) }
+  const pair = { keyPem: text.slice(0, at), certificatePem: text.slice(at) }
+  try {
+    return new X509Certificate(pair.certificatePem).checkPrivateKey(createPrivateKey(pair.keyPem)) ? pair : undefined
+  } catch {
+    return undefined
+  }
 }
 
 const writePair = (path: string, { certificatePem, keyPem }: KeyAndCertificate): void =>
   writeFileSync(path, `${keyPem.trimEnd()}\n${certificatePem}`, { mode: 0o600 })
-
-/** The part of `server.properties` that opens the secured listener beside the plain one. */
-export function securedProperties(security: ClusterSecurity): [name: string, value: string][] {
-  return [
-    ['listener.security.protocol.map', 'PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT'],
-    ['inter.broker.listener.name', 'PLAINTEXT'],
-    ['sasl.enabled.mechanisms', 'SCRAM-SHA-512,SCRAM-SHA-256'],
-    ['ssl.keystore.type', 'PEM'],
-    ['ssl.keystore.location', security.keyStore],
-    ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
-    // Whoever connects to the plain listener has no name, and may do everything as before.
-    ['super.users', `User:${security.administrator.name};User:ANONYMOUS`],
-  ]
-}

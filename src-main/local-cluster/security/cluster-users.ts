@@ -1,4 +1,5 @@
 import { pbkdf2, randomBytes } from 'node:crypto'
+import { setTimeout as wait } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
@@ -6,9 +7,10 @@ import { errorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import { createAcls } from '../../../broker-core/kafka/protocol/messages/30-create-acls.ts'
 import { describeUserScramCredentials } from '../../../broker-core/kafka/protocol/messages/50-describe-user-scram-credentials.ts'
 import { alterUserScramCredentials } from '../../../broker-core/kafka/protocol/messages/51-alter-user-scram-credentials.ts'
-import { openConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
+import { openConnection, type OutboundConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 import type { ClusterSecurity } from './cluster-security.ts'
 import type { ClusterUser } from './client-files.ts'
+import { ownSignIn } from './secured-properties.ts'
 
 const mechanisms = [
   { mechanism: 1, hash: 'sha256', bytes: 32 },
@@ -16,29 +18,51 @@ const mechanisms = [
 ] as const
 const iterations = 4096
 const timeoutMs = 10_000
+const pollMs = 5
 
 /** All operations on all topics, groups and transactions: an application can work at once, and its permissions be narrowed later. */
 const applicationResources = [2, 3, 5]
 
 /**
  * Creates the users that the cluster does not have yet, with the permissions of an application. Passwords and permissions that were changed
- * since stay as they are.
+ * since stay as they are. Resolves when all of these brokers know them, because many clients give up after one refused sign-in.
  */
-export async function createUsers(endpoint: Endpoint, { administrator, application }: ClusterSecurity): Promise<void> {
-  const env = nodeEnv({ logger: { write: () => undefined } })
-  const connection = await openConnection(endpoint, { clientId: 'brokerbench', requestTimeoutMs: timeoutMs }, env)
-  try {
-    const known = await connection.call(describeUserScramCredentials, 0, { users: null })
-    const missing = [administrator, application].filter(({ name }) => !known.results.some(({ user }) => user === name))
-    if (missing.length === 0) return
-    const upsertions = (await Promise.all(missing.map(credentialsOf))).flat()
-    const changed = await connection.call(alterUserScramCredentials, 0, { deletions: [], upsertions })
-    refuse(changed.results)
-    if (missing.includes(application))
+export async function createUsers(brokers: readonly Endpoint[], security: ClusterSecurity): Promise<void> {
+  const { administrator, application } = security
+  const [first] = brokers
+  if (first === undefined) return
+  const missing = await connected(first, security, async connection => {
+    const unknown = await unknownAmong([administrator, application], connection)
+    // The users come last, so that a broker that knows them knows the permissions too.
+    if (unknown.includes(application))
       refuse((await connection.call(createAcls, 3, { creations: permissionsOf(application) })).results)
+    const upsertions = (await Promise.all(unknown.map(credentialsOf))).flat()
+    if (unknown.length > 0) refuse((await connection.call(alterUserScramCredentials, 0, { deletions: [], upsertions })).results)
+    return unknown
+  })
+  if (missing.length > 0) await Promise.all(brokers.map(broker => connected(broker, security, it => untilKnown(missing, it))))
+}
+
+async function connected<T>(broker: Endpoint, security: ClusterSecurity, use: (connection: OutboundConnection) => Promise<T>) {
+  const sasl = ownSignIn(security)
+  const options = { clientId: 'brokerbench', requestTimeoutMs: timeoutMs, ...(sasl === undefined ? {} : { sasl }) }
+  const connection = await openConnection(broker, options, nodeEnv({ logger: { write: () => undefined } }))
+  try {
+    return await use(connection)
   } finally {
     connection.close()
   }
+}
+
+async function unknownAmong(users: readonly ClusterUser[], connection: OutboundConnection): Promise<readonly ClusterUser[]> {
+  const { results } = await connection.call(describeUserScramCredentials, 0, { users: null })
+  return users.filter(({ name }) => !results.some(({ user }) => user === name))
+}
+
+/** Gives up quietly: a broker that lags so far learns them later. */
+async function untilKnown(users: readonly ClusterUser[], connection: OutboundConnection): Promise<void> {
+  for (let waitedMs = 0; waitedMs < timeoutMs && (await unknownAmong(users, connection)).length > 0; waitedMs += pollMs)
+    await wait(pollMs)
 }
 
 async function credentialsOf({ name, password }: ClusterUser) {

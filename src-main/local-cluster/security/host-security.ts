@@ -1,75 +1,94 @@
-import type { PermissionReport, RefusedPermission, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
+import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
+import type { PermissionReport, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
+import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import type { ClusterMembers, MembersOptions } from '../cluster-members.ts'
-import type { ClusterSecurity } from './cluster-security.ts'
+import type { ClusterShape } from '../cluster-shape.ts'
+import { type ClusterSecurity, type SecurityWish, writeFaultyCertificate } from './cluster-security.ts'
+import { mergedReports } from './merged-reports.ts'
+import { type HostPretence, securedListener } from './secured-properties.ts'
 
-export interface SecurityActions extends Pick<MembersOptions, 'secure'> {
+export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'> {
   /** Creates users that a secured cluster does not have yet. */
-  readonly createUsers: (broker: { readonly host: string; readonly port: number }, security: ClusterSecurity) => Promise<void>
+  readonly createUsers: (running: readonly Endpoint[], security: ClusterSecurity) => Promise<void>
   /** The brokers of today; throws if they cannot be changed now. */
   members(): ClusterMembers
-  restart(brokerId: number): Promise<void>
+  onChange(): void
 }
 
-/** TLS, users and permissions of the local cluster. */
+/** Something that goes wrong in production. */
+export type Mishap =
+  | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
+  | { readonly kind: 'changed-password'; readonly user: string }
+  | { readonly kind: 'removed-permission'; readonly permission: UsedPermission }
+
+export interface Rehearsal {
+  readonly mishap: Mishap
+  readonly sinceMs: number
+  /** Null while it runs. */
+  readonly untilMs: number | null
+}
+
+/** TLS, users and permissions of the local cluster. No change restarts a broker. Callers make one change at a time. */
 export interface HostSecurity {
-  /**
-   * Opens a listener with TLS and sign-in beside the plain one, which keeps working. Running brokers are restarted one after the other.
-   * `names` are those by which clients reach the brokers, besides localhost.
-   */
-  secure(names: readonly string[]): Promise<ClusterSecurity>
+  /** Opens a listener with TLS and sign-in beside the plain one, or changes a cluster that has one. */
+  secure(wish: SecurityWish): Promise<ClusterSecurity>
+  /** Lets the brokers pretend this instead of what they did before; null ends it. Nothing of it is stored. */
+  rehearse(mishap: Mishap | null): Promise<void>
+  /** The rehearsal that runs, or the last one. */
+  rehearsal(): Rehearsal | undefined
   /** What users needed permission for, on all running brokers. With `learning`, these users may do everything from now on. */
   permissions(learning?: readonly string[]): Promise<PermissionReport>
   /** Does nothing for a cluster that is not secured. */
   createMissingUsers(): Promise<void>
 }
 
-export function hostSecurity({ createUsers, members, restart, ...options }: SecurityActions): HostSecurity {
+export function hostSecurity({ createUsers, members, ...options }: SecurityActions): HostSecurity {
+  let rehearsal: Rehearsal | undefined
+  const brokers = () => members().all()
   async function createMissingUsers(): Promise<void> {
     const { security } = members().shape
-    const running = members()
-      .all()
-      .find(broker => broker.view.state === 'running')?.view
-    if (security !== undefined && running !== undefined) await createUsers(running, security)
+    const running = brokers().flatMap(({ view }) => (view.state === 'running' ? [{ host: view.host, port: view.port }] : []))
+    if (security !== undefined) await createUsers(running, security)
+  }
+  /** Waits for all brokers, also when one fails, so that the next change finds none of them busy. */
+  async function tellBrokers(how: Pick<SecurityChange, 'watchesAnew' | 'disconnects'>): Promise<void> {
+    const results = await Promise.allSettled(brokers().map(broker => broker.changeSecurity(how)))
+    options.onChange()
+    for (const result of results) if (result.status === 'rejected') throw result.reason
   }
   return {
     createMissingUsers,
-    async secure(names) {
-      const security = await options.secure(members().shape, names)
+    async secure(wish) {
+      const security = await options.secure(members().shape, wish)
       members().reshape({ security })
-      for (const brokerId of members().brokersToRestart()) await restart(brokerId)
+      await tellBrokers({})
       await createMissingUsers()
       return security
     },
+    async rehearse(mishap) {
+      const nowMs = options.nowMs()
+      members().reshape({ pretence: mishap === null ? undefined : await pretenceOf(mishap, members().shape, nowMs) })
+      if (mishap !== null) rehearsal = { mishap, sinceMs: nowMs, untilMs: null }
+      else if (rehearsal?.untilMs === null) rehearsal = { ...rehearsal, untilMs: nowMs }
+      await tellBrokers(mishap === null ? {} : { watchesAnew: true, disconnects: disconnectsOf(mishap) })
+    },
+    rehearsal: () => rehearsal,
     async permissions(learning) {
-      const reports = await Promise.all(
-        members()
-          .all()
-          .map(broker => broker.permissions(learning)),
-      )
-      return merged(reports.flatMap(report => report ?? []))
+      const reports = await Promise.all(brokers().map(broker => broker.permissions(learning)))
+      return mergedReports(reports.flatMap(report => report ?? []))
     },
   }
 }
 
-const keyOf = ({ operation, principal, resource, resourceType }: UsedPermission): string =>
-  JSON.stringify([principal, resourceType, resource, operation])
-
-/** Each broker notes what it was asked; together they know everything. */
-const merged = (reports: readonly PermissionReport[]): PermissionReport => ({
-  learning: [...new Set(reports.flatMap(({ learning }) => learning))],
-  isComplete: reports.every(({ isComplete }) => isComplete),
-  used: [...new Map(reports.flatMap(({ used }) => used).map(one => [keyOf(one), one])).values()],
-  refused: together(reports.flatMap(({ refused }) => refused)),
-})
-
-/** The same refusal by several brokers is one. */
-function together(refused: readonly RefusedPermission[]): readonly RefusedPermission[] {
-  const found = new Map<string, RefusedPermission>()
-  for (const one of refused) {
-    const key = `${keyOf(one)} ${one.host}`
-    const other = found.get(key)
-    const [firstMs, lastMs] = [Math.min(one.firstMs, other?.firstMs ?? one.firstMs), Math.max(one.lastMs, other?.lastMs ?? 0)]
-    found.set(key, { ...one, count: one.count + (other?.count ?? 0), firstMs, lastMs })
-  }
-  return [...found.values()]
+async function pretenceOf(mishap: Mishap, { dataDirectory, security }: ClusterShape, nowMs: number): Promise<HostPretence> {
+  if (mishap.kind === 'changed-password') return { changedPassword: mishap.user }
+  if (mishap.kind === 'removed-permission') return { removedPermission: mishap.permission }
+  const fault = mishap.kind === 'expired-certificate' ? 'expired' : 'wrong-name'
+  return { keyStore: await writeFaultyCertificate(dataDirectory, { fault, names: security?.names ?? [], nowMs }) }
 }
+
+/** In production, applications notice a certificate or a password at their next connection, which may be days later. */
+const disconnectsOf = (mishap: Mishap): SecurityChange['disconnects'] =>
+  mishap.kind === 'removed-permission'
+    ? undefined
+    : { listener: securedListener, principal: mishap.kind === 'changed-password' ? `User:${mishap.user}` : undefined }

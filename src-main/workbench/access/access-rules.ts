@@ -36,6 +36,13 @@ export async function changeRules(client: KafkaClient, { add, remove }: RuleChan
   if (removed.length > 0) throwFirst(await deleteRules(client, removed, options))
 }
 
+/** Null for a cluster that is too old for a question, or does not let this user ask it. */
+export function unlessUntold(error: unknown): null {
+  if (error instanceof KafkaClientError && ['UNSUPPORTED_VERSION', 'CLUSTER_AUTHORIZATION_FAILED'].includes(error.code))
+    return null
+  throw error
+}
+
 export function throwFirst(outcomes: readonly Outcome[]): void {
   const failed = outcomes.find(({ error }) => error !== 'NONE')
   if (failed !== undefined) throw brokerRefusal(failed.error, failed.message)
@@ -63,7 +70,7 @@ const ruleOf = (view: AccessRuleView): AccessRule => ({
 })
 
 /** ANY would delete more than one rule. */
-function codeOf(names: readonly string[], name: string, what: string): number {
+export function codeOf(names: readonly string[], name: string, what: string): number {
   const code = names.indexOf(name)
   if (code < 2) throw badInput(`${JSON.stringify(name)} is no ${what}; there are ${names.slice(2).join(', ')}`)
   return code

@@ -4,11 +4,10 @@ import {
   type ScramMechanism,
   setScramPassword,
 } from '../../../broker-core/client/admin/scram-users.ts'
-import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import { notFound } from '../../base/failures.ts'
 import type { AccessUser } from '../../contract/views/access.ts'
-import { throwFirst } from './access-rules.ts'
+import { throwFirst, unlessUntold } from './access-rules.ts'
 
 const mechanisms: readonly ScramMechanism[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
 
@@ -20,10 +19,7 @@ export async function accessUsers(client: KafkaClient, options: RetryOptions): P
       mechanisms: credentials.map(({ mechanism }) => mechanism),
     }))
   } catch (error) {
-    const isSilent =
-      error instanceof KafkaClientError && ['UNSUPPORTED_VERSION', 'CLUSTER_AUTHORIZATION_FAILED'].includes(error.code)
-    if (isSilent) return null
-    throw error
+    return unlessUntold(error)
   }
 }
 

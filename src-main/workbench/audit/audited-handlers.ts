@@ -152,6 +152,11 @@ const auditedCalls: Targets = {
     ].join('; ') || undefined,
   'access.setPassword': input => `password of user ${input.user}`,
   'access.removeUser': input => `user ${input.user} deleted`,
+  'access.setQuota': ({ entity, limits }) =>
+    `quota of ${entity.map(({ name, type }) => `${type} ${name ?? '(default)'}`).join(', ')}${configs(Object.keys(limits))}`,
+  'access.createToken': input => `delegation token${input.owner === null ? '' : ` for ${input.owner}`}`,
+  'access.renewToken': input => `delegation token ${input.tokenId} renewed`,
+  'access.expireToken': input => `delegation token ${input.tokenId} deleted`,
   'records.produce': input => `one record to topic ${input.topic}`,
   'records.produceMany': input =>
     `${input.count ?? (input.file === null ? 'one' : 'all')} records ${input.file === null ? '' : `of ${input.file} `}to topic ${input.topic}`,

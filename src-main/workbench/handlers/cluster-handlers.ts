@@ -7,6 +7,8 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import { inOneThenSingly } from '../../base/watch.ts'
 import { clusterFeatures } from '../cluster/features.ts'
 import { clusterOverview, healthOf } from '../cluster/overview.ts'
+import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
+import { securedTarget } from '../local/secured-clients.ts'
 import { clientSnippets } from '../snippets/client-snippets.ts'
 import { totalsOf } from '../sampling/cluster-sampler.ts'
 import { addPartitions, alterTopicConfig, createTopic, dropTopics, emptyTopic } from '../topics/change-topics.ts'
@@ -33,6 +35,7 @@ export interface ClusterSources {
   readonly monitors: ConnectionMonitors
   readonly throttles: ReplicationThrottles
   readonly nowMs: () => number
+  readonly host?: ClusterHost | undefined
 }
 
 /** Answers calls about clusters and topics with data from the Kafka protocol. */
@@ -46,7 +49,9 @@ export function clusterHandlers(sources: ClusterSources): ClusterHandlers {
     'cluster.features': ({ connection }, { signal }) =>
       clusterFeatures({ client: monitors.of(connection).client, nowMs, signal }),
     'cluster.snippets'({ connection }) {
-      const { bootstrap, security } = connections.get(connection)
+      const { bootstrap, kind, security } = connections.get(connection)
+      const shape = kind === 'local' ? sources.host?.shape : undefined
+      if (shape?.security?.isPlainClosed === true) return Promise.resolve(clientSnippets(securedTarget(shape)))
       return Promise.resolve(clientSnippets({ bootstrap: bootstrap.join(','), security }))
     },
     'cluster.status': ({ connection }, { signal }) =>

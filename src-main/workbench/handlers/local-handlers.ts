@@ -1,5 +1,5 @@
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import type { RetireProgress, LocalSecurity } from '../../contract/views/cluster.ts'
+import type { RetireProgress } from '../../contract/views/cluster.ts'
 import type { Clusters } from '../connections/clusters.ts'
 import { localConnection, type Connections } from '../connections/connections.ts'
 import { badInput, refused } from '../../base/failures.ts'
@@ -10,12 +10,7 @@ import { emptyBroker } from '../local/empty-broker.ts'
 import { retireBroker } from '../local/retire-broker.ts'
 import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
 import { watched } from '../../base/watch.ts'
-import { readFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { type ClusterShape, securedBootstrapOf } from '../../local-cluster/cluster-shape.ts'
-import { isHostName } from '../../local-cluster/security/host-name.ts'
-import { securedExample } from '../local/secured-example.ts'
-import { permissionsOf } from '../local/permissions.ts'
+import { type SecurityHandlers, securityHandlers } from './security-handlers.ts'
 
 export type LocalHandlers = SecurityHandlers &
   Pick<
@@ -36,6 +31,8 @@ export interface LocalSources {
   readonly throttles: ReplicationThrottles
   /** Deletes what is stored about the local cluster outside of its own files. */
   readonly forgetCluster: () => Promise<void>
+  /** Replaces the clients of the local cluster, because they have to sign in differently. */
+  readonly reconnect: () => Promise<void>
 }
 
 /** Handlers that add, empty and remove brokers of the local cluster. */
@@ -49,7 +46,7 @@ export function localHandlers(sources: LocalSources): LocalHandlers {
   const client = () => clusters.client(localConnection)
   const once = oneAtATime()
   return {
-    ...securityHandlers(host, once, () => sources.host),
+    ...securityHandlers({ host, once, known: sources.host, reconnect: sources.reconnect }),
     'local.dataSize': (_input, { signal }) =>
       sources.host === undefined ? Promise.resolve(null) : dataDirectorySize(sources.host.shape.dataDirectory, signal),
     async 'local.addBroker'({ brokerId }) {
@@ -123,49 +120,4 @@ async function* progressOf(
   } finally {
     await worked.catch(() => undefined)
   }
-}
-
-type SecurityHandlers = Pick<
-  Handlers,
-  'local.security' | 'local.secure' | 'local.clientSettings' | 'local.permissions' | 'local.learnPermissions'
->
-
-/** Handlers for TLS, users and permissions of the local cluster. `host` throws if there is none. */
-function securityHandlers(
-  host: () => ClusterHost,
-  once: <T>(what: string, action: () => Promise<T>) => Promise<T>,
-  known: () => ClusterHost | undefined,
-): SecurityHandlers {
-  return {
-    'local.security': () => Promise.resolve(viewOf(known()?.shape)),
-    'local.secure': ({ names }) =>
-      once('the cluster is being secured', async () => {
-        const wrong = names.find(name => !isHostName(name))
-        if (wrong !== undefined) throw badInput(`${JSON.stringify(wrong)} is neither a host name nor an address`)
-        await host().secure(names)
-        return viewOf(host().shape) ?? notSecured()
-      }),
-    async 'local.clientSettings'({ client, user }) {
-      const { clientFolder } = host().shape.security ?? notSecured()
-      if (client !== 'java' && client !== 'librdkafka') return { text: securedExample(host().shape, client, user) }
-      const name = `${user === 'administrator' ? 'admin.' : ''}${client}.properties`
-      return { text: await readFile(join(clientFolder, name), 'utf8') }
-    },
-    'local.permissions': async () => permissionsOf(await host().permissions()),
-    'local.learnPermissions': async ({ principals }) => {
-      if (host().shape.security === undefined) notSecured()
-      return permissionsOf(await host().permissions(principals))
-    },
-  }
-}
-
-function notSecured(): never {
-  throw refused('the local cluster is not secured, so there are no users', 'Secure it first.')
-}
-
-function viewOf(shape: ClusterShape | undefined): LocalSecurity | null {
-  const bootstrap = shape && securedBootstrapOf(shape)
-  if (shape?.security === undefined || bootstrap === undefined) return null
-  const { administrator, application, clientFolder } = shape.security
-  return { bootstrap, clientFolder, application: application.name, administrator: administrator.name }
 }

@@ -1,8 +1,23 @@
 import { implies, operationName, resourceTypeName } from '../../../broker-core/broker/security/acl-index.ts'
+import type { ClientActivity } from '../../../broker-core/broker/security/client-activity.ts'
 import type { PermissionReport, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
-import type { LocalPermissions, PermissionView } from '../../contract/views/cluster.ts'
+import { operationNames, resourceNames } from '../../../broker-core/client/admin/acls.ts'
+import type { ClientView, LocalPermissions, MishapView, PermissionView } from '../../contract/views/cluster.ts'
+import type { ClusterSecurity } from '../../local-cluster/security/cluster-security.ts'
+import type { Mishap, Rehearsal } from '../../local-cluster/security/host-security.ts'
+import { plainListener } from '../../local-cluster/security/secured-properties.ts'
+import { codeOf } from '../access/access-rules.ts'
+import { administratorClientId } from './secured-clients.ts'
 
-export const permissionsOf = ({ isComplete, learning, refused, used }: PermissionReport): LocalPermissions => ({
+interface Around {
+  readonly security: Pick<ClusterSecurity, 'own'> | undefined
+  readonly rehearsal: Rehearsal | undefined
+}
+
+export const permissionsOf = (
+  { clients, isComplete, learning, refused, used }: PermissionReport,
+  { rehearsal, security }: Around,
+): LocalPermissions => ({
   ...{ learning, isComplete },
   used: used.map(viewOf),
   smallest: smallestSet(used).map(viewOf),
@@ -12,22 +27,50 @@ export const permissionsOf = ({ isComplete, learning, refused, used }: Permissio
       ...viewOf(rest),
       ...{ clientId, count, firstMs, host, isDenied, lastMs },
     })),
+  clients: clients.filter(it => it.user !== security?.own.name && it.clientId !== administratorClientId).map(clientOf),
+  rehearsal: rehearsal === undefined ? null : { ...rehearsal, mishap: mishapView(rehearsal.mishap) },
 })
 
-/** Leaves out what another permission for the same resource includes: who may write to a topic may also describe it. */
-const smallestSet = <T extends UsedPermission>(used: readonly T[]): readonly T[] =>
-  used.filter(
-    one =>
-      !used.some(
-        other =>
-          other.principal === one.principal &&
-          other.resourceType === one.resourceType &&
-          other.resource === one.resource &&
-          implies(other.operation, one.operation),
-      ),
+const topic = resourceNames.indexOf('TOPIC')
+const write = operationNames.indexOf('WRITE')
+const idempotentWrite = operationNames.indexOf('IDEMPOTENT_WRITE')
+
+/**
+ * Leaves out what another permission includes: who may write to a topic may also describe it, and may write without duplicates
+ * (KIP-679).
+ */
+function smallestSet<T extends UsedPermission>(used: readonly T[]): readonly T[] {
+  const keyOf = ({ principal, resource, resourceType }: T) => JSON.stringify([principal, resourceType, resource])
+  const operations = new Map<string, number[]>()
+  for (const one of used) operations.set(keyOf(one), [...(operations.get(keyOf(one)) ?? []), one.operation])
+  const writers = new Set(used.filter(it => it.resourceType === topic && it.operation === write).map(it => it.principal))
+  return used.filter(one =>
+    one.operation === idempotentWrite
+      ? !writers.has(one.principal)
+      : operations.get(keyOf(one))?.some(other => implies(other, one.operation)) !== true,
   )
+}
 
 const viewOf = ({ operation, principal, resource, resourceType }: UsedPermission): PermissionView => ({
   ...{ principal, resource },
   ...{ operation: operationName(operation), resourceType: resourceTypeName(resourceType) },
 })
+
+function clientOf({ refusal, ...client }: ClientActivity): ClientView {
+  if (refusal === null) return { ...client, refusal }
+  const { listener, reason, ...rest } = refusal
+  // There, the brokers' advice to sign in would not help.
+  const isShutOut = listener === plainListener && reason.includes('does not sign in')
+  return { ...client, refusal: { ...rest, reason: isShutOut ? 'it uses the plain address, which is closed' : reason } }
+}
+
+const mishapView = (mishap: Mishap): MishapView =>
+  mishap.kind === 'removed-permission' ? { ...mishap, permission: viewOf(mishap.permission) } : mishap
+
+/** Throws BAD_INPUT for names that Kafka does not have. */
+export function mishapOf(view: MishapView): Mishap {
+  if (view.kind !== 'removed-permission') return view
+  const operation = codeOf(operationNames, view.permission.operation, 'operation')
+  const resourceType = codeOf(resourceNames, view.permission.resourceType, 'kind of resource')
+  return { ...view, permission: { ...view.permission, operation, resourceType } }
+}

@@ -98,7 +98,7 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
   )
   const sentence = clusterSentence({ overview, local, rows, groups })
   const isStopped = local?.state === 'stopped'
-  const bootstrap = view.bootstrap.join(',')
+  const bootstrap = local?.onlySecured ?? view.bootstrap.join(',')
   if (rows.length === 0) return null
   return (
     <>

@@ -39,6 +39,7 @@ function fakeBroker(onEvent: Parameters<RunBroker>[1], onRecovery: Parameters<Ru
     kill: async () => end({ failure: undefined }),
     delayMs: () => Promise.resolve(1),
     permissions: () => Promise.resolve(undefined),
+    changeSecurity: () => Promise.resolve(),
     releaseLostClients: () => Promise.resolve([]),
     maintain: ({ topic }) => Promise.resolve({ ok: false, reason: `no replica of ${topic}` }),
   }

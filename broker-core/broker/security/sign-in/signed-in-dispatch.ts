@@ -31,6 +31,8 @@ interface SignInRules {
 }
 
 interface Session {
+  /** From the header of its last request before it was signed in. */
+  clientId: string
   mechanism: string | undefined
   exchange: ServerExchange | undefined
   /** SaslHandshake v0: the messages follow without headers (SEC-02). */
@@ -55,8 +57,8 @@ export function signedInDispatch(dispatch: Dispatch, rules: SignInRules): Dispat
   return {
     served: dispatch.served,
     handle(frame, caller) {
-      const session = sessions.get(caller) ?? newSession()
-      sessions.set(caller, session)
+      let session = sessions.get(caller)
+      if (session === undefined) sessions.set(caller, (session = newSession()))
       const step = new SignInStep(frame, caller as SignInCaller, session, rules)
       if (session.exchange !== undefined || session.user === undefined) return step.beforeSignIn(dispatch)
       const key = getInt16(frame, 0)
@@ -69,7 +71,7 @@ export function signedInDispatch(dispatch: Dispatch, rules: SignInRules): Dispat
 }
 
 const newSession = (): Session => ({
-  ...{ mechanism: undefined, exchange: undefined, isRaw: false, hasAskedVersions: false },
+  ...{ clientId: '', mechanism: undefined, exchange: undefined, isRaw: false, hasAskedVersions: false },
   ...{ user: undefined, signedInAtMs: 0, expiresAtMs: Number.POSITIVE_INFINITY },
 })
 
@@ -95,6 +97,7 @@ class SignInStep {
       )
     if (session.isRaw) return this.#authenticate(frame, answer => framed(answer))
     const key = frame.length < 8 ? -1 : getInt16(frame, 0)
+    session.clientId = clientIdIn(frame)
     if (session.exchange === undefined) {
       if (key === saslHandshake.key) return this.handshake()
       if (key !== apiVersions.key || session.hasAskedVersions) throw this.#illegal('SaslHandshake')
@@ -164,6 +167,7 @@ class SignInStep {
     session.signedInAtMs = clock.monotonicMs()
     session.expiresAtMs = session.signedInAtMs + lifetimeMs
     caller.signedIn(`User:${user.name}`, user.isByToken === true)
+    rules.events.signedIn({ client: caller.remoteAddress, clientId: session.clientId, user: user.name }, caller.isClosed)
     return Number.isFinite(lifetimeMs) ? Math.round(lifetimeMs) : 0
   }
 
@@ -190,7 +194,7 @@ class SignInStep {
 
   #report(mechanism: string, user: string, reason: string): void {
     const { listener, remoteAddress } = this.caller
-    this.rules.events.signInRefused({ client: remoteAddress, listener, mechanism, user, reason })
+    this.rules.events.signInRefused({ client: remoteAddress, clientId: this.session.clientId, listener, mechanism, user, reason })
   }
 
   #decoded<A extends Api>(api: A): { body: RequestOf<A>; correlationId: number; version: number } {
@@ -203,6 +207,13 @@ class SignInStep {
     }
     throw new ConnectionMustClose(`malformed ${api.name}`)
   }
+}
+
+/** WIRE-02: it follows key, version and correlation id, in every version. */
+function clientIdIn(frame: Uint8Array): string {
+  const at = 10
+  const length = frame.length < at ? 0 : getInt16(frame, at - 2)
+  return length <= 0 ? '' : new TextDecoder().decode(frame.subarray(at, at + length))
 }
 
 function framed(answer: Uint8Array): Reply {

@@ -15,12 +15,9 @@ export const securityDisabled = {
 }
 
 /** DescribeAcls v1-3, SEC-15: the entries by resource. */
-export function describeAclsHandler(deps: {
-  readonly hasAuthorizer: boolean
-  image(): MetadataImage
-}): Handler<typeof describeAcls> {
+export function describeAclsHandler(deps: { hasAuthorizer(): boolean; image(): MetadataImage }): Handler<typeof describeAcls> {
   return handler(describeAcls, filter => {
-    if (!deps.hasAuthorizer)
+    if (!deps.hasAuthorizer())
       return { throttleTimeMs: 0, ...securityDisabled, errorMessage: 'No Authorizer is configured on the broker', resources: [] }
     const problem = filterProblem(filter)
     if (problem !== undefined)

@@ -7,14 +7,14 @@ import { handler, type Handler, type RequestContext } from '../handler.ts'
 
 /** How a broker treats delegation tokens. Undefined keys mean that there are none (`delegation.token.secret.key`). */
 export interface TokenGate {
-  readonly isEnabled: boolean
+  isEnabled(): boolean
   /** Tokens are only given on listeners that know their users, and not to users who signed in with one. */
   mayAsk(context: RequestContext): boolean
 }
 
 /** The error for a request about tokens; undefined when it may be answered. */
 export function tokenError(gate: TokenGate, context: RequestContext): number | undefined {
-  if (!gate.isEnabled) return errorCode('DELEGATION_TOKEN_AUTH_DISABLED')
+  if (!gate.isEnabled()) return errorCode('DELEGATION_TOKEN_AUTH_DISABLED')
   return gate.mayAsk(context) ? undefined : errorCode('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED')
 }
 

@@ -27,12 +27,19 @@ export function tlsServer(
       rejectUnauthorized: false,
     }),
   )
-  server.on('tlsClientError', (error, socket) => options.refused(addressOf(socket), sentenceOf(error)))
+  // A socket remembers its peer only if it was asked while connected.
+  server.on('connection', (socket: net.Socket) => void socket.remoteAddress)
+  server.on('tlsClientError', (error, socket) => {
+    const below = tcpSocketOf(socket)
+    options.refused(addressOf(below), sentenceOf(error), below.bytesRead === 0)
+    // After a timeout, Node leaves it open.
+    socket.destroy()
+  })
   server.on('secureConnection', socket => {
     const problem = certificateProblem(socket, options.clientCertificates)
     if (problem === undefined) return onSocket(socket)
     socket.on('error', () => {})
-    options.refused(addressOf(socket), problem)
+    options.refused(addressOf(socket), problem, false)
     socket.destroy()
   })
   return { server, renew: identity => usable(() => server.setSecureContext(contextOptions(options, identity))) }
@@ -74,7 +81,10 @@ function usable<T>(use: () => T): T {
   }
 }
 
-const addressOf = (socket: tls.TLSSocket): string => `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`
+/** Node has no public way from a TLS socket to the one below it. */
+const tcpSocketOf = (socket: tls.TLSSocket): net.Socket => (socket as { _parent?: net.Socket })._parent ?? socket
+
+const addressOf = (socket: net.Socket): string => `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`
 
 function certificateProblem(socket: tls.TLSSocket, wanted: ListenerTls['clientCertificates']): string | undefined {
   if (wanted === 'none' || socket.authorized) return undefined

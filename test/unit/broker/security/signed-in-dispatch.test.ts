@@ -40,7 +40,7 @@ function connection(reauthMs = 0) {
         },
       },
     },
-    events: { signInRefused: ({ reason }) => reports.push(reason), operationRefused: () => undefined },
+    events: { signInRefused: ({ reason }) => reports.push(reason), operationRefused() {}, signedIn() {} },
   })
   const caller = {
     ...{ connectionId: 1, listener: 'L', remoteAddress: '10.0.0.1:5', isClosed: () => false },

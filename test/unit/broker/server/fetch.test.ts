@@ -273,7 +273,7 @@ describe('Fetch', () => {
     const { ask, commit, world } = ground()
     write(world.replica, 'a')
     commit()
-    const answer = describeAclsHandler({ hasAuthorizer: false, image: () => imageOf([]) }).handle(
+    const answer = describeAclsHandler({ hasAuthorizer: () => false, image: () => imageOf([]) }).handle(
       describeAcls.request.zero,
       contextOf(3),
     ) as ResponseOf<typeof describeAcls>

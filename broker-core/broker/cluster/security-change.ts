@@ -1,0 +1,66 @@
+import type { Env } from '../../kafka/env/env.ts'
+import { brokerConfig, type BrokerConfig } from '../config/broker-config.ts'
+import { protocolOf } from '../config/security-protocol.ts'
+import type { BrokerSecurity, Pretence } from '../security/broker-security.ts'
+import type { Dispatch } from '../server/dispatch.ts'
+import type { ConnectionLimits } from '../server/quotas/connection-limits.ts'
+import { type ListenerPair, openNamed } from './listener-pair.ts'
+import type { MetadataNode } from './metadata-node.ts'
+
+/** Plain data, because it is sent to the broker's thread. */
+export interface SecurityChange {
+  /**
+   * All properties of the broker, of which only those about security may differ. They may add listeners at the end, switch the authorizer
+   * on, name other certificates, and let a listener ask for a sign-in or stop asking.
+   */
+  readonly properties: ReadonlyMap<string, string>
+  readonly pretence: Pretence
+  /** Forgets what clients were refused so far, to see what they do from now on. */
+  readonly watchesAnew?: boolean
+  /** Closes the connections of a listener, or those of one user, because certificates and passwords only matter to new ones. */
+  readonly disconnects?: { readonly listener: string; readonly principal: string | undefined } | undefined
+}
+
+interface ChangedParts {
+  readonly config: BrokerConfig
+  /** What `config.given` shows to all parts of the broker. */
+  readonly given: Map<string, string>
+  readonly security: BrokerSecurity
+  readonly env: Env
+  readonly listeners: ListenerPair
+  readonly node: MetadataNode
+  readonly clientDispatch: Dispatch
+  readonly clientLimits: (listener: string) => ConnectionLimits
+}
+
+/** Resolves when the controller knows all listeners. Rejects with ConfigError, or with an error that names a listener. */
+export async function changeSecurity(parts: ChangedParts, change: SecurityChange): Promise<void> {
+  const { clientDispatch, given, listeners, security } = parts
+  const next = brokerConfig(change.properties, () => undefined)
+  const open = [listeners.client, ...listeners.others]
+  const switched = open.filter(({ name }) => protocolOf(given, name) !== protocolOf(next.given, name))
+  given.clear()
+  for (const [name, value] of next.given) given.set(name, value)
+  await security.reload()
+  await security.renew(open)
+  security.pretend(change.pretence)
+  if (change.watchesAnew === true) security.events.clients.beginAgain()
+  for (const listener of switched) {
+    security.events.listenerChanged(listener.name)
+    listener.switchTo(security.dispatch(listener.name, clientDispatch))
+  }
+  const { listener: name, principal } = change.disconnects ?? {}
+  for (const connection of open.find(listener => listener.name === name)?.connections() ?? [])
+    if (principal === undefined || connection.principal === principal) connection.close()
+  await openAdded(parts, next)
+  await parts.node.announce(next)
+}
+
+async function openAdded({ clientDispatch, clientLimits, env, listeners, security }: ChangedParts, next: BrokerConfig) {
+  for (const { listener: wanted } of next.otherListeners.slice(listeners.others.length)) {
+    const dispatch = security.dispatch(wanted.name, clientDispatch)
+    const listener = await openNamed(next, wanted, security, env)
+    listeners.others.push(listener)
+    listener.serve(dispatch, clientLimits(wanted.name))
+  }
+}

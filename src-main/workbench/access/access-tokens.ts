@@ -1,0 +1,93 @@
+import { signalOf } from '../../../broker-core/client/admin/controller-call.ts'
+import { KafkaClientError, throwOnError } from '../../../broker-core/client/client-error.ts'
+import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
+import { createDelegationToken } from '../../../broker-core/kafka/protocol/messages/38-create-delegation-token.ts'
+import { renewDelegationToken } from '../../../broker-core/kafka/protocol/messages/39-renew-delegation-token.ts'
+import { expireDelegationToken } from '../../../broker-core/kafka/protocol/messages/40-expire-delegation-token.ts'
+import { describeDelegationToken } from '../../../broker-core/kafka/protocol/messages/41-describe-delegation-token.ts'
+import { notFound } from '../../base/failures.ts'
+import type { TokensView } from '../../contract/views/access.ts'
+
+const anyBroker = { to: 'any' } as const
+/** In these requests: the brokers' default, or for an expiry: at once. */
+const unspecified = -1
+
+const described = (client: KafkaClient, options: RetryOptions) =>
+  client.retry(async () => {
+    const reply = await client.send(describeDelegationToken, { owners: null }, anyBroker, signalOf(options))
+    throwOnError(reply.errorCode, { api: describeDelegationToken.name })
+    return reply.tokens
+  }, options)
+
+const nameOf = ({ principalName, principalType }: { principalType: string; principalName: string }): string =>
+  `${principalType}:${principalName}`
+
+const partsOf = (principal: string) => ({
+  principalType: principal.slice(0, principal.indexOf(':')),
+  principalName: principal.slice(principal.indexOf(':') + 1),
+})
+
+/** The tokens that the user of the client may see. Their secrets are left out. */
+export async function accessTokens(client: KafkaClient, options: RetryOptions): Promise<TokensView> {
+  try {
+    const tokens = (await described(client, options)).map(token => ({
+      ...{ tokenId: token.tokenId, owner: nameOf(token), renewers: token.renewers.map(nameOf) },
+      // Before Kafka 3.3, only the owner could ask for a token.
+      requester: token.tokenRequesterPrincipalName
+        ? `${token.tokenRequesterPrincipalType}:${token.tokenRequesterPrincipalName}`
+        : nameOf(token),
+      ...{ expiresMs: token.expiryTimestamp, endsMs: token.maxTimestamp },
+    }))
+    return { kind: 'listed', tokens }
+  } catch (error) {
+    const code = error instanceof KafkaClientError ? error.code : undefined
+    if (code === 'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED') return { kind: 'not-signed-in' }
+    if (code === 'DELEGATION_TOKEN_AUTH_DISABLED' || code === 'UNSUPPORTED_VERSION') return { kind: 'disabled' }
+    throw error
+  }
+}
+
+interface TokenWish {
+  readonly owner: string | null
+  readonly renewers: readonly string[]
+  readonly lifeMs: number | null
+}
+
+/** Returns the id of the token. It is not repeated after a broken connection, which could make two. */
+export async function createToken(
+  client: KafkaClient,
+  { lifeMs, owner, renewers }: TokenWish,
+  options: RetryOptions,
+): Promise<string> {
+  const { principalName = null, principalType = null } = owner === null ? {} : partsOf(owner)
+  const body = {
+    ...{ ownerPrincipalType: principalType, ownerPrincipalName: principalName },
+    ...{ renewers: renewers.map(partsOf), maxLifetimeMs: lifeMs ?? unspecified },
+  }
+  const reply = await client.send(createDelegationToken, body, anyBroker, signalOf(options))
+  throwOnError(reply.errorCode, { api: createDelegationToken.name })
+  return reply.tokenId
+}
+
+/** Brokers know a token by its secret, which the window never has. Throws NOT_FOUND. */
+export async function tokenSecret(client: KafkaClient, tokenId: string, options: RetryOptions): Promise<Uint8Array> {
+  const token = (await described(client, options)).find(it => it.tokenId === tokenId)
+  if (token === undefined) throw notFound(`there is no delegation token ${tokenId}`)
+  return token.hmac
+}
+
+export async function renewToken(
+  client: KafkaClient,
+  { periodMs, tokenId }: { readonly tokenId: string; readonly periodMs: number | null },
+  options: RetryOptions,
+): Promise<void> {
+  const body = { hmac: await tokenSecret(client, tokenId, options), renewPeriodMs: periodMs ?? unspecified }
+  const reply = await client.send(renewDelegationToken, body, anyBroker, signalOf(options))
+  throwOnError(reply.errorCode, { api: renewDelegationToken.name })
+}
+
+export async function expireToken(client: KafkaClient, tokenId: string, options: RetryOptions): Promise<void> {
+  const body = { hmac: await tokenSecret(client, tokenId, options), expiryTimePeriodMs: unspecified }
+  const reply = await client.send(expireDelegationToken, body, anyBroker, signalOf(options))
+  throwOnError(reply.errorCode, { api: expireDelegationToken.name })
+}
