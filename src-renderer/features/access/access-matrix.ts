@@ -1,32 +1,38 @@
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
+import type { LocalPermissions } from '../../../src-main/contract/views/cluster.ts'
+import { inShort, resourceName, type UserRules, userRules } from './user-rules.ts'
+
+/** One topic, or many that begin alike. */
+export interface TopicColumn {
+  readonly title: string
+  readonly topics: readonly string[]
+}
 
 /** What one user may do, or may not, in one column. */
 export interface Grant {
   readonly operation: string
   readonly isDenied: boolean
-  /** The names and prefixes that it is about: `orders`, `orders-*`, or `*`. */
+  /** The topics of the column that it is about. For other resources, the names in the rules: `billing`, `billing-*`, or `*`. */
   readonly resources: readonly string[]
+  /** How many of them the user has used; undefined where nobody knows. */
+  readonly usedCount: number | undefined
 }
 
-interface MatrixRow {
+export interface Cell {
+  readonly grants: readonly Grant[]
+  readonly refusals: number
+}
+
+export interface MatrixRow {
   readonly principal: string
-  /** One list for each column, then one for groups and one for other resources. */
-  readonly cells: readonly (readonly Grant[])[]
+  /** One for each column of topics. */
+  readonly topics: readonly Cell[]
+  readonly groups: Cell
+  readonly others: Cell
 }
 
-export interface AccessMatrix {
-  /** Those for topics; groups and other resources follow in the rows. */
-  readonly columns: readonly string[]
-  /** Columns stand for several topics, because there are too many. */
-  readonly isFolded: boolean
-  readonly rows: readonly MatrixRow[]
-}
-
-const topicColumnsMax = 6
+const columnsMax = 6
 const others = 'others'
-
-export const resourceName = ({ pattern, resource }: AccessRuleView): string =>
-  pattern === 'PREFIXED' ? `${resource}*` : resource
 
 /** `orders.eu.created` belongs to `orders.*`. */
 const familyOf = (name: string): string => {
@@ -34,45 +40,99 @@ const familyOf = (name: string): string => {
   return end < 1 ? name : `${name.slice(0, end + 1)}*`
 }
 
-/** The columns for topics: each name, or what names begin with if there are too many. The last one then has the rest. */
-function topicColumns(names: readonly string[]): { readonly columns: readonly string[]; columnOf(name: string): string } {
-  if (names.length <= topicColumnsMax) return { columns: names, columnOf: name => name }
-  const sizes = new Map<string, number>()
-  for (const name of names) sizes.set(familyOf(name), (sizes.get(familyOf(name)) ?? 0) + 1)
-  const ranked = [...sizes].toSorted(([a, one], [b, other]) => other - one || a.localeCompare(b)).map(([family]) => family)
-  if (ranked.length <= topicColumnsMax) return { columns: ranked, columnOf: familyOf }
-  const shown = ranked.slice(0, topicColumnsMax - 1)
-  return { columns: [...shown, others], columnOf: name => (shown.includes(familyOf(name)) ? familyOf(name) : others) }
+/** A column for each topic, or for what names begin with if there are too many. The last one then has the rest. */
+export function topicColumns(topics: readonly string[]): readonly TopicColumn[] {
+  if (topics.length <= columnsMax) return topics.map(title => ({ title, topics: [title] }))
+  const families = new Map<string, string[]>()
+  for (const name of topics) {
+    const family = families.get(familyOf(name)) ?? []
+    families.set(familyOf(name), family)
+    family.push(name)
+  }
+  const ranked = [...families]
+    .map(([family, names]) => ({ title: names.length === 1 ? (names[0] ?? family) : family, topics: names }))
+    .toSorted((a, b) => b.topics.length - a.topics.length || a.title.localeCompare(b.title))
+  if (ranked.length <= columnsMax) return ranked
+  return [...ranked.slice(0, columnsMax - 1), { title: others, topics: ranked.slice(columnsMax - 1).flatMap(it => it.topics) }]
 }
 
-/** Arranges rules as a table of users and resources. Users without any rule have a row too. */
-export function accessMatrix(rules: readonly AccessRuleView[], users: readonly string[]): AccessMatrix {
-  const names = [...new Set(topicsOf(rules).map(resourceName))].toSorted((a, b) => a.localeCompare(b))
-  const { columnOf, columns } = topicColumns(names)
-  const principals = [...new Set([...users.map(name => `User:${name}`), ...rules.map(({ principal }) => principal)])]
+/** Users, and whoever else a rule names. */
+export const principalsOf = (rules: readonly AccessRuleView[], users: readonly string[]): readonly string[] =>
+  [...new Set([...users.map(name => `User:${name}`), ...rules.map(({ principal }) => principal)])].toSorted((a, b) =>
+    a.localeCompare(b),
+  )
+
+/** What the local brokers have seen. */
+type Seen = Pick<LocalPermissions, 'used' | 'refused'>
+
+/** What one user may do after all rules, with what it has used and was refused. */
+export function matrixRow(
+  principal: string,
+  columns: readonly TopicColumn[],
+  rules: readonly AccessRuleView[],
+  seen: Seen | undefined,
+): MatrixRow {
+  const own = userRules(rules, principal)
+  const used = seen?.used.filter(it => it.principal === principal)
+  const refused = seen?.refused.filter(it => it.principal === principal) ?? []
+  const refusals = (isHere: (resourceType: string, name: string) => boolean) =>
+    refused.filter(it => isHere(it.resourceType, it.resource)).reduce((sum, { count }) => sum + count, 0)
+  const named = (isHere: (resourceType: string) => boolean): Cell => ({
+    grants: namedGrants(
+      own.all.filter(rule => isHere(rule.resourceType)),
+      used,
+    ),
+    refusals: refusals(isHere),
+  })
   return {
-    columns,
-    isFolded: names.length > topicColumnsMax,
-    rows: principals
-      .toSorted((a, b) => a.localeCompare(b))
-      .map(principal => {
-        const own = rules.filter(rule => rule.principal === principal)
-        const inColumn = (column: string) => topicsOf(own).filter(rule => columnOf(resourceName(rule)) === column)
-        const groups = own.filter(({ resourceType }) => resourceType === 'GROUP')
-        const rest = own.filter(({ resourceType }) => resourceType !== 'GROUP' && resourceType !== 'TOPIC')
-        return { principal, cells: [...columns.map(inColumn), groups, rest].map(grantsOf) }
-      }),
+    principal,
+    topics: columns.map(({ topics }) => ({
+      grants: topicGrants(own, topics, used),
+      refusals: refusals((type, name) => type === 'TOPIC' && topics.includes(name)),
+    })),
+    groups: named(type => type === 'GROUP'),
+    others: named(type => type !== 'GROUP' && type !== 'TOPIC'),
   }
 }
 
-const topicsOf = (rules: readonly AccessRuleView[]) => rules.filter(({ resourceType }) => resourceType === 'TOPIC')
+type Used = Seen['used'] | undefined
 
-function grantsOf(rules: readonly AccessRuleView[]): readonly Grant[] {
+function topicGrants(rules: UserRules, topics: readonly string[], used: Used): readonly Grant[] {
+  const grants = new Map<string, { operation: string; isDenied: boolean; resources: string[] }>()
+  const add = (topic: string, operation: string, isDenied: boolean) => {
+    const grant = grants.get(`${isDenied} ${operation}`) ?? { operation, isDenied, resources: [] }
+    grants.set(`${isDenied} ${operation}`, grant)
+    grant.resources.push(topic)
+  }
+  for (const topic of topics) {
+    const { allowed, denied } = rules.verdict('TOPIC', topic)
+    // With an exception, "all" and "no write" say more than a list of the rest.
+    const granted =
+      allowed.length > 2 && inShort([...allowed, ...denied], 'TOPIC')[0] === 'ALL' ? [...allowed, ...denied] : allowed
+    for (const operation of inShort(granted, 'TOPIC')) add(topic, operation, false)
+    for (const operation of inShort(denied, 'TOPIC')) add(topic, operation, true)
+  }
+  return [...grants.values()].map(grant => {
+    const names = new Set(used?.filter(it => it.resourceType === 'TOPIC' && covers(grant, it.operation)).map(it => it.resource))
+    return { ...grant, usedCount: used && grant.resources.filter(name => names.has(name)).length }
+  })
+}
+
+const covers = ({ operation }: { readonly operation: string }, other: string): boolean =>
+  operation === 'ALL' || operation === other
+
+function namedGrants(rules: readonly AccessRuleView[], used: Used): readonly Grant[] {
   const grants = new Map<string, Grant>()
   for (const rule of rules) {
-    const key = `${rule.permission} ${rule.operation}`
-    const resources = new Set([...(grants.get(key)?.resources ?? []), resourceName(rule)])
-    grants.set(key, { operation: rule.operation, isDenied: rule.permission === 'DENY', resources: [...resources] })
+    const { operation, pattern, permission, resource, resourceType } = rule
+    const before = grants.get(`${permission} ${operation}`)
+    const matches = (name: string) => (pattern === 'PREFIXED' ? name.startsWith(resource) : resource === '*' || name === resource)
+    const isUsed = used?.some(it => it.resourceType === resourceType && covers(rule, it.operation) && matches(it.resource))
+    grants.set(`${permission} ${operation}`, {
+      ...{ operation, isDenied: permission === 'DENY' },
+      resources: [...new Set([...(before?.resources ?? []), resourceName(rule)])],
+      usedCount: used && (before?.usedCount ?? 0) + Number(isUsed),
+    })
   }
   return [...grants.values()]
 }

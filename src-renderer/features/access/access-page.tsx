@@ -1,158 +1,91 @@
-import { useState, useMemo } from 'react'
-import type { AccessView, AccessRuleView } from '../../../src-main/contract/views/access.ts'
+import { useMemo, useState } from 'react'
+import type { AccessView } from '../../../src-main/contract/views/access.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useConnection } from '../../common/connections.ts'
-import { Bar, Grow, Page, Title, Scroll } from '../../widgets/layout.tsx'
-import { Loaded, EmptyState } from '../../widgets/states.tsx'
-import { SubTabs } from '../../widgets/tabs.tsx'
+import { Page, Scroll, Title } from '../../widgets/layout.tsx'
+import { Loaded } from '../../widgets/states.tsx'
+import { SubTabs, type TabItem } from '../../widgets/tabs.tsx'
+import styles from './access.module.css'
 import { LearnLine } from './learn-line.tsx'
+import { MatrixView } from './matrix-view.tsx'
+import { QuotasView } from './quotas-view.tsx'
 import { Refusals } from './refusals.tsx'
+import { RehearsalBanner, RehearseView } from './rehearse-view.tsx'
 import { RulesView } from './rules-view.tsx'
 import { OpenCluster, SecuredLine } from './secured-line.tsx'
 import { texts } from './texts.ts'
-import { useAccessCluster } from './use-access.ts'
+import { TokensView } from './tokens-view.tsx'
+import { refreshMs, useAccessCluster } from './use-access.ts'
 import { UsersView } from './users-view.tsx'
-import { classes } from '../../widgets/classes.ts'
-import { accessMatrix, type Grant } from './access-matrix.ts'
-import styles from './access.module.css'
 
-const refreshMs = 5_000
-const refusalsRefreshMs = 2_000
+const seenRefreshMs = 1_000
 
 /** Who may do what in a cluster. */
 export function AccessPage({ connection }: { readonly connection: string }) {
-  const isLocal = useConnection(connection)?.kind === 'local'
   const state = useCall('access.read', { connection }, { refreshMs })
   return (
     <Page label={texts.page}>
-      <Loaded state={state}>
-        {({ rules, users }) =>
-          rules === null ? (
-            <OpenCluster isLocal={isLocal} onSecured={state.reload} />
-          ) : (
-            <RuledCluster {...{ connection, isLocal, rules, users }} reload={state.reload} />
-          )
-        }
-      </Loaded>
+      <Loaded state={state}>{access => <Views {...{ access, connection }} reloadAccess={state.reload} />}</Loaded>
     </Page>
   )
 }
 
-interface RuledProps {
+type View = 'matrix' | 'users' | 'rules' | 'quotas' | 'tokens' | 'rehearse'
+
+const tabsOf = ({ rules, users }: AccessView, canRehearse: boolean): readonly TabItem<View>[] => [
+  { value: 'matrix', label: texts.views.matrix },
+  { value: 'users', label: texts.views.users, ...(users === null ? {} : { count: users.length }) },
+  ...(rules === null ? [] : [{ value: 'rules', label: texts.views.rules, count: rules.length } as const]),
+  { value: 'quotas', label: texts.views.quotas },
+  { value: 'tokens', label: texts.views.tokens },
+  ...(canRehearse ? [{ value: 'rehearse', label: texts.views.rehearse } as const] : []),
+]
+
+interface ViewsProps {
   readonly connection: string
-  readonly isLocal: boolean
-  readonly rules: NonNullable<AccessView['rules']>
-  readonly users: AccessView['users']
-  readonly reload: () => Promise<void>
+  readonly access: AccessView
+  readonly reloadAccess: () => Promise<void>
 }
 
-type View = 'matrix' | 'rules' | 'users'
-
-function RuledCluster({ connection, isLocal, reload, rules, users }: RuledProps) {
+function Views({ access, connection, reloadAccess }: ViewsProps) {
+  const { rules, topics, users } = access
   const [view, setView] = useState<View>('matrix')
-  const cluster = useAccessCluster(connection, reload)
-  const security = useCall('local.security', isLocal ? {} : null).data
-  const permissions = useCall('local.permissions', isLocal ? {} : null, { refreshMs: refusalsRefreshMs })
-  const names = users?.map(({ name }) => name) ?? []
+  const isLocal = useConnection(connection)?.kind === 'local'
+  const secured = useCall('local.security', isLocal ? {} : null, { refreshMs })
+  const permissions = useCall('local.permissions', isLocal && rules !== null ? {} : null, { refreshMs: seenRefreshMs })
+  const [security, seen] = [secured.data ?? undefined, permissions.data]
+  const reload = async () => void (await Promise.all([reloadAccess(), secured.reload(), permissions.reload()]))
+  const cluster = useAccessCluster(connection, security, reload)
+  const names = useMemo(() => users?.map(({ name }) => name) ?? [], [users])
+  const running = seen?.rehearsal?.untilMs === null && view !== 'rehearse' ? seen.rehearsal.mishap : undefined
   return (
     <>
-      <Bar>
+      <div className={styles.head}>
         <Title>{texts.page}</Title>
-        <Grow />
-        <SubTabs
-          label={texts.views.label}
-          tabs={[
-            { value: 'matrix', label: texts.views.matrix },
-            { value: 'rules', label: texts.views.rules, count: rules.length },
-            { value: 'users', label: texts.views.users, ...(users === null ? {} : { count: users.length }) },
-          ]}
-          value={view}
-          onChange={setView}
-        />
-      </Bar>
-      {security && <SecuredLine security={security} />}
-      {permissions.data !== undefined && <Refusals cluster={cluster} refused={permissions.data.refused} />}
-      {view === 'matrix' && <MatrixView rules={rules} users={names} administrator={security?.administrator} />}
-      {view === 'rules' && <RulesView cluster={cluster} rules={rules} />}
+        <span className="muted grow">{rules !== null && texts.summary(users?.length, topics.length)}</span>
+        <SubTabs label={texts.views.label} tabs={tabsOf(access, security !== undefined)} value={view} onChange={setView} />
+      </div>
+      {running !== undefined && <RehearsalBanner mishap={running} reload={permissions.reload} />}
+      {view === 'matrix' && rules === null && <OpenCluster isLocal={isLocal} onSecured={reload} />}
+      {view === 'matrix' && rules !== null && (
+        <Scroll>
+          {seen !== undefined && <Refusals {...{ cluster, seen }} />}
+          <MatrixView {...{ rules, seen, topics }} users={names} administrator={security?.administrator} />
+          {security !== undefined && <SecuredLine security={security} reload={reload} />}
+        </Scroll>
+      )}
       {view === 'users' && <UsersView cluster={cluster} users={users} />}
-      {permissions.data !== undefined && (
-        <LearnLine {...{ cluster, rules }} permissions={permissions.data} reload={permissions.reload} users={users ?? []} />
+      {view === 'rules' && rules !== null && <RulesView cluster={cluster} rules={rules} />}
+      {view === 'quotas' && <QuotasView cluster={cluster} />}
+      {view === 'tokens' && <TokensView cluster={cluster} />}
+      {view === 'rehearse' && security !== undefined && seen !== undefined && (
+        <Scroll>
+          <RehearseView {...{ security, seen }} users={names} reload={permissions.reload} />
+        </Scroll>
+      )}
+      {seen !== undefined && rules !== null && (view === 'matrix' || view === 'rules') && (
+        <LearnLine {...{ cluster, rules }} permissions={seen} reload={permissions.reload} users={users ?? []} />
       )}
     </>
   )
 }
-
-const words = texts.matrix
-
-interface MatrixProps {
-  readonly rules: readonly AccessRuleView[]
-  readonly users: readonly string[]
-  /** The user who may do everything without a rule, if known. */
-  readonly administrator: string | undefined
-}
-
-/** A table of users and topics. */
-function MatrixView({ administrator, rules, users }: MatrixProps) {
-  const { columns, isFolded, rows } = useMemo(() => accessMatrix(rules, users), [rules, users])
-  if (rows.length === 0) return <EmptyState title={words.noRules}>{words.noRulesHint}</EmptyState>
-  return (
-    <Scroll>
-      <div className={styles.frame}>
-        <table className={styles.matrix} aria-label={texts.views.matrix}>
-          <thead>
-            <tr>
-              {[words.user, ...columns, words.groups, words.others].map((title, index) => (
-                // oxlint-disable-next-line react/no-array-index-key -- a topic may have the name of another column
-                <th key={`${index} ${title}`} scope="col">
-                  {title}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map(({ cells, principal }) => (
-              <tr key={principal}>
-                <th scope="row" title={principal}>
-                  {texts.nameOf(principal)}
-                  {principal === `User:${administrator}` && <div className="muted">{words.all}</div>}
-                  {principal !== `User:${administrator}` && cells.every(({ length }) => length === 0) && (
-                    <div className="muted">{words.none}</div>
-                  )}
-                </th>
-                {cells.map((grants, index) => (
-                  // oxlint-disable-next-line react/no-array-index-key -- cells never move
-                  <td key={index}>
-                    <Grants grants={grants} isNamed={index >= columns.length} isCounted={isFolded} />
-                  </td>
-                ))}
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
-    </Scroll>
-  )
-}
-
-interface GrantsProps {
-  readonly grants: readonly Grant[]
-  /** The column does not say which resource it is about. */
-  readonly isNamed: boolean
-  readonly isCounted: boolean
-}
-
-const namesShown = 3
-
-const Grants = ({ grants, isCounted, isNamed }: GrantsProps) => (
-  <div className={styles.grants}>
-    {grants.map(({ isDenied, operation, resources }) => {
-      const name = isDenied ? words.deny(texts.operation(operation)) : texts.operation(operation)
-      const named = resources.length > namesShown ? words.count(name, resources.length) : `${name} ${resources.join(', ')}`
-      return (
-        <span key={name} className={classes(styles.grant, isDenied && styles.denied)} title={`${name}: ${resources.join(', ')}`}>
-          {isNamed ? named : isCounted ? words.count(name, resources.length) : name}
-        </span>
-      )
-    })}
-  </div>
-)

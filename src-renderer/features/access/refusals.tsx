@@ -1,43 +1,54 @@
 import { useState } from 'react'
-import type { RefusalView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClientView, LocalPermissions, RefusalView } from '../../../src-main/contract/views/cluster.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
-import { FailureText } from '../../widgets/states.tsx'
+import { FailureText, useNow } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { formatTime } from '../../widgets/time.ts'
 import styles from './access.module.css'
+import { isShutOut, storyOf } from './client-story.ts'
 import { aclCommands, ruleFor } from './rule-text.ts'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
 
 const words = texts.refusals
-const shownMax = 3
 
 const keyOf = ({ host, operation, principal, resource, resourceType }: RefusalView): string =>
   JSON.stringify([principal, operation, resourceType, resource, host])
 
-interface RefusalsProps {
-  readonly cluster: AccessCluster
-  readonly refused: readonly RefusalView[]
-}
+const clientKey = ({ clientId, host, refusal, user }: ClientView): string =>
+  JSON.stringify([host, clientId, user, refusal?.reason])
 
-/** What users were refused and still may not do, with the rule that would allow it. */
-export function Refusals({ cluster, refused }: RefusalsProps) {
-  /** A refusal comes back when it is repeated. */
-  const [ignored, setIgnored] = useState<Readonly<Record<string, number>>>({})
-  const shown = refused.filter(one => one.count > (ignored[keyOf(one)] ?? 0))
-  if (shown.length === 0) return null
+const signInsMax = 3
+
+/** What users were refused and still may not do, with the rule that would allow it, and who could not sign in. */
+export function Refusals({ cluster, seen }: { readonly cluster: AccessCluster; readonly seen: LocalPermissions }) {
+  const [ignored, setIgnored] = useState<ReadonlySet<string>>(new Set())
+  const ignore = (key: string) => setIgnored(new Set([...ignored, key]))
+  const nowMs = useNow(1_000)
+  // The oldest, so that the card stays the same while clients try again.
+  const [first, ...rest] = seen.refused.filter(one => !ignored.has(keyOf(one))).toSorted((a, b) => a.firstMs - b.firstMs)
+  const shutOut = seen.clients.filter(one => isShutOut(one, nowMs) && !ignored.has(clientKey(one)))
+  const hidden = rest.length + Math.max(0, shutOut.length - signInsMax)
+  if (first === undefined && shutOut.length === 0) return null
   return (
     <section className={styles.refusals} aria-label={words.label}>
-      {shown.slice(0, shownMax).map(one => (
-        <Refusal
-          key={keyOf(one)}
-          {...{ cluster, one }}
-          onIgnore={() => setIgnored(before => ({ ...before, [keyOf(one)]: one.count }))}
-        />
-      ))}
-      {shown.length > shownMax && <p className="muted">{words.more(shown.length - shownMax)}</p>}
+      {first !== undefined && <Refusal key={keyOf(first)} cluster={cluster} one={first} onIgnore={() => ignore(keyOf(first))} />}
+      {shutOut
+        .toSorted((a, b) => (a.refusal?.firstMs ?? 0) - (b.refusal?.firstMs ?? 0))
+        .slice(0, signInsMax)
+        .map(client => (
+          <div key={clientKey(client)} className={styles.shutOut}>
+            <p className="grow">
+              <b>{words.shutOut(client)}</b> {storyOf(client, null, nowMs).text}
+            </p>
+            <Button tone="quiet" onClick={() => ignore(clientKey(client))}>
+              {words.ignore}
+            </Button>
+          </div>
+        ))}
+      {hidden > 0 && <p className="muted">{words.more(hidden)}</p>}
     </section>
   )
 }
@@ -81,6 +92,7 @@ function Refusal({ cluster, one, onIgnore }: RefusalProps) {
       <div className={styles.proposal}>
         <b>{one.isDenied ? words.denied : words.proposal}</b>
         {!one.isDenied && <pre>{aclCommands([rule], cluster.server)}</pre>}
+        {!one.isDenied && <p className="muted">{words.nothingElse}</p>}
       </div>
     </div>
   )

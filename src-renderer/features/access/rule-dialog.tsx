@@ -8,21 +8,15 @@ import { FailureText } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './access.module.css'
+import { Preview } from './preview.tsx'
 import { aclCommands, ruleKey } from './rule-text.ts'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
+import { operationsOf } from './user-rules.ts'
 
 const words = texts.rules
 
-/** What can be allowed on each kind of resource. */
-const operations: Readonly<Record<string, readonly string[]>> = {
-  TOPIC: ['READ', 'WRITE', 'DESCRIBE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'ALL'],
-  GROUP: ['READ', 'DESCRIBE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'ALL'],
-  TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE', 'TWO_PHASE_COMMIT', 'ALL'],
-  CLUSTER: [...['DESCRIBE', 'CREATE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE', 'CLUSTER_ACTION'], 'ALL'],
-  DELEGATION_TOKEN: ['DESCRIBE', 'ALL'],
-  USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS', 'ALL'],
-}
+const operations = Object.fromEntries(Object.entries(operationsOf).map(([type, names]) => [type, [...names, 'ALL']]))
 const theCluster = 'kafka-cluster'
 
 const empty: AccessRuleView = {
@@ -57,20 +51,17 @@ export function RuleDialog({ cluster, onClose, rule }: RuleDialogProps) {
       note={save.failure !== undefined && <FailureText failure={save.failure} />}
       actions={
         <Button tone="primary" submits disabled={!isComplete || save.isRunning}>
-          {words.save}
+          {texts.save}
         </Button>
       }
     >
       <RuleFields draft={draft} onChange={patch => setDraft(before => fitting({ ...before, ...patch }))} />
-      <div>
-        <b>{words.preview}</b>
-        <pre className={styles.code}>
-          {[
-            aclCommands([draft], cluster.server),
-            ...(rule === undefined ? [] : [aclCommands([rule], cluster.server, '--remove')]),
-          ].join('\n')}
-        </pre>
-      </div>
+      <Preview
+        commands={[
+          aclCommands([draft], cluster.server),
+          ...(rule === undefined ? [] : [aclCommands([rule], cluster.server, '--remove')]),
+        ]}
+      />
     </Dialog>
   )
 }

@@ -6,12 +6,12 @@ import { EmptyState } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/toasts.ts'
-import { resourceName } from './access-matrix.ts'
-import styles from './access.module.css'
+import { Preview } from './preview.tsx'
 import { RuleDialog } from './rule-dialog.tsx'
 import { aclCommands, ruleKey } from './rule-text.ts'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
+import { resourceName } from './user-rules.ts'
 
 const words = texts.rules
 
@@ -44,8 +44,8 @@ export function RulesView({ cluster, rules }: { readonly cluster: AccessCluster;
         initialSorting={{ column: 'principal', descending: false }}
         onOpen={rule => cluster.readOnly === undefined && setOpen({ kind: 'change', rule })}
         rowMenu={rule => [
-          { label: words.change, disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'change', rule }) },
-          { label: words.remove, tone: 'danger', disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'remove', rule }) },
+          { label: texts.change, disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'change', rule }) },
+          { label: texts.remove, tone: 'danger', disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'remove', rule }) },
         ]}
         tools={
           <Button disabledReason={cluster.readOnly} onClick={() => setOpen({ kind: 'change', rule: undefined })}>
@@ -67,7 +67,7 @@ export function RulesView({ cluster, rules }: { readonly cluster: AccessCluster;
           }}
         >
           <p>{words.removeHint}</p>
-          <pre className={styles.code}>{aclCommands([open.rule], cluster.server, '--remove')}</pre>
+          <Preview commands={[aclCommands([open.rule], cluster.server, '--remove')]} />
         </ConfirmDialog>
       )}
     </>

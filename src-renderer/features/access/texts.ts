@@ -1,3 +1,5 @@
+import type { AccessRuleView, QuotaView } from '../../../src-main/contract/views/access.ts'
+import type { ClientView, PermissionView } from '../../../src-main/contract/views/cluster.ts'
 import { formatCount, plural } from '../../widgets/format.ts'
 
 const nameOf = (principal: string): string =>
@@ -15,12 +17,17 @@ const resources: Readonly<Record<string, string>> = {
 /** `DESCRIBE_CONFIGS` is shown as `describe configs`. */
 const operation = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
 
+const entityNames = { user: 'user', 'client-id': 'client ID', ip: 'address' }
+
 /** All texts about users and rules. */
 export const texts = {
   page: 'Access',
   nameOf,
   operation,
   resource: (type: string): string => resources[type] ?? type.toLowerCase(),
+  summary: (users: number | undefined, topics: number) =>
+    [...(users === undefined ? [] : [plural(users, 'user')]), plural(topics, 'topic')].join(', '),
+  ...{ save: 'Save', change: 'Change…', remove: 'Delete…', preview: 'The same as a command' },
 
   open: {
     title: 'Everybody may do everything here',
@@ -29,7 +36,7 @@ export const texts = {
     foreign:
       'This cluster has no authorizer, so there are no rules. Its brokers need the property authorizer.class.name for that.',
     secure: 'Secure this cluster',
-    securing: 'Securing… The brokers restart one after the other',
+    securing: 'Securing…',
     done: 'The cluster is secured',
   },
 
@@ -41,7 +48,17 @@ export const texts = {
     folder: 'Files',
     copyFolder: 'Copy the path of the folder',
     folderCopied: 'Path copied',
-    folderHint: 'certificates and settings for clients',
+    names: 'Certificate for',
+    addName: 'Add name…',
+    nameTitle: 'Add a name to the certificate',
+    name: 'Host name or address',
+    nameHint: 'By which clients reach the brokers, such as host.docker.internal.',
+    nameAction: 'Add name',
+    plain: 'Plain listener',
+    plainOpen: 'Open: whoever uses it may do everything.',
+    plainClosed: 'Closed: applications have to sign in at the address above.',
+    closePlain: 'Close the plain listener',
+    openPlain: 'Open the plain listener',
     settings: 'Copy settings for',
     hint: (user: string) => `They are ready to use and contain the password of ${user}.`,
     copied: (client: string) => `Settings for ${client} copied, with the password`,
@@ -51,7 +68,15 @@ export const texts = {
     },
   },
 
-  views: { label: 'Views of access', matrix: 'Who may do what', rules: 'ACLs', users: 'Users' },
+  views: {
+    label: 'Views of access',
+    matrix: 'Who may do what',
+    rules: 'ACLs',
+    users: 'Users',
+    quotas: 'Quotas',
+    tokens: 'Tokens',
+    rehearse: 'Rehearse',
+  },
 
   refusals: {
     label: 'Refusals',
@@ -60,6 +85,9 @@ export const texts = {
     detail: (count: number, since: string, client: string) => `Refused ${plural(count, 'time')} since ${since}: ${client}.`,
     client: (id: string, host: string) => (id === '' ? `a client at ${host}` : `client ${id} at ${host}`),
     proposal: 'The smallest rule that is enough',
+    nothingElse: 'It gives nothing else. You can undo it.',
+    shutOut: ({ clientId, host, user }: ClientView) =>
+      `${clientId === '' ? 'A client' : `Client ${clientId}`} at ${host} cannot ${user === '' ? 'connect' : `sign in as ${user}`}.`,
     denied: 'A rule forbids this. Delete that rule to allow it.',
     allow: 'Allow this',
     ignore: 'Ignore',
@@ -72,26 +100,47 @@ export const texts = {
     user: 'User',
     groups: 'Groups',
     others: 'Other',
-    all: 'may do everything',
-    none: 'no rules',
+    all: 'all',
+    superUser: 'super user',
+    search: 'Find a user or topic',
+    topics: (count: number) => plural(count, 'topic'),
+    connections: (count: number) => plural(count, 'connection'),
+    more: (count: number) => plural(count, 'more user'),
+    refused: (count: number) => `refused ${formatCount(count)}×`,
+    share: (name: string, count: number, of: number) => `${name} ${formatCount(count)} of ${formatCount(of)}`,
+    tooltip: (name: string, list: string, used: number | undefined) =>
+      `${name}: ${list}${used === undefined ? '' : ` (${formatCount(used)} used)`}`,
+    used: 'used',
+    unused: 'not used',
+    unusedSince: 'allowed, but not used since the brokers started',
     deny: (name: string) => `no ${name}`,
     count: (name: string, count: number) => `${name} ${formatCount(count)}`,
     noRules: 'No rules yet',
     noRulesHint: 'Without a rule, only super users may do anything.',
   },
 
+  user: {
+    title: (principal: string) => `What may ${nameOf(principal)} do?`,
+    superUser: 'Everything. It is a super user, so no rule applies to it.',
+    search: 'Resource',
+    searchHint: 'Type any name to ask about it, also one that does not exist yet.',
+    nothing: 'No rule allows it anything.',
+    table: 'Permissions by resource',
+    ...{ resource: 'Resource', may: 'May', because: 'Because of', none: 'nothing', noRule: 'no rule' },
+    rule: (rule: AccessRuleView, name: string) =>
+      `${rule.permission === 'DENY' ? 'Deny' : 'Allow'} ${operation(rule.operation)} on ${name}${rule.principal === 'User:*' ? ' for everybody' : ''}${rule.host === '*' ? '' : `, only from ${rule.host}`}`,
+    more: (count: number) => `${plural(count, 'more resource')}: type a part of the name.`,
+  },
+
   rules: {
     noun: 'ACL',
     ...{ principal: 'Principal', permission: 'Permission', operation: 'Operation', type: 'Kind', resource: 'Name', host: 'From' },
     add: 'Add ACL',
-    change: 'Change…',
-    remove: 'Delete…',
     removeTitle: 'Delete this ACL?',
     removeAction: 'Delete ACL',
     removed: 'ACL deleted',
     removeHint: 'Applications that need it are refused at once.',
     changeTitle: 'Change ACL',
-    save: 'Save',
     saved: 'ACL saved',
     allow: 'Allow',
     deny: 'Deny',
@@ -101,7 +150,6 @@ export const texts = {
     principalHint: 'Such as User:billing. User:* is everybody.',
     hostHint: 'An address. * is everywhere.',
     resourceHint: '* stands for all names.',
-    preview: 'The same as a command',
   },
 
   users: {
@@ -113,15 +161,119 @@ export const texts = {
     noneHint: 'Users may also sign in with certificates or tokens; these are not listed.',
     add: 'Add user',
     password: 'Password',
-    passwordHint: 'For SCRAM-SHA-256 and SCRAM-SHA-512. It is not stored here.',
+    passwordHint: 'For SCRAM-SHA-256 and SCRAM-SHA-512.',
     changePassword: 'Change password…',
     changeTitle: (name: string) => `New password for ${name}`,
     saved: (name: string) => `${name} can sign in`,
-    remove: 'Delete…',
     removeTitle: (name: string) => `Delete ${name}?`,
     removeAction: (name: string) => `Delete ${name}`,
     removeHint: 'It can no longer sign in. ACLs about it stay.',
     removed: (name: string) => `${name} deleted`,
+  },
+
+  quotas: {
+    noun: 'quota',
+    entity: 'For',
+    whom: (entity: QuotaView['entity']) =>
+      entity
+        .map(({ name, type }) => (name === null ? `each other ${entityNames[type]}` : `${entityNames[type]} ${name}`))
+        .join(' with '),
+    scopes: { user: 'For a user', 'client-id': 'For a client ID', both: 'For a user with a client ID', ip: 'For an address' },
+    names: { user: 'User', 'client-id': 'Client ID', ip: 'Address' },
+    nameHint: 'Empty: each one without a quota of its own.',
+    limits: {
+      producer_byte_rate: { title: 'Produce', unit: '/s', hint: 'Bytes per second and broker, such as 1 MB.' },
+      consumer_byte_rate: { title: 'Consume', unit: '/s', hint: 'Bytes per second and broker, such as 1 MB.' },
+      request_percentage: { title: 'Broker time', unit: ' %', hint: 'Percent of one thread, such as 50.' },
+      controller_mutation_rate: { title: 'Partitions', unit: '/s', hint: 'Created or deleted per second, such as 10.' },
+      connection_creation_rate: { title: 'Connections', unit: '/s', hint: 'New ones per second, such as 100.' },
+    },
+    unlimited: 'no limit',
+    wrong: (hint: string) => `Enter a number above 0. ${hint}`,
+    unknown: 'The cluster does not say which quotas it has',
+    none: 'No quotas',
+    noneHint: 'A quota slows down a client that writes, reads or asks too much.',
+    add: 'Add quota',
+    changeTitle: (whom: string) => `Quota for ${whom}`,
+    saved: 'Quota saved',
+    removeTitle: 'Delete this quota?',
+    removeAction: 'Delete quota',
+    removeHint: (whom: string) => `The limits for ${whom} end at once. A more general quota may apply then.`,
+    removed: 'Quota deleted',
+  },
+
+  tokens: {
+    noun: 'token',
+    table: 'Delegation tokens',
+    ...{
+      id: 'Token ID',
+      owner: 'Owner',
+      requester: 'Requested by',
+      renewers: 'Renewers',
+      expires: 'Expires',
+      ends: 'Renewable until',
+    },
+    missing: 'Delegation tokens are not available here',
+    why: {
+      disabled: 'The brokers need the property delegation.token.secret.key for them. A local cluster gets it when you secure it.',
+      'not-signed-in': 'Brokers only tell a user who signs in with a password or a certificate, and this connection does not.',
+    },
+    none: 'No delegation tokens',
+    noneHint: 'With a token, a job signs in as its owner for a while, without knowing the password.',
+    add: 'Add token',
+    addAction: 'Create token',
+    ownerHint: 'The user whose permissions it has. Empty: the user of this connection.',
+    renewersHint: 'Other users who may renew it, with commas between them.',
+    life: 'Renewable for',
+    period: 'Valid from now for',
+    periodHint: 'Such as 12 h or 7 d. Empty: as long as the brokers allow.',
+    periodWrong: 'Enter a time such as 12 h or 7 d.',
+    created: 'Token created',
+    copy: 'Copy sign-in for Java',
+    copied: 'Sign-in copied, with the secret of the token',
+    renew: 'Renew…',
+    renewTitle: 'Renew this token',
+    renewAction: 'Renew token',
+    renewed: 'Token renewed',
+    removeTitle: 'Delete this token?',
+    removeAction: 'Delete token',
+    removeHint: (tokenId: string, owner: string) => `Nobody can sign in as ${nameOf(owner)} with ${tokenId} any more.`,
+    removed: 'Token deleted',
+  },
+
+  rehearse: {
+    hint: 'See how your applications take what happens in production. The brokers only pretend: nothing is stored, and one click undoes it.',
+    mishaps: {
+      'expired-certificate': {
+        title: 'Expired certificate',
+        detail: 'The certificate of the brokers ran out yesterday, and every application has to connect again.',
+        action: 'Let it expire',
+      },
+      'wrong-host-name': {
+        title: 'Wrong host name',
+        detail: 'The certificate is for another host, and every application has to connect again.',
+        action: 'Change the name',
+      },
+      'changed-password': {
+        title: 'Changed password',
+        detail: 'This user has to sign in again, and its password is wrong.',
+        action: 'Change the password',
+      },
+      'removed-permission': {
+        title: 'Removed permission',
+        detail: 'Connections stay, and this is refused.',
+        action: 'Remove the permission',
+      },
+    },
+    whose: 'Whose password',
+    which: 'Which permission',
+    permission: ({ operation: name, principal, resource, resourceType }: PermissionView) =>
+      `${nameOf(principal)}: ${operation(name)} ${resource === '*' ? 'any topic' : `${resources[resourceType]} ${resource}`}`,
+    undo: 'Undo',
+    running: (title: string) => `A rehearsal is running: ${title.toLowerCase()}.`,
+    clients: 'What applications did',
+    noClients: 'No application has used the secured address yet. Start yours with the settings under “Who may do what”.',
+    ...{ application: 'Application', user: 'User', connections: 'Connections', story: 'What it did', unnamed: 'Not yet named' },
   },
 
   learn: {

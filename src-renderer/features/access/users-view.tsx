@@ -10,6 +10,8 @@ import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
+import { passwordCommands, userRemoval } from './commands.ts'
+import { Preview } from './preview.tsx'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
 
@@ -21,7 +23,9 @@ const columns: readonly Column<AccessUser>[] = [
 ]
 
 /** `name` is null for a new user. */
-type Open = { readonly kind: 'password'; readonly name: string | null } | { readonly kind: 'remove'; readonly name: string }
+type Open =
+  | { readonly kind: 'password'; readonly name: string | null }
+  | { readonly kind: 'remove'; readonly name: string; readonly user: AccessUser }
 
 /** Users who sign in with a password. */
 export function UsersView({ cluster, users }: { readonly cluster: AccessCluster; readonly users: readonly AccessUser[] | null }) {
@@ -38,9 +42,19 @@ export function UsersView({ cluster, users }: { readonly cluster: AccessCluster;
         rowKey={it => it.name}
         storageKey="access.users"
         initialSorting={{ column: 'name', descending: false }}
-        rowMenu={({ name }) => [
-          { label: words.changePassword, disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'password', name }) },
-          { label: words.remove, tone: 'danger', disabledReason: cluster.readOnly, run: () => setOpen({ kind: 'remove', name }) },
+        onOpen={({ name }) => cluster.readOnly === undefined && setOpen({ kind: 'password', name })}
+        rowMenu={user => [
+          {
+            label: words.changePassword,
+            disabledReason: cluster.readOnly,
+            run: () => setOpen({ kind: 'password', name: user.name }),
+          },
+          {
+            label: texts.remove,
+            tone: 'danger',
+            disabledReason: cluster.readOnly,
+            run: () => setOpen({ kind: 'remove', name: user.name, user }),
+          },
         ]}
         tools={
           <Button disabledReason={cluster.readOnly} onClick={() => setOpen({ kind: 'password', name: null })}>
@@ -62,7 +76,8 @@ export function UsersView({ cluster, users }: { readonly cluster: AccessCluster;
             toast({ level: 'info', title: words.removed(open.name), detail: '' })
           }}
         >
-          {words.removeHint}
+          <p>{words.removeHint}</p>
+          <Preview commands={[userRemoval(open.user, cluster.server)]} />
         </ConfirmDialog>
       )}
     </>
@@ -95,7 +110,7 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
       note={save.failure !== undefined && <FailureText failure={save.failure} />}
       actions={
         <Button tone="primary" submits disabled={!isComplete || save.isRunning}>
-          {texts.rules.save}
+          {texts.save}
         </Button>
       }
     >
@@ -108,6 +123,7 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
         value={password}
         onChange={setPassword}
       />
+      <Preview commands={passwordCommands(user, cluster.server)} />
     </Dialog>
   )
 }

@@ -1,41 +1,68 @@
 import { expect, it } from 'vitest'
-import { accessMatrix } from '../../../../src-renderer/features/access/access-matrix.ts'
+import { AclIndex } from '../../../../broker-core/broker/security/acl-index.ts'
+import { operationNames, patternNames, permissionNames } from '../../../../broker-core/client/admin/acls.ts'
+import type { AccessRuleView } from '../../../../src-main/contract/views/access.ts'
+import { type Cell, matrixRow, principalsOf, topicColumns } from '../../../../src-renderer/features/access/access-matrix.ts'
 import { ruleFor } from '../../../../src-renderer/features/access/rule-text.ts'
+import { operationsOf, userRules } from '../../../../src-renderer/features/access/user-rules.ts'
 
 const rule = (principal: string, operation: string, resource: string, resourceType = 'TOPIC') =>
   ruleFor({ principal: `User:${principal}`, operation, resourceType, resource })
 
-it('a few topics have a column each, groups and other resources one each, and users without rules a row', () => {
-  const rules = [
-    ...[rule('shop', 'READ', 'orders'), rule('shop', 'WRITE', 'orders'), rule('shop', 'READ', 'billing', 'GROUP')],
-    { ...rule('shop', 'WRITE', 'pay'), pattern: 'PREFIXED', permission: 'DENY' } as const,
+const textOf = ({ grants, refusals }: Cell): string =>
+  [
+    ...grants.map(it => `${it.isDenied ? 'no ' : ''}${it.operation} ${it.resources.join('+')}${it.usedCount ? ' used' : ''}`),
+    ...(refusals === 0 ? [] : [`refused ${refusals}`]),
+  ].join(', ')
+
+it('a row says what is left after prefixes, wildcards and denials, what was used and what was refused', () => {
+  const rules: AccessRuleView[] = [
+    ...[rule('shop', 'READ', 'orders'), rule('shop', 'WRITE', '*'), rule('*', 'DESCRIBE', 'payments')],
+    { ...rule('shop', 'WRITE', 'pay'), pattern: 'PREFIXED', permission: 'DENY' },
+    ...[rule('shop', 'READ', 'billing', 'GROUP'), rule('other', 'ALL', '*')],
   ]
-  const { columns, isFolded, rows } = accessMatrix(rules, ['admin'])
-  expect({ columns, isFolded }).toEqual({ columns: ['orders', 'pay*'], isFolded: false })
-  expect(rows).toEqual([
-    { principal: 'User:admin', cells: [[], [], [], []] },
-    {
-      principal: 'User:shop',
-      cells: [
-        [
-          { operation: 'READ', isDenied: false, resources: ['orders'] },
-          { operation: 'WRITE', isDenied: false, resources: ['orders'] },
-        ],
-        [{ operation: 'WRITE', isDenied: true, resources: ['pay*'] }],
-        [{ operation: 'READ', isDenied: false, resources: ['billing'] }],
-        [],
-      ],
-    },
+  const refusal = { clientId: '', host: '', count: 3, firstMs: 0, lastMs: 0, isDenied: true }
+  const seen = { used: [rule('shop', 'READ', 'orders')], refused: [{ ...rule('shop', 'WRITE', 'payments'), ...refusal }] }
+  const { groups, others, topics } = matrixRow('User:shop', topicColumns(['orders', 'payments']), rules, seen)
+  expect([...topics, groups, others].map(textOf)).toEqual([
+    'READ orders used, WRITE orders',
+    'DESCRIBE payments, no WRITE payments, refused 3',
+    'READ billing',
+    '',
   ])
+  expect(principalsOf(rules, ['admin'])).toEqual(['User:*', 'User:admin', 'User:other', 'User:shop'])
 })
 
 it('many topics are folded by what their names begin with, the rest into one column, and none is lost', () => {
   const families = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
   const names = families.flatMap((family, index) => Array.from({ length: 9 - index }, (_, at) => `${family}.${at}`))
-  const { columns, isFolded, rows } = accessMatrix(
-    names.map(name => rule('etl', 'READ', name)),
-    [],
+  expect(topicColumns(names).map(({ title, topics }) => `${title} ${topics.length}`)).toEqual([
+    ...['a.* 9', 'b.* 8', 'c.* 7', 'd.* 6', 'e.* 5'],
+    `others ${4 + 3 + 2}`,
+  ])
+})
+
+it('SEC-11, SEC-12: for every pair of rules, the page answers as the authorizer does', () => {
+  const choices = ['ALL', 'WRITE', 'DESCRIBE', 'ALTER_CONFIGS'].flatMap(operation =>
+    (['ALLOW', 'DENY'] as const).flatMap((permission): AccessRuleView[] => [
+      { ...rule('shop', operation, 'orders'), permission },
+      { ...rule('*', operation, '*'), permission },
+      { ...rule('shop', operation, 'ord'), permission, pattern: 'PREFIXED' },
+      { ...rule('shop', operation, 'ord'), permission },
+      { ...rule('other', operation, 'orders'), permission },
+    ]),
   )
-  expect({ columns, isFolded }).toEqual({ columns: ['a.*', 'b.*', 'c.*', 'd.*', 'e.*', 'others'], isFolded: true })
-  expect(rows[0]?.cells.map(grants => grants[0]?.resources.length ?? 0)).toEqual([9, 8, 7, 6, 5, 4 + 3 + 2, 0, 0])
+  const code = (names: readonly string[], name: string) => names.indexOf(name)
+  const entryOf = ({ host, operation, pattern, permission, principal, resource }: AccessRuleView) => ({
+    type: 'AccessControlEntryRecord' as const,
+    ...{ id: '', host, principal, resourceType: 2, resourceName: resource, patternType: code(patternNames, pattern) },
+    ...{ operation: code(operationNames, operation), permissionType: code(permissionNames, permission) },
+  })
+  for (const pair of choices.flatMap((one, at) => choices.slice(at).map(other => [one, other]))) {
+    const index = new AclIndex(new Map(pair.map((it, at) => [String(at), entryOf(it)])))
+    const allowed = operationsOf['TOPIC']?.filter(
+      name => index.verdict({ principal: 'User:shop', host: '' }, code(operationNames, name), 2, 'orders') === 'allowed',
+    )
+    expect(userRules(pair, 'User:shop').verdict('TOPIC', 'orders').allowed).toEqual(allowed)
+  }
 })

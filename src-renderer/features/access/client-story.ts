@@ -1,0 +1,69 @@
+import type { ClientView, MishapView, PermissionView, RehearsalView } from '../../../src-main/contract/views/cluster.ts'
+import { formatAgo, plural } from '../../widgets/format.ts'
+import type { Tone } from '../../widgets/tone.ts'
+
+/** What one application did, in a sentence. */
+export interface Story {
+  readonly text: string
+  readonly tone: Tone | undefined
+}
+
+/** librdkafka waits up to 10 s between two attempts. */
+const patienceMs = 15_000
+
+/** Whether it is refused at its sign-in, lately. */
+export const isShutOut = ({ lastSignInMs, refusal }: ClientView, nowMs: number): boolean =>
+  refusal?.step === 'sign-in' && refusal.lastMs > (lastSignInMs ?? 0) && nowMs - refusal.lastMs < 4 * patienceMs
+
+export function storyOf(client: ClientView, rehearsal: RehearsalView | null, nowMs: number): Story {
+  const { connections, lastSignInMs, refusal } = client
+  if (refusal === null) return unrefused(client, rehearsal)
+  const when = nowMs - refusal.lastMs < 2_000 ? 'just now' : formatAgo(refusal.lastMs, nowMs)
+  const refused = `Refused ${refusal.count === 1 ? 'once,' : `${plural(refusal.count, 'time')}, most recently`} ${when}: ${refusal.reason}.`
+  const untilMs = rehearsal?.untilMs ?? Number.NEGATIVE_INFINITY
+  const isOver = refusal.firstMs <= untilMs && refusal.lastMs <= untilMs + 1_000
+  const isBack = connections > 0 && (refusal.step === 'permission' ? isOver : (lastSignInMs ?? 0) > refusal.lastMs)
+  if (isBack) return { text: `${refusal.step === 'permission' ? 'Is connected' : 'Is back'}. ${refused}`, tone: 'good' }
+  // Without a name, one cannot tell whether it came back.
+  if (isOver && client.user === '') return { text: refused, tone: undefined }
+  if (isOver) return { text: `Has not come back. ${refused}`, tone: 'warn' }
+  const isTrying = refusal.count > 1 && nowMs - refusal.lastMs < patienceMs
+  const then = isTrying ? ' It keeps trying.' : nowMs - refusal.lastMs < patienceMs ? '' : ' It has stopped trying.'
+  return { text: `${refused}${then}`, tone: 'bad' }
+}
+
+function unrefused({ connections, lastSignInMs, user }: ClientView, rehearsal: RehearsalView | null): Story {
+  const isNew = rehearsal !== null && (lastSignInMs ?? 0) >= rehearsal.sinceMs
+  const wasCutOff = rehearsal !== null && !isNew && disconnects(rehearsal.mishap, user)
+  if (wasCutOff && rehearsal.untilMs === null) return { text: 'Lost its connections, and has not signed in again.', tone: 'warn' }
+  if (wasCutOff) return { text: 'Has not come back.', tone: 'warn' }
+  const unchecked = rehearsal?.untilMs === null && isNew ? uncheckedBy[rehearsal.mishap.kind] : undefined
+  if (unchecked !== undefined) return { text: `Signed in anyway: it does not check ${unchecked}.`, tone: 'warn' }
+  return connections > 0
+    ? { text: 'Is connected, and was refused nothing.', tone: 'good' }
+    : { text: 'Has disconnected.', tone: undefined }
+}
+
+const uncheckedBy: Readonly<Partial<Record<MishapView['kind'], string>>> = {
+  'expired-certificate': 'the certificate',
+  'wrong-host-name': 'the host name',
+}
+
+const disconnects = (mishap: MishapView, user: string): boolean =>
+  mishap.kind === 'changed-password' ? mishap.user === user : mishap.kind !== 'removed-permission'
+
+const choicesMax = 30
+const urgency = ['WRITE', 'READ']
+
+/** The permissions that a rehearsal can take away: those in use, first the ones that hurt at once. */
+export function removable(used: readonly PermissionView[], application: string): readonly PermissionView[] {
+  const rank = ({ operation, resourceType }: PermissionView) =>
+    resourceType === 'TOPIC' && urgency.includes(operation) ? urgency.indexOf(operation) : urgency.length
+  const anyTopic = urgency.map(operation => ({
+    principal: `User:${application}`,
+    operation,
+    resourceType: 'TOPIC',
+    resource: '*',
+  }))
+  return [...used.toSorted((a, b) => rank(a) - rank(b) || a.resource.localeCompare(b.resource)).slice(0, choicesMax), ...anyTopic]
+}

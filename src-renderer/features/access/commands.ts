@@ -1,0 +1,60 @@
+import { shellText } from '../../../src-main/contract/text/shell-text.ts'
+import type { AccessUser, QuotaView } from '../../../src-main/contract/views/access.ts'
+
+/** Commands of Kafka's tools for users, quotas and tokens. `server` has the options that say which cluster. Secrets are left out. */
+
+const entityTypes = { user: 'users', 'client-id': 'clients', ip: 'ips' } as const
+
+function alter(entity: QuotaView['entity'], server: string, changes: readonly string[]): string {
+  const named = entity.map(
+    ({ name, type }) =>
+      `--entity-type ${entityTypes[type]} ${name === null ? '--entity-default' : `--entity-name ${shellText(name)}`}`,
+  )
+  return ['kafka-configs', server, '--alter', ...named, ...changes].join(' ')
+}
+
+/** Kafka changes one mechanism at a time. */
+export const passwordCommands = (name: string, server: string): readonly string[] =>
+  ['SCRAM-SHA-256', 'SCRAM-SHA-512'].map(mechanism =>
+    alter([{ type: 'user', name }], server, [`--add-config '${mechanism}=[password=…]'`]),
+  )
+
+export const userRemoval = ({ mechanisms, name }: AccessUser, server: string): string =>
+  mechanisms.map(mechanism => alter([{ type: 'user', name }], server, [`--delete-config ${mechanism}`])).join('\n')
+
+/** Null removes a limit. */
+export function quotaCommand(
+  entity: QuotaView['entity'],
+  limits: Readonly<Record<string, number | null>>,
+  server: string,
+): string {
+  const set = Object.entries(limits).flatMap(([name, value]) => (value === null ? [] : [`${name}=${value}`]))
+  const removed = Object.keys(limits).filter(name => limits[name] === null)
+  return alter(entity, server, [
+    ...(set.length === 0 ? [] : [`--add-config ${shellText(set.join(','))}`]),
+    ...(removed.length === 0 ? [] : [`--delete-config ${shellText(removed.join(','))}`]),
+  ])
+}
+
+interface TokenWish {
+  readonly owner: string | null
+  readonly renewers: readonly string[]
+  readonly lifeMs: number | null
+}
+
+export const tokenCreation = ({ lifeMs, owner, renewers }: TokenWish, server: string): string =>
+  [
+    `kafka-delegation-tokens ${server} --create --max-life-time-period ${lifeMs ?? -1}`,
+    ...(owner === null ? [] : [`--owner-principal ${shellText(owner)}`]),
+    ...renewers.map(renewer => `--renewer-principal ${shellText(renewer)}`),
+  ].join(' ')
+
+export const tokenRenewal = (periodMs: number | null, server: string): string =>
+  `kafka-delegation-tokens ${server} --renew --renew-time-period ${periodMs ?? -1} --hmac …`
+
+export const tokenExpiry = (server: string): string =>
+  `kafka-delegation-tokens ${server} --expire --expiry-time-period -1 --hmac …`
+
+/** How a Java client signs in with a token; this one does contain the secret. */
+export const tokenLogin = (tokenId: string, hmac: string): string =>
+  `sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="${tokenId}" password="${hmac}" tokenauth="true";`

@@ -1,0 +1,181 @@
+import { useMemo, useState } from 'react'
+import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
+import type { LocalPermissions } from '../../../src-main/contract/views/cluster.ts'
+import { Button } from '../../widgets/button.tsx'
+import { classes } from '../../widgets/classes.ts'
+import { TextField } from '../../widgets/fields.tsx'
+import { EmptyState } from '../../widgets/states.tsx'
+import { type Cell, type Grant, type MatrixRow, matrixRow, principalsOf, topicColumns } from './access-matrix.ts'
+import styles from './access.module.css'
+import { texts } from './texts.ts'
+import { UserDialog } from './user-dialog.tsx'
+
+const words = texts.matrix
+const rowsAtOnce = 30
+/** With more users or topics, there is a search field. */
+const fewUsers = 10
+const fewTopics = 6
+
+interface MatrixProps {
+  readonly rules: readonly AccessRuleView[]
+  readonly users: readonly string[]
+  readonly topics: readonly string[]
+  /** The user who may do everything without a rule, if known. */
+  readonly administrator: string | undefined
+  /** Only the local brokers tell. */
+  readonly seen: LocalPermissions | undefined
+}
+
+/** A table of users and topics. */
+export function MatrixView({ administrator, rules, seen, topics, users }: MatrixProps) {
+  const [search, setSearch] = useState('')
+  const [rowsMax, setRowsMax] = useState(rowsAtOnce)
+  const [asked, setAsked] = useState<string | null>(null)
+  const everybody = useMemo(() => principalsOf(rules, users), [rules, users])
+  const principals = useMemo(() => narrowed(everybody, search), [everybody, search])
+  const columns = useMemo(() => topicColumns(narrowed(topics, search)), [topics, search])
+  const rows = useMemo(
+    () => principals.slice(0, rowsMax).map(principal => matrixRow(principal, columns, rules, seen)),
+    [principals, rowsMax, columns, rules, seen],
+  )
+  if (everybody.length === 0) return <EmptyState title={words.noRules}>{words.noRulesHint}</EmptyState>
+  const superUser = `User:${administrator}`
+  return (
+    <div className={styles.part}>
+      {(everybody.length > fewUsers || topics.length > fewTopics) && (
+        <div className={styles.search}>
+          <TextField
+            label={words.search}
+            hideLabel
+            placeholder={words.search}
+            type="search"
+            value={search}
+            onChange={setSearch}
+          />
+        </div>
+      )}
+      <table className={styles.table} aria-label={texts.views.matrix}>
+        <thead>
+          <tr>
+            <th scope="col">{words.user}</th>
+            {columns.map(({ title, topics: names }) => (
+              <th key={names[0]} scope="col" className={styles.topic}>
+                <code>{title}</code>
+                {names.length > 1 && <div>{words.topics(names.length)}</div>}
+              </th>
+            ))}
+            <th scope="col" className={styles.apart}>
+              {words.groups}
+            </th>
+            <th scope="col">{words.others}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(row => (
+            <UserRow
+              key={row.principal}
+              {...{ row, seen }}
+              sizes={columns.map(it => it.topics.length)}
+              isSuperUser={row.principal === superUser}
+              onAsk={setAsked}
+            />
+          ))}
+        </tbody>
+      </table>
+      <div className={styles.buttons}>
+        {principals.length > rowsMax && (
+          <Button onClick={() => setRowsMax(rowsMax + rowsAtOnce)}>{words.more(principals.length - rowsMax)}</Button>
+        )}
+        {seen !== undefined && <Legend />}
+      </div>
+      {asked !== null && (
+        <UserDialog {...{ rules, topics }} principal={asked} isSuperUser={asked === superUser} onClose={() => setAsked(null)} />
+      )}
+    </div>
+  )
+}
+
+/** One search serves users and topics: the side on which it finds nothing stays whole. */
+function narrowed(names: readonly string[], search: string): readonly string[] {
+  const found = names.filter(name =>
+    name
+      .replace(/^User:/, '')
+      .toLowerCase()
+      .includes(search.trim().toLowerCase()),
+  )
+  return found.length === 0 ? names : found
+}
+
+interface RowProps {
+  readonly row: MatrixRow
+  /** The number of topics in each column. */
+  readonly sizes: readonly number[]
+  readonly seen: LocalPermissions | undefined
+  readonly isSuperUser: boolean
+  readonly onAsk: (principal: string) => void
+}
+
+function UserRow({ isSuperUser, onAsk, row, seen, sizes }: RowProps) {
+  const { groups, others, principal, topics } = row
+  const clients = seen?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
+  const connections = clients.reduce((sum, client) => sum + client.connections, 0)
+  const cell = (of: Cell, size?: number) =>
+    isSuperUser ? <span className="muted">{words.all}</span> : <Grants cell={of} size={size} />
+  return (
+    <tr>
+      <th scope="row">
+        <button type="button" className={styles.name} title={texts.user.title(principal)} onClick={() => onAsk(principal)}>
+          {texts.nameOf(principal)}
+        </button>
+        {(isSuperUser || connections > 0) && <div>{connections > 0 ? words.connections(connections) : words.superUser}</div>}
+      </th>
+      {topics.map((of, index) => (
+        // oxlint-disable-next-line react/no-array-index-key -- cells have no state
+        <td key={index} className={styles.topic}>
+          {cell(of, sizes[index])}
+        </td>
+      ))}
+      <td className={styles.apart}>{cell(groups)}</td>
+      <td>{cell(others)}</td>
+    </tr>
+  )
+}
+
+/** `size` is the number of topics in the column; undefined for a column of other resources. */
+const Grants = ({ cell, size }: { readonly cell: Cell; readonly size: number | undefined }) => (
+  <div className={styles.grants}>
+    {cell.grants.map(grant => (
+      <GrantMark key={`${grant.isDenied} ${grant.operation}`} {...{ grant, size }} />
+    ))}
+    {cell.refusals > 0 && <span className={classes(styles.grant, styles.refused)}>{words.refused(cell.refusals)}</span>}
+  </div>
+)
+
+const namesShown = 3
+const namesInTooltip = 20
+
+function GrantMark({ grant, size }: { readonly grant: Grant; readonly size: number | undefined }) {
+  const { isDenied, operation, resources, usedCount } = grant
+  const name = isDenied ? words.deny(texts.operation(operation)) : texts.operation(operation)
+  const isUnused = usedCount === 0 && !isDenied
+  const named = resources.length > namesShown ? words.count(name, resources.length) : `${name} ${resources.join(', ')}`
+  const list = `${resources.slice(0, namesInTooltip).join(', ')}${resources.length > namesInTooltip ? ', …' : ''}`
+  return (
+    <span
+      className={classes(styles.grant, isDenied && styles.denied, isUnused && styles.unused)}
+      title={words.tooltip(name, list, isDenied ? undefined : usedCount)}
+    >
+      {size === undefined ? named : size > 1 ? words.share(name, resources.length, size) : name}
+      {isUnused && <span className="visually-hidden"> ({words.unused})</span>}
+    </span>
+  )
+}
+
+const Legend = () => (
+  <p className={classes(styles.buttons, 'muted')}>
+    <span className={styles.grant}>{texts.operation('READ')}</span>
+    {words.used}
+    <span className={classes(styles.grant, styles.unused)}>{texts.operation('READ')}</span>
+    {words.unusedSince}
+  </p>
+)

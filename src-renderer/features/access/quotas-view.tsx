@@ -1,0 +1,175 @@
+import { useState } from 'react'
+import type { QuotaView } from '../../../src-main/contract/views/access.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { Button } from '../../widgets/button.tsx'
+import { ConfirmDialog } from '../../widgets/confirm.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { TextField } from '../../widgets/fields.tsx'
+import { formatBytes } from '../../widgets/format.ts'
+import { Select } from '../../widgets/select.tsx'
+import { EmptyState, FailureText, Loaded } from '../../widgets/states.tsx'
+import type { Column } from '../../widgets/table/column.ts'
+import { DataTable } from '../../widgets/table/data-table.tsx'
+import { toast } from '../../widgets/toasts.ts'
+import { useAction } from '../../widgets/use-action.ts'
+import styles from './access.module.css'
+import { quotaCommand } from './commands.ts'
+import { Preview } from './preview.tsx'
+import {
+  changeOf,
+  draftOf,
+  isInBytes,
+  limitIn,
+  limitNames,
+  limitsOf,
+  type QuotaDraft,
+  type Scope,
+  typesOf,
+} from './quota-draft.ts'
+import { texts } from './texts.ts'
+import { type AccessCluster, refreshMs, settling } from './use-access.ts'
+
+const words = texts.quotas
+
+const columns: readonly Column<QuotaView>[] = [
+  { id: 'entity', title: words.entity, widthPx: 180, grows: true, value: it => words.whom(it.entity) },
+  ...limitNames.map(
+    (name): Column<QuotaView> => ({
+      ...{ id: name, title: words.limits[name].title, hint: name, widthPx: 130, align: 'end' },
+      value: it => it.limits[name] ?? null,
+      render: ({ limits: { [name]: value } }) =>
+        value !== undefined && `${isInBytes(name) ? formatBytes(value) : value}${words.limits[name].unit}`,
+    }),
+  ),
+]
+
+type Change = Pick<ReturnType<typeof changeOf>, 'entity' | 'limits'>
+type Open =
+  | { readonly kind: 'change'; readonly quota: QuotaView | undefined }
+  | { readonly kind: 'remove'; readonly quota: QuotaView }
+
+/** Limits for users, client ids and addresses. */
+export function QuotasView({ cluster: { connection, readOnly, server } }: { readonly cluster: AccessCluster }) {
+  const state = useCall('access.quotas', { connection }, { refreshMs })
+  const [open, setOpen] = useState<Open | null>(null)
+  const close = () => setOpen(null)
+  const save = async ({ entity, limits }: Change, title: string) => {
+    await bridge.call('access.setQuota', { connection, entity, limits })
+    await settling(state.reload)
+    toast({ level: 'info', title, detail: '' })
+  }
+  const table = (quotas: readonly QuotaView[]) => (
+    <DataTable
+      {...{ name: texts.views.quotas, rowNoun: words.noun, rows: quotas, columns, storageKey: 'access.quotas' }}
+      rowKey={it => JSON.stringify(it.entity)}
+      initialSorting={{ column: 'entity', descending: false }}
+      onOpen={quota => readOnly === undefined && setOpen({ kind: 'change', quota })}
+      rowMenu={quota => [
+        { label: texts.change, disabledReason: readOnly, run: () => setOpen({ kind: 'change', quota }) },
+        { label: texts.remove, tone: 'danger', disabledReason: readOnly, run: () => setOpen({ kind: 'remove', quota }) },
+      ]}
+      tools={
+        <Button disabledReason={readOnly} onClick={() => setOpen({ kind: 'change', quota: undefined })}>
+          {words.add}
+        </Button>
+      }
+      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+    />
+  )
+  return (
+    <>
+      <Loaded state={state}>{quotas => (quotas === null ? <EmptyState title={words.unknown} /> : table(quotas))}</Loaded>
+      {open?.kind === 'change' && (
+        <QuotaDialog quota={open.quota} server={server} onSave={it => save(it, words.saved)} onClose={close} />
+      )}
+      {open?.kind === 'remove' && (
+        <ConfirmDialog
+          title={words.removeTitle}
+          isOpen
+          onClose={close}
+          action={words.removeAction}
+          run={() => save(removalOf(open.quota), words.removed)}
+        >
+          <p>{words.removeHint(words.whom(open.quota.entity))}</p>
+          <Preview commands={[quotaCommand(open.quota.entity, removalOf(open.quota).limits, server)]} />
+        </ConfirmDialog>
+      )}
+    </>
+  )
+}
+
+const removalOf = ({ entity, limits }: QuotaView): Change => ({
+  entity: [...entity],
+  limits: Object.fromEntries(Object.keys(limits).map(name => [name, null])),
+})
+
+interface QuotaProps {
+  /** Undefined adds a new one. */
+  readonly quota: QuotaView | undefined
+  readonly server: string
+  readonly onSave: (change: Change) => Promise<void>
+  readonly onClose: () => void
+}
+
+function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
+  const [draft, setDraft] = useState(() => draftOf(quota))
+  const change = changeOf(draft, quota)
+  const save = useAction(() => onSave(change).then(onClose))
+  return (
+    <Dialog
+      title={quota === undefined ? words.add : words.changeTitle(words.whom(quota.entity))}
+      isOpen
+      onClose={onClose}
+      widthPx={620}
+      onSubmit={() => change.isReady && void save.run()}
+      note={save.failure !== undefined && <FailureText failure={save.failure} />}
+      actions={
+        <Button tone="primary" submits disabled={!change.isReady || save.isRunning}>
+          {texts.save}
+        </Button>
+      }
+    >
+      {quota === undefined && <EntityFields draft={draft} onChange={setDraft} />}
+      <div className={styles.pair}>
+        {limitsOf(draft.scope).map(name => (
+          <TextField
+            key={name}
+            label={words.limits[name].title}
+            hint={words.limits[name].hint}
+            error={limitIn(name, draft.limits[name]) === undefined ? words.wrong(words.limits[name].hint) : undefined}
+            placeholder={words.unlimited}
+            value={draft.limits[name] ?? ''}
+            onChange={text => setDraft({ ...draft, limits: { ...draft.limits, [name]: text } })}
+          />
+        ))}
+      </div>
+      <Preview commands={[quotaCommand(change.entity, change.limits, server)]} />
+    </Dialog>
+  )
+}
+
+const EntityFields = ({ draft, onChange }: { readonly draft: QuotaDraft; readonly onChange: (draft: QuotaDraft) => void }) => (
+  <>
+    <div className={styles.buttons}>
+      <Select
+        label={words.entity}
+        value={draft.scope}
+        options={Object.entries(words.scopes).map(([value, label]) => ({ value: value as Scope, label }))}
+        onChange={scope => onChange({ ...draft, scope })}
+      />
+    </div>
+    <div className={styles.pair}>
+      {typesOf(draft.scope).map(type => (
+        <TextField
+          key={type}
+          label={words.names[type]}
+          hint={words.nameHint}
+          value={draft.names[type] ?? ''}
+          onChange={name => onChange({ ...draft, names: { ...draft.names, [type]: name } })}
+          mono
+        />
+      ))}
+    </div>
+  </>
+)

@@ -1,0 +1,190 @@
+import { type ReactNode, useMemo, useState } from 'react'
+import { typedDuration } from '../../../src-main/contract/text/amounts.ts'
+import type { TokenView } from '../../../src-main/contract/views/access.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { Button } from '../../widgets/button.tsx'
+import { copyText } from '../../widgets/clipboard.ts'
+import { ConfirmDialog } from '../../widgets/confirm.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { TextField } from '../../widgets/fields.tsx'
+import { Banner, EmptyState, FailureText, Loaded } from '../../widgets/states.tsx'
+import type { Column } from '../../widgets/table/column.ts'
+import { DataTable } from '../../widgets/table/data-table.tsx'
+import { formatTime } from '../../widgets/time.ts'
+import { toast } from '../../widgets/toasts.ts'
+import { useAction } from '../../widgets/use-action.ts'
+import { tokenCreation, tokenExpiry, tokenLogin, tokenRenewal } from './commands.ts'
+import { Preview } from './preview.tsx'
+import { texts } from './texts.ts'
+import { type AccessCluster, refreshMs, settling } from './use-access.ts'
+
+const words = texts.tokens
+
+function columnsIn(timeZone: string): readonly Column<TokenView>[] {
+  const time = (id: 'expiresMs' | 'endsMs', title: string): Column<TokenView> => ({
+    ...{ id, title, widthPx: 160, value: it => it[id] },
+    render: it => formatTime(it[id], timeZone).slice(0, 16),
+  })
+  return [
+    { id: 'id', title: words.id, widthPx: 200, grows: true, mono: true, value: it => it.tokenId },
+    { id: 'owner', title: words.owner, widthPx: 140, mono: true, value: it => it.owner },
+    { id: 'requester', title: words.requester, widthPx: 140, mono: true, hiddenAtFirst: true, value: it => it.requester },
+    { id: 'renewers', title: words.renewers, widthPx: 140, grows: true, mono: true, value: it => it.renewers.join(', ') },
+    time('expiresMs', words.expires),
+    time('endsMs', words.ends),
+  ]
+}
+
+type Open = { readonly kind: 'add' } | { readonly kind: 'renew' | 'remove'; readonly token: TokenView }
+
+/** Delegation tokens. Their secrets go to the clipboard and are never shown. */
+export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
+  const { connection, readOnly, signedInServer: server } = cluster
+  const state = useCall('access.tokens', { connection }, { refreshMs })
+  const timeZone = useTimeZone()
+  const columns = useMemo(() => columnsIn(timeZone), [timeZone])
+  const [open, setOpen] = useState<Open | null>(null)
+  const onClose = () => setOpen(null)
+  const copy = useAction(async (tokenId: string) => {
+    const { hmac } = await bridge.call('access.tokenSecret', { connection, tokenId })
+    await copyText(tokenLogin(tokenId, hmac), words.copied)
+  })
+  const done = async (title: string, created?: string) => {
+    await settling(state.reload)
+    const action = created === undefined ? {} : { action: { label: words.copy, run: () => void copy.run(created) } }
+    toast({ level: 'info', title, detail: '', ...action })
+  }
+  const table = (tokens: readonly TokenView[]) => (
+    <DataTable
+      {...{ name: words.table, rowNoun: words.noun, rows: tokens, columns, storageKey: 'access.tokens' }}
+      rowKey={it => it.tokenId}
+      initialSorting={{ column: 'expiresMs', descending: false }}
+      onOpen={token => readOnly === undefined && setOpen({ kind: 'renew', token })}
+      rowMenu={token => [
+        { label: words.copy, disabledReason: readOnly, run: () => void copy.run(token.tokenId) },
+        { label: words.renew, disabledReason: readOnly, run: () => setOpen({ kind: 'renew', token }) },
+        { label: texts.remove, tone: 'danger', disabledReason: readOnly, run: () => setOpen({ kind: 'remove', token }) },
+      ]}
+      tools={
+        <Button disabledReason={readOnly} onClick={() => setOpen({ kind: 'add' })}>
+          {words.add}
+        </Button>
+      }
+      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+    />
+  )
+  const remove = ({ tokenId }: TokenView) =>
+    bridge.call('access.expireToken', { connection, tokenId }).then(() => done(words.removed))
+  return (
+    <>
+      {copy.failure !== undefined && (
+        <Banner tone="bad">
+          <FailureText failure={copy.failure} />
+        </Banner>
+      )}
+      <Loaded state={state}>
+        {view =>
+          view.kind === 'listed' ? table(view.tokens) : <EmptyState title={words.missing}>{words.why[view.kind]}</EmptyState>
+        }
+      </Loaded>
+      {open?.kind === 'add' && <AddDialog {...{ cluster, onClose }} onDone={tokenId => done(words.created, tokenId)} />}
+      {open?.kind === 'renew' && (
+        <PeriodDialog
+          {...{ title: words.renewTitle, action: words.renewAction, label: words.period, onClose }}
+          command={periodMs => tokenRenewal(periodMs, server)}
+          run={periodMs =>
+            bridge
+              .call('access.renewToken', { connection, tokenId: open.token.tokenId, periodMs })
+              .then(() => done(words.renewed))
+          }
+        />
+      )}
+      {open?.kind === 'remove' && (
+        <ConfirmDialog
+          title={words.removeTitle}
+          isOpen
+          onClose={onClose}
+          action={words.removeAction}
+          run={() => remove(open.token)}
+        >
+          <p>{words.removeHint(open.token.tokenId, open.token.owner)}</p>
+          <Preview commands={[tokenExpiry(server)]} />
+        </ConfirmDialog>
+      )}
+    </>
+  )
+}
+
+const principalIn = (text: string): string => (text.includes(':') ? text : `User:${text}`)
+
+interface AddProps {
+  readonly cluster: AccessCluster
+  readonly onDone: (tokenId: string) => Promise<void>
+  readonly onClose: () => void
+}
+
+function AddDialog({ cluster, onClose, onDone }: AddProps) {
+  const [owner, setOwner] = useState('')
+  const [renewers, setRenewers] = useState('')
+  const wishOf = (lifeMs: number | null) => ({
+    owner: owner.trim() === '' ? null : principalIn(owner.trim()),
+    renewers: renewers.split(',').flatMap(name => (name.trim() === '' ? [] : [principalIn(name.trim())])),
+    lifeMs,
+  })
+  return (
+    <PeriodDialog
+      {...{ title: words.add, action: words.addAction, label: words.life, onClose }}
+      command={lifeMs => tokenCreation(wishOf(lifeMs), cluster.signedInServer)}
+      run={lifeMs =>
+        bridge.call('access.createToken', { connection: cluster.connection, ...wishOf(lifeMs) }).then(it => onDone(it.tokenId))
+      }
+    >
+      <TextField label={words.owner} hint={words.ownerHint} value={owner} onChange={setOwner} mono />
+      <TextField label={words.renewers} hint={words.renewersHint} value={renewers} onChange={setRenewers} mono />
+    </PeriodDialog>
+  )
+}
+
+interface PeriodProps {
+  readonly title: string
+  readonly action: string
+  readonly label: string
+  /** Null leaves the period to the brokers. */
+  readonly command: (periodMs: number | null) => string
+  readonly run: (periodMs: number | null) => Promise<void>
+  readonly onClose: () => void
+  readonly children?: ReactNode
+}
+
+function PeriodDialog({ action, children, command, label, onClose, run, title }: PeriodProps) {
+  const [typed, setTyped] = useState('')
+  const periodMs = typed.trim() === '' ? null : typedDuration(typed)
+  const isWrong = periodMs === undefined || (periodMs !== null && periodMs < 1)
+  const start = useAction(() => run(periodMs ?? null).then(onClose))
+  return (
+    <Dialog
+      {...{ title, onClose }}
+      isOpen
+      widthPx={620}
+      onSubmit={() => !isWrong && void start.run()}
+      note={start.failure !== undefined && <FailureText failure={start.failure} />}
+      actions={
+        <Button tone="primary" submits disabled={isWrong || start.isRunning}>
+          {action}
+        </Button>
+      }
+    >
+      {children}
+      <TextField
+        label={label}
+        hint={words.periodHint}
+        error={isWrong ? words.periodWrong : undefined}
+        value={typed}
+        onChange={setTyped}
+      />
+      <Preview commands={[command(periodMs ?? null)]} />
+    </Dialog>
+  )
+}

@@ -1,0 +1,71 @@
+import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
+
+export const resourceName = ({ pattern, resource }: AccessRuleView): string =>
+  pattern === 'PREFIXED' ? `${resource}*` : resource
+
+/** What can be allowed on each kind of resource, besides `ALL`. */
+export const operationsOf: Readonly<Record<string, readonly string[]>> = {
+  TOPIC: ['READ', 'WRITE', 'DESCRIBE', 'CREATE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
+  GROUP: ['READ', 'DESCRIBE', 'DELETE', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
+  TRANSACTIONAL_ID: ['WRITE', 'DESCRIBE', 'TWO_PHASE_COMMIT'],
+  CLUSTER: ['DESCRIBE', 'CREATE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE', 'CLUSTER_ACTION'],
+  DELEGATION_TOKEN: ['DESCRIBE'],
+  USER: ['CREATE_TOKENS', 'DESCRIBE_TOKENS'],
+}
+
+/** SEC-12: allowing one of these allows the operation too. Denying implies nothing. */
+const impliedBy: Readonly<Record<string, readonly string[]>> = {
+  DESCRIBE: ['READ', 'WRITE', 'DELETE', 'ALTER'],
+  DESCRIBE_CONFIGS: ['ALTER_CONFIGS'],
+}
+
+/** What a user may do with one resource. */
+export interface Verdict {
+  /** Including those that others imply. */
+  readonly allowed: readonly string[]
+  readonly denied: readonly string[]
+  readonly rules: readonly AccessRuleView[]
+}
+
+/** The rules that concern one user, as Kafka's authorizer reads them (SEC-11). */
+export interface UserRules {
+  readonly all: readonly AccessRuleView[]
+  /** A rule for one address counts where it allows, and not where it denies: the user may do it from somewhere. */
+  verdict(resourceType: string, name: string): Verdict
+}
+
+const nothing: Verdict = { allowed: [], denied: [], rules: [] }
+
+export function userRules(rules: readonly AccessRuleView[], principal: string): UserRules {
+  const all = rules.filter(rule => rule.principal === principal || rule.principal === 'User:*')
+  const isWide = ({ pattern, resource }: AccessRuleView) => pattern === 'PREFIXED' || resource === '*'
+  const wide = all.filter(isWide)
+  const exact = new Map<string, AccessRuleView[]>()
+  for (const rule of all) if (!isWide(rule)) exact.set(rule.resource, [...(exact.get(rule.resource) ?? []), rule])
+  return {
+    all,
+    verdict(resourceType, name) {
+      const matching = [
+        ...(exact.get(name) ?? []),
+        ...wide.filter(({ pattern, resource }) => pattern === 'LITERAL' || name.startsWith(resource)),
+      ].filter(rule => rule.resourceType === resourceType)
+      return matching.length === 0 ? nothing : verdictOf(matching, operationsOf[resourceType] ?? [])
+    },
+  }
+}
+
+function verdictOf(rules: readonly AccessRuleView[], possible: readonly string[]): Verdict {
+  const has = (among: readonly AccessRuleView[], names: readonly string[]) =>
+    among.some(({ operation }) => operation === 'ALL' || names.includes(operation))
+  const allowing = rules.filter(({ permission }) => permission === 'ALLOW')
+  const denying = rules.filter(({ host, permission }) => permission === 'DENY' && host === '*')
+  const denied = possible.filter(name => has(denying, [name]))
+  const allowed = possible.filter(name => !denied.includes(name) && has(allowing, [name, ...(impliedBy[name] ?? [])]))
+  return { allowed, denied, rules }
+}
+
+/** The fewest words for these operations: `ALL`, or those that no other one implies. */
+export function inShort(operations: readonly string[], resourceType: string): readonly string[] {
+  if (operations.length > 1 && operations.length === operationsOf[resourceType]?.length) return ['ALL']
+  return operations.filter(name => impliedBy[name]?.some(other => operations.includes(other)) !== true)
+}
