@@ -18,10 +18,14 @@ const ticksPerSecond = 100
  * Starts three of our brokers in one process. `startMs` is the time from spawning Node to the ready line. `options` are further
  * arguments of `serve`.
  */
-export async function startOurs(dataFolder = mkdtempSync(join(tmpdir(), 'brokerbench-bench-')), options = []) {
+export async function startOurs(
+  dataFolder = mkdtempSync(join(tmpdir(), 'brokerbench-bench-')),
+  options = [],
+  { hasWorkbench = false } = {},
+) {
   const startedAt = performance.now()
   const serve = join(projectFolder, 'out', 'main', 'serve.js')
-  const args = [serve, '--brokers', '3', '--no-ui', '--data', dataFolder, ...options]
+  const args = [serve, '--brokers', '3', ...(hasWorkbench ? [] : ['--no-ui']), '--data', dataFolder, ...options]
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
   const line = await readyLine(child)
   const startMs = performance.now() - startedAt
@@ -31,8 +35,10 @@ export async function startOurs(dataFolder = mkdtempSync(join(tmpdir(), 'brokerb
     await ended
     if (!keepsData) rmSync(dataFolder, { recursive: true, force: true })
   }
-  const [bootstrap, registryUrl] = [/bootstrap=(\S+)/, /registry=(\S+)/].map(address => address.exec(line)?.[1])
-  return { name: 'brokerbench', startMs, bootstrap, registryUrl, processIds: [child.pid], stop }
+  const [bootstrap, registryUrl, workbench] = [/bootstrap=(\S+)/, /registry=(\S+)/, /workbench=(\S+)/].map(
+    address => address.exec(line)?.[1],
+  )
+  return { name: 'brokerbench', startMs, bootstrap, registryUrl, workbench, processIds: [child.pid], stop }
 }
 
 /**

@@ -25,7 +25,7 @@ export async function createTopic(cluster, topic, partitions = 6) {
   await admin.disconnect()
 }
 
-/** With acks=all, replication factor 3 and records of 1 KiB. */
+/** With acks=all, replication factor 3 and records of 1 KiB. `cluster.settings` are further settings of librdkafka. */
 export function measureProduce(load, cluster, topic, count) {
   const before = cpuSeconds(cluster.processIds)
   const row = runLoad(load, [
@@ -37,6 +37,7 @@ export function measureProduce(load, cluster, topic, count) {
     'acks=all',
     'linger.ms=5',
     'batch.size=131072',
+    ...(cluster.settings ?? []),
   ])
   const used = cpuSeconds(cluster.processIds) - before
   return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: (used / count) * 1e6 }
@@ -44,7 +45,7 @@ export function measureProduce(load, cluster, topic, count) {
 
 export function measureConsume(load, cluster, topic, count) {
   const before = cpuSeconds(cluster.processIds)
-  const row = runLoad(load, ['consume', cluster.bootstrap, topic, count])
+  const row = runLoad(load, ['consume', cluster.bootstrap, topic, count, ...(cluster.settings ?? [])])
   return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: ((cpuSeconds(cluster.processIds) - before) / count) * 1e6 }
 }
 
