@@ -54,7 +54,12 @@ export function encodeRequest<Req>(
   const layout = layoutOf(api.request, api, version)
   const to = new Writer()
   to.startFrame()
-  writeRequestHeader(to, api, { apiKey: api.key, apiVersion: version, ...caller })
+  writeRequestHeader(to, api, {
+    apiKey: api.key,
+    apiVersion: version,
+    correlationId: caller.correlationId,
+    clientId: caller.clientId,
+  })
   layout.write(to, body)
   return to.finish()
 }

@@ -3,8 +3,12 @@ import { WireFormatError } from './wire-format-error.ts'
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Below this length a loop over char codes beats the call into the decoder (measured, Node 20). */
-const ASCII_LOOP_BYTES_MAX = 40
+/**
+ * Names of topics, groups and clients come again in every request, so the short ones read last are cached, each in the slot of its
+ * hash. That saves building a string, and hashing it for each look-up in a map.
+ */
+const CACHED_TEXT_BYTES_MAX = 64
+const cachedTexts: string[] = Array.from({ length: 256 }, () => '')
 
 /**
  * The number of elements that all arrays of one message may have together, so that a frame of tiny elements cannot use many times
@@ -147,14 +151,7 @@ export class Reader {
   text(length: number): string {
     const start = this.advance(length)
     const bytes = this.bytes
-    if (length > ASCII_LOOP_BYTES_MAX) return utf8.decode(bytes.subarray(start, start + length))
-    let text = ''
-    for (let i = start; i < start + length; i++) {
-      const code = bytes[i] as number
-      if (code > 0x7f) return utf8.decode(bytes.subarray(start, start + length))
-      text += String.fromCharCode(code)
-    }
-    return text
+    return length > CACHED_TEXT_BYTES_MAX ? utf8.decode(bytes.subarray(start, start + length)) : shortText(bytes, start, length)
   }
 
   /** A view of `length` bytes. */
@@ -179,4 +176,21 @@ export class Reader {
   fail(what: string): never {
     throw new WireFormatError(`${what} (at byte ${this.position} of ${this.end})`)
   }
+}
+
+function shortText(bytes: Uint8Array, start: number, length: number): string {
+  let hash = length
+  let allBits = 0
+  for (let i = start; i < start + length; i++) {
+    hash = (hash * 31 + (bytes[i] as number)) & 0xff
+    allBits |= bytes[i] as number
+  }
+  if (allBits > 0x7f) return utf8.decode(bytes.subarray(start, start + length))
+  const cached = cachedTexts[hash] as string
+  let same = 0
+  if (cached.length === length) while (same < length && cached.charCodeAt(same) === bytes[start + same]) same++
+  if (cached.length === length && same === length) return cached
+  const codes: number[] = []
+  for (let i = start; i < start + length; i++) codes.push(bytes[i] as number)
+  return (cachedTexts[hash] = String.fromCharCode(...codes))
 }

@@ -7,19 +7,32 @@ const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 const digitOf = new Int8Array(128).fill(-1)
 for (let i = 0; i < 64; i++) digitOf[alphabet.charCodeAt(i)] = i
 
+/** Topic ids come again in every fetch, so the ids read last are cached, each in the slot of its last byte. All begin as zero. */
+const cachedBytes = new Uint8Array(256 * 16)
+const cachedTexts: string[] = Array.from({ length: 256 }, () => zeroUuid)
+
 /** The text of the 16 bytes at `position`. */
 export function uuidText(bytes: Uint8Array, position: number): string {
-  let text = ''
+  const slot = bytes[position + 15] as number
+  let differences = 0
+  for (let i = 0; i < 16; i++) {
+    differences |= (cachedBytes[slot * 16 + i] as number) ^ (bytes[position + i] as number)
+    cachedBytes[slot * 16 + i] = bytes[position + i] as number
+  }
+  return differences === 0 ? (cachedTexts[slot] as string) : (cachedTexts[slot] = newText(bytes, position))
+}
+
+function newText(bytes: Uint8Array, position: number): string {
+  const codes: number[] = []
   for (let i = position; i < position + 15; i += 3) {
     const group = ((bytes[i] as number) << 16) | ((bytes[i + 1] as number) << 8) | (bytes[i + 2] as number)
-    text += alphabet.charAt(group >> 18)
-    text += alphabet.charAt((group >> 12) & 63)
-    text += alphabet.charAt((group >> 6) & 63)
-    text += alphabet.charAt(group & 63)
+    codes.push(codeOf(group >> 18), codeOf(group >> 12), codeOf(group >> 6), codeOf(group))
   }
   const last = bytes[position + 15] as number
-  return text + alphabet.charAt(last >> 2) + alphabet.charAt((last & 3) << 4)
+  return String.fromCharCode(...codes, codeOf(last >> 2), codeOf(last << 4))
 }
+
+const codeOf = (bits: number): number => alphabet.charCodeAt(bits & 63)
 
 /** Writes the 16 bytes of `text` at `position`. Throws WireFormatError when the text is not a uuid. */
 export function putUuid(bytes: Uint8Array, position: number, text: string): void {

@@ -11,6 +11,9 @@ const SLAB_BYTES = 16 * 1024
 /** Longer byte fields are sent by reference instead of being copied. */
 const COPY_BYTES_MAX = 4 * 1024
 
+/** Shorter records are copied too: a response in one piece is sent faster than one in three. */
+const RECORDS_COPY_BYTES_MAX = 1024
+
 /** Unused rest of buffers from finished writers: one each for a writer and those nested in it, and a few that overlap. */
 const spareSlabs: Uint8Array[] = []
 const SPARE_SLABS_MAX = 4
@@ -170,6 +173,12 @@ export class Writer {
     if (bytes.length > COPY_BYTES_MAX) return this.reference(bytes)
     const at = this.room(bytes.length)
     this.buffer.set(bytes, at)
+  }
+
+  /** Like `raw`, for record batches, of which one message may have thousands. */
+  records(chunk: Uint8Array): void {
+    if (chunk.length > RECORDS_COPY_BYTES_MAX) this.reference(chunk)
+    else this.raw(chunk)
   }
 
   /** The chunk is sent as it is, without a copy. */

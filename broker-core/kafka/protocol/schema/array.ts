@@ -1,7 +1,7 @@
 import { WireFormatError } from '../../base/bytes/wire-format-error.ts'
 import type { Reader } from '../../base/bytes/reader.ts'
 import type { Writer } from '../../base/bytes/writer.ts'
-import type { Codec, Layout, NullableCodec, Wire } from './wire.ts'
+import type { Codec, Elements, Layout, NullableCodec, Wire } from './wire.ts'
 
 const nothing: readonly never[] = []
 
@@ -9,49 +9,49 @@ const nothing: readonly never[] = []
 export function array<T>(element: Codec<T>): NullableCodec<readonly T[]> {
   return {
     zero: nothing,
-    layout: wire => arrayLayout(element.layout(wire), wire) as Layout<readonly T[]>,
-    nullableLayout: wire => nullableArrayLayout(element.layout(wire), wire),
+    layout: wire => arrayLayout(element.layout(wire), wire, false) as Layout<readonly T[]>,
+    nullableLayout: wire => arrayLayout(element.layout(wire), wire, true),
     equals: (value, fallback) =>
       value.length === fallback.length && value.every((item, index) => element.equals(item, fallback[index] as T)),
   }
 }
 
-function arrayLayout<T>(element: Layout<T>, wire: Wire): Layout<readonly T[]> {
-  const readCount = wire.flexible ? readCompactCount : readClassicCount
-  const writeCount = wire.flexible ? writeCompactCount : writeClassicCount
+function arrayLayout<T>(element: Layout<T>, wire: Wire, isNullable: boolean): Layout<readonly T[] | null> {
+  const elements = elementsOf(element, wire, isNullable)
   return {
     sizeBytesMin: wire.flexible ? 1 : 4,
-    read: from => {
-      const count = readCount(from)
-      return count < 0 ? from.fail('null where it is not allowed') : readElements(from, count, element)
+    elements,
+    read(from) {
+      const count = elements.readCount(from)
+      if (count < 0) return null
+      const items: T[] = []
+      for (let i = 0; i < count; i++) items.push(element.read(from))
+      return items
     },
-    write: (to, value) => {
-      if (!Array.isArray(value)) throw new WireFormatError(`${String(value)} is not an array`)
-      writeCount(to, value.length)
-      for (const item of value) element.write(to, item)
+    write(to, value) {
+      elements.writeCount(to, value)
+      if (value !== null) for (const item of value) element.write(to, item)
     },
   }
 }
 
-function nullableArrayLayout<T>(element: Layout<T>, wire: Wire): Layout<readonly T[] | null> {
-  const present = arrayLayout(element, wire)
+function elementsOf(layout: Layout<unknown>, wire: Wire, isNullable: boolean): Elements {
   const readCount = wire.flexible ? readCompactCount : readClassicCount
   const writeCount = wire.flexible ? writeCompactCount : writeClassicCount
+  const { sizeBytesMin } = layout
   return {
-    sizeBytesMin: present.sizeBytesMin,
-    read: from => {
+    layout,
+    readCount(from) {
       const count = readCount(from)
-      return count < 0 ? null : readElements(from, count, element)
+      if (count > 0) from.checkCount(count, sizeBytesMin)
+      return count < 0 && !isNullable ? from.fail('null where it is not allowed') : count
     },
-    write: (to, value) => (value === null ? writeCount(to, -1) : present.write(to, value)),
+    writeCount(to, value) {
+      if (Array.isArray(value)) writeCount(to, value.length)
+      else if (value === null && isNullable) writeCount(to, -1)
+      else throw new WireFormatError(`${String(value)} is not an array`)
+    },
   }
-}
-
-function readElements<T>(from: Reader, count: number, element: Layout<T>): T[] {
-  from.checkCount(count, element.sizeBytesMin)
-  const items: T[] = []
-  for (let i = 0; i < count; i++) items.push(element.read(from))
-  return items
 }
 
 function readClassicCount(from: Reader): number {

@@ -11,45 +11,33 @@ function fixed<T>(zero: T, layout: Layout<T>): Codec<T> {
   return { zero, layout: () => layout, equals: same }
 }
 
-export const bool: Codec<boolean> = fixed(false, {
-  sizeBytesMin: 1,
-  read: from => from.bool(),
-  write: (to, value) => to.bool(value),
-})
+type Method = 'bool' | 'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'int64Exact' | 'uuid'
 
-export const int8: Codec<number> = fixed(0, { sizeBytesMin: 1, read: from => from.int8(), write: (to, value) => to.int8(value) })
+/** A value for which `Reader` and `Writer` each have a method. */
+function direct<T>(zero: T, method: Method, sizeBytesMin: number): Codec<T> {
+  return fixed(zero, {
+    sizeBytesMin,
+    method,
+    read: from => from[method]() as T,
+    write: (to, value) => to[method](value as never),
+  })
+}
 
-export const int16: Codec<number> = fixed(0, {
-  sizeBytesMin: 2,
-  read: from => from.int16(),
-  write: (to, value) => to.int16(value),
-})
+export const bool: Codec<boolean> = direct(false, 'bool', 1)
 
-export const uint16: Codec<number> = fixed(0, {
-  sizeBytesMin: 2,
-  read: from => from.uint16(),
-  write: (to, value) => to.uint16(value),
-})
+export const int8: Codec<number> = direct(0, 'int8', 1)
 
-export const int32: Codec<number> = fixed(0, {
-  sizeBytesMin: 4,
-  read: from => from.int32(),
-  write: (to, value) => to.int32(value),
-})
+export const int16: Codec<number> = direct(0, 'int16', 2)
+
+export const uint16: Codec<number> = direct(0, 'uint16', 2)
+
+export const int32: Codec<number> = direct(0, 'int32', 4)
 
 /** Exact below 2^53; larger values are refused. */
-export const int64: Codec<number> = fixed(0, {
-  sizeBytesMin: 8,
-  read: from => from.int64(),
-  write: (to, value) => to.int64(value),
-})
+export const int64: Codec<number> = direct(0, 'int64', 8)
 
 /** All 64 bits as a bigint, for hashes and similar values. */
-export const int64Exact: Codec<bigint> = fixed(0n, {
-  sizeBytesMin: 8,
-  read: from => from.int64Exact(),
-  write: (to, value) => to.int64Exact(value),
-})
+export const int64Exact: Codec<bigint> = direct(0n, 'int64Exact', 8)
 
 const LONG_MAX = 0x7fff_ffff_ffff_ffffn
 
@@ -74,11 +62,7 @@ export const float64: Codec<number> = {
 const float64Layout: Layout<number> = { sizeBytesMin: 8, read: from => from.float64(), write: (to, value) => to.float64(value) }
 
 /** 22 characters of unpadded URL-safe base64. */
-export const uuid: Codec<string> = fixed(zeroUuid, {
-  sizeBytesMin: 16,
-  read: from => from.uuid(),
-  write: (to, value) => to.uuid(value),
-})
+export const uuid: Codec<string> = direct(zeroUuid, 'uuid', 16)
 
 /** -1 means null; smaller lengths are refused. */
 function readInt16Length(from: Reader): number {
@@ -206,7 +190,7 @@ function recordsLayout(prefix: Prefix, nullable: boolean): Layout<Records | null
     write: (to, value) => {
       if (value === null && !nullable) prefix.write(to, 0)
       else prefix.write(to, value === null ? -1 : value.sizeBytes)
-      if (value !== null) for (const chunk of value.chunks) to.reference(chunk)
+      if (value !== null) for (const chunk of value.chunks) to.records(chunk)
     },
   }
 }

@@ -1,6 +1,7 @@
 import type { Reader } from '../../base/bytes/reader.ts'
 import { WireFormatError } from '../../base/bytes/wire-format-error.ts'
 import { Writer } from '../../base/bytes/writer.ts'
+import { compiledStruct } from './compiled-struct.ts'
 import type { AnyCodec, Codec, Layout, NullableCodec, Wire } from './wire.ts'
 
 /** In which versions and in which form a field is on the wire. */
@@ -56,13 +57,12 @@ export function struct<F extends Fields>(declared: F): StructCodec<Shape<F>> {
   const zero: Value = Object.fromEntries(Object.entries(fields).map(([name, it]) => [name, it.default]))
   const layouts: (Layout<Value> | undefined)[] = []
   const layout = (wire: Wire): Layout<Value> => {
-    const index = wire.version * 2 + (wire.flexible ? 1 : 0)
-    layouts[index] ??= structLayout(planOf(fields, wire), zero)
+    const index = wire.version * 4 + (wire.flexible ? 1 : 0) + (wire.isInterpreted === true ? 2 : 0)
+    layouts[index] ??= structLayout(planOf(fields, wire), zero, wire)
     return layouts[index]
   }
   const names = Object.keys(fields)
   const codecs = Object.values(fields).map(it => it.codec)
-  // On the hot path: Fetch has such fields in every partition, nearly always with their defaults.
   const equals = (value: Value, fallback: Value): boolean => {
     if (value === fallback) return true
     for (let i = 0; i < names.length; i++) {
@@ -88,11 +88,10 @@ interface TaggedField {
   readonly field: Field<unknown>
 }
 
-/** A struct in one version. Parallel arrays, because loops over them are the hottest of the protocol. */
+/** A struct in one version. */
 interface Plan {
   readonly flexible: boolean
-  readonly names: readonly string[]
-  readonly layouts: readonly Layout<unknown>[]
+  readonly plain: readonly { readonly name: string; readonly layout: Layout<unknown> }[]
   /** Ascending. */
   readonly tagged: readonly TaggedField[]
   /** Fields that this version does not have and that must not be lost silently. */
@@ -111,8 +110,7 @@ function planOf(fields: Readonly<Record<string, Field<unknown>>>, wire: Wire): P
   return {
     version,
     flexible,
-    names: plain.map(it => it.name),
-    layouts: plain.map(it => it.field.codec.layout(wire)),
+    plain: plain.map(it => ({ name: it.name, layout: it.field.codec.layout(wire) })),
     tagged: tagged.sort((a, b) => a.tag - b.tag),
     missing: all.filter(it => it.form === 'absent' && it.field.ignorable !== true),
   }
@@ -123,21 +121,41 @@ function formOf(it: FieldOptions<unknown>, version: number): 'absent' | 'plain' 
   return it.tag !== undefined && version >= (it.tagSince ?? 0) ? 'tagged' : 'plain'
 }
 
-function structLayout(plan: Plan, zero: Value): Layout<Value> {
-  const { names, layouts, flexible, missing } = plan
-  const count = names.length
+function structLayout(plan: Plan, zero: Value, wire: Wire): Layout<Value> {
+  const sizeBytesMin = plan.plain.reduce((sum, it) => sum + it.layout.sizeBytesMin, plan.flexible ? 1 : 0)
+  const { read, write } = (wire.isInterpreted === true ? undefined : compiled(plan, zero)) ?? interpreted(plan, zero)
+  return { sizeBytesMin, read, write }
+}
+
+function compiled(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> | undefined {
+  return compiledStruct<Value>({
+    zero,
+    plain: plan.plain,
+    missing: plan.missing.map(it => it.name),
+    refuseLoss: value => refuseLoss(plan, value),
+    tagged: plan.flexible
+      ? {
+          names: plan.tagged.map(it => it.name),
+          unknownKey: unknownTags,
+          read: (from, count, value) => readTagged(from, count, plan, value),
+          write: (to, value) => writeTagged(to, plan, value),
+        }
+      : undefined,
+  })
+}
+
+function interpreted(plan: Plan, zero: Value): Pick<Layout<Value>, 'read' | 'write'> {
   return {
-    sizeBytesMin: layouts.reduce((sum, layout) => sum + layout.sizeBytesMin, flexible ? 1 : 0),
-    read: from => {
+    read(from) {
       const value: Value = { ...zero }
-      for (let i = 0; i < count; i++) value[names[i] as string] = (layouts[i] as Layout<unknown>).read(from)
-      if (flexible) readTagged(from, plan, value)
+      for (const { name, layout } of plan.plain) value[name] = layout.read(from)
+      if (plan.flexible) readTagged(from, from.unsignedVarint(), plan, value)
       return value
     },
-    write: (to, value) => {
-      if (missing.length > 0) refuseLoss(plan, value)
-      for (let i = 0; i < count; i++) (layouts[i] as Layout<unknown>).write(to, value[names[i] as string])
-      if (flexible) writeTagged(to, plan, value)
+    write(to, value) {
+      refuseLoss(plan, value)
+      for (const { name, layout } of plan.plain) layout.write(to, value[name])
+      if (plan.flexible) writeTagged(to, plan, value)
     },
   }
 }
@@ -177,9 +195,7 @@ function nullableTaggedLayout<T>(layout: Layout<T>): Layout<T | null> {
   }
 }
 
-function readTagged(from: Reader, plan: Plan, value: Value): void {
-  const count = from.unsignedVarint()
-  if (count === 0) return
+function readTagged(from: Reader, count: number, plan: Plan, value: Value): void {
   from.checkCount(count, 2)
   let unknown: UnknownTag[] | undefined
   for (let i = 0, previous = -1; i < count; i++) {
@@ -220,7 +236,6 @@ interface TaggedPayload {
   readonly sizeBytes: number
 }
 
-/** There are nearly always none, so nothing is allocated for them. */
 function taggedToWrite(plan: Plan, value: Value): TaggedPayload[] | undefined {
   let present: TaggedPayload[] | undefined
   for (const { name, tag, layout, field: it } of plan.tagged) {

@@ -5,6 +5,8 @@ import type { Writer } from '../../base/bytes/writer.ts'
 export interface Wire {
   readonly version: number
   readonly flexible: boolean
+  /** Structs are interpreted instead of compiled. Tests compare the two. */
+  readonly isInterpreted?: boolean
 }
 
 /** How one version of a value is read and written. Made once per version, so that no version checks are needed later. */
@@ -13,6 +15,18 @@ export interface Layout<T> {
   readonly sizeBytesMin: number
   read(from: Reader): T
   write(to: Writer, value: T): void
+  /** The method of `Reader` and `Writer` that does all the work, if there is one. Compiled code calls it directly. */
+  readonly method?: keyof Reader & keyof Writer
+  /** The parts of an array. Compiled code has its own loop over them. */
+  readonly elements?: Elements
+}
+
+export interface Elements {
+  readonly layout: Layout<unknown>
+  /** -1 means null. The bytes that are left can hold that many elements. */
+  readCount(from: Reader): number
+  /** Refuses what is not an array, and null where it is not allowed. */
+  writeCount(to: Writer, value: readonly unknown[] | null): void
 }
 
 /** A value in all versions of its message. */

@@ -165,6 +165,14 @@ describe('reader and writer', () => {
     }
   })
 
+  it('texts and ids that come again are read as what they are, whichever were read before', () => {
+    const texts = Array.from({ length: 2000 }, (_, at) => `topic-${(at * 37) % 700}${at % 5 === 0 ? 'ä' : ''}`)
+    const read = (bytes: Uint8Array) => new Reader(bytes).text(bytes.length)
+    expect(texts.map(text => read(Buffer.from(text)))).toEqual(texts)
+    const ids = Array.from({ length: 2000 }, (_, at) => Buffer.alloc(16).fill(at % 3, at % 16, (at % 16) + 1))
+    expect(ids.map(id => new Reader(id).uuid())).toEqual(ids.map(id => id.toString('base64url')))
+  })
+
   it('a finished writer and a new one do not overwrite each other', () => {
     const first = new Writer()
     first.int32(0x01020304)
