@@ -4,6 +4,7 @@ import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { StorageFailure } from '../../broker-core/broker/storage/partition-log.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { MaintenanceRequest } from './broker-runner.ts'
@@ -44,7 +45,9 @@ async function start(properties: Iterable<readonly [name: string, value: string]
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(new Map(properties), () => undefined)
-    broker = await startBroker(config, nodeEnv({ logger }), { onRecovery: progress => send({ kind: 'recovering', progress }) })
+    broker = await startBroker(config, nodeEnv({ logger, timers: sharedTimers }), {
+      onRecovery: progress => send({ kind: 'recovering', progress }),
+    })
     if (isStopping) return await broker.stop()
     void broker.failed.then(error => endWithFailure(error))
     await broker.ready

@@ -1,6 +1,7 @@
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { trackRecovery } from '../local-cluster/recovery-progress.ts'
 import { CommandLineError, parseBrokerOptions } from './command-line.ts'
 import { complain, endWith, messageOf } from '../base/process-end.ts'
@@ -16,7 +17,7 @@ const ending = endWith(async () => await broker?.stop())
 try {
   const config = readBrokerConfig(parseBrokerOptions(process.argv.slice(2)), complain)
   const recovery = trackRecovery(performance.now.bind(performance), line => complain(`broker ${config.nodeId}: ${line}`))
-  broker = await startBroker(config, nodeEnv(), { onRecovery: recovery.update })
+  broker = await startBroker(config, nodeEnv({ timers: sharedTimers }), { onRecovery: recovery.update })
   void broker.failed.then(error => {
     complain(`broker ${config.nodeId} failed: ${error.message}`)
     ending.end(1)

@@ -50,15 +50,19 @@ function simGround(): Ground {
 interface Side {
   readonly socket: Socket
   readonly received: () => Buffer
+  receivedBytes: number
   drains: number
   closed: { error: NetworkError | undefined } | undefined
 }
 
 function watch(socket: Socket): Side {
   const chunks: Uint8Array[] = []
-  const side: Side = { socket, received: () => Buffer.concat(chunks), drains: 0, closed: undefined }
+  const side: Side = { socket, received: () => Buffer.concat(chunks), receivedBytes: 0, drains: 0, closed: undefined }
   socket.setHandlers({
-    data: bytes => chunks.push(bytes),
+    data(bytes) {
+      chunks.push(bytes)
+      side.receivedBytes += bytes.length
+    },
     drained: () => side.drains++,
     closed: error => (side.closed = { error }),
   })
@@ -106,6 +110,19 @@ for (const [name, ground] of [
       expect(sent.toString()).toBe('mine')
       client.socket.destroy()
       await world.until(() => server.closed !== undefined)
+    })
+
+    it('a chunk may be overwritten as soon as it counts as sent, also behind a reader that pauses', async () => {
+      const world = ground()
+      const { client, server } = await pair(world)
+      server.socket.pause()
+      const chunks = [1, 2, 3].map(mark => Buffer.alloc(3_000_000, mark))
+      const expected = Buffer.concat(chunks)
+      for (const chunk of chunks) client.socket.write([chunk], ([sent]) => void sent?.fill(0xee))
+      server.socket.resume()
+      await world.until(() => server.receivedBytes === expected.length)
+      expect(server.received().equals(expected)).toBe(true)
+      client.socket.destroy()
     })
 
     it('end sends what is queued and then closes both sides without an error', async () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Clock, Timers } from '../../broker-core/kafka/env/clock.ts'
 import { nodeClock } from '../../broker-core/kafka/env/node/clock.ts'
+import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
 import { createSimProcess, createSimTime, simClock, simTimers } from '../simulation/sim-clock.ts'
 
@@ -33,6 +34,7 @@ function simGround(): Ground {
 
 for (const [name, ground] of [
   ['node', nodeGround],
+  ['shared', () => ({ ...nodeGround(), timers: sharedTimers })],
   ['simulated', simGround],
 ] as const) {
   describe(`Clock and Timers: ${name}`, () => {
@@ -58,6 +60,29 @@ for (const [name, ground] of [
       cancel()
       await until(() => fired.includes('late'))
       expect(fired).toEqual(['early', 'late'])
+    })
+
+    it('of many timers, those that were not cancelled fire once each, with equal delays in the order in which they were set', async () => {
+      const { timers, until } = ground()
+      const delayOf = (id: number) => (id * 7919) % 23
+      const fired: number[] = []
+      const cancels = Array.from({ length: 600 }, (_, id) => timers.after(delayOf(id), () => fired.push(id)))
+      const wanted = [...cancels.keys()].filter(id => id % 3 !== 0)
+      for (const [id, cancel] of cancels.entries()) if (id % 3 === 0) cancel()
+      await until(() => fired.length >= wanted.length)
+      expect(fired.toSorted((one, other) => one - other)).toEqual(wanted)
+      // Node's own timers may be a fraction early, and are then set again.
+      if (name !== 'node') expect(fired.filter(id => delayOf(id) === 5)).toEqual(wanted.filter(id => delayOf(id) === 5))
+    })
+
+    it('the promises of a timer run before the next timer', async () => {
+      const { timers, until } = ground()
+      const order: string[] = []
+      timers.after(1, () => void Promise.resolve().then(async () => order.push(await Promise.resolve('promise'))))
+      timers.after(2, () => order.push('next'))
+      for (const endMs = performance.now() + 3; performance.now() < endMs; );
+      await until(() => order.length === 2)
+      expect(order).toEqual(['promise', 'next'])
     })
 
     it('soon runs after the current turn and its promises, and can be cancelled', async () => {

@@ -87,9 +87,10 @@ class End implements SimSocket {
     this.peer?.travel()
   }
 
-  write(chunks: readonly Uint8Array[]): boolean {
+  write(chunks: readonly Uint8Array[], sent?: (chunks: readonly Uint8Array[]) => void): boolean {
     if (this.state === 'closed' || this.hasEnded) return false
     const bytes = joined(chunks)
+    sent?.(chunks)
     if (bytes.length > 0) {
       for (const part of this.torn(bytes)) this.sending.push({ kind: 'bytes', bytes: part })
       this.sendingBytes += bytes.length
@@ -247,7 +248,7 @@ class End implements SimSocket {
       this.world.time.noteBytes(packet.bytes)
       this.handlers?.data(packet.bytes)
       // Overwritten, so that code which reads borrowed bytes too late is noticed.
-      if (this.lendsBytes === 'until-returned') packet.bytes.fill(0xee)
+      if (this.lendsBytes === 'until-returned' || this.handlers?.borrowsBytes === true) packet.bytes.fill(0xee)
       // Valid until the reader's promises have run.
       if (this.lendsBytes === 'until-next') this.world.time.quietly(0, () => packet.bytes.fill(0xee))
       return

@@ -176,13 +176,20 @@ function coordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: 
     read(fromOffset, maxBytes) {
       const below = replica.log.logEndOffset
       if (fromOffset >= below) return { chunks: [], nextOffset: fromOffset }
-      const read = replica.read(fromOffset, below, Math.min(maxBytes, readBytesMax), true)
+      const read = replica.read({
+        fromOffset,
+        belowOffset: below,
+        maxBytes: Math.min(maxBytes, readBytesMax),
+        atLeastOneBatch: true,
+      })
       return { chunks: read?.chunks ?? [], nextOffset: read?.nextOffset ?? fromOffset }
     },
     watchHighWatermark(listener) {
-      return replica.watermarkMoved.join(() => {
+      const moved = (): void => {
         if (isStillLeader()) listener(replica.log.highWatermark)
-      })
+      }
+      replica.watermarkMoved.join(moved)
+      return () => replica.watermarkMoved.leave(moved)
     },
   }
 }

@@ -99,8 +99,12 @@ export function clientHandlers(parts: HandlerParts): Handler[] {
   const image = () => node.metadata.image()
   const directory = { replicas, image }
   const fraction = () => env.random.fraction()
-  const sessionSlots = configNumber(config, 'max.incremental.fetch.session.cache.slots')
-  const sessions = new FetchSessions(sessionSlots, () => env.clock.monotonicMs(), fraction)
+  const sessions = new FetchSessions({
+    slots: configNumber(config, 'max.incremental.fetch.session.cache.slots'),
+    checkAllWithinMs: configNumber(config, 'replica.lag.time.max.ms') / 6,
+    nowMs: () => env.clock.monotonicMs(),
+    fraction,
+  })
   return [
     produceHandler({ ...directory, timers: env.timers, gate: parts.gate }),
     fetchHandler({

@@ -33,9 +33,7 @@ const earliest = -2
 export function leaderEndpoint(options: LeaderEndpointOptions): LeaderEndpoint {
   const { connection } = options
   return {
-    async fetch(request) {
-      return fetchAnswer(await connection.call(fetch, fetchVersion, fetchRequest(options, request)))
-    },
+    fetch: request => connection.call(fetch, fetchVersion, fetchRequest(options, request)).then(fetchAnswer),
     async logBounds(position) {
       const [first, last] = await Promise.all([offsetAt(options, position, earliest), offsetAt(options, position, latest)])
       if (typeof first === 'string') return { error: first }
@@ -47,12 +45,13 @@ export function leaderEndpoint(options: LeaderEndpointOptions): LeaderEndpoint {
 }
 
 function fetchRequest(options: LeaderEndpointOptions, ask: FollowerFetch): FetchRequest {
-  const topics = new Map<string, FetchTopic & { partitions: FetchTopic['partitions'][number][] }>()
+  const topics: (FetchTopic & { partitions: FetchTopic['partitions'][number][] })[] = []
   for (const position of ask.positions) {
-    let topic = topics.get(position.topicId)
-    if (topic === undefined) {
+    // A topic may come several times in a request.
+    let topic = topics.at(-1)
+    if (topic?.topicId !== position.topicId) {
       topic = { topic: position.topic, topicId: position.topicId, partitions: [] }
-      topics.set(position.topicId, topic)
+      topics.push(topic)
     }
     topic.partitions.push({
       partition: position.partition,
@@ -67,34 +66,27 @@ function fetchRequest(options: LeaderEndpointOptions, ask: FollowerFetch): Fetch
     })
   }
   return {
-    ...fetch.request.zero,
+    clusterId: null,
+    replicaId: -1,
     replicaState: { replicaId: options.brokerId, replicaEpoch: options.brokerEpoch() },
     maxWaitMs: ask.maxWaitMs,
     minBytes: ask.minBytes,
     maxBytes: ask.maxBytes,
+    isolationLevel: 0,
     sessionId: ask.sessionId,
     sessionEpoch: ask.sessionEpoch,
-    topics: [...topics.values()],
-    forgottenTopicsData: forgottenTopics(ask),
+    topics,
+    forgottenTopicsData: ask.forgotten.map(({ topic, topicId, partition }) => ({ topic, topicId, partitions: [partition] })),
+    rackId: '',
   }
-}
-
-function forgottenTopics(ask: FollowerFetch): FetchRequest['forgottenTopicsData'] {
-  const topics = new Map<string, { topic: string; topicId: string; partitions: number[] }>()
-  for (const { topic, topicId, partition } of ask.forgotten) {
-    const known = topics.get(topicId)
-    if (known === undefined) topics.set(topicId, { topic, topicId, partitions: [partition] })
-    else known.partitions.push(partition)
-  }
-  return [...topics.values()]
 }
 
 function fetchAnswer(response: FetchResponse): FollowerFetchAnswer {
-  return {
-    error: errorName(response.errorCode),
-    sessionId: response.sessionId,
-    partitions: response.responses.flatMap(topic => topic.partitions.map(partition => partitionAnswer(topic.topicId, partition))),
+  const partitions: FollowerPartitionAnswer[] = []
+  for (const topic of response.responses) {
+    for (const partition of topic.partitions) partitions.push(partitionAnswer(topic.topicId, partition))
   }
+  return { error: errorName(response.errorCode), sessionId: response.sessionId, partitions }
 }
 
 function partitionAnswer(topicId: string, partition: PartitionResponse): FollowerPartitionAnswer {
@@ -105,7 +97,7 @@ function partitionAnswer(topicId: string, partition: PartitionResponse): Followe
     error: errorName(partition.errorCode),
     highWatermark: partition.highWatermark,
     logStartOffset: partition.logStartOffset,
-    ...(divergingEpoch.epoch < 0 ? {} : { divergingEpoch: { epoch: divergingEpoch.epoch, endOffset: divergingEpoch.endOffset } }),
+    divergingEpoch: divergingEpoch.epoch < 0 ? undefined : divergingEpoch,
     records: records?.chunks ?? [],
     recordsSizeBytes: records?.sizeBytes ?? 0,
   }

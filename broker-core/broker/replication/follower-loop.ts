@@ -1,5 +1,6 @@
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
+import { ByPartition } from '../../kafka/model/by-partition.ts'
 import { CorruptRecords } from '../../kafka/records/record-varint.ts'
 import { afterError, afterOutOfRange, truncationPoint } from './follower-rules.ts'
 import type { Partition } from './partition.ts'
@@ -30,10 +31,8 @@ interface FollowerLoopOptions {
 interface Followed {
   readonly partition: Partition
   readonly leaderEpoch: number
-  /** It is part of the next fetch; false while it backs off or waits for newer metadata. */
-  isActive: boolean
-  /** True when the fetch session does not know the present position yet. */
-  isDirty: boolean
+  /** The session has learned of it. A response counts only then, not for a partition that replaced the requested one meanwhile. */
+  isRequested: boolean
   /** Failures in a row; the pauses between attempts grow. */
   failures: number
 }
@@ -59,13 +58,12 @@ const interruptAfterMs = 5
 export class FollowerLoop {
   readonly #ports: FollowerLoopPorts
   readonly #options: FollowerLoopOptions
-  readonly #followed = new Map<string, Followed>()
+  readonly #followed = new ByPartition<Followed>()
   readonly #forgotten = new Map<string, Partition>()
-  /**
-   * The partitions as they were when the session learned of them. A response counts only for these, not for partitions that
-   * replaced them meanwhile.
-   */
-  readonly #requested = new Map<string, Followed>()
+  /** The partitions whose present position the fetch session does not know yet. */
+  readonly #moved = new Set<Followed>()
+  /** The partitions that are part of the next fetch. The others back off or wait for newer metadata. */
+  readonly #active = new Set<Followed>()
   #endpoint: LeaderEndpoint | undefined
   /** Counts fetches; odd while one is in flight. */
   #turn = 0
@@ -86,22 +84,22 @@ export class FollowerLoop {
   }
 
   follow(partition: Partition, leaderEpoch: number): void {
-    const key = keyOf(partition.topicId, partition.partition)
-    this.#followed.set(key, { partition, leaderEpoch, isActive: true, isDirty: true, failures: 0 })
-    this.#forgotten.delete(key)
+    this.unfollow(partition)
+    const followed: Followed = { partition, leaderEpoch, isRequested: false, failures: 0 }
+    this.#followed.set(partition.topicId, partition.partition, followed)
+    this.#comesBack(followed)
     this.#resume()
   }
 
-  unfollow(partition: Partition): void {
-    const key = keyOf(partition.topicId, partition.partition)
-    if (this.#followed.delete(key)) this.#forgotten.set(key, partition)
-    this.#requested.delete(key)
+  unfollow({ topicId, partition }: Partition): void {
+    const followed = this.#followed.get(topicId, partition)
+    if (followed !== undefined) this.#leaveOut(followed)
+    this.#followed.delete(topicId, partition)
   }
 
   stop(): void {
     this.#isStopped = true
-    this.#followed.clear()
-    this.#requested.clear()
+    for (const partitions of [this.#followed, this.#active, this.#moved]) partitions.clear()
     this.#endpoint?.close()
     this.#wake?.()
   }
@@ -140,15 +138,19 @@ export class FollowerLoop {
   async #rounds(): Promise<void> {
     while (!this.#isStopped && this.#followed.size > 0) {
       if (this.#ports.limit.isOn) this.#holdBack()
-      if (![...this.#followed.values()].some(followed => followed.isActive)) {
+      if (this.#active.size === 0) {
         await this.#pause(this.#options.backoffMs)
         continue
       }
       const answer = await this.#fetchOnce()
       if (this.#isStopped) return
-      if (answer !== undefined) await this.#take(answer)
-      else if (!this.#isInterrupted) await this.#pause(this.#options.backoffMs)
+      const more = answer === undefined ? this.#pauseUnlessInterrupted() : this.#take(answer)
+      if (more !== undefined) await more
     }
+  }
+
+  #pauseUnlessInterrupted(): Promise<void> | undefined {
+    return this.#isInterrupted ? undefined : this.#pause(this.#options.backoffMs)
   }
 
   /** Returns undefined when the leader did not answer; the session is lost then. */
@@ -162,21 +164,23 @@ export class FollowerLoop {
       }
       const request = this.#request()
       this.#turn += 1
-      return await this.#endpoint.fetch(request).finally(() => (this.#turn += 1))
+      return await this.#endpoint.fetch(request)
     } catch (error) {
       this.#endpoint?.close()
       this.#endpoint = undefined
       this.#resetSession()
       this.#ports.logger.write('debug', 'follower.fetch-failed', { leader: this.#options.leaderId, error: String(error) })
       return undefined
+    } finally {
+      this.#turn += this.#turn % 2
     }
   }
 
   /** LEAD-12: above the limit, partitions that are not in sync are left out; all others continue. */
   #holdBack(): void {
     if (this.#ports.limit.roomBytes() > 0) return
-    for (const followed of this.#followed.values()) {
-      if (!followed.isActive || !this.#isLimited(followed.partition)) continue
+    for (const followed of this.#active) {
+      if (!this.#isLimited(followed.partition)) continue
       this.#leaveOut(followed)
       this.#ports.timers.after(heldBackMs, () => {
         if (this.#comesBack(followed)) this.#wake?.()
@@ -192,16 +196,13 @@ export class FollowerLoop {
   #request() {
     const isFull = this.#sessionId === 0
     const positions: FollowerPosition[] = []
-    for (const followed of this.#followed.values()) {
-      if (!followed.isActive || !(isFull || followed.isDirty)) continue
-      followed.isDirty = false
-      this.#requested.set(keyOf(followed.partition.topicId, followed.partition.partition), followed)
+    for (const followed of isFull ? this.#active : this.#moved) {
+      followed.isRequested = true
       positions.push(this.#positionOf(followed))
     }
-    const forgotten = isFull
-      ? []
-      : [...this.#forgotten.values()].map(({ topic, topicId, partition }) => ({ topic, topicId, partition }))
-    this.#forgotten.clear()
+    this.#moved.clear()
+    const forgotten = isFull || this.#forgotten.size === 0 ? [] : [...this.#forgotten.values()].map(addressOf)
+    if (this.#forgotten.size > 0) this.#forgotten.clear()
     return {
       sessionId: this.#sessionId,
       sessionEpoch: this.#sessionEpoch,
@@ -232,25 +233,24 @@ export class FollowerLoop {
     }
   }
 
-  async #take(answer: FollowerFetchAnswer): Promise<void> {
+  /** Returns a promise only if something has to be awaited before the next fetch. */
+  #take(answer: FollowerFetchAnswer): Promise<unknown> | undefined {
     if (answer.error !== 'NONE') {
       this.#resetSession()
       const isSessionError = answer.error.includes('FETCH_SESSION')
-      if (!isSessionError) await this.#pause(this.#options.backoffMs)
-      return
+      return isSessionError ? undefined : this.#pause(this.#options.backoffMs)
     }
     this.#sessionId = answer.sessionId
     this.#sessionEpoch = answer.sessionId === 0 ? 0 : this.#sessionEpoch >= 2147483647 ? 1 : this.#sessionEpoch + 1
     // The records are only lent until the next request to the leader, so all of them are stored first.
     const questions: Promise<void>[] = []
     for (const partitionAnswer of answer.partitions) {
-      const key = keyOf(partitionAnswer.topicId, partitionAnswer.partition)
-      const followed = this.#followed.get(key)
-      if (followed?.isActive !== true || this.#requested.get(key) !== followed) continue
+      const followed = this.#followed.get(partitionAnswer.topicId, partitionAnswer.partition)
+      if (followed?.isRequested !== true || !this.#active.has(followed)) continue
       const question = this.#takePartition(followed, partitionAnswer)
       if (question !== undefined) questions.push(question)
     }
-    if (questions.length > 0) await Promise.all(questions)
+    return questions.length > 0 ? Promise.all(questions) : undefined
   }
 
   /** Handles a partition's response at once, except for errors that need another request. */
@@ -258,8 +258,8 @@ export class FollowerLoop {
     const { partition } = followed
     if (partition.isOffline || partition.isLeader || partition.leaderEpoch !== followed.leaderEpoch) return undefined
     if (answer.error !== 'NONE') return this.#takeError(followed, answer.error)
-    followed.isDirty = true
     if (answer.divergingEpoch !== undefined) {
+      this.#moved.add(followed)
       const own = partition.log.endOffsetOfEpoch(answer.divergingEpoch.epoch)
       const to = truncationPoint(answer.divergingEpoch, own, partition.log.logEndOffset)
       this.#ports.logger.write('info', 'follower.truncated', {
@@ -286,7 +286,7 @@ export class FollowerLoop {
     }
     this.#count(partition, answer.recordsSizeBytes)
     followed.failures = 0
-    followed.isDirty = hadRecords || partition.log.logStartOffset !== startBefore
+    if (hadRecords || partition.log.logStartOffset !== startBefore) this.#noteMoved(followed)
     return undefined
   }
 
@@ -320,8 +320,12 @@ export class FollowerLoop {
     this.#ports.logger.write('warn', 'follower.out-of-range', { ...coordinates(partition), action: action.kind })
     if (action.kind === 'truncate') partition.truncateTo(action.to)
     if (action.kind === 'restart') partition.restartAt(action.at)
-    followed.isDirty = true
+    this.#noteMoved(followed)
     return true
+  }
+
+  #noteMoved(followed: Followed): void {
+    if (this.#active.has(followed)) this.#moved.add(followed)
   }
 
   /** Leaves the partition out of the session, for a while or until newer metadata replaces it. */
@@ -337,17 +341,18 @@ export class FollowerLoop {
 
   #leaveOut(followed: Followed): void {
     const { partition } = followed
-    followed.isActive = false
+    this.#active.delete(followed)
+    this.#moved.delete(followed)
     this.#forgotten.set(keyOf(partition.topicId, partition.partition), partition)
   }
 
   /** Returns false when it is no longer followed, or was replaced. */
   #comesBack(followed: Followed): boolean {
-    const key = keyOf(followed.partition.topicId, followed.partition.partition)
-    if (this.#followed.get(key) !== followed) return false
-    followed.isActive = true
-    followed.isDirty = true
-    this.#forgotten.delete(key)
+    const { topicId, partition } = followed.partition
+    if (this.#followed.get(topicId, partition) !== followed) return false
+    this.#active.add(followed)
+    this.#moved.add(followed)
+    this.#forgotten.delete(keyOf(topicId, partition))
     return true
   }
 
@@ -355,7 +360,7 @@ export class FollowerLoop {
     this.#sessionId = 0
     this.#sessionEpoch = 0
     this.#forgotten.clear()
-    this.#requested.clear()
+    for (const followed of this.#followed.values()) followed.isRequested = false
   }
 
   #pause(delayMs: number): Promise<void> {
@@ -372,4 +377,5 @@ export class FollowerLoop {
 }
 
 const keyOf = (topicId: string, partition: number) => `${topicId}:${partition}`
+const addressOf = ({ topic, topicId, partition }: Partition) => ({ topic, topicId, partition })
 const coordinates = (partition: Partition) => ({ topic: partition.topic, partition: partition.partition })

@@ -5,7 +5,7 @@ import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
-import { StorageFailure, type PartitionLog, type ReadResult } from '../storage/partition-log.ts'
+import { StorageFailure, type PartitionLog, type ReadQuery, type ReadResult } from '../storage/partition-log.ts'
 import { Leadership, type LeadershipPorts } from './leadership.ts'
 import { WatchList } from './delayed/watch-list.ts'
 import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
@@ -63,9 +63,9 @@ export class Partition {
   readonly topic: string
   readonly partition: number
   readonly topicId: string
-  /** Notified when the high watermark, the last stable offset or the role changes. */
+  /** Notified when the high watermark, the last stable offset or the assignment changes. */
   readonly watermarkMoved = new WatchList()
-  /** Notified when the log end or the role changes. */
+  /** Notified when the log end or the assignment changes. */
   readonly logEndMoved = new WatchList()
   /** Notified when the low watermark or the role changes (REPL-09). */
   readonly lowWatermarkMoved = new WatchList()
@@ -132,11 +132,10 @@ export class Partition {
     } else {
       this.#leadership?.committed(assignment)
     }
-    if (this.#leadership?.advanceHighWatermark() === true || isNewEpoch) this.watermarkMoved.notify()
-    if (isNewEpoch) {
-      this.logEndMoved.notify()
-      this.lowWatermarkMoved.notify()
-    }
+    this.#leadership?.advanceHighWatermark()
+    this.watermarkMoved.notify()
+    this.logEndMoved.notify()
+    if (isNewEpoch) this.lowWatermarkMoved.notify()
     return isNewEpoch
   }
 
@@ -161,8 +160,8 @@ export class Partition {
       this.#log.appendAsLeader(batches, {
         leaderEpoch: this.#assignment.leaderEpoch,
         origin: options.origin,
-        ...(options.produceVersion === undefined ? {} : { produceVersion: options.produceVersion }),
-        ...(options.transactionVersion === undefined ? {} : { transactionVersion: options.transactionVersion }),
+        produceVersion: options.produceVersion,
+        transactionVersion: options.transactionVersion,
       }),
     )
     if (result === undefined) return { ok: false, error: 'KAFKA_STORAGE_ERROR', message: '' }
@@ -209,8 +208,8 @@ export class Partition {
   }
 
   /** Whole batches as stored; undefined when the disk failed. The caller must have checked the offset (FETCH-02). */
-  read(fromOffset: number, belowOffset: number, maxBytes: number, atLeastOneBatch: boolean): ReadResult | undefined {
-    return this.#guardDisk(() => this.#log.read({ fromOffset, belowOffset, maxBytes, atLeastOneBatch }))
+  read(query: ReadQuery): ReadResult | undefined {
+    return this.#guardDisk(() => this.#log.read(query))
   }
 
   /** FETCH-07: the end of the history that the follower shares with this leader; undefined when it has not diverged. */

@@ -90,7 +90,7 @@ export interface FollowerPartitionAnswer {
   readonly error: string
   readonly highWatermark: number
   readonly logStartOffset: number
-  readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number }
+  readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number } | undefined
   readonly records: readonly Uint8Array[]
   readonly recordsSizeBytes: number
 }

@@ -44,12 +44,6 @@ export interface Dispatch {
   handle(frame: Uint8Array, caller: Caller): Reply | Promise<Reply>
 }
 
-interface Request {
-  readonly handler: Handler
-  readonly apiVersion: number
-  readonly correlationId: number
-}
-
 /** The list of handlers is the list of served APIs (WIRE-12). Any other request closes the connection (WIRE-08). */
 export function createDispatch(options: DispatchOptions): Dispatch {
   const handlers = new Map(
@@ -67,9 +61,12 @@ export function createDispatch(options: DispatchOptions): Dispatch {
     options.logger.write('error', 'request.failed', { api: api.name, peer: caller.remoteAddress, error: reason })
     return new ConnectionMustClose(`${api.name} failed`)
   }
-  const encoded = (request: Request, response: unknown): Reply => {
-    if (response === undefined) return undefined
-    return encodeResponse(request.handler.api, request.apiVersion, request.correlationId, response)
+  const encoded = (api: Api, { apiVersion, correlationId }: RequestContext, caller: Caller, response: unknown): Reply => {
+    try {
+      return response === undefined ? undefined : encodeResponse(api, apiVersion, correlationId, response)
+    } catch (error) {
+      throw failed(error, api, caller)
+    }
   }
 
   return {
@@ -95,13 +92,13 @@ export function createDispatch(options: DispatchOptions): Dispatch {
         isByToken: caller.isByToken === true,
         access: options.accessOf?.(caller, clientId),
       }
-      const request = { handler, apiVersion, correlationId }
       try {
         const answer = handler.handle(body, context)
-        if (!(answer instanceof Promise)) return encoded(request, answer)
-        return answer
-          .then(response => encoded(request, response))
-          .catch((error: unknown) => Promise.reject(failed(error, api, caller)))
+        if (!(answer instanceof Promise)) return encoded(api, context, caller, answer)
+        return answer.then(
+          response => encoded(api, context, caller, response),
+          (error: unknown) => Promise.reject(failed(error, api, caller)),
+        )
       } catch (error) {
         throw failed(error, api, caller)
       }

@@ -57,7 +57,7 @@ export function judgeLeaderAppend(
     nowMs,
     crc32c: env.crc32c,
     compression: env.compression,
-    ...(options.produceVersion === undefined ? {} : { produceVersion: options.produceVersion }),
+    produceVersion: options.produceVersion,
   })
   if (rejection !== undefined) return { kind: 'rejected', rejection }
   const sequence = sequenceVerdict(given, options, producers)

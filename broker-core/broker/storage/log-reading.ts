@@ -37,11 +37,11 @@ export function readSegments(segments: SegmentList, query: ReadQuery): ReadResul
 
 /** One positional read, and a second one only for a first batch that is larger than requested. */
 function readFrom(segment: Segment, position: number, query: ReadQuery): ReadResult {
-  let bytes = segment.read(position, Math.max(query.maxBytes, batchHeaderBytes))
+  let bytes = segment.read(position, Math.max(query.maxBytes, batchHeaderBytes), query.allocate)
   const firstBytes = batchSizeBytes(bytes, 0)
   if (firstBytes > query.maxBytes) {
     if (!query.atLeastOneBatch) return emptyRead(query.fromOffset)
-    bytes = segment.read(position, firstBytes)
+    bytes = segment.read(position, firstBytes, query.allocate)
   }
   const { sizeBytes, nextOffset } = bytesBelow(bytes, query.belowOffset)
   if (sizeBytes === 0) return emptyRead(query.fromOffset)

@@ -170,7 +170,7 @@ export class Log implements PartitionLog {
       const epoch = batchLeaderEpoch(batches, at)
       if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, at))
     }
-    if (sizeBytes > 0) this.#append(sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes), 'borrowed')
+    if (sizeBytes > 0) this.#append(sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes), 'follower')
     return { lastOffset: this.#logEndOffset - 1, batchCount }
   }
 
@@ -191,15 +191,12 @@ export class Log implements PartitionLog {
     return { sizeBytes: at, batchCount }
   }
 
-  /**
-   * Writes stamped batches at once, except for a new segment. Borrowed bytes may be reused afterwards, so the tail does not keep
-   * them.
-   */
-  #append(bytes: Uint8Array, ownership: 'kept' | 'borrowed' = 'kept'): void {
+  /** Writes stamped batches at once, except for a new segment, and keeps no view on them. Few read from a follower, so it has no tail. */
+  #append(bytes: Uint8Array, role: 'leader' | 'follower' = 'leader'): void {
     this.#durability.beforeAppend()
     for (let at = 0; at < bytes.length; ) {
       const end = this.#endOfRun(bytes, at)
-      this.#appendRun(at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end), ownership)
+      this.#appendRun(at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end), role)
       at = end
     }
     const unflushed = this.#logEndOffset - this.recoveryPoint
@@ -224,7 +221,7 @@ export class Log implements PartitionLog {
     return end
   }
 
-  #appendRun(bytes: Uint8Array, ownership: 'kept' | 'borrowed'): void {
+  #appendRun(bytes: Uint8Array, role: 'leader' | 'follower'): void {
     const active = this.segments.active
     active.append(bytes, this.#config.indexIntervalBytes, this.#context.env.clock.nowMs())
     const baseOffset = batchBaseOffset(bytes, 0)
@@ -234,7 +231,7 @@ export class Log implements PartitionLog {
       const aborted = noteProducerOf(this.producerStates, bytes, at, this.#context.env.compression)
       if (aborted !== undefined) active.transactionIndex.append(aborted)
     }
-    if (ownership === 'kept') this.#tail.add(bytes, baseOffset, lastOffset)
+    if (role === 'leader') this.#tail.add(bytes, baseOffset, lastOffset)
     else this.#tail.clear()
     this.#logEndOffset = lastOffset + 1
   }

@@ -65,12 +65,12 @@ export interface LeaderAppend {
   readonly leaderEpoch: number
   readonly origin: 'client' | 'coordinator' | 'replication' | 'raft'
   /** Version of the Produce request, for rules that depend on it. */
-  readonly produceVersion?: number
+  readonly produceVersion?: number | undefined
   /**
    * Of the producer that the marker belongs to: since version 2, a marker that ends an open transaction has a higher epoch than
    * its data (TXN-12).
    */
-  readonly transactionVersion?: number
+  readonly transactionVersion?: number | undefined
 }
 
 export type AppendResult =
@@ -93,6 +93,8 @@ export interface ReadQuery {
   readonly belowOffset: number
   /** FETCH-05: return the first batch even when it is larger than `maxBytes`. */
   readonly atLeastOneBatch: boolean
+  /** Memory for what is read from a file. Default: a new buffer. */
+  readonly allocate?: ((sizeBytes: number) => Uint8Array) | undefined
 }
 
 export interface ReadResult {

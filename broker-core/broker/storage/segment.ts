@@ -17,6 +17,9 @@ import { TransactionIndex } from './transaction-index.ts'
 /** DISK-36: offsets in the indexes are int32 values relative to the base offset. */
 export const offsetRangeMax = 2147483647
 
+/** Enough for the followers and a few consumers. */
+const readEndsMax = 8
+
 interface SegmentLocation {
   readonly directory: string
   readonly baseOffset: number
@@ -42,8 +45,8 @@ export class Segment {
   #maxTimestampMs: number
   #offsetOfMaxTimestamp: number
   #firstBatchTimestampMs: number | undefined
-  /** Where the last read ended: a sequential read continues there without a look-up. */
-  #readEnd = { offset: -1, position: 0 }
+  /** Where the last reads ended: each sequential reader continues at one of them without a look-up. */
+  #readEnds: { readonly offset: number; readonly position: number }[] = []
 
   constructor(
     files: DirectoryFiles,
@@ -163,18 +166,20 @@ export class Segment {
     return found
   }
 
-  /** Position at which a read from `offset` begins. No look-up is needed where the last read ended. Undefined after the end. */
+  /** Position at which a read from `offset` begins. No look-up is needed where a recent read ended. Undefined after the end. */
   readStart(offset: number): number | undefined {
-    if (offset !== this.#readEnd.offset) return this.locate(offset)?.position
-    return this.#readEnd.position < this.#sizeBytes ? this.#readEnd.position : undefined
+    const known = this.#readEnds.findLast(end => end.offset === offset)
+    if (known === undefined) return this.locate(offset)?.position
+    return known.position < this.#sizeBytes ? known.position : undefined
   }
 
   noteReadEnd(offset: number, position: number): void {
-    this.#readEnd = { offset, position }
+    if (this.#readEnds.push({ offset, position }) > readEndsMax) this.#readEnds.shift()
   }
 
-  read(position: number, sizeBytes: number): Uint8Array {
-    const bytes = new Uint8Array(Math.min(sizeBytes, this.#sizeBytes - position))
+  read(position: number, sizeBytes: number, allocate?: (sizeBytes: number) => Uint8Array): Uint8Array {
+    const wantedBytes = Math.min(sizeBytes, this.#sizeBytes - position)
+    const bytes = allocate?.(wantedBytes) ?? new Uint8Array(wantedBytes)
     const read = this.#files.read(this.logPath, bytes, position)
     return read === bytes.length ? bytes : bytes.subarray(0, read)
   }
@@ -212,7 +217,7 @@ export class Segment {
     this.transactionIndex.truncateTo(nextOffset)
     this.#files.resize(this.logPath, position)
     this.#sizeBytes = position
-    this.#readEnd = { offset: -1, position: 0 }
+    this.#readEnds = []
     this.#bytesSinceIndexEntry = 0
     if (position === 0) this.#firstBatchTimestampMs = undefined
     this.findMaxTimestamp()

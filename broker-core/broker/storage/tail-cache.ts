@@ -1,14 +1,14 @@
 import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 
-/** One append, or several small ones in a row that share a buffer. */
+/** Several appends in a row that share a buffer. */
 interface TailPiece {
   readonly owner: TailCache
   /** Empty after the piece was dropped: queue and list may still contain the piece for a while, but not its memory. */
-  bytes: Uint8Array
-  /** The buffer whose used part is `bytes`; undefined when the memory belongs to the caller who appended. */
-  slab: Uint8Array | undefined
-  readonly keptBytes: number
+  slab: Uint8Array
+  usedBytes: number
+  /** The position of each append. */
+  starts: number[]
   readonly baseOffset: number
   lastOffset: number
   isDropped: boolean
@@ -16,11 +16,8 @@ interface TailPiece {
 
 const noBytes = new Uint8Array(0)
 
-/** A view on a much larger frame is copied, so that it does not keep more than this many times its own size alive. */
-const keptAliveFactorMax = 4
-
-/** Smaller appends share buffers, because a buffer of its own would cost more than the bytes. */
-const slabbedBytesMax = 4 * 1024
+/** Larger appends are read from the page cache: one system call costs less than new memory for them. */
+const appendBytesMax = 4 * 1024
 const slabBytesMin = 2 * 1024
 const slabBytesMax = 64 * 1024
 
@@ -44,7 +41,7 @@ export class TailBudget {
 
   take(piece: TailPiece): void {
     this.#queue.push(piece)
-    this.#usedBytes += piece.keptBytes
+    this.#usedBytes += piece.slab.length
     while (this.#usedBytes > this.bytesMax) {
       const oldest = this.#queue[this.#head++]!
       if (!oldest.isDropped) oldest.owner.dropOldest()
@@ -57,13 +54,13 @@ export class TailBudget {
 
   release(piece: TailPiece): void {
     piece.isDropped = true
-    this.#usedBytes -= piece.keptBytes
-    piece.bytes = noBytes
-    piece.slab = undefined
+    this.#usedBytes -= piece.slab.length
+    piece.slab = noBytes
+    piece.starts = []
   }
 }
 
-/** The newest batches of one log, as references to the appended bytes, without gaps up to the log end. */
+/** Copies of the newest small batches of one log, without gaps up to the log end. */
 export class TailCache {
   readonly #budget: TailBudget
   #pieces: TailPiece[] = []
@@ -78,41 +75,26 @@ export class TailCache {
     return this.#pieces[this.#head]?.baseOffset ?? Number.POSITIVE_INFINITY
   }
 
-  /** `bytes` are whole batches as written to the file, and must not change any more. */
+  /** `bytes` are whole batches as written to the file. */
   add(bytes: Uint8Array, baseOffset: number, lastOffset: number): void {
-    if (bytes.length > this.#budget.bytesMax) {
-      this.clear()
-      return
-    }
-    if (bytes.length <= slabbedBytesMax) {
-      this.#addSmall(bytes, baseOffset, lastOffset)
-      return
-    }
-    const kept = bytes.buffer.byteLength > bytes.length * keptAliveFactorMax ? bytes.slice() : bytes
-    this.#push(kept, undefined, baseOffset, lastOffset)
-  }
-
-  #addSmall(bytes: Uint8Array, baseOffset: number, lastOffset: number): void {
+    if (bytes.length > Math.min(appendBytesMax, this.#budget.bytesMax)) return this.clear()
     const last = this.#pieces.length > this.#head ? this.#pieces[this.#pieces.length - 1] : undefined
-    const used = last?.bytes.length ?? 0
-    if (last?.slab !== undefined && used + bytes.length <= last.slab.length) {
-      last.slab.set(bytes, used)
-      last.bytes = last.slab.subarray(0, used + bytes.length)
-      last.lastOffset = lastOffset
-      return
-    }
-    // Buffers grow with the traffic, so that an idle partition uses little memory.
-    const wanted = Math.min(slabBytesMax, this.#budget.bytesMax, Math.max(slabBytesMin, (last?.slab?.length ?? 0) * 2))
-    const slab = new Uint8Array(Math.max(wanted, bytes.length))
-    slab.set(bytes)
-    this.#push(slab.subarray(0, bytes.length), slab, baseOffset, lastOffset)
+    const hasRoom = last !== undefined && last.usedBytes + bytes.length <= last.slab.length
+    const piece = hasRoom ? last : this.#newPiece(last, bytes.length, baseOffset)
+    piece.slab.set(bytes, piece.usedBytes)
+    piece.starts.push(piece.usedBytes)
+    piece.usedBytes += bytes.length
+    piece.lastOffset = lastOffset
   }
 
-  #push(bytes: Uint8Array, slab: Uint8Array | undefined, baseOffset: number, lastOffset: number): void {
-    const keptBytes = (slab ?? bytes).length
-    const piece: TailPiece = { owner: this, isDropped: false, bytes, slab, keptBytes, baseOffset, lastOffset }
+  /** Buffers grow with the traffic, so that an idle partition uses little memory. */
+  #newPiece(last: TailPiece | undefined, bytesMin: number, baseOffset: number): TailPiece {
+    const wanted = Math.min(slabBytesMax, this.#budget.bytesMax, Math.max(slabBytesMin, (last?.slab.length ?? 0) * 2))
+    const slab = new Uint8Array(Math.max(wanted, bytesMin))
+    const piece: TailPiece = { owner: this, isDropped: false, slab, usedBytes: 0, starts: [], baseOffset, lastOffset: -1 }
     this.#pieces.push(piece)
     this.#budget.take(piece)
+    return piece
   }
 
   dropOldest(): void {
@@ -139,6 +121,7 @@ export class TailCache {
   }
 
   clear(): void {
+    if (this.#pieces.length === 0) return
     for (let i = this.#head; i < this.#pieces.length; i++) this.#budget.release(this.#pieces[i]!)
     this.#pieces = []
     this.#head = 0
@@ -156,15 +139,16 @@ export class TailCache {
       nextOffset: query.fromOffset,
     }
     for (let i = this.#pieceOf(query.fromOffset); i < this.#pieces.length; i++) {
-      const { bytes } = this.#pieces[i]!
-      const start = i === this.#head || result.sizeBytes === 0 ? skipTo(bytes, query.fromOffset) : 0
-      const end = endWithin(bytes, start, query, result.sizeBytes)
+      const piece = this.#pieces[i]!
+      const { slab, usedBytes } = piece
+      const start = result.sizeBytes === 0 ? positionOf(piece, query.fromOffset) : 0
+      const end = endWithin(piece, start, query, result.sizeBytes)
       if (end === start) break
-      if (result.sizeBytes === 0) result.firstBatchBaseOffset = batchBaseOffset(bytes, start)
-      result.chunks.push(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end))
+      if (result.sizeBytes === 0) result.firstBatchBaseOffset = batchBaseOffset(slab, start)
+      result.chunks.push(slab.subarray(start, end))
       result.sizeBytes += end - start
-      result.nextOffset = end === bytes.length ? this.#pieces[i]!.lastOffset + 1 : batchBaseOffset(bytes, end)
-      if (end < bytes.length) break
+      result.nextOffset = end === usedBytes ? piece.lastOffset + 1 : batchBaseOffset(slab, end)
+      if (end < usedBytes) break
     }
     return result
   }
@@ -188,20 +172,23 @@ interface TailRead {
   readonly nextOffset: number
 }
 
-function skipTo(bytes: Uint8Array, offset: number): number {
-  let at = 0
-  for (let end = batchEnd(bytes, 0); end !== -1 && batchLastOffset(bytes, at) < offset; end = batchEnd(bytes, at)) at = end
+/** The position of the first batch that contains or follows `offset`. Readers are nearly always at the newest appends. */
+function positionOf({ slab, usedBytes, starts }: TailPiece, offset: number): number {
+  let index = starts.length - 1
+  while (index > 0 && batchBaseOffset(slab, starts[index]!) > offset) index--
+  let at = starts[index]!
+  while (at < usedBytes && batchLastOffset(slab, at) < offset) at = batchEnd(slab, at)
   return at
 }
 
 function endWithin(
-  bytes: Uint8Array,
+  { slab: bytes, usedBytes }: TailPiece,
   start: number,
   query: { belowOffset: number; maxBytes: number; atLeastOneBatch: boolean },
   takenBytes: number,
 ): number {
   let at = start
-  for (let end = batchEnd(bytes, at); end !== -1; end = batchEnd(bytes, at)) {
+  for (let end = batchEnd(bytes, at, usedBytes); end !== -1; end = batchEnd(bytes, at, usedBytes)) {
     if (batchLastOffset(bytes, at) >= query.belowOffset) break
     const isFirst = takenBytes === 0 && at === start
     if (takenBytes + end - start > query.maxBytes && !(isFirst && query.atLeastOneBatch)) break

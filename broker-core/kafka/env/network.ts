@@ -74,9 +74,9 @@ export interface Socket {
   setHandlers(handlers: SocketHandlers): void
   /**
    * Queues chunks in order, with as few system calls as possible. Returns false when more than `highWaterBytes` wait; then stop
-   * until `drained`.
+   * until `drained`. `sent` is called as soon as the memory of the chunks may be used again; after a failure perhaps never.
    */
-  write(chunks: readonly Uint8Array[]): boolean
+  write(chunks: readonly Uint8Array[], sent?: (chunks: readonly Uint8Array[]) => void): boolean
   bufferedBytes(): number
   pause(): void
   resume(): void
@@ -87,7 +87,9 @@ export interface Socket {
 }
 
 export interface SocketHandlers {
-  /** The bytes belong to the receiver, unless it agreed to borrow them (ConnectOptions). */
+  /** For accepted connections: `data` uses its bytes only until it returns. */
+  readonly borrowsBytes?: boolean
+  /** The bytes belong to the receiver, unless it agreed to borrow them, here or in its ConnectOptions. */
   data(bytes: Uint8Array): void
   drained(): void
   /** Called once, as the last event, with the reason if the peer or the system broke the connection. */

@@ -49,7 +49,7 @@ interface ValidationContext {
   readonly crc32c: Crc32c
   readonly compression: Compression
   /** Version of the Produce request; the newest when absent. */
-  readonly produceVersion?: number
+  readonly produceVersion?: number | undefined
 }
 
 const zstdSinceProduceVersion = 7

@@ -1,14 +1,11 @@
-import { WireFormatError } from '../base/bytes/wire-format-error.ts'
-import type { FrameSplitter } from './frame-splitter.ts'
-import { frameBytesMaxDefault } from './frame-splitter.ts'
+import { checkedSize, frameBytesMaxDefault, type FrameSplitter, sizeFieldBytes } from './frame-splitter.ts'
 
-const sizeFieldBytes = 4
 const firstBufferBytes = 64 * 1024
 /** A larger buffer is released after its frame. */
 const keptBufferBytes = 4 * 1024 * 1024
 
 /**
- * A splitter for chunks that are only lent. Its frames are lent too, until the next push. A frame that arrives in pieces is put
+ * A splitter whose frames are only lent, until the next push. A frame that arrives in pieces is put
  * together in a reused buffer, so that a stream of frames allocates nothing. Memory grows with the bytes received, never with the
  * size that a peer claims (WIRE-01).
  */
@@ -84,11 +81,4 @@ function frameEndIn(bytes: Uint8Array, at: number, frameBytesMax: number): numbe
   if (bytes.length - at < sizeFieldBytes) return -1
   const end = at + sizeFieldBytes + checkedSize(bytes, at, frameBytesMax)
   return end > bytes.length ? -1 : end
-}
-
-function checkedSize(bytes: Uint8Array, at: number, frameBytesMax: number): number {
-  const [a = 0, b = 0, c = 0, d = 0] = bytes.subarray(at, at + sizeFieldBytes)
-  const size = (a << 24) | (b << 16) | (c << 8) | d
-  if (size < 0 || size > frameBytesMax) throw new WireFormatError(`a frame of ${size} bytes; the limit is ${frameBytesMax}`)
-  return size
 }

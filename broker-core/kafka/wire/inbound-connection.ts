@@ -1,6 +1,8 @@
+import { Fifo } from '../base/fifo.ts'
 import type { Env } from '../env/env.ts'
 import type { Socket } from '../env/network.ts'
 import { createFrameSplitter, frameBytesMaxDefault } from './frame-splitter.ts'
+import { frameMemory, giveBackFrame, giveBackReply, isProduce } from './inbound-memory.ts'
 import { createReplySlots } from './reply-slots.ts'
 
 /** The chunks of a whole frame, including its size; undefined where the protocol has no response (WIRE-13). */
@@ -13,7 +15,7 @@ export interface InboundOptions {
   readonly connectionId: number
   /**
    * Takes a frame without its size and returns the response, immediately if possible. An error or rejection closes the
-   * connection.
+   * connection. The frame of a Produce request is only lent until its response exists.
    */
   dispatch(frame: Uint8Array, connection: InboundConnection): ReplyChunks | Promise<ReplyChunks>
   /** Pipelined Produce requests in progress at a time. Default 64. */
@@ -59,7 +61,6 @@ interface ConnectionCounts {
 }
 
 const idleMsDefault = 600_000
-const produceKey = 0
 /** When waiting requests exceed this size, reading pauses. */
 const readAheadBytesMax = 64 * 1024
 /** How long a peer may take to read its last replies after we decided to close. */
@@ -81,7 +82,7 @@ type InboundEnv = Pick<Env, 'clock' | 'timers' | 'logger'>
  * to earlier requests are sent first.
  */
 export function serveSocket(socket: Socket, options: InboundOptions, env: InboundEnv): InboundConnection {
-  const splitter = createFrameSplitter(options.frameBytesMax ?? frameBytesMaxDefault)
+  const splitter = createFrameSplitter(options.frameBytesMax ?? frameBytesMaxDefault, frameMemory)
   const counts = { requests: 0, bytesIn: 0, bytesOut: 0 }
   const waiting = createWaitingFrames()
   let isWritable = true
@@ -89,10 +90,12 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
   const reading = createReading(socket)
   const slots = createReplySlots({
     inFlightMax: options.inFlightMax ?? 64,
+    run: frame => options.dispatch(frame, connection),
+    answered: giveBackFrame,
     send(chunks) {
       idle.active()
       for (const chunk of chunks) counts.bytesOut += chunk.length
-      isWritable = socket.write(chunks)
+      isWritable = socket.write(chunks, giveBackReply)
     },
     progressed: startWaiting,
     failed: closeAfterReplies,
@@ -115,29 +118,27 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
     if (refusal !== undefined) slots.endAfterReplies(refusal.error)
   }
   function startWaiting(): void {
-    let started = 0
     slots.hold()
-    for (const frame of waiting.all()) {
+    for (let frame = waiting.first(); frame !== undefined; frame = waiting.first()) {
       if (!isWritable || connection.isClosed() || !slots.mayStart(isProduce(frame))) break
-      started++
+      waiting.dropFirst()
       counts.requests++
       idle.active()
-      slots.start(isProduce(frame), () => options.dispatch(frame, connection))
+      slots.start(frame, isProduce(frame))
     }
-    waiting.drop(started)
     slots.release()
     if (!connection.isClosed()) reading.keep(waiting.sizeBytes() <= readAheadBytesMax)
   }
   function closeAfterReplies(error: unknown): void {
     if (connection.isClosed()) return
-    const peer = socket.remoteAddress
-    env.logger.write('info', 'connection.closing', { peer, listener: options.listener, reason: textOf(error) })
+    logClosing(textOf(error), socket, options, env)
     waiting.clear()
     socket.end()
     idle.linger()
   }
 
   socket.setHandlers({
+    borrowsBytes: true,
     data: take,
     drained() {
       isWritable = true
@@ -155,20 +156,23 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
 }
 
 /** Closes the connection of a client that does not sign in. The returned function ends the limit. */
-function limitSignIn(socket: Socket, { listener, signInMs }: InboundOptions, env: InboundEnv): () => void {
+function limitSignIn(socket: Socket, options: InboundOptions, env: InboundEnv): () => void {
+  const { signInMs } = options
   if (signInMs === undefined) return () => {}
   return env.timers.after(signInMs, () => {
-    const reason = `no sign-in within ${signInMs / 1000} s`
-    env.logger.write('info', 'connection.closing', { peer: socket.remoteAddress, listener, reason })
+    logClosing(`no sign-in within ${signInMs / 1000} s`, socket, options, env)
     socket.destroy()
   })
 }
 
+function logClosing(reason: string, socket: Socket, { listener }: InboundOptions, env: InboundEnv): void {
+  env.logger.write('info', 'connection.closing', { peer: socket.remoteAddress, listener, reason })
+}
+
 interface WaitingFrames {
   add(frame: Uint8Array): void
-  all(): readonly Uint8Array[]
-  /** Removes the first ones; fewer when they were cleared meanwhile. */
-  drop(count: number): void
+  first(): Uint8Array | undefined
+  dropFirst(): void
   sizeBytes(): number
   clear(): void
 }
@@ -177,21 +181,20 @@ interface WaitingFrames {
 const frameOverheadBytes = 64
 
 function createWaitingFrames(): WaitingFrames {
-  let frames: Uint8Array[] = []
+  const frames = new Fifo<Uint8Array>()
   let sizeBytes = 0
   return {
     add(frame) {
       frames.push(frame)
       sizeBytes += frame.length + frameOverheadBytes
     },
-    all: () => frames,
-    drop(count) {
-      for (const frame of frames.slice(0, count)) sizeBytes -= frame.length + frameOverheadBytes
-      frames = frames.slice(count)
+    first: () => frames.first(),
+    dropFirst() {
+      sizeBytes -= (frames.shift()?.length ?? 0) + frameOverheadBytes
     },
     sizeBytes: () => sizeBytes,
     clear() {
-      frames = []
+      frames.clear()
       sizeBytes = 0
     },
   }
@@ -281,8 +284,5 @@ function createIdleWatch(
     stop: () => cancel(),
   }
 }
-
-/** Every request begins with its API key. */
-const isProduce = (frame: Uint8Array): boolean => frame.length >= 2 && ((frame[0] ?? 0) << 8) + (frame[1] ?? 0) === produceKey
 
 const textOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))

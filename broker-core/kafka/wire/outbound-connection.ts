@@ -5,8 +5,7 @@ import { decodeResponse, encodeRequest } from '../protocol/frames.ts'
 import { apiRangesOf, type ApiRanges, newestFirstVersion } from './api-ranges.ts'
 import { ConnectionLost } from './connection-errors.ts'
 import { createBorrowingSplitter } from './borrowing-splitter.ts'
-import { createCopyingSplitter } from './copying-splitter.ts'
-import { frameBytesMaxDefault } from './frame-splitter.ts'
+import { createFrameSplitter, frameBytesMaxDefault } from './frame-splitter.ts'
 import { createRequestQueue, type RequestQueue } from './request-queue.ts'
 import type { SaslCredentials } from './sasl-client.ts'
 import { openSession } from './sasl-session.ts'
@@ -102,7 +101,7 @@ export type Link = Pick<OutboundConnection, 'endpoint' | 'call' | 'send' | 'isOp
 }
 
 function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptions, env: Pick<Env, 'timers'>): Link {
-  const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createCopyingSplitter
+  const createSplitter = options.lendsBytes === true ? createBorrowingSplitter : createFrameSplitter
   const splitter = createSplitter(options.frameBytesMax ?? frameBytesMaxDefault)
   const where = `${endpoint.host}:${endpoint.port}`
   let failure: Error | undefined
@@ -136,7 +135,7 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
       const clientId = call.clientId === undefined ? options.clientId : call.clientId
       return queue.ask<ResponseOf<A>>({
         timeoutMs: call.timeoutMs ?? options.requestTimeoutMs,
-        label: `${where}: ${api.name} v${version}`,
+        label: () => `${where}: ${api.name} v${version}`,
         isUrgent: call.isUrgent ?? false,
         encode: correlationId => encodeRequest(api, version, { correlationId, clientId }, request),
         decode: frame => decodeResponse<ResponseOf<A>>(api, version, frame).body,

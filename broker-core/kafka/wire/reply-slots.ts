@@ -5,7 +5,7 @@ interface ReplySlots {
   /** One request at a time, except that several Produce requests may run together up to the limit. */
   mayStart(isProduce: boolean): boolean
   /** Reserves the next turn and runs the request. */
-  start(isProduce: boolean, run: () => ReplyChunks | Promise<ReplyChunks>): void
+  start(frame: Uint8Array, isProduce: boolean): void
   /** Reports a failure after the replies to all earlier requests. */
   endAfterReplies(error: unknown): void
   /** Collects replies until `release`, so that several leave in one write. At most about ten thousand bytes wait for it. */
@@ -18,6 +18,9 @@ interface ReplySlots {
 
 interface ReplySlotsOptions {
   readonly inFlightMax: number
+  run(frame: Uint8Array): ReplyChunks | Promise<ReplyChunks>
+  /** Called when a request has its reply, which may still wait for its turn. */
+  answered(frame: Uint8Array): void
   send(chunks: readonly Uint8Array[]): void
   /** Called when a waiting request was answered, so that another one may start. */
   progressed(): void
@@ -26,81 +29,78 @@ interface ReplySlotsOptions {
 }
 
 interface Slot {
-  readonly isProduce: boolean
-  outcome: Outcome | undefined
+  state: 'running' | 'answered' | 'failed'
+  reply: ReplyChunks
+  error: unknown
 }
-
-type Outcome = { readonly reply: ReplyChunks } | { readonly error: unknown }
 
 const heldBytesMax = 64 * 1024
 
 export function createReplySlots(options: ReplySlotsOptions): ReplySlots {
   const slots: Slot[] = []
   const outbox = createOutbox(options.send)
-  let hasFailed = false
+  let areProduces = false
+  let isEnding = false
 
-  function settle(slot: Slot, outcome: Outcome): void {
-    slot.outcome = outcome
+  function reserve(): Slot {
+    const slot: Slot = { state: 'running', reply: undefined, error: undefined }
+    slots.push(slot)
+    return slot
+  }
+  function answer(slot: Slot, frame: Uint8Array, reply: ReplyChunks): void {
+    slot.state = 'answered'
+    slot.reply = reply
+    options.answered(frame)
+    if (slots[0] === slot) flush()
+  }
+  function fail(slot: Slot, error: unknown): void {
+    slot.state = 'failed'
+    slot.error = error
+    isEnding = true
     if (slots[0] === slot) flush()
   }
   function flush(): void {
-    let done = 0
-    for (; done < slots.length; done++) {
-      const outcome = slots[done]?.outcome
-      if (outcome === undefined) break
-      if ('error' in outcome) return fail(outcome.error)
-      if (outcome.reply !== undefined) outbox.add(outcome.reply)
+    for (let slot = slots[0]; slot !== undefined && slot.state !== 'running'; slot = slots[0]) {
+      if (slot.state === 'failed') return end(slot.error)
+      slots.shift()
+      if (slot.reply !== undefined) outbox.add(slot.reply)
     }
-    slots.splice(0, done)
     outbox.sendUnlessHeld()
   }
-  function fail(error: unknown): void {
-    hasFailed = true
+  function end(error: unknown): void {
     slots.length = 0
     outbox.send()
     options.failed(error)
   }
-  function settleLater(slot: Slot, outcome: Outcome): void {
-    if (hasFailed) return
-    settle(slot, outcome)
-    options.progressed()
+  function answerLater(slot: Slot, frame: Uint8Array, reply: Promise<ReplyChunks>): void {
+    const answered = (chunks: ReplyChunks): void => {
+      answer(slot, frame, chunks)
+      options.progressed()
+    }
+    void reply.then(answered, (error: unknown) => fail(slot, error))
   }
-  const isEnding = (): boolean => hasFailed || slots.some(slot => slot.outcome !== undefined && 'error' in slot.outcome)
 
   return {
-    isEnding,
+    isEnding: () => isEnding,
     isIdle: () => slots.length === 0,
-    mayStart(isProduce) {
-      if (isEnding()) return false
-      return slots.length === 0 || (isProduce && slots.length < options.inFlightMax && slots.every(slot => slot.isProduce))
-    },
-    start(isProduce, run) {
-      const slot: Slot = { isProduce, outcome: undefined }
-      slots.push(slot)
-      const outcome = outcomeOf(run)
-      if (!(outcome instanceof Promise)) settle(slot, outcome)
-      else void outcome.then(later => settleLater(slot, later))
+    mayStart: isProduce => !isEnding && (slots.length === 0 || (isProduce && areProduces && slots.length < options.inFlightMax)),
+    start(frame, isProduce) {
+      const slot = reserve()
+      areProduces = isProduce
+      let reply: ReplyChunks | Promise<ReplyChunks>
+      try {
+        reply = options.run(frame)
+      } catch (error) {
+        return fail(slot, error)
+      }
+      if (reply instanceof Promise) answerLater(slot, frame, reply)
+      else answer(slot, frame, reply)
     },
     endAfterReplies(error) {
-      const slot: Slot = { isProduce: false, outcome: undefined }
-      slots.push(slot)
-      settle(slot, { error })
+      if (!isEnding) fail(reserve(), error)
     },
     hold: outbox.hold,
     release: outbox.release,
-  }
-}
-
-function outcomeOf(run: () => ReplyChunks | Promise<ReplyChunks>): Outcome | Promise<Outcome> {
-  try {
-    const reply = run()
-    if (!(reply instanceof Promise)) return { reply }
-    return reply.then(
-      later => ({ reply: later }),
-      (error: unknown) => ({ error }),
-    )
-  } catch (error) {
-    return { error }
   }
 }
 

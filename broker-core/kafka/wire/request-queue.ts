@@ -7,7 +7,7 @@ import { ConnectionBusy, ConnectionLost, RequestTimeout } from './connection-err
 interface Question<T> {
   readonly timeoutMs: number
   /** The request's name in errors. */
-  readonly label: string
+  label(): string
   /** Goes before all waiting requests, and is sent even while the queue is held. */
   readonly isUrgent?: boolean
   encode(correlationId: number): readonly Uint8Array[]
@@ -63,25 +63,21 @@ export function createRequestQueue(
     return lastCorrelationId
   }
   function enqueue(entry: Entry): void {
+    if (waiting.length === 0 && maySend(entry)) return sendNow(entry)
     if (entry.isUrgent) waiting.unshift(entry)
     else waiting.push(entry)
     sendWaiting()
   }
+  const maySend = (entry: Entry): boolean =>
+    isWritable && lost === undefined && (entry.isUrgent || (!isHeld && inFlight.length < limits.inFlightMax))
+  function sendNow(entry: Entry): void {
+    if (entry.expected !== undefined) inFlight.push(entry)
+    isWritable = socket.write(entry.chunks)
+  }
   function sendWaiting(): void {
     let count = 0
-    for (const entry of waiting) {
-      if (!isWritable || lost !== undefined) break
-      if (!entry.isUrgent && (isHeld || inFlight.length >= limits.inFlightMax)) break
-      count++
-      if (entry.expected !== undefined) inFlight.push(entry)
-      isWritable = socket.write(entry.chunks)
-    }
+    for (; count < waiting.length && maySend(waiting[count] as Entry); count++) sendNow(waiting[count] as Entry)
     if (count > 0) waiting = waiting.slice(count)
-  }
-
-  function release(): void {
-    isHeld = false
-    sendWaiting()
   }
 
   return {
@@ -107,7 +103,10 @@ export function createRequestQueue(
     },
     hold() {
       isHeld = true
-      return release
+      return () => {
+        isHeld = false
+        sendWaiting()
+      }
     },
     isOpen: () => lost === undefined,
     rejectAll(reason) {
@@ -141,7 +140,7 @@ function rejectEntries(entries: readonly Entry[], reason: ConnectionLost): void 
 }
 
 const overdue = ({ label, timeoutMs }: Question<unknown>): RequestTimeout =>
-  new RequestTimeout(`${label}: no answer within ${timeoutMs} ms`)
+  new RequestTimeout(`${label()}: no answer within ${timeoutMs} ms`)
 
 function checkCorrelation(entry: Entry | undefined, correlationId: number): void {
   if (entry?.correlationId === correlationId) return

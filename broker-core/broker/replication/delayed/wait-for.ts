@@ -2,41 +2,23 @@ import type { Timers } from '../../../kafka/env/clock.ts'
 import type { WatchList } from './watch-list.ts'
 
 /**
- * A waiting request: a condition, the lists that say when to check it again, a deadline, and a completion that happens exactly
- * once. There is no polling: the condition is checked when the request starts to wait and at every notification.
+ * Lets a request wait. Resolves when `isOver` holds or `timeoutMs` have passed. There is no polling: the condition is checked now and at
+ * every notification of the lists, so it must be cheap.
  */
-interface DelayedOperation {
-  /** True when the wait is over. Called at every notification, so it must be cheap. */
-  isOver(): boolean
-  readonly watch: readonly WatchList[]
-  readonly timeoutMs: number
-  /** `expired`: the deadline was reached first. */
-  complete(expired: boolean): void
-}
-
-/** Returns a function that ends the wait now, as expired. After the completion it has no effect. */
-export function delayOperation(parking: DelayedOperation, timers: Timers): () => void {
-  if (parking.isOver()) {
-    parking.complete(false)
-    return () => {}
-  }
-  if (parking.timeoutMs <= 0) {
-    parking.complete(true)
-    return () => {}
-  }
-  let isDone = false
-  const leave: (() => void)[] = []
-  const finish = (expired: boolean) => {
-    if (isDone) return
-    isDone = true
-    cancelDeadline()
-    for (const leaveList of leave) leaveList()
-    parking.complete(expired)
-  }
-  const cancelDeadline = timers.after(parking.timeoutMs, () => finish(true))
-  const look = () => {
-    if (!isDone && parking.isOver()) finish(false)
-  }
-  for (const list of parking.watch) leave.push(list.join(look))
-  return () => finish(true)
+export function waitFor(isOver: () => boolean, lists: readonly WatchList[], timeoutMs: number, timers: Timers): Promise<void> {
+  if (timeoutMs <= 0 || isOver()) return Promise.resolve()
+  return new Promise(resolve => {
+    let isDone = false
+    const finish = (): void => {
+      isDone = true
+      cancelDeadline()
+      for (const list of lists) list.leave(look)
+      resolve()
+    }
+    const look = (): void => {
+      if (!isDone && isOver()) finish()
+    }
+    const cancelDeadline = timers.after(timeoutMs, finish)
+    for (const list of lists) list.join(look)
+  })
 }

@@ -2,10 +2,12 @@
 export class WatchList {
   readonly #watchers = new Set<() => void>()
 
-  /** Returns a function that removes the watcher again. */
-  join(watcher: () => void): () => void {
+  join(watcher: () => void): void {
     this.#watchers.add(watcher)
-    return () => this.#watchers.delete(watcher)
+  }
+
+  leave(watcher: () => void): void {
+    this.#watchers.delete(watcher)
   }
 
   get size(): number {

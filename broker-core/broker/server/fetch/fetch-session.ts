@@ -1,14 +1,5 @@
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
-import type { PartitionAddress } from '../partition-access.ts'
-
-/** What a client wants of one partition. Sessions remember it (KIP-227). */
-export interface FetchTarget extends PartitionAddress {
-  readonly currentLeaderEpoch: number
-  readonly fetchOffset: number
-  readonly lastFetchedEpoch: number
-  readonly logStartOffset: number
-  readonly maxBytes: number
-}
+import { type FetchEntry, type FetchTarget, SessionPartitions, unsentEntry } from './session-partitions.ts'
 
 export interface FetchAsk {
   readonly sessionId: number
@@ -19,39 +10,18 @@ export interface FetchAsk {
   readonly forgotten: readonly { readonly topic: string; readonly topicId: string; readonly partition: number }[]
 }
 
-/** The part of a response that is compared with the previous one (FS-03). */
-interface FetchedState {
-  readonly errorCode: number
-  readonly highWatermark: number
-  readonly lastStableOffset: number
-  readonly logStartOffset: number
-  /** There are records, or something else that must always be sent (preferred replica, diverging epoch). */
-  readonly hasNews: boolean
-}
-
 /** One fetch request within its session. */
 export interface FetchTurn {
   /** For the response; 0 means that there is no session. */
   readonly sessionId: number
-  /** In the order in which the response is filled (FS-07). */
-  entries(): Iterable<FetchEntry>
+  /** Undefined without a session. */
+  readonly partitions: SessionPartitions | undefined
+  /** The partitions to look at, in the order in which the response is filled (FS-07). */
+  entries(): readonly FetchEntry[]
   readonly entryCount: number
   /** FS-03: partitions that have not changed since the last response can be skipped. */
   readonly isIncremental: boolean
-  /** Whether this partition belongs into the response. Remembers the state that is sent. */
-  isSent(entry: FetchEntry, state: FetchedState): boolean
 }
-
-/** One partition of a fetch, and the state that was last sent to its reader; -1 when nothing was sent yet. */
-export interface FetchEntry {
-  readonly target: FetchTarget
-  readonly highWatermark: number
-  readonly lastStableOffset: number
-  readonly logStartOffset: number
-  readonly hadError: boolean
-}
-
-type SessionPartition = { -readonly [K in keyof FetchEntry]: FetchEntry[K] } & { readonly key: string }
 
 interface Session {
   readonly id: number
@@ -60,7 +30,8 @@ interface Session {
   readonly createdMs: number
   epoch: number
   lastUsedMs: number
-  readonly partitions: Map<string, SessionPartition>
+  checkedAllMs: number
+  readonly partitions: SessionPartitions
 }
 
 /** FS-05. */
@@ -69,19 +40,29 @@ export const sessionEpochAfter = (epoch: number): number => (epoch === 214748364
 const evictableAfterMs = 120_000
 
 /**
+ * Replicas do not report everything: a permission may end, retention may move the start of a log, and a leader must note that its follower
+ * is still there (REPL-02). So sleeping partitions are checked too, each session at this pace: a small one with nearly every fetch.
+ */
+const checkEachPartitionMs = 2
+
+interface FetchSessionOptions {
+  readonly slots: number
+  /** The longest time between two checks of all partitions. Must be well below `replica.lag.time.max.ms`. */
+  readonly checkAllWithinMs: number
+  nowMs(): number
+  fraction(): number
+}
+
+/**
  * FS-01..08. Holds at most `slots` sessions. When they are used up, the least useful session is closed (FS-06), or the new one is
  * refused.
  */
 export class FetchSessions {
   readonly #sessions = new Map<number, Session>()
-  readonly #slots: number
-  readonly #nowMs: () => number
-  readonly #fraction: () => number
+  readonly #options: FetchSessionOptions
 
-  constructor(slots: number, nowMs: () => number, fraction: () => number) {
-    this.#slots = slots
-    this.#nowMs = nowMs
-    this.#fraction = fraction
+  constructor(options: FetchSessionOptions) {
+    this.#options = options
   }
 
   get count(): number {
@@ -90,7 +71,7 @@ export class FetchSessions {
 
   turn(ask: FetchAsk): FetchTurn | KafkaErrorName {
     if (ask.sessionEpoch <= 0) {
-      if (ask.sessionId !== 0) this.#sessions.delete(ask.sessionId)
+      if (ask.sessionId !== 0) this.#close(ask.sessionId)
       return ask.sessionEpoch === 0 ? this.#open(ask) : fullTurn(ask)
     }
     return this.#continue(ask)
@@ -98,16 +79,18 @@ export class FetchSessions {
 
   #open(ask: FetchAsk): FetchTurn {
     if (ask.targets.length === 0 || !this.#hasRoomFor(ask)) return fullTurn(ask)
+    const nowMs = this.#options.nowMs()
     const session: Session = {
       id: this.#freshId(),
       byId: ask.byId,
       isFollower: ask.isFollower,
-      createdMs: this.#nowMs(),
+      createdMs: nowMs,
       epoch: 1,
-      lastUsedMs: this.#nowMs(),
-      partitions: new Map(),
+      lastUsedMs: nowMs,
+      checkedAllMs: nowMs,
+      partitions: new SessionPartitions(ask.byId),
     }
-    for (const target of ask.targets) session.partitions.set(keyOf(target, ask.byId), unsent(target, ask.byId))
+    for (const target of ask.targets) session.partitions.put(target)
     this.#sessions.set(session.id, session)
     return sessionTurn(session, true)
   }
@@ -118,34 +101,42 @@ export class FetchSessions {
     if (session.epoch !== ask.sessionEpoch) return 'INVALID_FETCH_SESSION_EPOCH'
     if (session.byId !== ask.byId) return 'FETCH_SESSION_TOPIC_ID_ERROR'
     session.epoch = sessionEpochAfter(session.epoch)
-    session.lastUsedMs = this.#nowMs()
-    for (const target of ask.targets) {
-      const key = keyOf(target, ask.byId)
-      const known = session.partitions.get(key)
-      if (known === undefined) session.partitions.set(key, unsent(target, ask.byId))
-      else known.target = target
-    }
-    for (const forgotten of ask.forgotten) session.partitions.delete(keyOf(forgotten, ask.byId))
+    session.lastUsedMs = this.#options.nowMs()
+    for (const target of ask.targets) session.partitions.put(target)
+    for (const forgotten of ask.forgotten) session.partitions.delete(forgotten)
+    this.#checkAllIfDue(session)
     if (session.partitions.size > 0) return sessionTurn(session, false)
-    this.#sessions.delete(session.id)
-    return { sessionId: 0, entries: () => [], entryCount: 0, isIncremental: true, isSent: () => false }
+    this.#close(session.id)
+    return { sessionId: 0, partitions: undefined, entries: () => [], entryCount: 0, isIncremental: true }
+  }
+
+  #checkAllIfDue(session: Session): void {
+    const everyMs = Math.min(session.partitions.size * checkEachPartitionMs, this.#options.checkAllWithinMs)
+    if (session.lastUsedMs - session.checkedAllMs < everyMs) return
+    session.checkedAllMs = session.lastUsedMs
+    session.partitions.wakeAll()
+  }
+
+  #close(sessionId: number): boolean {
+    this.#sessions.get(sessionId)?.partitions.close()
+    return this.#sessions.delete(sessionId)
   }
 
   /** FS-06. */
   #hasRoomFor(ask: FetchAsk): boolean {
-    if (this.#sessions.size < this.#slots) return true
-    const nowMs = this.#nowMs()
+    if (this.#sessions.size < this.#options.slots) return true
+    const nowMs = this.#options.nowMs()
     let victim: Session | undefined
     for (const session of this.#sessions.values()) {
       if (!isEvictable(session, ask, nowMs)) continue
       if (victim === undefined || isLessUseful(session, victim, nowMs)) victim = session
     }
-    return victim !== undefined && this.#sessions.delete(victim.id)
+    return victim !== undefined && this.#close(victim.id)
   }
 
   #freshId(): number {
     for (;;) {
-      const id = 1 + Math.floor(this.#fraction() * 2147483646)
+      const id = 1 + Math.floor(this.#options.fraction() * 2147483646)
       if (!this.#sessions.has(id)) return id
     }
   }
@@ -166,52 +157,11 @@ function isLessUseful(session: Session, other: Session, nowMs: number): boolean 
   return session.partitions.size < other.partitions.size
 }
 
-const keyOf = (at: { topic: string; topicId: string; partition: number }, byId: boolean) =>
-  `${byId ? at.topicId : at.topic}:${at.partition}`
-
-const unsent = (target: FetchTarget, byId: boolean): SessionPartition => ({
-  key: keyOf(target, byId),
-  target,
-  highWatermark: -1,
-  lastStableOffset: -1,
-  logStartOffset: -1,
-  hadError: false,
-})
-
 function fullTurn(ask: FetchAsk): FetchTurn {
-  const entries = ask.targets.map(target => ({
-    target,
-    highWatermark: -1,
-    lastStableOffset: -1,
-    logStartOffset: -1,
-    hadError: false,
-  }))
-  return { sessionId: 0, entries: () => entries, entryCount: entries.length, isIncremental: false, isSent: () => true }
+  const entries = ask.targets.map(target => unsentEntry(target))
+  return { sessionId: 0, partitions: undefined, entries: () => entries, entryCount: entries.length, isIncremental: false }
 }
 
-function sessionTurn(session: Session, isFull: boolean): FetchTurn {
-  return {
-    sessionId: session.id,
-    entries: () => session.partitions.values(),
-    entryCount: session.partitions.size,
-    isIncremental: !isFull,
-    isSent: (entry, state) => recordSent(session, entry as SessionPartition, state) || isFull,
-  }
-}
-
-function recordSent(session: Session, entry: SessionPartition, state: FetchedState): boolean {
-  const isNews =
-    state.hasNews ||
-    state.errorCode !== 0 ||
-    entry.hadError ||
-    state.highWatermark !== entry.highWatermark ||
-    state.lastStableOffset !== entry.lastStableOffset ||
-    state.logStartOffset !== entry.logStartOffset
-  if (!isNews) return false
-  entry.highWatermark = state.highWatermark
-  entry.lastStableOffset = state.lastStableOffset
-  entry.logStartOffset = state.logStartOffset
-  entry.hadError = state.errorCode !== 0
-  if (state.hasNews && session.partitions.delete(entry.key)) session.partitions.set(entry.key, entry)
-  return true
+function sessionTurn({ id, partitions }: Session, isFull: boolean): FetchTurn {
+  return { sessionId: id, partitions, entries: () => partitions.awake(), entryCount: partitions.size, isIncremental: !isFull }
 }

@@ -3,14 +3,16 @@ import type { Records, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
 import { batchCompression } from '../../../kafka/records/batch-header.ts'
 import { batchStarts } from '../../../kafka/records/batch-iterator.ts'
+import { replyMemory } from '../../../kafka/wire/inbound-memory.ts'
 import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
 import { type Access, clusterName, operation, resource } from '../access.ts'
 import { findReplica, leaderHint, noLeader, type PartitionDirectory } from '../partition-access.ts'
-import type { FetchEntry, FetchTarget } from './fetch-session.ts'
+import type { FetchEntry, FetchTarget } from './session-partitions.ts'
 import { preferredReplica } from './preferred-replica.ts'
 
 export type FetchPartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
+type AbortedTransactions = FetchPartitionResponse['abortedTransactions']
 
 /** The reader and the rules for it. */
 export interface FetchReader {
@@ -23,7 +25,7 @@ export interface FetchReader {
   /** TXN-31. */
   readonly readCommitted: boolean
   /** REPL-01: a follower's position is recorded when its fetch arrives, not again when a waiting fetch is answered. */
-  readonly isFirstRead: boolean
+  isFirstRead: boolean
   /** Monotonic time of the fetch's arrival. */
   readonly nowMs: number
   /** The consumer's rack. Empty when it names none, or when this broker does not select replicas for its readers (FF-01). */
@@ -55,6 +57,7 @@ export interface PartitionRead {
 }
 
 const noRecords: Records = { chunks: [], sizeBytes: 0 }
+const noneAborted: AbortedTransactions = []
 const noDivergence = { epoch: -1, endOffset: -1 }
 const noSnapshot = { endOffset: -1, epoch: -1 }
 /** KIP-392: from this version on a consumer may read from a follower. */
@@ -80,14 +83,14 @@ export function readPartition(
   const isFollower = reader.replicaId >= 0
   if (isFollower && !replica.isReplica(reader.replicaId)) return failed(directory, reader, entry, 'UNKNOWN_TOPIC_OR_PARTITION')
   const diverging = replica.divergence(target.fetchOffset, target.lastFetchedEpoch)
-  if (diverging !== undefined) return answered(replica, entry, { divergingEpoch: diverging })
+  if (diverging !== undefined) return withoutRecords(entry, { ...responseOf(replica, entry), divergingEpoch: diverging })
   const now = replica.log
   if (target.fetchOffset < now.logStartOffset || target.fetchOffset > now.logEndOffset) {
     return failed(directory, reader, entry, 'OFFSET_OUT_OF_RANGE')
   }
   if (isFollower && reader.isFirstRead) noteFollower(replica, reader, target)
   const preferred = preferredOf(directory, replica, reader, target)
-  if (preferred !== undefined) return answered(replica, entry, { preferredReadReplica: preferred })
+  if (preferred !== undefined) return withoutRecords(entry, { ...responseOf(replica, entry), preferredReadReplica: preferred })
   return readRecords(directory, replica, reader, entry, isLimited(replica, reader) ? limited(budget) : budget)
 }
 
@@ -120,15 +123,10 @@ function preferredOf(
   return preferredReplica(client, { rack: rackOf(replica.assignment.leader) }, followers)
 }
 
-/**
- * Whether there is nothing new in this partition for an incremental fetch. Most partitions are quiet in most fetches, so this
- * check is what a session with hundreds of them costs.
- */
-export function isQuiet(directory: PartitionDirectory, reader: FetchReader, entry: FetchEntry): boolean {
+/** Whether there is nothing new in this partition for an incremental fetch. */
+export function isQuiet(directory: PartitionDirectory, replica: Partition, reader: FetchReader, entry: FetchEntry): boolean {
   const { target } = entry
-  if (!mayFetch(directory, reader, target)) return false
-  const replica = findReplica(directory, target)
-  if (typeof replica === 'string' || entry.hadError || target.currentLeaderEpoch > replica.leaderEpoch) return false
+  if (entry.hadError || !mayFetch(directory, reader, target)) return false
   const { log } = replica
   const isFollower = reader.replicaId >= 0
   const isSame =
@@ -182,9 +180,15 @@ function readRecords(
   const { target } = entry
   const belowOffset = readableEnd(replica, reader)
   const hasData = target.fetchOffset < belowOffset && (maxBytes > 0 || atLeastOneBatch)
-  if (!hasData) return answered(replica, entry, { abortedTransactions: reader.readCommitted ? [] : null })
+  if (!hasData) return withoutRecords(entry, responseOf(replica, entry, reader.readCommitted ? noneAborted : null))
   const limitBytes = Math.min(maxBytes, target.maxBytes)
-  const read = replica.read(target.fetchOffset, belowOffset, limitBytes, atLeastOneBatch)
+  const read = replica.read({
+    fromOffset: target.fetchOffset,
+    belowOffset,
+    maxBytes: limitBytes,
+    atLeastOneBatch,
+    allocate: replyMemory,
+  })
   if (read === undefined) return failed(directory, reader, entry, 'KAFKA_STORAGE_ERROR')
   if (reader.version < zstdSince && read.chunks.some(holdsZstd)) {
     return failed(directory, reader, entry, 'UNSUPPORTED_COMPRESSION_TYPE')
@@ -192,7 +196,9 @@ function readRecords(
   const aborted = reader.readCommitted ? replica.log.abortedTransactions(target.fetchOffset, read.nextOffset) : null
   const records = { chunks: read.chunks, sizeBytes: read.sizeBytes }
   return {
-    ...answered(replica, entry, { abortedTransactions: aborted, records }),
+    entry,
+    response: responseOf(replica, entry, aborted, records),
+    sizeBytes: read.sizeBytes,
     availableBytes: read.nextOffset < belowOffset ? Math.max(limitBytes, read.sizeBytes) : read.sizeBytes,
     endsAtSegment: read.endsAtSegment === true,
   }
@@ -203,9 +209,22 @@ function holdsZstd(chunk: Uint8Array): boolean {
   return false
 }
 
-function answered(replica: Partition, entry: FetchEntry, with_: Partial<FetchPartitionResponse>): PartitionRead {
+const withoutRecords = (entry: FetchEntry, response: FetchPartitionResponse): PartitionRead => ({
+  entry,
+  response,
+  sizeBytes: 0,
+  availableBytes: 0,
+  endsAtSegment: false,
+})
+
+function responseOf(
+  replica: Partition,
+  entry: FetchEntry,
+  abortedTransactions: AbortedTransactions = null,
+  records = noRecords,
+): FetchPartitionResponse {
   const { highWatermark, lastStableOffset, logStartOffset } = replica.log
-  const response = {
+  return {
     partitionIndex: entry.target.partition,
     errorCode: 0,
     highWatermark,
@@ -214,12 +233,10 @@ function answered(replica: Partition, entry: FetchEntry, with_: Partial<FetchPar
     divergingEpoch: noDivergence,
     currentLeader: noLeader,
     snapshotId: noSnapshot,
-    abortedTransactions: null,
+    abortedTransactions,
     preferredReadReplica: -1,
-    records: noRecords,
-    ...with_,
+    records,
   }
-  return { entry, response, sizeBytes: response.records?.sizeBytes ?? 0, availableBytes: 0, endsAtSegment: false }
 }
 
 function failed(directory: PartitionDirectory, reader: FetchReader, entry: FetchEntry, error: KafkaErrorName): PartitionRead {
@@ -237,5 +254,5 @@ function failed(directory: PartitionDirectory, reader: FetchReader, entry: Fetch
     preferredReadReplica: -1,
     records: noRecords,
   }
-  return { entry, response, sizeBytes: 0, availableBytes: 0, endsAtSegment: false }
+  return withoutRecords(entry, response)
 }

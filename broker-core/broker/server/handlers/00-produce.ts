@@ -3,7 +3,7 @@ import { isInternalTopic } from '../../../kafka/model/internal-topics.ts'
 import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Records, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { produce } from '../../../kafka/protocol/messages/00-produce.ts'
-import { delayOperation } from '../../replication/delayed/delayed-operation.ts'
+import { waitFor } from '../../replication/delayed/wait-for.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { noRefusals, type Refusals, transactionAdmissions } from '../produce-admission.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
@@ -140,10 +140,8 @@ function whenReplicated(deps: ProduceDeps, timeoutMs: number, written: readonly 
     while (firstWaiting < written.length && standing(written[firstWaiting]) !== 'waiting') firstWaiting += 1
     return firstWaiting === written.length
   }
-  return new Promise(resolve => {
-    const watch = written.map(one => one.replica.watermarkMoved)
-    delayOperation({ isOver, watch, timeoutMs, complete: () => resolve() }, deps.timers)
-  })
+  const lists = written.map(one => one.replica.watermarkMoved)
+  return waitFor(isOver, lists, timeoutMs, deps.timers)
 }
 
 function standing(one: Written | undefined): 'waiting' | KafkaErrorName {
@@ -155,6 +153,7 @@ function settled(
   written: readonly Written[],
   hints: ProduceDeps | undefined,
 ): Response['responses'] {
+  if (written.every(one => standing(one) === 'NONE')) return responses
   const changed = new Map<PartitionResponse, PartitionResponse>()
   for (const one of written) {
     const state = standing(one)
@@ -162,7 +161,6 @@ function settled(
     const error = state === 'waiting' ? 'REQUEST_TIMED_OUT' : state
     changed.set(one.response, refused(one.response.index, error, hints, one.address))
   }
-  if (changed.size === 0) return responses
   return responses.map(topic => ({
     ...topic,
     partitionResponses: topic.partitionResponses.map(response => changed.get(response) ?? response),
@@ -170,11 +168,11 @@ function settled(
 }
 
 function answer(deps: ProduceDeps, context: RequestContext, responses: Response['responses']): Response {
-  const leaders = responses.flatMap(topic =>
-    topic.partitionResponses
-      .filter(response => response.currentLeader.leaderId >= 0)
-      .map(response => response.currentLeader.leaderId),
-  )
+  const leaders: number[] = []
+  for (const topic of responses) {
+    for (const { currentLeader } of topic.partitionResponses)
+      if (currentLeader.leaderId >= 0) leaders.push(currentLeader.leaderId)
+  }
   const endpoints = leaders.length === 0 ? [] : nodeEndpoints(deps.image(), leaders, context.listener)
   return { responses, throttleTimeMs: 0, nodeEndpoints: endpoints }
 }

@@ -2,10 +2,11 @@ import type { Clock, Timers } from '../../../kafka/env/clock.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
-import { delayOperation } from '../../replication/delayed/delayed-operation.ts'
+import { waitFor } from '../../replication/delayed/wait-for.ts'
 import type { WatchList } from '../../replication/delayed/watch-list.ts'
+import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
-import type { FetchAsk, FetchSessions, FetchTarget, FetchTurn } from '../fetch/fetch-session.ts'
+import type { FetchAsk, FetchSessions, FetchTurn } from '../fetch/fetch-session.ts'
 import {
   isLimited,
   isQuiet,
@@ -15,6 +16,7 @@ import {
   type FetchReader,
   type PartitionRead,
 } from '../fetch/read-partition.ts'
+import type { FetchEntry, FetchTarget } from '../fetch/session-partitions.ts'
 import { handler, type Handler, type RequestContext } from '../handler.ts'
 import { findReplica, nodeEndpoints, type PartitionDirectory } from '../partition-access.ts'
 
@@ -55,9 +57,11 @@ export function fetchHandler(deps: FetchDeps): Handler<typeof fetch> {
     const first = readAll(deps, reader, turn, minBytes, maxBytes)
     const mustAnswerNow = first.isOver || request.maxWaitMs <= 0 || turn.entryCount === 0
     if (mustAnswerNow) return answer(deps, context, reader, turn, first)
-    const again = { ...reader, isFirstRead: false }
-    return parked(deps, { ...request, minBytes }, again, turn, maxBytes).then(() =>
-      answer(deps, context, again, turn, readAll(deps, again, turn, minBytes, maxBytes)),
+    reader.isFirstRead = false
+    const hasEnough = () =>
+      hasAnything(deps, reader, turn) && (minBytes <= 1 || readAll(deps, reader, turn, minBytes, maxBytes).isOver)
+    return waitFor(hasEnough, listsToWatch(deps, reader, turn), request.maxWaitMs, deps.timers).then(() =>
+      answer(deps, context, reader, turn, readAll(deps, reader, turn, minBytes, maxBytes)),
     )
   })
 }
@@ -97,9 +101,10 @@ function askOf(request: Request, reader: FetchReader): FetchAsk {
       })
     }
   }
-  const forgotten = request.forgottenTopicsData.flatMap(({ topic, topicId, partitions }) =>
-    partitions.map(partition => ({ topic, topicId, partition })),
-  )
+  const forgotten: FetchAsk['forgotten'][number][] = []
+  for (const { topic, topicId, partitions } of request.forgottenTopicsData) {
+    for (const partition of partitions) forgotten.push({ topic, topicId, partition })
+  }
   const { sessionId, sessionEpoch } = request
   return { sessionId, sessionEpoch, byId: reader.byId, isFollower: reader.replicaId >= 0, targets, forgotten }
 }
@@ -112,7 +117,7 @@ function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes
   let limitedBytes = reader.limit?.roomBytes() ?? Number.POSITIVE_INFINITY
   let isUrgent = false
   for (const entry of turn.entries()) {
-    if (turn.isIncremental && isQuiet(deps, reader, entry)) continue
+    if (turn.isIncremental && isSkipped(deps, reader, turn, entry)) continue
     const budget = { maxBytes: maxBytes - sizeBytes, atLeastOneBatch: sizeBytes === 0, limitedBytes }
     const read = readPartition(deps, reader, entry, budget)
     sizeBytes += read.sizeBytes
@@ -124,6 +129,17 @@ function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes
   return { reads, sizeBytes, isOver: isUrgent || availableBytes >= minBytes }
 }
 
+/** Whether the partition is quiet. It then goes to sleep, unless its high watermark has yet to move. */
+function isSkipped(deps: FetchDeps, reader: FetchReader, { partitions }: FetchTurn, entry: FetchEntry): boolean {
+  const replica = findReplica(deps, entry.target)
+  if (typeof replica === 'string' || !isQuiet(deps, replica, reader, entry)) return false
+  if (reader.isFirstRead && replica.log.lastStableOffset === replica.log.logEndOffset) {
+    partitions?.watch(entry, listsOf(replica, reader))
+    partitions?.sleep(entry)
+  }
+  return true
+}
+
 function coveredBytes(deps: FetchDeps, limit: CatchUpLimit, { entry, sizeBytes }: PartitionRead): number {
   const replica = findReplica(deps, entry.target)
   return typeof replica !== 'string' && limit.covers(replica.topic, replica.partition) ? sizeBytes : 0
@@ -132,22 +148,22 @@ function coveredBytes(deps: FetchDeps, limit: CatchUpLimit, { entry, sizeBytes }
 const isAnsweredAtOnce = (response: FetchPartitionResponse): boolean =>
   response.errorCode !== 0 || response.divergingEpoch.epoch >= 0 || response.preferredReadReplica >= 0
 
-/** FETCH-04: resolves when another read is worthwhile, or the time is over. */
-function parked(deps: FetchDeps, request: Request, reader: FetchReader, turn: FetchTurn, maxBytes: number): Promise<void> {
-  const watch: WatchList[] = []
-  for (const { target } of turn.entries()) {
-    const replica = findReplica(deps, target)
+/** FETCH-04: the lists that say when another read may be worthwhile. */
+function listsToWatch(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): readonly WatchList[] {
+  const { partitions } = turn
+  const lists = partitions === undefined ? [] : [partitions.changed]
+  for (const entry of turn.entries()) {
+    const replica = findReplica(deps, entry.target)
     if (typeof replica === 'string') continue
-    if (reader.replicaId >= 0) watch.push(replica.logEndMoved)
-    if (reader.replicaId < 0 || reader.wantsWatermark) watch.push(replica.watermarkMoved)
+    if (partitions === undefined) lists.push(...listsOf(replica, reader))
+    else partitions.watch(entry, listsOf(replica, reader))
   }
-  const isOver = () => {
-    if (!hasAnything(deps, reader, turn)) return false
-    return request.minBytes <= 1 || readAll(deps, reader, turn, request.minBytes, maxBytes).isOver
-  }
-  return new Promise(resolve => {
-    delayOperation({ isOver, watch, timeoutMs: request.maxWaitMs, complete: () => resolve() }, deps.timers)
-  })
+  return lists
+}
+
+function listsOf({ logEndMoved, watermarkMoved }: Partition, reader: FetchReader): readonly WatchList[] {
+  if (reader.replicaId < 0) return [watermarkMoved]
+  return reader.wantsWatermark ? [logEndMoved, watermarkMoved] : [logEndMoved]
 }
 
 /** Checks without reading whether any partition has bytes or other news for this reader. */
@@ -174,7 +190,7 @@ function answer(deps: FetchDeps, context: RequestContext, reader: FetchReader, t
     const { entry, response, sizeBytes } = read
     if (reader.limit !== undefined && sizeBytes > 0) reader.limit.took(coveredBytes(deps, reader.limit, read))
     const hasNews = sizeBytes > 0 || (response.errorCode === 0 && isAnsweredAtOnce(response))
-    if (!turn.isSent(entry, { ...response, hasNews })) continue
+    if (turn.partitions?.noteSent(entry, response, hasNews) === false && turn.isIncremental) continue
     const { target } = entry
     const last = responses.at(-1)
     const isSame = last !== undefined && (reader.byId ? last.topicId === target.topicId : last.topic === target.topic)

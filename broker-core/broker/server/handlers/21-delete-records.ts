@@ -3,7 +3,7 @@ import { isInternalTopic } from '../../../kafka/model/internal-topics.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { deleteRecords } from '../../../kafka/protocol/messages/21-delete-records.ts'
-import { delayOperation } from '../../replication/delayed/delayed-operation.ts'
+import { waitFor } from '../../replication/delayed/wait-for.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { handler, type Handler } from '../handler.ts'
 import { findReplica, type PartitionDirectory } from '../partition-access.ts'
@@ -44,17 +44,9 @@ export function deleteRecordsHandler(deps: DeleteRecordsDeps): Handler<typeof de
       })),
     })
     if (waiting.length === 0) return answer()
-    return new Promise(resolve =>
-      delayOperation(
-        {
-          isOver: () => waiting.every(one => standing(one) !== 'REQUEST_TIMED_OUT'),
-          watch: waiting.map(one => one.replica.lowWatermarkMoved),
-          timeoutMs: request.timeoutMs,
-          complete: () => resolve(answer()),
-        },
-        deps.timers,
-      ),
-    )
+    const isOver = () => waiting.every(one => standing(one) !== 'REQUEST_TIMED_OUT')
+    const lists = waiting.map(one => one.replica.lowWatermarkMoved)
+    return waitFor(isOver, lists, request.timeoutMs, deps.timers).then(answer)
   })
 }
 

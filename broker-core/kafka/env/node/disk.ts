@@ -1,5 +1,6 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
+import { bytesAfter } from '../../base/bytes/bytes-after.ts'
 import type { Disk, DiskFile } from '../disk.ts'
 import { codeOf, diskError, mapped } from './disk-error.ts'
 import { lockFile } from './disk-lock.ts'
@@ -117,19 +118,6 @@ function writeFully(fd: number, chunks: readonly Uint8Array[], position: number)
     const written =
       rest.length === 1 && first !== undefined ? fs.writeSync(fd, first, 0, first.length, at) : fs.writevSync(fd, rest, at)
     at += written
-    rest = after(rest, written)
+    rest = bytesAfter(rest, written)
   }
-}
-
-/** The remaining bytes of the chunks after their first `count` bytes. */
-function after(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
-  let left = count
-  let index = 0
-  for (; index < chunks.length; index++) {
-    const length = chunks[index]?.length ?? 0
-    if (left < length) break
-    left -= length
-  }
-  const [partial, ...whole] = chunks.slice(index)
-  return partial === undefined ? [] : [partial.subarray(left), ...whole]
 }

@@ -1,15 +1,11 @@
 import * as net from 'node:net'
-import type { Endpoint, LendsBytes, Listener, Network, Socket, SocketHandlers, TlsOptions } from '../network.ts'
+import type { Endpoint, Listener, Network, Socket, TlsOptions } from '../network.ts'
 import { NetworkError } from '../network.ts'
 import { addressTrials, noteAnswer } from './host-addresses.ts'
 import { networkError } from './network-error.ts'
+import { acceptedSocket, type LentReads, lentReads, nodeSocket, socketOptions } from './socket.ts'
 import { namesToAskFor, startTls } from './tls-connect.ts'
 import { subjectText, tlsServer } from './tls-listen.ts'
-
-/** With more unsent bytes than this, `write` asks its caller to wait. The same number is read ahead of a paused reader. */
-const highWaterBytes = 256 * 1024
-
-const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000, highWaterMark: highWaterBytes } as const
 
 /** TCP and TLS of this machine. */
 export const nodeNetwork: Network = {
@@ -22,7 +18,9 @@ export const nodeNetwork: Network = {
               const certificate = socket.getPeerX509Certificate()
               onSocket({ ...nodeSocket(socket), peerSubject: certificate && subjectText(certificate) })
             })
-      const server = secured?.server ?? net.createServer(socketOptions, socket => onSocket(nodeSocket(socket)))
+      const server =
+        secured?.server ??
+        net.createServer({ ...socketOptions, pauseOnConnect: true }, socket => onSocket(acceptedSocket(socket)))
       const refuse = (error: Error): void => reject(networkError(error))
       server.once('error', refuse)
       server.listen({ host: endpoint.host, port: endpoint.port, backlog: 511 }, () => {
@@ -102,30 +100,6 @@ function connected(socket: net.Socket, event: 'connect' | 'secureConnect', endpo
   })
 }
 
-/** All reads go into one buffer, which is passed to `take`. */
-interface LentReads {
-  readonly onread: net.OnReadOpts
-  take(bytes: Uint8Array): void
-}
-
-/** Each read is handled before the next one begins, on whatever connection. */
-let sharedReadBuffer: Uint8Array | undefined
-
-function lentReads(until: LendsBytes): LentReads {
-  const buffer = until === 'until-next' ? new Uint8Array(highWaterBytes) : (sharedReadBuffer ??= new Uint8Array(highWaterBytes))
-  const lent: LentReads = {
-    onread: {
-      buffer,
-      callback(count, bytes) {
-        lent.take(bytes.subarray(0, count))
-        return true
-      },
-    },
-    take: () => {},
-  }
-  return lent
-}
-
 function plainSocket({ host, port }: Endpoint, timeoutMs: number, lending: LentReads | undefined): net.Socket {
   const reads = lending === undefined ? {} : { onread: lending.onread }
   return net.connect({ host, port, ...socketOptions, ...addressTrials(timeoutMs), ...reads })
@@ -141,47 +115,4 @@ function listenerOf(server: net.Server): Listener {
       return new Promise(resolve => setImmediate(resolve))
     },
   }
-}
-
-/**
- * Wraps a connected socket. Handlers must be set in the same turn of the event loop, since bytes may arrive afterwards. After the
- * socket is closed, `write` ignores its bytes.
- */
-function nodeSocket(socket: net.Socket, lending?: LentReads): Socket {
-  let failure = socket.errored ? networkError(socket.errored) : undefined
-  socket.on('error', error => (failure ??= networkError(error)))
-  return {
-    remoteAddress: `${socket.remoteAddress ?? ''}:${socket.remotePort ?? ''}`,
-    setHandlers(handlers) {
-      if (lending === undefined) socket.on('data', bytes => handlers.data(bytes))
-      else lending.take = bytes => handlers.data(bytes)
-      attach(socket, handlers, () => failure)
-    },
-    write(chunks) {
-      if (!socket.writable) return false
-      if (chunks.length > 1) socket.cork()
-      for (const chunk of chunks) socket.write(chunk)
-      if (chunks.length > 1) socket.uncork()
-      return socket.writableLength <= highWaterBytes
-    },
-    bufferedBytes: () => socket.writableLength,
-    pause() {
-      socket.pause()
-    },
-    resume() {
-      socket.resume()
-    },
-    end() {
-      socket.end()
-    },
-    destroy() {
-      socket.destroy()
-    },
-  }
-}
-
-function attach(socket: net.Socket, handlers: SocketHandlers, failure: () => NetworkError | undefined): void {
-  socket.on('drain', () => handlers.drained())
-  if (socket.closed) handlers.closed(failure())
-  else socket.on('close', () => handlers.closed(failure()))
 }

@@ -12,10 +12,10 @@ import { nodeTimers } from './timers.ts'
 import { nodeTokenKeys } from './token-keys.ts'
 
 /** The real environment of this process. Warnings and errors go to stderr unless `logger` is given. */
-export function nodeEnv(options: { readonly logger?: Logger } = {}): Env {
+export function nodeEnv(options: Partial<Pick<Env, 'logger' | 'timers'>> = {}): Env {
   return {
     clock: nodeClock,
-    timers: nodeTimers,
+    timers: options.timers ?? nodeTimers,
     random: nodeRandom,
     disk: nodeDisk,
     network: nodeNetwork,

@@ -1,7 +1,7 @@
 import type { CancelTimer, Timers } from '../clock.ts'
 
 /** Node turns longer delays into 1 ms. */
-const delayMsMax = 2 ** 31 - 1
+export const delayMsMax = 2 ** 31 - 1
 
 export const nodeTimers: Timers = {
   after(delayMs, callback) {

@@ -31,11 +31,12 @@ const quiet = { errorCode: 0, highWatermark: 5, lastStableOffset: 5, logStartOff
 function sessionsOf(slots = 10) {
   const time = { nowMs: 0 }
   let next = 0
-  const sessions = new FetchSessions(
+  const sessions = new FetchSessions({
     slots,
-    () => time.nowMs,
-    () => (next += 1) / 1000,
-  )
+    checkAllWithinMs: 5000,
+    nowMs: () => time.nowMs,
+    fraction: () => (next += 1) / 1000,
+  })
   const open = (more: Partial<FetchAsk> = {}) => sessions.turn(ask({ targets: [target('a')], ...more })) as FetchTurn
   return { sessions, time, open }
 }
@@ -44,6 +45,7 @@ const entryOf = (turn: FetchTurn, topicId: string) => {
   if (found === undefined) throw new Error(`no ${topicId}`)
   return found
 }
+const isSent = (turn: FetchTurn, state: typeof quiet) => turn.partitions?.noteSent(entryOf(turn, 'a'), state, state.hasNews)
 const keys = (turn: FetchTurn) =>
   [...turn.entries()].map(({ target: one }) => `${one.topicId}${one.partition}@${one.fetchOffset}`)
 
@@ -52,7 +54,7 @@ describe('fetch sessions', () => {
     const { sessions, open } = sessionsOf()
     const turn = open()
     expect(turn.sessionId).toBeGreaterThan(0)
-    expect(turn.isSent(entryOf(turn, 'a'), quiet)).toBe(true)
+    expect(isSent(turn, quiet)).toBe(true)
     expect(sessions.count).toBe(1)
   })
 
@@ -78,9 +80,9 @@ describe('fetch sessions', () => {
     const { sessions, open } = sessionsOf()
     const first = open()
     const { sessionId } = first
-    first.isSent(entryOf(first, 'a'), quiet)
+    isSent(first, quiet)
     const second = sessions.turn(ask({ sessionId, sessionEpoch: 1 })) as FetchTurn
-    expect(second.isSent(entryOf(second, 'a'), quiet)).toBe(false)
+    expect(isSent(second, quiet)).toBe(false)
     for (const change of [
       { highWatermark: 6 },
       { lastStableOffset: 6 },
@@ -88,16 +90,16 @@ describe('fetch sessions', () => {
       { hasNews: true },
       { errorCode: 3 },
     ]) {
-      expect(second.isSent(entryOf(second, 'a'), { ...quiet, ...change }), JSON.stringify(change)).toBe(true)
-      second.isSent(entryOf(second, 'a'), quiet)
+      expect(isSent(second, { ...quiet, ...change }), JSON.stringify(change)).toBe(true)
+      isSent(second, quiet)
     }
   })
 
   it('FS-03: the end of an error is sent', () => {
     const { open } = sessionsOf()
     const turn = open()
-    turn.isSent(entryOf(turn, 'a'), { ...quiet, errorCode: 6 })
-    expect(turn.isSent(entryOf(turn, 'a'), quiet)).toBe(true)
+    isSent(turn, { ...quiet, errorCode: 6 })
+    expect(isSent(turn, quiet)).toBe(true)
   })
 
   it('FS-04: unknown id, wrong epoch, and ids mixed with names', () => {
@@ -148,7 +150,7 @@ describe('fetch sessions', () => {
   it('FS-07: partitions with data go to the end of the order', () => {
     const { sessions, open } = sessionsOf()
     const first = open({ targets: [target('a'), target('b'), target('c')] })
-    first.isSent(entryOf(first, 'a'), { ...quiet, hasNews: true })
+    isSent(first, { ...quiet, hasNews: true })
     const second = sessions.turn(ask({ sessionId: first.sessionId, sessionEpoch: 1 })) as FetchTurn
     expect(keys(second)).toEqual(['b0@0', 'c0@0', 'a0@0'])
   })

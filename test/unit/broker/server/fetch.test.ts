@@ -1,3 +1,4 @@
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { zeroUuid } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
@@ -17,7 +18,7 @@ type Request = RequestOf<typeof fetch>
 type Response = ResponseOf<typeof fetch>
 type Wanted = Request['topics'][number]['partitions'][number]
 
-function ground(catchUpLimit = limitByHand(), world = replicaWorld(), selectsByRack = false) {
+function ground(catchUpLimit = limitByHand(), world = replicaWorld(), selectsByRack = false, checkAllWithinMs = 5000) {
   const replicas = new Replicas()
   replicas.add(world.replica)
   world.replica.assign(assignmentOf())
@@ -26,11 +27,12 @@ function ground(catchUpLimit = limitByHand(), world = replicaWorld(), selectsByR
   const image = imageOf([topicOf('t', topicId, partitions)], { brokers })
   const { clock, timers, random } = world.env
   const directory = { replicas, image: () => image }
-  const sessions = new FetchSessions(
-    10,
-    () => clock.monotonicMs(),
-    () => random.fraction(),
-  )
+  const sessions = new FetchSessions({
+    slots: 10,
+    checkAllWithinMs,
+    nowMs: () => clock.monotonicMs(),
+    fraction: () => random.fraction(),
+  })
   const handler = fetchHandler({
     ...directory,
     clock,
@@ -121,6 +123,88 @@ describe('Fetch with a replication throttle', () => {
     world.replica.assign(assignmentOf({ isr: [1, 2], partitionEpoch: 2 }))
     expect((await only(ask({}, asFollower(3)))).bytes).toBeGreaterThan(0)
     expect(limit.taken).toBe(0)
+  })
+})
+
+describe('Fetch in a session whose quiet partitions sleep', () => {
+  type Step = 'write' | 'commit' | 'fetch' | 'shrink' | 'new-epoch' | 'delete-records' | 'time'
+
+  /** Every response, with the step after which it came. With `checkAllWithinMs` 0, each fetch looks at every partition. */
+  async function responsesTo(steps: readonly Step[], isFollower: boolean, checkAllWithinMs: number): Promise<unknown[]> {
+    const { ask, asFollower, commit, world } = ground(limitByHand(), replicaWorld(), false, checkAllWithinMs)
+    const { replica } = world
+    const seen: unknown[] = []
+    const session = { sessionId: 0, sessionEpoch: 0 }
+    let moved: Partial<Wanted> | undefined = {}
+    let isWaiting = false
+    const take = (response: Response): void => {
+      const [partition] = response.responses[0]?.partitions ?? []
+      const end = isFollower ? replica.log.logEndOffset : replica.log.highWatermark
+      moved = partition && { fetchOffset: end, logStartOffset: replica.log.logStartOffset }
+      Object.assign(session, { sessionId: response.sessionId, sessionEpoch: session.sessionEpoch + 1 })
+      isWaiting = false
+      seen.push(response.responses)
+    }
+    const actions: Record<Step, (epoch: number) => unknown> = {
+      write: () => write(replica, 'a'),
+      commit: () => (isFollower ? followerAt(world, 3, replica.log.logEndOffset) : commit()),
+      shrink: partitionEpoch => replica.assign({ ...replica.assignment, isr: [1, 3], partitionEpoch }),
+      'new-epoch': epoch => replica.assign(assignmentOf({ leaderEpoch: epoch, partitionEpoch: epoch })),
+      'delete-records': () => replica.deleteRecordsBefore(-1),
+      time: () => isWaiting && world.env.advance(500),
+      fetch() {
+        if (!isWaiting) void Promise.resolve(ask(moved, { ...session, ...(isFollower && asFollower(2)) })).then(take)
+        isWaiting = true
+      },
+    }
+    for (const [index, step] of steps.entries()) {
+      actions[step](index + 2)
+      for (let turn = 0; turn < 4; turn++) await Promise.resolve()
+      seen.push([step, replica.log.highWatermark, world.asked.length])
+    }
+    return seen
+  }
+
+  it('FS-03: answers as if every fetch looked at every partition', async () => {
+    const step = fc.constantFrom<Step>(
+      'fetch',
+      'fetch',
+      'fetch',
+      'write',
+      'commit',
+      'shrink',
+      'new-epoch',
+      'delete-records',
+      'time',
+    )
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 40 }), fc.boolean(), async (steps, isFollower) => {
+        expect(await responsesTo(steps, isFollower, 5000)).toEqual(await responsesTo(steps, isFollower, 0))
+      }),
+      { numRuns: 200, seed: 29 },
+    )
+  })
+
+  it('REPL-02: a follower of a partition that slept for long stays in sync when the next record comes', async () => {
+    const { ask, asFollower, world } = ground()
+    const { sessionId } = await ask({}, { ...asFollower(2), sessionEpoch: 0, maxWaitMs: 0 })
+    for (let sessionEpoch = 1; sessionEpoch < 100; sessionEpoch++) {
+      await ask(undefined, { ...asFollower(2), sessionId, sessionEpoch, maxWaitMs: 0 })
+      world.env.advance(500)
+    }
+    write(world.replica, 'a')
+    world.replica.shrinkIsr()
+    expect(world.asked.map(change => change.newIsr.map(it => it.brokerId))).toEqual([[1, 2]])
+  })
+
+  it('a session that nobody continues stops watching its partitions', async () => {
+    const { ask, commit, world } = ground()
+    const { sessionId } = await ask({}, { sessionEpoch: 0, maxWaitMs: 0 })
+    await ask(undefined, { sessionId, sessionEpoch: 1, maxWaitMs: 0 })
+    expect(world.replica.watermarkMoved.size).toBe(1)
+    write(world.replica, 'a')
+    commit()
+    expect(world.replica.watermarkMoved.size).toBe(0)
   })
 })
 

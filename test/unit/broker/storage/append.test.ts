@@ -300,21 +300,30 @@ describe('reads', () => {
     }
   })
 
-  it('the tail is read from memory as views on the appended bytes, within one limit for all logs', () => {
+  it('small batches at the end are read from memory, within one limit for all logs', () => {
     const env = testStorage()
-    const { directory, log } = createTestLog(env, {}, { tailBytesMax: 16_000 })
+    const { directory, log } = createTestLog(env, {}, { tailBytesMax: 8_000 })
     const other = directory.createLog({ topic: 't', partition: 1, topicId: 'abcdefghijklmnopqrstuA', config: {} })
-    const bytes = batchOf([{ value: 'x'.repeat(5000) }])
-    log.appendAsLeader(bytes, { leaderEpoch: 0, origin: 'client' })
-    env.disk.refuse = operation => (operation === 'read' ? 'io' : undefined)
-    const { chunks } = log.read({ fromOffset: 0, maxBytes: 1e6, belowOffset: 1, atLeastOneBatch: true })
-    expect(chunks[0]!.buffer).toBe(bytes.buffer)
-    env.disk.refuse = () => undefined
-    for (let i = 0; i < 3; i++) append(other, [{ value: 'y'.repeat(5000) }])
+    const refuseReads = () => (env.disk.refuse = operation => (operation === 'read' ? 'io' : undefined))
+    append(log, [{ value: 'x'.repeat(3000) }])
+    refuseReads()
     expect(readAll(log).length).toBe(1)
-    env.disk.refuse = operation => (operation === 'read' ? 'io' : undefined)
+    env.disk.refuse = () => undefined
+    for (let i = 0; i < 3; i++) append(other, [{ value: 'y'.repeat(3000) }])
+    refuseReads()
     expect(readAll(other, 2).length).toBe(1)
     expect(() => readAll(log)).toThrow(/storage failed/)
+  })
+
+  it('keeps no view on appended bytes, small or large', () => {
+    const { log } = createTestLog(testStorage())
+    const values = ['a', 'b'.repeat(50_000), 'c']
+    for (const [offset, value] of values.entries()) {
+      const bytes = batchOf([{ value }])
+      log.appendAsLeader(bytes, { leaderEpoch: 0, origin: 'client' })
+      bytes.fill(0xee)
+      expect(readAll(log, offset).map(record => record.value)).toEqual([value])
+    }
   })
 
   it('small appends share a buffer in memory, so that they cost little more than their bytes', () => {

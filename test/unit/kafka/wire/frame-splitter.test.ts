@@ -21,7 +21,7 @@ const sizeField = (size: number): Uint8Array => {
 }
 
 describe('frame splitter', () => {
-  it('WIRE-01: returns the same frames however the stream is cut', () => {
+  it('WIRE-01: returns the same frames however the stream is cut, and keeps nothing of the bytes that it borrowed', () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 9000 }), { maxLength: 6 }),
@@ -33,6 +33,7 @@ describe('frame splitter', () => {
           for (let at = 0, turn = 0; at < stream.length; turn++) {
             const end = at + (cuts[turn % cuts.length] ?? 1)
             seen.push(...push(splitter, stream.subarray(at, end)))
+            stream.fill(0xee, at, end)
             at = end
           }
           expect(seen.map(frame => [...frame])).toEqual(contents.map(content => [...content]))
@@ -42,10 +43,15 @@ describe('frame splitter', () => {
     )
   })
 
-  it('a frame within one chunk is a view on it', () => {
-    const stream = joined([framed(Uint8Array.of(1, 2)), framed(Uint8Array.of(3))])
-    const frames = push(createFrameSplitter(), stream)
-    expect(frames.map(frame => frame.buffer === stream.buffer)).toEqual([true, true])
+  it('WIRE-01: asks for memory as bytes arrive, and at once only for a frame like an earlier one', () => {
+    const sizes: number[] = []
+    const splitter = createFrameSplitter(undefined, sizeBytes => new Uint8Array(sizes[sizes.push(sizeBytes) - 1] ?? 0))
+    const stream = framed(new Uint8Array(1000))
+    for (const end of [4, 104, 1004]) push(splitter, stream.subarray(splitter.heldBytes(), end))
+    expect(sizes.splice(0)).toEqual([200, 1000])
+    for (const end of [5, 1004]) push(splitter, stream.subarray(splitter.heldBytes(), end))
+    push(splitter, joined([sizeField(100_000_000), Uint8Array.of(1)]))
+    expect(sizes).toEqual([1000, 2000])
   })
 
   it('WIRE-01: a negative size and one beyond the limit are refused, the limit itself is not', () => {

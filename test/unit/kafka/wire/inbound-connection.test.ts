@@ -212,6 +212,18 @@ describe('inbound connection', () => {
     expect(started).toBe(1)
   })
 
+  it('uses the memory of a large Produce request again after its reply, and never that of another request', async () => {
+    const frames: Uint8Array[] = []
+    const { port } = await server({ dispatch: frame => [framed(frame.subarray(2, 2 + Math.sign(frames.push(frame))))] })
+    const client = rawClient(port)
+    for (const [mark, apiKey] of [0, 0, 0, 1, 0].entries()) {
+      client.socket.write(framed(Buffer.concat([Uint8Array.of(0, apiKey), Buffer.alloc(20_000, mark)])))
+      await expect.poll(() => client.received().at(-1)).toBe(mark)
+    }
+    expect(frames[2]?.buffer).toBe(frames[1]?.buffer)
+    expect(frames[3]?.at(-1)).toBe(3)
+  })
+
   it('counts requests and bytes', async () => {
     const { port, connections } = await server({ dispatch: echo })
     const client = rawClient(port)
