@@ -45,7 +45,7 @@ const brokerCodeInOneFile = {
         emptyOutDir: false,
         target: 'node20',
         minify: false,
-        rollupOptions: { checks, output: { format: 'cjs', entryFileNames: 'broker-code.cjs', codeSplitting: false } },
+        rollupOptions: { checks, output: { format: 'cjs', entryFileNames: 'broker-code.cjs', codeSplitting: false, comments: { jsdoc: false } } },
       },
     })
   },

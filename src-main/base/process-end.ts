@@ -1,5 +1,9 @@
 /** Exits after this time even if closing hangs. It is below the 5 s that shutting down may take. */
 const forceExitAfterMs = 4_700
+let forcedExit: NodeJS.Timeout | undefined
+
+/** For closing that takes long but does not hang: its time begins again. */
+export const postponeForcedExit = (): void => void forcedExit?.refresh()
 
 /**
  * Runs `close` and then ends the process: with status 0 on SIGINT, SIGTERM and SIGHUP, or with the status passed to `end`.
@@ -11,7 +15,7 @@ export function endWith(close: () => Promise<void>): { end(status: number): void
   const end = (status: number) => {
     if (isEnding) return
     isEnding = true
-    setTimeout(() => process.exit(status === 0 ? 1 : status), forceExitAfterMs).unref()
+    forcedExit = setTimeout(() => process.exit(status === 0 ? 1 : status), forceExitAfterMs).unref()
     close().then(
       () => process.exit(status),
       (error: unknown) => {

@@ -2,6 +2,7 @@ import { setFlagsFromString } from 'node:v8'
 import { Worker } from 'node:worker_threads'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import { deferred } from '../base/deferred.ts'
+import { postponeForcedExit } from '../base/process-end.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { brokersMax } from './cluster-shape.ts'
@@ -117,6 +118,11 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
       isEndRequested = true
       send({ kind: 'stop', handsOver })
       const timer = setTimeout(() => void worker.terminate(), withinMs)
+      worker.on('message', (message: FromWorker) => {
+        if (message.kind !== 'event' || message.event.event !== 'broker.closing-logs') return
+        timer.refresh()
+        postponeForcedExit()
+      })
       await ended
       clearTimeout(timer)
     },

@@ -11,7 +11,7 @@ import { hostEvents } from './host-events.ts'
 import type { HostEvents } from './host-events.ts'
 import type { LocalBroker } from './local-broker.ts'
 
-/** A broker that takes longer than this to shut down is killed, so that the whole app ends within 5 s. */
+/** A broker that makes no progress in shutting down for this long is killed, so that the whole app ends within 5 s. */
 const stopWithinMs = 3_500
 
 export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'permissions'> {
@@ -25,7 +25,7 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'permissions'
    * first error and leaves the others running.
    */
   start(): Promise<void>
-  /** Resolves when no broker runs, after `stopWithinMs` at most. Safe to call again. */
+  /** Resolves when no broker runs. Safe to call again. */
   stop(): Promise<void>
   broker(brokerId: number): LocalBroker
   restartBroker(brokerId: number): Promise<void>

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
+import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
 
 const digestBytes = 32
@@ -17,11 +18,11 @@ interface CompiledRun {
  * processor time of its start.
  *
  * A saved file begins with a digest of the source and of the rest, since V8 notices neither damage nor a changed source of the same
- * length. V8 rejects what other flags or another version made.
+ * length. Each version of V8 and each set of its flags has a file of its own.
  */
 export function runWithCompiledCode(path: string, folder: string): CompiledRun {
   const source = readFileSync(path)
-  const saved = join(folder, `${basename(path)}-${process.versions.v8}`)
+  const saved = join(folder, `${basename(path)}-${cachedDataVersionTag()}`)
   const cachedData = readCompiled(saved, source)
   const script = new Script(`(function (exports, require, module, __filename, __dirname) {${source.toString()}\n})`, {
     filename: path,

@@ -177,15 +177,15 @@ for (const [name, ground] of grounds) {
       expect(disk.list(`${at}/topic-0.x-delete/inner`)).toEqual(['f'])
     })
 
-    it('removing a missing file is not an error; a directory is removed with everything in it', () => {
+    it('removing a missing file is not an error; a directory is removed with everything in it', async () => {
       const { disk, at } = fresh()
       disk.makeDirectory(`${at}/d/e`)
       disk.open(`${at}/d/e/f`, 'create').close()
       disk.remove(`${at}/d/e/none`)
       disk.remove(`${at}/d/e/f`)
       expect(disk.list(`${at}/d/e`)).toEqual([])
-      disk.removeDirectory(`${at}/d`)
-      disk.removeDirectory(`${at}/d`)
+      await disk.removeInBackground(`${at}/d`)
+      await disk.removeInBackground(`${at}/d`)
       expect(disk.list(at)).toEqual([])
       expect(() => disk.list(`${at}/d`)).toThrow(kind('not-found'))
     })

@@ -206,7 +206,7 @@ export class SimulatedDisk implements Disk {
     this.#record(names => names.delete(path))
   }
 
-  removeDirectory(path: string): void {
+  async removeInBackground(path: string): Promise<void> {
     if (!this.#names.has(path)) return
     this.#change('remove', path)
     this.#record(names => {

@@ -28,7 +28,7 @@ export function guardedDisk(disk: Disk, failed: (error: unknown) => void): Disk 
     makeDirectory: path => guard(() => disk.makeDirectory(path)),
     rename: (from, to) => guard(() => disk.rename(from, to)),
     remove: path => guard(() => disk.remove(path)),
-    removeDirectory: path => guard(() => disk.removeDirectory(path)),
+    removeInBackground: path => disk.removeInBackground(path),
     syncDirectory: path => guard(() => disk.syncDirectory(path)),
     space: path => disk.space(path),
     lock: path => disk.lock(path),

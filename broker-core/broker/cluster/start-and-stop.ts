@@ -44,6 +44,7 @@ interface BrokerRun {
 
 /** A clean stop of all brokers must fit into 5 s, and the last ones have no quorum left to ask. */
 const controlledShutdownMs = 1_500
+const progressEveryMs = 500
 
 /** Starts the parts in order, and ends them in order: once, for one reason. */
 export function runBroker(parts: BrokerParts): BrokerRun {
@@ -120,8 +121,15 @@ async function stop(parts: BrokerParts, registration: BrokerRegistration | undef
 
 /** A disk failure costs this directory its clean-shutdown marker, not the others. The lock is released anyway. */
 function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirectory): void {
+  let toldMs = env.clock.monotonicMs()
+  // Thousands of logs take seconds. Whoever waits must be able to tell that from a broker that hangs.
+  const tellProgress = (): void => {
+    if (env.clock.monotonicMs() - toldMs < progressEveryMs) return
+    toldMs = env.clock.monotonicMs()
+    env.logger.write('info', 'broker.closing-logs', { broker: config.nodeId, directory: directory.path })
+  }
   try {
-    directory.close(node.brokerEpoch())
+    directory.close(node.brokerEpoch(), tellProgress)
   } catch (error) {
     const { path } = directory
     env.logger.write('error', 'log-directory.close-failed', { broker: config.nodeId, directory: path, error: String(error) })

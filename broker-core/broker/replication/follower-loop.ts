@@ -50,6 +50,8 @@ const heldBackMs = 250
 
 /** When a partition was added that a waiting fetch does not include, that fetch is given up after this time. */
 const interruptAfterMs = 5
+/** That also ends the session, and a new one names every partition. So a loop with many of them waits longer. */
+const interruptAfterMsPerPartition = 0.25
 
 /**
  * Replicates from one leader: one connection, one fetch in flight, an incremental session (KIP-227), truncation by epoch
@@ -115,7 +117,7 @@ export class FollowerLoop {
     const turn = this.#turn
     if (turn % 2 === 0 || this.#isInterrupted) return
     this.#isInterrupted = true
-    this.#ports.timers.after(interruptAfterMs, () => {
+    this.#ports.timers.after(Math.max(interruptAfterMs, this.#followed.size * interruptAfterMsPerPartition), () => {
       if (this.#turn === turn) this.#endpoint?.close()
     })
   }

@@ -4,7 +4,6 @@ import { StorageFailure } from './partition-log.ts'
 
 interface Due {
   readonly path: string
-  readonly isDirectory: boolean
   readonly dueMs: number
 }
 
@@ -28,9 +27,9 @@ export class DelayedRemoval {
     return this.#due.length
   }
 
-  add(path: string, delayMs: number, isDirectory = false): void {
+  add(path: string, delayMs: number): void {
     const dueMs = this.#clock.monotonicMs() + delayMs
-    this.#due.push({ path, isDirectory, dueMs })
+    this.#due.push({ path, dueMs })
     if (dueMs < this.#armedForMs) this.#disarm()
     this.#arm()
   }
@@ -63,10 +62,7 @@ export class DelayedRemoval {
     const due = this.#due.filter(one => one.dueMs <= nowMs)
     this.#due = this.#due.filter(one => one.dueMs > nowMs)
     try {
-      for (const one of due) {
-        if (one.isDirectory) this.#files.removeDirectory(one.path)
-        else this.#files.remove(one.path)
-      }
+      for (const one of due) this.#files.removeInBackground(one.path)
     } catch (error) {
       // The directory went offline and reported it; nothing can be removed any more.
       if (!(error instanceof StorageFailure)) throw error

@@ -19,6 +19,7 @@ export class DirectoryFiles {
   readonly #onFailure: (failure: StorageFailure) => void
   readonly #open = new Map<string, DiskFile>()
   #openMax: number
+  #isReleased = false
   #failure: StorageFailure | undefined
 
   constructor(disk: Disk, root: string, onFailure: (failure: StorageFailure) => void, openMax = openFilesMax) {
@@ -38,6 +39,11 @@ export class DirectoryFiles {
 
   write(path: string, chunks: readonly Uint8Array[], position: number): void {
     this.#guard(() => this.#file(path).writeAt(chunks, position))
+  }
+
+  /** Creates the file unless it exists. */
+  create(path: string): void {
+    this.#guard(() => this.#file(path))
   }
 
   resize(path: string, sizeBytes: number): void {
@@ -108,9 +114,12 @@ export class DirectoryFiles {
     this.#guard(() => this.#disk.remove(path))
   }
 
-  removeDirectory(path: string): void {
-    this.closeUnder(path)
-    this.#guard(() => this.#disk.removeDirectory(path))
+  /** For files and directories that were renamed, which closed them. A failure takes the directory offline. */
+  removeInBackground(path: string): void {
+    this.#guard(() => this.#disk.removeInBackground(path)).catch((error: unknown) => {
+      if (!(error instanceof DiskError)) throw error
+      if (!this.#isReleased) this.#failed(error)
+    })
   }
 
   /** The whole file; undefined when it does not exist. */
@@ -182,7 +191,9 @@ export class DirectoryFiles {
     for (const path of [...this.#open.keys()]) if (path.startsWith(`${directory}/`)) this.close(path)
   }
 
+  /** Work that goes on in the background reports no failure afterwards. */
   closeAll(): void {
+    this.#isReleased = true
     for (const path of [...this.#open.keys()]) this.close(path)
   }
 

@@ -81,6 +81,8 @@ export class Durability {
   }
 
   isDue(flushMs: number, logEndOffset: number): boolean {
+    // Without `flush.ms`, not even the clock is read: this runs every second for every log.
+    if (flushMs >= Number.MAX_SAFE_INTEGER) return false
     return this.#recoveryPoint < logEndOffset && this.#context.env.clock.monotonicMs() - this.#lastFlushMs >= flushMs
   }
 
@@ -107,21 +109,21 @@ export class Durability {
   }
 
   /** Writes `leader-epoch-checkpoint` if it changed, before the recovery point passes its entries. */
-  writeEpochs(): void {
-    if (this.#replaceEpochs()) this.#context.files.syncDirectory(this.#parts.directory)
+  writeEpochs(logEndOffset: number): void {
+    if (this.#replaceEpochs(logEndOffset)) this.#context.files.syncDirectory(this.#parts.directory)
   }
 
-  #replaceEpochs(): boolean {
+  #replaceEpochs(belowOffset: number): boolean {
     const { epochs, directory } = this.#parts
-    if (!epochs.isDirty) return false
+    if (epochs.changedFromOffset >= belowOffset) return false
     this.#context.files.replaceTextIn(`${directory}/leader-epoch-checkpoint`, encodeEpochs(epochs.entries))
-    epochs.isDirty = false
+    epochs.changedFromOffset = Number.POSITIVE_INFINITY
     return true
   }
 
   #advanceTo(offset: number): void {
     this.#parts.snapshots.sync()
-    if (this.#replaceEpochs() || !this.#isDirectoryDurable) this.#context.files.syncDirectory(this.#parts.directory)
+    if (this.#replaceEpochs(offset) || !this.#isDirectoryDurable) this.#context.files.syncDirectory(this.#parts.directory)
     this.#isDirectoryDurable = true
     this.#context.makeNamesDurable()
     this.#recoveryPoint = offset

@@ -7,11 +7,12 @@ export interface EpochStart {
 
 /**
  * The start offset of each leader epoch (KIP-101, KIP-279); both columns ascend. It is stored in `leader-epoch-checkpoint`, which
- * the owner writes when `isDirty`.
+ * the owner writes when something changed below the log end.
  */
 export class EpochCache {
   #entries: EpochStart[]
-  isDirty = false
+  /** From this offset on, the file differs from the entries. An epoch without records need not be in it, since loading drops those. */
+  changedFromOffset = Number.POSITIVE_INFINITY
 
   constructor(entries: readonly EpochStart[] = []) {
     this.#entries = [...entries]
@@ -30,9 +31,9 @@ export class EpochCache {
     const last = this.#entries[this.#entries.length - 1]
     if (last !== undefined && last.epoch === epoch) return
     if (last !== undefined && last.epoch > epoch && last.startOffset < startOffset) return
-    this.#entries = this.#entries.filter(entry => entry.epoch < epoch && entry.startOffset < startOffset)
+    this.#keepOnly(entry => entry.epoch < epoch && entry.startOffset < startOffset)
     this.#entries.push({ epoch, startOffset })
-    this.isDirty = true
+    this.changedFromOffset = Math.min(this.changedFromOffset, startOffset)
   }
 
   /** REPL-12. */
@@ -55,10 +56,13 @@ export class EpochCache {
 
   /** DISK-34: removes epochs that start at or after the log end. */
   truncateFromEnd(logEndOffset: number): void {
-    const kept = this.#entries.filter(entry => entry.startOffset < logEndOffset)
-    if (kept.length === this.#entries.length) return
-    this.#entries = kept
-    this.isDirty = true
+    this.#keepOnly(entry => entry.startOffset < logEndOffset)
+  }
+
+  #keepOnly(isKept: (entry: EpochStart) => boolean): void {
+    const firstDropped = this.#entries.find(entry => !isKept(entry))
+    this.changedFromOffset = Math.min(this.changedFromOffset, firstDropped?.startOffset ?? Number.POSITIVE_INFINITY)
+    this.#entries = this.#entries.filter(isKept)
   }
 
   /** DISK-34: of the epochs that start at or below the log start, keeps only the newest, with the log start as its start. */
@@ -70,18 +74,18 @@ export class EpochCache {
       { epoch: newest.epoch, startOffset: logStartOffset },
       ...this.#entries.filter(entry => entry.startOffset > logStartOffset),
     ]
-    this.isDirty = true
+    this.changedFromOffset = -1
   }
 
   /** REPL-18: takes the epochs of another log with the same records. */
   replaceWith(entries: readonly EpochStart[]): void {
     this.#entries = [...entries]
-    this.isDirty = true
+    this.changedFromOffset = -1
   }
 
   clear(): void {
     if (this.#entries.length === 0) return
     this.#entries = []
-    this.isDirty = true
+    this.changedFromOffset = -1
   }
 }

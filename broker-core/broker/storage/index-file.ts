@@ -29,6 +29,10 @@ export class IndexFile {
     return this.#count
   }
 
+  get hasUnwritten(): boolean {
+    return this.#count > this.#writtenCount
+  }
+
   /** Returns the buffer and position for the caller's new entry, which counts at once. */
   add(): { bytes: Uint8Array; at: number } {
     if (this.#count - this.#writtenCount === tailEntriesMax) this.write()

@@ -104,8 +104,8 @@ export interface LogDirectory {
   runRetention(): void
   /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
   runCompaction(): void
-  /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. */
-  close(brokerEpoch: number): void
+  /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
+  close(brokerEpoch: number, onProgress?: () => void): void
   /** Releases files and lock without the marker, like a crash. */
   abandon(): void
 }

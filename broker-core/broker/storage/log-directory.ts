@@ -132,7 +132,7 @@ class OpenLogDirectory implements LogDirectory {
       uniqueHex: () => this.#uniqueHex(),
       makePartitionDirectory: (directory, identity) => this.#makePartitionDirectory(directory, identity),
       writeCheckpoints: () => this.#writeCheckpoints(),
-      discard: log => this.#removal.add(this.#rename(log, '-delete'), 0, true),
+      discard: log => this.#removal.add(this.#rename(log, '-delete'), 0),
     })
     this.metadataLogPath = `${this.path}/${metadataDirectoryName}`
     this.#files.makeDirectory(this.metadataLogPath)
@@ -187,7 +187,7 @@ class OpenLogDirectory implements LogDirectory {
     const log = this.log(topic, partition)
     if (log === undefined) return
     const path = this.#setAside(log, '-delete')
-    this.#removal.add(path, log.config.fileDeleteDelayMs, true)
+    this.#removal.add(path, log.config.fileDeleteDelayMs)
   }
 
   setStray(topic: string, partition: number): void {
@@ -267,12 +267,15 @@ class OpenLogDirectory implements LogDirectory {
     )
   }
 
-  close(brokerEpoch: number): void {
+  close(brokerEpoch: number, onProgress?: () => void): void {
     if (this.#isClosed) return
     this.#stop()
     try {
       if (this.failure !== undefined) return
-      for (const log of this.#logsAndFutures()) log.close()
+      for (const log of this.#logsAndFutures()) {
+        log.close()
+        onProgress?.()
+      }
       this.#writeCheckpoints()
       const marker = `${this.path}/${cleanShutdownName}`
       this.#files.replaceText(marker, formatCleanShutdown(brokerEpoch))
@@ -367,7 +370,7 @@ class OpenLogDirectory implements LogDirectory {
     const found = this.#files.list(this.path).flatMap(name => {
       const parsed = name === metadataDirectoryName ? undefined : parsePartitionDirectoryName(name)
       if (parsed === undefined || !this.#files.isDirectory(`${this.path}/${name}`)) return []
-      if (parsed.suffix === '-delete') this.#removal.add(`${this.path}/${name}`, 0, true)
+      if (parsed.suffix === '-delete') this.#removal.add(`${this.path}/${name}`, 0)
       const { topic, partition, suffix } = parsed
       const isFuture = suffix === '-future'
       return suffix === undefined || isFuture ? [{ name, topic, partition, isFuture }] : []
@@ -379,7 +382,7 @@ class OpenLogDirectory implements LogDirectory {
   #isFirstOfItsName(future: FoundPartition, found: readonly FoundPartition[]): boolean {
     const isSame = (one: FoundPartition) => one.topic === future.topic && one.partition === future.partition
     const isFirst = found.filter(isSame).every(one => one === future || (one.isFuture && one.name > future.name))
-    if (!isFirst) this.#removal.add(`${this.path}/${future.name}`, 0, true)
+    if (!isFirst) this.#removal.add(`${this.path}/${future.name}`, 0)
     return isFirst
   }
 

@@ -11,7 +11,7 @@ import { ProducerSnapshots } from './producer-snapshots.ts'
 import { ProducerStates } from './producer-state.ts'
 import { recoverSegment } from './recovery.ts'
 import type { Segment } from './segment.ts'
-import { createSegment, deleteSegmentFiles, loadSegment } from './segment-files.ts'
+import { deleteSegmentFiles, loadSegment, startSegment } from './segment-files.ts'
 import { SegmentList } from './segment-list.ts'
 import { scanBatchHeaders } from './segment-scan.ts'
 
@@ -37,7 +37,7 @@ interface LogToLoad {
 /** Opens the log in an existing directory (docs/rules/files.md). An empty directory becomes an empty log. */
 export function loadLog(spec: LogToLoad, context: LogContext): Log {
   const config = parseLogConfig(spec.config)
-  completeReplacements(context, spec.directory)
+  if (!isTidy(context.files.list(spec.directory))) completeReplacements(context, spec.directory)
   const segments = new SegmentList()
   for (const offset of logFileOffsets(context.files, spec.directory)) {
     segments.add(loadSegment(context, spec.directory, offset, config))
@@ -104,8 +104,9 @@ class LoadingLog {
         highWatermark,
         recoveryPoint: spec.wasClean ? logEndOffset : Math.min(spec.recoveryPoint ?? 0, logEndOffset),
         firstDirtyOffset: spec.firstDirtyOffset,
-        isDirectoryDurable: spec.wasClean,
-        isNew: spec.isNew,
+        // A clean stop syncs nothing of a log without records.
+        isDirectoryDurable: spec.wasClean && logEndOffset > 0,
+        isNew: spec.isNew || logEndOffset === 0,
       },
       this.#context,
     )
@@ -191,7 +192,7 @@ class LoadingLog {
   }
 
   #addSegment(baseOffset: number): void {
-    this.#segments.add(createSegment(this.#context, this.#spec.directory, baseOffset, this.#config))
+    this.#segments.add(startSegment(this.#context, this.#spec.directory, baseOffset, this.#config))
   }
 
   #tellCut(offset: number, segmentsDropped: number): void {
@@ -223,6 +224,14 @@ export function logFileOffsets(files: DirectoryFiles, directory: string): number
     .map(name => parseSegmentFileName(name))
     .filter(file => file !== undefined && file.kind === '.log' && file.suffix === '')
     .map(file => file!.offset)
+}
+
+/** True if there is nothing to complete or remove, which is nearly always so. */
+function isTidy(names: readonly string[]): boolean {
+  if (names.some(name => [deletedSuffix, cleanedSuffix, swapSuffix, '.tmp'].some(suffix => name.endsWith(suffix)))) return false
+  const files = names.flatMap(name => parseSegmentFileName(name) ?? [])
+  const logs = new Set(files.filter(file => file.kind === '.log').map(file => file.offset))
+  return files.every(file => file.kind === '.snapshot' || logs.has(file.offset))
 }
 
 /** DISK-30 (a) to (f): finishes or undoes an interrupted replacement of segments, and removes files that belong to none. */

@@ -31,7 +31,7 @@ import type { ProducerSnapshots } from './producer-snapshots.ts'
 import type { ProducerStates } from './producer-state.ts'
 import { countToDelete } from './retention.ts'
 import { offsetRangeMax, type Segment } from './segment.ts'
-import { createSegment, deleteSegmentFiles, loadSegment } from './segment-files.ts'
+import { deleteSegmentFiles, loadSegment, startSegment } from './segment-files.ts'
 import { mustRoll } from './segment-roll.ts'
 import { replaceSegmentFiles } from './segment-replacement.ts'
 import type { SegmentList } from './segment-list.ts'
@@ -100,7 +100,6 @@ export class Log implements PartitionLog {
     this.#highWatermark = loaded.highWatermark
     this.#durability = new Durability(loaded, context, loaded)
     this.#firstDirtyOffset = loaded.firstDirtyOffset
-    this.segments.active.activate(this.#config.segmentIndexBytes)
   }
 
   get topicId(): string {
@@ -223,6 +222,7 @@ export class Log implements PartitionLog {
 
   #appendRun(bytes: Uint8Array, role: 'leader' | 'follower'): void {
     const active = this.segments.active
+    if (!active.isActive) active.activate(this.#config.segmentIndexBytes)
     active.append(bytes, this.#config.indexIntervalBytes, this.#context.env.clock.nowMs())
     const baseOffset = batchBaseOffset(bytes, 0)
     let lastOffset = baseOffset
@@ -243,8 +243,7 @@ export class Log implements PartitionLog {
     sealed.seal()
     this.#durability.sealed(sealed, this.#logEndOffset)
     this.#snapshots.take(this.producerStates, this.#logEndOffset)
-    this.segments.add(createSegment(this.#context, this.directory, baseOffset, this.#config))
-    this.segments.active.activate(this.#config.segmentIndexBytes)
+    this.segments.add(startSegment(this.#context, this.directory, baseOffset, this.#config))
     this.#durability.directoryChanged()
     const generation = this.#generation
     this.#durability.flushInBackground(baseOffset, () => this.#generation === generation && !this.#isClosed)
@@ -308,8 +307,7 @@ export class Log implements PartitionLog {
     this.#generation++
     this.#drop([...this.segments.all].reverse())
     this.#tail.clear()
-    this.segments.add(createSegment(this.#context, this.directory, offset, this.#config))
-    this.segments.active.activate(this.#config.segmentIndexBytes)
+    this.segments.add(startSegment(this.#context, this.directory, offset, this.#config))
     this.#truncationIsDurable()
     this.epochs.clear()
     this.#lowerTo(offset)
@@ -438,12 +436,12 @@ export class Log implements PartitionLog {
   }
 
   /** `flush.ms`. */
-  maintain(): void {
-    if (this.#durability.isDue(this.#config.flushMs, this.#logEndOffset)) this.flush()
+  get isFlushDue(): boolean {
+    return this.#durability.isDue(this.#config.flushMs, this.#logEndOffset)
   }
 
   writeEpochs(): void {
-    this.#durability.writeEpochs()
+    this.#durability.writeEpochs(this.#logEndOffset)
   }
 
   /** RET-01 to RET-06. A copy only removes records below its start (REPL-18). Returns the bytes deleted. */
@@ -473,11 +471,12 @@ export class Log implements PartitionLog {
   /** Clean stop: makes everything durable and writes the producer snapshot at the log end (DISK-22). */
   close(): void {
     if (this.#isClosed) return
-    this.flush()
+    // A log that never had a record has nothing to lose.
+    if (this.#logEndOffset > 0) this.flush()
     this.writeEpochs()
     // Not synced: after a loss of power the next start only has to replay or rebuild them.
     this.#snapshots.take(this.producerStates, this.#logEndOffset)
-    this.segments.active.seal()
+    if (this.segments.active.isActive) this.segments.active.seal()
     // Unlike the other indexes, an incomplete transaction index cannot be recognised.
     this.segments.active.transactionIndex.sync()
     this.abandon()

@@ -39,17 +39,10 @@ export function startMaintenance(
 ): () => void {
   const every = { ...defaults, ...intervals }
   const rounds = new Rounds(env)
-  rounds.every(
-    every.highWatermarkCheckpointMs,
-    eachLog(
-      directory,
-      log => {
-        log.writeEpochs()
-        log.segments.active.writeIndexes()
-      },
-      () => directory.writeHighWatermarks('background'),
-    ),
-  )
+  rounds.every(every.highWatermarkCheckpointMs, function* () {
+    yield* eachLog(directory, writeCollected, hasCollected)()
+    directory.writeHighWatermarks('background')
+  })
   rounds.every(
     every.recoveryPointCheckpointMs,
     once(() => directory.writeRecoveryPoints('background')),
@@ -60,7 +53,11 @@ export function startMaintenance(
   )
   rounds.every(
     flushCheckMs,
-    eachLog(directory, log => log.maintain()),
+    eachLog(
+      directory,
+      log => log.flush(),
+      log => log.isFlushDue,
+    ),
   )
   rounds.every(
     every.retentionCheckMs,
@@ -80,14 +77,22 @@ const once = (work: () => void) =>
     yield undefined
   }
 
-const eachLog = (directory: MaintainedDirectory, work: (log: Log) => void, after?: () => void) =>
+/** Logs without work cost no step, so that a round over thousands of idle ones is short. */
+const eachLog = (directory: MaintainedDirectory, work: (log: Log) => void, hasWork: (log: Log) => boolean = () => true) =>
   function* (): Generator<Pause, void> {
-    for (const log of [...directory.logs()]) {
+    for (const log of [...directory.logs()].filter(hasWork)) {
       if (!log.isClosed) work(log)
       yield undefined
     }
-    after?.()
   }
+
+const hasCollected = ({ epochs, logEndOffset, segments }: Log): boolean =>
+  epochs.changedFromOffset < logEndOffset || segments.active.hasUnwrittenIndexes
+
+function writeCollected(log: Log): void {
+  log.writeEpochs()
+  log.segments.active.writeIndexes()
+}
 
 /** Repeats each kind of work: a round in steps, with pauses as long as the steps took, and then the interval. */
 class Rounds {

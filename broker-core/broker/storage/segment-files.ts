@@ -6,8 +6,8 @@ import { Segment } from './segment.ts'
 const jitterOf = (context: ReadContext, config: LogConfig): number =>
   config.segmentJitterMs <= 0 ? 0 : Math.floor(context.env.random.fraction() * Math.min(config.segmentJitterMs, config.segmentMs))
 
-/** Creates a new, empty segment together with its log file. */
-export function createSegment(context: LogContext, directory: string, baseOffset: number, config: LogConfig): Segment {
+/** Creates a new, empty segment together with its files, ready for appends. */
+export function startSegment(context: LogContext, directory: string, baseOffset: number, config: LogConfig): Segment {
   const segment = new Segment(
     context.files,
     { directory, baseOffset },
@@ -15,7 +15,10 @@ export function createSegment(context: LogContext, directory: string, baseOffset
     { nowMs: context.env.clock.nowMs(), rollJitterMs: jitterOf(context, config) },
   )
   context.files.remove(segment.transactionIndex.path)
-  context.files.resize(segment.logPath, 0)
+  // Not cut when it is new: ext4 would take that for a rewrite, and flush all of the file when it is closed.
+  if (context.files.sizeOf(segment.logPath) > 0) context.files.resize(segment.logPath, 0)
+  else context.files.create(segment.logPath)
+  segment.activate(config.segmentIndexBytes)
   return segment
 }
 

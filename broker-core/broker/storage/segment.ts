@@ -41,6 +41,7 @@ export class Segment {
   readonly rollJitterMs: number
   readonly #files: DirectoryFiles
   #sizeBytes: number
+  #isActive = false
   #bytesSinceIndexEntry = 0
   #maxTimestampMs: number
   #offsetOfMaxTimestamp: number
@@ -87,6 +88,10 @@ export class Segment {
 
   get sizeBytes(): number {
     return this.#sizeBytes
+  }
+  /** Its indexes have room for appends. A loaded segment gets that with its first append, so that an unused one needs no closing. */
+  get isActive(): boolean {
+    return this.#isActive
   }
   /** -1: none has a timestamp. */
   get maxTimestampMs(): number {
@@ -265,6 +270,7 @@ export class Segment {
   }
 
   activate(indexBytesMax: number): void {
+    this.#isActive = true
     const floorTo = (entryBytes: number) => Math.floor(indexBytesMax / entryBytes) * entryBytes
     this.offsetIndex.file.presize(floorTo(offsetIndexEntryBytes))
     this.timeIndex.file.presize(floorTo(timeIndexEntryBytes))
@@ -275,10 +281,15 @@ export class Segment {
    * used size.
    */
   seal(): void {
+    this.#isActive = false
     if (this.#maxTimestampMs >= 0) this.timeIndex.append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp)
     this.offsetIndex.file.seal()
     this.timeIndex.file.seal()
     this.transactionIndex.forget()
+  }
+
+  get hasUnwrittenIndexes(): boolean {
+    return this.offsetIndex.file.hasUnwritten || this.timeIndex.file.hasUnwritten
   }
 
   /** Index entries are collected in memory. Writes them to their files, where tools look for them. */

@@ -20,8 +20,8 @@ export interface Disk {
   rename(from: string, to: string): void
   /** Removing a missing file is not an error. */
   remove(path: string): void
-  /** Removes it with its content. A missing directory is not an error. */
-  removeDirectory(path: string): void
+  /** Removes a file, or a directory with its content, without holding up the thread: a gigabyte can take half a second. */
+  removeInBackground(path: string): Promise<void>
   /** Makes creations, renames and removals in this directory durable. Does nothing where the system has no such call. */
   syncDirectory(path: string): void
   /** Free and total bytes of the volume. */

@@ -242,7 +242,7 @@ function readOnlyDisk(disk: Disk, onRead: (bytes: number) => void): Disk {
     modifiedMs: path => disk.modifiedMs(path),
     space: path => disk.space(path),
     remove: () => undefined,
-    ...{ setModifiedMs: refuse, makeDirectory: refuse, rename: refuse, removeDirectory: refuse, syncDirectory: refuse },
+    ...{ setModifiedMs: refuse, makeDirectory: refuse, rename: refuse, removeInBackground: refuse, syncDirectory: refuse },
     lock: refuse,
   }
 }

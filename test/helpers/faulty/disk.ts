@@ -42,7 +42,7 @@ export function faultyDisk(disk: Disk, faults: DiskFaults): Disk {
     makeDirectory: path => checked('make-directory', path, () => disk.makeDirectory(path)),
     rename: (from, to) => checked('rename', from, () => disk.rename(from, to)),
     remove: path => checked('remove', path, () => disk.remove(path)),
-    removeDirectory: path => checked('remove', path, () => disk.removeDirectory(path)),
+    removeInBackground: async path => await checked('remove', path, () => disk.removeInBackground(path)),
     syncDirectory: path => checked('sync', path, () => disk.syncDirectory(path)),
     space: path => disk.space(path),
     lock: path => checked('lock', path, () => disk.lock(path)),

@@ -11,6 +11,9 @@ const openFlags = {
   create: fs.constants.O_RDWR | fs.constants.O_CREAT,
 } as const
 
+/** One after the other, so that thousands of them leave Node's thread pool to others too. */
+let removals: Promise<void> = Promise.resolve()
+
 /** The file system of this machine. On Windows, Node accepts `/` between parts. */
 export const nodeDisk: Disk = {
   open: (path, mode) =>
@@ -35,8 +38,10 @@ export const nodeDisk: Disk = {
   remove(path) {
     mapped(path, () => fs.rmSync(path, { force: true }))
   },
-  removeDirectory(path) {
-    mapped(path, () => fs.rmSync(path, { recursive: true, force: true }))
+  removeInBackground(path) {
+    const removed = removals.then(() => fs.promises.rm(path, { recursive: true, force: true }))
+    removals = removed.catch(() => undefined)
+    return removed.catch((error: unknown) => Promise.reject(diskError(path, error)))
   },
   syncDirectory(path) {
     // Windows opens no directories, and its file system keeps renames in its own journal.

@@ -1,0 +1,35 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { brokersInThreads } from '../../../src-main/local-cluster/broker-thread.ts'
+
+it('a broker that reports progress in closing its logs gets more time, and is ended when it falls silent', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const entry = join(folder, 'broker.mjs')
+  writeFileSync(
+    entry,
+    `import { parentPort } from 'node:worker_threads'
+    const event = { level: 'info', event: 'broker.closing-logs', fields: {} }
+    parentPort.on('message', ({ kind }) => parentPort.postMessage(kind === 'start' ? { kind: 'ready' } : { kind: 'event', event }))`,
+  )
+  let reports = 0
+  const broker = brokersInThreads(entry).run(
+    new Map(),
+    () => reports++,
+    () => {},
+  )
+  await broker.ready
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const stopped = broker.stop(1_000, { handsOver: false })
+  for (let round = 1; round <= 3; round++) {
+    while (reports < round) await new Promise(resolve => setImmediate(resolve))
+    vi.advanceTimersByTime(900)
+    expect(vi.getTimerCount()).toBeGreaterThan(0)
+    if (round < 3) void broker.releaseLostClients().catch(() => undefined)
+  }
+  vi.advanceTimersByTime(100)
+  await stopped
+})
