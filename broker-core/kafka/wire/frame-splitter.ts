@@ -69,15 +69,12 @@ export function createFrameSplitter(frameBytesMax: number = frameBytesMaxDefault
 
 /** A TLS client begins with these bytes, which would be the size of a frame far beyond any limit. */
 const tlsHandshake = 0x1603
-export const speaksTls = 'the client speaks TLS, and this listener does not: it needs security.protocol=PLAINTEXT or SASL_PLAINTEXT'
+export const speaksTls =
+  'the client speaks TLS, and this listener does not: it needs security.protocol=PLAINTEXT or SASL_PLAINTEXT'
 
 /** The size of the frame at `at`. Throws WireFormatError when it is negative or beyond the limit. */
 export function checkedSize(bytes: Uint8Array, at: number, frameBytesMax: number): number {
   const size = getInt32(bytes, at)
   if (size >= 0 && size <= frameBytesMax) return size
-  throw new WireFormatError(
-    size >> 16 === tlsHandshake
-      ? speaksTls
-      : `a frame of ${size} bytes; the limit is ${frameBytesMax}`,
-  )
+  throw new WireFormatError(size >> 16 === tlsHandshake ? speaksTls : `a frame of ${size} bytes; the limit is ${frameBytesMax}`)
 }

@@ -3,7 +3,7 @@ import type { Endpoint, Listener, Network, Socket, TlsOptions } from '../network
 import { NetworkError } from '../network.ts'
 import { addressTrials, noteAnswer } from './host-addresses.ts'
 import { networkError } from './network-error.ts'
-import { acceptedSocket, type LentReads, lentReads, nodeSocket, socketOptions } from './socket.ts'
+import { acceptedSocket, acceptedTlsSocket, type LentReads, lentReads, nodeSocket, socketOptions } from './socket.ts'
 import { namesToAskFor, startTls } from './tls-connect.ts'
 import { subjectText, tlsServer } from './tls-listen.ts'
 
@@ -16,7 +16,7 @@ export const nodeNetwork: Network = {
           ? undefined
           : tlsServer(tls, socketOptions, socket => {
               const certificate = socket.getPeerX509Certificate()
-              onSocket({ ...nodeSocket(socket), peerSubject: certificate && subjectText(certificate) })
+              onSocket({ ...acceptedTlsSocket(socket), peerSubject: certificate && subjectText(certificate) })
             })
       const server =
         secured?.server ??

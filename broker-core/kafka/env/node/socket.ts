@@ -15,11 +15,11 @@ export const socketOptions = {
 } as const
 
 /**
- * Node's streams cost more than a small request itself, and only the socket's handle leads past them. It is not documented, so both
+ * Node's streams cost more than a small request itself, and only the socket's handle leads past them. It is not documented, so all
  * of its uses here fall back to the streams where it is missing.
  */
 interface WithHandle {
-  _handle?: { readonly fd?: number } | null
+  _handle?: { readonly fd?: number; useUserBuffer?(buffer: Uint8Array): void } | null
 }
 
 /** All reads go into one buffer, which is passed to `take`. */
@@ -58,7 +58,28 @@ export function acceptedSocket(accepted: net.Socket): Socket {
   accepted.destroy()
   const lending = lentReads('until-returned')
   const options = { handle, onread: lending.onread, highWaterMark: highWaterBytes, readable: true, writable: true }
-  const socket = nodeSocket(new net.Socket(options), lending)
+  return borrowing(nodeSocket(new net.Socket(options), lending))
+}
+
+/**
+ * Wraps a TLS connection when its handshake ends. librdkafka sends about one TLS record for each message, and Node's stream would allocate
+ * memory for each. Node has `onread` for TLS clients only, so this sets what that option sets.
+ */
+export function acceptedTlsSocket(accepted: net.Socket): Socket {
+  const handle = (accepted as WithHandle)._handle
+  const [buffer, callback] = ['kBuffer', 'kBufferCb'].map(name =>
+    Object.getOwnPropertySymbols(accepted).find(({ description }) => description === name),
+  )
+  if (handle?.useUserBuffer === undefined || buffer === undefined || callback === undefined || accepted.readableLength > 0)
+    return nodeSocket(accepted)
+  const lending = lentReads('until-returned')
+  Object.assign(accepted, { [buffer]: lending.onread.buffer, [callback]: lending.onread.callback })
+  handle.useUserBuffer(lending.onread.buffer as Uint8Array)
+  return borrowing(nodeSocket(accepted, lending))
+}
+
+/** Copies the bytes for handlers that do not borrow them. */
+function borrowing(socket: Socket): Socket {
   return {
     ...socket,
     setHandlers: handlers =>
