@@ -92,8 +92,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   }
   const changeSecurity: LocalBroker['changeSecurity'] = async how => {
     const properties = withSecurityOf(options.properties(), startedWith)
-    if (await changedSecurity(handle, () => view, { ...how, properties, pretence: options.pretence() ?? {} }))
-      startedWith = properties
+    if (await changedSecurity(handle, () => view, { ...how, properties, pretence: options.pretence() })) startedWith = properties
   }
 
   return {

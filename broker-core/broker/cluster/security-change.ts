@@ -14,7 +14,7 @@ export interface SecurityChange {
    * on, name other certificates, and let a listener ask for a sign-in or stop asking.
    */
   readonly properties: ReadonlyMap<string, string>
-  readonly pretence: Pretence
+  readonly pretence: Pretence | undefined
   /** Forgets what clients were refused so far, to see what they do from now on. */
   readonly watchesAnew?: boolean
   /** Closes the connections of a listener, or those of one user, because certificates and passwords only matter to new ones. */
@@ -43,8 +43,8 @@ export async function changeSecurity(parts: ChangedParts, change: SecurityChange
   for (const [name, value] of next.given) given.set(name, value)
   await security.reload()
   await security.renew(open)
+  if (change.watchesAnew === true) security.events.clients.beginAgain(security.events.isRehearsing)
   security.pretend(change.pretence)
-  if (change.watchesAnew === true) security.events.clients.beginAgain()
   for (const listener of switched) {
     security.events.listenerChanged(listener.name)
     listener.switchTo(security.dispatch(listener.name, clientDispatch))

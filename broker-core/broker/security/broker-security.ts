@@ -57,7 +57,8 @@ export interface BrokerSecurity {
   renew(listeners: readonly Renewable[]): Promise<void>
   /** Follows properties that have changed. An authorizer is switched on, but never off. Rejects with ConfigError. */
   reload(): Promise<void>
-  pretend(pretence: Pretence): void
+  /** Undefined ends it. */
+  pretend(pretence: Pretence | undefined): void
   /** See RunningBroker. */
   permissions(learning?: readonly string[]): PermissionReport | undefined
 }
@@ -170,9 +171,10 @@ class NodeSecurity implements BrokerSecurity {
     }
   }
 
-  pretend({ changedPassword, removedPermission }: Pretence): void {
-    this.#changedPassword = changedPassword
-    this.authorizer?.usage.withhold(removedPermission)
+  pretend(pretence: Pretence | undefined): void {
+    this.events.isRehearsing = pretence !== undefined
+    this.#changedPassword = pretence?.changedPassword
+    this.authorizer?.usage.withhold(pretence?.removedPermission)
   }
 
   permissions(learning?: readonly string[]): PermissionReport | undefined {

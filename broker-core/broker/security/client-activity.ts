@@ -58,11 +58,11 @@ export class ClientActivities {
     noted.refusal = { ...why, reason, count: count + 1, firstMs, lastMs: nowMs }
   }
 
-  /** Forgets all refusals, and the clients that are not connected. */
-  beginAgain(): void {
+  /** Forgets all refusals, and the clients that are not connected, unless it is not their fault (`wereCutOff`). */
+  beginAgain(wereCutOff = false): void {
     for (const [key, noted] of this.#clients) {
       noted.refusal = null
-      if (connectionsOf(noted) === 0) this.#clients.delete(key)
+      if (wereCutOff ? noted.lastSignInMs === null : connectionsOf(noted) === 0) this.#clients.delete(key)
     }
   }
 

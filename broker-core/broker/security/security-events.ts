@@ -32,6 +32,8 @@ export interface SecurityEvents {
 
 export interface SecurityLog extends SecurityEvents {
   readonly clients: ClientActivities
+  /** While it is true, refusals are marked as expected. */
+  isRehearsing: boolean
   /** A connection was closed because nothing came. Single ones are health checks, so only many are reported. */
   stayedSilent(client: string, listener: string): void
   /** A listener asks for a sign-in from now on. Other brokers need a moment to learn that, so its first refusals mean nothing. */
@@ -49,7 +51,9 @@ export const hostOf = (address: string): string => {
 }
 
 export function securityLog(logger: Logger, clock: Clock): SecurityLog {
-  const write = boundedLog(logger, clock)
+  const write = boundedLog(clock, (event, fields, isNew) =>
+    logger.write('warn', event, { ...fields, ...(isNew && !log.isRehearsing ? {} : { expected: true }) }),
+  )
   const clients = new ClientActivities()
   const changedAtMs = new Map<string, number>()
   let silent = { count: 0, sinceMs: Number.NEGATIVE_INFINITY }
@@ -61,8 +65,9 @@ export function securityLog(logger: Logger, clock: Clock): SecurityLog {
     clients.refused({ host, clientId, user }, { step: 'sign-in', listener, reason }, clock.nowMs())
     write('sign-in.refused', [host, listener, mechanism, user, reason], { ...event })
   }
-  return {
+  const log: SecurityLog = {
     clients,
+    isRehearsing: false,
     signInRefused,
     signedIn: ({ client, ...names }, isClosed) => clients.signedIn({ host: hostOf(client), ...names }, isClosed, clock.nowMs()),
     operationRefused(event) {
@@ -81,6 +86,7 @@ export function securityLog(logger: Logger, clock: Clock): SecurityLog {
     },
     listenerChanged: listener => void changedAtMs.set(listener, clock.monotonicMs()),
   }
+  return log
 }
 
 const words = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
@@ -89,13 +95,18 @@ const words = (name: string): string => name.toLowerCase().replaceAll('_', ' ')
 const pauseMs = 10_000
 /** Different refusals that are reported in that time; further ones are only counted. */
 const eventsMax = 20
+/** So many different refusals are remembered as known; then all count as new again. */
+const knownMax = 1_000
+
+type Fields = Readonly<Record<string, string | number>>
 
 /** A client that tries again and again does not fill the log. Events with the same `identity` are the same refusal. */
-function boundedLog(logger: Logger, clock: Clock) {
+function boundedLog(clock: Clock, write: (event: string, fields: Fields, isNew: boolean) => void) {
   let sinceMs = Number.NEGATIVE_INFINITY
   const seen = new Set<string>()
+  const known = new Set<string>()
   let leftOut = 0
-  return (event: string, identity: readonly string[], fields: Readonly<Record<string, string>>): void => {
+  return (event: string, identity: readonly string[], fields: Fields): void => {
     const nowMs = clock.monotonicMs()
     if (nowMs - sinceMs >= pauseMs) {
       sinceMs = nowMs
@@ -107,7 +118,9 @@ function boundedLog(logger: Logger, clock: Clock) {
       return
     }
     seen.add(key)
-    logger.write('warn', event, { ...fields, ...(leftOut === 0 ? {} : { repeated: leftOut }) })
+    write(event, { ...fields, ...(leftOut === 0 ? {} : { repeated: leftOut }) }, !known.has(key))
+    if (known.size >= knownMax) known.clear()
+    known.add(key)
     leftOut = 0
   }
 }

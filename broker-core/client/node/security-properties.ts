@@ -113,11 +113,12 @@ function extensionsOf(given: SecurityProperties): Readonly<Record<string, string
   return Object.fromEntries([...inJaas, ...listed])
 }
 
-function userOf(given: SecurityProperties): { readonly username: string; readonly password: string } {
+function userOf(given: SecurityProperties): { readonly username: string; readonly password: string; readonly isToken?: true } {
   const jaas = given['sasl.jaas.config']
   const options = jaas === undefined ? {} : parseJaas(jaas)?.options
   const username = given['sasl.username'] ?? options?.['username']
   const password = given['sasl.password'] ?? options?.['password']
-  if (username !== undefined && password !== undefined) return { username, password }
+  const token = options?.['tokenauth'] === 'true' ? { isToken: true as const } : {}
+  if (username !== undefined && password !== undefined) return { username, password, ...token }
   throw refusal('Signing in needs sasl.username and sasl.password, or both in sasl.jaas.config.')
 }

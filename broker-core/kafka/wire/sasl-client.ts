@@ -15,6 +15,8 @@ export interface PasswordCredentials {
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
   readonly username: string
   readonly password: string
+  /** For SCRAM: name and password are the id and the secret of a delegation token (KIP-48). */
+  readonly isToken?: boolean
 }
 
 interface BearerCredentials {

@@ -2,7 +2,7 @@ import { fromBase64, toBase64 } from '../base/bytes/base64.ts'
 import type { HashName } from '../env/digest.ts'
 import type { Env } from '../env/env.ts'
 import { AuthenticationFailed } from './connection-errors.ts'
-import type { SaslExchange } from './sasl-client.ts'
+import type { PasswordCredentials, SaslExchange } from './sasl-client.ts'
 
 /**
  * The minimum of both mechanisms in Kafka (SEC-06). A hostile server that asks for fewer could guess the password from the
@@ -20,11 +20,11 @@ const decoder = new TextDecoder()
 /** RFC 5802 without channel binding, as in Kafka (KIP-84). The server proves its identity, too. */
 export function scramExchange(
   hash: HashName,
-  credentials: { readonly username: string; readonly password: string },
+  credentials: Omit<PasswordCredentials, 'mechanism'>,
   env: Pick<Env, 'random' | 'digest'>,
 ): SaslExchange {
   const nonce = toBase64(env.random.bytes(nonceBytes))
-  const clientFirst = `n=${saslName(credentials.username)},r=${nonce}`
+  const clientFirst = `n=${saslName(credentials.username)},r=${nonce}${credentials.isToken === true ? ',tokenauth=true' : ''}`
   let serverSignature: Uint8Array | undefined
 
   function proveBoth(serverFirst: string): Uint8Array {

@@ -6,13 +6,13 @@ import { Page, Scroll, Title } from '../../widgets/layout.tsx'
 import { Loaded } from '../../widgets/states.tsx'
 import { SubTabs, type TabItem } from '../../widgets/tabs.tsx'
 import styles from './access.module.css'
+import { ConnectView, OpenCluster } from './connect-view.tsx'
 import { LearnLine } from './learn-line.tsx'
 import { MatrixView } from './matrix-view.tsx'
 import { QuotasView } from './quotas-view.tsx'
 import { Refusals } from './refusals.tsx'
 import { RehearsalBanner, RehearseView } from './rehearse-view.tsx'
 import { RulesView } from './rules-view.tsx'
-import { OpenCluster, SecuredLine } from './secured-line.tsx'
 import { texts } from './texts.ts'
 import { TokensView } from './tokens-view.tsx'
 import { refreshMs, useAccessCluster } from './use-access.ts'
@@ -30,15 +30,15 @@ export function AccessPage({ connection }: { readonly connection: string }) {
   )
 }
 
-type View = 'matrix' | 'users' | 'rules' | 'quotas' | 'tokens' | 'rehearse'
+type View = 'matrix' | 'users' | 'rules' | 'quotas' | 'tokens' | 'connect' | 'rehearse'
 
-const tabsOf = ({ rules, users }: AccessView, canRehearse: boolean): readonly TabItem<View>[] => [
+const tabsOf = ({ rules, users }: AccessView, isSecuredHere: boolean): readonly TabItem<View>[] => [
   { value: 'matrix', label: texts.views.matrix },
   { value: 'users', label: texts.views.users, ...(users === null ? {} : { count: users.length }) },
   ...(rules === null ? [] : [{ value: 'rules', label: texts.views.rules, count: rules.length } as const]),
   { value: 'quotas', label: texts.views.quotas },
   { value: 'tokens', label: texts.views.tokens },
-  ...(canRehearse ? [{ value: 'rehearse', label: texts.views.rehearse } as const] : []),
+  ...(isSecuredHere ? (['connect', 'rehearse'] as const).map(value => ({ value, label: texts.views[value] })) : []),
 ]
 
 interface ViewsProps {
@@ -66,18 +66,25 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
         <SubTabs label={texts.views.label} tabs={tabsOf(access, security !== undefined)} value={view} onChange={setView} />
       </div>
       {running !== undefined && <RehearsalBanner mishap={running} reload={permissions.reload} />}
-      {view === 'matrix' && rules === null && <OpenCluster isLocal={isLocal} onSecured={reload} />}
+      {view === 'matrix' && rules === null && (
+        <OpenCluster isLocal={isLocal} onSecured={() => reload().then(() => setView('connect'))} />
+      )}
       {view === 'matrix' && rules !== null && (
         <Scroll>
           {seen !== undefined && <Refusals {...{ cluster, seen }} />}
           <MatrixView {...{ rules, seen, topics }} users={names} administrator={security?.administrator} />
-          {security !== undefined && <SecuredLine security={security} reload={reload} />}
         </Scroll>
       )}
       {view === 'users' && <UsersView cluster={cluster} users={users} />}
       {view === 'rules' && rules !== null && <RulesView cluster={cluster} rules={rules} />}
       {view === 'quotas' && <QuotasView cluster={cluster} />}
       {view === 'tokens' && <TokensView cluster={cluster} />}
+      {view === 'connect' && security !== undefined && (
+        <Scroll>
+          <ConnectView security={security} reload={reload} />
+          {seen !== undefined && <Refusals {...{ cluster, seen }} />}
+        </Scroll>
+      )}
       {view === 'rehearse' && security !== undefined && seen !== undefined && (
         <Scroll>
           <RehearseView {...{ security, seen }} users={names} reload={permissions.reload} />

@@ -54,7 +54,7 @@ export function LearnLine({ cluster, permissions, reload, rules, users }: LearnP
       {permissions.learning.length === 0 && (
         <>
           <b>{words.question}</b>
-          <span className="muted grow">{words.hint}</span>
+          <span className="muted">{words.hint}</span>
           <Button disabled={users.length === 0} onClick={() => setChoosing(true)}>
             {words.start}
           </Button>

@@ -1,10 +1,21 @@
 import styles from './access.module.css'
 import { texts } from './texts.ts'
 
-/** What a change will do, as commands of Kafka's tools. */
-export const Preview = ({ commands }: { readonly commands: readonly string[] }) => (
+interface PreviewProps {
+  readonly commands: readonly string[]
+  readonly title?: string
+}
+
+/** What a change will do, as commands of Kafka's tools. Lines break between words, not at the hyphen of an option. */
+export const Preview = ({ commands, title = texts.preview }: PreviewProps) => (
   <div className={styles.preview}>
-    <b>{texts.preview}</b>
-    <pre>{commands.join('\n')}</pre>
+    <b>{title}</b>
+    <pre>
+      {commands
+        .join('\n')
+        .split(/(\s+)/)
+        // oxlint-disable-next-line react/no-array-index-key -- words have no other identity
+        .map((word, index) => (index % 2 === 0 ? <span key={index}>{word}</span> : word))}
+    </pre>
   </div>
 )

@@ -33,10 +33,10 @@ import { type AccessCluster, refreshMs, settling } from './use-access.ts'
 const words = texts.quotas
 
 const columns: readonly Column<QuotaView>[] = [
-  { id: 'entity', title: words.entity, widthPx: 180, grows: true, value: it => words.whom(it.entity) },
+  { id: 'entity', title: words.entity, widthPx: 140, grows: true, value: it => words.whom(it.entity) },
   ...limitNames.map(
     (name): Column<QuotaView> => ({
-      ...{ id: name, title: words.limits[name].title, hint: name, widthPx: 130, align: 'end' },
+      ...{ id: name, title: words.limits[name].title, hint: name, widthPx: 105, align: 'end' },
       value: it => it.limits[name] ?? null,
       render: ({ limits: { [name]: value } }) =>
         value !== undefined && `${isInBytes(name) ? formatBytes(value) : value}${words.limits[name].unit}`,

@@ -8,6 +8,7 @@ import { useAction } from '../../widgets/use-action.ts'
 import { formatTime } from '../../widgets/time.ts'
 import styles from './access.module.css'
 import { isShutOut, storyOf } from './client-story.ts'
+import { Preview } from './preview.tsx'
 import { aclCommands, ruleFor } from './rule-text.ts'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
@@ -90,9 +91,14 @@ function Refusal({ cluster, one, onIgnore }: RefusalProps) {
         </div>
       </div>
       <div className={styles.proposal}>
-        <b>{one.isDenied ? words.denied : words.proposal}</b>
-        {!one.isDenied && <pre>{aclCommands([rule], cluster.server)}</pre>}
-        {!one.isDenied && <p className="muted">{words.nothingElse}</p>}
+        {one.isDenied ? (
+          <b>{words.denied}</b>
+        ) : (
+          <>
+            <Preview title={words.proposal} commands={[aclCommands([rule], cluster.server)]} />
+            <p className="muted">{words.nothingElse}</p>
+          </>
+        )}
       </div>
     </div>
   )

@@ -75,6 +75,7 @@ export const texts = {
     users: 'Users',
     quotas: 'Quotas',
     tokens: 'Tokens',
+    connect: 'Connect',
     rehearse: 'Rehearse',
   },
 
@@ -272,8 +273,14 @@ export const texts = {
     undo: 'Undo',
     running: (title: string) => `A rehearsal is running: ${title.toLowerCase()}.`,
     clients: 'What applications did',
-    noClients: 'No application has used the secured address yet. Start yours with the settings under “Who may do what”.',
-    ...{ application: 'Application', user: 'User', connections: 'Connections', story: 'What it did', unnamed: 'Not yet named' },
+    noClients: 'No application has used the secured address yet. Start yours with the settings under “Connect”.',
+    ...{
+      application: 'Application',
+      user: 'User',
+      connections: 'Connections',
+      story: 'What it did',
+      unnamed: 'Before saying its name',
+    },
   },
 
   learn: {

@@ -24,14 +24,14 @@ const words = texts.tokens
 
 function columnsIn(timeZone: string): readonly Column<TokenView>[] {
   const time = (id: 'expiresMs' | 'endsMs', title: string): Column<TokenView> => ({
-    ...{ id, title, widthPx: 160, value: it => it[id] },
+    ...{ id, title, widthPx: 135, value: it => it[id] },
     render: it => formatTime(it[id], timeZone).slice(0, 16),
   })
   return [
-    { id: 'id', title: words.id, widthPx: 200, grows: true, mono: true, value: it => it.tokenId },
-    { id: 'owner', title: words.owner, widthPx: 140, mono: true, value: it => it.owner },
+    { id: 'id', title: words.id, widthPx: 190, grows: true, mono: true, value: it => it.tokenId },
+    { id: 'owner', title: words.owner, widthPx: 110, mono: true, value: it => it.owner },
     { id: 'requester', title: words.requester, widthPx: 140, mono: true, hiddenAtFirst: true, value: it => it.requester },
-    { id: 'renewers', title: words.renewers, widthPx: 140, grows: true, mono: true, value: it => it.renewers.join(', ') },
+    { id: 'renewers', title: words.renewers, widthPx: 100, grows: true, mono: true, value: it => it.renewers.join(', ') },
     time('expiresMs', words.expires),
     time('endsMs', words.ends),
   ]

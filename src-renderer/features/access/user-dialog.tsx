@@ -29,7 +29,7 @@ export function UserDialog({ isSuperUser, onClose, principal, rules, topics }: U
       isOpen
       onClose={onClose}
       widthPx={820}
-      note={answers.length > rowsMax && words.more(answers.length - rowsMax)}
+      note={answers.length > rowsMax ? words.more(answers.length - rowsMax) : undefined}
     >
       {isSuperUser ? (
         <p>{words.superUser}</p>

@@ -69,6 +69,7 @@ test('an ACL is deleted, the refusal is shown, and “Allow this” is enough', 
   await page.getByRole('button', { name: 'Delete ACL' }).click()
   await expect(rules.getByRole('row').filter({ hasText: 'topic' })).toHaveCount(0)
 
+  await page.getByRole('tab', { name: 'Who may do what' }).click()
   const refusals = page.getByRole('region', { name: 'Refusals' })
   // Kafka asks for one permission after the other, so there may be a second refusal after the first is allowed.
   await expect(async () => {
@@ -84,7 +85,9 @@ test('an ACL is deleted, the refusal is shown, and “Allow this” is enough', 
     await expect(refusals).toHaveCount(0)
     throw new Error('try again')
   }).toPass({ timeout: 30_000 })
-  await expect(rules.getByRole('row').filter({ hasText: 'orders' }).first()).toBeVisible()
+  await page.getByRole('button', { name: 'app', exact: true }).click()
+  await expect(page.getByRole('dialog', { name: 'What may app do?' })).toContainText('Allow write on orders')
+  await page.keyboard.press('Escape')
 })
 
 test('learns what an application needs', async () => {
@@ -105,4 +108,41 @@ test('learns what an application needs', async () => {
   await expectAccessible(page)
   await expectContrast(page, 'dark')
   await showTheme(page, 'light')
+})
+
+/** By keyboard. */
+const press = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter')
+
+test('a changed password is rehearsed and undone, and the page says what the application did', async () => {
+  await page.getByRole('tab', { name: 'Who may do what' }).press('ArrowLeft')
+  await press('Change the password')
+  await expect(page.getByRole('button', { name: 'Undo', exact: true }).first()).toBeFocused()
+  await expect(produce(settings)).rejects.toThrow(/invalid credentials/)
+  await expect(page.getByRole('row', { name: /^shop/ })).toContainText(/Refused .*wrong password/)
+  await expectAccessible(page)
+  await page.keyboard.press('Enter')
+  await expect(page.getByRole('button', { name: 'Change the password' })).toBeVisible()
+  await produce(settings)
+})
+
+test('with the plain listener closed, a token and a quota are added with a preview', async () => {
+  const dialog = page.getByRole('dialog')
+  await page.getByRole('tab', { name: 'Connect', exact: true }).click()
+  await press('Close the plain listener')
+  await expect(page.getByRole('button', { name: 'Open the plain listener' })).toBeFocused()
+  await page.getByRole('tab', { name: 'Connect', exact: true }).press('ArrowLeft')
+  await press('Add token')
+  await dialog.getByLabel('Owner').fill('app')
+  await expect(dialog).toContainText('--create --max-life-time-period -1 --owner-principal User:app')
+  await page.keyboard.press('Enter')
+  await expect(page.getByRole('grid', { name: 'Delegation tokens' })).toContainText('User:app')
+  const login = await copiedText(page, () => press('Copy sign-in for Java'))
+  expect(await page.content()).not.toContain(/password="(.+?)"/.exec(login)?.[1] ?? '')
+
+  await page.getByRole('tab', { name: 'Tokens' }).press('ArrowLeft')
+  await press('Add quota')
+  await dialog.getByLabel('Produce').fill('1 MB')
+  await expect(dialog).toContainText('--entity-type users --entity-default --add-config producer_byte_rate=1000000')
+  await page.keyboard.press('Enter')
+  await expect(page.getByRole('grid', { name: 'Quotas' })).toContainText('1 MB/s')
 })

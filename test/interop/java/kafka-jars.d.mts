@@ -1,2 +1,11 @@
 /** Whether the command can be started. */
 export function hasProgram(name: string): boolean
+
+/** Compiles one source file against Kafka's jars; `start` runs its class. */
+export function compileJava(
+  sourceFile: string,
+  mainClass: string,
+): {
+  start(...args: string[]): { until(what: string, holds: (lines: string[]) => boolean): Promise<void>; readonly lines: string[] }
+  remove(): void
+}

@@ -1,14 +1,21 @@
 import { expect, it } from 'vitest'
 import { securityLog } from '../../../../broker-core/broker/security/security-events.ts'
+import { noticeOf } from '../../../../src-main/local-cluster/broker-notice.ts'
 
 function log() {
   const time = { ms: 0 }
   const reasons: unknown[] = []
+  const notices: string[] = []
   const events = securityLog(
-    { write: (_level, _event, fields) => void reasons.push(fields?.['reason']) },
+    {
+      write(level, event, fields = {}) {
+        reasons.push(fields['reason'])
+        notices.push(...[noticeOf({ level, event, fields }, false)?.detail ?? []].flat())
+      },
+    },
     { nowMs: () => time.ms, monotonicMs: () => time.ms },
   )
-  return { time, reasons, events }
+  return { time, reasons, notices, events }
 }
 
 const refused = { client: '10.0.0.1:5', clientId: 'shop', listener: 'L', mechanism: '', user: 'app', reason: 'wrong password' }
@@ -29,6 +36,15 @@ it('right after a listener has changed, its refusals are not reported', () => {
   time.ms = 500
   events.signInRefused(refused)
   expect(reasons).toEqual(['wrong password'])
+})
+
+it('a refusal that repeats, or that a rehearsal causes, is an event but no further message', () => {
+  const { events, notices, reasons, time } = log()
+  for (time.ms = 0; time.ms < 30_000; time.ms += 1_000) events.signInRefused(refused)
+  events.isRehearsing = true
+  events.signInRefused({ ...refused, user: 'other' })
+  expect(reasons).toHaveLength(4)
+  expect(notices).toEqual(['refused app at 10.0.0.1:5 on listener L: wrong password'])
 })
 
 it('clients are counted with their open connections, and not without end', () => {

@@ -41,7 +41,7 @@ const words = texts.secured
 type Client = keyof typeof words.clients
 
 /** The secured address, and settings for each client. They contain a password, so they go to the clipboard and are never shown. */
-export function SecuredLine({ reload, security }: SecuredProps) {
+export function ConnectView({ reload, security }: SecuredProps) {
   const { application, bootstrap, clientFolder, isPlainClosed, names } = security
   const [isNaming, setNaming] = useState(false)
   const copy = useAction(async (client: Client) => {

@@ -1,0 +1,163 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Kafka, logLevel } from 'kafkajs'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { unsignedToken } from '../../../broker-core/broker/security/unsigned-token.ts'
+import { Producer } from '../../../broker-core/client/node/index.ts'
+import type { PermissionView } from '../../../src-main/contract/views/cluster.ts'
+import { securedListenerOf } from '../../../src-main/local-cluster/security/secured-listener.ts'
+import { apacheKafkaMissing } from '../../helpers/apache-kafka.ts'
+import { kcat, kcatPath } from '../../helpers/kcat.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../../helpers/workbench-in-process.ts'
+import { compileJava } from './kafka-jars.mjs'
+
+const missing = apacheKafkaMissing()
+if (missing !== undefined) process.stdout.write(`secured-clients: ${missing}\n`)
+
+const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
+const login = 'org.apache.kafka.common.security'
+const local = { connection: 'local' }
+const password = 'a "hard" pass\\wörd'
+
+describe.runIf(missing === undefined)('clients on a secured cluster', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-secured-'))
+  let bench: LocalWorkbench
+  let program: ReturnType<typeof compileJava>
+  let secured: NonNullable<ReturnType<typeof securedListenerOf>>
+  let tokenLogin: string
+  beforeAll(async () => {
+    program = compileJava(join(import.meta.dirname, 'secured', 'SecuredClient.java'), 'SecuredClient')
+    const overrides = {
+      ...{
+        'group.initial.rebalance.delay.ms': '0',
+        'offsets.topic.num.partitions': '1',
+        'transaction.state.log.num.partitions': '1',
+      },
+      'sasl.enabled.mechanisms': mechanisms.join(),
+      'listener.name.sasl_ssl.plain.sasl.jaas.config': `${login}.plain.PlainLoginModule required user_app="plain-secret";`,
+    }
+    bench = await openLocalWorkbench(folder, { brokers: 1, port: 0, overrides, security: { names: [] } })
+    await bench.host.start()
+    for (const topic of ['orders', 'invoices'])
+      await bench.call('topics.create', { ...local, topic, partitions: 1, replicationFactor: 1 })
+    secured = securedListenerOf(bench.host.shape) ?? expect.fail('not secured')
+    const { tokenId } = await bench.call('access.createToken', { ...local, owner: 'User:app' })
+    const { hmac } = await bench.call('access.tokenSecret', { ...local, tokenId })
+    tokenLogin = `${login}.scram.ScramLoginModule required username="${tokenId}" password="${hmac}" tokenauth="true";`
+  }, 120_000)
+  afterAll(async () => {
+    await bench.close()
+    program.remove()
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  const passwordFor = (mechanism: string) => (mechanism === 'PLAIN' ? 'plain-secret' : secured.application.password)
+  const token = () => unsignedToken('app', Date.now())
+
+  /** Each text is added to the `java.properties` of the cluster. */
+  async function java(action: 'write' | 'copy', ...changes: readonly string[]): Promise<readonly string[]> {
+    const files = changes.map((change, index) => {
+      writeFileSync(
+        join(folder, `${index}.properties`),
+        `${readFileSync(join(secured.clientFolder, 'java.properties'), 'utf8')}${change}`,
+      )
+      return join(folder, `${index}.properties`)
+    })
+    const running = program.start(action, ...files)
+    const results = () => running.lines.flatMap(line => /^result: (.*)/.exec(line)?.[1] ?? [])
+    await running.until('a result for each file', () => results().length === files.length)
+    return results()
+  }
+
+  it('Java signs in with each mechanism, with a delegation token, and with each trust store', async () => {
+    const results = await java(
+      'write',
+      ...['', 'sasl.mechanism=SCRAM-SHA-256', `sasl.jaas.config=${tokenLogin}`],
+      `sasl.mechanism=PLAIN\nsasl.jaas.config=${login}.plain.PlainLoginModule required username="app" password="plain-secret";`,
+      `sasl.mechanism=OAUTHBEARER\nsasl.jaas.config=${login}.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="app";`,
+      `ssl.truststore.type=JKS\nssl.truststore.location=${secured.clientFolder}/truststore.jks`,
+      'ssl.enabled.protocols=TLSv1.2\nssl.protocol=TLSv1.2',
+      `sasl.jaas.config=${login}.scram.ScramLoginModule required username="app" password="wrong";`,
+    )
+    expect(results).toEqual([...Array.from({ length: 7 }, () => 'ok'), expect.stringMatching(/SaslAuthenticationException/)])
+  })
+
+  it.runIf(kcatPath !== undefined).each(mechanisms)('librdkafka signs in with %s', async mechanism => {
+    const own =
+      mechanism === 'OAUTHBEARER'
+        ? ['enable.sasl.oauthbearer.unsecure.jwt=true', 'sasl.oauthbearer.config=principal=app']
+        : [`sasl.password=${passwordFor(mechanism)}`]
+    const settings = [`sasl.mechanisms=${mechanism}`, ...own].flatMap(setting => ['-X', setting])
+    const { status, stderr } = await kcat(
+      ['-F', join(secured.clientFolder, 'librdkafka.properties'), ...settings, '-P', '-t', 'orders'],
+      'a\n',
+    )
+    expect(status, stderr).toBe(0)
+  })
+
+  it.each(mechanisms)('kafkajs signs in with %s', async mechanism => {
+    const sasl = {
+      ...{ mechanism: mechanism.toLowerCase() as 'plain', username: 'app', password: passwordFor(mechanism) },
+      oauthBearerProvider: () => Promise.resolve({ value: token() }),
+    }
+    const producer = new Kafka({
+      brokers: [secured.bootstrap],
+      ssl: { ca: secured.ca },
+      sasl,
+      logLevel: logLevel.NOTHING,
+    }).producer()
+    await producer.connect()
+    expect(await producer.send({ topic: 'orders', messages: [{ value: 'a' }] })).toMatchObject([{ errorCode: 0 }])
+    await producer.disconnect()
+  })
+
+  it.each([...mechanisms, 'a delegation token'] as const)('our client signs in with %s', async mechanism => {
+    const producer = new Producer({
+      ...{ 'bootstrap.servers': secured.bootstrap, 'security.protocol': 'SASL_SSL', 'ssl.truststore.certificates': secured.ca },
+      ...(mechanism === 'a delegation token'
+        ? { 'sasl.mechanism': 'SCRAM-SHA-256', 'sasl.jaas.config': tokenLogin }
+        : mechanism === 'OAUTHBEARER'
+          ? { 'sasl.mechanism': mechanism, 'sasl.login.callback.handler.class': () => Promise.resolve(token()) }
+          : { 'sasl.mechanism': mechanism, 'sasl.username': 'app', 'sasl.password': passwordFor(mechanism) }),
+    })
+    expect(await producer.send({ topic: 'orders', value: 'a' })).toMatchObject({ topic: 'orders' })
+    await producer.close()
+  })
+
+  it('Java reads a password with quotes from the file, and is refused in the rehearsals of certificates', async () => {
+    await bench.call('access.setPassword', { ...local, user: 'app', password })
+    expect(await java('write', '')).toEqual(['ok'])
+    await bench.call('local.rehearse', { mishap: { kind: 'expired-certificate' } })
+    expect(await java('write', '')).toEqual([expect.stringMatching(/CertificateExpiredException/)])
+    await bench.call('local.rehearse', { mishap: { kind: 'wrong-host-name' } })
+    expect(await java('write', '')).toEqual([expect.stringMatching(/No subject alternative names/)])
+    await bench.call('local.rehearse', { mishap: null })
+  })
+
+  async function allowOnly(permissions: readonly PermissionView[]): Promise<void> {
+    await bench.call('access.changeRules', { ...local, remove: [...((await bench.call('access.read', local)).rules ?? [])] })
+    await bench.call('access.changeRules', { ...local, add: [...permissions] })
+  }
+
+  it('what was learned from a transactional Java application is enough, and each entry is needed', async () => {
+    await allowOnly([])
+    await bench.call('local.learnPermissions', { principals: ['User:app'] })
+    expect(await java('copy', '')).toEqual(['ok'])
+    const { smallest } = await bench.call('local.learnPermissions', { principals: [] })
+    expect(smallest.map(it => `${it.operation} ${it.resource}`).sort()).toEqual([
+      'READ billing',
+      'READ orders',
+      'WRITE billing-1',
+      'WRITE invoices',
+    ])
+    await allowOnly(smallest)
+    expect(await java('copy', '')).toEqual(['ok'])
+    expect((await bench.call('local.permissions', {})).refused).toEqual([])
+    for (const left of smallest) {
+      await allowOnly(smallest.filter(one => one !== left))
+      expect(await java('copy', '')).toEqual([expect.stringMatching(/AuthorizationException/)])
+      expect((await bench.call('local.permissions', {})).refused).toMatchObject([{ resource: left.resource }])
+    }
+  })
+})
