@@ -48,6 +48,8 @@ export const unsentEntry = (target: FetchTarget, rank = 0): FetchEntry => ({
 export class SessionPartitions {
   /** Notified when the replica of a watched partition changes. A waiting fetch joins this list only. */
   readonly changed = new WatchList()
+  /** During that notification, the partition that changed. */
+  changedEntry: FetchEntry | undefined
   readonly #byId: boolean
   readonly #all = new ByPartition<FetchEntry>()
   readonly #awake = new Set<FetchEntry>()
@@ -101,8 +103,10 @@ export class SessionPartitions {
     const changed = (): void => {
       if (entry.watching === undefined) return
       this.#wake(entry)
-      if (this.changed.size > 0) this.changed.notify()
-      else unwatch(entry)
+      if (this.changed.size === 0) return unwatch(entry)
+      this.changedEntry = entry
+      this.changed.notify()
+      this.changedEntry = undefined
     }
     for (const list of lists) list.join(changed)
     entry.watching = { lists, changed }

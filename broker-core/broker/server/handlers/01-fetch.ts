@@ -166,21 +166,23 @@ function listsOf({ logEndMoved, watermarkMoved }: Partition, reader: FetchReader
   return reader.wantsWatermark ? [logEndMoved, watermarkMoved] : [logEndMoved]
 }
 
-/** Checks without reading whether any partition has bytes or other news for this reader. */
+/** After a notification only the partition that changed is checked, because thousands may change one after the other. */
 function hasAnything(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): boolean {
-  const mayBeFollower = reader.replicaId === -1
-  const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0
-  for (const { target, highWatermark } of turn.entries()) {
-    const replica = findReplica(deps, target)
-    if (typeof replica === 'string') return true
-    if (replica.accessRefusal(target.currentLeaderEpoch, mayBeFollower) !== undefined) return true
-    const hasData = target.fetchOffset < readableEnd(replica, reader) || target.fetchOffset < replica.log.logStartOffset
-    if (hasData && !(isHeldBack && isLimited(replica, reader))) return true
-    if (reader.wantsWatermark && highWatermark >= 0 && highWatermark < replica.log.highWatermark) return true
-    // REPL-08, REPL-09: deletions wait until the followers have taken over the start of the log.
-    if (reader.replicaId >= 0 && target.logStartOffset < replica.log.logStartOffset) return true
-  }
-  return false
+  const changed = turn.partitions?.changedEntry
+  return changed === undefined ? turn.entries().some(entry => hasNews(deps, reader, entry)) : hasNews(deps, reader, changed)
+}
+
+/** Checks without reading whether the partition has bytes or other news for this reader. */
+function hasNews(deps: FetchDeps, reader: FetchReader, { target, highWatermark }: FetchEntry): boolean {
+  const replica = findReplica(deps, target)
+  if (typeof replica === 'string') return true
+  if (replica.accessRefusal(target.currentLeaderEpoch, reader.replicaId === -1) !== undefined) return true
+  const hasData = target.fetchOffset < readableEnd(replica, reader) || target.fetchOffset < replica.log.logStartOffset
+  const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0 && isLimited(replica, reader)
+  if (hasData && !isHeldBack) return true
+  if (reader.wantsWatermark && highWatermark >= 0 && highWatermark < replica.log.highWatermark) return true
+  // REPL-08, REPL-09: deletions wait until the followers have taken over the start of the log.
+  return reader.replicaId >= 0 && target.logStartOffset < replica.log.logStartOffset
 }
 
 function answer(deps: FetchDeps, context: RequestContext, reader: FetchReader, turn: FetchTurn, round: Round): Response {
@@ -189,8 +191,8 @@ function answer(deps: FetchDeps, context: RequestContext, reader: FetchReader, t
   for (const read of round.reads) {
     const { entry, response, sizeBytes } = read
     if (reader.limit !== undefined && sizeBytes > 0) reader.limit.took(coveredBytes(deps, reader.limit, read))
-    const hasNews = sizeBytes > 0 || (response.errorCode === 0 && isAnsweredAtOnce(response))
-    if (turn.partitions?.noteSent(entry, response, hasNews) === false && turn.isIncremental) continue
+    const mustBeSent = sizeBytes > 0 || (response.errorCode === 0 && isAnsweredAtOnce(response))
+    if (turn.partitions?.noteSent(entry, response, mustBeSent) === false && turn.isIncremental) continue
     const { target } = entry
     const last = responses.at(-1)
     const isSame = last !== undefined && (reader.byId ? last.topicId === target.topicId : last.topic === target.topic)
