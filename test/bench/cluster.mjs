@@ -106,12 +106,13 @@ export function findLoad() {
   return undefined
 }
 
-export function cpuSeconds(processIds) {
-  return sum(processIds, id => {
-    const fields = readFileSync(`/proc/${id}/stat`, 'utf8').split(') ')[1].split(' ')
-    return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond
-  })
-}
+export const cpuSeconds = processIds => userCpuSeconds(processIds) + sum(processIds, id => statSeconds(id, 12))
+
+/** The part of the processor time outside the kernel. */
+export const userCpuSeconds = processIds => sum(processIds, id => statSeconds(id, 11))
+
+const statSeconds = (id, field) =>
+  Number(readFileSync(`/proc/${id}/stat`, 'utf8').split(') ')[1].split(' ')[field]) / ticksPerSecond
 
 export function residentMegabytes(processIds) {
   return sum(processIds, id => Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${id}/status`, 'utf8'))[1]) / 1024)

@@ -3,8 +3,7 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs'
 
 const topic = 'bench-groups'
 const commitCount = 200
-const transactionCount = 100
-const warmUp = 20
+export const warmUp = 20
 
 /** Rows for the report. */
 export async function measureCoordinators(cluster) {
@@ -12,7 +11,7 @@ export async function measureCoordinators(cluster) {
   const admin = kafka.admin()
   await admin.connect()
   await admin.createTopics({ topics: [{ topic, numPartitions: 4, replicationFactor: 3 }] })
-  const transactions = await measureTransactions(kafka)
+  const transactions = await measureTransactions(kafka, topic, 100)
   const group = await measureGroup(kafka)
   await admin.disconnect()
   return [
@@ -26,7 +25,8 @@ export async function measureCoordinators(cluster) {
   ]
 }
 
-async function measureTransactions(kafka) {
+/** Transactions of one record each, on a topic with four partitions. */
+export async function measureTransactions(kafka, topic, transactionCount) {
   const createPartitioner = Partitioners.DefaultPartitioner
   const options = { transactionalId: 'bench', idempotent: true, maxInFlightRequests: 1, createPartitioner }
   const producer = kafka.producer(options)

@@ -2,9 +2,10 @@
 import { spawnSync } from 'node:child_process'
 import { setTimeout as wait } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
-import { cpuSeconds, residentMegabytes } from './cluster.mjs'
+import { cpuSeconds, residentMegabytes, userCpuSeconds } from './cluster.mjs'
 
-const settleMs = 10_000
+/** V8 returns memory in the first minute of rest, with several full garbage collections. */
+const settleMs = 65_000
 const idleWindowMs = 20_000
 export const recordBytes = 1024
 
@@ -27,7 +28,7 @@ export async function createTopic(cluster, topic, partitions = 6) {
 
 /** With acks=all, replication factor 3 and records of 1 KiB. */
 export function measureProduce(load, cluster, topic, count) {
-  const before = cpuSeconds(cluster.processIds)
+  const [before, userBefore] = [cpuSeconds(cluster.processIds), userCpuSeconds(cluster.processIds)]
   const row = runLoad(load, [
     'produce',
     cluster.bootstrap,
@@ -39,7 +40,8 @@ export function measureProduce(load, cluster, topic, count) {
     'batch.size=131072',
   ])
   const used = cpuSeconds(cluster.processIds) - before
-  return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: (used / count) * 1e6 }
+  const userSecondsPerMillion = ((userCpuSeconds(cluster.processIds) - userBefore) / count) * 1e6
+  return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: (used / count) * 1e6, userSecondsPerMillion }
 }
 
 export function measureConsume(load, cluster, topic, count) {
@@ -48,10 +50,16 @@ export function measureConsume(load, cluster, topic, count) {
   return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: ((cpuSeconds(cluster.processIds) - before) / count) * 1e6 }
 }
 
-/** Time from produce to acknowledgement with acks=all, at 1,000 records per second. */
-export function measureLatency(load, cluster, topic, seconds) {
-  const row = runLoad(load, ['latency', cluster.bootstrap, topic, 1000, seconds, 100, 'acks=all', 'linger.ms=0'])
-  return { p50Ms: row.p50_ms, p99Ms: row.p99_ms, maxMs: row.max_ms, failed: row.failed }
+/**
+ * Single records of 100 bytes with acks=all, until they are acknowledged (`latency`) or consumed (`e2e`). librdkafka before 2.12 holds
+ * small requests back by default (Nagle's algorithm), for up to 40 ms, which says nothing about a broker.
+ */
+export function measureLatency(load, cluster, topic, seconds, { mode = 'latency', perSecond = 1000 } = {}) {
+  const before = cpuSeconds(cluster.processIds)
+  const settings = ['acks=all', 'linger.ms=0', 'socket.nagle.disable=true']
+  const row = runLoad(load, [mode, cluster.bootstrap, topic, perSecond, seconds, 100, ...settings])
+  const cpuMsPerRecord = ((cpuSeconds(cluster.processIds) - before) * 1000) / (perSecond * seconds)
+  return { p50Ms: row.p50_ms, p99Ms: row.p99_ms, maxMs: row.max_ms, failed: row.failed, cpuMsPerRecord }
 }
 
 function runLoad(load, args) {
