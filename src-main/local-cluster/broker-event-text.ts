@@ -1,4 +1,5 @@
 import type { BrokerEvent } from './broker-runner.ts'
+import { refusalReason } from './security/secured-properties.ts'
 
 type Fields = BrokerEvent['fields']
 
@@ -6,8 +7,8 @@ const partitionOf = ({ topic, partition }: Fields): string => (topic === undefin
 
 /** Sentences for the warnings and errors of a broker. The notice that shows them has the broker's name as its title. */
 const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
-  'access.refused': ({ client, operation, resource, resourceType, user }) =>
-    `refused ${user} at ${client}: no permission for ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
+  'access.refused': ({ client, clientId, operation, resource, resourceType, user }) =>
+    `refused ${user}${clientId ? ` (client ${clientId})` : ''} at ${client}: no permission for ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
   'certificate.refused': ({ error, listener }) => `keeps the old certificate of listener ${listener}: ${error}`,
   'broker.controller-unavailable': ({ error }) => `cannot reach the controller and keeps trying: ${error}`,
   'broker.failed': ({ error, message }) => `has failed: ${message ?? error}`,
@@ -42,7 +43,7 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     `cannot move ${partitionOf(fields)} to another log directory, because its records are damaged: ${fields['error']}`,
   'request.failed': ({ api, peer, error }) => `could not answer a ${api} request from ${peer}: ${error}`,
   'sign-in.refused': ({ client, clientId, listener, reason, user }) =>
-    `refused ${user || (clientId ? `client ${clientId}` : 'a client')} at ${client} on listener ${listener}: ${reason}`,
+    `refused ${user || (clientId ? `client ${clientId}` : 'a client')} at ${client} on listener ${listener}: ${refusalReason(String(listener), String(reason))}`,
   'topic.creation-failed': ({ topic, error }) => `could not create the topic ${topic}: ${error}`,
   'transaction.markers-fenced': fields =>
     `could not end the transaction of ${fields['transactionalId']} in ${partitionOf(fields)}: a newer producer or coordinator has taken over`,

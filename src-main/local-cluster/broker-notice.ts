@@ -12,10 +12,11 @@ export function noticeOf({ event, level, fields }: BrokerEvent, isStarting: bool
   if (isStarting && event === 'broker.failed' && fields['stack'] === undefined) return undefined
   if (event === 'broker.recovering') return { level: 'info', detail: String(fields['detail']) }
   if (level !== 'warn' && level !== 'error') return undefined
-  // A refusal that was reported before, or that a rehearsal caused. The page Access counts them.
-  if (fields['expected'] === true) return undefined
   // The event before this one, log-directory.offline, has already given the reason.
   if (event === 'broker.failed' && /^(StorageFailure: )?storage failed in /.test(String(fields['error'] ?? fields['message'])))
     return undefined
   return { level: level === 'error' ? 'error' : 'warning', detail: brokerEventText({ event, level, fields }) }
 }
+
+/** A refusal that was reported before, or that a rehearsal caused. The timeline has it, but it is worth no message. */
+export const isExpected = ({ fields }: BrokerEvent): boolean => fields['expected'] === true

@@ -1,7 +1,7 @@
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
-import { noticeOf } from '../local-cluster/broker-notice.ts'
+import { isExpected, noticeOf } from '../local-cluster/broker-notice.ts'
 import { brokersInThreads, brokerThreadEntry, type BrokerThreads } from '../local-cluster/broker-thread.ts'
 import { defaultBrokers } from '../local-cluster/cluster-shape.ts'
 import { openLocalCluster } from '../local-cluster/open-local-cluster.ts'
@@ -171,7 +171,7 @@ async function openCluster(
       lock: lockFile,
       notice: (level, title, detail) => notices.add(level, title, detail),
       onEvent(brokerId, event) {
-        const notice = noticeOf(event, state.isStarting)
+        const notice = isExpected(event) ? undefined : noticeOf(event, state.isStarting)
         if (notice !== undefined) notices.add(notice.level, `Broker ${brokerId}`, notice.detail, 'local')
       },
       nowMs: Date.now,

@@ -245,6 +245,10 @@ it('rules and users of another cluster are read with its sign-in, and changed on
   await expect(bench.call('access.changeRules', { connection, remove: wrong })).rejects.toThrow(/is no operation/)
   await bench.call('access.changeRules', { connection, remove: add })
   await expect.poll(rules).not.toContainEqual(rule)
+  const { application: user } = securedListenerOf(bench.host.shape) ?? {}
+  const security = { protocol: 'sasl-tls', mechanism: 'SCRAM-SHA-512', username: 'app', caPem: ca } as const
+  await bench.call('connections.update', { connection, security, secrets: { password: user?.password ?? '' } })
+  expect(await bench.call('access.read', { connection })).toMatchObject({ rules: null, areRulesHidden: true })
   await bench.call('connections.remove', { connection })
 })
 

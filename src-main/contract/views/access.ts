@@ -23,6 +23,8 @@ export interface AccessUser {
 export interface AccessView {
   /** Null for a cluster without an authorizer, where everybody may do everything. */
   readonly rules: readonly AccessRuleView[] | null
+  /** `rules` is null because the user of the connection may not see them. */
+  readonly areRulesHidden?: true
   /** Users who sign in with SCRAM; null if the cluster does not tell. */
   readonly users: readonly AccessUser[] | null
   /** The names of the topics that are not internal; none for a cluster without an authorizer. */

@@ -1,7 +1,7 @@
 import type { Pretence } from '../../../broker-core/broker/security/broker-security.ts'
 import type { ClusterSecurity } from './cluster-security.ts'
 
-export const plainListener = 'PLAINTEXT'
+const plainListener = 'PLAINTEXT'
 export const securedListener = 'SASL_SSL'
 
 /** What the brokers pretend during a rehearsal. */
@@ -41,6 +41,10 @@ function onlyOwnUser({ own: { name, password } }: ClusterSecurity): Properties {
     ],
   ]
 }
+
+/** Why a client was refused. On the closed plain listener, the brokers' advice to sign in would not help. */
+export const refusalReason = (listener: string, reason: string): string =>
+  listener === plainListener && reason.includes('does not sign in') ? 'it uses the plain address, which is closed' : reason
 
 /** How parts of Brokerbench sign in on the plain listener; undefined while it is open. */
 export const ownSignIn = (security: ClusterSecurity | undefined) =>

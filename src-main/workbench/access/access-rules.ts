@@ -14,12 +14,16 @@ import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafk
 import { badInput, brokerRefusal } from '../../base/failures.ts'
 import type { AccessRuleView } from '../../contract/views/access.ts'
 
-/** All rules; null for a cluster without an authorizer. */
-export async function accessRules(client: KafkaClient, options: RetryOptions): Promise<readonly AccessRuleView[] | null> {
+/** All rules; null for a cluster without an authorizer, and `hidden` for a user who may not see them. */
+export async function accessRules(
+  client: KafkaClient,
+  options: RetryOptions,
+): Promise<readonly AccessRuleView[] | null | 'hidden'> {
   try {
     return (await describeRules(client, anyResource, options)).flatMap(({ rules }) => rules.map(viewOf))
   } catch (error) {
     if (error instanceof KafkaClientError && error.code === 'SECURITY_DISABLED') return null
+    if (error instanceof KafkaClientError && error.code === 'CLUSTER_AUTHORIZATION_FAILED') return 'hidden'
     throw error
   }
 }

@@ -20,6 +20,7 @@ export const accessHandlers = (clusters: Clients, host: ClusterHost | undefined)
   async 'access.read'({ connection }, { signal }) {
     const client = clusters.client(connection)
     const [rules, users] = await Promise.all([accessRules(client, { signal }), accessUsers(client, { signal })])
+    if (rules === 'hidden') return { rules: null, areRulesHidden: true, users, topics: [] }
     const topics = rules === null ? [] : [...(await client.refresh(null, { signal })).topics.values()]
     return { rules, users, topics: topics.flatMap(topic => (isInternal(topic) ? [] : [topic.name])).sort() }
   },

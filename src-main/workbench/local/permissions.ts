@@ -5,7 +5,7 @@ import { operationNames, resourceNames } from '../../../broker-core/client/admin
 import type { ClientView, LocalPermissions, MishapView, PermissionView } from '../../contract/views/cluster.ts'
 import type { ClusterSecurity } from '../../local-cluster/security/cluster-security.ts'
 import type { Mishap, Rehearsal } from '../../local-cluster/security/host-security.ts'
-import { plainListener } from '../../local-cluster/security/secured-properties.ts'
+import { refusalReason } from '../../local-cluster/security/secured-properties.ts'
 import { codeOf } from '../access/access-rules.ts'
 import { administratorClientId } from './secured-clients.ts'
 
@@ -59,9 +59,7 @@ const viewOf = ({ operation, principal, resource, resourceType }: UsedPermission
 function clientOf({ refusal, ...client }: ClientActivity): ClientView {
   if (refusal === null) return { ...client, refusal }
   const { listener, reason, ...rest } = refusal
-  // There, the brokers' advice to sign in would not help.
-  const isShutOut = listener === plainListener && reason.includes('does not sign in')
-  return { ...client, refusal: { ...rest, reason: isShutOut ? 'it uses the plain address, which is closed' : reason } }
+  return { ...client, refusal: { ...rest, reason: refusalReason(listener, reason) } }
 }
 
 const mishapView = (mishap: Mishap): MishapView =>

@@ -155,7 +155,7 @@ const resourceNames: Readonly<Record<number, string>> = { 2: 'Topic', 4: 'Broker
 export const resourceText = (resourceType: number, name: string): string =>
   `${resourceNames[resourceType] ?? `Resource ${resourceType}`} ${name === '' ? '(default)' : name}`
 
-const secretName = /password|secret|jaas/i
+const secretName = /password|secret|jaas|keystore\.key$/i
 export const isSecretName = (name: string): boolean => secretName.test(name)
 
 export const configText = ({ name, value }: { readonly name: string; readonly value: string | null }): string =>

@@ -56,10 +56,12 @@ export function topicColumns(topics: readonly string[]): readonly TopicColumn[] 
   return [...ranked.slice(0, columnsMax - 1), { title: others, topics: ranked.slice(columnsMax - 1).flatMap(it => it.topics) }]
 }
 
+const inOrder = new Intl.Collator('en', { numeric: true }).compare
+
 /** Users, and whoever else a rule names. */
 export const principalsOf = (rules: readonly AccessRuleView[], users: readonly string[]): readonly string[] =>
   [...new Set([...users.map(name => `User:${name}`), ...rules.map(({ principal }) => principal)])].toSorted((a, b) =>
-    a.localeCompare(b),
+    inOrder(a, b),
   )
 
 /** What the local brokers have seen. */

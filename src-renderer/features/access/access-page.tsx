@@ -3,9 +3,10 @@ import type { AccessView } from '../../../src-main/contract/views/access.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useConnection } from '../../common/connections.ts'
 import { Page, Scroll, Title } from '../../widgets/layout.tsx'
-import { Loaded } from '../../widgets/states.tsx'
+import { EmptyState, Loaded } from '../../widgets/states.tsx'
 import { SubTabs, type TabItem } from '../../widgets/tabs.tsx'
 import styles from './access.module.css'
+import { principalsOf } from './access-matrix.ts'
 import { ConnectView, OpenCluster } from './connect-view.tsx'
 import { LearnLine } from './learn-line.tsx'
 import { MatrixView } from './matrix-view.tsx'
@@ -48,7 +49,7 @@ interface ViewsProps {
 }
 
 function Views({ access, connection, reloadAccess }: ViewsProps) {
-  const { rules, topics, users } = access
+  const { areRulesHidden = false, rules, topics, users } = access
   const [view, setView] = useState<View>('matrix')
   const isLocal = useConnection(connection)?.kind === 'local'
   const secured = useCall('local.security', isLocal ? {} : null, { refreshMs })
@@ -62,11 +63,14 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
     <>
       <div className={styles.head}>
         <Title>{texts.page}</Title>
-        <span className="muted grow">{rules !== null && texts.summary(users?.length, topics.length)}</span>
+        <span className="muted grow cut">
+          {rules !== null && texts.summary(principalsOf(rules, names).length, topics.length)}
+        </span>
         <SubTabs label={texts.views.label} tabs={tabsOf(access, security !== undefined)} value={view} onChange={setView} />
       </div>
       {running !== undefined && <RehearsalBanner mishap={running} reload={permissions.reload} />}
-      {view === 'matrix' && rules === null && (
+      {view === 'matrix' && areRulesHidden && <EmptyState title={texts.hidden.title}>{texts.hidden.hint}</EmptyState>}
+      {view === 'matrix' && rules === null && !areRulesHidden && (
         <OpenCluster isLocal={isLocal} onSecured={() => reload().then(() => setView('connect'))} />
       )}
       {view === 'matrix' && rules !== null && (

@@ -25,9 +25,13 @@ export const texts = {
   nameOf,
   operation,
   resource: (type: string): string => resources[type] ?? type.toLowerCase(),
-  summary: (users: number | undefined, topics: number) =>
-    [...(users === undefined ? [] : [plural(users, 'user')]), plural(topics, 'topic')].join(', '),
+  summary: (users: number, topics: number) => `${plural(users, 'user')}, ${plural(topics, 'topic')}`,
   ...{ save: 'Save', change: 'Change…', remove: 'Delete…', preview: 'The same as a command' },
+
+  hidden: {
+    title: 'The user of this connection may not see the ACLs',
+    hint: 'It needs the permission Describe on the cluster. It can still see its own tokens.',
+  },
 
   open: {
     title: 'Everybody may do everything here',
@@ -108,7 +112,7 @@ export const texts = {
     connections: (count: number) => plural(count, 'connection'),
     more: (count: number) => plural(count, 'more user'),
     refused: (count: number) => `refused ${formatCount(count)}×`,
-    share: (name: string, count: number, of: number) => `${name} ${formatCount(count)} of ${formatCount(of)}`,
+    share: (name: string, count: number, of: number) => `${name} ${formatCount(count)}\u00a0of\u00a0${formatCount(of)}`,
     tooltip: (name: string, list: string, used: number | undefined) =>
       `${name}: ${list}${used === undefined ? '' : ` (${formatCount(used)} used)`}`,
     used: 'used',

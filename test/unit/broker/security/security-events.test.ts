@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { securityLog } from '../../../../broker-core/broker/security/security-events.ts'
-import { noticeOf } from '../../../../src-main/local-cluster/broker-notice.ts'
+import { isExpected, noticeOf } from '../../../../src-main/local-cluster/broker-notice.ts'
 
 function log() {
   const time = { ms: 0 }
@@ -10,7 +10,7 @@ function log() {
     {
       write(level, event, fields = {}) {
         reasons.push(fields['reason'])
-        notices.push(...[noticeOf({ level, event, fields }, false)?.detail ?? []].flat())
+        if (!isExpected({ level, event, fields })) notices.push(noticeOf({ level, event, fields }, false)?.detail ?? '')
       },
     },
     { nowMs: () => time.ms, monotonicMs: () => time.ms },

@@ -71,5 +71,6 @@ describe('the metadata log of Apache Kafka', () => {
 it('hides passwords in what it says and shows of a record', () => {
   const record = { type: 'ConfigRecord', resourceType: 4, resourceName: '1', name: 'ssl.key.password', value: 'hunter2' } as const
   expect(summaryOf(record, new Map())).toBe('Broker 1: ssl.key.password=(hidden)')
+  expect(summaryOf({ ...record, name: 'listener.name.a.ssl.keystore.key' }, new Map())).toMatch(/=\(hidden\)$/)
   expect(jsonOf(record)).not.toContain('hunter2')
 })
