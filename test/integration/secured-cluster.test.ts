@@ -85,7 +85,7 @@ async function allowOnly(permissions: readonly PermissionView[]): Promise<void> 
     await expect.poll(() => existsSync(join(folder, `broker-${broker.brokerId}`, `${topic}-0`)), { interval: 5 }).toBe(true)
 }
 
-it('a running cluster is secured without a restart, its plain listener keeps working, and both stay after a restart', async () => {
+it('a running cluster is secured without a restart, and its plain listener keeps working', async () => {
   expect(await bench.call('local.security', {})).toBeNull()
   await expect(bench.call('local.secure', { names: ['not a name'] })).rejects.toThrow(/neither a host name nor an address/)
   const starts = () => bench.host.view.value.brokers.map(({ startedAtMs }) => startedAtMs)
@@ -102,9 +102,7 @@ it('a running cluster is secured without a restart, its plain listener keeps wor
   await runApplication()
   const { text } = await bench.call('local.clientSettings', { client: 'java' })
   expect(text).toBe(readFileSync(join(view.clientFolder, 'java.properties'), 'utf8'))
-  await bench.call('local.restartBroker', { brokerId: 2 })
   expect(await bench.call('local.security', {})).toEqual(view)
-  await runApplication()
 })
 
 const shownNames = () =>
@@ -123,7 +121,7 @@ it('a name that is added later is in the certificate at once', async () => {
 
 const clients = async () => (await bench.call('local.permissions', {})).clients
 
-it('the closed plain listener refuses applications by name, while brokers, window and registry go on', async () => {
+it('the closed plain listener refuses applications by name, while brokers, window and registry go on, also after a restart', async () => {
   const plain = new Kafka({
     clientId: 'old',
     brokers: bench.host.bootstrap.split(','),
@@ -156,6 +154,8 @@ it('the closed plain listener refuses applications by name, while brokers, windo
   expect(JSON.stringify(await bench.call('cluster.overview', { connection: 'local' }))).not.toContain(
     bench.host.shape.security?.own.password,
   )
+  await bench.call('local.restartBroker', { brokerId: 2 })
+  await expect.poll(() => produce().then(() => true, String), { timeout: 10_000 }).toBe(true)
   await bench.call('local.closePlain', { isClosed: false })
   await produce(plain)
 })

@@ -62,7 +62,8 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
       const security = await options.secure(members().shape, wish)
       members().reshape({ security })
       await tellBrokers({})
-      await createMissingUsers()
+      // Other changes must not bring back a user who was deleted.
+      if (wish.names !== undefined) await createMissingUsers()
       return security
     },
     async rehearse(mishap) {

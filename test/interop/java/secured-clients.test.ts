@@ -17,6 +17,7 @@ if (missing !== undefined) process.stdout.write(`secured-clients: ${missing}\n`)
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'] as const
 const login = 'org.apache.kafka.common.security'
+const sessionMs = 12_000
 const local = { connection: 'local' }
 const password = 'a "hard" pass\\wörd'
 
@@ -34,6 +35,7 @@ describe.runIf(missing === undefined)('clients on a secured cluster', () => {
         'offsets.topic.num.partitions': '1',
         'transaction.state.log.num.partitions': '1',
       },
+      'listener.name.sasl_ssl.scram-sha-256.connections.max.reauth.ms': String(sessionMs),
       'sasl.enabled.mechanisms': mechanisms.join(),
       'listener.name.sasl_ssl.plain.sasl.jaas.config': `${login}.plain.PlainLoginModule required user_app="plain-secret";`,
     }
@@ -123,6 +125,34 @@ describe.runIf(missing === undefined)('clients on a secured cluster', () => {
     })
     expect(await producer.send({ topic: 'orders', value: 'a' })).toMatchObject({ topic: 'orders' })
     await producer.close()
+  })
+
+  it('KIP-368: kafkajs and our client sign in again on their connections', async () => {
+    const sasl = { mechanism: 'scram-sha-256', ...secured.application } as const
+    const theirs = new Kafka({
+      clientId: 'again-kafkajs',
+      brokers: [secured.bootstrap],
+      ssl: { ca: secured.ca },
+      sasl,
+      retry: { retries: 0 },
+    }).producer()
+    const ours = new Producer({
+      ...{ 'bootstrap.servers': secured.bootstrap, 'security.protocol': 'SASL_SSL', 'ssl.truststore.certificates': secured.ca },
+      ...{ 'client.id': 'again-ours', 'sasl.mechanism': 'SCRAM-SHA-256', 'sasl.username': 'app', 'sasl.password': sasl.password },
+    })
+    await theirs.connect()
+    const laterMs = Date.now() + sessionMs
+    const signedInLater = async () => {
+      await Promise.all([
+        theirs.send({ topic: 'orders', messages: [{ value: 'a' }] }),
+        ours.send({ topic: 'orders', value: 'a' }),
+      ])
+      const { clients } = await bench.call('local.permissions', {})
+      return clients.filter(it => it.clientId.startsWith('again-') && (it.lastSignInMs ?? 0) > laterMs).length
+    }
+    await expect.poll(signedInLater, { interval: 200, timeout: 4 * sessionMs }).toBe(2)
+    await Promise.all([theirs.disconnect(), ours.close()])
+    expect(bench.host.log.events.items.filter(({ fields }) => /session has expired/.test(String(fields['reason'])))).toEqual([])
   })
 
   it('Java reads a password with quotes from the file, and is refused in the rehearsals of certificates', async () => {

@@ -1,0 +1,56 @@
+import { generateKeyPairSync, X509Certificate } from 'node:crypto'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import forge from 'node-forge'
+import { expect, it, onTestFinished } from 'vitest'
+import { prepareSecurity, savedSecurity, type SecurityWish } from '../../../src-main/local-cluster/security/cluster-security.ts'
+
+function directory() {
+  const dataDirectory = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
+  onTestFinished(() => rmSync(dataDirectory, { recursive: true, force: true }))
+  mkdirSync(join(dataDirectory, 'security'))
+  const place = { dataDirectory, host: '127.0.0.1', ports: { 1: 1 }, nowMs: Date.now() }
+  return {
+    path: (name: string) => join(dataDirectory, 'security', name),
+    prepare: (wish: SecurityWish = {}) => prepareSecurity({ ...place, saved: savedSecurity(dataDirectory, expect.fail) }, wish),
+  }
+}
+
+function isTrusted({ authority, keyStore }: { readonly authority: string; readonly keyStore: string }): boolean {
+  const [issuer, shown] = [new X509Certificate(readFileSync(authority)), new X509Certificate(readFileSync(keyStore))]
+  return shown.checkIssued(issuer) && shown.verify(issuer.publicKey)
+}
+
+it('a certificate that is cut off is made anew, and everything else stays', async () => {
+  const { path, prepare } = directory()
+  const first = await prepare({ isPlainClosed: true })
+  const authority = readFileSync(first.authority, 'utf8')
+  writeFileSync(first.keyStore, readFileSync(first.keyStore).subarray(0, -200))
+  expect(await prepare()).toEqual(first)
+  expect(isTrusted(first)).toBe(true)
+  expect(readFileSync(first.authority, 'utf8')).toBe(authority)
+  if (process.platform !== 'win32') expect(statSync(path('security.json')).mode & 0o077).toBe(0)
+})
+
+it('the RSA authority and the users of an earlier release go on', async () => {
+  const { path, prepare } = directory()
+  const keyPem = generateKeyPairSync('rsa', { modulusLength: 1024 })
+    .privateKey.export({ type: 'pkcs8', format: 'pem' })
+    .toString()
+  const key = forge.pki.privateKeyFromPem(keyPem)
+  const certificate = Object.assign(forge.pki.createCertificate(), { publicKey: forge.pki.rsa.setPublicKey(key.n, key.e) })
+  const name = [{ name: 'commonName', value: 'Brokerbench local authority' }]
+  certificate.setSubject(name)
+  certificate.setIssuer(name)
+  certificate.setExtensions([{ name: 'basicConstraints', cA: true }, { name: 'subjectKeyIdentifier' }])
+  certificate.sign(key, forge.md.sha256.create())
+  const certificatePem = forge.pki.certificateToPem(certificate)
+  writeFileSync(path('authority.pem'), keyPem + certificatePem)
+  const users = { administrator: { name: 'admin', password: 'a' }, application: { name: 'app', password: 'b' } }
+  writeFileSync(path('security.json'), JSON.stringify({ version: 1, ports: { 1: 1 }, names: ['localhost'], ...users }))
+  const security = await prepare({ names: ['kafka.example'] })
+  expect(security).toMatchObject({ ...users, isPlainClosed: false })
+  expect(readFileSync(security.authority, 'utf8')).toBe(certificatePem)
+  expect(isTrusted(security)).toBe(true)
+})
