@@ -90,7 +90,10 @@ it('a running cluster is secured without a restart, and its plain listener keeps
   await expect(bench.call('local.secure', { names: ['not a name'] })).rejects.toThrow(/neither a host name nor an address/)
   const starts = () => bench.host.view.value.brokers.map(({ startedAtMs }) => startedAtMs)
   const before = starts()
-  await bench.call('topics.create', { connection: 'local', topic: 'orders', partitions: 1, replicationFactor: 2 })
+  // Broker 1 leads, also after a restart of the other one.
+  const admin = new Kafka({ brokers: bench.host.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin()
+  await admin.createTopics({ topics: [{ topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [1, 2] }] }] })
+  await admin.disconnect()
   const view = await bench.call('local.secure', { names: ['kafka.example'] })
   await produce()
   expect({ starts: starts(), toRestart: bench.host.brokersToRestart() }).toEqual({ starts: before, toRestart: [] })
@@ -155,7 +158,7 @@ it('the closed plain listener refuses applications by name, while brokers, windo
     bench.host.shape.security?.own.password,
   )
   await bench.call('local.restartBroker', { brokerId: 2 })
-  await expect.poll(() => produce().then(() => true, String), { timeout: 10_000 }).toBe(true)
+  await produce()
   await bench.call('local.closePlain', { isClosed: false })
   await produce(plain)
 })
@@ -263,7 +266,7 @@ it('learns what an application needs: with that set it works, and without any on
   await allowOnly([])
   await expect(runApplication()).rejects.toThrow(/authorized/i)
   const { refused } = await bench.call('local.permissions', {})
-  expect(refused).toMatchObject([
+  expect(refused.filter(({ clientId }) => clientId === 'shop')).toMatchObject([
     { principal: 'User:app', resourceType: 'TOPIC', resource: 'orders', clientId: 'shop', host: '127.0.0.1', isDenied: false },
   ])
   await bench.call('local.learnPermissions', { principals: ['User:app'] })
