@@ -36,6 +36,7 @@ const hints: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   TOPIC_AUTHORIZATION_FAILED: 'The user of this connection lacks the required permission on the topic.',
   GROUP_AUTHORIZATION_FAILED: 'The user of this connection lacks the required permission on the group.',
   CLUSTER_AUTHORIZATION_FAILED: 'The user of this connection lacks the required permission on the cluster.',
+  DELEGATION_TOKEN_OWNER_MISMATCH: 'Only the owner and the renewers of a token may renew or delete it, not even a super user.',
   LEADER_NOT_AVAILABLE: 'The partition has no leader. Start a broker that has an in-sync replica, or wait for the election.',
   NOT_ENOUGH_REPLICAS: 'Fewer replicas are in sync than min.insync.replicas requires. Start the missing brokers.',
   INCONSISTENT_TOPIC_ID: 'Open the topic again.',

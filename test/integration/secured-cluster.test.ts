@@ -203,14 +203,17 @@ it('a delegation token is created, renewed and deleted, and its secret is only t
     const view = await bench.call('access.tokens', { connection: 'local' })
     return view.kind === 'listed' ? view.tokens : undefined
   }
-  const { tokenId } = await bench.call('access.createToken', { connection: 'local', owner: 'User:app', renewers: ['User:etl'] })
-  await expect.poll(tokens).toMatchObject([{ tokenId, owner: 'User:app', requester: 'User:admin', renewers: ['User:etl'] }])
+  const { tokenId } = await bench.call('access.createToken', { connection: 'local', owner: 'User:app', renewers: ['User:admin'] })
+  await expect.poll(tokens).toMatchObject([{ tokenId, owner: 'User:app', requester: 'User:admin', renewers: ['User:admin'] }])
   const { hmac } = await bench.call('access.tokenSecret', { connection: 'local', tokenId })
   await bench.call('access.renewToken', { connection: 'local', tokenId, periodMs: 60_000 })
   await expect.poll(async () => (await tokens())?.[0]?.expiresMs).toBeLessThan(Date.now() + 120_000)
   expect(JSON.stringify(await tokens())).not.toContain(hmac)
   await bench.call('access.expireToken', { connection: 'local', tokenId })
   await expect.poll(tokens).toEqual([])
+  const foreign = await bench.call('access.createToken', { connection: 'local', owner: 'User:app' })
+  const expire = () => bench.call('access.expireToken', { connection: 'local', ...foreign }).catch(String)
+  await expect.poll(expire).toMatch(/not valid Owner/)
 })
 
 it('a new password of the application is in the files for clients', async () => {

@@ -19,7 +19,8 @@ export interface ScramUser {
 /** Lists users with SCRAM credentials (KIP-554). Passwords cannot be read. */
 export async function describeScramUsers(client: KafkaClient, options: RetryOptions = {}): Promise<readonly ScramUser[]> {
   return client.retry(async () => {
-    const reply = await client.send(describeUserScramCredentials, { users: null }, { to: 'any' }, signalOf(options))
+    // An empty list means all users, like null. But Kafka never answers null to a user without permission.
+    const reply = await client.send(describeUserScramCredentials, { users: [] }, { to: 'any' }, signalOf(options))
     throwOnError(reply.errorCode, { api: describeUserScramCredentials.name }, reply.errorMessage)
     return reply.results.map(({ user, credentialInfos }) => ({
       user,

@@ -228,7 +228,7 @@ export const texts = {
     add: 'Add token',
     addAction: 'Create token',
     ownerHint: 'The user whose permissions it has. Empty: the user of this connection.',
-    renewersHint: 'Other users who may renew it, with commas between them.',
+    renewersHint: 'Who may renew and delete it besides the owner, with commas between them.',
     life: 'Renewable for',
     period: 'Valid from now for',
     periodHint: 'Such as 12 h or 7 d. Empty: as long as the brokers allow.',

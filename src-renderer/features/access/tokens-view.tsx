@@ -127,7 +127,7 @@ interface AddProps {
 
 function AddDialog({ cluster, onClose, onDone }: AddProps) {
   const [owner, setOwner] = useState('')
-  const [renewers, setRenewers] = useState('')
+  const [renewers, setRenewers] = useState(cluster.user ?? '')
   const wishOf = (lifeMs: number | null) => ({
     owner: owner.trim() === '' ? null : principalIn(owner.trim()),
     renewers: renewers.split(',').flatMap(name => (name.trim() === '' ? [] : [principalIn(name.trim())])),

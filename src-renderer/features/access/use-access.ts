@@ -21,6 +21,8 @@ export interface AccessCluster {
   readonly server: string
   /** The same for commands that need a user. */
   readonly signedInServer: string
+  /** That user, if it signs in with a name. */
+  readonly user: string | undefined
   /** Then shows what the cluster says now. */
   change(changes: { readonly add?: readonly AccessRuleView[]; readonly remove?: readonly AccessRuleView[] }): Promise<void>
   readonly reload: () => Promise<void>
@@ -42,6 +44,9 @@ export function useAccessCluster(
   return {
     ...{ connection, signedInServer, readOnly: useReadOnlyReason(connection) },
     server: isPlain && security?.isPlainClosed !== true ? plain : signedInServer,
+    user:
+      security?.administrator ??
+      (known?.security?.mechanism?.match(/PLAIN|SCRAM/) ? (known.security.username ?? undefined) : undefined),
     reload: () => settling(reload),
     async change({ add = [], remove = [] }) {
       await bridge.call('access.changeRules', { connection, add: [...add], remove: [...remove] })

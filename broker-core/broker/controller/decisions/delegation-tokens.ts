@@ -108,8 +108,8 @@ const tokenWith = ({ image }: ControllerState, hmac: Uint8Array, rules: TokenRul
 const expiryError = ({ expirationTimestamp, maxTimestamp }: DelegationToken, nowMs: number): KafkaErrorName | undefined =>
   maxTimestamp < nowMs || expirationTimestamp < nowMs ? 'DELEGATION_TOKEN_EXPIRED' : undefined
 
-export const mayRenew = ({ owner, renewers, requester }: DelegationToken, user: string): boolean =>
-  [owner, requester, ...renewers].includes(user)
+/** As in Kafka, who asked for the token of another user may not renew or end it. */
+export const mayRenew = ({ owner, renewers }: DelegationToken, user: string): boolean => [owner, ...renewers].includes(user)
 
 const ownerError = (token: DelegationToken, user: string): KafkaErrorName | undefined =>
   mayRenew(token, user) ? undefined : 'DELEGATION_TOKEN_OWNER_MISMATCH'

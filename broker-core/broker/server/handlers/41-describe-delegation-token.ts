@@ -10,7 +10,7 @@ interface DescribeTokensDeps extends TokenGate {
   keyOf(tokenId: string): Uint8Array
 }
 
-/** DescribeDelegationToken (41): the user's own tokens, those it may renew, and others with permission. */
+/** DescribeDelegationToken (41): the user's own tokens, those it asked for or may renew, and others with permission. */
 export function describeDelegationTokenHandler(deps: DescribeTokensDeps): Handler<typeof describeDelegationToken> {
   return handler(describeDelegationToken, ({ owners }, context) => {
     const error = tokenError(deps, context)
@@ -29,7 +29,7 @@ export function describeDelegationTokenHandler(deps: DescribeTokensDeps): Handle
 }
 
 function maySee(token: DelegationToken, { access, principal }: RequestContext): boolean {
-  if (mayRenew(token, principal)) return true
+  if (token.requester === principal || mayRenew(token, principal)) return true
   if (access === undefined) return false
   return (
     access.may(operation.describe, resource.delegationToken, token.tokenId, true) ||
