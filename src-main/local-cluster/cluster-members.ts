@@ -64,9 +64,10 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
     const { state } = brokerOf(brokerId).view
     if (state !== 'stopped' && state !== 'failed') throw refusal(`broker ${brokerId} is ${state}`)
   }
-  const setAdded = (added: readonly AddedBroker[]) => {
+  const setAdded = async (added: readonly AddedBroker[]) => {
     remember(added)
     shape = { ...shape, added }
+    if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
   }
   async function join(requestedId: number | null): Promise<LocalBroker> {
     const running = shape.ports.filter((_, index) => brokerOf(index + 1).view.state === 'running')
@@ -74,8 +75,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
       throw refusal('a broker can only be added while a majority of the controllers is running', 'Start the cluster first.')
     const brokerId = newBrokerId(shape, files, requestedId)
     const added = [...shape.added, { brokerId, port: await freePort(shape) }]
-    setAdded(added.sort((a, b) => a.brokerId - b.brokerId))
-    if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
+    await setAdded(added.sort((a, b) => a.brokerId - b.brokerId))
     const broker = makeBroker(brokerId)
     brokers.set(brokerId, broker)
     return broker
@@ -101,8 +101,7 @@ export function clusterMembers(options: MembersOptions, onChange: () => void): C
       inTurn(async () => {
         refuseUnlessStopped(brokerId)
         if (isVoter(shape, brokerId)) throw refusal(`broker ${brokerId} is a controller of the cluster and cannot be removed`)
-        setAdded(shape.added.filter(broker => broker.brokerId !== brokerId))
-        if (shape.security !== undefined) shape = { ...shape, security: await options.secure(shape, {}) }
+        await setAdded(shape.added.filter(broker => broker.brokerId !== brokerId))
         brokers.delete(brokerId)
         onChange()
         await files.remove(brokerId, 'all')

@@ -54,9 +54,10 @@ export interface LocalBrokerOptions {
   readonly nowMs: () => number
 }
 
+const idle = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
+
 export function localBroker(options: LocalBrokerOptions): LocalBroker {
   const { brokerId, host, port, isVoter } = options
-  const idle = { startedAtMs: null, failure: null, eventLoopDelayMs: null, recovery: null, uncleanable: [] }
   let view: LocalBrokerView = { brokerId, host, port, isVoter, state: 'stopped', ...idle }
   let handle: BrokerHandle | undefined
   let startedWith: ReadonlyMap<string, string> = new Map()
@@ -85,7 +86,6 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       if (failure === undefined) move('stopped', ended)
       else move('failed', { ...ended, failure })
     })
-
   const patch = (change: Partial<LocalBrokerView>) => {
     view = { ...view, ...change }
     options.onChange()
@@ -103,9 +103,8 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       refuseUnless(view.state === 'stopped' || view.state === 'failed', 'started')
       move('starting', { failure: null, startedAtMs: options.nowMs(), uncleanable: [] })
       const { onEvent, onRecovery } = startCallbacks(options, () => view, patch)
-      const properties = options.properties()
-      startedWith = properties
-      const started = options.run(properties, onEvent, onRecovery)
+      startedWith = options.properties()
+      const started = options.run(startedWith, onEvent, onRecovery)
       handle = started
       watchEnd(started)
       await started.ready

@@ -134,7 +134,6 @@ export function serveSocket(socket: Socket, options: InboundOptions, env: Inboun
   function closeAfterReplies(error: unknown): void {
     if (connection.isClosed()) return
     logClosing(textOf(error), socket, options, env)
-    if (textOf(error) === speaksTls) options.refused?.(speaksTls, false)
     waiting.clear()
     socket.end()
     idle.linger()
@@ -170,7 +169,8 @@ function limitSignIn(socket: Socket, options: InboundOptions, counts: Connection
   })
 }
 
-function logClosing(reason: string, socket: Socket, { listener }: InboundOptions, env: InboundEnv): void {
+function logClosing(reason: string, socket: Socket, { listener, refused }: InboundOptions, env: InboundEnv): void {
+  if (reason === speaksTls) refused?.(reason, false)
   env.logger.write('info', 'connection.closing', { peer: socket.remoteAddress, listener, reason })
 }
 

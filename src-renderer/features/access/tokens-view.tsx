@@ -43,40 +43,26 @@ type Open = { readonly kind: 'add' } | { readonly kind: 'renew' | 'remove'; read
 export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
   const { connection, readOnly, signedInServer: server } = cluster
   const state = useCall('access.tokens', { connection }, { refreshMs })
-  const timeZone = useTimeZone()
-  const columns = useMemo(() => columnsIn(timeZone), [timeZone])
   const [open, setOpen] = useState<Open | null>(null)
   const onClose = () => setOpen(null)
   const copy = useAction(async (tokenId: string) => {
     const { hmac } = await bridge.call('access.tokenSecret', { connection, tokenId })
     await copyText(tokenLogin(tokenId, hmac), words.copied)
   })
-  const done = async (title: string, created?: string) => {
+  const announce = async (title: string, created?: string) => {
     await settling(state.reload)
     const action = created === undefined ? {} : { action: { label: words.copy, run: () => void copy.run(created) } }
     toast({ level: 'info', title, detail: '', ...action })
   }
-  const table = (tokens: readonly TokenView[]) => (
-    <DataTable
-      {...{ name: words.table, rowNoun: words.noun, rows: tokens, columns, storageKey: 'access.tokens' }}
-      rowKey={it => it.tokenId}
-      initialSorting={{ column: 'expiresMs', descending: false }}
-      onOpen={token => readOnly === undefined && setOpen({ kind: 'renew', token })}
-      rowMenu={token => [
-        { label: words.copy, disabledReason: readOnly, run: () => void copy.run(token.tokenId) },
-        { label: words.renew, disabledReason: readOnly, run: () => setOpen({ kind: 'renew', token }) },
-        { label: texts.remove, tone: 'danger', disabledReason: readOnly, run: () => setOpen({ kind: 'remove', token }) },
-      ]}
-      tools={
-        <Button disabledReason={readOnly} onClick={() => setOpen({ kind: 'add' })}>
-          {words.add}
-        </Button>
-      }
-      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
-    />
-  )
-  const remove = ({ tokenId }: TokenView) =>
-    bridge.call('access.expireToken', { connection, tokenId }).then(() => done(words.removed))
+  const remove = async ({ tokenId }: TokenView) => {
+    await bridge.call('access.expireToken', { connection, tokenId })
+    await announce(words.removed)
+  }
+  const renew = async ({ tokenId }: TokenView, periodMs: number | null) => {
+    await bridge.call('access.renewToken', { connection, tokenId, periodMs })
+    await announce(words.renewed)
+  }
+  const table = (tokens: readonly TokenView[]) => <TokenTable {...{ tokens, readOnly }} onOpen={setOpen} onCopy={copy.run} />
   return (
     <>
       {copy.failure !== undefined && (
@@ -89,16 +75,12 @@ export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
           view.kind === 'listed' ? table(view.tokens) : <EmptyState title={words.missing}>{words.why[view.kind]}</EmptyState>
         }
       </Loaded>
-      {open?.kind === 'add' && <AddDialog {...{ cluster, onClose }} onDone={tokenId => done(words.created, tokenId)} />}
+      {open?.kind === 'add' && <AddDialog {...{ cluster, onClose }} onDone={tokenId => announce(words.created, tokenId)} />}
       {open?.kind === 'renew' && (
         <PeriodDialog
           {...{ title: words.renewTitle, action: words.renewAction, label: words.period, onClose }}
           command={periodMs => tokenRenewal(periodMs, server)}
-          run={periodMs =>
-            bridge
-              .call('access.renewToken', { connection, tokenId: open.token.tokenId, periodMs })
-              .then(() => done(words.renewed))
-          }
+          run={periodMs => renew(open.token, periodMs)}
         />
       )}
       {open?.kind === 'remove' && (
@@ -114,6 +96,37 @@ export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
         </ConfirmDialog>
       )}
     </>
+  )
+}
+
+interface TableProps {
+  readonly tokens: readonly TokenView[]
+  readonly readOnly: string | undefined
+  readonly onOpen: (open: Open) => void
+  readonly onCopy: (tokenId: string) => Promise<void>
+}
+
+function TokenTable({ onCopy, onOpen, readOnly, tokens }: TableProps) {
+  const timeZone = useTimeZone()
+  const columns = useMemo(() => columnsIn(timeZone), [timeZone])
+  return (
+    <DataTable
+      {...{ name: words.table, rowNoun: words.noun, rows: tokens, columns, storageKey: 'access.tokens' }}
+      rowKey={it => it.tokenId}
+      initialSorting={{ column: 'expiresMs', descending: false }}
+      onOpen={token => readOnly === undefined && onOpen({ kind: 'renew', token })}
+      rowMenu={token => [
+        { label: words.copy, disabledReason: readOnly, run: () => void onCopy(token.tokenId) },
+        { label: words.renew, disabledReason: readOnly, run: () => onOpen({ kind: 'renew', token }) },
+        { label: texts.remove, tone: 'danger', disabledReason: readOnly, run: () => onOpen({ kind: 'remove', token }) },
+      ]}
+      tools={
+        <Button disabledReason={readOnly} onClick={() => onOpen({ kind: 'add' })}>
+          {words.add}
+        </Button>
+      }
+      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+    />
   )
 }
 
