@@ -20,7 +20,7 @@ const impliedBy: Readonly<Record<string, readonly string[]>> = {
 }
 
 /** What a user may do with one resource. */
-export interface Verdict {
+interface Verdict {
   /** Including those that others imply. */
   readonly allowed: readonly string[]
   readonly denied: readonly string[]
