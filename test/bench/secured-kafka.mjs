@@ -9,8 +9,8 @@ import { runTool, startKafkaNode } from '../interop/java/kafka-jars.mjs'
 const ids = [1, 2, 3]
 const startTimeoutMs = 180_000
 
-/** `port` is the first of nine free ones. */
-export async function startSecuredKafka({ port, keyStore, username, password }) {
+/** `port` is the first of nine free ones. Users sign in with PLAIN, because Kafka 4 refuses the SCRAM of librdkafka before 2.6.1. */
+export async function startSecuredKafka({ port, ...secrets }) {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-kafka-'))
   const address = (id, listener) => `127.0.0.1:${port + listener * ids.length + id - 1}`
   const nodes = []
@@ -19,8 +19,7 @@ export async function startSecuredKafka({ port, keyStore, username, password }) 
     rmSync(folder, { recursive: true, force: true })
   }
   try {
-    const user = `SCRAM-SHA-512=[name=${username},password=${password}]`
-    const files = await Promise.all(ids.map(id => format(join(folder, `${id}`), propertiesOf(id, address, keyStore), user)))
+    const files = await Promise.all(ids.map(id => format(join(folder, `${id}`), propertiesOf(id, address, secrets))))
     nodes.push(...files.map(startKafkaNode))
     const [plain, secure] = [0, 1].map(listener => ids.map(id => address(id, listener)).join())
     await untilComplete(plain, nodes)
@@ -31,34 +30,25 @@ export async function startSecuredKafka({ port, keyStore, username, password }) 
   }
 }
 
-const propertiesOf = (id, address, keyStore) => `
+const propertiesOf = (id, address, { keyStore, username, password }) => `
 process.roles=broker,controller
 node.id=${id}
 controller.quorum.voters=${ids.map(voter => `${voter}@${address(voter, 2)}`).join()}
 controller.listener.names=CONTROLLER
 listeners=PLAINTEXT://${address(id, 0)},SASL_SSL://${address(id, 1)},CONTROLLER://${address(id, 2)}
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT
-sasl.enabled.mechanisms=SCRAM-SHA-512
-listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;
+sasl.enabled.mechanisms=PLAIN
+listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_${username}="${password}";
 ssl.keystore.type=PEM
 ssl.keystore.location=${keyStore}
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:ANONYMOUS
 `
 
-async function format(path, properties, user) {
+async function format(path, properties) {
   const file = `${path}.properties`
   writeFileSync(file, `${properties}log.dirs=${path}\n`)
-  const { status, text } = await runTool(
-    'storage',
-    'format',
-    '--cluster-id',
-    'YnJva2VyYmVuY2gtdGVzdA',
-    '--config',
-    file,
-    '--add-scram',
-    user,
-  )
+  const { status, text } = await runTool('storage', 'format', '--cluster-id', 'YnJva2VyYmVuY2gtdGVzdA', '--config', file)
   if (status !== 0) throw new Error(`Apache Kafka could not be formatted: ${text}`)
   return file
 }

@@ -77,9 +77,9 @@ function loginIn(clientFolder) {
 }
 
 /** The cluster as a librdkafka client sees it that signs in. */
-function signedIn(cluster, secure) {
+function signedIn(cluster, secure, mechanism = 'SCRAM-SHA-512') {
   const { username, password } = loginIn(join(folder, 'clients'))
-  const sasl = ['sasl.mechanisms=SCRAM-SHA-512', `sasl.username=${username}`, `sasl.password=${password}`]
+  const sasl = [`sasl.mechanisms=${mechanism}`, `sasl.username=${username}`, `sasl.password=${password}`]
   return {
     ...cluster,
     bootstrap: secure,
@@ -112,7 +112,7 @@ async function measureKafka() {
     await createTopic(cluster, 'bench')
     await withAdmin(cluster, admin => admin.createAcls({ acl: [ruleOf(login.username, '*')] }))
     // Its JVMs compile for the first minute.
-    return new Map(await measureSecured(signedIn(cluster, cluster.secure), 6))
+    return new Map(await measureSecured(signedIn(cluster, cluster.secure, 'PLAIN'), 6))
   } finally {
     await cluster.stop()
   }
