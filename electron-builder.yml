@@ -9,6 +9,10 @@ files:
   - out/**
   - '!out/types'
   - '!out/compiled'
+  # The library and the client for other programs, and what the bundles contain already.
+  - '!out/preload/{client,library}.cjs'
+  - '!**/node_modules/zod/**'
+  - '!**/node_modules/**/*.{map,md}'
   - package.json
   - LICENSE
   - assets/icon.png
@@ -25,6 +29,8 @@ extraResources:
 protocols:
   name: Kafka cluster
   schemes: [kafka]
+# packaging/build-installers.mjs gives a release the address of its updates.
+publish: null
 npmRebuild: false
 beforePack: packaging/native-codecs.mjs
 afterAllArtifactBuild: packaging/release-files.mjs
@@ -56,6 +62,9 @@ linux:
   desktop:
     entry:
       Keywords: kafka;broker;topic;consumer;
+# An update replaces the file, so its name has no version.
+appImage:
+  artifactName: ${name}-${os}-${arch}.${ext}
 deb:
   packageCategory: devel
   afterInstall: packaging/linux-after-install.sh
@@ -98,6 +107,9 @@ mac:
   target:
     - target: dmg
       arch: [arm64, x64]
+    # For updates.
+    - target: zip
+      arch: [arm64, x64]
 win:
   icon: icon.ico
   # Signed with the certificate that the environment names (WIN_CSC_LINK).
@@ -110,6 +122,8 @@ nsis:
   allowToChangeInstallationDirectory: true
   # One installer for each processor.
   buildUniversalInstaller: false
+  # Updates download the whole installer, which is smaller if it need not be made of parts.
+  differentialPackage: false
 # Switches in the packaged program that nobody can turn on again from outside (Electron's fuses).
 electronFuses:
   runAsNode: false

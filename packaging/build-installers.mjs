@@ -16,18 +16,26 @@ export function checkTag({ GITHUB_REF_TYPE: kind, GITHUB_REF_NAME: tag }, versio
 /** A missing secret arrives as an empty text. electron-builder would take it for the path of a certificate, and stop. */
 export const withoutEmpty = environment => Object.fromEntries(Object.entries(environment).filter(([, value]) => value !== ''))
 
-/** The deb and rpm need a homepage; the program asks the release page for new versions, and reports problems to the project. */
-export function projectArguments({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository }) {
+/**
+ * The deb and rpm need a homepage; the program gets its updates from the release page, and reports problems to the project. macOS
+ * replaces only a signed program in place.
+ */
+export function projectArguments({ GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository, CSC_LINK: certificate }, platform) {
   if (!server || !repository) return []
   const page = `${server}/${repository}`
-  return [`-c.extraMetadata.homepage=${page}`, `-c.extraMetadata.releasePage=${page}/releases/latest`]
+  const updates = ['provider=generic', 'channel=latest', `url=${page}/releases/latest/download`]
+  return [
+    `-c.extraMetadata.homepage=${page}`,
+    `-c.extraMetadata.releasePage=${page}/releases/latest`,
+    ...(platform === 'darwin' && !certificate ? [] : updates.map(setting => `-c.publish.${setting}`)),
+  ]
 }
 
 function build() {
   const { version } = JSON.parse(readFileSync(join(projectFolder, 'package.json'), 'utf8'))
   checkTag(process.env, version)
   const cli = join(projectFolder, 'node_modules', 'electron-builder', 'cli.js')
-  const args = [cli, '--publish', 'never', ...projectArguments(process.env), ...process.argv.slice(2)]
+  const args = [cli, '--publish', 'never', ...projectArguments(process.env, process.platform), ...process.argv.slice(2)]
   const { status } = spawnSync(process.execPath, args, { cwd: projectFolder, stdio: 'inherit', env: withoutEmpty(process.env) })
   process.exitCode = status ?? 1
 }

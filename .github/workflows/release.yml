@@ -43,7 +43,9 @@ jobs:
             dist/*.deb
             dist/*.rpm
             dist/*.dmg
+            dist/*.zip
             dist/*.exe
+            dist/latest*.yml
             dist/*.cdx.json
             dist/SHA256SUMS-*
   # On machines that have built nothing, so that whatever an installer forgets is missing.

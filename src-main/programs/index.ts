@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { app } from 'electron'
+import { Menu, app } from 'electron'
 import { programRequest } from './desktop/program-request.ts'
 import type { ProgramRequest } from './desktop/program-request.ts'
 import { complain, messageOf } from '../base/process-end.ts'
@@ -31,11 +31,21 @@ async function run(request: ProgramRequest): Promise<void> {
       complain('there is no display for a window; `brokerbench serve` runs the cluster with a workbench for the browser')
       return process.exit(1)
     }
+    lightenStart()
     const { startDesktop } = await import('./desktop/desktop-app.ts')
     return startDesktop(mainFolder, request)
   }
   const { runCommand } = await import('./desktop/run-command.ts')
   await runCommand(mainFolder, request)
+}
+
+/** Leaves out what Electron would load before it is ready, and the window does not need. */
+function lightenStart(): void {
+  Menu.setApplicationMenu(null)
+  if (process.platform !== 'linux' || process.env['GDK_GL'] !== undefined) return
+  // GTK draws only dialogs here, but would load the graphics driver into this process. Programs that are opened later must not inherit it.
+  process.env['GDK_GL'] = 'disable'
+  void app.whenReady().then(() => delete process.env['GDK_GL'])
 }
 
 /** Without one, Chromium ends with a crash. */

@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
@@ -42,6 +43,8 @@ export interface AppOptions extends Pick<ServeOptions, 'brokers' | 'port' | 'dat
   readonly secrets: SecretStore
   /** Default: worker processes run on the same Node as this program. */
   readonly startWorker?: StartWorker
+  /** Of the whole program. Default: of this process. */
+  readonly memoryBytes?: () => number
   /** Broker threads, which may already be loading their code. Undefined: they are created here. */
   readonly threads?: BrokerThreads | undefined
 }
@@ -72,6 +75,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   const startedAtMs = Date.now()
   const notices = newNotices(Date.now, notice => complain(`${notice.title}: ${notice.detail}`))
   const dataDirectory = dataDirectoryOf(options)
+  if (options.dataDirectory === undefined) createPrivate(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) refuseNewerFile(join(dataDirectory, file))
   // Report a directory that cannot be opened now, not on the first screen.
   if (options.open?.kind === 'directory') openDirectoryFiles(options.open.path)
@@ -95,6 +99,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       startedAtMs,
       mainFolder,
       startWorker,
+      memoryBytes: options.memoryBytes,
     })
   })
   const handlers = lazyHandlers(async () => (await load()).handlers)
@@ -148,6 +153,15 @@ async function openRegistry(
     await cluster.close()
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
     throw new Error(`port ${registryPort} on 127.0.0.1 is already in use: choose another with --registry-port`, { cause: error })
+  }
+}
+
+/** Other users of the machine must not read the records. A directory that exists keeps its rights. */
+function createPrivate(directory: string): void {
+  try {
+    mkdirSync(directory, { recursive: true, mode: 0o700 })
+  } catch {
+    // Whoever writes there first says why that is not possible.
   }
 }
 

@@ -73,6 +73,7 @@ export interface WorkbenchOptions {
   /** The folder of the built entries. */
   readonly mainFolder: string
   readonly startWorker: StartWorker
+  readonly memoryBytes?: (() => number) | undefined
 }
 
 export interface Workbench {
@@ -127,7 +128,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       ...{ host: cluster, clusters, connections, throttles },
       forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
     }),
-    ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs }),
+    ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs, memoryBytes: options.memoryBytes }),
     ...groupHandlers({ clusters, monitors, nowMs, timelines }),
     ...accessHandlers(clusters),
     ...transactionHandlers({ clusters, monitors, nowMs }),

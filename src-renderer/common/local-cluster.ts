@@ -1,9 +1,18 @@
 import { create } from 'zustand'
 import type { LocalClusterView } from '../../src-main/contract/views/cluster.ts'
+import { closeToast, useToasts } from '../widgets/toasts.ts'
 import { useConnection } from './connections.ts'
 
 /** The state of the local cluster, or undefined until it is known. The shell keeps this up to date. */
 export const useLocalCluster = create<{ readonly local: LocalClusterView | undefined }>(() => ({ local: undefined }))
+
+// The error with which a broker stopped is outdated once it runs again. The list of notices keeps it.
+useLocalCluster.subscribe(({ local }, { local: before }) => {
+  const wasDown = (id: number) => before?.brokers.some(({ brokerId, state }) => brokerId === id && state !== 'running')
+  const back = local?.brokers.filter(({ brokerId, state }) => state === 'running' && wasDown(brokerId)) ?? []
+  for (const { id, level, title } of useToasts.getState().toasts)
+    if (level === 'error' && back.some(({ brokerId }) => title === `Broker ${brokerId}`)) closeToast(id)
+})
 
 /** The local cluster if the connection belongs to it. */
 export function useLocalOf(connection: string | null): LocalClusterView | undefined {

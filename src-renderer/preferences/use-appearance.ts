@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react'
+import { useEffect, useLayoutEffect, useState } from 'react'
 import { usePreferences } from './preferences.ts'
 
 const darkQuery = '(prefers-color-scheme: dark)'
@@ -21,7 +21,7 @@ export function useTheme(): 'light' | 'dark' {
 export function useAppearance(): void {
   const theme = useTheme()
   const density = usePreferences(state => state.preferences.density)
-  useEffect(() => {
+  useLayoutEffect(() => {
     document.documentElement.className = [theme === 'light' ? 'light' : 'dark', density].join(' ')
   }, [theme, density])
 }

@@ -4,6 +4,7 @@ import { dataDirectoryOf } from '../running-app.ts'
 import type { AppOptions } from '../running-app.ts'
 import { isOnlyProgram } from './only-program.ts'
 import type { SecondStart } from './only-program.ts'
+import { ownProgram } from './own-program.ts'
 import type { WindowRequest } from './program-request.ts'
 
 export interface Claim {
@@ -43,7 +44,7 @@ function collectSecondStarts(isEnding: () => boolean): SecondStarts {
   const waiting: SecondStart[] = []
   app.on('second-instance', (_event, argv, _folder, request) => {
     // If the program is just shutting down, start it again afterwards, so that the user need not wait for the brokers to stop.
-    if (isEnding()) app.relaunch({ args: argv.slice(1), ...appImage() })
+    if (isEnding()) app.relaunch({ args: argv.slice(1), execPath: ownProgram() })
     else if (listener === undefined) waiting.push(request as SecondStart)
     else listener(request as SecondStart)
   })
@@ -53,10 +54,4 @@ function collectSecondStarts(isEnding: () => boolean): SecondStarts {
       for (const request of waiting.splice(0)) next(request)
     },
   }
-}
-
-/** An AppImage is unmounted when the program ends, so a restart has to run the image itself. */
-function appImage(): { readonly execPath?: string } {
-  const path = process.env['APPIMAGE']
-  return path === undefined ? {} : { execPath: path }
 }

@@ -16,6 +16,8 @@ import { servePage } from './page.ts'
 import { openProgramMemory } from './program-memory.ts'
 import type { WindowRequest } from './program-request.ts'
 import { runWindow } from './run-window.ts'
+import type { LastStep } from './updates.ts'
+import { usedMemory } from './used-memory.ts'
 import { confinePages } from './window.ts'
 import { z } from 'zod'
 import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
@@ -27,17 +29,23 @@ import { whenGone, type StartWorker } from '../../workbench/workers/worker-proce
 export function startDesktop(mainFolder: string, request: WindowRequest): void {
   let running: RunningApp | undefined
   let isClosed = false
+  let lastStep: LastStep | undefined
   const ending = endWith(async () => {
     for (const window of BrowserWindow.getAllWindows()) window.hide()
     await running?.close()
     isClosed = true
+    await lastStep?.()
   })
+  const quit = (step: LastStep) => {
+    lastStep = step
+    ending.end(0)
+  }
   app.on('before-quit', event => {
     if (isClosed) return
     event.preventDefault()
     ending.end(0)
   })
-  start(mainFolder, request, { isEnding: () => ending.isEnding, onOpened: opened => (running = opened) }).catch(
+  start(mainFolder, request, { isEnding: () => ending.isEnding, quit, onOpened: opened => (running = opened) }).catch(
     async (error: unknown) => {
       if (ending.isEnding) return
       complain(messageOf(error))
@@ -68,10 +76,11 @@ function ensureProfile(): void {
 
 interface StartCallbacks {
   readonly isEnding: () => boolean
+  readonly quit: (lastStep: LastStep) => void
   readonly onOpened: (app: RunningApp) => void
 }
 
-async function start(mainFolder: string, request: WindowRequest, { isEnding, onOpened }: StartCallbacks): Promise<void> {
+async function start(mainFolder: string, request: WindowRequest, { isEnding, quit, onOpened }: StartCallbacks): Promise<void> {
   ensureProfile()
   const log = openProgramLog(join(app.getPath('userData'), 'logs', 'brokerbench.log'), Date.now)
   onComplaint(log.add)
@@ -101,9 +110,8 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, onO
   )
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
   runWindow({
-    ...{ running: opened, memory, files, request, facts, isEnding, secondStarts: claim.secondStarts },
+    ...{ running: opened, memory, files, request, facts, isEnding, quit, log, secondStarts: claim.secondStarts },
     dataDirectory: dataDirectoryOf(options),
-    logPath: log.path,
   })
   // The window shows the error. Brokers that did start keep running.
   await opened.startCluster().catch((error: unknown) => opened.notices.add('error', 'Cluster', messageOf(error), 'local'))
@@ -128,13 +136,14 @@ function introduce({ version }: PackageFacts, log: ProgramLog, iconPath: string)
 const appOptions = (
   mainFolder: string,
   version: string,
-): Pick<AppOptions, 'door' | 'version' | 'runtime' | 'mainFolder' | 'secrets' | 'startWorker'> => ({
+): Pick<AppOptions, 'door' | 'version' | 'runtime' | 'mainFolder' | 'secrets' | 'startWorker' | 'memoryBytes'> => ({
   door: 'desktop',
   version,
   runtime: `Node ${process.versions.node} · Electron ${process.versions['electron']}`,
   mainFolder,
   secrets: keychainSecrets(join(app.getPath('userData'), 'secrets.json'), complain),
   startWorker: startUtilityWorker,
+  memoryBytes: usedMemory(() => app.getAppMetrics(), Date.now),
 })
 
 const file = z.object({ version: z.literal(1), sealed: z.record(z.string().max(64), z.string().max(1_000_000)) })

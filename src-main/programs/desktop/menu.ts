@@ -1,5 +1,6 @@
 import type { MenuItemConstructorOptions } from 'electron'
 import type { Remembered } from './program-memory.ts'
+import type { Update } from './updates.ts'
 
 export interface MenuState {
   readonly platform: string
@@ -9,7 +10,7 @@ export interface MenuState {
   readonly onClose: Remembered['onClose']
   /** Undefined if there is no release page. */
   readonly looksForVersions: boolean | undefined
-  readonly newVersion: string | undefined
+  readonly update: Update | undefined
 }
 
 export interface MenuActions {
@@ -32,6 +33,9 @@ export interface MenuActions {
   chooseOnClose(choice: Remembered['onClose']): void
   lookForVersions(isWanted: boolean): void
   openReleasePage(): void
+  checkForUpdates(): void
+  downloadUpdate(): void
+  installUpdate(): void
 }
 
 type Items = MenuItemConstructorOptions[]
@@ -135,7 +139,7 @@ const clusterItems = ({ cluster }: MenuState, actions: MenuActions): Items => [
   { label: 'Copy Address', accelerator: 'CmdOrCtrl+Shift+C', enabled: cluster !== undefined, click: actions.copyAddress },
 ]
 
-const helpItems = ({ platform, looksForVersions, newVersion }: MenuState, actions: MenuActions): Items => [
+const helpItems = ({ platform, looksForVersions, update }: MenuState, actions: MenuActions): Items => [
   { label: 'Keys of This Screen', accelerator: 'F1', click: () => actions.press('?', false) },
   separator,
   { label: 'Show Logs', click: actions.showLogs },
@@ -148,19 +152,30 @@ const helpItems = ({ platform, looksForVersions, newVersion }: MenuState, action
     ? []
     : [
         separator,
+        updateItem(update, actions),
         {
-          label: newVersion === undefined ? 'Releases' : `Version ${newVersion} Is Available`,
-          click: actions.openReleasePage,
-        },
-        {
-          label: 'Look for New Versions',
+          label: 'Check for Updates Daily',
           type: 'checkbox' as const,
           checked: looksForVersions,
           click: () => actions.lookForVersions(!looksForVersions),
         },
+        { label: 'Releases', click: actions.openReleasePage },
       ]),
-  ...(platform === 'darwin' ? [] : [separator, { role: 'about' } as const]),
+  ...(platform === 'darwin' ? [] : [separator, { role: 'about', label: 'About Brokerbench' } as const]),
 ]
+
+/** The next step towards a newer version. */
+function updateItem(update: Update | undefined, actions: MenuActions): MenuItemConstructorOptions {
+  if (update === undefined) return { label: 'Check for Updates', click: actions.checkForUpdates }
+  const version = `Version ${update.version}`
+  return {
+    manual: { label: `${version} Is Available`, click: actions.openReleasePage },
+    available: { label: `Download ${version}`, click: actions.downloadUpdate },
+    downloading: { label: `Downloading ${version}…`, enabled: false },
+    downloaded: { label: `Install ${version} and Restart`, click: actions.installUpdate },
+    installing: { label: `Installing ${version}…`, enabled: false },
+  }[update.step]
+}
 
 /** Escapes ampersands, which would underline the next letter. */
 export const inMenu = (name: string): string => name.replaceAll('&', '&&')

@@ -7,12 +7,13 @@ import type { MainWindow } from './main-window.ts'
 import { inMenu, menuTemplate, type MenuActions } from './menu.ts'
 import type { ProgramMemory } from './program-memory.ts'
 import { connectionHash } from './shown-connection.ts'
-import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { release } from 'node:os'
 import { dirname, join } from 'node:path'
 import { installCommand } from './install-command.ts'
 import { issuePage } from './issue-report.ts'
+import { ownImage, ownProgram, startProgram } from './own-program.ts'
+import type { Updates } from './updates.ts'
 
 export interface MenuParts {
   readonly running: RunningApp
@@ -21,7 +22,7 @@ export interface MenuParts {
   readonly memory: ProgramMemory
   /** Only set in release builds. */
   readonly releasePage: string | undefined
-  readonly newVersion: () => string | undefined
+  readonly updates: Updates | undefined
   readonly version: string
   readonly logPath: string
   readonly dataDirectory: string
@@ -29,12 +30,12 @@ export interface MenuParts {
 
 /** Updates the menus and the recent connections in the dock and the jump list. */
 export function refreshMenus(parts: MenuParts): void {
-  const { memory, releasePage, newVersion, running } = parts
+  const { memory, releasePage, updates, running } = parts
   const actions = menuActions(parts)
   const recent = recentConnections(parts)
   const cluster = running.cluster?.host.view.value.state
   const state = {
-    ...{ platform: process.platform, recent, newVersion: newVersion(), onClose: memory.value.onClose },
+    ...{ platform: process.platform, recent, update: updates?.update, onClose: memory.value.onClose },
     cluster:
       cluster === undefined ? undefined : ['running', 'starting'].includes(cluster) ? ('running' as const) : ('stopped' as const),
     looksForVersions: releasePage === undefined ? undefined : memory.value.looksForVersions,
@@ -61,7 +62,7 @@ function showInJumpList(recent: readonly Recent[]): void {
 }
 
 function menuActions(parts: MenuParts): MenuActions {
-  const { window, memory, running, releasePage } = parts
+  const { window, memory, running, releasePage, updates } = parts
   const host = running.cluster?.host
   const change: ProgramMemory['change'] = patch => {
     memory.change(patch)
@@ -84,6 +85,9 @@ function menuActions(parts: MenuParts): MenuActions {
     copyAddress: () => host !== undefined && void clipboard.writeText(host.bootstrap),
     chooseOnClose: onClose => change({ onClose }),
     lookForVersions: looksForVersions => change({ looksForVersions }),
+    checkForUpdates: () => void updates?.check(),
+    downloadUpdate: () => void updates?.download(),
+    installUpdate: () => void updates?.install(),
     openReleasePage: () => releasePage !== undefined && void shell.openExternal(releasePage),
   }
 }
@@ -99,14 +103,9 @@ async function openFolder(data: string): Promise<void> {
     properties: ['openDirectory', 'showHiddenFiles'],
   })
   const [folder] = filePaths
-  if (folder !== undefined) startProgram(['open', folder, '--data', data])
-}
-
-/** Starts this program once more. It goes on when this one ends. */
-function startProgram(args: readonly string[]): void {
+  if (folder === undefined) return
   const switches = process.argv.slice(1).filter(argument => /^--(no-sandbox|user-data-dir=)/.test(argument))
-  const own = app.isPackaged ? [] : [app.getAppPath()]
-  spawn(process.env['APPIMAGE'] ?? process.execPath, [...switches, ...own, ...args], { detached: true, stdio: 'ignore' }).unref()
+  startProgram([...switches, ...(app.isPackaged ? [] : [app.getAppPath()]), 'open', folder, '--data', data])
 }
 
 interface HelpParts {
@@ -124,10 +123,9 @@ function helpActions({
   logPath,
 }: HelpParts): Pick<MenuActions, 'showLogs' | 'showLicences' | 'reportIssue' | 'installCommand'> {
   const issue = releasePage === undefined ? undefined : issuePage(releasePage, factsOf(version))
-  const image = process.env['APPIMAGE']
   const install = async () => {
     try {
-      const path = await installCommand(image ?? process.execPath, process.platform)
+      const path = await installCommand(ownProgram(), process.platform)
       running.notices.add('info', 'The command is installed', `Start a new terminal, then try: brokerbench --help (${path})`)
     } catch (error) {
       running.notices.add('error', 'The command was not installed', messageOf(error))
@@ -137,7 +135,8 @@ function helpActions({
     showLogs: () => shell.showItemInFolder(logPath),
     showLicences: () => shell.showItemInFolder(licences()),
     reportIssue: issue === undefined ? undefined : () => void shell.openExternal(issue),
-    installCommand: app.isPackaged && (image !== undefined || process.platform === 'darwin') ? () => void install() : undefined,
+    installCommand:
+      app.isPackaged && (ownImage() !== undefined || process.platform === 'darwin') ? () => void install() : undefined,
   }
 }
 

@@ -1,14 +1,4 @@
-import {
-  app,
-  BrowserWindow,
-  dialog,
-  net,
-  session,
-  MessageChannelMain,
-  ipcMain,
-  type MessagePortMain,
-  type WebFrameMain,
-} from 'electron'
+import { app, BrowserWindow, dialog, MessageChannelMain, ipcMain, type MessagePortMain, type WebFrameMain } from 'electron'
 import type { PackageFacts } from '../../base/package-version.ts'
 import { complain, messageOf } from '../../base/process-end.ts'
 import type { RunningApp } from '../running-app.ts'
@@ -24,7 +14,9 @@ import { connectionHash, pageOf } from './shown-connection.ts'
 import type { WindowRequest } from './program-request.ts'
 import { showTray } from './tray.ts'
 import type { WindowFiles } from './window.ts'
-import { isNewer, isTimeToLook, versionInAddress } from './newer-version.ts'
+import { newestVersion, systemInstaller } from './installer.ts'
+import { newUpdates, type LastStep, type Updates } from './updates.ts'
+import type { ProgramLog } from '../../base/program-log.ts'
 import { portGreeting, type Port, type ToWindow } from '../../contract/messages.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
 import { isOwnPage } from './page.ts'
@@ -37,24 +29,20 @@ export interface WindowParts {
   readonly facts: PackageFacts
   /** The settings are in it. */
   readonly dataDirectory: string
-  readonly logPath: string
+  readonly log: ProgramLog
   readonly secondStarts: SecondStarts
   readonly isEnding: () => boolean
+  readonly quit: (lastStep: LastStep) => void
 }
 
-/** Runs the window and everything around it: menus, tray icon, later starts, and the check for new versions. */
+/** Runs the window and everything around it: menus, tray icon, later starts, and updates. */
 export function runWindow(parts: WindowParts): void {
   const { running, memory, files, facts, isEnding } = parts
   const releasePage = app.isPackaged ? facts.releasePage : undefined
-  let newVersion: string | undefined
   let removeTray: (() => void) | undefined
-  const { dataDirectory, logPath } = parts
-  const refresh = () =>
-    refreshMenus({
-      ...{ running, window, connections, memory, releasePage, dataDirectory, logPath },
-      version: facts.version,
-      newVersion: () => newVersion,
-    })
+  const own = { releasePage, version: facts.version, dataDirectory: parts.dataDirectory, logPath: parts.log.path }
+  const refresh = () => refreshMenus({ ...own, running, window, connections, memory, updates })
+  const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => refresh())
   const connections = knownConnections(running.handlers, () => refresh(), new AbortController().signal)
   const closing = closingWindow({ memory, runningAt: () => runningAt(running), isEnding, platform: process.platform })
   const window = mainWindow({
@@ -91,21 +79,32 @@ export function runWindow(parts: WindowParts): void {
     request => void answerSecondStart(request, { running, window, connections, args: parts.request.args }),
   )
   void followCluster(running, refresh)
-  void findNewVersion(parts, releasePage).then(version => {
-    newVersion = version
-    if (version !== undefined) refresh()
-  })
 }
 
-async function findNewVersion(
-  { running, memory, facts }: WindowParts,
-  releasePage: string | undefined,
-): Promise<string | undefined> {
-  if (releasePage === undefined) return undefined
-  const version = await lookForVersion({ releasePage, version: facts.version, memory, nowMs: Date.now })
-  if (version !== undefined) running.notices.add('info', `Brokerbench ${version} is available`, 'Get it from the Help menu.')
-  return version
+/** A program may stay open for weeks, or start without a network. */
+const checkEveryMs = 3_600_000
+
+function watchReleases(parts: WindowParts, releasePage: string, onChange: () => void): Updates {
+  const { running, memory, facts, log, quit } = parts
+  const updates = newUpdates({
+    ...{ version: facts.version, memory, notices: running.notices, nowMs: Date.now, quit, onChange },
+    newestVersion: () => newestVersion(releasePage),
+    installer: systemInstaller(log.add),
+    wantsRestart: async version => (await dialog.showMessageBox(restartQuestion(version, runningAt(running)))).response === 0,
+  })
+  void updates.checkIfDue()
+  setInterval(() => void updates.checkIfDue(), checkEveryMs).unref()
+  return updates
 }
+
+const restartQuestion = (version: string, address: string | undefined) => ({
+  type: 'question' as const,
+  title: 'Brokerbench',
+  message: `Version ${version} is ready to install`,
+  detail: `${address === undefined ? '' : `Clients of ${address} lose their connection for a moment. `}Topics, records and connections are kept.`,
+  buttons: ['Install and Restart', 'Later'],
+  cancelId: 1,
+})
 
 /** Empty for the cluster in the usual directory, whose window has the place that older releases know. */
 const programName = ({ request, dataDirectory }: WindowParts): string =>
@@ -188,46 +187,6 @@ const question = (address: string, platform: string) => ({
   cancelId: 2,
   checkboxLabel: 'Do the same from now on',
 })
-
-const timeoutMs = 10_000
-
-interface VersionSources {
-  /** The address that redirects to the page of the newest release. */
-  readonly releasePage: string
-  readonly version: string
-  readonly memory: ProgramMemory
-  readonly nowMs: () => number
-}
-
-/**
- * Returns the newest version if it is newer than this one. Asks at most once a day, and never if the user switched it off. Never
- * rejects.
- */
-async function lookForVersion({ releasePage, version, memory, nowMs }: VersionSources): Promise<string | undefined> {
-  const { looksForVersions, lookedForVersionAtMs } = memory.value
-  if (!looksForVersions || !isTimeToLook(lookedForVersionAtMs, nowMs())) return undefined
-  memory.change({ lookedForVersionAtMs: nowMs() })
-  const latest = versionInAddress((await redirectTarget(releasePage)) ?? '')
-  return latest !== undefined && isNewer(latest, version) ? latest : undefined
-}
-
-/** Returns the address that the page redirects to, without following it. Sends and stores no cookies. */
-function redirectTarget(page: string): Promise<string | undefined> {
-  return new Promise(resolve => {
-    // Uses its own session, because in the window's session the program itself answers every request.
-    const request = net.request({ method: 'HEAD', url: page, redirect: 'manual', session: session.fromPartition('new-version') })
-    const timer = setTimeout(() => end(undefined), timeoutMs)
-    const end = (address: string | undefined) => {
-      clearTimeout(timer)
-      resolve(address)
-      request.abort()
-    }
-    request.on('redirect', (_status, _method, address) => end(address))
-    request.on('response', () => end(undefined))
-    request.on('error', () => end(undefined))
-    request.end()
-  })
-}
 
 /** Sends one message port to our own page each time it loads. Other pages and frames get none. */
 function offerPorts(onPort: (port: Port<unknown, ToWindow>) => void): void {

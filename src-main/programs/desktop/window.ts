@@ -6,7 +6,7 @@ import type { PlaceMemory, WindowName } from './window-place.ts'
 import { openingArea, smallest } from './window-area.ts'
 
 /** Background colours until the page is painted. They match the renderer's design tokens. */
-const background = { dark: '#16181d', light: '#ffffff' }
+const background = { dark: '#0b0d11', light: '#f2f3f5' }
 
 export interface WindowFiles {
   readonly preload: string

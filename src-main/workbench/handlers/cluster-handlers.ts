@@ -33,11 +33,13 @@ export interface ClusterSources {
   readonly monitors: ConnectionMonitors
   readonly throttles: ReplicationThrottles
   readonly nowMs: () => number
+  /** Of the whole program. Default: of this process. */
+  readonly memoryBytes?: (() => number) | undefined
 }
 
 /** Answers calls about clusters and topics with data from the Kafka protocol. */
 export function clusterHandlers(sources: ClusterSources): ClusterHandlers {
-  const { clusters, connections, monitors, nowMs } = sources
+  const { clusters, connections, monitors, nowMs, memoryBytes = () => process.memoryUsage.rss() } = sources
   return {
     async 'cluster.overview'({ connection }, { signal }) {
       const { client, facts } = monitors.of(connection)
@@ -50,7 +52,7 @@ export function clusterHandlers(sources: ClusterSources): ClusterHandlers {
       return Promise.resolve(clientSnippets({ bootstrap: bootstrap.join(','), security }))
     },
     'cluster.status': ({ connection }, { signal }) =>
-      untilClosed(monitors.of(connection), signal, (monitor, both) => watchStatus(connection, monitor, both)),
+      untilClosed(monitors.of(connection), signal, (monitor, both) => watchStatus(connection, monitor, memoryBytes, both)),
     'cluster.rates': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchRates),
     'cluster.events': ({ connection }, { signal }) =>
       untilClosed(monitors.of(connection), signal, (monitor, both) => inOneThenSingly(monitor.sampler.events, both)),
@@ -131,6 +133,7 @@ const byName = (a: TopicSummary, b: TopicSummary): number => (a.name < b.name ? 
 async function* watchStatus(
   connection: string,
   monitor: ConnectionMonitor,
+  memoryBytes: () => number,
   signal: AbortSignal,
 ): AsyncGenerator<ClusterStatus, void> {
   const everSeen = new Set<number>()
@@ -151,7 +154,7 @@ async function* watchStatus(
       controllerId: sample.controllerId,
       recordsInPerSecond: sample.recordsInPerSecond,
       ...totalsOf(groups.map(({ group }) => monitor.sampler.group(group))),
-      memoryBytes: process.memoryUsage.rss(),
+      memoryBytes: memoryBytes(),
     }
   }
 }
