@@ -12,7 +12,7 @@ files:
   # The library and the client for other programs, and what the bundles contain already.
   - '!out/preload/{client,library}.cjs'
   - '!**/node_modules/zod/**'
-  - '!**/node_modules/**/*.{map,md}'
+  - '!**/node_modules/**/*.map'
   - package.json
   - LICENSE
   - assets/icon.png
@@ -21,10 +21,6 @@ files:
 # Native codecs are opened by path.
 asarUnpack:
   - '**/*.node'
-# For Help › Licences, and the command of the Linux packages.
-extraResources:
-  - from: out/main/licenses.md
-    to: licences.md
 # Links such as kafka://broker.example:9092/orders.
 protocols:
   name: Kafka cluster
@@ -69,6 +65,10 @@ deb:
   packageCategory: devel
   afterInstall: packaging/linux-after-install.sh
   afterRemove: packaging/linux-after-remove.sh
+  fpm:
+    - --deb-compression-level=9
+    - LICENSE=/usr/share/doc/brokerbench/copyright
+    - packaging/brokerbench.service=/usr/lib/systemd/system/brokerbench.service
   # electron-builder's list, and what Chromium loads at its start besides. Without a desktop, nothing else brings it.
   depends:
     - libgtk-3-0 | libgtk-3-0t64
@@ -86,6 +86,10 @@ deb:
 rpm:
   afterInstall: packaging/linux-after-install.sh
   afterRemove: packaging/linux-after-remove.sh
+  fpm:
+    # Other programs with the same Electron would have the same links, and could not be installed beside this one.
+    - --rpm-rpmbuild-define=_build_id_links none
+    - packaging/brokerbench.service=/usr/lib/systemd/system/brokerbench.service
   # electron-builder's list, and the same besides. openSUSE has other names for some.
   depends:
     - (gtk3 or libgtk-3-0)

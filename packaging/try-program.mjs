@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 
 const withinMs = 120_000
+const hasGroups = process.platform !== 'win32'
 /** Their runners and containers have no sandbox for Chromium. */
 const switches = process.platform === 'linux' ? ['--no-sandbox'] : []
 
@@ -44,7 +45,7 @@ async function startsCluster(program) {
 /** The page has the connection in its title when it has reached the cluster's program. */
 async function showsCluster(program) {
   const data = mkdtempSync(join(tmpdir(), 'brokerbench-try-'))
-  const own = ['--data', join(data, 'data'), `--user-data-dir=${join(data, 'profile')}`, '--port', '0']
+  const own = ['--data', join(data, 'data'), `--user-data-dir=${join(data, 'profile')}`, '--port', '0', '--registry-port', '0']
   const child = start(program, ['--remote-debugging-port=0', ...own])
   try {
     const [, port] = await lineWith(child.stderr, /DevTools listening on ws:\/\/127\.0\.0\.1:(\d+)/, child)
@@ -61,12 +62,12 @@ async function showsCluster(program) {
 }
 
 function start(program, args) {
-  return spawn(program, [...switches, ...args], { stdio: ['pipe', 'pipe', 'pipe'], env: environment() })
+  return spawn(program, [...switches, ...args], { stdio: 'pipe', env: environment(), detached: hasGroups })
 }
 
-/** An AppImage is mounted by FUSE, which many containers do not have. */
+/** An AppImage is mounted by FUSE, which many containers do not have. Unpacked, each command would delete the files of the others. */
 function environment() {
-  return { ...process.env, APPIMAGE_EXTRACT_AND_RUN: '1' }
+  return { ...process.env, APPIMAGE_EXTRACT_AND_RUN: '1', NO_CLEANUP: '1' }
 }
 
 function lineWith(stream, pattern, child) {
@@ -84,8 +85,10 @@ function lineWith(stream, pattern, child) {
 
 async function stop(child) {
   if (child.exitCode !== null || child.signalCode !== null) return
-  const ended = new Promise(resolveEnd => child.once('exit', resolveEnd))
-  child.kill('SIGTERM')
+  const ended = new Promise(resolveEnd => child.once(hasGroups ? 'close' : 'exit', resolveEnd))
+  for (const output of [child.stdout, child.stderr]) output.resume()
+  // An unpacked AppImage starts the program as its child, and passes no signal on.
+  process.kill(hasGroups ? -child.pid : child.pid, 'SIGTERM')
   await ended
 }
 

@@ -91,8 +91,10 @@ jobs:
         with:
           path: installers
           merge-multiple: true
-      - run: gh release create "$TAG" installers/* --repo "$REPOSITORY" --title "Brokerbench ${TAG#v}" --generate-notes
+      - run: gh release create "$TAG" installers/* --repo "$REPOSITORY" --title "Brokerbench ${TAG#v}" --generate-notes --prerelease="$IS_EARLY"
         env:
+          # Programs update to the latest release, which must not be one such as v1.0.0-beta.1.
+          IS_EARLY: ${{ contains(github.ref_name, '-') }}
           GH_TOKEN: ${{ github.token }}
           REPOSITORY: ${{ github.repository }}
           TAG: ${{ github.ref_name }}

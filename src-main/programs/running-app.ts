@@ -1,6 +1,4 @@
-import { mkdirSync } from 'node:fs'
-import { homedir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
 import { noticeOf } from '../local-cluster/broker-notice.ts'
 import { brokersInThreads, brokerThreadEntry, type BrokerThreads } from '../local-cluster/broker-thread.ts'
@@ -18,7 +16,7 @@ import type { LocalRegistry } from './local-registry.ts'
 import { complain, messageOf } from '../base/process-end.ts'
 import { refuseNewerFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
-import { defaultDataDirectory } from '../settings/directories.ts'
+import { createPrivate, dataDirectoryOf } from './data-directory.ts'
 import { answerPort } from '../base/calls/answer-port.ts'
 import { toFailure } from '../base/failures.ts'
 import type { Handlers } from '../base/calls/handlers.ts'
@@ -155,20 +153,6 @@ async function openRegistry(
     throw new Error(`port ${registryPort} on 127.0.0.1 is already in use: choose another with --registry-port`, { cause: error })
   }
 }
-
-/** Other users of the machine must not read the records. A directory that exists keeps its rights. */
-function createPrivate(directory: string): void {
-  try {
-    mkdirSync(directory, { recursive: true, mode: 0o700 })
-  } catch {
-    // Whoever writes there first says why that is not possible.
-  }
-}
-
-export const dataDirectoryOf = (options: Pick<AppOptions, 'dataDirectory'>): string =>
-  resolve(
-    options.dataDirectory ?? defaultDataDirectory({ platform: process.platform, home: homedir(), environment: process.env }),
-  )
 
 async function openCluster(
   options: AppOptions,

@@ -11,7 +11,7 @@ import type { SecondStartContext } from '../../src-main/programs/desktop/answer-
 import { asRoot, commandScript } from '../../src-main/programs/desktop/install-command.ts'
 import { issuePage } from '../../src-main/programs/desktop/issue-report.ts'
 import { knownConnections } from '../../src-main/programs/desktop/known-connections.ts'
-import { menuTemplate } from '../../src-main/programs/desktop/menu.ts'
+import { emptyMenus, menuTemplate } from '../../src-main/programs/desktop/menu.ts'
 import type { MenuActions, MenuState } from '../../src-main/programs/desktop/menu.ts'
 import { isNewer, isTimeToLook, versionInAddress } from '../../src-main/programs/desktop/newer-version.ts'
 import type { Remembered } from '../../src-main/programs/desktop/program-memory.ts'
@@ -156,7 +156,7 @@ describe('the menus', () => {
   const actions = new Proxy({}, { get: () => () => undefined }) as MenuActions
   const state: MenuState = {
     ...{ platform: 'linux', recent: [{ id: 'a', name: 'R&D' }], cluster: 'running', onClose: 'ask' },
-    ...{ looksForVersions: undefined, newVersion: undefined },
+    ...{ looksForVersions: undefined, update: undefined },
   }
   const itemsOf = (changes: Partial<MenuState>) =>
     menuTemplate({ ...state, ...changes }, actions).flatMap(({ submenu }) => (Array.isArray(submenu) ? submenu : []))
@@ -168,8 +168,16 @@ describe('the menus', () => {
   })
   it('mention versions only if there is a release page', () => {
     const labels = (changes: Partial<MenuState>) => itemsOf(changes).map(({ label }) => label)
-    expect(labels({})).not.toContain('Look for New Versions')
-    expect(labels({ looksForVersions: true, newVersion: '2.0.0' })).toContain('Version 2.0.0 Is Available')
+    expect(labels({})).not.toContain('Check for Updates Daily')
+    expect(labels({ looksForVersions: true })).toContain('Check for Updates')
+    expect(labels({ looksForVersions: true, update: { version: '2.0.0', step: 'manual' } })).toContain(
+      'Version 2.0.0 Is Available',
+    )
+  })
+  it.each(['linux', 'win32'])('have their place in the window before the program has loaded on %s', platform => {
+    expect(emptyMenus(platform).map(({ label }) => label)).toEqual(
+      menuTemplate({ ...state, platform }, actions).map(({ label }) => label),
+    )
   })
 })
 

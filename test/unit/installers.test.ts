@@ -5,7 +5,7 @@ import { join, win32 } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { archFromString, getArtifactArchName } from 'builder-util'
 import { parse } from 'yaml'
-import { checkTag, withoutEmpty } from '../../packaging/build-installers.mjs'
+import { checkTag, projectArguments, withoutEmpty } from '../../packaging/build-installers.mjs'
 import { installation } from '../../packaging/try-installation.mjs'
 import { codecsFor, unpackArguments } from '../../packaging/native-codecs.mjs'
 import { onlyShipped } from '../../packaging/release-files.mjs'
@@ -19,9 +19,39 @@ it('one configuration has the installers of all systems', () => {
   >
   expect([linux.target, mac.target, win.target]).toEqual([
     ['AppImage', 'deb', 'rpm'].map(target => ({ target, arch: ['x64', 'arm64'] })),
-    [{ target: 'dmg', arch: ['arm64', 'x64'] }],
+    ['dmg', 'zip'].map(target => ({ target, arch: ['arm64', 'x64'] })),
     [{ target: 'nsis', arch: ['x64', 'arm64'] }],
   ])
+})
+
+it('the Linux packages depend on what Chromium loads, which only desktops have anyway', () => {
+  const { deb, rpm } = parse(readFileSync(join(projectFolder, 'electron-builder.yml'), 'utf8')) as Record<
+    'deb' | 'rpm',
+    { readonly depends: readonly string[] }
+  >
+  for (const library of ['libasound2', 'libgbm1', 'libdrm2'])
+    for (const { depends } of [deb, rpm]) expect(depends.join(' ')).toContain(library)
+})
+
+it('a release knows where its updates are, except on macOS without a certificate', () => {
+  const runner = { GITHUB_SERVER_URL: 'https://example.com', GITHUB_REPOSITORY: 'o/r', CSC_LINK: '' }
+  const feed = '-c.publish.url=https://example.com/o/r/releases/latest/download'
+  expect(projectArguments(runner, 'win32')).toContain(feed)
+  expect(projectArguments(runner, 'darwin')).not.toContain(feed)
+  expect(projectArguments({ ...runner, CSC_LINK: 'certificate' }, 'darwin')).toContain(feed)
+})
+
+it.skipIf(process.platform === 'win32')('the command of the Linux packages lets root run what needs no window', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-unit-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  mkdirSync(join(folder, 'resources'))
+  const command = join(folder, 'resources', 'linux-command.sh')
+  writeFileSync(command, readFileSync(join(projectFolder, 'packaging', 'linux-command.sh')))
+  writeFileSync(join(folder, 'brokerbench'), '#!/bin/sh\necho "$@"', { mode: 0o755 })
+  writeFileSync(join(folder, 'id'), '#!/bin/sh\necho 0', { mode: 0o755 })
+  const env = { PATH: `${folder}:${process.env['PATH']}` }
+  const passed = ['--version', 'serve', 'kafka:9092'].map(word => spawnSync('sh', [command, word], { env }).stdout.toString())
+  expect(passed).toEqual(['--no-sandbox --version\n', '--no-sandbox serve\n', 'kafka:9092\n'])
 })
 
 it('a release stops when tag and version differ', () => {

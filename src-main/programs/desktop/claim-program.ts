@@ -1,6 +1,6 @@
 import { resolve } from 'node:path'
 import { app } from 'electron'
-import { dataDirectoryOf } from '../running-app.ts'
+import { dataDirectoryOf } from '../data-directory.ts'
 import type { AppOptions } from '../running-app.ts'
 import { isOnlyProgram } from './only-program.ts'
 import type { SecondStart } from './only-program.ts'

@@ -1,31 +1,32 @@
 import { existsSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, dirname } from 'node:path'
-import { BrowserWindow, app, dialog, safeStorage, utilityProcess } from 'electron'
-import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
-import { defaultBrokers } from '../../local-cluster/cluster-shape.ts'
-import { CommandLineError, parseServeOptions } from '../command-line.ts'
+import { join } from 'node:path'
+import { BrowserWindow, Menu, app, dialog } from 'electron'
+import { deferred } from '../../base/deferred.ts'
 import { packageFacts, type PackageFacts } from '../../base/package-version.ts'
 import { complain, endWith, messageOf, onComplaint } from '../../base/process-end.ts'
 import { openProgramLog, type ProgramLog } from '../../base/program-log.ts'
-import { dataDirectoryOf, openApp, type AppOptions, type RunningApp } from '../running-app.ts'
-import { registryPorts } from '../../settings/registry-ports.ts'
+import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
+import { defaultBrokers } from '../../local-cluster/cluster-shape.ts'
 import { parseOpenTarget } from '../../workbench/connections/open-target.ts'
+import { CommandLineError, parseServeOptions } from '../command-line.ts'
+import { dataDirectoryOf } from '../data-directory.ts'
+import type { RunningApp } from '../running-app.ts'
 import { claimProgram } from './claim-program.ts'
+import { mainWindow, type MainWindow } from './main-window.ts'
+import { emptyMenus } from './menu.ts'
 import { servePage } from './page.ts'
+import { offerPorts } from './page-ports.ts'
 import { openProgramMemory } from './program-memory.ts'
 import type { WindowRequest } from './program-request.ts'
-import { runWindow } from './run-window.ts'
+import { connectionHash, pageOf } from './shown-connection.ts'
 import type { LastStep } from './updates.ts'
-import { usedMemory } from './used-memory.ts'
 import { confinePages } from './window.ts'
-import { z } from 'zod'
-import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
-import { sessionSecrets, type SecretStore } from '../../settings/secret-store.ts'
-import { sharedValue } from '../../settings/shared-value.ts'
-import { whenGone, type StartWorker } from '../../workbench/workers/worker-process.ts'
 
-/** Opens the window immediately and starts the brokers at the same time. `mainFolder` contains the built entries. */
+/**
+ * Opens the window first, and loads everything else after its page: import nothing large here. `mainFolder` contains the built
+ * entries.
+ */
 export function startDesktop(mainFolder: string, request: WindowRequest): void {
   let running: RunningApp | undefined
   let isClosed = false
@@ -49,6 +50,7 @@ export function startDesktop(mainFolder: string, request: WindowRequest): void {
     async (error: unknown) => {
       if (ending.isEnding) return
       complain(messageOf(error))
+      for (const window of BrowserWindow.getAllWindows()) window.hide()
       await showFailure(messageOf(error), process.argv.slice(1))
       ending.end(error instanceof CommandLineError ? 2 : 1)
     },
@@ -102,20 +104,37 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   await app.whenReady()
   confinePages()
   servePage(join(mainFolder, '..', 'renderer'))
-  const ports = registryPorts(join(dataDirectoryOf(options), 'settings.json'))
-  const opened = await openApp({ ...appOptions(mainFolder, facts.version), ...options, registryPorts: ports, threads })
-  onOpened(opened)
-  const memory = openProgramMemory(join(app.getPath('userData'), 'program.json'), problem =>
-    opened.notices.add('warning', 'Window', problem),
-  )
+  const running = deferred<RunningApp>()
+  offerPorts(port => void running.promise.then(({ answer }) => answer(port)))
+  const warn = (problem: string) => void running.promise.then(({ notices }) => notices.add('warning', 'Window', problem))
+  const memory = openProgramMemory(join(app.getPath('userData'), 'program.json'), warn)
   const files = { preload: join(mainFolder, '..', 'preload', 'preload.cjs'), icon: existsSync(icon) ? icon : undefined }
-  runWindow({
-    ...{ running: opened, memory, files, request, facts, isEnding, quit, log, secondStarts: claim.secondStarts },
-    dataDirectory: dataDirectoryOf(options),
-  })
+  const dataDirectory = dataDirectoryOf(options)
+  const window = mainWindow({ files, memory, program: programName(request, dataDirectory) })
+  await showFirst(window, await firstHash(request))
+  if (isEnding()) return
+  const [{ openDesktop }, { runWindow }] = await Promise.all([import('./open-desktop.ts'), import('./run-window.ts')])
+  const opened = await openDesktop({ ...options, mainFolder, version: facts.version, threads })
+  onOpened(opened)
+  running.resolve(opened)
+  const { secondStarts } = claim
+  runWindow({ running: opened, window, memory, files, request, facts, isEnding, quit, log, secondStarts, dataDirectory })
   // The window shows the error. Brokers that did start keep running.
   await opened.startCluster().catch((error: unknown) => opened.notices.add('error', 'Cluster', messageOf(error), 'local'))
   await opened.loadWorkbench()
+}
+
+/** A page that does not load must not keep the brokers from starting. */
+const pageWithinMs = 3_000
+
+/** Resolves when the page has loaded. It needs this thread for that, which would otherwise be busy with loading the rest. */
+function showFirst(window: MainWindow, hash: string | undefined): Promise<void> {
+  Menu.setApplicationMenu(Menu.buildFromTemplate(emptyMenus(process.platform)))
+  window.show(hash)
+  return new Promise(resolve => {
+    setTimeout(resolve, pageWithinMs)
+    BrowserWindow.getAllWindows()[0]?.webContents.once('dom-ready', () => resolve())
+  })
 }
 
 /** For the log, and for the About window of each system. */
@@ -133,79 +152,12 @@ function introduce({ version }: PackageFacts, log: ProgramLog, iconPath: string)
   })
 }
 
-const appOptions = (
-  mainFolder: string,
-  version: string,
-): Pick<AppOptions, 'door' | 'version' | 'runtime' | 'mainFolder' | 'secrets' | 'startWorker' | 'memoryBytes'> => ({
-  door: 'desktop',
-  version,
-  runtime: `Node ${process.versions.node} · Electron ${process.versions['electron']}`,
-  mainFolder,
-  secrets: keychainSecrets(join(app.getPath('userData'), 'secrets.json'), complain),
-  startWorker: startUtilityWorker,
-  memoryBytes: usedMemory(() => app.getAppMetrics(), Date.now),
-})
+/** Empty for the cluster in the usual directory, whose window has the place that older releases know. */
+const programName = ({ open, args }: WindowRequest, dataDirectory: string): string =>
+  open === undefined && !args.some(argument => argument.startsWith('--data')) ? '' : `${dataDirectory} ${open ?? ''}`
 
-const file = z.object({ version: z.literal(1), sealed: z.record(z.string().max(64), z.string().max(1_000_000)) })
-
-/**
- * Passwords in a file, encrypted with the system's keychain. Without a keychain, they are only kept in memory. Chromium's
- * `basic_text` encrypts with a publicly known key, so it does not count as a keychain. Call this after Electron is ready.
- */
-function keychainSecrets(path: string, onProblem: (problem: string) => void): SecretStore {
-  if (!isRealKeychain()) return sessionSecrets()
-  const shared = sharedValue({
-    folder: dirname(path),
-    read: () => readJsonFile(path, file, { version: 1, sealed: {} }, onProblem),
-    write: value => writeJsonFile(path, value),
-    onUnsaved: error => onProblem(`the password could not be saved: ${error.message}`),
-  })
-  return {
-    kind: 'keychain',
-    read(connection) {
-      const text = shared.value.sealed[connection]
-      if (text === undefined) return undefined
-      try {
-        return safeStorage.decryptString(Buffer.from(text, 'base64'))
-      } catch {
-        onProblem('a password could not be opened with the keychain of this system: enter it again')
-        return undefined
-      }
-    },
-    write(connection, secret) {
-      const text = secret === undefined ? undefined : safeStorage.encryptString(secret).toString('base64')
-      shared.change(({ sealed: { [connection]: _old, ...others } }) => ({
-        version: 1,
-        sealed: text === undefined ? others : { ...others, [connection]: text },
-      }))
-    },
-  }
-}
-
-function isRealKeychain(): boolean {
-  if (!safeStorage.isEncryptionAvailable()) return false
-  return process.platform !== 'linux' || safeStorage.getSelectedStorageBackend() !== 'basic_text'
-}
-
-/** Starts worker processes as Electron utility processes, because the packaged program cannot run as plain Node. */
-const startUtilityWorker: StartWorker = entryPath => {
-  const child = utilityProcess.fork(entryPath, [], { serviceName: 'Brokerbench records', stdio: 'ignore' })
-  const gone = new Promise<string>(resolve => {
-    child.once('exit', code => resolve(`it ended by itself (status ${code})`))
-  })
-  return {
-    post: message => child.postMessage(message),
-    onMessage(listener) {
-      child.on('message', listener)
-      return () => child.off('message', listener)
-    },
-    onGone: listener => whenGone(gone, listener),
-    async end() {
-      // A process that is still starting cannot be ended yet.
-      if (!child.kill()) child.once('spawn', () => child.kill())
-      await gone
-    },
-    // Nothing to do: Electron exits even if processes are running.
-    hold: () => undefined,
-  }
+async function firstHash({ open, connection }: WindowRequest): Promise<string | undefined> {
+  if (open === undefined) return connection === undefined ? undefined : connectionHash(connection)
+  const { openedConnection } = await import('../../workbench/connections/connections.ts')
+  return connectionHash(openedConnection, pageOf(parseOpenTarget(open)))
 }

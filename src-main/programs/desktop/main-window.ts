@@ -14,14 +14,14 @@ export interface MainWindow {
   press(key: string, mod: boolean): void
   /** The connection of the current or last tab. */
   readonly connection: string | undefined
+  /** Calls the listener with each window, also with those that are open already. */
+  onOpened(listener: (window: BrowserWindow) => void): void
+  onConnection(listener: (id: string) => void): void
 }
 
-export interface MainWindowOptions extends Omit<WindowStart, 'hash' | 'number' | 'open'> {
-  readonly onOpened: (window: BrowserWindow) => void
-  readonly onConnection: (id: string) => void
-}
-
-export function mainWindow(options: MainWindowOptions): MainWindow {
+export function mainWindow(options: Omit<WindowStart, 'hash' | 'number' | 'open'>): MainWindow {
+  let onOpened: ((window: BrowserWindow) => void) | undefined
+  let onConnection: ((id: string) => void) | undefined
   /** By number. The one used last is the last. */
   const windows = new Map<number, BrowserWindow>()
   let connection: string | undefined
@@ -30,7 +30,7 @@ export function mainWindow(options: MainWindowOptions): MainWindow {
     const shown = connectionIn(address)
     if (shown === undefined || shown === connection) return
     connection = shown
-    options.onConnection(shown)
+    onConnection?.(shown)
   }
   const open = (hash: string) => {
     let number = 1
@@ -47,7 +47,7 @@ export function mainWindow(options: MainWindowOptions): MainWindow {
     })
     window.on('closed', () => windows.delete(number))
     window.webContents.on('did-navigate-in-page', (_event, address) => follow(address))
-    options.onOpened(window)
+    onOpened?.(window)
   }
   return {
     show(hash) {
@@ -64,6 +64,14 @@ export function mainWindow(options: MainWindowOptions): MainWindow {
     press(key, mod) {
       current()?.webContents.focus()
       current()?.webContents.send(pressKey, key, mod)
+    },
+    onOpened(listener) {
+      onOpened = listener
+      for (const window of windows.values()) listener(window)
+    },
+    onConnection(listener) {
+      onConnection = listener
+      if (connection !== undefined) listener(connection)
     },
     get connection() {
       return connection

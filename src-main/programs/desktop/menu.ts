@@ -58,6 +58,12 @@ export function menuTemplate(state: MenuState, actions: MenuActions): Items {
   ]
 }
 
+/** Keeps the place of the menu bar in the window until the program has loaded. */
+export const emptyMenus = (platform: string): Items =>
+  platform === 'darwin'
+    ? [{ role: 'appMenu' }]
+    : ['&File', '&Edit', '&View', '&Cluster', '&Help'].map(label => ({ label, submenu: [] }))
+
 const settings = ({ show }: MenuActions): MenuItemConstructorOptions => ({
   label: 'Settings',
   accelerator: 'CmdOrCtrl+,',

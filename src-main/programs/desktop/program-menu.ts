@@ -7,11 +7,12 @@ import type { MainWindow } from './main-window.ts'
 import { inMenu, menuTemplate, type MenuActions } from './menu.ts'
 import type { ProgramMemory } from './program-memory.ts'
 import { connectionHash } from './shown-connection.ts'
-import { existsSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { release } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { installCommand } from './install-command.ts'
 import { issuePage } from './issue-report.ts'
+import { licenceText } from './licences.ts'
 import { ownImage, ownProgram, startProgram } from './own-program.ts'
 import type { Updates } from './updates.ts'
 
@@ -81,6 +82,7 @@ function menuActions(parts: MenuParts): MenuActions {
     stopCluster: () => tryTo('The cluster did not stop', () => host?.stop()),
     openWindow: window.openAnother,
     openFolder: () => tryTo('The folder was not opened', () => openFolder(parts.dataDirectory)),
+    showLicences: () => tryTo('The licences were not opened', showLicences),
     ...helpActions(parts),
     copyAddress: () => host !== undefined && void clipboard.writeText(host.bootstrap),
     chooseOnClose: onClose => change({ onClose }),
@@ -121,7 +123,7 @@ function helpActions({
   version,
   releasePage,
   logPath,
-}: HelpParts): Pick<MenuActions, 'showLogs' | 'showLicences' | 'reportIssue' | 'installCommand'> {
+}: HelpParts): Pick<MenuActions, 'showLogs' | 'reportIssue' | 'installCommand'> {
   const issue = releasePage === undefined ? undefined : issuePage(releasePage, factsOf(version))
   const install = async () => {
     try {
@@ -133,7 +135,6 @@ function helpActions({
   }
   return {
     showLogs: () => shell.showItemInFolder(logPath),
-    showLicences: () => shell.showItemInFolder(licences()),
     reportIssue: issue === undefined ? undefined : () => void shell.openExternal(issue),
     installCommand:
       app.isPackaged && (ownImage() !== undefined || process.platform === 'darwin') ? () => void install() : undefined,
@@ -148,8 +149,10 @@ const factsOf = (version: string) => ({
   system: release(),
 })
 
-/** Those of the packages are beside the program, with Electron's and Chromium's. In a checkout, there are only the latter. */
-function licences(): string {
-  const own = join(process.resourcesPath, 'licences.md')
-  return existsSync(own) ? own : join(dirname(process.execPath), 'LICENSES.chromium.html')
+/** As a file, because no other program can read those inside the packaged one. */
+async function showLicences(): Promise<void> {
+  const path = join(app.getPath('userData'), 'licences.txt')
+  writeFileSync(path, licenceText(app.getAppPath()))
+  const problem = await shell.openPath(path)
+  if (problem !== '') throw new Error(`${problem}. They are in ${path}`)
 }

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { versionOf } from '../../base/package-version.ts'
 import type { ProgramRequest } from './program-request.ts'
+import { reopenInput } from './standard-input.ts'
 
 /** Runs a command that needs no window. Never resolves, so that Electron does not look for a display. */
 export async function runCommand(mainFolder: string, request: Exclude<ProgramRequest, { kind: 'window' }>): Promise<never> {
@@ -9,6 +10,7 @@ export async function runCommand(mainFolder: string, request: Exclude<ProgramReq
   if (request.kind === 'version') return end(`${versionOf(mainFolder)}\n`)
   // Its worker processes run the same program, so they need the switch as well.
   if (process.argv.includes('--no-sandbox')) process.env['ELECTRON_DISABLE_SANDBOX'] = '1'
+  if (process.platform === 'win32') reopenInput(process.stdin)
   const entry = join(mainFolder, `${request.name}.js`)
   process.argv = [process.execPath, entry, ...request.args]
   await import(/* @vite-ignore */ pathToFileURL(entry).href)

@@ -1,28 +1,23 @@
-import { app, BrowserWindow, dialog, MessageChannelMain, ipcMain, type MessagePortMain, type WebFrameMain } from 'electron'
+import { app, BrowserWindow, dialog } from 'electron'
 import type { PackageFacts } from '../../base/package-version.ts'
-import { complain, messageOf } from '../../base/process-end.ts'
 import type { RunningApp } from '../running-app.ts'
-import { localConnection, openedConnection } from '../../workbench/connections/connections.ts'
-import { parseOpenTarget } from '../../workbench/connections/open-target.ts'
+import { localConnection } from '../../workbench/connections/connections.ts'
 import { answerSecondStart } from './answer-second-start.ts'
 import type { SecondStarts } from './claim-program.ts'
 import { knownConnections } from './known-connections.ts'
-import { mainWindow } from './main-window.ts'
+import type { MainWindow } from './main-window.ts'
 import { refreshMenus } from './program-menu.ts'
 import { withRecent, type ProgramMemory } from './program-memory.ts'
-import { connectionHash, pageOf } from './shown-connection.ts'
 import type { WindowRequest } from './program-request.ts'
 import { showTray } from './tray.ts'
 import type { WindowFiles } from './window.ts'
 import { newestVersion, systemInstaller } from './installer.ts'
 import { newUpdates, type LastStep, type Updates } from './updates.ts'
 import type { ProgramLog } from '../../base/program-log.ts'
-import { portGreeting, type Port, type ToWindow } from '../../contract/messages.ts'
-import { valueOf } from '../../contract/encoded-json.ts'
-import { isOwnPage } from './page.ts'
 
 export interface WindowParts {
   readonly running: RunningApp
+  readonly window: MainWindow
   readonly memory: ProgramMemory
   readonly files: WindowFiles
   readonly request: WindowRequest
@@ -35,9 +30,9 @@ export interface WindowParts {
   readonly quit: (lastStep: LastStep) => void
 }
 
-/** Runs the window and everything around it: menus, tray icon, later starts, and updates. */
+/** Runs everything around the window: menus, tray icon, later starts, and updates. */
 export function runWindow(parts: WindowParts): void {
-  const { running, memory, files, facts, isEnding } = parts
+  const { running, window, memory, files, facts, isEnding } = parts
   const releasePage = app.isPackaged ? facts.releasePage : undefined
   let removeTray: (() => void) | undefined
   const own = { releasePage, version: facts.version, dataDirectory: parts.dataDirectory, logPath: parts.log.path }
@@ -45,25 +40,17 @@ export function runWindow(parts: WindowParts): void {
   const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => refresh())
   const connections = knownConnections(running.handlers, () => refresh(), new AbortController().signal)
   const closing = closingWindow({ memory, runningAt: () => runningAt(running), isEnding, platform: process.platform })
-  const window = mainWindow({
-    files,
-    memory,
-    program: programName(parts),
-    report: (error, where) => complain(`${where}: ${messageOf(error)}`),
-    onOpened(opened) {
-      closing.guard(opened)
-      removeTray?.()
-      removeTray = undefined
-    },
-    onConnection(id) {
-      if (id === localConnection) return
-      memory.change({ recent: withRecent(memory.value.recent, id) })
-      refresh()
-    },
+  window.onOpened(opened => {
+    closing.guard(opened)
+    removeTray?.()
+    removeTray = undefined
   })
-  offerPorts(running.answer)
+  window.onConnection(id => {
+    if (id === localConnection) return
+    memory.change({ recent: withRecent(memory.value.recent, id) })
+    refresh()
+  })
   refresh()
-  window.show(firstHash(parts.request))
   app.on('activate', () => window.show())
   app.on('window-all-closed', () => {
     if (!closing.keepsRunning()) return app.quit()
@@ -105,17 +92,6 @@ const restartQuestion = (version: string, address: string | undefined) => ({
   buttons: ['Install and Restart', 'Later'],
   cancelId: 1,
 })
-
-/** Empty for the cluster in the usual directory, whose window has the place that older releases know. */
-const programName = ({ request, dataDirectory }: WindowParts): string =>
-  request.open === undefined && !request.args.some(argument => argument.startsWith('--data'))
-    ? ''
-    : `${dataDirectory} ${request.open ?? ''}`
-
-function firstHash({ open, connection }: WindowRequest): string | undefined {
-  if (open !== undefined) return connectionHash(openedConnection, pageOf(parseOpenTarget(open)))
-  return connection === undefined ? undefined : connectionHash(connection)
-}
 
 function runningAt({ cluster }: RunningApp): string | undefined {
   const view = cluster?.host.view.value
@@ -187,48 +163,3 @@ const question = (address: string, platform: string) => ({
   cancelId: 2,
   checkboxLabel: 'Do the same from now on',
 })
-
-/** Sends one message port to our own page each time it loads. Other pages and frames get none. */
-function offerPorts(onPort: (port: Port<unknown, ToWindow>) => void): void {
-  ipcMain.on(portGreeting, event => {
-    const frame = event.senderFrame
-    if (frame === null || !isTrusted(frame)) return
-    const { port1, port2 } = new MessageChannelMain()
-    onPort(messagePort(port1))
-    frame.postMessage(portGreeting, null, [port2])
-  })
-}
-
-const isTrusted = (frame: WebFrameMain): boolean => frame.parent === null && isOwnPage(frame.url)
-
-/**
- * Wraps an Electron port. `onClose` is called whichever side closes it. The port is started after its listener is set, so that no
- * message is lost.
- */
-function messagePort(port: MessagePortMain): Port<unknown, ToWindow> {
-  const onClosed = new Set<() => void>()
-  let isClosed = false
-  const notifyClosed = () => {
-    if (isClosed) return
-    isClosed = true
-    for (const listener of onClosed) listener()
-  }
-  port.once('close', notifyClosed)
-  return {
-    send(message) {
-      if (!isClosed) port.postMessage('value' in message ? { ...message, value: valueOf(message.value) } : message)
-    },
-    onMessage(listener) {
-      port.on('message', event => {
-        if (!isClosed) listener(event.data)
-      })
-      port.start()
-    },
-    onClose: listener => void onClosed.add(listener),
-    close() {
-      port.close()
-      notifyClosed()
-    },
-    bufferedBytes: () => 0,
-  }
-}

@@ -1,4 +1,5 @@
 import { BrowserWindow, app, nativeTheme, screen, session } from 'electron'
+import { complain, messageOf } from '../../base/process-end.ts'
 import { isOwnPage, pageOfWindow } from './page.ts'
 import type { ProgramMemory } from './program-memory.ts'
 import { placeMemory } from './window-place.ts'
@@ -18,10 +19,9 @@ export interface WindowStart extends WindowName {
   readonly memory: ProgramMemory
   /** The hash of the page to show first, for example `#/local/topics`. */
   readonly hash: string
-  readonly report: (error: unknown, where: string) => void
 }
 
-export function openWindow({ files, memory, program, number, open, hash, report }: WindowStart): BrowserWindow {
+export function openWindow({ files, memory, program, number, open, hash }: WindowStart): BrowserWindow {
   const place = placeMemory(memory, { program, number, open })
   const { before } = place
   const displays = [screen.getPrimaryDisplay(), ...screen.getAllDisplays()].map(display => display.workArea)
@@ -45,15 +45,15 @@ export function openWindow({ files, memory, program, number, open, hash, report 
   })
   if (before?.isMaximized) window.maximize()
   if (before?.isFullScreen) window.setFullScreen(true)
-  window.once('ready-to-show', () => window.show())
+  window.webContents.once('dom-ready', () => window.show())
   rememberPosition(window, place)
   window.webContents.on('render-process-gone', (_event, details) => {
     // This happens when the program ends.
     if (details.reason === 'clean-exit') return
-    report(new Error(`the window's process ended: ${details.reason}`), 'window')
+    complain(`the window's process ended: ${details.reason}`)
     window.reload()
   })
-  window.loadURL(`${pageOfWindow(number)}${hash}`).catch((error: unknown) => report(error, 'page'))
+  window.loadURL(`${pageOfWindow(number)}${hash}`).catch((error: unknown) => complain(`page: ${messageOf(error)}`))
   return window
 }
 

@@ -70,6 +70,17 @@ test('prints its version and serves a cluster without a display', async () => {
   expect(await ended).toBe(0)
 })
 
+test('ends after a mistake instead of waiting for a click, and says when there is no display', () => {
+  const [mistaken, blind] = [[['open', 'nowhere'], {}] as const, [[], { DISPLAY: '', WAYLAND_DISPLAY: '' }] as const].map(
+    ([args, env]) =>
+      spawnSync(program, [...ownArguments(join(output, 'profile')), '--data', join(output, 'data'), ...args], {
+        ...{ encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL', env: { ...process.env, ...env } },
+      }),
+  )
+  expect(mistaken).toMatchObject({ status: 1, stderr: expect.stringContaining('nowhere') })
+  expect(blind).toMatchObject({ status: 1, stderr: expect.stringContaining('there is no display') })
+})
+
 test('starts with three brokers and a sandboxed page, and announces a new version', async () => {
   const started = await startPackaged()
   try {

@@ -142,11 +142,11 @@ test.describe('security checklist', () => {
     expect(await app.evaluate(({ webContents }) => webContents.getAllWebContents().length)).toBe(contentsBefore)
   })
 
-  test('15, 16: opens only the release page in other programs, and pins the same Electron for tests and packages', () => {
+  test('15, 16: opens only the project’s pages and the licences in other programs, and pins the same Electron for tests and packages', () => {
     const calls = sourceFiles(['src-main', 'src-renderer', 'broker-core']).flatMap(
       file => file.text.match(/open(External|Path)\(.*?\)/g) ?? [],
     )
-    expect(calls.toSorted()).toEqual(['openExternal(issue)', 'openExternal(releasePage)'])
+    expect(calls.toSorted()).toEqual(['openExternal(issue)', 'openExternal(releasePage)', 'openPath(path)'])
     const wanted = JSON.parse(readFileSync(join(projectFolder, 'package.json'), 'utf8')) as {
       devDependencies: { electron: string }
     }
@@ -234,6 +234,31 @@ test.describe('as a program', () => {
     ])
     await desktop.startAgain('open', `127.0.0.1:${desktop.port}`)
     await title('Overview – Local – Brokerbench')
+  })
+
+  test('shows its log and the licences of all its parts', async () => {
+    const shown = await desktop.app.evaluateHandle(({ shell }) => {
+      const paths: string[] = []
+      shell.showItemInFolder = path => void paths.push(path)
+      shell.openPath = path => Promise.resolve(paths.push(path)).then(() => '')
+      return paths
+    })
+    for (const label of ['Show Logs', 'Licences']) await clickMenu(label)
+    const [log, licences] = (await shown.jsonValue()).map(path => readFileSync(path, 'utf8'))
+    expect(log).toMatch(/Brokerbench \d\S+ starts/)
+    for (const part of ['Brokerbench', 'electron-updater', 'monaco-editor', 'undici']) expect(licences).toContain(`## ${part}`)
+  })
+
+  test('is not dark before the page knows that its theme is light', async () => {
+    const colours = await desktop.page.evaluate(() => {
+      const root = document.documentElement
+      const known = root.className
+      root.removeAttribute('class')
+      const found = [getComputedStyle(root).colorScheme, getComputedStyle(document.body).backgroundColor]
+      root.className = known
+      return found
+    })
+    expect(colours).toEqual(['light dark', 'rgba(0, 0, 0, 0)'])
   })
 
   test('opens another window with a place and tabs of its own', async () => {
