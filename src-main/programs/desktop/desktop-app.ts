@@ -88,7 +88,7 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
   onComplaint(log.add)
   const facts = packageFacts(mainFolder)
   const icon = join(mainFolder, '..', '..', 'assets', 'icon.png')
-  introduce(facts, log, icon)
+  introduce(facts, log)
   const options = {
     ...parseServeOptions(request.args),
     open: request.open === undefined ? undefined : parseOpenTarget(request.open),
@@ -137,8 +137,8 @@ function showFirst(window: MainWindow, hash: string | undefined): Promise<void> 
   })
 }
 
-/** For the log, and for the About window of each system. */
-function introduce({ version }: PackageFacts, log: ProgramLog, iconPath: string): void {
+/** For the log, and for the About window of macOS. */
+function introduce({ version }: PackageFacts, log: ProgramLog): void {
   log.add(`Brokerbench ${version} starts (Electron ${process.versions['electron']}, ${process.platform} ${process.arch})`)
   app.on('child-process-gone', (_event, { type, name, reason, exitCode }) => {
     if (reason !== 'clean-exit' && reason !== 'killed') log.add(`${name ?? type} ended: ${reason} (${exitCode})`)
@@ -148,7 +148,6 @@ function introduce({ version }: PackageFacts, log: ProgramLog, iconPath: string)
     applicationVersion: version,
     version: `Electron ${process.versions['electron']}`,
     copyright: 'The Brokerbench authors. Licence: Apache-2.0. Help › Licences shows those of its parts.',
-    ...(existsSync(iconPath) ? { iconPath } : {}),
   })
 }
 

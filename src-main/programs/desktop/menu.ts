@@ -26,6 +26,7 @@ export interface MenuActions {
   openWindow(): void
   showLogs(): void
   showLicences(): void
+  showAbout(): void
   /** Undefined if nobody has published this program. */
   readonly reportIssue: (() => void) | undefined
   /** Undefined where the installer has put the command on the path. */
@@ -167,7 +168,7 @@ const helpItems = ({ platform, looksForVersions, update }: MenuState, actions: M
         },
         { label: 'Releases', click: actions.openReleasePage },
       ]),
-  ...(platform === 'darwin' ? [] : [separator, { role: 'about', label: 'About Brokerbench' } as const]),
+  ...(platform === 'darwin' ? [] : [separator, { label: 'About Brokerbench', click: actions.showAbout }]),
 ]
 
 /** The next step towards a newer version. */

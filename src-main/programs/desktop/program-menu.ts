@@ -1,5 +1,6 @@
-import { Menu, app, clipboard, shell, dialog } from 'electron'
+import { Menu, app, clipboard, dialog, nativeImage, shell } from 'electron'
 import { localConnection } from '../../workbench/connections/connections.ts'
+import { openDirectoryFiles } from '../../log-files/opened-directory.ts'
 import type { RunningApp } from '../running-app.ts'
 import { messageOf } from '../../base/process-end.ts'
 import type { KnownConnections } from './known-connections.ts'
@@ -25,6 +26,7 @@ export interface MenuParts {
   readonly releasePage: string | undefined
   readonly updates: Updates | undefined
   readonly version: string
+  readonly icon: string | undefined
   readonly logPath: string
   readonly dataDirectory: string
 }
@@ -83,6 +85,7 @@ function menuActions(parts: MenuParts): MenuActions {
     openWindow: window.openAnother,
     openFolder: () => tryTo('The folder was not opened', () => openFolder(parts.dataDirectory)),
     showLicences: () => tryTo('The licences were not opened', showLicences),
+    showAbout: () => tryTo('The licences were not opened', () => showAbout(parts)),
     ...helpActions(parts),
     copyAddress: () => host !== undefined && void clipboard.writeText(host.bootstrap),
     chooseOnClose: onClose => change({ onClose }),
@@ -106,6 +109,8 @@ async function openFolder(data: string): Promise<void> {
   })
   const [folder] = filePaths
   if (folder === undefined) return
+  // Throws for a folder without partitions. The other program would have nowhere to say so.
+  openDirectoryFiles(folder)
   const switches = process.argv.slice(1).filter(argument => /^--(no-sandbox|user-data-dir=)/.test(argument))
   startProgram([...switches, ...(app.isPackaged ? [] : [app.getAppPath()]), 'open', folder, '--data', data])
 }
@@ -148,6 +153,19 @@ const factsOf = (version: string) => ({
   arch: process.arch,
   system: release(),
 })
+
+/** Not Electron's own panel: on Linux it cannot read the packaged icon, and has buttons that do nothing. */
+async function showAbout({ version, icon }: MenuParts): Promise<void> {
+  const { runtime, platform, arch } = factsOf(version)
+  const { response } = await dialog.showMessageBox({
+    title: 'About Brokerbench',
+    message: `Brokerbench ${version}`,
+    detail: `${runtime}, ${platform} ${arch}\nThe Brokerbench authors. Licence: Apache-2.0`,
+    ...{ buttons: ['Close', 'Licences'], noLink: true },
+    ...(icon === undefined ? {} : { icon: nativeImage.createFromPath(icon).resize({ width: 64 }) }),
+  })
+  if (response === 1) await showLicences()
+}
 
 /** As a file, because no other program can read those inside the packaged one. */
 async function showLicences(): Promise<void> {

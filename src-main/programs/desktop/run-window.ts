@@ -35,7 +35,13 @@ export function runWindow(parts: WindowParts): void {
   const { running, window, memory, files, facts, isEnding } = parts
   const releasePage = app.isPackaged ? facts.releasePage : undefined
   let removeTray: (() => void) | undefined
-  const own = { releasePage, version: facts.version, dataDirectory: parts.dataDirectory, logPath: parts.log.path }
+  const own = {
+    releasePage,
+    version: facts.version,
+    dataDirectory: parts.dataDirectory,
+    logPath: parts.log.path,
+    icon: files.icon,
+  }
   const refresh = () => refreshMenus({ ...own, running, window, connections, memory, updates })
   const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => refresh())
   const connections = knownConnections(running.handlers, () => refresh(), new AbortController().signal)

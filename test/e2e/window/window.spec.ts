@@ -237,16 +237,31 @@ test.describe('as a program', () => {
   })
 
   test('shows its log and the licences of all its parts', async () => {
-    const shown = await desktop.app.evaluateHandle(({ shell }) => {
+    const shown = await desktop.app.evaluateHandle(({ dialog, shell }) => {
       const paths: string[] = []
+      dialog.showMessageBox = () => Promise.resolve({ response: 1, checkboxChecked: false })
       shell.showItemInFolder = path => void paths.push(path)
       shell.openPath = path => Promise.resolve(paths.push(path)).then(() => '')
       return paths
     })
-    for (const label of ['Show Logs', 'Licences']) await clickMenu(label)
+    for (const label of ['Show Logs', 'Licences', 'About Brokerbench']) await clickMenu(label)
+    await expect.poll(() => shown.jsonValue()).toHaveLength(process.platform === 'darwin' ? 2 : 3)
     const [log, licences] = (await shown.jsonValue()).map(path => readFileSync(path, 'utf8'))
     expect(log).toMatch(/Brokerbench \d\S+ starts/)
     for (const part of ['Brokerbench', 'electron-updater', 'monaco-editor', 'undici']) expect(licences).toContain(`## ${part}`)
+  })
+
+  test('says why a folder cannot be opened', async () => {
+    await desktop.app.evaluate(
+      ({ dialog }, folder) => {
+        dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [folder] })
+      },
+      join(projectFolder, 'assets'),
+    )
+    await clickMenu('Open Folder…')
+    await expect(desktop.page.getByRole('alert').filter({ hasText: 'The folder was not opened' })).toContainText(
+      'contains no partitions',
+    )
   })
 
   test('is not dark before the page knows that its theme is light', async () => {
