@@ -2,11 +2,10 @@
 # The command `brokerbench` of the deb and rpm.
 program="$(dirname "$(dirname "$(readlink -f "$0")")")/brokerbench"
 
-# Chromium refuses to start as root with its sandbox, which commands without a window do not need.
-if [ "$(id -u)" = 0 ]; then
-    case "${1:-}" in
-        '' | open | *[/:]* | .*) ;;
-        --version | --help | -v | -h | [!-]*) exec "$program" --no-sandbox "$@" ;;
-    esac
-fi
+# Commands without a window load no page, so Chromium's sandbox would protect nothing. And it cannot start as root, in most containers, or
+# in a service that may not gain privileges. The other switches spare two processes, and complaints about a missing desktop.
+case "${1:-}" in
+    '' | open | *[/:]* | [.~]*) ;;
+    --version | --help | -v | -h | [!-]*) [ -d "$1" ] || exec "$program" --no-sandbox --no-zygote --log-level=3 "$@" ;;
+esac
 exec "$program" "$@"

@@ -41,18 +41,20 @@ it('a release knows where its updates are, except on macOS without a certificate
   expect(projectArguments({ ...runner, CSC_LINK: 'certificate' }, 'darwin')).toContain(feed)
 })
 
-it.skipIf(process.platform === 'win32')('the command of the Linux packages lets root run what needs no window', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-unit-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  mkdirSync(join(folder, 'resources'))
-  const command = join(folder, 'resources', 'linux-command.sh')
-  writeFileSync(command, readFileSync(join(projectFolder, 'packaging', 'linux-command.sh')))
-  writeFileSync(join(folder, 'brokerbench'), '#!/bin/sh\necho "$@"', { mode: 0o755 })
-  writeFileSync(join(folder, 'id'), '#!/bin/sh\necho 0', { mode: 0o755 })
-  const env = { PATH: `${folder}:${process.env['PATH']}` }
-  const passed = ['--version', 'serve', 'kafka:9092'].map(word => spawnSync('sh', [command, word], { env }).stdout.toString())
-  expect(passed).toEqual(['--no-sandbox --version\n', '--no-sandbox serve\n', 'kafka:9092\n'])
-})
+it.skipIf(process.platform === 'win32')(
+  'the command of the Linux packages leaves out the sandbox only where there is no window',
+  () => {
+    const folder = mkdtempSync(join(tmpdir(), 'brokerbench-unit-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    mkdirSync(join(folder, 'resources'))
+    const command = join(folder, 'resources', 'linux-command.sh')
+    writeFileSync(command, readFileSync(join(projectFolder, 'packaging', 'linux-command.sh')))
+    writeFileSync(join(folder, 'brokerbench'), '#!/bin/sh\necho "$@"', { mode: 0o755 })
+    const passed = (word: string) => spawnSync('sh', [command, word], { cwd: folder }).stdout.toString().trim()
+    for (const word of ['--version', 'serve']) expect(passed(word)).toMatch(new RegExp(`^--no-sandbox .* ${word}$`))
+    for (const word of ['open', 'kafka://h', 'resources', '~', '--brokers=1']) expect(passed(word)).toBe(word)
+  },
+)
 
 it('a release stops when tag and version differ', () => {
   const tagged = { GITHUB_REF_TYPE: 'tag', GITHUB_REF_NAME: 'v0.2.0' }

@@ -45,7 +45,7 @@ export function openWindow({ files, memory, program, number, open, hash }: Windo
   })
   if (before?.isMaximized) window.maximize()
   if (before?.isFullScreen) window.setFullScreen(true)
-  window.webContents.once('dom-ready', () => window.show())
+  window.webContents.once('dom-ready', () => window.isDestroyed() || window.show())
   rememberPosition(window, place)
   window.webContents.on('render-process-gone', (_event, details) => {
     // This happens when the program ends.
