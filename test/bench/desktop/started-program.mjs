@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
-import WebSocket from 'ws'
+import { WebSocket } from 'ws'
 
 const withinMs = 120_000
 
