@@ -9,6 +9,10 @@ files:
   - out/**
   - '!out/types'
   - '!out/compiled'
+  # The library and the client for other programs, and what the bundles contain already.
+  - '!out/preload/{client,library}.cjs'
+  - '!**/node_modules/zod/**'
+  - '!**/node_modules/**/*.map'
   - package.json
   - LICENSE
   - assets/icon.png
@@ -17,14 +21,12 @@ files:
 # Native codecs are opened by path.
 asarUnpack:
   - '**/*.node'
-# For Help › Licences, and the command of the Linux packages.
-extraResources:
-  - from: out/main/licenses.md
-    to: licences.md
 # Links such as kafka://broker.example:9092/orders.
 protocols:
   name: Kafka cluster
   schemes: [kafka]
+# packaging/build-installers.mjs gives a release the address of its updates.
+publish: null
 npmRebuild: false
 beforePack: packaging/native-codecs.mjs
 afterAllArtifactBuild: packaging/release-files.mjs
@@ -56,10 +58,17 @@ linux:
   desktop:
     entry:
       Keywords: kafka;broker;topic;consumer;
+# An update replaces the file, so its name has no version.
+appImage:
+  artifactName: ${name}-${os}-${arch}.${ext}
 deb:
   packageCategory: devel
   afterInstall: packaging/linux-after-install.sh
   afterRemove: packaging/linux-after-remove.sh
+  fpm:
+    - --deb-compression-level=9
+    - LICENSE=/usr/share/doc/brokerbench/copyright
+    - packaging/brokerbench.service=/usr/lib/systemd/system/brokerbench.service
   # electron-builder's list, and what Chromium loads at its start besides. Without a desktop, nothing else brings it.
   depends:
     - libgtk-3-0 | libgtk-3-0t64
@@ -77,6 +86,10 @@ deb:
 rpm:
   afterInstall: packaging/linux-after-install.sh
   afterRemove: packaging/linux-after-remove.sh
+  fpm:
+    # Other programs with the same Electron would have the same links, and could not be installed beside this one.
+    - --rpm-rpmbuild-define=_build_id_links none
+    - packaging/brokerbench.service=/usr/lib/systemd/system/brokerbench.service
   # electron-builder's list, and the same besides. openSUSE has other names for some.
   depends:
     - (gtk3 or libgtk-3-0)
@@ -98,6 +111,9 @@ mac:
   target:
     - target: dmg
       arch: [arm64, x64]
+    # For updates.
+    - target: zip
+      arch: [arm64, x64]
 win:
   icon: icon.ico
   # Signed with the certificate that the environment names (WIN_CSC_LINK).
@@ -110,6 +126,8 @@ nsis:
   allowToChangeInstallationDirectory: true
   # One installer for each processor.
   buildUniversalInstaller: false
+  # Updates download the whole installer, which is smaller if it need not be made of parts.
+  differentialPackage: false
 # Switches in the packaged program that nobody can turn on again from outside (Electron's fuses).
 electronFuses:
   runAsNode: false

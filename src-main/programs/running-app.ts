@@ -1,5 +1,4 @@
-import { homedir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
 import { isExpected, noticeOf } from '../local-cluster/broker-notice.ts'
 import { brokersInThreads, brokerThreadEntry, type BrokerThreads } from '../local-cluster/broker-thread.ts'
@@ -18,7 +17,7 @@ import type { LocalRegistry } from './local-registry.ts'
 import { complain, messageOf } from '../base/process-end.ts'
 import { refuseNewerFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
-import { defaultDataDirectory } from '../settings/directories.ts'
+import { createPrivate, dataDirectoryOf } from './data-directory.ts'
 import { answerPort } from '../base/calls/answer-port.ts'
 import { toFailure } from '../base/failures.ts'
 import type { Handlers } from '../base/calls/handlers.ts'
@@ -43,6 +42,8 @@ export interface AppOptions extends Pick<ServeOptions, 'brokers' | 'port' | 'dat
   readonly secrets: SecretStore
   /** Default: worker processes run on the same Node as this program. */
   readonly startWorker?: StartWorker
+  /** Of the whole program. Default: of this process. */
+  readonly memoryBytes?: () => number
   /** Broker threads, which may already be loading their code. Undefined: they are created here. */
   readonly threads?: BrokerThreads | undefined
 }
@@ -73,6 +74,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   const startedAtMs = Date.now()
   const notices = newNotices(Date.now, notice => complain(`${notice.title}: ${notice.detail}`))
   const dataDirectory = dataDirectoryOf(options)
+  if (options.dataDirectory === undefined) createPrivate(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) refuseNewerFile(join(dataDirectory, file))
   // Report a directory that cannot be opened now, not on the first screen.
   if (options.open?.kind === 'directory') openDirectoryFiles(options.open.path)
@@ -96,6 +98,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       startedAtMs,
       mainFolder,
       startWorker,
+      memoryBytes: options.memoryBytes,
     })
   })
   const handlers = lazyHandlers(async () => (await load()).handlers)
@@ -151,11 +154,6 @@ async function openRegistry(
     throw new Error(`port ${registryPort} on 127.0.0.1 is already in use: choose another with --registry-port`, { cause: error })
   }
 }
-
-export const dataDirectoryOf = (options: Pick<AppOptions, 'dataDirectory'>): string =>
-  resolve(
-    options.dataDirectory ?? defaultDataDirectory({ platform: process.platform, home: homedir(), environment: process.env }),
-  )
 
 async function openCluster(
   options: AppOptions,

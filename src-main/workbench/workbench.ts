@@ -74,6 +74,7 @@ export interface WorkbenchOptions {
   /** The folder of the built entries. */
   readonly mainFolder: string
   readonly startWorker: StartWorker
+  readonly memoryBytes?: (() => number) | undefined
 }
 
 export interface Workbench {
@@ -129,7 +130,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
       reconnect: () => clusters.forget(localConnection).then(() => void monitors.of(localConnection)),
     }),
-    ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs, host: cluster }),
+    ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs, host: cluster, memoryBytes: options.memoryBytes }),
     ...groupHandlers({ clusters, monitors, nowMs, timelines }),
     ...accessHandlers(clusters, cluster),
     ...transactionHandlers({ clusters, monitors, nowMs }),

@@ -1,5 +1,6 @@
-import { Menu, app, clipboard, shell, dialog } from 'electron'
+import { Menu, app, clipboard, dialog, nativeImage, shell } from 'electron'
 import { localConnection } from '../../workbench/connections/connections.ts'
+import { openDirectoryFiles } from '../../log-files/opened-directory.ts'
 import type { RunningApp } from '../running-app.ts'
 import { messageOf } from '../../base/process-end.ts'
 import type { KnownConnections } from './known-connections.ts'
@@ -7,12 +8,14 @@ import type { MainWindow } from './main-window.ts'
 import { inMenu, menuTemplate, type MenuActions } from './menu.ts'
 import type { ProgramMemory } from './program-memory.ts'
 import { connectionHash } from './shown-connection.ts'
-import { spawn } from 'node:child_process'
-import { existsSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { release } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { installCommand } from './install-command.ts'
 import { issuePage } from './issue-report.ts'
+import { licenceText } from './licences.ts'
+import { ownImage, ownProgram, startProgram } from './own-program.ts'
+import type { Updates } from './updates.ts'
 
 export interface MenuParts {
   readonly running: RunningApp
@@ -21,20 +24,21 @@ export interface MenuParts {
   readonly memory: ProgramMemory
   /** Only set in release builds. */
   readonly releasePage: string | undefined
-  readonly newVersion: () => string | undefined
+  readonly updates: Updates | undefined
   readonly version: string
+  readonly icon: string | undefined
   readonly logPath: string
   readonly dataDirectory: string
 }
 
 /** Updates the menus and the recent connections in the dock and the jump list. */
 export function refreshMenus(parts: MenuParts): void {
-  const { memory, releasePage, newVersion, running } = parts
+  const { memory, releasePage, updates, running } = parts
   const actions = menuActions(parts)
   const recent = recentConnections(parts)
   const cluster = running.cluster?.host.view.value.state
   const state = {
-    ...{ platform: process.platform, recent, newVersion: newVersion(), onClose: memory.value.onClose },
+    ...{ platform: process.platform, recent, update: updates?.update, onClose: memory.value.onClose },
     cluster:
       cluster === undefined ? undefined : ['running', 'starting'].includes(cluster) ? ('running' as const) : ('stopped' as const),
     looksForVersions: releasePage === undefined ? undefined : memory.value.looksForVersions,
@@ -61,7 +65,7 @@ function showInJumpList(recent: readonly Recent[]): void {
 }
 
 function menuActions(parts: MenuParts): MenuActions {
-  const { window, memory, running, releasePage } = parts
+  const { window, memory, running, releasePage, updates } = parts
   const host = running.cluster?.host
   const change: ProgramMemory['change'] = patch => {
     memory.change(patch)
@@ -80,10 +84,15 @@ function menuActions(parts: MenuParts): MenuActions {
     stopCluster: () => tryTo('The cluster did not stop', () => host?.stop()),
     openWindow: window.openAnother,
     openFolder: () => tryTo('The folder was not opened', () => openFolder(parts.dataDirectory)),
+    showLicences: () => tryTo('The licences were not opened', showLicences),
+    showAbout: () => tryTo('The licences were not opened', () => showAbout(parts)),
     ...helpActions(parts),
     copyAddress: () => host !== undefined && void clipboard.writeText(host.bootstrap),
     chooseOnClose: onClose => change({ onClose }),
     lookForVersions: looksForVersions => change({ looksForVersions }),
+    checkForUpdates: () => void updates?.check(),
+    downloadUpdate: () => void updates?.download(),
+    installUpdate: () => void updates?.install(),
     openReleasePage: () => releasePage !== undefined && void shell.openExternal(releasePage),
   }
 }
@@ -99,14 +108,11 @@ async function openFolder(data: string): Promise<void> {
     properties: ['openDirectory', 'showHiddenFiles'],
   })
   const [folder] = filePaths
-  if (folder !== undefined) startProgram(['open', folder, '--data', data])
-}
-
-/** Starts this program once more. It goes on when this one ends. */
-function startProgram(args: readonly string[]): void {
+  if (folder === undefined) return
+  // Throws for a folder without partitions. The other program would have nowhere to say so.
+  openDirectoryFiles(folder)
   const switches = process.argv.slice(1).filter(argument => /^--(no-sandbox|user-data-dir=)/.test(argument))
-  const own = app.isPackaged ? [] : [app.getAppPath()]
-  spawn(process.env['APPIMAGE'] ?? process.execPath, [...switches, ...own, ...args], { detached: true, stdio: 'ignore' }).unref()
+  startProgram([...switches, ...(app.isPackaged ? [] : [app.getAppPath()]), 'open', folder, '--data', data])
 }
 
 interface HelpParts {
@@ -122,12 +128,11 @@ function helpActions({
   version,
   releasePage,
   logPath,
-}: HelpParts): Pick<MenuActions, 'showLogs' | 'showLicences' | 'reportIssue' | 'installCommand'> {
+}: HelpParts): Pick<MenuActions, 'showLogs' | 'reportIssue' | 'installCommand'> {
   const issue = releasePage === undefined ? undefined : issuePage(releasePage, factsOf(version))
-  const image = process.env['APPIMAGE']
   const install = async () => {
     try {
-      const path = await installCommand(image ?? process.execPath, process.platform)
+      const path = await installCommand(ownProgram(), process.platform)
       running.notices.add('info', 'The command is installed', `Start a new terminal, then try: brokerbench --help (${path})`)
     } catch (error) {
       running.notices.add('error', 'The command was not installed', messageOf(error))
@@ -135,9 +140,9 @@ function helpActions({
   }
   return {
     showLogs: () => shell.showItemInFolder(logPath),
-    showLicences: () => shell.showItemInFolder(licences()),
     reportIssue: issue === undefined ? undefined : () => void shell.openExternal(issue),
-    installCommand: app.isPackaged && (image !== undefined || process.platform === 'darwin') ? () => void install() : undefined,
+    installCommand:
+      app.isPackaged && (ownImage() !== undefined || process.platform === 'darwin') ? () => void install() : undefined,
   }
 }
 
@@ -149,8 +154,23 @@ const factsOf = (version: string) => ({
   system: release(),
 })
 
-/** Those of the packages are beside the program, with Electron's and Chromium's. In a checkout, there are only the latter. */
-function licences(): string {
-  const own = join(process.resourcesPath, 'licences.md')
-  return existsSync(own) ? own : join(dirname(process.execPath), 'LICENSES.chromium.html')
+/** Not Electron's own panel: on Linux it cannot read the packaged icon, and has buttons that do nothing. */
+async function showAbout({ version, icon }: MenuParts): Promise<void> {
+  const { runtime, platform, arch } = factsOf(version)
+  const { response } = await dialog.showMessageBox({
+    title: 'About Brokerbench',
+    message: `Brokerbench ${version}`,
+    detail: `${runtime}, ${platform} ${arch}\nThe Brokerbench authors. Licence: Apache-2.0`,
+    ...{ buttons: ['Close', 'Licences'], noLink: true },
+    ...(icon === undefined ? {} : { icon: nativeImage.createFromPath(icon).resize({ width: 64 }) }),
+  })
+  if (response === 1) await showLicences()
+}
+
+/** As a file, because no other program can read those inside the packaged one. */
+async function showLicences(): Promise<void> {
+  const path = join(app.getPath('userData'), 'licences.txt')
+  writeFileSync(path, licenceText(app.getAppPath()))
+  const problem = await shell.openPath(path)
+  if (problem !== '') throw new Error(`${problem}. They are in ${path}`)
 }

@@ -1,81 +1,62 @@
-import {
-  app,
-  BrowserWindow,
-  dialog,
-  net,
-  session,
-  MessageChannelMain,
-  ipcMain,
-  type MessagePortMain,
-  type WebFrameMain,
-} from 'electron'
+import { app, BrowserWindow, dialog } from 'electron'
 import type { PackageFacts } from '../../base/package-version.ts'
-import { complain, messageOf } from '../../base/process-end.ts'
 import type { RunningApp } from '../running-app.ts'
-import { localConnection, openedConnection } from '../../workbench/connections/connections.ts'
-import { parseOpenTarget } from '../../workbench/connections/open-target.ts'
+import { localConnection } from '../../workbench/connections/connections.ts'
 import { answerSecondStart } from './answer-second-start.ts'
 import type { SecondStarts } from './claim-program.ts'
 import { knownConnections } from './known-connections.ts'
-import { mainWindow } from './main-window.ts'
+import type { MainWindow } from './main-window.ts'
 import { refreshMenus } from './program-menu.ts'
 import { withRecent, type ProgramMemory } from './program-memory.ts'
-import { connectionHash, pageOf } from './shown-connection.ts'
 import type { WindowRequest } from './program-request.ts'
 import { showTray } from './tray.ts'
 import type { WindowFiles } from './window.ts'
-import { isNewer, isTimeToLook, versionInAddress } from './newer-version.ts'
-import { portGreeting, type Port, type ToWindow } from '../../contract/messages.ts'
-import { valueOf } from '../../contract/encoded-json.ts'
-import { isOwnPage } from './page.ts'
+import { newestVersion, systemInstaller } from './installer.ts'
+import { newUpdates, type LastStep, type Updates } from './updates.ts'
+import type { ProgramLog } from '../../base/program-log.ts'
 
 export interface WindowParts {
   readonly running: RunningApp
+  readonly window: MainWindow
   readonly memory: ProgramMemory
   readonly files: WindowFiles
   readonly request: WindowRequest
   readonly facts: PackageFacts
   /** The settings are in it. */
   readonly dataDirectory: string
-  readonly logPath: string
+  readonly log: ProgramLog
   readonly secondStarts: SecondStarts
   readonly isEnding: () => boolean
+  readonly quit: (lastStep: LastStep) => void
 }
 
-/** Runs the window and everything around it: menus, tray icon, later starts, and the check for new versions. */
+/** Runs everything around the window: menus, tray icon, later starts, and updates. */
 export function runWindow(parts: WindowParts): void {
-  const { running, memory, files, facts, isEnding } = parts
+  const { running, window, memory, files, facts, isEnding } = parts
   const releasePage = app.isPackaged ? facts.releasePage : undefined
-  let newVersion: string | undefined
   let removeTray: (() => void) | undefined
-  const { dataDirectory, logPath } = parts
-  const refresh = () =>
-    refreshMenus({
-      ...{ running, window, connections, memory, releasePage, dataDirectory, logPath },
-      version: facts.version,
-      newVersion: () => newVersion,
-    })
+  const own = {
+    releasePage,
+    version: facts.version,
+    dataDirectory: parts.dataDirectory,
+    logPath: parts.log.path,
+    icon: files.icon,
+  }
+  const refresh = () => refreshMenus({ ...own, running, window, connections, memory, updates })
+  const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => refresh())
   const connections = knownConnections(running.handlers, () => refresh(), new AbortController().signal)
   const closing = closingWindow({ memory, runningAt: () => runningAt(running), isEnding, platform: process.platform })
-  const window = mainWindow({
-    files,
-    memory,
-    program: programName(parts),
-    report: (error, where) => complain(`${where}: ${messageOf(error)}`),
-    onOpened(opened) {
-      closing.guard(opened)
-      removeTray?.()
-      removeTray = undefined
-    },
-    onConnection(id) {
-      if (id === localConnection) return
-      memory.change({ recent: withRecent(memory.value.recent, id) })
-      refresh()
-    },
+  window.onOpened(opened => {
+    closing.guard(opened)
+    removeTray?.()
+    removeTray = undefined
   })
-  offerPorts(running.answer)
+  window.onConnection(id => {
+    if (id === localConnection) return
+    memory.change({ recent: withRecent(memory.value.recent, id) })
+    refresh()
+  })
   refresh()
-  window.show(firstHash(parts.request))
   app.on('activate', () => window.show())
   app.on('window-all-closed', () => {
     if (!closing.keepsRunning()) return app.quit()
@@ -91,32 +72,32 @@ export function runWindow(parts: WindowParts): void {
     request => void answerSecondStart(request, { running, window, connections, args: parts.request.args }),
   )
   void followCluster(running, refresh)
-  void findNewVersion(parts, releasePage).then(version => {
-    newVersion = version
-    if (version !== undefined) refresh()
+}
+
+/** A program may stay open for weeks, or start without a network. */
+const checkEveryMs = 3_600_000
+
+function watchReleases(parts: WindowParts, releasePage: string, onChange: () => void): Updates {
+  const { running, memory, facts, log, quit } = parts
+  const updates = newUpdates({
+    ...{ version: facts.version, memory, notices: running.notices, nowMs: Date.now, quit, onChange },
+    newestVersion: () => newestVersion(releasePage),
+    installer: systemInstaller(log.add),
+    wantsRestart: async version => (await dialog.showMessageBox(restartQuestion(version, runningAt(running)))).response === 0,
   })
+  void updates.checkIfDue()
+  setInterval(() => void updates.checkIfDue(), checkEveryMs).unref()
+  return updates
 }
 
-async function findNewVersion(
-  { running, memory, facts }: WindowParts,
-  releasePage: string | undefined,
-): Promise<string | undefined> {
-  if (releasePage === undefined) return undefined
-  const version = await lookForVersion({ releasePage, version: facts.version, memory, nowMs: Date.now })
-  if (version !== undefined) running.notices.add('info', `Brokerbench ${version} is available`, 'Get it from the Help menu.')
-  return version
-}
-
-/** Empty for the cluster in the usual directory, whose window has the place that older releases know. */
-const programName = ({ request, dataDirectory }: WindowParts): string =>
-  request.open === undefined && !request.args.some(argument => argument.startsWith('--data'))
-    ? ''
-    : `${dataDirectory} ${request.open ?? ''}`
-
-function firstHash({ open, connection }: WindowRequest): string | undefined {
-  if (open !== undefined) return connectionHash(openedConnection, pageOf(parseOpenTarget(open)))
-  return connection === undefined ? undefined : connectionHash(connection)
-}
+const restartQuestion = (version: string, address: string | undefined) => ({
+  type: 'question' as const,
+  title: 'Brokerbench',
+  message: `Version ${version} is ready to install`,
+  detail: `${address === undefined ? '' : `Clients of ${address} lose their connection for a moment. `}Topics, records and connections are kept.`,
+  buttons: ['Install and Restart', 'Later'],
+  cancelId: 1,
+})
 
 function runningAt({ cluster }: RunningApp): string | undefined {
   const view = cluster?.host.view.value
@@ -188,88 +169,3 @@ const question = (address: string, platform: string) => ({
   cancelId: 2,
   checkboxLabel: 'Do the same from now on',
 })
-
-const timeoutMs = 10_000
-
-interface VersionSources {
-  /** The address that redirects to the page of the newest release. */
-  readonly releasePage: string
-  readonly version: string
-  readonly memory: ProgramMemory
-  readonly nowMs: () => number
-}
-
-/**
- * Returns the newest version if it is newer than this one. Asks at most once a day, and never if the user switched it off. Never
- * rejects.
- */
-async function lookForVersion({ releasePage, version, memory, nowMs }: VersionSources): Promise<string | undefined> {
-  const { looksForVersions, lookedForVersionAtMs } = memory.value
-  if (!looksForVersions || !isTimeToLook(lookedForVersionAtMs, nowMs())) return undefined
-  memory.change({ lookedForVersionAtMs: nowMs() })
-  const latest = versionInAddress((await redirectTarget(releasePage)) ?? '')
-  return latest !== undefined && isNewer(latest, version) ? latest : undefined
-}
-
-/** Returns the address that the page redirects to, without following it. Sends and stores no cookies. */
-function redirectTarget(page: string): Promise<string | undefined> {
-  return new Promise(resolve => {
-    // Uses its own session, because in the window's session the program itself answers every request.
-    const request = net.request({ method: 'HEAD', url: page, redirect: 'manual', session: session.fromPartition('new-version') })
-    const timer = setTimeout(() => end(undefined), timeoutMs)
-    const end = (address: string | undefined) => {
-      clearTimeout(timer)
-      resolve(address)
-      request.abort()
-    }
-    request.on('redirect', (_status, _method, address) => end(address))
-    request.on('response', () => end(undefined))
-    request.on('error', () => end(undefined))
-    request.end()
-  })
-}
-
-/** Sends one message port to our own page each time it loads. Other pages and frames get none. */
-function offerPorts(onPort: (port: Port<unknown, ToWindow>) => void): void {
-  ipcMain.on(portGreeting, event => {
-    const frame = event.senderFrame
-    if (frame === null || !isTrusted(frame)) return
-    const { port1, port2 } = new MessageChannelMain()
-    onPort(messagePort(port1))
-    frame.postMessage(portGreeting, null, [port2])
-  })
-}
-
-const isTrusted = (frame: WebFrameMain): boolean => frame.parent === null && isOwnPage(frame.url)
-
-/**
- * Wraps an Electron port. `onClose` is called whichever side closes it. The port is started after its listener is set, so that no
- * message is lost.
- */
-function messagePort(port: MessagePortMain): Port<unknown, ToWindow> {
-  const onClosed = new Set<() => void>()
-  let isClosed = false
-  const notifyClosed = () => {
-    if (isClosed) return
-    isClosed = true
-    for (const listener of onClosed) listener()
-  }
-  port.once('close', notifyClosed)
-  return {
-    send(message) {
-      if (!isClosed) port.postMessage('value' in message ? { ...message, value: valueOf(message.value) } : message)
-    },
-    onMessage(listener) {
-      port.on('message', event => {
-        if (!isClosed) listener(event.data)
-      })
-      port.start()
-    },
-    onClose: listener => void onClosed.add(listener),
-    close() {
-      port.close()
-      notifyClosed()
-    },
-    bufferedBytes: () => 0,
-  }
-}
