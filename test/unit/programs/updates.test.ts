@@ -88,7 +88,7 @@ it.each([
 })
 
 it.skipIf(process.platform === 'win32')('does not take the AppImage of the terminal that started it for its own', () => {
-  const environment = { APPIMAGE: '/home/a/Editor.AppImage', APPDIR: '/tmp/.mount_e' }
+  const environment = { APPIMAGE: '/apps/Editor.AppImage', APPDIR: '/mounted' }
   expect(ownImage(environment, '/opt/Brokerbench/brokerbench')).toBeUndefined()
-  expect(ownImage(environment, '/tmp/.mount_e/brokerbench')).toBe('/home/a/Editor.AppImage')
+  expect(ownImage(environment, '/mounted/brokerbench')).toBe('/apps/Editor.AppImage')
 })
