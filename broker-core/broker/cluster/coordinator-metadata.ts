@@ -1,7 +1,7 @@
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import type { CoordinatorMetadata, CoordinatorTopic, TopicsChange } from '../coordinator/ports.ts'
 import type { MetadataDelta, MetadataView, TopicImage } from '../controller/image.ts'
-import { dynamicConfigs } from '../server/config-layers.ts'
+import { dynamicConfigs } from '../controller/topic-settings.ts'
 
 /** The part of this broker's metadata that coordinators need. */
 export function coordinatorMetadata(view: MetadataView): CoordinatorMetadata {

@@ -107,7 +107,7 @@ export const configProblemError = (resourceType: number): 'INVALID_REQUEST' | 'I
 export function configsProblem(
   resourceType: number,
   values: ReadonlyMap<string, string>,
-  given: Readonly<Record<string, string>> = {},
+  given: ReadonlyMap<string, string> = new Map(),
 ): string | undefined {
   for (const name of values.keys()) {
     const problem = configNameProblem(resourceType, name)
@@ -132,11 +132,11 @@ function namedProblem(resourceType: number, name: string, value: string): string
   return problem && `Invalid value ${value} for configuration ${name}: ${problem}`
 }
 
-function outOfGroupBounds(name: string, value: string, given: Readonly<Record<string, string>>): string | undefined {
+function outOfGroupBounds(name: string, value: string, given: ReadonlyMap<string, string>): string | undefined {
   const [least, most] = groupBounds[name] ?? []
   if (least === undefined || most === undefined) return undefined
-  if (Number(value) < Number(given[least[0]] ?? least[1])) return `${name} must be greater than or equal to ${least[0]}`
-  if (Number(value) > Number(given[most[0]] ?? most[1])) return `${name} must be less than or equal to ${most[0]}`
+  if (Number(value) < Number(given.get(least[0]) ?? least[1])) return `${name} must be greater than or equal to ${least[0]}`
+  if (Number(value) > Number(given.get(most[0]) ?? most[1])) return `${name} must be less than or equal to ${most[0]}`
   return undefined
 }
 

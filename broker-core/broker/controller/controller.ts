@@ -45,7 +45,7 @@ export interface ControllerDefaults {
   readonly numPartitions: number
   readonly defaultReplicationFactor: number
   /** Kafka's names with the values of static broker properties; the lowest layer of topic configurations. */
-  readonly staticConfigs: Readonly<Record<string, string>>
+  readonly staticConfigs: ReadonlyMap<string, string>
   /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: number
   /** leader.imbalance.check.interval.seconds; undefined: no automatic balance (auto.leader.rebalance.enable=false). */

@@ -1,6 +1,7 @@
 import { assert } from '../../kafka/base/assert.ts'
 import { ShardedMap, type ShardedMapEdit } from '../../kafka/base/sharded-map.ts'
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
+import { resourceTypes } from '../../kafka/model/config-values.ts'
 import type {
   BrokerEndpoint,
   BrokerRegistration,
@@ -265,7 +266,7 @@ class Draft {
     this.changedTopicIds.delete(topicId)
     if (this.byName.get(topic.name)?.topicId === topicId) this.byName.delete(topic.name)
     if (this.byId.delete(topicId)) this.deletedTopics.push(topic)
-    this.openConfigs.set(configKey(topicResource, topic.name), new Map())
+    this.openConfigs.set(configKey(resourceTypes.topic, topic.name), new Map())
   }
 
   private changeConfig(record: ConfigRecord): void {
@@ -319,8 +320,6 @@ class Draft {
     return (this.controllers ??= new Map(this.previous.controllers))
   }
 }
-
-const topicResource = 2
 
 /** Copied, because its bytes are views on the log. */
 const ownCredential = ({ name, mechanism, salt, storedKey, serverKey, iterations }: ScramCredential): ScramCredential => ({

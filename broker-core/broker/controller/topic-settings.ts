@@ -1,54 +1,37 @@
-import { configSource, resourceTypes } from '../../kafka/model/config-values.ts'
-import { topicConfig, topicConfigs } from '../../kafka/model/topic-configs.ts'
+import { type ConfigLayer, layersOfTopicConfig } from '../../kafka/model/config-precedence.ts'
+import { resourceTypes } from '../../kafka/model/config-values.ts'
+import { topicConfig, type TopicConfigDefinition } from '../../kafka/model/topic-configs.ts'
 import type { ControllerDefaults } from './controller.ts'
 import { configKey } from './image-draft.ts'
 import type { MetadataImage } from './image.ts'
 
 export const minInsyncReplicasConfig = 'min.insync.replicas'
 
-interface EffectiveConfig {
-  readonly name: string
-  readonly value: string
-  readonly source: number
-}
+type Defaults = Pick<ControllerDefaults, 'staticConfigs'>
+const none: ReadonlyMap<string, string> = new Map()
 
-type Layers = Pick<ControllerDefaults, 'staticConfigs'>
+/** What was set for a topic, a broker or another resource while the cluster runs. */
+export const dynamicConfigs = (image: MetadataImage, type: number, name: string): ReadonlyMap<string, string> =>
+  image.configs.get(configKey(type, name)) ?? none
 
-/**
- * META-08: the topic's own value, otherwise the dynamic one of the cluster, otherwise that of server.properties, otherwise the
- * built-in one.
- */
-export function effectiveTopicConfig(
+/** META-08: the value that applies to a topic with the settings `own`, on brokers that have none of their own. */
+export function clusterWideConfig(
   image: MetadataImage,
-  layers: Layers,
+  { staticConfigs }: Defaults,
   own: ReadonlyMap<string, string> | undefined,
-  name: string,
-): EffectiveConfig {
-  const definition = topicConfig(name)
-  const property = definition?.brokerProperty ?? undefined
-  const topicValue = own?.get(name)
-  if (topicValue !== undefined) return { name, value: topicValue, source: configSource.topic }
-  const dynamicValue = property === undefined ? undefined : image.configs.get(configKey(resourceTypes.broker, ''))?.get(property)
-  if (dynamicValue !== undefined) return { name, value: dynamicValue, source: configSource.dynamicBrokerDefault }
-  const staticValue = property === undefined ? undefined : layers.staticConfigs[property]
-  if (staticValue !== undefined) return { name, value: staticValue, source: configSource.staticBroker }
-  return { name, value: definition?.defaultValue ?? '', source: configSource.builtIn }
+  definition: TopicConfigDefinition,
+): ConfigLayer {
+  const sources = { cluster: dynamicConfigs(image, resourceTypes.broker, ''), given: staticConfigs }
+  return layersOfTopicConfig(sources, own, definition)[0]
 }
 
-export function allTopicConfigs(
-  image: MetadataImage,
-  layers: Layers,
-  own: ReadonlyMap<string, string> | undefined,
-): EffectiveConfig[] {
-  return topicConfigs.map(definition => effectiveTopicConfig(image, layers, own, definition.name))
+function valueOfTopic(image: MetadataImage, defaults: Defaults, topicName: string, name: string): string {
+  const own = dynamicConfigs(image, resourceTypes.topic, topicName)
+  return clusterWideConfig(image, defaults, own, topicConfig(name) as TopicConfigDefinition).value
 }
 
-export function minInsyncReplicasOf(image: MetadataImage, layers: Layers, topicName: string): number {
-  const own = image.configs.get(configKey(resourceTypes.topic, topicName))
-  return Number(effectiveTopicConfig(image, layers, own, minInsyncReplicasConfig).value)
-}
+export const minInsyncReplicasOf = (image: MetadataImage, defaults: Defaults, topicName: string): number =>
+  Number(valueOfTopic(image, defaults, topicName, minInsyncReplicasConfig))
 
-export function allowsUncleanElection(image: MetadataImage, layers: Layers, topicName: string): boolean {
-  const own = image.configs.get(configKey(resourceTypes.topic, topicName))
-  return effectiveTopicConfig(image, layers, own, 'unclean.leader.election.enable').value.trim().toLowerCase() === 'true'
-}
+export const allowsUncleanElection = (image: MetadataImage, defaults: Defaults, topicName: string): boolean =>
+  valueOfTopic(image, defaults, topicName, 'unclean.leader.election.enable').trim().toLowerCase() === 'true'

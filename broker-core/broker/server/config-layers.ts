@@ -1,17 +1,13 @@
-import { configSource, inMilliseconds, resourceTypes } from '../../kafka/model/config-values.ts'
-import type { MetadataImage } from '../controller/image.ts'
-import { brokerConfigTable, ofOneListener } from '../../kafka/model/broker-config-table.ts'
+import {
+  type ConfigLayer,
+  layersOfProperty,
+  layersOfTopicConfig,
+  type PropertySources,
+} from '../../kafka/model/config-precedence.ts'
+import { configSource, resourceTypes } from '../../kafka/model/config-values.ts'
 import { topicConfigs, type TopicConfigDefinition } from '../../kafka/model/topic-configs.ts'
-
-type ConfigSource = (typeof configSource)[keyof typeof configSource]
-
-export interface ConfigLayer {
-  readonly name: string
-  readonly value: string | null
-  readonly source: ConfigSource
-  /** The value of the broker property as given, when `value` was converted to the topic's unit. */
-  readonly asGiven?: string | null
-}
+import type { MetadataImage } from '../controller/image.ts'
+import { dynamicConfigs } from '../controller/topic-settings.ts'
 
 export interface BrokerLayers {
   readonly nodeId: number
@@ -20,31 +16,17 @@ export interface BrokerLayers {
   image(): MetadataImage
 }
 
-const empty: ReadonlyMap<string, string> = new Map()
-
-export const dynamicConfigs = (image: MetadataImage, type: number, name: string): ReadonlyMap<string, string> =>
-  image.configs.get(`${type}:${name}`) ?? empty
+function sourcesOf(broker: BrokerLayers): PropertySources {
+  const image = broker.image()
+  return {
+    broker: dynamicConfigs(image, resourceTypes.broker, String(broker.nodeId)),
+    cluster: dynamicConfigs(image, resourceTypes.broker, ''),
+    given: broker.given,
+  }
+}
 
 /** All values of a broker property, the effective one first. */
-export function brokerLayers(broker: BrokerLayers, name: string): ConfigLayer[] {
-  const image = broker.image()
-  const layers: ConfigLayer[] = []
-  for (const property of [name, ...widerNames(name)]) {
-    const own = dynamicConfigs(image, resourceTypes.broker, String(broker.nodeId)).get(property)
-    const all = dynamicConfigs(image, resourceTypes.broker, '').get(property)
-    const given = broker.given.get(property)
-    if (own !== undefined) layers.push({ name: property, value: own, source: configSource.dynamicBroker })
-    if (all !== undefined) layers.push({ name: property, value: all, source: configSource.dynamicBrokerDefault })
-    if (given !== undefined) layers.push({ name: property, value: given, source: configSource.staticBroker })
-  }
-  for (const property of [name, ...widerNames(name)]) {
-    const fallback = brokerConfigTable[property]?.fallback
-    if (fallback !== undefined && fallback !== null) {
-      layers.push({ name: property, value: fallback, source: configSource.builtIn })
-    }
-  }
-  return layers
-}
+export const brokerLayers = (broker: BrokerLayers, name: string): ConfigLayer[] => layersOfProperty(sourcesOf(broker), name)
 
 /** The synonyms of a broker property in DescribeConfigs. As in Kafka, there are none when only wider names have a value. */
 export function synonymsOf(layers: readonly ConfigLayer[], name: string): readonly ConfigLayer[] {
@@ -58,26 +40,12 @@ export const brokerValue = (broker: BrokerLayers, name: string): string | null =
 /** The value that was set; undefined when the built-in default applies. */
 export function chosenValue(broker: BrokerLayers, name: string): string | undefined {
   const layer = brokerLayers(broker, name)[0]
-  return layer === undefined || layer.source === configSource.builtIn ? undefined : (layer.value ?? undefined)
+  return layer === undefined || layer.source === configSource.builtIn ? undefined : layer.value
 }
 
 /** All values of a topic configuration for `topic`, the effective one first. Times are in the topic's unit. */
-export function topicLayers(broker: BrokerLayers, topic: string, definition: TopicConfigDefinition): ConfigLayer[] {
-  const { name, brokerProperty, defaultValue } = definition
-  const layers: ConfigLayer[] = []
-  const own = dynamicConfigs(broker.image(), resourceTypes.topic, topic).get(name)
-  if (own !== undefined) layers.push({ name, value: own, source: configSource.topic })
-  if (brokerProperty !== null) {
-    for (const layer of brokerLayers(broker, brokerProperty))
-      layers.push({
-        ...layer,
-        value: layer.value === null ? null : inMilliseconds(layer.name, layer.value),
-        asGiven: layer.value,
-      })
-  }
-  if (layers.at(-1)?.source !== configSource.builtIn) layers.push({ name, value: defaultValue, source: configSource.builtIn })
-  return layers
-}
+export const topicLayers = (broker: BrokerLayers, topic: string, definition: TopicConfigDefinition): readonly ConfigLayer[] =>
+  layersOfTopicConfig(sourcesOf(broker), dynamicConfigs(broker.image(), resourceTypes.topic, topic), definition)
 
 interface Remembered {
   readonly configs: MetadataImage['configs']
@@ -99,25 +67,6 @@ export function effectiveTopicConfig(broker: BrokerLayers, topic: string): Reado
 }
 
 function computeTopicConfig(broker: BrokerLayers, topic: string): Record<string, string> {
-  const values: Record<string, string> = {}
-  for (const definition of topicConfigs) {
-    values[definition.name] = topicLayers(broker, topic, definition)[0]?.value ?? definition.defaultValue
-  }
-  return values
-}
-
-/** Names that apply when `name` has no value: those in larger units, or of all listeners together. */
-function widerNames(name: string): readonly string[] {
-  switch (name) {
-    case 'log.retention.ms':
-      return ['log.retention.minutes', 'log.retention.hours']
-    case 'log.roll.ms':
-      return ['log.roll.hours']
-    case 'log.roll.jitter.ms':
-      return ['log.roll.jitter.hours']
-    case 'log.flush.interval.ms':
-      return ['log.flush.scheduler.interval.ms']
-    default:
-      return [ofOneListener(name) ?? []].flat()
-  }
+  const [sources, own] = [sourcesOf(broker), dynamicConfigs(broker.image(), resourceTypes.topic, topic)]
+  return Object.fromEntries(topicConfigs.map(it => [it.name, layersOfTopicConfig(sources, own, it)[0].value]))
 }

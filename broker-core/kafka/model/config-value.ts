@@ -43,7 +43,7 @@ function boundsProblem(rule: ValueRule, value: number): string | undefined {
   return undefined
 }
 
-function choiceProblem({ oneOf, isAnyCase }: ValueRule, value: string): string | undefined {
+export function choiceProblem({ oneOf, isAnyCase }: ValueRule, value: string): string | undefined {
   if (oneOf === undefined) return undefined
   const isKnown = isAnyCase === true ? oneOf.some(one => one.toLowerCase() === value.toLowerCase()) : oneOf.includes(value)
   return isKnown ? undefined : `String must be one of: ${oneOf.join(', ')}`

@@ -1,12 +1,9 @@
+import { itemsOf } from './config-value.ts'
+
 /** KIP-1066: log directories of a broker that take no new replicas; a list of paths, or `*` for all of them. */
 export const cordonedDirectoriesProperty = 'cordoned.log.dirs'
 
 const every = '*'
-const itemsOf = (value: string): string[] =>
-  value
-    .split(',')
-    .map(item => item.trim())
-    .filter(item => item !== '')
 
 /** The `directories` that `value` names. */
 export function cordonedAmong(value: string, directories: readonly string[]): string[] {

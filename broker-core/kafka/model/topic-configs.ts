@@ -1,3 +1,5 @@
+import { choiceProblem, itemsOf, valueProblem } from './config-value.ts'
+
 /**
  * Every topic configuration: type, built-in default, limits, the broker property with the cluster's default, and a description
  * (DescribeConfigs v3). CreateTopics, IncrementalAlterConfigs and storage all check values with this table.
@@ -357,46 +359,16 @@ export const topicConfigBoolean = (values: Readonly<Record<string, string>>, nam
   topicConfigText(values, name).toLowerCase() === 'true'
 
 export const topicConfigList = (values: Readonly<Record<string, string>>, name: string): readonly string[] =>
-  topicConfigText(values, name)
-    .split(',')
-    .map(item => item.trim())
-    .filter(item => item !== '')
+  itemsOf(topicConfigText(values, name))
 
 function typeProblem(definition: TopicConfigDefinition, value: string): string | undefined {
-  switch (definition.type) {
-    case 'boolean':
-      if (!/^(true|false)$/i.test(value)) return 'Expected value to be either true or false'
-      return oneOfProblem(definition, value.toLowerCase())
-    case 'int':
-      return integerProblem(value, 32) ?? boundsProblem(definition, Number(value))
-    case 'long':
-      return integerProblem(value, 64) ?? boundsProblem(definition, Number(value))
-    case 'double':
-      if (value === '' || !Number.isFinite(Number(value))) return 'Not a number of type DOUBLE'
-      return boundsProblem(definition, Number(value))
-    case 'string':
-      return oneOfProblem(definition, value)
-    case 'list':
-      return listProblem(definition, value)
-  }
+  const { name, type } = definition
+  if (type === 'list') return listProblem(definition, value)
+  const problem = valueProblem(definition, value)
+  if (problem !== undefined) return problem
+  if (type === 'boolean') return choiceProblem(definition, value.toLowerCase())
+  return name === 'compression.gzip.level' && Number(value) === 0 ? 'Value must be between 1 and 9 or equal to -1' : undefined
 }
-
-function integerProblem(value: string, bits: 32 | 64): string | undefined {
-  if (!/^[+-]?\d{1,19}$/.test(value)) return `Not a number of type ${bits === 32 ? 'INT' : 'LONG'}`
-  return BigInt.asIntN(bits, BigInt(value)) === BigInt(value) ? undefined : `Not a number of type ${bits === 32 ? 'INT' : 'LONG'}`
-}
-
-function boundsProblem(definition: TopicConfigDefinition, value: number): string | undefined {
-  if (definition.min !== undefined && value < definition.min) return `Value must be at least ${definition.min}`
-  if (definition.max !== undefined && value > definition.max) return `Value must be no more than ${definition.max}`
-  if (definition.name === 'compression.gzip.level' && value === 0) return 'Value must be between 1 and 9 or equal to -1'
-  return undefined
-}
-
-const oneOfProblem = (definition: TopicConfigDefinition, value: string): string | undefined =>
-  definition.oneOf === undefined || definition.oneOf.includes(value)
-    ? undefined
-    : `String must be one of: ${definition.oneOf.join(', ')}`
 
 const throttledReplicas = /^\d+:\d+$/
 
@@ -404,7 +376,7 @@ function listProblem(definition: TopicConfigDefinition, value: string): string |
   const items = value === '' ? [] : value.split(',').map(item => item.trim())
   if (new Set(items).size !== items.length) return 'Configuration contains duplicate values'
   if (definition.oneOf !== undefined)
-    return items.map(item => oneOfProblem(definition, item)).find(problem => problem !== undefined)
+    return items.map(item => choiceProblem(definition, item)).find(problem => problem !== undefined)
   if (items.length === 0 || (items.length === 1 && ['*', 'none'].includes(items[0]!))) return undefined
   return items.every(item => throttledReplicas.test(item))
     ? undefined

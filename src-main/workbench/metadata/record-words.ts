@@ -1,3 +1,4 @@
+import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { leaderUnchanged } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { quotaEntityKey } from '../../../broker-core/broker/controller/image-draft.ts'
@@ -5,10 +6,6 @@ import type { MetadataSubject } from '../../contract/views/metadata.ts'
 
 /** Topic names by id, since most records have only the id. */
 export type TopicNames = ReadonlyMap<string, string>
-
-/** Resource types of configurations, with Kafka's numbers. */
-const topicResource = 2
-const brokerResource = 4
 
 /** The parts of the state that a record changes, so that each part can list the records that built it. */
 export function subjectsOf(record: MetadataRecord, names: TopicNames): MetadataSubject[] {
@@ -62,8 +59,8 @@ function accessSubjects(record: MetadataRecord): MetadataSubject[] {
 
 function configSubjects(resourceType: number, name: string): MetadataSubject[] {
   const own = `config ${resourceType}:${name}`
-  if (resourceType === topicResource) return [own, `topic ${name}`]
-  return resourceType === brokerResource && name !== '' ? [own, `broker ${name}`] : [own]
+  if (resourceType === resourceTypes.topic) return [own, `topic ${name}`]
+  return resourceType === resourceTypes.broker && name !== '' ? [own, `broker ${name}`] : [own]
 }
 
 const nameOf = ({ topicId }: { readonly topicId: string }, names: TopicNames): string => names.get(topicId) ?? topicId

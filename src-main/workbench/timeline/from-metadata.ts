@@ -1,3 +1,4 @@
+import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
 import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import type { LoggedRecord } from '../metadata/metadata-history.ts'
@@ -8,9 +9,6 @@ import { newEvent } from './reported-event.ts'
 import type { EventEnd, ReportedEvent, NewEvent } from './reported-event.ts'
 import { counted, settingChange, settingText } from './words.ts'
 
-const topicResource = 2
-const brokerResource = 4
-const groupResource = 32
 /** In the sentence about a new topic. */
 const settingsShownMax = 4
 
@@ -145,7 +143,7 @@ export class MetadataReader {
     this.#topics.delete(topicId)
     this.#growing.delete(topicId)
     if (name === undefined) return []
-    for (const key of this.#configs.keys()) if (key.startsWith(`${topicResource}:${name} `)) this.#configs.delete(key)
+    for (const key of this.#configs.keys()) if (key.startsWith(`${resourceTypes.topic}:${name} `)) this.#configs.delete(key)
     const event = newEvent('topic', `Topic ${name} was deleted`, { atMs, topic: name })
     return [{ event, similar: { key: 'topic deleted', text: n => `${counted(n, 'topic')} deleted` } }]
   }
@@ -158,16 +156,16 @@ export class MetadataReader {
     else this.#configs.set(key, value)
     // A new cluster writes its first settings before it has any broker.
     if (before === (value ?? undefined) || this.#brokers.size === 0) return []
-    const creation = resourceType === topicResource ? this.#creationOf(resourceName) : undefined
+    const creation = resourceType === resourceTypes.topic ? this.#creationOf(resourceName) : undefined
     if (creation !== undefined) {
       creation.configs.push(isSecretName(name) ? name : `${name}=${settingText(name, value ?? '')}`)
       return []
     }
     const subject = resourceText(resourceType, resourceName)
     const about = {
-      topic: resourceType === topicResource ? resourceName : null,
-      group: resourceType === groupResource ? resourceName : null,
-      brokerId: resourceType === brokerResource && resourceName !== '' ? Number(resourceName) : null,
+      topic: resourceType === resourceTypes.topic ? resourceName : null,
+      group: resourceType === resourceTypes.group ? resourceName : null,
+      brokerId: resourceType === resourceTypes.broker && resourceName !== '' ? Number(resourceName) : null,
     }
     const event = newEvent('configuration', `${subject}: ${settingChange(name, before, value)}`, { atMs, ...about })
     return [{ event, similar: { key: `config ${subject}`, text: n => `${subject}: ${counted(n, 'setting')} changed` } }]

@@ -1,3 +1,5 @@
+import { itemsOf } from '../../../kafka/model/config-value.ts'
+import { topicConfig } from '../../../kafka/model/topic-configs.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { isPerBroker } from '../../../kafka/model/broker-config-table.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -11,7 +13,7 @@ import type { MetadataRecord } from '../metadata-records.ts'
 import { noLeader } from '../metadata-records.ts'
 import { partitionChangeRecord } from '../partition-change.ts'
 import { topicNameProblem } from '../topic-names.ts'
-import { effectiveTopicConfig, minInsyncReplicasConfig } from '../topic-settings.ts'
+import { clusterWideConfig, minInsyncReplicasConfig } from '../topic-settings.ts'
 import { changeContext, hasElrFeature, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Incremental = RequestOf<typeof incrementalAlterConfigs>
@@ -165,16 +167,9 @@ function changedValues(
 }
 
 function listDefault(state: ControllerState, resource: Resource, name: string): string {
-  return resource.resourceType === resourceTypes.topic
-    ? effectiveTopicConfig(state.image, state.defaults, undefined, name).value
-    : ''
+  const definition = resource.resourceType === resourceTypes.topic ? topicConfig(name) : undefined
+  return definition === undefined ? '' : clusterWideConfig(state.image, state.defaults, undefined, definition).value
 }
-
-const itemsOf = (list: string): string[] =>
-  list
-    .split(',')
-    .map(item => item.trim())
-    .filter(item => item !== '')
 
 function differences(
   { resourceType, resourceName }: Resource,

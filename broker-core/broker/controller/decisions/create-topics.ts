@@ -1,14 +1,14 @@
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { zeroUuid, uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
-import { topicConfig, topicConfigProblem, topicConfigsProblem } from '../../../kafka/model/topic-configs.ts'
+import { topicConfig, topicConfigProblem, topicConfigs, topicConfigsProblem } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { createTopics } from '../../../kafka/protocol/messages/19-create-topics.ts'
 import type { ControllerState, Decision } from '../controller.ts'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
-import { allTopicConfigs } from '../topic-settings.ts'
+import { clusterWideConfig } from '../topic-settings.ts'
 import { foldedTopicName, topicNameProblem } from '../topic-names.ts'
 import { manualAssignmentProblem } from './assignments.ts'
 import { isActiveBroker, isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
@@ -231,13 +231,10 @@ function created(
     topicConfigErrorCode: 0,
     numPartitions: assignment.length,
     replicationFactor: assignment[0]?.length ?? -1,
-    configs: allTopicConfigs(state.image, state.defaults, configs).map(config => ({
-      name: config.name,
-      value: config.value,
-      readOnly: false,
-      configSource: config.source,
-      isSensitive: false,
-    })),
+    configs: topicConfigs.map(definition => {
+      const { value, source } = clusterWideConfig(state.image, state.defaults, configs, definition)
+      return { name: definition.name, value, readOnly: false, configSource: source, isSensitive: false }
+    }),
   }
 }
 

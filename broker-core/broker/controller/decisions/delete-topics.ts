@@ -44,7 +44,7 @@ function repeated(topic: TopicImage, same: readonly RequestedTopic[]): Response[
 }
 
 function find(state: ControllerState, requested: RequestedTopic): TopicImage | Refusal {
-  if (state.defaults.staticConfigs['delete.topic.enable'] === 'false') return refusal('TOPIC_DELETION_DISABLED')
+  if (state.defaults.staticConfigs.get('delete.topic.enable') === 'false') return refusal('TOPIC_DELETION_DISABLED')
   const hasId = requested.topicId !== zeroUuid
   if (hasId && requested.name !== null) return refusal('INVALID_REQUEST', 'You may not specify both topic name and topic id.')
   if (!hasId && requested.name === null) return refusal('INVALID_REQUEST', 'Neither topic name nor id were specified.')

@@ -18,7 +18,7 @@ export function elrConfigRecords({ image, defaults }: Pick<ControllerState, 'ima
   })
   const present = [...image.configs].filter(([key, values]) => key.startsWith(brokers) && values.has(minInsyncReplicasConfig))
   const names = present.map(([key]) => key.slice(brokers.length))
-  const forAll = names.includes('') ? [] : [record('', defaults.staticConfigs[minInsyncReplicasConfig] ?? '1')]
+  const forAll = names.includes('') ? [] : [record('', defaults.staticConfigs.get(minInsyncReplicasConfig) ?? '1')]
   return [...forAll, ...names.filter(name => name !== '').map(name => record(name, null))]
 }
 

@@ -5,7 +5,9 @@ import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/mod
 import { topicConfigs } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { describeConfigs } from '../../../kafka/protocol/messages/32-describe-configs.ts'
-import { brokerLayers, dynamicConfigs, synonymsOf, topicLayers, type BrokerLayers, type ConfigLayer } from '../config-layers.ts'
+import type { ConfigLayer } from '../../../kafka/model/config-precedence.ts'
+import { dynamicConfigs } from '../../controller/topic-settings.ts'
+import { brokerLayers, synonymsOf, topicLayers, type BrokerLayers } from '../config-layers.ts'
 import { handler, type Handler } from '../handler.ts'
 import { isTopicName } from '../topic-name.ts'
 

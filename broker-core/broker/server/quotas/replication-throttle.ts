@@ -1,7 +1,8 @@
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { topicConfig } from '../../../kafka/model/topic-configs.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
-import { brokerValue, dynamicConfigs, type BrokerLayers } from '../config-layers.ts'
+import { dynamicConfigs } from '../../controller/topic-settings.ts'
+import { brokerValue, type BrokerLayers } from '../config-layers.ts'
 import { rateWindow } from './rate-window.ts'
 import { Rate } from './rate.ts'
 

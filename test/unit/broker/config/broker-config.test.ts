@@ -6,7 +6,7 @@ import {
   configNumber,
   configValue,
 } from '../../../../broker-core/broker/config/broker-config.ts'
-import { controllerDefaults, inFinestUnits } from '../../../../broker-core/broker/cluster/static-defaults.ts'
+import { controllerDefaults } from '../../../../broker-core/broker/cluster/static-defaults.ts'
 
 const complete = {
   'node.id': '2',
@@ -83,16 +83,6 @@ describe('server.properties', () => {
 })
 
 describe('the part for the controller', () => {
-  it('converts hours and minutes to milliseconds, unless the finer property is set', () => {
-    const given = (more: Record<string, string>) => inFinestUnits(new Map(Object.entries(more)))
-    expect(given({ 'log.retention.hours': '2' })['log.retention.ms']).toBe('7200000')
-    expect(given({ 'log.retention.hours': '2', 'log.retention.minutes': '1' })['log.retention.ms']).toBe('60000')
-    expect(given({ 'log.retention.hours': '2', 'log.retention.ms': '5' })['log.retention.ms']).toBe('5')
-    expect(given({ 'log.retention.hours': '-1' })['log.retention.ms']).toBe('-1')
-    expect(given({ 'log.roll.hours': '1' })['log.roll.ms']).toBe('3600000')
-    expect(given({})['log.retention.ms']).toBeUndefined()
-  })
-
   it('LEAD-02: leaders are not balanced when this is switched off', () => {
     expect(controllerDefaults(configOf().config).leaderBalanceIntervalMs).toBe(300_000)
     expect(

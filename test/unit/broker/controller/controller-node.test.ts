@@ -37,7 +37,7 @@ class Node {
     this.defaults = {
       numPartitions: 1,
       defaultReplicationFactor: 1,
-      staticConfigs: {},
+      staticConfigs: new Map(),
       sessionTimeoutMs: 9000,
       leaderBalanceIntervalMs: options.leaderBalanceIntervalMs,
     }

@@ -43,7 +43,7 @@ export class ControllerWorld {
     this.defaults = {
       numPartitions: 1,
       defaultReplicationFactor: 1,
-      staticConfigs: {},
+      staticConfigs: new Map(),
       sessionTimeoutMs: 9000,
       leaderBalanceIntervalMs: undefined,
       ...options.defaults,

@@ -134,7 +134,7 @@ describe('elections', () => {
   })
 
   it(`LEAD-03: also when a topic's own value is removed and the cluster allows it, however "true" is written`, () => {
-    const staticConfigs = { 'unclean.leader.election.enable': 'TRUE' }
+    const staticConfigs = new Map([['unclean.leader.election.enable', 'TRUE']])
     const world = new ControllerWorld({ elr: false, defaults: { staticConfigs } }).join(1, 2)
     world.topic('t', [[1, 2]], { 'unclean.leader.election.enable': 'false' })
     fence(world, 2, 1)

@@ -207,7 +207,7 @@ describe('META-11: metadata.version', () => {
 
 describe('LEAD-08: switching eligible leader replicas on later', () => {
   it('writes the one minimum of in-sync replicas that applies from now on, and removes those of single brokers', () => {
-    const it = world({ release: '4.0', defaults: { staticConfigs: { 'min.insync.replicas': '2' } } })
+    const it = world({ release: '4.0', defaults: { staticConfigs: new Map([['min.insync.replicas', '2']]) } })
     const config = (resourceName: string, value: string) => ({
       ...{ type: 'ConfigRecord' as const, resourceType: 4, resourceName },
       ...{ name: 'min.insync.replicas', value },

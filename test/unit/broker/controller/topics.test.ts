@@ -152,6 +152,19 @@ describe('META-05: CreateTopics', () => {
     expect(it.partition('t', 3)).toMatchObject({ leaderEpoch: 0, partitionEpoch: 0 })
   })
 
+  it.each([
+    [{ 'log.retention.hours': '2' }, 'retention.ms', '7200000'],
+    [{ 'log.retention.hours': '2', 'log.retention.minutes': '1' }, 'retention.ms', '60000'],
+    [{ 'log.retention.hours': '2', 'log.retention.ms': '5' }, 'retention.ms', '5'],
+    [{ 'log.retention.hours': '-1' }, 'retention.ms', '-1'],
+    [{ 'log.roll.hours': '1' }, 'segment.ms', '3600000'],
+    [{ 'log.roll.jitter.hours': '1' }, 'segment.jitter.ms', '3600000'],
+  ])('with %o in server.properties, the response has %s=%s', (given, name, value) => {
+    const it = new ControllerWorld({ defaults: { staticConfigs: new Map(Object.entries(given)) } }).join(1)
+    const [answer] = it.perform(decideCreateTopics, { topics: [asked('t')], timeoutMs: 0, validateOnly: false }).topics
+    expect(answer?.configs?.find(config => config.name === name)).toMatchObject({ value, configSource: 4 })
+  })
+
   it('only live brokers are in the first ISR, and they lead', () => {
     const it = new ControllerWorld().join(1, 2)
     it.register(3)

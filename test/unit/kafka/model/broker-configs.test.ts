@@ -73,7 +73,8 @@ describe('the properties of a broker', () => {
   })
 
   it('are read by the brokers where the table says that they are honoured', () => {
-    const sources = sourceFiles(['broker-core']).filter(file => !file.path.startsWith('broker-core/kafka/model/'))
+    const isTable = (path: string) => path.startsWith('broker-core/kafka/model/') && !path.endsWith('/config-precedence.ts')
+    const sources = sourceFiles(['broker-core']).filter(file => !isTable(file.path))
     const text = sources.map(file => file.text).join('\n')
     /** Also as the end of a template, such as `${side}.replication.throttled.rate`. */
     const endsOf = (name: string) =>
