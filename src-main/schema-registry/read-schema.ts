@@ -11,7 +11,6 @@ import { protoText } from '../formats/decoders/protobuf/proto-descriptor.ts'
 import { checkDocument } from '../formats/compatibility/protobuf/check-document.ts'
 import { documentText } from '../formats/compatibility/protobuf/document-text.ts'
 import { normalizedDocument } from '../formats/compatibility/protobuf/normalize-document.ts'
-import { parseDocument } from '../formats/compatibility/protobuf/parse-document.ts'
 import { protoProblems } from '../formats/compatibility/protobuf/proto-compatibility.ts'
 import { type ProtoSchema, readProtoSchema, typeNamesIn } from '../formats/compatibility/protobuf/proto-schema.ts'
 import type { SchemaType } from './storage/records.ts'
@@ -81,9 +80,8 @@ function readAvro(given: string, references: readonly ReferencedText[], { isNorm
 }
 
 function readProtobuf(given: string, references: readonly ReferencedText[], options: ReadingOptions): ReadSchema {
-  const source = protoText(given)
-  const schema = readProtoSchema(source, references)
-  const document = parseDocument(source)
+  const schema = readProtoSchema(protoText(given), references)
+  const { document } = schema
   if (options.isNew === true) checkDocument(document)
   const textIn = (isNormalized: boolean) =>
     documentText(isNormalized ? normalizedDocument(document, typeNamesIn(schema)) : document)

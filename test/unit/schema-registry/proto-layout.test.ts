@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { documentText } from '../../../src-main/formats/compatibility/protobuf/document-text.ts'
-import { parseDocument } from '../../../src-main/formats/compatibility/protobuf/parse-document.ts'
+import { parseDocument } from '../../../src-main/formats/decoders/protobuf/parse-document.ts'
 import { ProtoTokens } from '../../../src-main/formats/decoders/protobuf/proto-tokens.ts'
 import { oneOf, seededRandom, wholeNumber } from '../../../src-main/base/random.ts'
 

@@ -1,4 +1,4 @@
-import type { DocumentField, DocumentMessage, ProtoDocument } from './proto-document.ts'
+import type { DocumentField, DocumentMessage, ProtoDocument } from '../../decoders/protobuf/proto-document.ts'
 
 /** Refuses what the parser of Confluent's registry refuses, but the wire format would allow. */
 export function checkDocument(document: ProtoDocument): void {
@@ -10,7 +10,7 @@ function checkMessage(message: DocumentMessage, isProto3: boolean): void {
   checkNames(message.name, message)
   for (const field of message.fields) {
     if (isProto3 && field.label === 'required') refuse(message, field, 'is required, which proto3 does not know')
-    if (field.type.startsWith('map<') && field.label !== undefined)
+    if (field.keyType !== undefined && field.label !== undefined)
       refuse(message, field, `is a map, which cannot be ${field.label}`)
   }
   for (const { name, fields } of message.oneofs)

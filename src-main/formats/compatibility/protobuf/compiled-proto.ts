@@ -10,12 +10,11 @@ import { type ProtoSchema, readProtoSchema } from './proto-schema.ts'
  */
 export function compiledProto(text: string, references: readonly { readonly name: string; readonly schema: string }[]): string {
   const type = new ProtoTypes([]).message('google.protobuf.FileDescriptorProto') as MessageType
-  const edition = /^\s*edition\s*=\s*["'](\w+)["']/m.exec(text)?.[1]
-  const json = JSON.stringify(fileOf(readProtoSchema(text, references), edition))
+  const json = JSON.stringify(fileOf(readProtoSchema(text, references)))
   return Buffer.from(writeProtobuf(type, json)).toString('base64')
 }
 
-function fileOf(schema: ProtoSchema, edition: string | undefined): object {
+function fileOf(schema: ProtoSchema): object {
   const { file } = schema.own
   return {
     name: 'default',
@@ -25,7 +24,7 @@ function fileOf(schema: ProtoSchema, edition: string | undefined): object {
     enum_type: enumsIn(file, file.fullName),
     extension: file.extensions.map(({ of, field }) => ({ ...writtenField(file, field, field), extendee: of })),
     ...(file.syntax === 'proto2' ? {} : { syntax: file.syntax }),
-    ...(edition === undefined ? {} : { edition: `EDITION_${edition}` }),
+    ...(file.edition === undefined ? {} : { edition: `EDITION_${file.edition}` }),
   }
 }
 

@@ -1,4 +1,4 @@
-import { numberMax } from './proto-document.ts'
+import { declaredType, numberMax } from '../../decoders/protobuf/proto-document.ts'
 import type {
   DocumentEnum,
   DocumentExtend,
@@ -10,7 +10,7 @@ import type {
   ProtoDocument,
   ProtoOption,
   Reserved,
-} from './proto-document.ts'
+} from '../../decoders/protobuf/proto-document.ts'
 
 /** Writes a .proto file as Confluent's registry stores it, because GUIDs are calculated from that text. */
 export function documentText(document: ProtoDocument): string {
@@ -73,7 +73,7 @@ const oneofText = ({ name, options, fields }: DocumentOneof): string =>
 const extendText = ({ of, fields }: DocumentExtend): string => block(`extend ${of}`, [fields.map(fieldText)])
 
 function fieldText(field: DocumentField): string {
-  const start = `${field.label === undefined ? '' : `${field.label} `}${field.type} ${field.name} = ${field.number}`
+  const start = `${declaredType(field)} ${field.name} = ${field.number}`
   if (field.body !== undefined) return block(start, bodyOf(field.body))
   const isLast = ({ name }: ProtoOption) => name === 'default' || name === 'json_name'
   const last = ['default', 'json_name'].flatMap(name => field.options.filter(option => option.name === name))

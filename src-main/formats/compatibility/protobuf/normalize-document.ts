@@ -7,7 +7,7 @@ import type {
   ProtoDocument,
   ProtoOption,
   Reserved,
-} from './proto-document.ts'
+} from '../../decoders/protobuf/proto-document.ts'
 
 /** Returns the full name of a type, as seen from a scope. */
 export type ResolveType = (name: string, scope: string) => string
@@ -51,7 +51,7 @@ class Normalizer {
       .filter(oneof => oneof.fields.length > 0)
       .map(oneof => ({ ...oneof, options: sortedOptions(oneof.options), fields: this.#fields(oneof.fields, scope) }))
     return {
-      name: message.name,
+      ...message,
       reserved: singles(message.reserved.flat()).map(it => [it]),
       options: sortedOptions(message.options),
       fields: this.#fields(message.fields, scope),
@@ -78,21 +78,16 @@ class Normalizer {
     return fields
       .map(field => ({
         ...field,
-        type: field.body === undefined ? this.#type(field.type, scope) : field.type,
+        type: field.body === undefined ? this.#resolve(field.type, scope) : field.type,
         options: sortedOptions(field.options),
         ...(field.body === undefined ? {} : { body: this.message(field.body, scope) }),
       }))
       .sort((a, b) => a.number - b.number)
   }
-
-  #type(type: string, scope: string): string {
-    const [, key, value] = /^map<(.*), (.*)>$/.exec(type) ?? []
-    return value === undefined ? this.#resolve(type, scope) : `map<${key}, ${this.#resolve(value, scope)}>`
-  }
 }
 
-const enumOf = ({ name, options, reserved, values }: DocumentEnum): DocumentEnum => ({
-  name,
+const enumOf = ({ options, reserved, values, ...rest }: DocumentEnum): DocumentEnum => ({
+  ...rest,
   options: sortedOptions(options),
   reserved: singles(reserved.flat()).map(it => [it]),
   values: values

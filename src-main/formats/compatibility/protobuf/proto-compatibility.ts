@@ -1,5 +1,5 @@
 import type { ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
-import type { FieldType, MessageType, ScalarType } from '../../decoders/protobuf/proto-types.ts'
+import { type FieldType, fieldTypeName, type MessageType, type ScalarType } from '../../decoders/protobuf/proto-types.ts'
 import type { Problem } from '../problem.ts'
 import { nameInFile, type ProtoSchema } from './proto-schema.ts'
 
@@ -70,7 +70,7 @@ class Comparison {
   }
 
   #typeProblems(now: FieldType, before: FieldType, path: string): readonly Problem[] {
-    const changed = `${now.name} was ${typeText(before)}, now it is ${typeText(now)}`
+    const changed = `${now.name} was ${fieldTypeName(before)}, now it is ${fieldTypeName(now)}`
     if ((now.keyType === undefined) !== (before.keyType === undefined)) return [problem('FIELD_KIND_CHANGED', path, changed)]
     if (now.keyType !== undefined && before.keyType !== undefined && groupOf[now.keyType] !== groupOf[before.keyType])
       return [problem('FIELD_SCALAR_KIND_CHANGED', path, changed)]
@@ -118,8 +118,3 @@ const fieldPath = (path: string, field: FieldType): string => `${path}/${field.n
 const isMessage = (type: FieldType['type']): type is MessageType => typeof type === 'object' && type.kind === 'message'
 const wireKind = ({ kind }: Exclude<FieldType['type'], string>): string => (kind === 'enum' ? 'varint' : 'message')
 const isNumeric = ({ type }: FieldType): boolean => (typeof type === 'string' ? groupOf[type] !== 'text' : type.kind === 'enum')
-
-function typeText({ type, keyType, isRepeated }: FieldType): string {
-  const name = typeof type === 'string' ? type : type.kind === 'missing' ? type.name : type.fullName
-  return keyType === undefined ? `${isRepeated ? 'repeated ' : ''}${name}` : `map<${keyType}, ${name}>`
-}

@@ -1,8 +1,11 @@
 import { type KnownProto, ProtoTypes } from '../../decoders/protobuf/proto-types.ts'
-import { parseProto, type ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
+import { parseDocument } from '../../decoders/protobuf/parse-document.ts'
+import type { ProtoDocument } from '../../decoders/protobuf/proto-document.ts'
+import { parseProto, protoFileOf, type ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
 
 /** A .proto file with those that it imports. */
 export interface ProtoSchema {
+  readonly document: ProtoDocument
   readonly own: KnownProto
   readonly types: ProtoTypes
 }
@@ -12,13 +15,14 @@ export function readProtoSchema(
   text: string,
   references: readonly { readonly name: string; readonly schema: string }[] = [],
 ): ProtoSchema {
-  const own: KnownProto = { path: '', file: parseProto(text) }
+  const document = parseDocument(text)
+  const own: KnownProto = { path: '', file: protoFileOf(document) }
   const imported = references.map(({ name, schema }) => ({ path: name, file: parsedReference(name, schema) }))
   const types = new ProtoTypes([own, ...imported])
   const [missing] = types.missingIn(own)
   if (missing !== undefined)
     throw new Error(missing.replace(/ is shown as bytes, because no file defines its type /, ' has the unknown type '))
-  return { own, types }
+  return { document, own, types }
 }
 
 function parsedReference(name: string, schema: string): KnownProto['file'] {

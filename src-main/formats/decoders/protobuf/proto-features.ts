@@ -1,16 +1,11 @@
-import type { ProtoField, ProtoFile, ProtoOptions, ProtoScope } from './proto-source.ts'
+import type { ProtoField, ProtoFile, ProtoScope } from './proto-source.ts'
 
 /** The feature as set on the field, or else in the nearest enclosing scope. */
 export function featureOf({ options, scope }: ProtoField, name: string): string | undefined {
-  let found = featureIn(options, name)
-  for (let at: ProtoScope | undefined = scope; found === undefined && at !== undefined; at = at.outer)
-    found = featureIn(at.options, name)
+  const key = `features.${name}`
+  let found = options.get(key)
+  for (let at: ProtoScope | undefined = scope; found === undefined && at !== undefined; at = at.outer) found = at.options.get(key)
   return found
-}
-
-function featureIn(options: ProtoOptions, name: string): string | undefined {
-  if (options.size === 0) return undefined
-  return options.get(`features.${name}`) ?? new RegExp(`\\b${name} : (\\w+)`).exec(options.get('features') ?? '')?.[1]
 }
 
 /** Repeated numbers are packed, except in old files and where an option says otherwise. */
@@ -29,6 +24,6 @@ export function fieldHasPresence({ syntax }: ProtoFile, field: ProtoField): bool
 /** Protobuf's JSON mapping uses lowerCamelCase. */
 export function jsonNameOf({ options }: ProtoField, name: string): string {
   const chosen = options.get('json_name')
-  if (chosen !== undefined) return chosen.slice(1, -1)
+  if (chosen !== undefined) return chosen
   return name.startsWith('[') ? name : name.replace(/_+(.?)/g, (_all, letter: string) => letter.toUpperCase())
 }

@@ -1,7 +1,9 @@
-import { ProtoTokens, unquoted } from './proto-tokens.ts'
+import { parseDocument } from './parse-document.ts'
+import { inFileOrder } from './proto-document.ts'
+import type { Definitions, DocumentField, DocumentMessage, ProtoDocument, ProtoOption } from './proto-document.ts'
 
-/** Options that affect how values are encoded. All others are skipped. */
-export type ProtoOptions = ReadonlyMap<string, string>
+/** Options with a single value, by name. Features are named `features.field_presence`, however they are written. */
+type ProtoOptions = ReadonlyMap<string, string>
 
 /** A file or a message, in which names are looked up before the enclosing scope. */
 export interface ProtoScope {
@@ -17,7 +19,7 @@ export interface ProtoField {
   readonly type: string
   /** The key type of a map. */
   readonly keyType: string | undefined
-  readonly label: 'optional' | 'required' | 'repeated' | undefined
+  readonly label: DocumentField['label']
   readonly isGroup: boolean
   readonly oneof: string | undefined
   readonly options: ProtoOptions
@@ -39,6 +41,8 @@ export interface ProtoMessage extends ProtoScope {
 
 export interface ProtoFile extends ProtoScope {
   readonly syntax: 'proto2' | 'proto3' | 'editions'
+  /** Such as `2023`. */
+  readonly edition: string | undefined
   readonly imports: readonly string[]
   readonly messages: readonly ProtoMessage[]
   /** Includes those nested in messages. */
@@ -47,243 +51,72 @@ export interface ProtoFile extends ProtoScope {
 }
 
 /** Parses a .proto file, reduced to what is needed to read values. Throws an Error that names the line. */
-export const parseProto = (text: string): ProtoFile => new ProtoParser(new ProtoTokens(text)).file()
+export const parseProto = (text: string): ProtoFile => protoFileOf(parseDocument(text))
 
-type Writable<T> = { -readonly [Key in keyof T]: T[Key] }
-interface OpenScope extends ProtoScope {
-  readonly options: Map<string, string>
-  readonly messages: ProtoMessage[]
-  compiledMessages: number
-}
-interface OpenMessage extends OpenScope {
-  readonly fields: ProtoField[]
-}
-
-const labels: ReadonlySet<string> = new Set(['optional', 'required', 'repeated'])
-const depthMax = 64
-
-class ProtoParser {
-  readonly #tokens: ProtoTokens
-  readonly #enums: ProtoEnum[] = []
-  readonly #extensions: { readonly of: string; readonly field: ProtoField }[] = []
-  readonly #imports: string[] = []
-  #isEditions = false
-
-  constructor(tokens: ProtoTokens) {
-    this.#tokens = tokens
-  }
-
-  file(): ProtoFile {
-    const file: Writable<OpenScope> = {
-      fullName: '',
-      outer: undefined,
-      options: new Map(),
-      messages: [],
-      compiledMessages: 0,
-    }
-    let syntax: ProtoFile['syntax'] = 'proto2'
-    while (this.#tokens.peek() !== '') {
-      if (this.#tokens.skip('package')) {
-        file.fullName = this.#typeName('a package')
-        this.#tokens.expect(';')
-      } else if (this.#tokens.skip('import')) this.#import()
-      else if (this.#tokens.skip('syntax')) syntax = this.#setting() === 'proto3' ? 'proto3' : 'proto2'
-      else if (this.#tokens.skip('edition')) {
-        this.#setting()
-        this.#isEditions = true
-        syntax = 'editions'
-      } else if (this.#tokens.skip('service')) {
-        this.#tokens.word('a service')
-        this.#passBlock()
-      } else if (!this.#definition(file, 0))
-        this.#tokens.fail(`${JSON.stringify(this.#tokens.peek())} is not expected in a .proto file`)
-    }
-    return { ...file, syntax, imports: this.#imports, enums: this.#enums, extensions: this.#extensions }
-  }
-
-  #setting(): string {
-    this.#tokens.expect('=')
-    const value = unquoted(this.#tokens.take())
-    this.#tokens.expect(';')
-    return value
-  }
-
-  #import(): void {
-    // `public`, `weak` or `option`.
-    const word = /^\w/.test(this.#tokens.peek()) ? this.#tokens.take() : ''
-    const path = unquoted(this.#tokens.take())
-    if (word !== 'option') this.#imports.push(path)
-    this.#tokens.expect(';')
-  }
-
-  /** Parses a definition that is allowed both in a file and in a message. */
-  #definition(scope: OpenScope, depth: number): boolean {
-    const tokens = this.#tokens
-    if (tokens.skip(';')) return true
-    if (tokens.skip('option')) {
-      this.#option(scope.options)
-      tokens.expect(';')
-    } else if (tokens.skip('message')) this.#message(scope, depth)
-    else if (tokens.skip('enum')) this.#enum(scope)
-    else if (tokens.skip('extend')) this.#extend(scope, depth)
-    else if (this.#isEditions && (tokens.skip('export') || tokens.skip('local'))) return this.#definition(scope, depth)
-    else return false
-    return true
-  }
-
-  #message(scope: OpenScope, depth: number): void {
-    const name = this.#tokens.word('a message')
-    this.#tokens.expect('{')
-    this.#messageBody(scope, name, depth)
-  }
-
-  /** Starts after the opening brace. */
-  #messageBody(scope: OpenScope, name: string, depth: number): void {
-    if (depth > depthMax) this.#tokens.fail('messages are nested too deeply')
-    const message: OpenMessage & { readonly compiledIndex: number } = {
-      fullName: inside(scope, name),
-      outer: scope,
-      options: new Map(),
-      fields: [],
-      messages: [],
-      compiledMessages: 0,
-      compiledIndex: scope.compiledMessages,
-    }
-    scope.messages.push(message)
-    scope.compiledMessages += 1
-    while (!this.#tokens.skip('}')) this.#member(message, depth + 1)
-  }
-
-  #member(message: OpenMessage, depth: number): void {
-    const tokens = this.#tokens
-    if (tokens.skip('reserved') || tokens.skip('extensions')) this.#passStatement()
-    else if (tokens.skip('oneof')) {
-      const oneof = tokens.word('a oneof')
-      tokens.expect('{')
-      while (!tokens.skip('}'))
-        if (tokens.skip('option')) this.#passStatement()
-        else if (!tokens.skip(';')) message.fields.push(this.#field(message, depth, oneof))
-    } else if (!this.#definition(message, depth)) message.fields.push(this.#field(message, depth))
-  }
-
-  #extend(scope: OpenScope, depth: number): void {
-    const of = this.#typeName('a message')
-    this.#tokens.expect('{')
-    while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) this.#extensions.push({ of, field: this.#field(scope, depth) })
-  }
-
-  #field(scope: OpenScope, depth: number, oneof?: string): ProtoField {
-    const tokens = this.#tokens
-    const label = labels.has(tokens.peek()) ? (tokens.take() as ProtoField['label']) : undefined
-    const type = this.#typeName('a type')
-    const keyType = type === 'map' && tokens.skip('<') ? this.#typeName('a type') : undefined
-    const valueType = keyType === undefined ? type : this.#mapValue(scope)
-    const name = tokens.word('a field')
-    tokens.expect('=')
-    const number = this.#number()
-    const options = this.#fieldOptions()
-    const isGroup = type === 'group' && tokens.skip('{')
-    if (isGroup) this.#messageBody(scope, name, depth + 1)
-    else tokens.expect(';')
-    const own = isGroup ? { name: name.toLowerCase(), type: name } : { name, type: valueType }
-    return { ...own, number, keyType, label, isGroup, oneof, options, scope }
-  }
-
-  /** A leading zero means octal, as in C. */
-  #number(): number {
-    const token = this.#tokens.peek()
-    const number = /^0\d+$/.test(token) ? Number.parseInt(token, 8) : /^\d/.test(token) ? Number(token) : Number.NaN
-    if (!Number.isInteger(number)) this.#tokens.fail(`${JSON.stringify(token)} is not a number`)
-    this.#tokens.take()
-    return number
-  }
-
-  #mapValue(scope: OpenScope): string {
-    this.#tokens.expect(',')
-    const type = this.#typeName('a type')
-    this.#tokens.expect('>')
-    scope.compiledMessages += 1
-    return type
-  }
-
-  /** A name with dots, which may have spaces around them. */
-  #typeName(what: string): string {
-    let name = this.#tokens.skip('.') ? '.' : ''
-    name += this.#tokens.word(what)
-    while (this.#tokens.skip('.')) name += `.${this.#tokens.word(what)}`
-    return name
-  }
-
-  #enum(scope: OpenScope): void {
-    const tokens = this.#tokens
-    const fullName = inside(scope, tokens.word('an enum'))
-    const values: [string, number][] = []
-    tokens.expect('{')
-    while (!tokens.skip('}')) {
-      if (tokens.skip(';')) continue
-      if (tokens.skip('option') || tokens.skip('reserved')) {
-        this.#passStatement()
-        continue
-      }
-      const name = tokens.word('a value')
-      tokens.expect('=')
-      const sign = tokens.skip('-') ? -1 : 1
-      values.push([name, sign * this.#number()])
-      this.#fieldOptions()
-      tokens.expect(';')
-    }
-    this.#enums.push({ fullName, values })
-  }
-
-  #fieldOptions(): ProtoOptions {
-    const options = new Map<string, string>()
-    if (!this.#tokens.skip('[')) return options
-    do this.#option(options)
-    while (this.#tokens.skip(','))
-    this.#tokens.expect(']')
-    return options
-  }
-
-  /** Reads the name and value of an option. */
-  #option(options: Map<string, string>): void {
-    let [name, value, depth] = ['', '', 0]
-    for (let isValue = false; ; ) {
-      const next = this.#tokens.peek()
-      if (next === '') this.#tokens.fail('an option is never closed')
-      if (depth === 0 && (next === ';' || next === ',' || next === ']')) break
-      if (opening.has(next)) depth += 1
-      if (closing.has(next)) depth -= 1
-      if (isValue) value += `${next} `
-      else if (next === '=') isValue = true
-      else name += next
-      this.#tokens.take()
-    }
-    if (/^(packed|json_name|features(\.\w+)?)$/.test(name)) options.set(name, value.trim())
-  }
-
-  /** Skips everything up to the next semicolon. */
-  #passStatement(): void {
-    for (let depth = 0; ; ) {
-      const token = this.#tokens.take()
-      if (token === '') this.#tokens.fail('a statement is never closed')
-      if (opening.has(token)) depth += 1
-      if (closing.has(token)) depth -= 1
-      if (depth === 0 && token === ';') return
-    }
-  }
-
-  #passBlock(): void {
-    this.#tokens.expect('{')
-    for (let depth = 1; depth > 0; ) {
-      const token = this.#tokens.take()
-      if (token === '') this.#tokens.fail('a block is never closed')
-      if (token === '{') depth += 1
-      if (token === '}') depth -= 1
-    }
+/** Gives every part its full name and its scope, and turns groups into messages. */
+export function protoFileOf(document: ProtoDocument): ProtoFile {
+  const [keyword, version] = document.syntax ?? []
+  const scope = { fullName: document.package ?? '', outer: undefined, options: optionsOf(document.options) }
+  const found: Found = { enums: [], extensions: [] }
+  return {
+    ...scope,
+    syntax: keyword === 'edition' ? 'editions' : version === 'proto3' ? 'proto3' : 'proto2',
+    edition: keyword === 'edition' ? version : undefined,
+    imports: document.imports.flatMap(({ kind, path }) => (kind === 'option' ? [] : [path])),
+    messages: messagesIn(scope, document, [], found),
+    ...found,
   }
 }
 
-const opening: ReadonlySet<string> = new Set(['{', '[', '(', '<'])
-const closing: ReadonlySet<string> = new Set(['}', ']', ')', '>'])
+/** What a file lists for all of its scopes. */
+interface Found {
+  readonly enums: ProtoEnum[]
+  readonly extensions: ProtoFile['extensions'][number][]
+}
+
+/** Also adds the enums and extensions of the scope to `found`. */
+function messagesIn(
+  scope: ProtoScope,
+  own: Definitions,
+  fields: readonly DocumentField[],
+  found: Found,
+): readonly ProtoMessage[] {
+  for (const { name, values } of own.enums)
+    found.enums.push({ fullName: inside(scope, name), values: values.map(value => [value.name, value.number]) })
+  for (const { of, fields: added } of own.extends)
+    for (const field of added) found.extensions.push({ of, field: fieldOf(field, scope, undefined) })
+  const all = [...fields, ...own.extends.flatMap(extend => extend.fields)]
+  const maps = all.filter(field => field.keyType !== undefined)
+  const compiled = inFileOrder([...own.messages, ...all.flatMap(field => field.body ?? []), ...maps])
+  return compiled.flatMap((part, index) => ('oneofs' in part ? [messageOf(part, scope, index, found)] : []))
+}
+
+function messageOf(message: DocumentMessage, outer: ProtoScope, compiledIndex: number, found: Found): ProtoMessage {
+  const scope = { fullName: inside(outer, message.name), outer, options: optionsOf(message.options) }
+  const choices = new Map(message.oneofs.flatMap(({ name, fields }) => fields.map(field => [field, name] as const)))
+  const fields = inFileOrder([...message.fields, ...choices.keys()])
+  return {
+    ...scope,
+    compiledIndex,
+    fields: fields.map(field => fieldOf(field, scope, choices.get(field))),
+    messages: messagesIn(scope, message, fields, found),
+  }
+}
+
+function fieldOf(field: DocumentField, scope: ProtoScope, oneof: string | undefined): ProtoField {
+  const { name, type, number, keyType, label } = field
+  const isGroup = field.body !== undefined
+  const own = isGroup ? { name: name.toLowerCase(), type: name } : { name, type }
+  return { ...own, number, keyType, label, isGroup, oneof, options: optionsOf(field.options), scope }
+}
+
+function optionsOf(options: readonly ProtoOption[]): ProtoOptions {
+  const single = options.flatMap(option =>
+    option.name === 'features' && option.value.kind === 'members'
+      ? [...option.value.members].map(([name, value]) => ({ name: `features.${name}`, value }))
+      : [option],
+  )
+  return new Map(single.flatMap(({ name, value }) => ('text' in value ? [[name, value.text]] : [])))
+}
 
 const inside = ({ fullName }: ProtoScope, name: string): string => (fullName === '' ? name : `${fullName}.${name}`)

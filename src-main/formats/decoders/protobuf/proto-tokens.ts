@@ -1,9 +1,18 @@
+/** Where a part of a .proto file is, in characters. */
+export interface ProtoPlace {
+  /** The end of the token before it. Only comments and white space lie between that and `from`. */
+  readonly previousTo: number
+  readonly from: number
+  readonly to: number
+}
+
 /** Splits a .proto file into words, numbers, quoted strings and symbols. Skips comments and white space. */
 export class ProtoTokens {
   readonly #text: string
   #at = 0
   #next: string | undefined
   #from = 0
+  #takenTo = 0
 
   constructor(text: string) {
     this.#text = text
@@ -17,7 +26,15 @@ export class ProtoTokens {
   take(): string {
     const token = this.peek()
     this.#next = undefined
+    this.#takenTo = this.#at
     return token
+  }
+
+  /** Reads a part of the file, and adds its place. */
+  placed<T extends object>(read: () => T): T & { readonly place: ProtoPlace } {
+    this.peek()
+    const [previousTo, from] = [this.#takenTo, this.#from]
+    return { ...read(), place: { previousTo, from, to: this.#takenTo } }
   }
 
   /** Consumes the token if it is the next one. */
@@ -89,6 +106,3 @@ export class ProtoTokens {
 
 const blanks = /[\s\uFEFF]*/y
 const wordOrMark = /[A-Za-z_]\w*|\d[\w.]*|[^]/y
-
-/** The content of a string token. */
-export const unquoted = (token: string): string => token.slice(1, -1).replace(/\\(.)/gs, '$1')

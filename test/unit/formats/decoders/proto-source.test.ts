@@ -24,6 +24,7 @@ describe('a .proto file', () => {
   it('may have any options', () => {
     const text = `syntax = "proto3"; import "buf/validate/validate.proto";
       option (a.b).c = { x: [1, 2, { y: "}" }], [d.e/f.G] { z: -inf } w < v: 'it''s' >; };
+      option features.(pb.cpp).string_type = VIEW; option (level) = shop.Level.HIGH;
       extend google.protobuf.FieldOptions { Rule rule = 50000; }
       message M {
         option (rule) = { cel: { id: "a;b", expression: "this.x > 1 ? '[' : ']'" } };

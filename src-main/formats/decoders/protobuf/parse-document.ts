@@ -1,4 +1,4 @@
-import { ProtoTokens } from '../../decoders/protobuf/proto-tokens.ts'
+import { ProtoTokens } from './proto-tokens.ts'
 import { fieldOptions, optionIn, textIn } from './parse-options.ts'
 import { dottedName, numberMax } from './proto-document.ts'
 import type {
@@ -13,11 +13,13 @@ import type {
   Reserved,
 } from './proto-document.ts'
 
-/** Parses a .proto file with everything that it says. Throws an Error that names the line. */
+/** Parses a .proto file with everything that it says. Decoders, the registry and the Schemas page all start from this. Throws an Error that names the line. */
 export const parseDocument = (text: string): ProtoDocument => new DocumentParser(new ProtoTokens(text)).file()
 
 const labels: ReadonlySet<string> = new Set(['optional', 'required', 'repeated'])
 const depthMax = 64
+
+type Unplaced<T> = Omit<T, 'place'>
 
 interface Open {
   readonly options: ProtoOption[]
@@ -67,13 +69,19 @@ class DocumentParser {
     const tokens = this.#tokens
     if (tokens.skip(';')) return true
     if (tokens.skip('option')) scope.options.push(this.#option())
-    else if (tokens.skip('message')) scope.messages.push(this.#message(tokens.word('a message'), depth))
-    else if (tokens.skip('enum')) scope.enums.push(this.#enum())
+    else if (tokens.peek() === 'message') scope.messages.push(tokens.placed(() => this.#message(this.#named('a message'), depth)))
+    else if (tokens.peek() === 'enum') scope.enums.push(tokens.placed(() => this.#enum(this.#named('an enum'))))
     else if (tokens.skip('extend')) scope.extends.push({ of: dottedName(tokens, 'a message'), fields: this.#fields(depth) })
     else if (this.#syntax?.[0] === 'edition' && (tokens.skip('export') || tokens.skip('local')))
       return this.#definition(scope, depth)
     else return false
     return true
+  }
+
+  /** The name that follows a keyword. */
+  #named(what: string): string {
+    this.#tokens.take()
+    return this.#tokens.word(what)
   }
 
   #option(): ProtoOption {
@@ -82,7 +90,7 @@ class DocumentParser {
     return option
   }
 
-  #message(name: string, depth: number): DocumentMessage {
+  #message(name: string, depth: number): Unplaced<DocumentMessage> {
     const tokens = this.#tokens
     if (depth > depthMax) tokens.fail('messages are nested too deeply')
     const reserved: (readonly Reserved[])[] = []
@@ -92,13 +100,13 @@ class DocumentParser {
     while (!tokens.skip('}'))
       if (tokens.skip('reserved')) reserved.push(this.#reserved())
       else if (tokens.skip('extensions')) extensions.push(this.#extensions())
-      else if (tokens.skip('oneof')) oneofs.push(this.#oneof(depth))
+      else if (tokens.peek() === 'oneof') oneofs.push(tokens.placed(() => this.#oneof(this.#named('a oneof'), depth)))
       else if (!this.#definition(own, depth + 1)) fields.push(this.#field(depth))
     return { ...own, name, reserved, fields, oneofs, extensions }
   }
 
-  #oneof(depth: number): DocumentOneof {
-    const [name, options, fields] = [this.#tokens.word('a oneof'), [] as ProtoOption[], [] as DocumentField[]]
+  #oneof(name: string, depth: number): Unplaced<DocumentOneof> {
+    const [options, fields] = [[] as ProtoOption[], [] as DocumentField[]]
     this.#tokens.expect('{')
     while (!this.#tokens.skip('}'))
       if (this.#tokens.skip('option')) options.push(this.#option())
@@ -115,33 +123,38 @@ class DocumentParser {
 
   #field(depth: number): DocumentField {
     const tokens = this.#tokens
-    const label = labels.has(tokens.peek()) ? tokens.take() : undefined
-    const type = this.#type()
-    const name = tokens.word('a field')
-    tokens.expect('=')
-    const field = { label, type, name, number: this.#number(), options: fieldOptions(tokens) }
-    if (type === 'group' && tokens.peek() === '{') return { ...field, body: this.#message(name, depth + 1) }
-    tokens.expect(';')
-    return field
+    return tokens.placed(() => {
+      const label = labels.has(tokens.peek()) ? (tokens.take() as DocumentField['label']) : undefined
+      const [types, name] = [this.#types(), tokens.word('a field')]
+      tokens.expect('=')
+      const field = { label, ...types, name, number: this.#number(), options: fieldOptions(tokens) }
+      if (field.type === 'group' && tokens.peek() === '{')
+        return { ...field, body: tokens.placed(() => this.#message(name, depth + 1)) }
+      tokens.expect(';')
+      return field
+    })
   }
 
-  #type(): string {
-    const type = dottedName(this.#tokens, 'a type')
-    if (type !== 'map' || !this.#tokens.skip('<')) return type
-    const key = dottedName(this.#tokens, 'a type')
+  #types(): Pick<DocumentField, 'type' | 'keyType'> {
+    const first = dottedName(this.#tokens, 'a type')
+    if (first !== 'map' || !this.#tokens.skip('<')) return { type: first, keyType: undefined }
+    const keyType = dottedName(this.#tokens, 'a type')
     this.#tokens.expect(',')
-    const value = dottedName(this.#tokens, 'a type')
+    const type = dottedName(this.#tokens, 'a type')
     this.#tokens.expect('>')
-    return `map<${key}, ${value}>`
+    return { type, keyType }
+  }
+
+  #signedNumber(): number {
+    return this.#tokens.skip('-') ? 0 - this.#number() : this.#number()
   }
 
   /** A leading zero means octal, as in C. */
   #number(): number {
-    const sign = this.#tokens.skip('-') ? -1 : 1
     const token = this.#tokens.take()
     const number = /^0\d+$/.test(token) ? Number.parseInt(token, 8) : /^\d/.test(token) ? Number(token) : Number.NaN
     if (!Number.isInteger(number)) this.#tokens.fail(`${JSON.stringify(token)} is not a number`)
-    return number === 0 ? 0 : sign * number
+    return number
   }
 
   #reserved(): readonly Reserved[] {
@@ -167,15 +180,15 @@ class DocumentParser {
     const next = this.#tokens.peek()
     if (/^["']/.test(next)) return textIn(this.#tokens)
     if (/^[A-Za-z_]/.test(next)) return this.#tokens.take()
-    const from = this.#number()
+    const from = this.#signedNumber()
     if (!this.#tokens.skip('to')) return from
-    return [from, this.#tokens.skip('max') ? numberMax : this.#number()]
+    return [from, this.#tokens.skip('max') ? numberMax : this.#signedNumber()]
   }
 
-  #enum(): DocumentEnum {
+  #enum(name: string): Unplaced<DocumentEnum> {
     const tokens = this.#tokens
     const values: DocumentEnum['values'][number][] = []
-    const [name, options, reserved] = [tokens.word('an enum'), [] as ProtoOption[], [] as (readonly Reserved[])[]]
+    const [options, reserved] = [[] as ProtoOption[], [] as (readonly Reserved[])[]]
     tokens.expect('{')
     while (!tokens.skip('}'))
       if (tokens.skip('option')) options.push(this.#option())
@@ -183,7 +196,7 @@ class DocumentParser {
       else if (!tokens.skip(';')) {
         const value = tokens.word('a value')
         tokens.expect('=')
-        values.push({ name: value, number: this.#number(), options: fieldOptions(tokens) })
+        values.push({ name: value, number: this.#signedNumber(), options: fieldOptions(tokens) })
         tokens.expect(';')
       }
     return { name, options, reserved, values }

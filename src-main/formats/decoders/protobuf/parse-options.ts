@@ -1,4 +1,4 @@
-import type { ProtoTokens } from '../../decoders/protobuf/proto-tokens.ts'
+import type { ProtoTokens } from './proto-tokens.ts'
 import { dottedName, type OptionValue, type ProtoOption } from './proto-document.ts'
 
 /** Reads `[a = 1, (b) = {c: 2}]`, which may be missing. */
@@ -16,7 +16,7 @@ export function optionIn(tokens: ProtoTokens): ProtoOption {
   let name = ''
   do {
     const isCustom = tokens.skip('(')
-    const part = dottedName(tokens, 'an option')
+    const part = isCustom ? dottedName(tokens, 'an option') : tokens.word('an option')
     if (isCustom) tokens.expect(')')
     name += `${name === '' ? '' : '.'}${isCustom ? `(${part})` : part}`
   } while (tokens.skip('.'))
@@ -32,7 +32,7 @@ function valueIn(tokens: ProtoTokens, depth: number): OptionValue {
   if (next === '{' || next === '<') return membersIn(tokens, depth)
   if (next === '[') return listIn(tokens, depth)
   if (/^["']/.test(next)) return { kind: 'text', text: textIn(tokens) }
-  return { kind: 'plain', text: plainIn(tokens) }
+  return { kind: 'plain', text: /^[A-Za-z_]/.test(next) ? dottedName(tokens, 'a value') : numberIn(tokens) }
 }
 
 /** Adjacent texts are one. */
@@ -43,8 +43,8 @@ export function textIn(tokens: ProtoTokens): string {
   return text
 }
 
-/** A word, or a number with its sign and exponent. */
-function plainIn(tokens: ProtoTokens): string {
+/** A number with its sign and exponent, or `-inf`. */
+function numberIn(tokens: ProtoTokens): string {
   const sign = tokens.skip('-') ? '-' : ''
   tokens.skip('+')
   const point = tokens.skip('.') ? '.' : ''
@@ -75,7 +75,7 @@ const itemsOf = (value: OptionValue): readonly OptionValue[] => (value.kind === 
 function memberName(tokens: ProtoTokens): string {
   if (!tokens.skip('[')) return tokens.word('a member')
   let name = dottedName(tokens, 'an extension')
-  if (tokens.skip('/')) name += `/${dottedName(tokens, 'a type')}`
+  while (tokens.skip('/')) name += `/${dottedName(tokens, 'a type')}`
   tokens.expect(']')
   return `[${name}]`
 }

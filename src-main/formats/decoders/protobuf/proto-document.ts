@@ -1,4 +1,4 @@
-import type { ProtoTokens } from '../../decoders/protobuf/proto-tokens.ts'
+import type { ProtoPlace, ProtoTokens } from './proto-tokens.ts'
 
 /** A value of an option, as written: a text, a word or number, members with names, or a list. */
 export type OptionValue =
@@ -16,10 +16,16 @@ export interface ProtoOption {
 /** A number, two numbers with everything between them, or the name of a field. */
 export type Reserved = number | readonly [from: number, to: number] | string
 
-export interface DocumentField {
-  readonly label: string | undefined
-  /** With its parts, for a map: `map<string, Item>`. */
+interface Placed {
+  readonly place: ProtoPlace
+}
+
+export interface DocumentField extends Placed {
+  readonly label: 'optional' | 'required' | 'repeated' | undefined
+  /** For a map, the type of its values. */
   readonly type: string
+  /** Only a map has one. */
+  readonly keyType: string | undefined
   readonly name: string
   readonly number: number
   readonly options: readonly ProtoOption[]
@@ -27,13 +33,13 @@ export interface DocumentField {
   readonly body?: DocumentMessage
 }
 
-export interface DocumentOneof {
+export interface DocumentOneof extends Placed {
   readonly name: string
   readonly options: readonly ProtoOption[]
   readonly fields: readonly DocumentField[]
 }
 
-export interface DocumentEnum {
+export interface DocumentEnum extends Placed {
   readonly name: string
   readonly options: readonly ProtoOption[]
   readonly reserved: readonly (readonly Reserved[])[]
@@ -46,14 +52,14 @@ export interface DocumentExtend {
 }
 
 /** What a file and a message can both contain. */
-interface Definitions {
+export interface Definitions {
   readonly options: readonly ProtoOption[]
   readonly messages: readonly DocumentMessage[]
   readonly enums: readonly DocumentEnum[]
   readonly extends: readonly DocumentExtend[]
 }
 
-export interface DocumentMessage extends Definitions {
+export interface DocumentMessage extends Definitions, Placed {
   readonly name: string
   readonly reserved: readonly (readonly Reserved[])[]
   readonly fields: readonly DocumentField[]
@@ -83,6 +89,14 @@ export interface ProtoDocument extends Definitions {
 
 /** The highest number that a field can have. */
 export const numberMax = 536_870_911
+
+/** As a file has it: `repeated string`, `map<string, Item>`. */
+export function declaredType({ label, type, keyType }: DocumentField): string {
+  return `${label === undefined ? '' : `${label} `}${keyType === undefined ? type : `map<${keyType}, ${type}>`}`
+}
+
+export const inFileOrder = <T extends Placed>(parts: readonly T[]): readonly T[] =>
+  parts.toSorted((a, b) => a.place.from - b.place.from)
 
 /** A name with dots, which may have spaces around them. */
 export function dottedName(tokens: ProtoTokens, what: string): string {
