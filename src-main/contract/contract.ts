@@ -62,8 +62,10 @@ import type { MetadataRecords, MetadataState } from './views/metadata.ts'
 import type { KeyStoreContents, PastedConnection } from './views/pasted.ts'
 import type { ReassignmentPlan, ReassignmentView } from './views/reassignments.ts'
 import type {
+  OutlinedVersion,
   RecordsFit,
   RegisteredVersion,
+  SchemaOutline,
   SchemaReferrer,
   SchemaUses,
   SchemaVerdict,
@@ -319,6 +321,11 @@ export const contract = {
   'registry.messages': call<readonly string[]>()(registry.onSubject),
   'registry.subject': call<SubjectDetail>()(registry.onSubject),
   'registry.version': call<SchemaVersion>()(registry.onVersion),
+  'registry.outlines': call<readonly OutlinedVersion[]>()(registry.onVersions),
+  /** The fields of a draft. */
+  'registry.outline': call<SchemaOutline>()(registry.outlineSchema),
+  /** The text of a draft with one more optional field. Registers nothing. */
+  'registry.addField': call<string>()(registry.addField),
   /** Schemas that refer to a version, at most 100. */
   'registry.referrers': call<readonly SchemaReferrer[]>()(registry.onVersion),
   /** Whether a schema could be registered now, and what keeps it from that. */

@@ -42,15 +42,28 @@ export const onVersion = onSubject.extend({ version })
 
 /** Larger than any registry accepts, because Confluent’s API defines no limit. */
 const schemaText = z.string().min(1).max(2_000_000)
+const typedText = { type: z.enum(['AVRO', 'JSON', 'PROTOBUF']), schema: schemaText }
 const given = onSubject.extend({
-  type: z.enum(['AVRO', 'JSON', 'PROTOBUF']),
-  schema: schemaText,
+  ...typedText,
   references: z
     .array(z.object({ name: z.string().max(10_000), subject, version }))
     .max(1_000)
     .default([]),
 })
 
+export const onVersions = onSubject.extend({ versions: z.array(version).min(1).max(10) })
+export const outlineSchema = onConnection.extend({
+  ...typedText,
+  /** True formats the text for reading first. */
+  isFormatted: z.boolean().default(false),
+})
+export const addField = onConnection.extend({
+  ...typedText,
+  field: z.object({
+    name: z.string().regex(/^[A-Za-z_]\w{0,199}$/, 'must be letters, digits and underscores, and not begin with a digit'),
+    type: z.enum(['text', 'integer', 'number', 'boolean']),
+  }),
+})
 export const judgeSchema = given
 export const registerSchema = given
 export const fitRecords = given.extend({

@@ -64,6 +64,40 @@ export interface SchemaVersion {
   readonly references: readonly SchemaReference[]
 }
 
+/** A line in the tree of a schema: a field, or a type with fields. */
+export interface SchemaField {
+  readonly name: string
+  /** Such as `items.price`, or `Order.id` in Protobuf. Empty for the whole schema. */
+  readonly path: string
+  readonly type: string
+  /** Only the fields of Protobuf have one. */
+  readonly number: number | null
+  /** The default value as it is written. */
+  readonly fallback: string | null
+  readonly doc: string
+  /** Of an enum. */
+  readonly values: readonly string[]
+  /** The position in the text, in characters. `to` is exclusive. */
+  readonly from: number
+  readonly to: number
+  readonly fields: readonly SchemaField[]
+}
+
+export interface SchemaOutline {
+  /** The text that the positions of the fields refer to. */
+  readonly text: string
+  /** Empty if the text cannot be parsed. */
+  readonly fields: readonly SchemaField[]
+}
+
+/** A version, formatted for reading. */
+export type OutlinedVersion = SchemaVersion & SchemaOutline
+
+export interface NewField {
+  readonly name: string
+  readonly type: 'text' | 'integer' | 'number' | 'boolean'
+}
+
 /** A schema that refers to another one. */
 export interface SchemaReferrer {
   readonly id: number
@@ -82,6 +116,34 @@ export interface SchemaVerdict {
   readonly reason: IncompatibleWith | null
   /** The registry’s own messages. */
   readonly messages: readonly string[]
+  /** What is wrong, as far as its place in the given text is known. */
+  readonly places: readonly PlacedProblem[]
+  /** Null if none is needed, or none is known. */
+  readonly repair: SchemaRepair | null
+}
+
+export interface PlacedProblem {
+  /** The `path` of the field. */
+  readonly field: string
+  readonly from: number
+  readonly to: number
+  readonly message: string
+  /** As in `SchemaProblem`. Both are empty if the text is not a schema. */
+  readonly rule: string
+  readonly path: string
+}
+
+/** A schema that is close to an incompatible one, and compatible. */
+export interface SchemaRepair {
+  readonly schema: string
+  readonly steps: readonly RepairStep[]
+}
+
+export interface RepairStep {
+  /** `keep` brings back a removed field, `keepValues` removed symbols, `restore` the earlier form of a field. `drop` removes a new one. */
+  readonly kind: 'keep' | 'keepValues' | 'restore' | 'optional' | 'drop'
+  readonly field: string
+  readonly values: readonly string[]
 }
 
 export interface IncompatibleWith {
@@ -111,6 +173,8 @@ export interface RecordsFit {
   /** Those that could not be compared, with the reason for the newest. */
   readonly unchecked?: { readonly records: number; readonly reason: string }
   readonly misfits: number
+  /** Why they do not fit, the most frequent first, at most 8. A record may have several causes. */
+  readonly causes: readonly { readonly cause: string; readonly records: number }[]
   /** The newest misfits, at most 20. */
   readonly examples: readonly RecordMisfit[]
   /** Parts that could not be read. */
@@ -121,6 +185,10 @@ export interface RecordMisfit {
   readonly partition: number
   readonly offset: number
   readonly problem: string
+  /** Its rarest cause. */
+  readonly cause: string
+  /** The beginning of the decoded key or value. */
+  readonly preview: string
 }
 
 export interface SchemaUses {

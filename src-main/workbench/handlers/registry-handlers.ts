@@ -9,7 +9,7 @@ import { subjectDetail, subjectFacts, subjectList } from '../registry/subjects.t
 /** A worker answers the calls about records and their schemas. */
 export type RegistryHandlers = Omit<
   Pick<Handlers, Extract<keyof Handlers, `registry.${string}`>>,
-  'registry.subjects' | 'registry.fit' | 'registry.uses'
+  `registry.${'subjects' | 'fit' | 'uses' | 'outline' | 'outlines' | 'addField'}`
 >
 
 export interface RegistrySources {

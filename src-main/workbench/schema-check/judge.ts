@@ -1,7 +1,8 @@
 import { z } from 'zod'
 import type { IncompatibleWith, SchemaVerdict } from '../../contract/views/registry.ts'
 import { incompatibility } from '../../schema-registry/compatibility.ts'
-import { readSchema } from '../../schema-registry/read-schema.ts'
+import { problemsMax } from '../../formats/compatibility/problem.ts'
+import { type ReadSchema, readSchema } from '../../schema-registry/read-schema.ts'
 import { levelOf as knownLevel } from '../../schema-registry/settings.ts'
 import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
 import { schemaBody } from '../registry/changes.ts'
@@ -11,11 +12,12 @@ import { parsed, schemaReader } from '../registry/schema-answers.ts'
 import type { GivenSchema } from '../registry/schema-answers.ts'
 import { schemaVersion } from '../registry/schema-versions.ts'
 import { subjectDetail } from '../registry/subjects.ts'
+import { placedMessages, placedProblems } from './placed-problems.ts'
+import { repairOf } from './repair.ts'
 
 const answer = z.object({ is_compatible: z.boolean(), messages: z.array(z.string()).nullish() })
 /** The maximum number of versions to compare if the registry does not say which one is incompatible. */
 const comparedMax = 20
-const problemsMax = 50
 
 /** Asks the registry for the verdict, and uses our own rules to find the reason in the schema. Throws RegistryError. */
 export async function judgeSchema(client: RegistryClient, given: GivenSchema, signal: AbortSignal): Promise<SchemaVerdict> {
@@ -23,27 +25,31 @@ export async function judgeSchema(client: RegistryClient, given: GivenSchema, si
   const versions = detail?.versions.flatMap(it => (it.isDeleted ? [] : [it.version])) ?? []
   const level = detail?.level ?? detail?.registryLevel ?? null
   const invalid = await problemOf(client, given)
-  if (versions.length === 0)
-    return { ...verdict(invalid === undefined ? 'compatible' : 'invalid', level), messages: invalid ?? [] }
+  const refusal = (messages: readonly string[]) => ({
+    ...verdict('invalid', level),
+    messages,
+    places: placedMessages(given.schema, invalid ?? messages),
+  })
+  if (versions.length === 0) return invalid === undefined ? verdict('compatible', level) : refusal(invalid)
   try {
     const { is_compatible: isCompatible, messages } = await ask(client, given, { level, signal })
     if (isCompatible) return verdict('compatible', level)
     // Newer registries do not refuse a text that is no schema, but call it incompatible.
-    if (invalid !== undefined) return { ...verdict('invalid', level), messages: messages?.length ? messages : invalid }
+    if (invalid !== undefined) return refusal(messages?.length ? messages : invalid)
     const said = (messages ?? []).filter(message => !/^\{(oldSchema|compatibility|validateFields)\b/.test(message))
-    const reason = await reasonOf(client, given, { level, versions: comparedVersions(messages ?? [], versions, level), signal })
-    return { state: 'incompatible', level, reason, messages: said }
+    const compared = comparedVersions(messages ?? [], versions, level)
+    const explained = await explanation(given, ownRules(client, given, { level, versions: compared, signal }))
+    return { ...verdict('incompatible', level), ...explained, messages: said }
   } catch (error) {
     // The registry also responds with 422 if the text is not a schema.
     if (!(error instanceof RegistryError) || error.answer?.status !== 422) throw error
-    return { ...verdict('invalid', level), messages: invalid ?? [error.answer.message ?? error.message] }
+    return refusal(invalid ?? [error.answer.message ?? error.message])
   }
 }
 
 const verdict = (state: SchemaVerdict['state'], level: string | null): SchemaVerdict => ({
   ...{ state, level },
-  reason: null,
-  messages: [],
+  ...{ reason: null, messages: [], places: [], repair: null },
 })
 
 function orUndefined(error: unknown): undefined {
@@ -72,11 +78,11 @@ async function ask(
   }
 }
 
-/** The versions to search for the reason, newest first. */
+/** The versions to search for the reason: the one that the registry names, then the others that count, newest first. */
 function comparedVersions(messages: readonly string[], versions: readonly number[], level: string | null): readonly number[] {
   const named = messages.map(message => /oldSchemaVersion:\s*(\d+)/.exec(message)?.[1]).find(it => it !== undefined)
-  if (named !== undefined) return [Number(named)]
-  return level?.endsWith('_TRANSITIVE') === true ? versions.toReversed().slice(0, comparedMax) : versions.slice(-1)
+  const counting = level?.endsWith('_TRANSITIVE') === true ? versions.toReversed().slice(0, comparedMax) : versions.slice(-1)
+  return named === undefined ? counting : [...new Set([Number(named), ...counting])]
 }
 
 /** The error of our own parser. Undefined if it accepts the schema. */
@@ -91,28 +97,40 @@ async function problemOf(client: RegistryClient, given: GivenSchema): Promise<re
 
 const read = ({ type, schema, references }: RegisteredSchema) => readSchema(type, schema, references)
 
-/** Null if our own rules find no problem, or cannot read one of the schemas. Then only the registry's messages are shown. */
-async function reasonOf(
-  client: RegistryClient,
-  given: GivenSchema,
-  {
-    level,
-    versions,
-    signal,
-  }: { readonly level: string | null; readonly versions: readonly number[]; readonly signal: AbortSignal },
-): Promise<IncompatibleWith | null> {
+type ReasonAgainst = (schema: string) => Promise<IncompatibleWith | null>
+
+/** Empty if our own rules find no problem, or cannot read one of the schemas. Then only the registry's messages are shown. */
+async function explanation({ type, schema }: GivenSchema, reasonAgainst: ReasonAgainst): Promise<Partial<SchemaVerdict>> {
+  const reason = await reasonAgainst(schema).catch(() => null)
+  if (reason === null) return {}
+  const repair = await repairOf(type, schema, reasonAgainst).catch(() => null)
+  return { reason, places: placedProblems(type, schema, reason), repair }
+}
+
+interface Compared {
+  readonly level: string | null
+  readonly versions: readonly number[]
+  readonly signal: AbortSignal
+}
+
+/** Judges texts that take the place of the given one. Reads each earlier version once. */
+function ownRules(client: RegistryClient, given: GivenSchema, { level, versions, signal }: Compared): ReasonAgainst {
   const reader = schemaReader(client)
-  try {
-    const next = read(await reader.built(given))
+  const known = new Map<number, { readonly text: string; readonly schema: ReadSchema }>()
+  const load = async (version: number) => {
+    const built = await reader.built(await schemaVersion(client, { subject: given.subject, version }, signal))
+    return { text: built.schema, schema: read(built) }
+  }
+  return async schema => {
+    const next = read(await reader.built({ ...given, schema }))
     for (const version of versions) {
-      const earlier = await reader.built(await schemaVersion(client, { subject: given.subject, version }, signal))
-      const found = incompatibility(next, [{ version, read: () => read(earlier) }], knownLevel(level ?? '') ?? 'FULL')
+      const earlier = known.get(version) ?? (await load(version))
+      known.set(version, earlier)
+      const found = incompatibility(next, [{ version, read: () => earlier.schema }], knownLevel(level ?? '') ?? 'FULL')
       if (found === undefined) continue
       const problems = found.problems.slice(0, problemsMax)
-      return { version, reader: found.direction === 'BACKWARD' ? 'new' : 'earlier', problems, schema: earlier.schema }
+      return { version, reader: found.direction === 'BACKWARD' ? 'new' : 'earlier', problems, schema: earlier.text }
     }
-  } catch {
-    // The verdict is still valid without a reason.
+    return null
   }
-  return null
 }

@@ -1,10 +1,15 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput } from '../../base/failures.ts'
+import type { SchemaOutline, SchemaType } from '../../contract/views/registry.ts'
+import { withField } from '../../formats/outline/edit-schema.ts'
+import { readableText, schemaFields } from '../../formats/outline/schema-fields.ts'
 import { subjectSample } from '../produce/samples/subject-sample.ts'
 import { newestRecords } from '../reading/newest-records.ts'
 import { registryClient } from '../registry/client.ts'
 import { schemasOfRecords } from '../registry/inferred/schemas-of-records.ts'
 import { registrySchemas } from '../registry/registry-schemas.ts'
+import { orFailure } from '../registry/registry-failure.ts'
+import { schemaVersion } from '../registry/schema-versions.ts'
 import { topicSchemas } from '../registry/topic-schemas.ts'
 import type { CheckSources } from '../schema-check/records-fit.ts'
 import { automatic, decodingOf } from './worker-context.ts'
@@ -12,6 +17,8 @@ import type { WorkerContext } from './worker-context.ts'
 
 /** Enough to see what producers use now. */
 const recordsForSubject = 20
+
+const outlineOf = (type: SchemaType, text: string): SchemaOutline => ({ text, fields: schemaFields(type, text) })
 
 /** Records and their schemas. As with `pageCalls`, the main process passes every call on, and repeats it if the worker is lost. */
 export const schemaCalls = (context: WorkerContext) => {
@@ -43,7 +50,23 @@ export const schemaCalls = (context: WorkerContext) => {
     // The rules for schemas are loaded with the first call that needs them.
     async 'registry.fit'(request, { signal }) {
       const { recordsFit } = await import('../schema-check/records-fit.ts')
-      return await recordsFit(await checkSources(request.connection), request, signal)
+      const decoding = decodingOf(context, automatic(request.topic), (await sources.open(request.connection)).schemas)
+      return await recordsFit({ ...(await checkSources(request.connection)), decoding }, request, signal)
+    },
+    async 'registry.outlines'({ connection, subject, versions }, { signal }) {
+      const client = registryClient(registryOf(connection))
+      const read = (version: number) => orFailure(`read ${subject}`, () => schemaVersion(client, { subject, version }, signal))
+      const found = await Promise.all(versions.map(read))
+      return found.map(it => ({ ...it, ...outlineOf(it.type, readableText(it.type, it.schema)) }))
+    },
+    'registry.outline': async ({ type, schema, isFormatted }) =>
+      outlineOf(type, isFormatted ? readableText(type, schema) : schema),
+    async 'registry.addField'({ type, schema, field }) {
+      try {
+        return withField(type, schema, field)
+      } catch (error) {
+        throw badInput(`cannot add ${field.name}: ${(error as Error).message}`, 'Edit the schema as text.')
+      }
     },
     async 'registry.uses'(request, { signal }) {
       const { schemaUses } = await import('../schema-check/schema-uses.ts')

@@ -1,98 +1,86 @@
-import { useMemo, useState } from 'react'
+import { type ReactNode, useRef } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { SchemaType, SchemaVerdict, SchemaVersion } from '../../../src-main/contract/views/registry.ts'
+import type { OutlinedVersion, SchemaRepair, SchemaVerdict } from '../../../src-main/contract/views/registry.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { CodeInput } from '../../editor/code-input.tsx'
-import type { CodeEditor } from '../../editor/monaco.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { Headline } from '../../diagnosis/headline.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { useSettled } from '../../widgets/use-settled.ts'
-import { FitCard } from './fit-card.tsx'
-import { placedProblems } from './placed-problems.ts'
-import { ReferencesCard } from './references-card.tsx'
-import { languageOf, readableText } from './schema-view.tsx'
+import { type Draft, DraftEditor } from './draft-editor.tsx'
+import { FitPanel, useFit } from './fit-panel.tsx'
+import { draftSentence, repairText } from './sentences.ts'
 import { texts } from './texts.ts'
-import { VerdictCard } from './verdict-card.tsx'
-import styles from './schemas.module.css'
+import type { DraftStep } from './version-strip.tsx'
+import styles from './subject.module.css'
 
 const words = texts.change
 const settledAfterMs = 500
 
-type Draft = Pick<SchemaVersion, 'type' | 'schema' | 'references'>
-
 interface ChangeViewProps {
   readonly connection: string
   readonly subject: string
-  /** The schema to start from: an existing version, or a draft for a subject without versions. */
-  readonly base: Draft
-  readonly isFirst: boolean
+  /** The number that the draft will get. */
+  readonly version: number
+  /** The version that it changes. Undefined for the first one of a subject. */
+  readonly base: OutlinedVersion | undefined
+  readonly draft: Draft
+  /** Null discards the draft. */
+  readonly onChange: (draft: Draft | null) => void
   readonly onRegistered: () => void
+  /** What stands below the sentence. */
+  readonly children: (state: DraftStep['state']) => ReactNode
 }
 
 /** Edits a schema, and checks it against the registry and real records before it is registered. */
-export function ChangeView({ connection, subject, base, isFirst, onRegistered }: ChangeViewProps) {
-  const initial = useMemo(() => readableText(base), [base])
-  const [schema, setSchema] = useState(initial)
-  const [references, setReferences] = useState(base.references)
-  const [editor, setEditor] = useState<CodeEditor | undefined>()
-  const isChanged = isFirst || schema !== initial || JSON.stringify(references) !== JSON.stringify(base.references)
-  const draft = { connection, subject, type: base.type, schema, references: [...references] }
-  const settled = useSettled(isChanged && schema.trim() !== '' ? draft : null, settledAfterMs)
-  const verdict = useCall('registry.judge', settled)
-  const problems = useMemo(
-    () => (verdict.data === undefined ? [] : placedProblems(base.type, schema, verdict.data)),
-    [base.type, schema, verdict.data],
-  )
+export function ChangeView({ connection, subject, version, base, draft, onChange, onRegistered, children }: ChangeViewProps) {
+  const isChanged = draft.schema !== base?.text || JSON.stringify(draft.references) !== JSON.stringify(base.references)
+  const request = { connection, subject, ...draft, schema: draft.schema || ' ', references: [...draft.references] }
+  const settled = useSettled(request, settledAfterMs)
+  const { data: verdict, failure } = useCall('registry.judge', isChanged ? settled : null)
+  const isValid = !isChanged || (verdict !== undefined && verdict.state !== 'invalid')
+  const fit = useFit(connection, subject, base !== undefined && isValid ? settled : null)
+  const copyOf = isChanged ? undefined : base?.version
+  const sentence = draftSentence({ version, copyOf, verdict: verdict ?? (failure && 'failed'), fit: fit.state.data })
+  const both = useRef<HTMLDivElement>(null)
+  // The button that replaces the draft disappears, and would take the focus with it.
+  const replace = (next: Draft | null) => {
+    both.current?.focus()
+    onChange(next)
+  }
   return (
-    <div className={styles.change}>
-      <div>
-        <CodeInput
-          label={words.editor}
-          value={schema}
-          onChange={setSchema}
-          language={languageOf(base)}
-          problems={problems}
-          onEditor={setEditor}
-        />
+    <>
+      <div className={styles.lead}>
+        <Headline {...sentence} />
+        <RegisterButton draft={request} disabledReason={reasonAgainst(isChanged, verdict)} onRegistered={onRegistered} />
+        {failure !== undefined && <FailureText failure={failure} />}
       </div>
-      <div className={styles.side}>
-        <VerdictCard
-          isChanged={isChanged}
-          state={verdict}
-          problems={problems}
-          onReveal={({ from }) => reveal(editor, from)}
-          action={
-            <RegisterButton
-              draft={draft}
-              disabledReason={reasonAgainst(isChanged, settled === null ? undefined : verdict.data)}
-              onRegistered={onRegistered}
-            />
-          }
+      {children(verdict === undefined ? 'open' : verdict.state === 'compatible' ? 'fits' : 'refused')}
+      <div className={styles.both} ref={both} tabIndex={-1}>
+        <DraftEditor
+          {...{ connection, draft, version, base, verdict, onChange }}
+          onDiscard={isChanged && base !== undefined ? () => replace(null) : undefined}
         />
-        {!isFirst && (
-          <FitCard
-            draft={verdict.data === undefined || verdict.data.state === 'invalid' ? null : settled}
-            connection={connection}
-            subject={subject}
-          />
+        {base !== undefined && (
+          <FitPanel connection={connection} fit={fit} isInvalid={verdict?.state === 'invalid'}>
+            {verdict?.repair && <Repair repair={verdict.repair} onApply={schema => replace({ ...draft, schema })} />}
+          </FitPanel>
         )}
-        <ReferencesCard type={base.type} references={references} onChange={setReferences} />
       </div>
-    </div>
+    </>
   )
 }
 
-function reveal(editor: CodeEditor | undefined, char: number): void {
-  const position = editor?.getModel()?.getPositionAt(char)
-  if (editor === undefined || position === undefined) return
-  editor.setPosition(position)
-  editor.revealPositionInCenter(position)
-  editor.focus()
-}
+const Repair = ({ repair, onApply }: { readonly repair: SchemaRepair; readonly onApply: (schema: string) => void }) => (
+  <div className={styles.repair}>
+    <h3>{texts.repair.title}</h3>
+    <p className="muted">{repairText(repair.steps)}</p>
+    <Button onClick={() => onApply(repair.schema)}>{texts.repair.apply}</Button>
+  </div>
+)
 
 function reasonAgainst(isChanged: boolean, verdict: SchemaVerdict | undefined): string | undefined {
   if (!isChanged) return words.unchanged
@@ -126,6 +114,3 @@ function RegisterButton({ draft, disabledReason, onRegistered }: RegisterButtonP
     </>
   )
 }
-
-/** An example to begin the first schema of a subject with. */
-export const firstDraft = (type: SchemaType): Draft => ({ type, references: [], schema: words.first[type] })

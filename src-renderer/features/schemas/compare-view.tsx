@@ -1,18 +1,22 @@
 import { useState } from 'react'
-import type { SchemaVersion, VersionName } from '../../../src-main/contract/views/registry.ts'
+import type { OutlinedVersion, VersionName } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { DiffView } from '../../editor/diff-view.tsx'
-import { Bar } from '../../widgets/layout.tsx'
+import { Button } from '../../widgets/button.tsx'
+import { Bar, Grow } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
-import { languageOf, readableText } from './schema-view.tsx'
+import { ChangesTable } from './changes-table.tsx'
+import { fieldChanges } from './field-changes.ts'
+import { languageOf } from './schema-view.tsx'
 import { texts } from './texts.ts'
 import { VersionSelect } from './version-select.tsx'
+import styles from './subject.module.css'
 
 const words = texts.compare
 
 interface CompareViewProps {
   readonly connection: string
-  readonly schema: SchemaVersion
+  readonly schema: OutlinedVersion
   readonly versions: readonly VersionName[]
 }
 
@@ -21,26 +25,42 @@ export function CompareView({ connection, schema, versions }: CompareViewProps) 
   const { subject, version } = schema
   const before = versions.findLast(it => it.version < version) ?? versions.find(it => it.version !== version)
   const [chosen, setChosen] = useState<number | undefined>()
+  const [isText, setText] = useState(false)
   const other = chosen === undefined || chosen === version ? before?.version : chosen
-  const state = useCall('registry.version', other === undefined ? null : { connection, subject, version: other })
+  const state = useCall('registry.outlines', other === undefined ? null : { connection, subject, versions: [other] })
   if (other === undefined) return <EmptyState title={words.onlyOne}>{words.onlyOneDetail}</EmptyState>
   return (
     <>
       <Bar label={words.versions}>
         <VersionSelect label={words.from} versions={versions} value={other} onChange={setChosen} />
         <span className="muted">{words.to(version)}</span>
+        <Grow />
+        <Button tone="quiet" onClick={() => setText(!isText)}>
+          {isText ? texts.change.asTable : words.asText}
+        </Button>
       </Bar>
-      <Loaded state={state}>
-        {left => (
-          <DiffView
-            leftLabel={texts.subject.version(left.version)}
-            rightLabel={texts.subject.version(version)}
-            left={readableText(left)}
-            right={readableText(schema)}
-            language={languageOf(schema)}
-          />
-        )}
-      </Loaded>
+      <Loaded state={state}>{([left]) => left && <Compared left={left} right={schema} isText={isText} />}</Loaded>
     </>
   )
 }
+
+interface ComparedProps {
+  readonly left: OutlinedVersion
+  readonly right: OutlinedVersion
+  readonly isText: boolean
+}
+
+const Compared = ({ left, right, isText }: ComparedProps) =>
+  isText ? (
+    <DiffView
+      leftLabel={texts.subject.version(left.version)}
+      rightLabel={texts.subject.version(right.version)}
+      left={left.text}
+      right={right.text}
+      language={languageOf(right)}
+    />
+  ) : (
+    <div className={styles.compared} role="group" aria-label={words.versions} tabIndex={0}>
+      <ChangesTable changes={fieldChanges(left.fields, right.fields)} before={left.version} after={right.version} />
+    </div>
+  )

@@ -1,17 +1,17 @@
-import { useMemo, useState } from 'react'
-import { topicOfSubject } from '../../../src-main/contract/subject-topics.ts'
+import { useState } from 'react'
 import type { InferredSchemas } from '../../../src-main/contract/views/records.ts'
 import type { SchemaType } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useTopicSummaries } from '../../bridge/use-topics.ts'
-import { Bar, Grow, Title } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
-import { Skeleton } from '../../widgets/states.tsx'
-import { ChangeView, firstDraft } from './change-view.tsx'
+import { Loaded } from '../../widgets/states.tsx'
+import { ChangeView } from './change-view.tsx'
+import type { Draft } from './draft-editor.tsx'
+import { SubjectHead, useSubjectTopic } from './subject-head.tsx'
 import { texts } from './texts.ts'
+import styles from './subject.module.css'
 
 const words = texts.subject
-const types = ['AVRO', 'JSON', 'PROTOBUF'] as const
+const types = (['AVRO', 'JSON', 'PROTOBUF'] as const).map(value => ({ value, label: texts.types[value] }))
 
 interface FirstSchemaProps {
   readonly connection: string
@@ -22,40 +22,40 @@ interface FirstSchemaProps {
 /** Creates the first schema of a subject. The draft is inferred from the newest JSON records of the topic, or is an example. */
 export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaProps) {
   const [type, setType] = useState<SchemaType>('AVRO')
-  const topics = useTopicSummaries(connection)
-  const use = topicOfSubject(subject, name => topics?.some(topic => topic.name === name) === true)
+  const [edited, setEdited] = useState<Partial<Record<SchemaType, Draft | null>>>({})
+  const use = useSubjectTopic(connection, subject)
   const { data, failure } = useCall(
     'records.inferSchemas',
     use === undefined ? null : { connection, topic: use.topic, part: use.part ?? 'value' },
   )
-  const base = useMemo(() => draftOf(type, data ?? null), [type, data])
-  const isInferred = Boolean(data) && type !== 'PROTOBUF'
+  const isWaiting = use !== undefined && data === undefined && failure === undefined
+  const inferred = inferredText(type, data ?? null)
+  const first = { connection, type, schema: inferred ?? texts.change.first[type], isFormatted: true }
+  const outline = useCall('registry.outline', isWaiting ? null : first)
   return (
     <>
-      <Bar>
-        <Title>{subject}</Title>
-        <span className="muted">
-          {words.notThere} {isInferred && words.inferred(data?.values ?? 0, use?.topic ?? '')}
-        </span>
-        <Grow />
-        <Select
-          label={words.type}
-          value={type}
-          options={types.map(value => ({ value, label: texts.types[value] }))}
-          onChange={setType}
-        />
-      </Bar>
-      {use !== undefined && data === undefined && failure === undefined ? (
-        <Skeleton lines={6} />
-      ) : (
-        <ChangeView key={`${type} ${isInferred}`} {...{ connection, subject, base, onRegistered }} isFirst />
-      )}
+      <SubjectHead connection={connection} subject={subject} facts={words.notThere}>
+        <Select label={words.type} value={type} options={types} onChange={setType} />
+      </SubjectHead>
+      <Loaded state={outline}>
+        {({ text }) => (
+          <ChangeView
+            {...{ connection, subject, version: 1, base: undefined, onRegistered }}
+            draft={edited[type] ?? { type, schema: text, references: [] }}
+            onChange={draft => setEdited({ ...edited, [type]: draft })}
+          >
+            {() => (
+              <p className={styles.origin}>
+                {inferred === undefined ? words.example : words.inferred(data?.values ?? 0, use?.topic ?? '')}
+              </p>
+            )}
+          </ChangeView>
+        )}
+      </Loaded>
     </>
   )
 }
 
-/** Protobuf always starts from the example, because records do not contain the field numbers that it needs. */
-function draftOf(type: SchemaType, inferred: InferredSchemas | null): ReturnType<typeof firstDraft> {
-  if (inferred === null || type === 'PROTOBUF') return firstDraft(type)
-  return { ...firstDraft(type), schema: type === 'AVRO' ? inferred.avro : inferred.json }
-}
+/** There is none for Protobuf, because records do not contain the field numbers that it needs. */
+const inferredText = (type: SchemaType, inferred: InferredSchemas | null): string | undefined =>
+  ({ AVRO: inferred?.avro, JSON: inferred?.json, PROTOBUF: undefined })[type]

@@ -7,7 +7,7 @@ import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { Checkbox } from '../../widgets/fields.tsx'
-import { Page } from '../../widgets/layout.tsx'
+import { Bar, Page, Title } from '../../widgets/layout.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
@@ -70,56 +70,62 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
   const [isWhole, setWhole] = useState(false)
   const { rows, reader, readCount } = useSubjectRows(connection, list, { type: type === 'any' ? null : type, isWhole })
   const columns = useMemo(() => subjectColumns(connection, reader), [connection, reader])
+  const refresh = () => {
+    reader.renew()
+    reload()
+  }
   return (
-    <DataTable
-      {...words.table}
-      rows={rows}
-      columns={columns}
-      rowKey={subjectOf}
-      storageKey="schemas"
-      initialSorting={bySubject}
-      onSort={column => isFact(column) && setWhole(true)}
-      onOpen={({ subject }) => openPage({ kind: 'subject', connection, subject })}
-      rowMenu={({ subject }) => menuOf(connection, subject)}
-      tools={
-        <>
-          {isWhole && readCount < list.subjects.length && (
-            <span className="muted">{words.reading(readCount, list.subjects.length)}</span>
-          )}
-          <Checkbox label={words.showDeleted} checked={withDeleted} onChange={onWithDeleted} />
-          <Select
-            label={words.typeFilter}
-            value={type}
-            options={typeOptions}
-            onChange={next => {
-              setType(next)
-              if (next !== 'any') setWhole(true)
-            }}
-          />
-          <span className="muted">{words.columns.level}</span>
-          <LevelSelect connection={connection} subject={null} level={list.level} inherited={null} onChanged={reload} />
-          <IconButton
-            label={words.refresh}
-            onClick={() => {
-              reader.renew()
-              reload()
-            }}
-          >
-            <RefreshCw aria-hidden />
-          </IconButton>
-          <NewSchema connection={connection} />
-        </>
-      }
-      empty={
-        list.subjects.length > 0 ? (
-          <EmptyState title={words.noneOfType} />
-        ) : (
-          <EmptyState title={words.none} actions={<NewSchema connection={connection} />}>
-            {words.noneDetail(list.url)}
-          </EmptyState>
-        )
-      }
-    />
+    <>
+      <Bar>
+        <Title>{words.title}</Title>
+        <span className="muted cut grow" title={words.address}>
+          {list.url}
+        </span>
+        <span className="muted">{words.columns.level}</span>
+        <LevelSelect connection={connection} subject={null} level={list.level} inherited={null} onChanged={reload} />
+        <IconButton label={words.refresh} onClick={refresh}>
+          <RefreshCw aria-hidden />
+        </IconButton>
+        <NewSchema connection={connection} />
+      </Bar>
+      <DataTable
+        {...words.table}
+        rows={rows}
+        columns={columns}
+        rowKey={subjectOf}
+        storageKey="schemas"
+        initialSorting={bySubject}
+        onSort={column => isFact(column) && setWhole(true)}
+        onOpen={({ subject }) => openPage({ kind: 'subject', connection, subject })}
+        rowMenu={({ subject }) => menuOf(connection, subject)}
+        tools={
+          <>
+            {isWhole && readCount < list.subjects.length && (
+              <span className="muted">{words.reading(readCount, list.subjects.length)}</span>
+            )}
+            <Checkbox label={words.showDeleted} checked={withDeleted} onChange={onWithDeleted} />
+            <Select
+              label={words.typeFilter}
+              value={type}
+              options={typeOptions}
+              onChange={next => {
+                setType(next)
+                if (next !== 'any') setWhole(true)
+              }}
+            />
+          </>
+        }
+        empty={
+          list.subjects.length > 0 ? (
+            <EmptyState title={words.noneOfType} />
+          ) : (
+            <EmptyState title={words.none} actions={<NewSchema connection={connection} />}>
+              {words.noneDetail(list.url)}
+            </EmptyState>
+          )
+        }
+      />
+    </>
   )
 }
 

@@ -17,14 +17,14 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
   {
     id: 'subject',
     title: titles.subject,
-    widthPx: 220,
+    widthPx: 160,
     grows: true,
     mono: true,
     value: row => row.subject,
     render: row => <SubjectName connection={connection} row={row} reader={reader} />,
   },
   {
-    ...{ id: 'type', title: titles.type, widthPx: 106, isUnfiltered: true },
+    ...{ id: 'type', title: titles.type, widthPx: 98, isUnfiltered: true },
     value: ({ facts }) => (facts === undefined ? null : texts.types[facts.type]),
     render: row => <Fact row={row}>{row.facts === undefined ? '' : texts.types[row.facts.type]}</Fact>,
   },
@@ -34,12 +34,12 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
     render: ({ facts }) => (facts === undefined ? '' : formatCount(facts.versions.length)),
   },
   {
-    ...{ id: 'id', title: titles.id, widthPx: 80, align: 'end', mono: true, isUnfiltered: true },
+    ...{ id: 'id', title: titles.id, widthPx: 76, align: 'end', mono: true, isUnfiltered: true },
     value: ({ facts }) => facts?.id ?? null,
     render: ({ facts }) => facts?.id ?? '',
   },
   {
-    ...{ id: 'level', title: titles.level, widthPx: 190, isUnfiltered: true },
+    ...{ id: 'level', title: titles.level, widthPx: 140, isUnfiltered: true },
     value: ({ level }) => (level === null ? null : levelText(level)),
     render: ({ facts, level }) =>
       level === null ? (
@@ -52,7 +52,7 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
       ),
   },
   {
-    ...{ id: 'topic', title: titles.topic, widthPx: 200, mono: true, hint: words.topicHint },
+    ...{ id: 'topic', title: titles.topic, widthPx: 150, grows: true, mono: true, hint: words.topicHint },
     value: ({ topic }) => topic?.topic ?? null,
     render: ({ topic }) =>
       topic === undefined ? (

@@ -1,30 +1,34 @@
 import { useState } from 'react'
-import { RefreshCw } from 'lucide-react'
-import { topicOfSubject } from '../../../src-main/contract/subject-topics.ts'
-import type { SchemaVersion, SubjectDetail } from '../../../src-main/contract/views/registry.ts'
+import { Ellipsis } from 'lucide-react'
+import type { OutlinedVersion, SchemaVersion, SubjectDetail } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useTopicSummaries } from '../../bridge/use-topics.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { Headline } from '../../diagnosis/headline.tsx'
+import { CodeView } from '../../editor/code-view.tsx'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { routeId } from '../../navigation/route.ts'
 import type { Route } from '../../navigation/pages.ts'
 import { closeTab, openPage } from '../../navigation/tabs.ts'
 import { IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
-import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
-import { Chip } from '../../widgets/marks.tsx'
+import { Page } from '../../widgets/layout.tsx'
 import { Menu } from '../../widgets/menu.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
-import { Banner, Loaded } from '../../widgets/states.tsx'
+import { Loaded } from '../../widgets/states.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
 import { ChangeView } from './change-view.tsx'
 import { CompareView } from './compare-view.tsx'
 import { DeleteDialog } from './delete-dialog.tsx'
+import type { Draft } from './draft-editor.tsx'
 import { FirstSchema } from './first-schema.tsx'
 import { LevelSelect } from './level-select.tsx'
-import { SchemaView } from './schema-view.tsx'
+import { ReferencesView } from './references.tsx'
+import { FieldsView, languageOf } from './schema-view.tsx'
+import { versionSentence } from './sentences.ts'
+import { SubjectHead, useSubjectTopic } from './subject-head.tsx'
 import { texts } from './texts.ts'
-import { VersionSelect } from './version-select.tsx'
+import { type DraftStep, VersionStrip } from './version-strip.tsx'
+import styles from './subject.module.css'
 
 const words = texts.subject
 const refreshMs = 30_000
@@ -49,12 +53,11 @@ export function SubjectPage({ route }: { readonly route: SubjectRoute }) {
   )
 }
 
-type View = 'schema' | 'compare' | 'change'
-const views = [
-  { value: 'schema', label: words.views.schema },
-  { value: 'compare', label: words.views.compare },
-  { value: 'change', label: words.views.change },
-] as const
+const views = (['fields', 'change', 'compare', 'source', 'references'] as const).map(value => ({
+  value,
+  label: words.views[value],
+}))
+type View = (typeof views)[number]['value']
 
 interface SubjectProps {
   readonly route: SubjectRoute
@@ -65,79 +68,105 @@ interface SubjectProps {
 function Subject({ route, detail, onReload }: SubjectProps) {
   const { connection, subject } = route
   const { versions } = detail
-  const [view, setView] = useState<View>('schema')
-  const newest = versions.findLast(it => !it.isDeleted) ?? versions.at(-1)
-  const shown = versions.find(it => it.version === route.version) ?? newest
-  const version = shown?.version ?? 1
-  const state = useCall('registry.version', { connection, subject, version })
+  const [view, setView] = useState<View>('fields')
+  const [edited, setEdited] = useState<Draft | null>(null)
+  const latest = versions.findLast(it => !it.isDeleted)
+  const shown = versions.find(it => it.version === route.version) ?? latest ?? versions.at(-1) ?? { version: 1, isDeleted: false }
+  const [version, next] = [shown.version, (versions.at(-1)?.version ?? 0) + 1]
+  const state = useCall('registry.outlines', { connection, subject, versions: [version] })
+  const { topic, uses, asOfMs } = useUses(connection, subject)
   const newestRoute = { kind: 'subject', connection, subject } as const
+  const strip = (draft: DraftStep | undefined) => (
+    <VersionStrip
+      {...{ connection, subject, versions, shown: version, uses, draft }}
+      onShow={it => openPage({ ...newestRoute, version: it })}
+    />
+  )
   const registered = () => {
-    setView('schema')
+    setView('fields')
+    setEdited(null)
     openPage(newestRoute)
     onReload()
   }
   return (
     <>
-      <Bar>
-        <Title>{subject}</Title>
-        <VersionSelect
-          label={words.versions}
-          versions={versions}
-          value={version}
-          onChange={next => openPage({ ...newestRoute, version: next })}
-        />
-        <SchemaFacts connection={connection} schema={state.data} subject={subject} />
-        <Grow />
+      <SubjectHead {...{ connection, subject }} facts={<SchemaFacts {...{ connection, topic }} schema={state.data?.[0]} />}>
         <SubTabs label={words.viewsLabel} tabs={views} value={view} onChange={setView} />
         <LevelSelect {...{ connection, subject, level: detail.level, inherited: detail.registryLevel }} onChanged={onReload} />
-        <More route={route} detail={detail} schema={state.data} version={version} onReload={onReload} />
-      </Bar>
-      {shown?.isDeleted === true && <Banner tone="warn">{words.isDeleted}</Banner>}
+        <More route={route} detail={detail} schema={state.data?.[0]} version={version} onReload={onReload} />
+      </SubjectHead>
+      {view !== 'change' && (
+        <>
+          <div className={styles.lead}>
+            <Headline {...versionSentence({ ...shown, latest: latest?.version, uses, nowMs: asOfMs })} />
+          </div>
+          {strip(edited === null ? undefined : { version: next, state: 'open', onOpen: () => setView('change') })}
+        </>
+      )}
       <Loaded state={state}>
-        {schema => (
-          <>
-            {view === 'schema' && <SchemaView key={schema.version} connection={connection} schema={schema} />}
-            {view === 'compare' && <CompareView connection={connection} schema={schema} versions={versions} />}
-            {view === 'change' && (
-              <ChangeView
-                key={schema.version}
-                {...{ connection, subject }}
-                base={schema}
-                isFirst={false}
-                onRegistered={registered}
-              />
-            )}
-          </>
-        )}
+        {([schema]) =>
+          schema === undefined ? null : view === 'change' ? (
+            <ChangeView
+              // The verdict depends on the level, and on the versions that exist.
+              key={JSON.stringify(detail)}
+              {...{ connection, subject, version: next, base: schema, onChange: setEdited, onRegistered: registered }}
+              draft={edited ?? { type: schema.type, schema: schema.text, references: schema.references }}
+            >
+              {draftState => strip({ version: next, state: draftState })}
+            </ChangeView>
+          ) : (
+            <VersionView {...{ connection, view, schema, versions }} />
+          )
+        }
       </Loaded>
     </>
   )
 }
 
+/** Which versions the newest records of the subject's topic have. */
+function useUses(connection: string, subject: string) {
+  const topic = useSubjectTopic(connection, subject)?.topic
+  const request = topic === undefined ? null : { connection, subject, topics: [topic] }
+  const { data, asOfMs } = useCall('registry.uses', request, { refreshMs })
+  return { topic, uses: data?.uses, asOfMs }
+}
+
+interface VersionViewProps extends Pick<SubjectDetail, 'versions'> {
+  readonly connection: string
+  readonly view: Exclude<View, 'change'>
+  readonly schema: OutlinedVersion
+}
+
+function VersionView({ connection, view, schema, versions }: VersionViewProps) {
+  switch (view) {
+    case 'fields':
+      return <FieldsView key={schema.version} schema={schema} />
+    case 'compare':
+      return <CompareView connection={connection} schema={schema} versions={versions} />
+    case 'source':
+      return <CodeView label={words.text} text={schema.text} language={languageOf(schema)} />
+    case 'references':
+      return <ReferencesView connection={connection} schema={schema} />
+  }
+}
+
 interface SchemaFactsProps {
   readonly connection: string
-  readonly subject: string
+  readonly topic: string | undefined
   readonly schema: SchemaVersion | undefined
 }
 
-function SchemaFacts({ connection, subject, schema }: SchemaFactsProps) {
-  const topics = useTopicSummaries(connection)
-  const use = topicOfSubject(subject, name => topics?.some(topic => topic.name === name) === true)
-  return (
+const SchemaFacts = ({ connection, topic, schema }: SchemaFactsProps) =>
+  schema !== undefined && (
     <>
-      {schema !== undefined && <Chip>{texts.types[schema.type]}</Chip>}
-      <span className="muted cut">
-        {schema !== undefined && words.id(schema.id)}
-        {use !== undefined && (
-          <>
-            {' · '}
-            <PageLink route={{ kind: 'topic', connection, topic: use.topic, view: 'messages' }}>{use.topic}</PageLink>
-          </>
-        )}
-      </span>
+      {texts.types[schema.type]}, {words.id(schema.id)}
+      {topic !== undefined && (
+        <>
+          , {words.forTopic} <PageLink route={{ kind: 'topic', connection, topic, view: 'messages' }}>{topic}</PageLink>
+        </>
+      )}
     </>
   )
-}
 
 interface MoreProps extends SubjectProps {
   readonly schema: SchemaVersion | undefined
@@ -151,20 +180,20 @@ function More({ route, detail, schema, version, onReload }: MoreProps) {
   const entries: readonly MenuEntry[] = [
     {
       label: words.copy,
-      disabledReason: schema === undefined ? texts.verdict.checking : undefined,
+      disabledReason: schema === undefined ? words.loading : undefined,
       run: () => void copyText(schema?.schema ?? '', words.copied),
     },
+    { label: texts.list.refresh, run: onReload },
     { kind: 'separator' },
     { label: words.deleteVersion(version), tone: 'danger', disabledReason: readOnly, run: () => setDoomed(version) },
     { label: words.deleteSubject, tone: 'danger', disabledReason: readOnly, run: () => setDoomed('subject') },
   ]
   return (
     <>
-      <IconButton label={texts.list.refresh} onClick={onReload}>
-        <RefreshCw aria-hidden />
-      </IconButton>
       <Menu align="end" entries={entries}>
-        <IconButton label={words.more}>⋮</IconButton>
+        <IconButton label={words.more}>
+          <Ellipsis aria-hidden />
+        </IconButton>
       </Menu>
       {doomed !== null && (
         <DeleteDialog

@@ -1,4 +1,12 @@
+import type { RepairStep } from '../../../src-main/contract/views/registry.ts'
+import { partitionName } from '../../common/partition-name.ts'
 import { formatCount, plural } from '../../widgets/format.ts'
+
+/** The text of a schema has all values of an enum. */
+const listed = (values: readonly string[], max: number): string =>
+  `${values.slice(0, max).join(', ')}${values.length > max ? ', …' : ''}`
+const are = (values: readonly string[]): string => `${listed(values, 3)} ${values.length === 1 ? 'is' : 'are'}`
+const newest = (records: number): string => `the newest ${plural(records, 'record')}`
 
 /** All texts of the schema registry pages. */
 export const texts = {
@@ -16,13 +24,13 @@ export const texts = {
 
   fields: {
     label: 'Fields',
-    root: 'Schema',
-    optional: 'optional',
+    values: (values: readonly string[]) => listed(values, 12),
     more: (count: number) => `${plural(count, 'more field')} in the text`,
   },
 
   list: {
     title: 'Schemas',
+    address: 'The address of the registry: schema.registry.url',
     table: { name: 'Subjects', rowNoun: 'subject' },
     columns: { subject: 'Subject', type: 'Type', versions: 'Versions', id: 'Latest ID', level: 'Compatibility', topic: 'Topic' },
     topicHint: 'Found by the name of the subject. One that is named after a record alone may be used by any topic.',
@@ -55,21 +63,22 @@ export const texts = {
   },
 
   subject: {
-    notThere: 'No schema is registered for this subject yet.',
-    inferred: (values: number, topic: string) => `This one fits the newest ${plural(values, 'record')} of ${topic}.`,
+    all: 'All subjects',
+    notThere: 'No schema yet',
+    example: 'This is an example. Change it, or paste your own schema.',
+    inferred: (values: number, topic: string) =>
+      `The draft was made from ${values === 1 ? 'the only record' : newest(values)} of ${topic}.`,
     type: 'Type of the schema',
-    versions: 'Version',
     version: (version: number) => `Version ${version}`,
     versionOf: (subject: string, version: number) => `${subject} v${version}`,
     latest: 'latest',
     deleted: 'deleted',
-    isDeleted: 'This version is deleted. Its schema still answers to its ID, so that old records can be read.',
     id: (id: number) => `ID ${id}`,
     text: 'Schema',
-    refersTo: 'Refers to',
-    referredToBy: 'Used by',
+    forTopic: 'for',
+    loading: 'The schema is being read.',
     viewsLabel: 'Views of the subject',
-    views: { schema: 'Schema', compare: 'Compare', change: 'Change' },
+    views: { fields: 'Fields', change: 'Change', compare: 'Compare', source: 'Source', references: 'References' },
     more: 'More actions',
     copy: 'Copy schema as stored',
     copied: 'Schema copied',
@@ -77,7 +86,77 @@ export const texts = {
     deleteSubject: 'Delete subject…',
   },
 
+  strip: { label: 'Versions', all: 'All versions', version: 'Version', inUse: 'in use', deleted: 'deleted', draft: 'your draft' },
+
+  sentences: {
+    isLatest: (version: number) => `Version ${version} is the latest.`,
+    isEarlier: (version: number, latest: number) => `Version ${version} is not the latest, which is ${latest}.`,
+    deleted: (version: number) => `Version ${version} is deleted.`,
+    deletedRest: 'Records that have it can still be read.',
+    used: (topic: string, ago: string) => `It was last written to ${topic} ${ago === 'now' ? 'just now' : ago}.`,
+    otherUsed: (topic: string, version: number) => `The newest record of ${topic} has version ${version}.`,
+    copy: (version: number, base: number) => `Version ${version} starts as a copy of ${base}.`,
+    copyRest: 'Change it to see what would break.',
+    checking: (version: number) => `Checking version ${version}…`,
+    notJudged: (version: number) => `Version ${version} could not be checked.`,
+    invalid: 'This is not a valid schema.',
+    compatible: (version: number) => `Version ${version} can be registered.`,
+    allRead: (checked: number) => `It reads ${checked === 1 ? 'the only record' : newest(checked)}.`,
+    someOf: (misfits: number, checked: number) =>
+      checked === 1 ? 'the only record' : `${misfits === checked ? 'any' : formatCount(misfits)} of ${newest(checked)}`,
+    butUnread: (records: string) => `But it cannot read ${records}.`,
+    refused: (version: number) => `The registry would refuse version ${version}.`,
+    cannotRead: (version: number, records: string) => `Version ${version} cannot read ${records}.`,
+    cannotReadVersion: (version: number, earlier: number) => `Version ${version} cannot read all that version ${earlier} allows.`,
+    unreadByEarlier: (version: number, earlier: number) => `Version ${earlier} cannot read all that version ${version} allows.`,
+    blame: (fields: readonly string[]) =>
+      fields.length === 1 ? 'One field is to blame.' : `${fields.length} fields are to blame.`,
+  },
+
+  changes: {
+    label: 'Fields of both versions',
+    field: 'Field',
+    difference: 'Difference',
+    open: 'Edit this field in the text',
+    more: (count: number) => `${plural(count, 'more field')} in the text`,
+    added: 'new',
+    removed: 'removed',
+    renamed: (name: string) => `was ${name}`,
+    type: 'another type',
+    valuesGone: (values: readonly string[]) => `${are(values)} gone`,
+    valuesAdded: (values: readonly string[]) => `${are(values)} new`,
+    fallback: (before: string | null, after: string | null) =>
+      before === null ? 'has a default now' : after === null ? 'no default any more' : 'another default',
+    doc: 'another description',
+    fine: (difference: string) => `${difference}, which is fine`,
+    withoutDefault: (difference: string) => `${difference}, without a default`,
+    one: (field: string, how: 'added' | 'removed' | 'changed') => `${field} ${how}`,
+    several: (count: number) => `${plural(count, 'field')} changed`,
+  },
+
+  repair: {
+    title: 'What would fit',
+    apply: 'Change the draft like this',
+    steps: {
+      keep: ({ field }: RepairStep) => `keep ${field}`,
+      keepValues: ({ field, values }: RepairStep) => `keep ${listed(values, 3)} in ${field}`,
+      restore: ({ field }: RepairStep) => `leave ${field} as it was`,
+      optional: ({ field }: RepairStep) => `make ${field} optional`,
+      drop: ({ field }: RepairStep) => `do without ${field}`,
+    },
+  },
+
+  addField: {
+    title: 'Add field',
+    name: 'Name',
+    hint: 'The field is optional, because the records that exist do not have it.',
+    type: 'Type of the field',
+    types: { text: 'Text', integer: 'Whole number', number: 'Floating-point number', boolean: 'True or false' },
+    cancel: 'Cancel',
+  },
+
   compare: {
+    asText: 'Show as text',
     versions: 'Compared versions',
     from: 'Earlier version',
     to: (version: number) => `→ version ${version}`,
@@ -104,7 +183,12 @@ export const texts = {
   },
 
   change: {
+    label: 'Draft',
     editor: 'New schema',
+    asText: 'Edit as text',
+    asTable: 'Show as table',
+    discard: 'Discard draft',
+    problems: 'Problems',
     register: 'Register',
     registering: 'The schema is being registered.',
     registered: (version: number | null) => (version === null ? 'Schema registered' : `Registered as version ${version}`),
@@ -119,19 +203,6 @@ export const texts = {
     },
   },
 
-  verdict: {
-    title: 'Compatibility',
-    unchanged: 'Change the schema to see whether the registry would take it.',
-    checking: 'Checking…',
-    compatible: 'Compatible: it can be registered',
-    incompatible: 'Not compatible',
-    invalid: 'Not a valid schema',
-    readers: {
-      new: (version: number) => `Consumers with this schema could not read records of version ${version}:`,
-      earlier: (version: number) => `Consumers with version ${version} could not read records of this schema:`,
-    },
-  },
-
   fit: {
     title: 'Real records',
     count: 'Number of records',
@@ -140,21 +211,30 @@ export const texts = {
     chooseTopic: 'Choose a topic…',
     searchTopic: 'Search topics…',
     noTopic: 'No such topic.',
-    unchanged: 'Change the schema to see whether it still reads the records of the topic.',
+    invalid: 'They are tried as soon as the draft is a valid schema.',
+    causes: 'Causes',
+    examples: 'Records that do not fit',
     noneChosen: 'The name of the subject does not tell its topic: choose one.',
     reading: 'Reading records…',
-    noRecords: 'The topic has no records.',
-    noneOfSubject: (records: number) => `None of the newest ${plural(records, 'record')} has a schema of this subject.`,
-    allFit: (checked: number) => (checked === 1 ? 'The only record fits' : `All ${plural(checked, 'record')} fit`),
-    someDoNot: (misfits: number, checked: number) =>
-      `${formatCount(misfits)} of ${plural(checked, 'record')} ${misfits === 1 ? 'does' : 'do'} not fit`,
+    noRecords: 'The topic has no records',
+    noneOfSubject: (records: number) => `None of ${newest(records)} has a schema of this subject`,
+    result(misfits: number, checked: number) {
+      if (checked === 1) return misfits === 0 ? 'The only record fits' : 'The only record does not fit'
+      if (misfits === 0) return `All of ${newest(checked)} fit`
+      if (misfits === checked) return `None of ${newest(checked)} fits`
+      return `${formatCount(misfits)} of ${newest(checked)} ${misfits === 1 ? 'does' : 'do'} not fit`
+    },
     unchecked: (records: number, reason: string) => `${plural(records, 'record')} not checked: ${reason}`,
-    record: (partition: number, offset: number) => `Partition ${partition}, offset ${formatCount(offset)}:`,
+    record: (partition: Parameters<typeof partitionName>[0], offset: number) =>
+      `${partitionName(partition)} @ ${formatCount(offset)}`,
     missing: (parts: string) => `Not read: ${parts}`,
   },
 
   references: {
-    title: 'References',
+    refersTo: 'Refers to',
+    refersToNone: 'This version refers to no other schema.',
+    usedBy: 'Used by',
+    usedByNone: 'No other schema refers to this version.',
     add: 'Add reference',
     remove: (name: string) => `Remove ${name}`,
     name: 'Name in the schema',

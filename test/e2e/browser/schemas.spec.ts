@@ -44,6 +44,9 @@ test.afterAll(async () => {
 const panel = () => page.getByRole('tabpanel').filter({ visible: true })
 const tab = (name: string) => panel().getByRole('tab', { name, exact: true }).click()
 
+const press = (name: string) => panel().getByRole('button', { name, exact: true }).press('Enter')
+const shownVersion = () => panel().getByRole('list', { name: 'Versions' }).locator('[aria-current=true]')
+
 /** In place of what is there: the field behind the editor holds only the lines around the cursor. */
 async function write(schema: string): Promise<void> {
   const editor = panel().getByRole('textbox', { name: 'New schema' })
@@ -63,24 +66,40 @@ test('leads from the tree to a subject, its fields and what changed', async () =
   await expect(fields.getByRole('treeitem', { name: 'id string Never reused.' })).toBeVisible()
   await expect(panel().getByRole('button', { name: 'orders', exact: true })).toBeVisible()
   await expectAccessible(page)
+  await expect(panel().getByRole('status')).toContainText('Version 2 is the latest. It was last written to orders')
+  await expect(shownVersion()).toHaveText('Version 2 in use, note added')
   await tab('Compare')
+  await expect(panel().getByRole('row', { name: 'note' })).toContainText('new')
+  await press('Show as text')
   await expect(panel().locator('.line-insert').first()).toBeVisible()
 })
 
 test('says why a change is refused and which records it breaks, and registers one that fits', async () => {
   await tab('Change')
+  await press('status')
+  await expect(panel().getByRole('textbox', { name: 'New schema' })).toBeFocused()
   await write(order(id, status('OPEN'), note, { name: 'region', type: 'string' }))
-  await expect(panel().getByText('Not compatible')).toBeVisible()
+  await expect(panel().getByText('Version 3 cannot read the only record. 2 fields are to blame.')).toBeVisible()
   await expect(panel().getByRole('button', { name: 'READER_FIELD_MISSING_DEFAULT_VALUE' })).toContainText('region')
-  await expect(panel().getByText('1 of 1 record does not fit')).toBeVisible()
-  await expect(panel().getByText('status: Status has no symbol PAID')).toBeVisible()
+  await expect(panel().getByRole('list', { name: 'Causes' }).getByRole('listitem')).toHaveText([
+    'status is PAID 1',
+    'no region 1',
+  ])
+  await expect(panel().getByRole('list', { name: 'Records that do not fit' })).toContainText('{"id":"A-1"')
   await expect(panel().getByRole('button', { name: 'Register' })).toBeDisabled()
+  await press('Show as table')
+  await expect(panel().getByRole('row', { name: 'status' })).toContainText('PAID is gone')
   await expectAccessible(page)
   await expectContrast(page, 'dark')
-  await write(order(id, status('OPEN', 'PAID', 'SENT'), note))
-  await expect(panel().getByText('The only record fits')).toBeVisible()
-  await panel().getByRole('button', { name: 'Register' }).click()
-  await expect(panel().getByRole('combobox', { name: 'Version' })).toHaveText('Version 3')
+  await expect(panel().getByText('Keep PAID in status and make region optional.')).toBeVisible()
+  await press('Change the draft like this')
+  await press('Add field')
+  await page.getByRole('textbox', { name: 'Name' }).fill('gift')
+  await page.keyboard.press('Enter')
+  await expect(panel().getByRole('row', { name: 'gift' })).toContainText('new, which is fine')
+  await expect(panel().getByText('Version 3 can be registered. It reads the only record.')).toBeVisible()
+  await press('Register')
+  await expect(shownVersion()).toHaveText('Version 3 2 fields changed')
 })
 
 test('says who needs a schema before it is deleted', async () => {
@@ -89,20 +108,20 @@ test('says who needs a schema before it is deleted', async () => {
   const dialog = page.getByRole('dialog', { name: 'Delete subject' })
   await expect(dialog.getByText(/^orders: 1 of its newest values have version 2/)).toBeVisible()
   await dialog.getByRole('button', { name: 'Delete' }).click()
-  await expect(panel().getByText('This version is deleted.')).toBeVisible()
+  await expect(panel().getByText('Version 3 is deleted.')).toBeVisible()
 })
 
 test('makes a schema from the records of a topic, offers it with a sample, and leads from a record to it', async () => {
   const open = (hash: string) => page.evaluate(to => void (location.hash = to), hash)
   await open('#/local/topic/clicks/messages')
   await panel().getByRole('button', { name: 'Add schema' }).click()
-  await expect(panel().getByText('This one fits the newest 1 record of clicks.')).toBeVisible()
+  await expect(panel().getByText('The draft was made from the only record of clicks.')).toBeVisible()
   await panel().getByRole('button', { name: 'Register' }).click()
-  await expect(panel().getByRole('combobox', { name: 'Version' })).toHaveText('Version 1')
+  await expect(shownVersion()).toContainText('Version 1')
   await open('#/local/produce/clicks')
   await expect(panel().getByRole('textbox', { name: 'Value', exact: true })).toHaveValue(/"userId": 1,\s+"at": "20/)
   await panel().getByRole('button', { name: 'Send record' }).click()
   await panel().getByRole('button', { name: 'Show record' }).click()
   await page.getByRole('button', { name: 'clicks-value version 1' }).click()
-  await expect(panel().getByRole('combobox', { name: 'Version' })).toHaveText('Version 1')
+  await expect(shownVersion()).toContainText('Version 1')
 })

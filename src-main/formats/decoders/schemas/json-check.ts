@@ -13,7 +13,31 @@ export type CheckJson = (text: string) => SchemaCheck
 const charsMax = 1_048_576
 const namedMax = 3
 
+/** One thing in a value that does not fit a schema. */
+export interface Misfit {
+  readonly problem: string
+  /** In a few words, and the same for all values that fail in this way: `no currency`. */
+  readonly cause: string
+}
+
+/** Empty if all of a value fits. */
+export type Misfits = readonly Misfit[] | { readonly unchecked: string }
+
 export function jsonCheck(schema: string, references: readonly ReferencedSchema[]): CheckJson {
+  const misfitsOf = jsonMisfits(schema, references)
+  return text => {
+    const found = misfitsOf(text)
+    return 'unchecked' in found ? found : found.length === 0 ? undefined : { misfit: misfitsText(found) }
+  }
+}
+
+export function misfitsText(misfits: readonly Misfit[]): string {
+  const named = [...new Set(misfits.map(({ problem }) => problem))]
+  const more = named.length - namedMax
+  return `${named.slice(0, namedMax).join('; ')}${more > 0 ? `; and ${more} more` : ''}`
+}
+
+export function jsonMisfits(schema: string, references: readonly ReferencedSchema[]): (text: string) => Misfits {
   let known: KnownJsonSchema
   try {
     // The validator would pass over this keyword.
@@ -30,11 +54,11 @@ export function jsonCheck(schema: string, references: readonly ReferencedSchema[
       value = JSON.parse(text)
     } catch {
       // The reader says this.
-      return undefined
+      return []
     }
     try {
       const { valid, errors } = validate(value, known.root, known.draft, known.parts, false)
-      return valid ? undefined : { misfit: inWords(value, errors) }
+      return valid ? [] : causesIn(errors).map(error => misfitOf(value, error))
     } catch (error) {
       return { unchecked: reasonOf(error as Error) }
     }
@@ -45,13 +69,6 @@ function reasonOf({ name, message }: Error): string {
   const reference = /^Unresolved \$ref ("[^"]*")/.exec(message)?.[1]
   if (reference !== undefined) return `the schema refers to ${reference}, which is not known`
   return name === 'RangeError' ? 'it is nested too deeply' : `the schema cannot be used: ${message}`
-}
-
-function inWords(value: unknown, errors: readonly OutputUnit[]): string {
-  const causes = causesIn(errors)
-  const named = [...new Set(causes.map(cause => causeInWords(value, cause)))]
-  const more = named.length - namedMax
-  return `${named.slice(0, namedMax).join('; ')}${more > 0 ? `; and ${more} more` : ''}`
 }
 
 /** Without the errors that only say that a part has one, and without the null that a value could have been instead. */
@@ -66,26 +83,33 @@ function causesIn(errors: readonly OutputUnit[]): readonly OutputUnit[] {
   return others.length > 0 ? others : deepest
 }
 
-function causeInWords(value: unknown, { keyword, instanceLocation, error }: OutputUnit): string {
+function misfitOf(value: unknown, { keyword, instanceLocation, error }: OutputUnit): Misfit {
   const path = pathOf(instanceLocation, value)
   const found = shown(valueAt(value, path))
   const where = path.length === 0 ? '' : `${pathText(path)}: `
+  const field = fieldText(path)
   switch (keyword) {
     case 'type':
-      return `${where}expected ${expectedIn(error)}, found ${found}`
+      return { problem: `${where}expected ${expectedIn(error)}, found ${found}`, cause: `${field} has another type` }
     case 'enum':
-    case 'const':
-      return `${where}found ${found}, but ${error.replace(/^Instance does not match/, 'it must be')}`.replace(/\.$/, '')
+    case 'const': {
+      const rule = error.replace(/^Instance does not match/, 'it must be').replace(/\.$/, '')
+      return { problem: `${where}found ${found}, but ${rule}`, cause: `${field} is ${found}` }
+    }
     case 'required': {
-      const missing = /"(.*)"\.$/.exec(error)?.[1] ?? ''
-      return `${pathText([...path, missing])} is missing`
+      const missing = [...path, /"(.*)"\.$/.exec(error)?.[1] ?? '']
+      return { problem: `${pathText(missing)} is missing`, cause: `no ${fieldText(missing)}` }
     }
     case 'false':
-      return `${pathText(path)} is not in the schema`
+      return { problem: `${pathText(path)} is not in the schema`, cause: `${field} is unknown` }
     default:
-      return `${where}${error.replace(/\.$/, '')}`
+      return { problem: `${where}${error.replace(/\.$/, '')}`, cause: `${field} breaks ${keyword}` }
   }
 }
+
+/** A path without the positions in lists, as the schema names the field. */
+export const fieldText = (path: readonly (string | number)[]): string =>
+  path.filter(step => typeof step === 'string').join('.') || 'the value'
 
 /** `Expected "integer"` or `Expected "string", "null"`. */
 const expectedIn = (error: string): string => (/Expected (.*)\.$/.exec(error)?.[1] ?? '').replaceAll('"', '')

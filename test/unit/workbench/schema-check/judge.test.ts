@@ -27,7 +27,7 @@ async function filled(level: string) {
 it('names the rule, the place and the version that a schema does not fit', async () => {
   const { judge } = await filled('BACKWARD')
   expect(await judge(order(id, total, { name: 'region', type: 'string', default: '' }))).toEqual({
-    ...{ state: 'compatible', level: 'BACKWARD', reason: null, messages: [] },
+    ...{ state: 'compatible', level: 'BACKWARD', reason: null, messages: [], places: [], repair: null },
   })
   const { state, reason, messages } = await judge(order(id, total, { name: 'region', type: 'string' }))
   expect(state).toBe('incompatible')

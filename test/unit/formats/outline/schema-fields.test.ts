@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest'
-import type { SchemaField } from '../../../../src-renderer/features/schemas/text/schema-field.ts'
-import { schemaFields } from '../../../../src-renderer/features/schemas/text/schema-fields.ts'
+import type { SchemaField } from '../../../../src-main/contract/views/registry.ts'
+import { schemaFields } from '../../../../src-main/formats/outline/schema-fields.ts'
 
 const lines = (fields: readonly SchemaField[], indent = ''): readonly string[] =>
-  fields.flatMap(({ name, type, note, doc, fields: inner }) => [
-    `${indent}${[name, type, note, doc].join(' | ')}`,
+  fields.flatMap(({ name, type, number, fallback, doc, values, fields: inner }) => [
+    `${indent}${[name, type, number === null ? fallback : `= ${number}`, doc + values.join(', ')].join(' | ')}`,
     ...lines(inner, `${indent}  `),
   ])
 
@@ -70,6 +70,8 @@ it('reads a JSON schema, with references to itself', () => {
   ])
   const endless = { properties: { self: { $ref: '#' }, next: { $ref: '#/properties/next' } } }
   expect(lines(schemaFields('JSON', JSON.stringify(endless))).length).toBeLessThan(1_000)
+  const wide = Object.fromEntries(Array.from({ length: 30 }, (_, index) => [`p${index}`, { $ref: '#' }]))
+  expect(lines(schemaFields('JSON', JSON.stringify({ properties: wide }))).length).toBeLessThan(60_000)
 })
 
 it('reads a .proto file with comments, oneofs and options', () => {
@@ -106,10 +108,6 @@ service Till { rpc Pay (Payment) returns (Payment) {} }
   ])
 })
 
-it('gives what it can of a text that is no schema', () => {
-  expect(schemaFields('AVRO', '{')).toEqual([])
-  expect(lines(schemaFields('PROTOBUF', '}} message A { string x = 1; } /* open'))).toEqual([
-    'A | message |  | ',
-    '  x | string | = 1 | ',
-  ])
+it('has no fields for a text that cannot be parsed', () => {
+  expect([schemaFields('AVRO', '{'), schemaFields('PROTOBUF', 'message A {')]).toEqual([[], []])
 })

@@ -1,5 +1,5 @@
-import { jsonTree } from './json-tree.ts'
-import type { JsonNode } from './json-tree.ts'
+import { jsonTree } from '../json/json-tree.ts'
+import type { JsonNode } from '../json/json-tree.ts'
 
 const lineCharsMax = 88
 

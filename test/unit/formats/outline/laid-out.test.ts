@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { laidOut } from '../../../../src-renderer/features/schemas/text/laid-out.ts'
+import { laidOut } from '../../../../src-main/formats/outline/laid-out.ts'
 
 it('puts each field on a line, and leaves numbers as they are written', () => {
   const schema = '{"type":"record","name":"A","fields":[{"name":"id","type":"long","default":1.0},{"name":"b","type":"string"}]}'

@@ -1,0 +1,96 @@
+import type { SchemaField } from '../../contract/views/registry.ts'
+import { itemsOf, type JsonNode, memberOf, textOf } from '../json/json-tree.ts'
+
+/** A schema may refer to itself, and to others in many places. So the depth is limited, and the text that references add. */
+const depthMax = 8
+const referencedCharsMax = 1_000_000
+
+interface Reading {
+  readonly schema: string
+  readonly depth: number
+  /** The path of the enclosing property. */
+  readonly path: string
+  readonly resolve: (node: JsonNode) => JsonNode
+}
+
+/** The properties of a JSON schema as a tree. */
+export function jsonSchemaFields(tree: JsonNode, schema: string): SchemaField {
+  let referencedChars = 0
+  const resolve = (node: JsonNode) => {
+    const target = referencedChars < referencedCharsMax ? resolved(node, tree) : node
+    if (target !== node) referencedChars += target.to - target.from
+    return target
+  }
+  const name = textOf(memberOf(tree, 'title')) ?? 'Schema'
+  return fieldOf({ name, value: tree, from: tree.from, to: tree.to }, false, { schema, depth: 0, path: '', resolve })
+}
+
+type Property = Pick<SchemaField, 'name' | 'from' | 'to'> & { readonly value: JsonNode }
+
+function fieldOf({ name, value: own, from, to }: Property, isOptional: boolean, reading: Reading): SchemaField {
+  const node = reading.resolve(own)
+  const fallback = memberOf(own, 'default') ?? memberOf(node, 'default')
+  const written = (part: JsonNode) => reading.schema.slice(part.from, part.to)
+  return {
+    ...{ name, path: reading.path, number: null, from, to },
+    type: [typeText(node, reading), isOptional ? 'optional' : ''].filter(Boolean).join(', '),
+    fallback: fallback === undefined ? null : written(fallback),
+    doc: textOf(memberOf(own, 'description')) ?? textOf(memberOf(node, 'description')) ?? '',
+    values: itemsOf(memberOf(node, 'enum')).map(value => textOf(value) ?? written(value)),
+    fields: reading.depth >= depthMax ? [] : propertiesOf(node, { ...reading, depth: reading.depth + 1 }),
+  }
+}
+
+/** The schema's own properties, those of its array items, and those of the schemas in `allOf`, `anyOf` and `oneOf`. */
+function propertiesOf(node: JsonNode, reading: Reading): readonly SchemaField[] {
+  const required = new Set(itemsOf(memberOf(node, 'required')).map(textOf))
+  const properties = memberOf(node, 'properties')
+  const own = properties?.kind === 'object' ? properties.members : []
+  const pathOf = (name: string) => (reading.path === '' ? name : `${reading.path}.${name}`)
+  const inner = [memberOf(node, 'items'), ...combined(node)].filter(it => it?.kind === 'object')
+  return [
+    ...own.map(member => fieldOf(member, !required.has(member.name), { ...reading, path: pathOf(member.name) })),
+    ...(reading.depth >= depthMax
+      ? []
+      : inner.flatMap(it => propertiesOf(reading.resolve(it as JsonNode), { ...reading, depth: reading.depth + 1 }))),
+  ]
+}
+
+const combined = (node: JsonNode): readonly JsonNode[] =>
+  ['allOf', 'anyOf', 'oneOf'].flatMap(name => itemsOf(memberOf(node, name)))
+
+function typeText(node: JsonNode, reading: Reading): string {
+  if (reading.depth > depthMax) return ''
+  const type = memberOf(node, 'type')
+  const names = type?.kind === 'array' ? type.items.map(textOf) : [textOf(type)]
+  const format = textOf(memberOf(node, 'format'))
+  const items = memberOf(node, 'items')
+  const inner = items === undefined ? '' : typeText(reading.resolve(items), { ...reading, depth: reading.depth + 1 })
+  const own = names
+    .filter(name => name !== undefined)
+    .map(name => (name === 'array' && inner !== '' ? `array of ${inner}` : name))
+    .join(' or ')
+  if (own !== '') return format === undefined ? own : `${own} (${format})`
+  const choices = combined(node).map(it => typeText(reading.resolve(it), { ...reading, depth: reading.depth + 1 }))
+  return [...new Set(choices.filter(choice => choice !== ''))].join(' or ')
+}
+
+/** The target of a reference such as `#/definitions/Address`. Without a reference or a target, the node itself. */
+export function resolved(node: JsonNode, root: JsonNode): JsonNode {
+  const reference = textOf(memberOf(node, '$ref'))
+  if (reference?.startsWith('#/') !== true) return node
+  const found = reference
+    .slice(2)
+    .split('/')
+    .reduce<JsonNode | undefined>((at, part) => memberOf(at, nameOf(part)), root)
+  return found ?? node
+}
+
+/** Unescapes a part of a JSON pointer. */
+function nameOf(part: string): string {
+  try {
+    return decodeURIComponent(part).replaceAll('~1', '/').replaceAll('~0', '~')
+  } catch {
+    return part
+  }
+}

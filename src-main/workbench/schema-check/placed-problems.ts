@@ -1,0 +1,37 @@
+import type { IncompatibleWith, PlacedProblem, SchemaType } from '../../contract/views/registry.ts'
+import { problemPlaces } from '../../formats/outline/problem-place.ts'
+import { fieldsByPath } from '../../formats/outline/schema-fields.ts'
+
+/**
+ * Finds the problems of a draft in its text. Their paths may lead through the earlier version. Then the same field of the draft is
+ * marked, or the beginning if there is no such field.
+ */
+export function placedProblems(type: SchemaType, draft: string, reason: IncompatibleWith): readonly PlacedProblem[] {
+  const [inDraft, inEarlier] = [problemPlaces(type, draft), problemPlaces(type, reason.schema)]
+  const fields = fieldsByPath(type, draft)
+  return reason.problems.map(({ rule, path, text: message }) => {
+    const [own, earlier] = [inDraft(path), inEarlier(path)]
+    // Avro's paths count the fields of the reader. The others name a field, which only one of the schemas may have.
+    const isEarlier = type === 'AVRO' ? reason.reader === 'earlier' : earlier.field.startsWith(own.field)
+    const { field } = isEarlier ? earlier : own
+    const { from, to } = own.field === field ? own : (fields.get(field) ?? { from: 0, to: 1 })
+    return { field, from, to, rule, path, message }
+  })
+}
+
+/** Uses the place that a parser names: the line of a .proto file, or the position in JSON. */
+export const placedMessages = (draft: string, messages: readonly string[]): readonly PlacedProblem[] =>
+  messages.flatMap(message => {
+    const place = namedPlace(draft, message)
+    return place === undefined ? [] : [{ field: '', rule: '', path: '', message, ...place }]
+  })
+
+function namedPlace(draft: string, message: string): Pick<PlacedProblem, 'from' | 'to'> | undefined {
+  const position = /\bposition (\d+)/.exec(message)?.[1]
+  if (position !== undefined) return { from: Number(position), to: Number(position) + 1 }
+  const line = /\bline (\d+)/.exec(message)?.[1]
+  if (line === undefined) return undefined
+  const lines = draft.split('\n')
+  const from = lines.slice(0, Number(line) - 1).join('\n').length + (line === '1' ? 0 : 1)
+  return { from, to: from + (lines[Number(line) - 1]?.length ?? 0) }
+}

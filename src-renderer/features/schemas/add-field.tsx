@@ -1,0 +1,60 @@
+import { useState } from 'react'
+import { Plus } from 'lucide-react'
+import type { NewField, SchemaType } from '../../../src-main/contract/views/registry.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { TextField } from '../../widgets/fields.tsx'
+import { Select } from '../../widgets/select.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { useAction } from '../../widgets/use-action.ts'
+import { texts } from './texts.ts'
+import styles from './schemas.module.css'
+
+const words = texts.addField
+const types = (['text', 'integer', 'number', 'boolean'] as const).map(value => ({ value, label: words.types[value] }))
+
+interface AddFieldProps {
+  readonly draft: { readonly connection: string; readonly type: SchemaType; readonly schema: string }
+  readonly onAdded: (schema: string) => void
+}
+
+/** Adds an optional field to a draft, in the words of its format. */
+export function AddField(props: AddFieldProps) {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <>
+      <Button tone="quiet" onClick={() => setOpen(true)}>
+        <Plus aria-hidden />
+        {words.title}
+      </Button>
+      {isOpen && <AddFieldDialog {...props} onClose={() => setOpen(false)} />}
+    </>
+  )
+}
+
+function AddFieldDialog({ draft, onAdded, onClose }: AddFieldProps & { readonly onClose: () => void }) {
+  const [name, setName] = useState('')
+  const [type, setType] = useState<NewField['type']>('text')
+  const { run, failure } = useAction(async () => {
+    onAdded(await bridge.call('registry.addField', { ...draft, field: { name: name.trim(), type } }))
+    onClose()
+  })
+  const actions = (
+    <>
+      <Button onClick={onClose}>{words.cancel}</Button>
+      <Button tone="primary" submits disabled={name.trim() === ''}>
+        {words.title}
+      </Button>
+    </>
+  )
+  return (
+    <Dialog title={words.title} isOpen onClose={onClose} onSubmit={() => void run()} actions={actions}>
+      <div className={styles.form}>
+        <TextField label={words.name} hint={words.hint} value={name} onChange={setName} mono />
+        <Select label={words.type} value={type} options={types} onChange={setType} />
+        {failure !== undefined && <FailureText failure={failure} />}
+      </div>
+    </Dialog>
+  )
+}

@@ -1,0 +1,95 @@
+import type { PlacedProblem, SchemaField } from '../../../src-main/contract/views/registry.ts'
+import type { FieldChange } from './field-changes.ts'
+import { texts } from './texts.ts'
+import styles from './subject.module.css'
+
+const words = texts.changes
+/** Generated schemas may have many thousands of fields. Beyond this number, only those that changed are listed. */
+const rowsMax = 300
+const indentPx = 16
+
+interface ChangesTableProps {
+  readonly changes: readonly FieldChange[]
+  /** Undefined for the first version of a subject. */
+  readonly before: number | undefined
+  readonly after: number
+  readonly problems?: readonly PlacedProblem[]
+  /** True if every field without a problem is known to be fine. */
+  readonly isComplete?: boolean
+  /** Makes the names of the later version's fields buttons. */
+  readonly onOpen?: (field: SchemaField) => void
+}
+
+export const isAbout = ({ before, after }: FieldChange, { field }: PlacedProblem): boolean =>
+  after?.path === field || before?.path === field
+
+/** The fields of two versions side by side. Those that are to blame for a refusal are red. */
+export function ChangesTable({ changes, before, after, problems = [], isComplete = false, onOpen }: ChangesTableProps) {
+  const problemOf = (change: FieldChange) => problems.find(problem => isAbout(change, problem))
+  const matters = (change: FieldChange) => change.difference !== '' || problemOf(change) !== undefined
+  const rows = (changes.length > rowsMax ? changes.filter(matters) : changes).slice(0, rowsMax)
+  const isFine = ({ field }: FieldChange) => isComplete && !problems.some(it => field.path.startsWith(`${it.field}.`))
+  return (
+    <table className={styles.changes} aria-label={words.label}>
+      {rows.length < changes.length && <caption className="muted">{words.more(changes.length - rows.length)}</caption>}
+      <thead>
+        <tr>
+          <th scope="col">{words.field}</th>
+          {before !== undefined && <th scope="col">{texts.subject.version(before)}</th>}
+          <th scope="col">{texts.subject.version(after)}</th>
+          <th scope="col">
+            <span className="visually-hidden">{words.difference}</span>
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {rows.map((change, index) => (
+          // oxlint-disable-next-line react/no-array-index-key -- a draft may have a field twice
+          <tr key={index} data-blamed={problemOf(change) !== undefined}>
+            <Name change={change} onOpen={onOpen} />
+            {before !== undefined && <td className="mono muted">{typeText(change.before)}</td>}
+            <td className="mono">{typeText(change.after)}</td>
+            <td>{before !== undefined && <Difference change={change} problem={problemOf(change)} isFine={isFine(change)} />}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  )
+}
+
+const Name = ({ change, onOpen }: { readonly change: FieldChange; readonly onOpen: ChangesTableProps['onOpen'] }) => (
+  <th scope="row" style={{ paddingLeft: 10 + change.level * indentPx }}>
+    {onOpen === undefined || change.after === undefined ? (
+      change.field.name
+    ) : (
+      <button type="button" title={words.open} onClick={() => onOpen(change.field)}>
+        {change.field.name}
+      </button>
+    )}
+  </th>
+)
+
+interface DifferenceProps {
+  readonly change: FieldChange
+  readonly problem: PlacedProblem | undefined
+  readonly isFine: boolean
+}
+
+function Difference({ change: { difference }, problem, isFine }: DifferenceProps) {
+  if (problem === undefined)
+    return <span className="muted">{isFine && difference !== '' ? words.fine(difference) : difference}</span>
+  const lacksDefault = problem.rule === 'READER_FIELD_MISSING_DEFAULT_VALUE' && difference !== ''
+  return (
+    <b className="bad" title={`${problem.message} (${problem.rule})`}>
+      {lacksDefault ? words.withoutDefault(difference) : difference || problem.message}
+    </b>
+  )
+}
+
+function typeText(field: SchemaField | undefined): string {
+  if (field === undefined) return '–'
+  const { type, values, number, fallback } = field
+  // `string or null` says enough.
+  const value = number ?? (fallback === 'null' ? null : fallback)
+  return `${type}${values.length === 0 ? '' : `: ${texts.fields.values(values)}`}${value === null ? '' : ` = ${value}`}`
+}

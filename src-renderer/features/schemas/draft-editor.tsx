@@ -1,0 +1,151 @@
+import { useEffect, useMemo, useState } from 'react'
+import type { OutlinedVersion, PlacedProblem, SchemaVerdict, SchemaVersion } from '../../../src-main/contract/views/registry.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { CodeInput } from '../../editor/code-input.tsx'
+import type { CodeEditor } from '../../editor/monaco.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Loaded } from '../../widgets/states.tsx'
+import { AddField } from './add-field.tsx'
+import { ChangesTable, isAbout } from './changes-table.tsx'
+import { fieldChanges } from './field-changes.ts'
+import { AddReference, DraftReferences } from './references.tsx'
+import { languageOf } from './schema-view.tsx'
+import { texts } from './texts.ts'
+import styles from './subject.module.css'
+
+const words = texts.change
+const noProblems: readonly PlacedProblem[] = []
+
+export type Draft = Pick<SchemaVersion, 'type' | 'schema' | 'references'>
+
+interface DraftEditorProps {
+  readonly connection: string
+  readonly draft: Draft
+  readonly version: number
+  /** Undefined for the first version of a subject. */
+  readonly base: OutlinedVersion | undefined
+  readonly verdict: SchemaVerdict | undefined
+  readonly onChange: (draft: Draft) => void
+  /** Undefined while there is nothing to discard. */
+  readonly onDiscard: (() => void) | undefined
+}
+
+/** A draft as a table of its fields beside those of the version that it changes, or as text. */
+export function DraftEditor(props: DraftEditorProps) {
+  const { connection, draft, base, verdict, onChange, onDiscard } = props
+  const [isText, setText] = useState(base === undefined)
+  const { setEditor, reveal } = useReveal()
+  const setSchema = (schema: string) => onChange({ ...draft, schema })
+  const open = ({ from }: { readonly from: number }) => {
+    setText(true)
+    reveal(from)
+  }
+  return (
+    <section className={styles.editing} aria-label={words.label}>
+      {isText ? (
+        <>
+          <div className={styles.text}>
+            <CodeInput
+              {...{ label: words.editor, value: draft.schema, language: languageOf(draft) }}
+              problems={verdict?.places ?? noProblems}
+              onChange={setSchema}
+              onEditor={setEditor}
+            />
+          </div>
+          <Problems verdict={verdict} problems={verdict?.places ?? noProblems} onOpen={open} />
+        </>
+      ) : (
+        <DraftFields {...props} onOpen={open} />
+      )}
+      <DraftReferences references={draft.references} onChange={references => onChange({ ...draft, references })} />
+      <div className={styles.actions}>
+        <AddField draft={{ connection, type: draft.type, schema: draft.schema }} onAdded={setSchema} />
+        <Button tone="quiet" onClick={() => setText(!isText)}>
+          {isText ? words.asTable : words.asText}
+        </Button>
+        <AddReference {...draft} onChange={references => onChange({ ...draft, references })} />
+        {onDiscard !== undefined && (
+          <Button tone="quiet" onClick={onDiscard}>
+            {words.discard}
+          </Button>
+        )}
+      </div>
+    </section>
+  )
+}
+
+/** Puts the cursor at a character, as soon as there is an editor. */
+function useReveal() {
+  const [editor, setEditor] = useState<CodeEditor | undefined>()
+  const [wanted, setWanted] = useState<number | undefined>()
+  useEffect(() => {
+    const position = wanted === undefined ? undefined : editor?.getModel()?.getPositionAt(wanted)
+    if (editor === undefined || position === undefined) return
+    editor.setPosition(position)
+    editor.revealPositionInCenter(position)
+    editor.focus()
+    setWanted(undefined)
+  }, [editor, wanted])
+  return { setEditor, reveal: setWanted }
+}
+
+type Open = (place: { readonly from: number }) => void
+
+function DraftFields({ connection, draft, version, base, verdict, onOpen }: DraftEditorProps & { readonly onOpen: Open }) {
+  const outline = useCall('registry.outline', { connection, type: draft.type, schema: draft.schema || ' ' })
+  const fields = outline.data?.fields
+  const changes = useMemo(() => (fields?.length ? fieldChanges(base?.fields ?? [], fields) : []), [base, fields])
+  const problems = verdict?.places ?? noProblems
+  const unlisted = problems.filter(problem => problem.field === '' || !changes.some(change => isAbout(change, problem)))
+  return (
+    <div className={styles.fields}>
+      <Loaded state={outline}>
+        {() => (
+          <>
+            <Problems verdict={verdict} problems={unlisted} onOpen={onOpen} />
+            {changes.length > 0 && (
+              <ChangesTable
+                {...{ changes, problems, onOpen, before: base?.version, after: version }}
+                isComplete={verdict !== undefined && namesAll(verdict)}
+              />
+            )}
+          </>
+        )}
+      </Loaded>
+    </div>
+  )
+}
+
+/** A refusal names the problems of one direction and one version only. Other levels may have more. */
+const namesAll = ({ state, reason, level }: SchemaVerdict): boolean =>
+  state === 'compatible' || (reason !== null && (level === 'BACKWARD' || level === 'FORWARD'))
+
+interface ProblemsProps {
+  readonly verdict: SchemaVerdict | undefined
+  readonly problems: readonly PlacedProblem[]
+  readonly onOpen: Open
+}
+
+/** Each problem leads to its place in the text. If none has a place, the registry's own words are shown. */
+function Problems({ verdict, problems, onOpen }: ProblemsProps) {
+  const messages = verdict === undefined || verdict.places.length > 0 ? [] : verdict.messages
+  if (problems.length + messages.length === 0) return null
+  return (
+    <ul className={styles.problems} aria-label={words.problems} tabIndex={problems.length === 0 ? 0 : undefined}>
+      {messages.map(message => (
+        <li key={message} className="mono">
+          {message}
+        </li>
+      ))}
+      {problems.map((problem, index) => (
+        // oxlint-disable-next-line react/no-array-index-key -- the same rule may be broken twice at one place
+        <li key={index}>
+          <button type="button" title={problem.path} onClick={() => onOpen(problem)}>
+            {problem.field !== '' && <b className="bad">{problem.field}</b>} {problem.message}{' '}
+            <span className="muted mono">{problem.rule}</span>
+          </button>
+        </li>
+      ))}
+    </ul>
+  )
+}

@@ -1,0 +1,112 @@
+import { useState } from 'react'
+import { X } from 'lucide-react'
+import type { SchemaType, SchemaVersion } from '../../../src-main/contract/views/registry.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { PageLink } from '../../navigation/page-link.tsx'
+import { Button, IconButton } from '../../widgets/button.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { TextField } from '../../widgets/fields.tsx'
+import { Loaded } from '../../widgets/states.tsx'
+import { texts } from './texts.ts'
+import styles from './schemas.module.css'
+
+const words = texts.references
+type References = SchemaVersion['references']
+
+/** Links to the schemas that a version refers to, and to those that refer to it. */
+export function ReferencesView({ connection, schema }: { readonly connection: string; readonly schema: SchemaVersion }) {
+  const referrers = useCall('registry.referrers', { connection, subject: schema.subject, version: schema.version })
+  const link = (subject: string, version: number) => (
+    <PageLink route={{ kind: 'subject', connection, subject, version }}>{texts.subject.versionOf(subject, version)}</PageLink>
+  )
+  return (
+    <div className={styles.references}>
+      <h3>{words.refersTo}</h3>
+      <ul>
+        {schema.references.length === 0 && <li className="muted">{words.refersToNone}</li>}
+        {schema.references.map(({ name, subject, version }) => (
+          <li key={name}>
+            {link(subject, version)} <span className="mono muted">{name}</span>
+          </li>
+        ))}
+      </ul>
+      <h3>{words.usedBy}</h3>
+      <Loaded state={referrers} lines={1}>
+        {found => (
+          <ul>
+            {found.length === 0 && <li className="muted">{words.usedByNone}</li>}
+            {found.map(({ id, subject, version }) => (
+              <li key={`${id} ${subject} ${version}`}>
+                {subject === null || version === null ? texts.subject.id(id) : link(subject, version)}
+              </li>
+            ))}
+          </ul>
+        )}
+      </Loaded>
+    </div>
+  )
+}
+
+interface DraftReferencesProps {
+  readonly references: References
+  readonly onChange: (references: References) => void
+}
+
+/** The references of a draft. They are registered with it, so that the registry can resolve them. */
+export const DraftReferences = ({ references, onChange }: DraftReferencesProps) =>
+  references.length > 0 && (
+    <ul className={styles.draftReferences} aria-label={words.refersTo}>
+      {references.map(reference => (
+        <li key={reference.name}>
+          <span className="mono cut">{reference.name}</span>
+          <span className="muted cut">{texts.subject.versionOf(reference.subject, reference.version)}</span>
+          <IconButton label={words.remove(reference.name)} onClick={() => onChange(references.filter(it => it !== reference))}>
+            <X aria-hidden />
+          </IconButton>
+        </li>
+      ))}
+    </ul>
+  )
+
+type AddReferenceProps = DraftReferencesProps & { readonly type: SchemaType }
+
+export function AddReference(props: AddReferenceProps) {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <>
+      <Button tone="quiet" onClick={() => setOpen(true)}>
+        {words.add}
+      </Button>
+      {isOpen && <ReferenceDialog {...props} onClose={() => setOpen(false)} />}
+    </>
+  )
+}
+
+function ReferenceDialog({ type, references, onChange, onClose }: AddReferenceProps & { readonly onClose: () => void }) {
+  const [name, setName] = useState('')
+  const [subject, setSubject] = useState('')
+  const [version, setVersion] = useState('1')
+  const isWhole = name !== '' && subject !== '' && /^[1-9]\d{0,8}$/.test(version)
+  const add = () => {
+    if (!isWhole) return
+    onChange([...references.filter(it => it.name !== name), { name, subject, version: Number(version) }])
+    onClose()
+  }
+  const actions = (
+    <>
+      <Button onClick={onClose}>{words.cancel}</Button>
+      <Button tone="primary" submits disabled={!isWhole}>
+        {words.add}
+      </Button>
+    </>
+  )
+  return (
+    <Dialog title={words.add} isOpen onClose={onClose} onSubmit={add} actions={actions}>
+      <div className={styles.form}>
+        <TextField label={words.name} hint={words.nameHints[type]} value={name} onChange={setName} mono />
+        <TextField label={words.subject} value={subject} onChange={setSubject} mono />
+        <TextField label={words.version} value={version} onChange={setVersion} mono />
+      </div>
+    </Dialog>
+  )
+}

@@ -1,0 +1,73 @@
+import type { SchemaUse, VersionName } from '../../../src-main/contract/views/registry.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { changeSummary, fieldChanges } from './field-changes.ts'
+import { texts } from './texts.ts'
+import { VersionSelect } from './version-select.tsx'
+import styles from './subject.module.css'
+
+const words = texts.strip
+/** The others are in a menu. */
+const stepsMax = 5
+
+export interface DraftStep {
+  readonly version: number
+  readonly state: 'open' | 'fits' | 'refused'
+  readonly onOpen?: () => void
+}
+
+export interface VersionStripProps {
+  readonly connection: string
+  readonly subject: string
+  readonly versions: readonly VersionName[]
+  readonly shown: number
+  readonly uses: readonly SchemaUse[] | undefined
+  readonly onShow: (version: number) => void
+  readonly draft?: DraftStep | undefined
+}
+
+/** The versions around the shown one on a line, each with what it changed, and the draft at its end. */
+export function VersionStrip({ connection, subject, versions, shown, uses, onShow, draft }: VersionStripProps) {
+  const at = versions.findIndex(it => it.version === shown)
+  const from = Math.max(0, Math.min(at - 2, versions.length - stepsMax))
+  const read = versions.slice(Math.max(0, from - 1), from + stepsMax).map(it => it.version)
+  const { data } = useCall('registry.outlines', read.length > 1 ? { connection, subject, versions: read } : null)
+  const notesOf = ({ version, isDeleted }: VersionName): string => {
+    const index = read.indexOf(version)
+    const [before, own] = [data?.[index - 1], data?.[index]]
+    const change = before === undefined || own === undefined ? '' : changeSummary(fieldChanges(before.fields, own.fields))
+    const isUsed = uses?.some(use => use.version === version) === true
+    return [isDeleted && words.deleted, isUsed && words.inUse, change].filter(Boolean).join(', ')
+  }
+  return (
+    <div className={styles.strip}>
+      {versions.length > stepsMax && <VersionSelect label={words.all} versions={versions} value={shown} onChange={onShow} />}
+      <ol aria-label={words.label} data-draft={draft?.state}>
+        {versions.slice(from, from + stepsMax).map(it => (
+          <li key={it.version}>
+            <button type="button" aria-current={it.version === shown} onClick={() => onShow(it.version)}>
+              <Step version={it.version} notes={notesOf(it)} />
+            </button>
+          </li>
+        ))}
+        {draft !== undefined && (
+          <li className={styles.draft}>
+            <button type="button" disabled={draft.onOpen === undefined} onClick={draft.onOpen}>
+              <Step version={draft.version} notes={words.draft} />
+            </button>
+          </li>
+        )}
+      </ol>
+    </div>
+  )
+}
+
+const Step = ({ version, notes }: { readonly version: number; readonly notes: string }) => (
+  <>
+    <b>
+      <span className="visually-hidden">{words.version}</span> {version}
+    </b>{' '}
+    <span className="muted cut" title={notes}>
+      {notes || '\u00a0'}
+    </span>
+  </>
+)

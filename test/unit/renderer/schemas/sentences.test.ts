@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest'
+import type { SchemaVerdict } from '../../../../src-main/contract/views/registry.ts'
+import { type DraftFacts, draftSentence } from '../../../../src-renderer/features/schemas/sentences.ts'
+
+const compatible: SchemaVerdict = { state: 'compatible', level: 'FULL', reason: null, messages: [], places: [], repair: null }
+const refused = (reader: 'new' | 'earlier', ...fields: readonly string[]): SchemaVerdict => ({
+  ...compatible,
+  state: 'incompatible',
+  reason: { version: 3, reader, problems: [], schema: '' },
+  places: fields.map(field => ({ field, from: 0, to: 0, message: '', rule: '', path: '' })),
+})
+const fit = (misfits: number) => ({ checked: 1_000, misfits })
+
+it.each<[DraftFacts['verdict'], DraftFacts['fit'], string]>([
+  [compatible, undefined, 'Version 4 can be registered.'],
+  [compatible, fit(12), 'Version 4 can be registered. But it cannot read 12 of the newest 1,000 records.'],
+  [refused('new', 'a', 'b', 'a'), fit(1_000), 'Version 4 cannot read any of the newest 1,000 records. 2 fields are to blame.'],
+  [refused('new', ''), fit(0), 'Version 4 cannot read all that version 3 allows.'],
+  [refused('earlier', 'a'), fit(5), 'Version 3 cannot read all that version 4 allows. One field is to blame.'],
+  [{ ...compatible, state: 'incompatible' }, fit(0), 'The registry would refuse version 4.'],
+  ['failed', undefined, 'Version 4 could not be checked.'],
+])('says no more about a draft than is known (%#)', (verdict, found, expected) => {
+  const { main, rest } = draftSentence({ version: 4, copyOf: undefined, verdict, fit: found })
+  expect(`${main} ${rest}`.trim()).toBe(expected)
+})
