@@ -22,6 +22,8 @@ export interface MessagesShown {
   readonly untilMs?: number
   readonly partitions?: readonly number[]
   readonly filter?: string
+  /** What the whole topic is searched for. */
+  readonly search?: string
 }
 
 export interface TopicChoice {
@@ -84,10 +86,10 @@ function choiceOf(view: TopicView, parts: readonly string[]): Omit<TopicChoice, 
   return at === undefined ? {} : { at }
 }
 
-const shownNames = ['start', 'offset', 'from', 'until', 'partitions', 'filter'] as const
+const shownNames = ['start', 'offset', 'from', 'until', 'partitions', 'filter', 'search'] as const
 
-function shownParts({ start, offset, timestampMs, untilMs, partitions, filter }: MessagesShown = {}): string[] {
-  const values = [start, offset, timestampMs, untilMs, partitions?.join(','), filter]
+function shownParts({ start, offset, timestampMs, untilMs, partitions, filter, search }: MessagesShown = {}): string[] {
+  const values = [start, offset, timestampMs, untilMs, partitions?.join(','), filter, search]
   return shownNames.flatMap((name, at) => (values[at] === undefined ? [] : [name, String(values[at])]))
 }
 
@@ -104,6 +106,7 @@ function shownOf(parts: readonly string[]): MessagesShown | undefined {
     untilMs: number('until'),
     partitions: /^\d{1,7}(,\d{1,7})*$/.test(chosen) ? chosen.split(',').map(Number) : undefined,
     filter: values.get('filter'),
+    search: values.get('search'),
   })
   return Object.keys(shown).length === 0 ? undefined : shown
 }

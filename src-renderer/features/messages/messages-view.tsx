@@ -23,6 +23,7 @@ import { MessagesBody } from './messages-body.tsx'
 import { PositionTools, ViewTools } from './toolbar/messages-toolbar.tsx'
 import { ScanBar } from './scan/scan-bar.tsx'
 import type { ScanResult } from './scan/scan-bar.tsx'
+import { useLinkedSearch } from './scan/scan-request.ts'
 import { chosenKind, chosenSpan, firstChoice } from './toolbar/start-choice.ts'
 import type { StartChoice } from './toolbar/start-choice.ts'
 import { useLive } from './live/use-live.ts'
@@ -80,7 +81,8 @@ export function MessagesView(props: MessagesViewProps) {
   useEffect(() => setSelected(null), [context])
   useFirstSelection(choice.kind === 'record' ? choice.record : null, session.window.rows, select)
   useFirstSelection(kept?.selected ?? null, loaded, row => setSelected(before => before ?? row))
-  useShownInAddress(shownInAddress({ choice, partitions: reading.partitions, filter }), props.onShown)
+  const search = useLinkedSearch(connection, topic, props.shown?.search)
+  useShownInAddress(shownInAddress({ choice, partitions: reading.partitions, filter }, search), props.onShown)
   const shown = { choice, filter, selected, reading, isInspecting, following, session }
   const onTopRow = useSavedView({ connection, topic, at }, topRow => snapshotOf(shown, topRow))
   return (
@@ -119,7 +121,7 @@ export function MessagesView(props: MessagesViewProps) {
 function openingView({ shown, ...owner }: MessagesViewProps): SavedView | undefined {
   const kept = savedView(owner)
   if (shown === undefined) return kept
-  return kept !== undefined && isSame(shownInAddress(kept), shown) ? kept : viewOfAddress(shown)
+  return kept !== undefined && isSame(shownInAddress(kept, shown.search), shown) ? kept : viewOfAddress(shown)
 }
 
 const isSame = (a: MessagesShown | undefined, b: MessagesShown | undefined) => JSON.stringify(a) === JSON.stringify(b)

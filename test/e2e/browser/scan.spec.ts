@@ -292,3 +292,12 @@ test('is accessible, with its dialogs', async ({ page }) => {
   await expect(page.getByRole('dialog', { name: 'Export sales' })).toBeVisible()
   await expectAccessible(page, '[role=dialog]')
 })
+
+test('starts the search that a link names, and keeps the next one in the address', async ({ page }) => {
+  await open(page, 'sales')
+  await page.evaluate(() => void (location.hash = '#/local/topic/sales/messages/search/open'))
+  await expect(found(page, '3')).toBeVisible()
+  await box(page).getByRole('textbox').fill('A-777')
+  await scanButton(page).click()
+  await expect(page).toHaveURL(/\/search\/A-777$/)
+})

@@ -8,7 +8,7 @@ import type { SavedView } from './saved-views.ts'
 type Shown = Pick<SavedView, 'choice' | 'partitions' | 'filter'>
 
 /** What the address says about the messages: only what differs from a topic that was just opened. */
-export function shownInAddress({ choice, partitions, filter }: Shown): MessagesShown | undefined {
+export function shownInAddress({ choice, partitions, filter }: Shown, search: string | undefined): MessagesShown | undefined {
   const { kind, offset, timestampMs, untilMs } = choice
   const hasTime = kind === 'time' || kind === 'between'
   const shown = defined({
@@ -19,6 +19,7 @@ export function shownInAddress({ choice, partitions, filter }: Shown): MessagesS
     untilMs: kind === 'between' ? (untilMs ?? undefined) : undefined,
     partitions: partitions ?? undefined,
     filter: filter.trim() === '' ? undefined : filter,
+    search,
   })
   return Object.keys(shown).length === 0 ? undefined : shown
 }

@@ -1,5 +1,9 @@
+import { useEffect, useState } from 'react'
 import { create } from 'zustand'
 import type { ScanFilter } from './filter-draft.ts'
+import { rememberedRunning } from './scan-draft.ts'
+import { scanKey, useScanRuns } from './scan-runs.ts'
+import { searchOfText, searchText } from './search-address.ts'
 
 export interface ScanRequest {
   readonly connection: string
@@ -12,3 +16,17 @@ export const useScanRequest = create<{ readonly request: ScanRequest | null }>((
 
 export const requestScan = (connection: string, topic: string, filter: ScanFilter): void =>
   useScanRequest.setState({ request: { connection, topic, filter } })
+
+/** Starts the search that a link names, and returns the present one for the address. */
+export function useLinkedSearch(connection: string, topic: string, linked: string | undefined): string | undefined {
+  const key = scanKey(connection, topic)
+  const search = useScanRuns(state => searchText(state.runs.get(key)?.request.filter))
+  // A scan that a reload interrupted waits for the user, because it may have been the reason.
+  const [wanted] = useState(() =>
+    linked === undefined || linked === search || rememberedRunning(key) !== null ? null : searchOfText(linked),
+  )
+  useEffect(() => {
+    if (wanted !== null) requestScan(connection, topic, wanted)
+  }, [connection, topic, wanted])
+  return search
+}
