@@ -40,6 +40,7 @@ import type {
   RecordSession,
   TextChunk,
   TopicSchemas,
+  UsualTypes,
 } from './views/records.ts'
 import type {
   ConfigDefinition,
@@ -251,6 +252,7 @@ export const contract = {
   'records.sample': call<string>()(records.sample),
   /** Schemas that the newest JSON records of a topic fit; null: there are none. */
   'records.inferSchemas': call<InferredSchemas | null>()(records.inferSchemas),
+  'records.usualTypes': call<UsualTypes>()(records.inferSchemas),
   /** The subjects of the connection's schema registry, sorted; null if it has none. */
   'registry.subjects': call<readonly string[] | null>()(onConnection),
   /** Sends many records from a template or a file. Ends after the last one, or with its signal. */

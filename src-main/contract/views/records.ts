@@ -1,3 +1,4 @@
+import type { TypedField } from '../text/value-types.ts'
 import type { DecoderName } from '../decoders.ts'
 
 /** Readable text for some bytes, shortened to fit into a row. */
@@ -140,6 +141,13 @@ export interface SubjectVersion {
 export interface TopicSchemas {
   readonly key: SubjectVersion | null
   readonly value: SubjectVersion | null
+}
+
+/** The fields that have the same type in all of the newest records that have them. */
+export interface UsualTypes {
+  /** The number of records whose values could be read as JSON. */
+  readonly records: number
+  readonly fields: readonly TypedField[]
 }
 
 /** Schemas inferred from values, as formatted text. */

@@ -1,12 +1,14 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput } from '../../base/failures.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
 import type { SchemaOutline, SchemaType } from '../../contract/views/registry.ts'
 import { withField } from '../../formats/outline/edit-schema.ts'
 import { readableText, schemaFields } from '../../formats/outline/schema-fields.ts'
 import { subjectSample } from '../produce/samples/subject-sample.ts'
 import { newestRecords } from '../reading/newest-records.ts'
 import { registryClient } from '../registry/client.ts'
-import { schemasOfRecords } from '../registry/inferred/schemas-of-records.ts'
+import { inferSchemas } from '../registry/inferred/infer-schemas.ts'
+import { decodedTexts, usualTypes } from '../registry/inferred/usual-types.ts'
 import { registrySchemas } from '../registry/registry-schemas.ts'
 import { orFailure } from '../registry/registry-failure.ts'
 import { schemaVersion } from '../registry/schema-versions.ts'
@@ -33,6 +35,11 @@ export const schemaCalls = (context: WorkerContext) => {
     const address = registryOf(connection)
     return { client, schemas: schemas.schemas ?? registrySchemas(address), registry: registryClient(address) }
   }
+  const newestTexts = async ({ connection, topic, part, records }: ParsedOf<'records.inferSchemas'>, signal: AbortSignal) => {
+    const { client, schemas } = await sources.open(connection)
+    const newest = await newestRecords(client, topic, { count: records, signal })
+    return await decodedTexts(newest, part, decodingOf(context, automatic(topic), schemas))
+  }
   return {
     async 'records.topicSchemas'({ connection, topic }, { signal }) {
       const { registry } = sources.get(connection)
@@ -41,11 +48,9 @@ export const schemaCalls = (context: WorkerContext) => {
       const newest = () => newestRecords(client, topic, { count: recordsForSubject, signal })
       return await topicSchemas(registry, topic, { decoding: decodingOf(context, automatic(topic), schemas), newest })
     },
-    async 'records.inferSchemas'(request, { signal }) {
-      const { client, schemas } = await sources.open(request.connection)
-      const records = await newestRecords(client, request.topic, { count: request.records, signal })
-      return await schemasOfRecords(records, request, decodingOf(context, automatic(request.topic), schemas))
-    },
+    'records.inferSchemas': async (request, { signal }) =>
+      inferSchemas(await newestTexts(request, signal), request.topic) ?? null,
+    'records.usualTypes': async (request, { signal }) => usualTypes(await newestTexts(request, signal)),
     'records.sample': async request => await subjectSample(registryOf(request.connection), request, Date.now()),
     // The rules for schemas are loaded with the first call that needs them.
     async 'registry.fit'(request, { signal }) {

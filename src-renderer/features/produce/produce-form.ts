@@ -1,5 +1,5 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { ProtobufMessage } from '../../../src-main/contract/views/records.ts'
+import type { ProtobufMessage, TopicSchemas } from '../../../src-main/contract/views/records.ts'
 import { otherEncodings } from '../../../src-main/contract/text/decode-text.ts'
 import { editableDraft, isJsonDocument } from '../../common/bytes-text.ts'
 import type { DraftText, EditedText, ProduceDraft } from '../../common/produce-draft.ts'
@@ -25,6 +25,8 @@ export interface PartField {
   readonly message: ProtobufMessage | null
   /** Set for an existing record. Its exact bytes are sent unless somebody changes the text. */
   readonly original?: OriginalPart
+  /** Set if the text came from a record that was on one line in this encoding. */
+  readonly oneLineIn?: Encoding
 }
 
 export interface OriginalPart {
@@ -66,7 +68,7 @@ export const emptyForm: ProduceForm = {
 export const withText = (part: PartField, text: string): PartField => ({ ...part, text, isNull: part.isNull && text === '' })
 
 /** Selects a subject of the registry. */
-export const withSubject = (part: PartField, subject: string): PartField => ({
+const withSubject = (part: PartField, subject: string): PartField => ({
   ...part,
   encoding: 'registry',
   subject,
@@ -108,11 +110,22 @@ export function formLike(draft: ProduceDraft): ProduceForm {
   return { ...form, key: fresh(form.key), value: fresh(form.value) }
 }
 
+/** Selects the subjects of the topic for the parts that do not use the registry yet. Returns the same form if there are none. */
+export function withSubjects(form: ProduceForm, subjects: Pick<TopicSchemas, 'key' | 'value'>): ProduceForm {
+  const partOf = (name: 'key' | 'value'): PartField => {
+    const subject = subjects[name]?.subject
+    return subject === undefined || form[name].encoding === 'registry' ? form[name] : withSubject(emptyPart, subject)
+  }
+  const [key, value] = [partOf('key'), partOf('value')]
+  return key === form.key && value === form.value ? form : { ...form, key, value }
+}
+
 function partOfDraft(draft: DraftText | null): PartField {
   if (draft === null) return { ...emptyPart, isNull: true }
   const { encoding, text, edited } = editableDraft(draft)
   if (edited === undefined) return { ...emptyPart, encoding, text }
-  return { ...emptyPart, ...edited, original: { shown: edited, sent: { encoding, text } } }
+  const layout = isOneLine({ encoding, text }) ? { oneLineIn: edited.encoding } : {}
+  return { ...emptyPart, ...edited, ...layout, original: { shown: edited, sent: { encoding, text } } }
 }
 
 const isUnchanged = ({ original, encoding, text, schema, subject, message }: PartField): boolean =>
@@ -125,10 +138,8 @@ const isUnchanged = ({ original, encoding, text, schema, subject, message }: Par
   original.shown.message?.name === message?.name
 
 /** If the original JSON was on one line, the edited one is sent on one line too. */
-function sentText({ original, encoding, text }: PartField): string {
-  const wasOneLine = original !== undefined && original.shown.encoding === encoding && isOneLine(original.sent)
-  return wasOneLine && keepsLayout(encoding) && isJsonDocument(text) ? text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, '$1') : text
-}
+const sentText = ({ oneLineIn, encoding, text }: PartField): string =>
+  oneLineIn === encoding && keepsLayout(encoding) && isJsonDocument(text) ? text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, '$1') : text
 
 const isOneLine = ({ encoding, text }: DraftText): boolean => !(encoding === 'base64' ? atob(text) : text).includes('\n')
 
@@ -164,7 +175,7 @@ export function partProblem(part: PartField): string | undefined {
   return undefined
 }
 
-function jsonProblem(text: string): string | undefined {
+export function jsonProblem(text: string): string | undefined {
   if (text.trim() === '') return texts.problems.emptyJson
   try {
     JSON.parse(text)

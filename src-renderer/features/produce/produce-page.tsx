@@ -1,6 +1,5 @@
-import { useEffect, useState, type Dispatch, type SetStateAction } from 'react'
+import { useState, type Dispatch, type SetStateAction } from 'react'
 import { useReadOnlyReason } from '../../common/connections.ts'
-import { takeProduceDraft, useProduceDraft, type ProduceDraft } from '../../common/produce-draft.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
@@ -14,8 +13,6 @@ import { ManyPanel } from './many-panel.tsx'
 import { KeyInput, ValueInput } from './part-input.tsx'
 import {
   emptyForm,
-  formLike,
-  formOfDraft,
   problemsOf,
   produceInput,
   type ProduceForm,
@@ -25,7 +22,6 @@ import {
   withoutHeader,
   type Encoding,
   type HeaderField,
-  withSubject,
 } from './produce-form.ts'
 import { SendList } from './send-list.tsx'
 import { useSends } from './use-sends.ts'
@@ -36,23 +32,26 @@ import { Checkbox, TextArea } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { encodingOptions } from './encodings.ts'
 import { preventLineBreak } from './prevent-line-break.ts'
-import { bridge } from '../../bridge/bridge.ts'
-import { localSchemas, resendDraft } from '../../common/resend-draft.ts'
+import { useProduceForm } from './use-produce-form.ts'
+import { valueWarning } from './value-warning.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useLatestValue } from '../../bridge/use-latest-value.ts'
 
 type Mode = 'one' | 'many'
 
+/** How many of the newest records say what is usual in a topic. */
+const usualRecords = 1_000
+
 /** Produces a single record, or many from a template. */
 export function ProducePage({ connection, topic }: { readonly connection: string; readonly topic: string }) {
-  const [form, setForm] = useDraftedForm(connection, topic)
+  const [form, setForm] = useProduceForm(connection, topic)
   const [mode, setMode] = useState<Mode>('one')
   const readOnlyReason = useReadOnlyReason(connection)
   const timeZone = useTimeZone()
   const { sends, send } = useSends()
-  useDefaultSubjects({ connection, topic, form, onChange: setForm })
   const problems = mode === 'one' ? problemsOf(form, timeZone) : {}
   const reason = readOnlyReason ?? Object.values(problems)[0]
+  const usual = useCall('records.usualTypes', { connection, topic, records: usualRecords }).data
+  const warning = mode === 'one' ? valueWarning(form.value, usual) : undefined
   const submit = () => {
     if (mode === 'one' && reason === undefined) void send(produceInput(connection, topic, form, timeZone), form)
   }
@@ -84,7 +83,7 @@ export function ProducePage({ connection, topic }: { readonly connection: string
       </Bar>
       {readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
       <div className={styles.body}>
-        <RecordFields {...{ connection, topic }} form={form} onChange={setForm} problems={problems} onSubmit={submit} />
+        <RecordFields {...{ connection, topic, warning }} form={form} onChange={setForm} problems={problems} onSubmit={submit} />
         <div className={styles.beside}>
           <DeliveryFields
             {...{ connection, topic, form }}
@@ -100,31 +99,6 @@ export function ProducePage({ connection, topic }: { readonly connection: string
   )
 }
 
-/** The form. It has a draft for this topic if there is one, and otherwise begins as a copy of the newest record. */
-function useDraftedForm(connection: string, topic: string) {
-  const [form, setForm] = useState<ProduceForm>(emptyForm)
-  const waiting = useProduceDraft(connection, topic)
-  useEffect(() => {
-    if (waiting === undefined) return
-    const draft = takeProduceDraft(connection, topic)
-    if (draft !== undefined) setForm(before => formOfDraft(before, draft))
-  }, [waiting, connection, topic])
-  // Somebody who has begun to write keeps what is there.
-  useEffect(() => {
-    let isGone = false
-    const begin = async () => {
-      const newest = await newestRecord(connection, topic).catch(() => undefined)
-      if (newest === undefined || isGone) return
-      setForm(before => (before === emptyForm ? formLike(newest) : before))
-    }
-    void begin()
-    return () => {
-      isGone = true
-    }
-  }, [connection, topic])
-  return [form, setForm] as const
-}
-
 interface RecordFieldsProps {
   readonly connection: string
   readonly topic: string
@@ -132,10 +106,11 @@ interface RecordFieldsProps {
   /** Takes a function, because samples for key and value can arrive at the same time. */
   readonly onChange: Dispatch<SetStateAction<ProduceForm>>
   readonly problems: ReturnType<typeof problemsOf>
+  readonly warning: string | undefined
   readonly onSubmit: () => void
 }
 
-function RecordFields({ connection, topic, form, onChange, problems, onSubmit }: RecordFieldsProps) {
+function RecordFields({ connection, topic, form, onChange, problems, warning, onSubmit }: RecordFieldsProps) {
   return (
     <div className={styles.record}>
       <KeyInput
@@ -154,6 +129,7 @@ function RecordFields({ connection, topic, form, onChange, problems, onSubmit }:
         part={form.value}
         onChange={value => onChange(before => ({ ...before, value }))}
         problem={problems.value}
+        warning={warning}
         onSubmit={onSubmit}
       />
       <HeaderFields form={form} onChange={onChange} />
@@ -243,47 +219,4 @@ function HeaderLine({ number, header, onChange, onRemove }: HeaderLineProps) {
       </IconButton>
     </div>
   )
-}
-
-/** Larger records are no examples to begin with. */
-const bytesMax = 65_536
-
-/** A record like the newest one of the topic, in the same format, or undefined if there is none to read. */
-async function newestRecord(connection: string, topic: string): Promise<ProduceDraft | undefined> {
-  const { firstPage, session } = await bridge.call('records.open', {
-    ...{ connection, topic, partitions: null, start: { kind: 'newest' }, isolation: 'read-committed', firstRows: 20 },
-  })
-  void bridge.call('records.close', { session }).catch(() => undefined)
-  const row = firstPage?.rows.findLast(one => one.damage === undefined && one.value !== null && one.sizeBytes <= bytesMax)
-  if (row === undefined) return undefined
-  const record = { connection, topic, partition: row.partition, offset: row.offset }
-  const [detail, schemas] = await Promise.all([bridge.call('records.detail', record), localSchemas()])
-  const draftOf = async (name: 'key' | 'value') => {
-    if (detail[name] === null) return null
-    const { bytes } = await bridge.call('records.bytes', { ...record, part: name, from: 0, length: bytesMax })
-    return resendDraft(bytes, { topic, name, part: detail[name], choice: 'auto' }, schemas)
-  }
-  return { partition: null, key: await draftOf('key'), value: await draftOf('value'), headers: [] }
-}
-
-interface DefaultSubjectsProps {
-  readonly connection: string
-  readonly topic: string
-  readonly form: ProduceForm
-  readonly onChange: (form: ProduceForm) => void
-}
-
-/** Selects the schemas of the topic while the form is unchanged. If they cannot be found, the user selects them. */
-function useDefaultSubjects({ connection, topic, form, onChange }: DefaultSubjectsProps): void {
-  const isUnchanged = form === emptyForm
-  const { data } = useCall('records.topicSchemas', isUnchanged ? { connection, topic } : null)
-  const change = useLatestValue(onChange)
-  useEffect(() => {
-    if (!isUnchanged || !data || (data.key === null && data.value === null)) return
-    change.current({
-      ...emptyForm,
-      key: data.key === null ? emptyForm.key : withSubject(emptyForm.key, data.key.subject),
-      value: data.value === null ? emptyForm.value : withSubject(emptyForm.value, data.value.subject),
-    })
-  }, [data, isUnchanged, change])
 }

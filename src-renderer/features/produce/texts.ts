@@ -1,4 +1,13 @@
+import type { TypedField } from '../../../src-main/contract/text/value-types.ts'
 import { formatCount, plural } from '../../widgets/format.ts'
+
+const typeNames = {
+  string: 'a text',
+  number: 'a number',
+  boolean: 'true or false',
+  array: 'a list',
+  object: 'an object',
+} as const
 
 /** Every text of the Produce screen, in the order in which a person meets them. */
 export const texts = {
@@ -82,6 +91,12 @@ export const texts = {
     notHex: 'Not hex: enter pairs of the digits 0-9 and a-f',
     emptyJson: 'Enter JSON, or choose Text or a null',
     notJson: (reason: string) => `Not JSON: ${reason}`,
+  },
+
+  warnings: {
+    brokenJson: (problem: string) => `This begins like JSON, and would be sent as it is. ${problem}`,
+    otherType: ({ path, type, usualType, records }: TypedField & { usualType: TypedField['type']; records: number }) =>
+      `${path} is ${typeNames[type]} here. In the newest ${plural(records, 'record')} it is ${typeNames[usualType]}.`,
   },
 
   delivery: {

@@ -3,14 +3,18 @@ import { ackText } from '../../../../src-renderer/features/produce/ack-text.ts'
 import { firstOptions, manyInput, optionProblems } from '../../../../src-renderer/features/produce/many-options.ts'
 import {
   emptyForm,
+  formLike,
   formOfDraft,
   partProblem,
   problemsOf,
   produceInput,
   withHeader,
+  withSubjects,
   withText,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
 import { timestampOf } from '../../../../src-renderer/features/produce/timestamp-text.ts'
+import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
+import { usualTypes } from '../../../../src-main/workbench/registry/inferred/usual-types.ts'
 
 const part = (text: string, encoding: 'text' | 'json' | 'hex' | 'schema' = 'text') => ({
   text,
@@ -114,4 +118,36 @@ it('says at which offset a record was written, if it was acknowledged', () => {
   const ack = { topic: 'orders', partition: 2, offset: 41, timestampMs: 0, latencyMs: 3.21 }
   expect(ackText(ack)).toBe('partition 2 · offset 41 · 3.2 ms')
   expect(ackText({ ...ack, offset: -1, latencyMs: 1_234 })).toBe('partition 2 · not acknowledged (acks=0) · 1,234 ms')
+})
+
+describe('a record like the newest one', () => {
+  const like = (encoding: 'json' | 'registry') => {
+    const value = { encoding: 'json', text: '{"a":1}', edited: { encoding, text: '{\n  "a": 1\n}' } } as const
+    return formLike({ partition: null, key: null, value, headers: [] })
+  }
+
+  it('is sent on one line if that one was', () => {
+    expect(produceInput('local', 't', like('json'), 'UTC').value).toEqual({ encoding: 'json', text: '{"a":1}' })
+  })
+
+  it('gives way to the subject of the topic only if it does not use the registry', () => {
+    const subjects = { key: null, value: { subject: 't-value' } } as Parameters<typeof withSubjects>[1]
+    const registered = like('registry')
+    expect(withSubjects(registered, subjects)).toBe(registered)
+    expect(withSubjects(like('json'), subjects).value).toMatchObject({ encoding: 'registry', subject: 't-value', text: '' })
+  })
+})
+
+describe('a warning about a value', () => {
+  const record = (index: number) => JSON.stringify({ id: index % 2 === 0 ? index : 'x', lines: [{ price: 1 }, { price: null }] })
+  const usual = usualTypes([...Array.from({ length: 12 }, (_, index) => record(index)), 'no JSON'])
+
+  it.each([
+    ['{"lines":[{"price":2},{"price":"2,50"}]}', 'lines.price is a text here. In the newest 12 records it is a number.'],
+    ['{"id":true,"lines":null,"new":1}', undefined],
+    ['{"id":1,}', expect.stringMatching(/^This begins like JSON.* Not JSON: /)],
+    ['[INFO] started', undefined],
+  ])('%s', (text, warning) => {
+    expect(valueWarning(part(text), usual)).toEqual(warning)
+  })
 })

@@ -1,0 +1,21 @@
+export interface TypedField {
+  /** Such as `lines.price`, which stands for the price in every line. */
+  readonly path: string
+  readonly type: 'string' | 'number' | 'boolean' | 'array' | 'object'
+}
+
+const depthMax = 8
+
+/** The fields of parsed JSON with their types. Null says nothing about a type, and is left out. */
+export function* typedFields(value: unknown, prefix = '', depth = 0): Generator<TypedField> {
+  if (typeof value !== 'object' || value === null || depth > depthMax) return
+  if (Array.isArray(value)) {
+    for (const item of value) yield* typedFields(item, prefix, depth + 1)
+    return
+  }
+  for (const [name, member] of Object.entries(value)) {
+    if (member === null) continue
+    yield { path: prefix + name, type: Array.isArray(member) ? 'array' : (typeof member as TypedField['type']) }
+    yield* typedFields(member, `${prefix}${name}.`, depth + 1)
+  }
+}

@@ -1,0 +1,53 @@
+import { type TypedField, typedFields } from '../../../contract/text/value-types.ts'
+import type { UsualTypes } from '../../../contract/views/records.ts'
+import { DecodeError } from '../../../formats/decoders/decoder.ts'
+import type { Decoding } from '../../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../../formats/log-record.ts'
+
+/** Maps with ids as their keys would have no end of fields. */
+const fieldsMax = 2_000
+/** Fewer records say too little about what is usual. */
+const recordsMin = 10
+
+/** Finds the fields whose type never changes, among the texts that are JSON. */
+export function usualTypes(texts: readonly string[]): UsualTypes {
+  const values = texts.flatMap(parsedOrNone)
+  const types = new Map<string, TypedField['type'] | null>()
+  for (const value of values.length < recordsMin ? [] : values)
+    for (const { path, type } of typedFields(value)) {
+      const known = types.get(path)
+      if (known !== undefined || types.size < fieldsMax) types.set(path, known === undefined || known === type ? type : null)
+    }
+  return { records: values.length, fields: [...types].flatMap(([path, type]) => (type === null ? [] : [{ path, type }])) }
+}
+
+function parsedOrNone(text: string): readonly unknown[] {
+  try {
+    return [JSON.parse(text)]
+  } catch {
+    return []
+  }
+}
+
+/** The keys or values of records as compact text. */
+export async function decodedTexts(
+  records: readonly LogRecord[],
+  part: 'key' | 'value',
+  decoding: Pick<Decoding, 'prepare' | 'compact'>,
+): Promise<readonly string[]> {
+  await decoding.prepare(records)
+  return records.flatMap(record => {
+    const bytes = record[part]
+    return bytes === null ? [] : [textOf(() => decoding.compact(part, bytes, record))]
+  })
+}
+
+/** Returns an empty text, which is not JSON, if the value cannot be decoded. */
+function textOf(decode: () => string): string {
+  try {
+    return decode()
+  } catch (error) {
+    if (error instanceof DecodeError) return ''
+    throw error
+  }
+}

@@ -1,0 +1,65 @@
+import { useEffect, useState } from 'react'
+import { bridge } from '../../bridge/bridge.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { type ProduceDraft, takeProduceDraft, useProduceDraft } from '../../common/produce-draft.ts'
+import { localSchemas, resendDraft } from '../../common/resend-draft.ts'
+import { emptyForm, formLike, formOfDraft, type ProduceForm, withSubjects } from './produce-form.ts'
+
+/**
+ * The form. It has a draft for this topic if there is one, and otherwise begins as a copy of the newest record. Where the topic has a
+ * subject that this record does not use, the subject is selected instead. Somebody who has begun to write keeps what is there.
+ */
+export function useProduceForm(connection: string, topic: string) {
+  const [form, setForm] = useState<ProduceForm>(emptyForm)
+  const waiting = useProduceDraft(connection, topic)
+  useEffect(() => {
+    if (waiting === undefined) return
+    const draft = takeProduceDraft(connection, topic)
+    if (draft !== undefined) setForm(before => formOfDraft(before, draft))
+  }, [waiting, connection, topic])
+
+  const [start, setStart] = useState<ProduceForm | undefined>()
+  useEffect(() => {
+    let isGone = false
+    const begin = async () => {
+      const newest = await newestRecord(connection, topic).catch(() => undefined)
+      if (isGone) return
+      const first = newest === undefined ? emptyForm : formLike(newest)
+      setStart(first)
+      setForm(before => (before === emptyForm ? first : before))
+    }
+    void begin()
+    return () => {
+      isGone = true
+    }
+  }, [connection, topic])
+
+  const isUntouched = form === emptyForm || form === start
+  const subjects = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null).data
+  useEffect(() => {
+    if (isUntouched && start !== undefined && subjects)
+      setForm(before => (before === form ? withSubjects(form, subjects) : before))
+  }, [form, isUntouched, start, subjects])
+  return [form, setForm] as const
+}
+
+/** Larger records are no examples to begin with. */
+const bytesMax = 65_536
+
+/** A record like the newest one of the topic, in the same format, or undefined if there is none to read. */
+async function newestRecord(connection: string, topic: string): Promise<ProduceDraft | undefined> {
+  const { firstPage, session } = await bridge.call('records.open', {
+    ...{ connection, topic, partitions: null, start: { kind: 'newest' }, isolation: 'read-committed', firstRows: 20 },
+  })
+  void bridge.call('records.close', { session }).catch(() => undefined)
+  const row = firstPage?.rows.findLast(one => one.damage === undefined && one.value !== null && one.sizeBytes <= bytesMax)
+  if (row === undefined) return undefined
+  const record = { connection, topic, partition: row.partition, offset: row.offset }
+  const [detail, schemas] = await Promise.all([bridge.call('records.detail', record), localSchemas()])
+  const draftOf = async (name: 'key' | 'value') => {
+    if (detail[name] === null) return null
+    const { bytes } = await bridge.call('records.bytes', { ...record, part: name, from: 0, length: bytesMax })
+    return resendDraft(bytes, { topic, name, part: detail[name], choice: 'auto' }, schemas)
+  }
+  return { partition: null, key: await draftOf('key'), value: await draftOf('value'), headers: [] }
+}
