@@ -44,6 +44,7 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.records, patience).toBeGreaterThan(0)
   expect(await topicNamed(app, '_schemas')).toMatchObject({ internal: true })
   expect((await app.call('registry.list', { connection }))?.subjects.map(({ subject }) => subject)).toEqual(['payments-value'])
+  expect((await app.call('registry.subject', { connection, subject: 'payments-value' })).versions).toHaveLength(2)
   const period = { fromMs: 0, toMs: Date.now() * 2, kinds: ['rebalance' as const], group: 'billing' }
   const storedOf = async () => (await app.call('timeline.window', { connection, ...period })).events
   await expect.poll(async () => (await storedOf()).length, patience).toBeGreaterThan(0)

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { z } from 'zod'
 import { deleteSchemas, registerSchema } from './changes.ts'
 import type { RegistryClient } from './client.ts'
@@ -18,24 +19,30 @@ export function demoSchemas(clientOf: () => RegistryClient | undefined) {
     if (found === undefined) throw new RegistryError('missing', 'there is no schema registry')
     return found
   }
+  const register = async (subject: string, schema: string, signal: AbortSignal): Promise<number> => {
+    for (;;)
+      try {
+        return (await registerSchema(client(), { subject, type: 'AVRO', schema, references: [] }, signal)).id
+      } catch (error) {
+        // It starts after the brokers.
+        if (signal.aborted || !(error instanceof RegistryError) || error.kind !== 'outage') throw error
+        await setTimeout(retryAfterMs)
+      }
+  }
   return {
-    async register(subject: string, schema: string): Promise<number> {
-      const given = { subject, type: 'AVRO', schema, references: [] } as const
+    async register(subject: string, schemas: readonly string[]): Promise<number> {
       const signal = AbortSignal.timeout(registerWithinMs)
-      for (;;)
-        try {
-          return (await registerSchema(client(), given, signal)).id
-        } catch (error) {
-          // It starts after the brokers.
-          if (signal.aborted || !(error instanceof RegistryError) || error.kind !== 'outage') throw error
-          await new Promise(resolve => setTimeout(resolve, retryAfterMs))
-        }
+      // A subject that has a later version already refuses the earlier ones.
+      for (const schema of schemas.slice(0, -1)) await register(subject, schema, signal).catch(() => undefined)
+      return await register(subject, schemas.at(-1) ?? '', signal)
     },
-    async remove(subject: string): Promise<void> {
+    async remove(subject: string, schemas: readonly string[]): Promise<void> {
       const signal = AbortSignal.timeout(deleteWithinMs)
       const { length } = parsed(await client().ask(`${subjectPath(subject)}/versions`, { signal }), versions)
+      const lookUp = (schema: string) => client().ask(subjectPath(subject), { method: 'POST', body: { schema }, signal })
+      const own = (await Promise.allSettled(schemas.map(lookUp))).filter(({ status }) => status === 'fulfilled')
       // Somebody who added a version still uses the subject.
-      if (length === 1) await deleteSchemas(client(), { subject, version: null, isPermanent: true }, signal)
+      if (length === own.length) await deleteSchemas(client(), { subject, version: null, isPermanent: true }, signal)
     },
   }
 }

@@ -15,7 +15,13 @@ const schema = {
   ],
 }
 const type = avroType(schema)
-export const paymentSchema: string = JSON.stringify(schema)
+const paymentSchema: string = JSON.stringify(schema)
+const earlierMethod = { name: 'method', type: { type: 'enum', name: 'Method', symbols: ['CARD', 'INVOICE'] } }
+/** The versions of the subject, which ends with the one in use. The first is there to be compared with it. */
+export const paymentSchemas: readonly string[] = [
+  JSON.stringify({ ...schema, fields: schema.fields.map(field => (field.name === 'method' ? earlierMethod : field)) }),
+  paymentSchema,
+]
 const marker = new Uint8Array(16).fill(0xb5)
 const header = containerHeader()
 

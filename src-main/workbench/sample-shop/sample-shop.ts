@@ -9,7 +9,7 @@ import { brokerRefusal, refused, toFailure } from '../../base/failures.ts'
 import { watched } from '../../base/watch.ts'
 import type { Watched } from '../../base/watch.ts'
 import { foreignGroups } from './foreign-groups.ts'
-import { paymentSchema } from './payment-avro.ts'
+import { paymentSchemas } from './payment-avro.ts'
 import { shopPayments } from './shop-payments.ts'
 import type { ShopPayments } from './shop-payments.ts'
 import { shopReaders } from './shop-readers.ts'
@@ -34,10 +34,10 @@ export interface ShopMemory {
 
 /** The schema registry of the cluster. */
 export interface ShopSchemas {
-  /** Registers an Avro schema and returns its id. */
-  register(subject: string, schema: string): Promise<number>
+  /** Registers Avro schemas in their order, and returns the id of the last. */
+  register(subject: string, schemas: readonly string[]): Promise<number>
   /** Deletes a subject, unless somebody else has added versions to it. */
-  remove(subject: string): Promise<void>
+  remove(subject: string, schemas: readonly string[]): Promise<void>
 }
 
 export interface SampleShop {
@@ -207,7 +207,7 @@ async function removeShop({ client: clientOf, memory, schemas }: ShopSources): P
   await deleteTopics(client, topics, { timeoutMs: 20_000 })
   const payments = topics.find(name => isShopTopic(name, 'payments'))
   // The registry may have been switched off since.
-  if (payments !== undefined) await schemas?.remove(subjectOf(payments)).catch(() => undefined)
+  if (payments !== undefined) await schemas?.remove(subjectOf(payments), paymentSchemas).catch(() => undefined)
   memory.write({})
 }
 
@@ -215,7 +215,7 @@ const subjectOf = (topic: string): string => `${topic}-value`
 
 /** Undefined if there is no registry, or if it does not answer: demo data must not depend on it. */
 const registeredId = async (schemas: ShopSchemas | undefined, names: ShopNames): Promise<number | undefined> =>
-  await schemas?.register(subjectOf(names.topic('payments')), paymentSchema).catch(() => undefined)
+  await schemas?.register(subjectOf(names.topic('payments')), paymentSchemas).catch(() => undefined)
 
 interface Traffic {
   read(isReading: boolean): Promise<void>
