@@ -51,3 +51,14 @@ const facts: ReadonlyMap<string, DecoderFacts> = new Map(decoders.map(decoder =>
 export const decoderFacts = (name: string): DecoderFacts | undefined => facts.get(name)
 
 export const decodersInMenu: readonly DecoderInMenu[] = decoders.flatMap(decoder => ('inMenu' in decoder ? [] : [decoder.name]))
+
+/** The steps of a chain such as `base64>gunzip>json`, apart from `skip-N`. */
+export const chainSteps = ['base64', 'unhex', 'unquote', 'gunzip', 'inflate', 'zstd', 'lz4', 'snappy'] as const
+export type ChainStep = (typeof chainSteps)[number]
+
+const chainPattern = new RegExp(
+  `^(?:(?:${chainSteps.join('|')}|skip-\\d{1,6})>){1,8}(?:auto|${decodersInMenu.join('|')}|schema:[^>]{1,400})$`,
+)
+
+/** Whether a text is up to 8 steps, followed by a decoder or a schema. */
+export const isValidChain = (text: string): boolean => chainPattern.test(text)

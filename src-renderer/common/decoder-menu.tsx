@@ -2,6 +2,7 @@ import { useState } from 'react'
 import { Check, ChevronDown } from 'lucide-react'
 import { Command } from 'cmdk'
 import { Popover } from 'radix-ui'
+import { chainSteps } from '../../src-main/contract/decoders.ts'
 import { useLatest } from '../bridge/use-stream.ts'
 import { Button } from '../widgets/button.tsx'
 import type { DecoderChoice } from './decoder-choice.ts'
@@ -89,7 +90,7 @@ function DecoderList(props: DecoderMenuProps & { readonly onClose: () => void })
           </p>
         )}
       </Command.List>
-      <p className={styles.foot}>Steps: base64, unhex, unquote, gunzip, inflate, zstd, lz4, snappy, skip-N</p>
+      <p className={styles.foot}>Steps: {chainSteps.join(', ')}, skip-N</p>
     </Command>
   )
 }

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { decodersInMenu } from '../decoders.ts'
+import { decodersInMenu, isValidChain } from '../decoders.ts'
 import { otherEncodings } from '../text/decode-text.ts'
 import { connection, offset, onTopic, partition, timestampMs, topicName } from './common.ts'
 
@@ -19,10 +19,8 @@ const schemaChoice = z.custom<SchemaChoice>(
  * to 64 MiB.
  */
 export type DecoderChain = `${string}>${string}`
-const step = '(?:base64|unhex|unquote|gunzip|inflate|zstd|lz4|snappy|skip-[0-9]{1,6})'
-const chainPattern = new RegExp(`^(?:${step}>){1,8}(?:${decoderName.options.join('|')}|schema:[^>]{1,400})$`)
 const chain = z.custom<DecoderChain>(
-  value => typeof value === 'string' && chainPattern.test(value),
+  value => typeof value === 'string' && isValidChain(value),
   'must be a decoder, schema:NAME, or steps and a decoder such as base64>gunzip>json',
 )
 

@@ -1,6 +1,7 @@
 import { gunzipSync, inflateRawSync, inflateSync } from 'node:zlib'
 import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import type { ChainStep } from '../../contract/decoders.ts'
 import type { DecoderChain } from '../../contract/inputs/records.ts'
 import { DecodeError } from './decoder.ts'
 
@@ -45,29 +46,28 @@ export function unfold(bytes: Uint8Array, steps: readonly string[], bytesMax = u
   return at
 }
 
-function doStep(bytes: Uint8Array, step: string, maxOutputLength: number): Uint8Array {
+type Convert = (bytes: Uint8Array, maxOutputLength: number) => Uint8Array
+
+const decompress =
+  (codec: CompressionName): Convert =>
+  (bytes, bytesMax) =>
+    nodeCompression.decompress(codec, bytes, bytesMax)
+
+const conversions: Readonly<Record<ChainStep, Convert>> = {
+  ...{ base64, unhex, unquote, inflate, zstd: decompress('zstd'), lz4: decompress('lz4'), snappy: decompress('snappy') },
+  gunzip: (bytes, maxOutputLength) => gunzipSync(bytes, { maxOutputLength }),
+}
+
+function doStep(bytes: Uint8Array, step: string, bytesMax: number): Uint8Array {
   if (step.startsWith('skip-')) return skip(bytes, Number(step.slice('skip-'.length)))
-  switch (step) {
-    case 'base64':
-      return base64(bytes)
-    case 'unhex':
-      return unhex(bytes)
-    case 'unquote':
-      return unquote(bytes)
-    case 'gunzip':
-      return gunzipSync(bytes, { maxOutputLength })
-    case 'inflate':
-      // With or without the two-byte header of zlib.
-      return (bytes[0] ?? 0) % 16 === 8 && ((bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)) % 31 === 0
-        ? inflateSync(bytes, { maxOutputLength })
-        : inflateRawSync(bytes, { maxOutputLength })
-    case 'zstd':
-    case 'lz4':
-    case 'snappy':
-      return nodeCompression.decompress(step satisfies CompressionName, bytes, maxOutputLength)
-    default:
-      throw new DecodeError('unknown step')
-  }
+  if (!Object.hasOwn(conversions, step)) throw new DecodeError('unknown step')
+  return conversions[step as ChainStep](bytes, bytesMax)
+}
+
+/** With or without the two-byte header of zlib. */
+function inflate(bytes: Uint8Array, maxOutputLength: number): Uint8Array {
+  const hasHeader = (bytes[0] ?? 0) % 16 === 8 && ((bytes[0] ?? 0) * 256 + (bytes[1] ?? 0)) % 31 === 0
+  return (hasHeader ? inflateSync : inflateRawSync)(bytes, { maxOutputLength })
 }
 
 function skip(bytes: Uint8Array, count: number): Uint8Array {
