@@ -27,6 +27,9 @@ export const answeredSchema = z.object({
 })
 const newest = answeredSchema.extend({ id: z.number().int().min(0).max(2_147_483_647) })
 
+/** Where a schema is registered. */
+export const answeredVersions = z.array(z.object({ subject: z.string(), version: z.number().int() }))
+
 /** A schema for a subject, registered or not. */
 export interface GivenSchema {
   readonly subject: string
@@ -70,9 +73,11 @@ export function schemaReader(client: RegistryClient): SchemaReader {
 
 /** Adds the context of the referring schema to a subject, unless the subject names its own context. */
 export function inContextOf(parent: string | null | undefined, subject: string): string {
-  const context = /^:\.[^:]*:/.exec(parent ?? '')?.[0]
-  return context === undefined || subject.startsWith(':.') ? subject : `${context}${subject}`
+  return subject.startsWith(':.') ? subject : `${contextPrefix(parent ?? '')}${subject}`
 }
+
+/** `:.shop:` for `:.shop:orders-value`, and empty for a subject of the default context. */
+export const contextPrefix = (subject: string): string => /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
 
 /**
  * Reads versions of subjects. They never change, so each is requested only once, and the last `versionsMax` are kept. Includes

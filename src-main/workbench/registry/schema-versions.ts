@@ -4,8 +4,8 @@ import { inTurns } from '../../base/in-turns.ts'
 import { messageNames } from '../../formats/decoders/protobuf/protobuf-typed.ts'
 import type { RegistryClient } from './client.ts'
 import { RegistryError } from './registry-error.ts'
-import { answeredSchema, inContextOf, parsed } from './schema-answers.ts'
-import { subjectPath } from './subjects.ts'
+import { answeredSchema, answeredVersions, inContextOf, parsed } from './schema-answers.ts'
+import { questionsAtOnce, subjectPath } from './subjects.ts'
 
 const registered = answeredSchema.extend({
   id: z.number().int(),
@@ -32,9 +32,7 @@ export async function subjectMessages(client: RegistryClient, subject: string, s
 }
 
 const ids = z.array(z.number().int())
-const places = z.array(z.object({ subject: z.string(), version: z.number().int() }))
 const referrersMax = 100
-const questionsAtOnce = 6
 
 /** Finds the schemas that refer to a version, and where each of them is registered. Throws RegistryError. */
 export async function referrersOf(
@@ -46,7 +44,7 @@ export async function referrersOf(
   const found = parsed(text, ids).slice(0, referrersMax)
   const each = await inTurns(found, questionsAtOnce, async (id): Promise<readonly SchemaReferrer[]> => {
     try {
-      const where = parsed(await client.ask(`/schemas/ids/${id}/versions`, { signal }), places)
+      const where = parsed(await client.ask(`/schemas/ids/${id}/versions`, { signal }), answeredVersions)
       return where.map(place => ({ id, ...place }))
     } catch {
       return [{ id, subject: null, version: null }]

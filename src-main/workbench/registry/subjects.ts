@@ -18,7 +18,7 @@ const newest = z.object({
 })
 
 /** Several requests at once, because a registry may be far away, but not too many, because it serves others, too. */
-const questionsAtOnce = 6
+export const questionsAtOnce = 6
 
 export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`
 

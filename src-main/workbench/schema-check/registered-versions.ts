@@ -1,10 +1,8 @@
-import { z } from 'zod'
 import { inTurns } from '../../base/in-turns.ts'
 import type { RegistryClient } from '../registry/client.ts'
-import { parsed } from '../registry/schema-answers.ts'
+import { answeredVersions, contextPrefix, parsed } from '../registry/schema-answers.ts'
+import { questionsAtOnce } from '../registry/subjects.ts'
 
-const places = z.array(z.object({ subject: z.string(), version: z.number().int() }))
-const questionsAtOnce = 6
 /**
  * Recent records rarely use more schemas. The limit matters for values that only look as if they had an id: each costs a request.
  */
@@ -18,11 +16,11 @@ export async function versionsWithIds(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<number, number>> {
   const found = new Map<number, number>()
-  const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
+  const context = contextPrefix(subject)
   await inTurns([...ids].slice(0, idsMax), questionsAtOnce, async id => {
     const query = `?deleted=true${context === '' ? '' : `&subject=${encodeURIComponent(context)}`}`
     const registered = await client.ask(`/schemas/ids/${id}/versions${query}`, { signal }).then(
-      text => parsed(text, places),
+      text => parsed(text, answeredVersions),
       () => [],
     )
     const version = registered.find(it => it.subject === subject)?.version

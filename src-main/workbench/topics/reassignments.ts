@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
 import { describeLogDirectories } from '../../../broker-core/client/admin/log-directories.ts'
 import type { DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
@@ -174,14 +175,5 @@ export async function electPreferred(
   })
 }
 
-export function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise(resolve => {
-    const timer = setTimeout(done, ms)
-    signal.addEventListener('abort', done, { once: true })
-    function done() {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', done)
-      resolve()
-    }
-  })
-}
+export const pause = (ms: number, signal: AbortSignal): Promise<void> =>
+  setTimeout(ms, undefined, { signal }).catch(() => undefined)

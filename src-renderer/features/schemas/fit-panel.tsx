@@ -1,5 +1,4 @@
 import { type ReactNode, useState } from 'react'
-import { topicOfSubject } from '../../../src-main/contract/subject-topics.ts'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { RecordsFit } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -9,6 +8,7 @@ import { formatCount } from '../../widgets/format.ts'
 import { SearchSelect } from '../../widgets/search-select.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { FailureText } from '../../widgets/states.tsx'
+import { useSubjectTopic } from './subject-head.tsx'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
 
@@ -18,7 +18,7 @@ const counts = ['100', '1000', '10000'] as const
 /** Tries a draft on the newest records of the subject's topic, or of a chosen one. A null `draft` reads nothing. */
 export function useFit(connection: string, subject: string, draft: InputOf<'registry.judge'> | null) {
   const topics = useTopicSummaries(connection)?.map(({ name }) => name) ?? []
-  const use = topicOfSubject(subject, name => topics.includes(name))
+  const use = useSubjectTopic(connection, subject)
   const [chosen, setTopic] = useState<string | undefined>()
   const [count, setCount] = useState<(typeof counts)[number]>('1000')
   const topic = chosen ?? use?.topic

@@ -1,8 +1,9 @@
+import { isDesktop } from '../../bridge/port.ts'
 import { useMemo, useState, useEffect } from 'react'
 import { Plus, RefreshCw } from 'lucide-react'
 import type { SchemaType, SubjectList } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useReadOnlyReason } from '../../common/connections.ts'
+import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
@@ -14,7 +15,6 @@ import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { LevelSelect } from './level-select.tsx'
 import { NewSchemaDialog } from './new-schema-dialog.tsx'
-import { NoRegistry } from './no-registry.tsx'
 import { isFact, subjectColumns } from './subject-columns.tsx'
 import { type SubjectRow, rowsWithFacts, subjectRows } from './subject-rows.ts'
 import { texts } from './texts.ts'
@@ -184,4 +184,28 @@ function useSubjectRows(
   const named = useMemo(() => subjectRows(subjects, new Set(topicNames?.split('\n'))), [subjects, topicNames])
   const rows = useMemo(() => rowsWithFacts({ rows: named, level, facts: known, type }), [named, level, known, type])
   return { rows, reader, readCount: known.size }
+}
+
+/** Explains where schemas come from, or how to add a registry, if the connection has none. */
+function NoRegistry({ connection }: { readonly connection: string }) {
+  const { noRegistry } = texts
+  const kind = useConnection(connection)?.kind
+  if (kind === 'directory') return <EmptyState title={noRegistry.title}>{noRegistry.directory}</EmptyState>
+  if (kind === 'local' && isDesktop())
+    return (
+      <EmptyState
+        title={noRegistry.title}
+        actions={<Button onClick={() => openPage({ kind: 'settings' })}>{noRegistry.settings}</Button>}
+      >
+        {noRegistry.off}
+      </EmptyState>
+    )
+  return (
+    <EmptyState
+      title={noRegistry.title}
+      actions={<Button onClick={() => openPage({ kind: 'connections' })}>{noRegistry.connections}</Button>}
+    >
+      {kind === 'local' ? noRegistry.served : noRegistry.detail}
+    </EmptyState>
+  )
 }

@@ -1,8 +1,9 @@
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { texts } from '../texts.ts'
 
-export type FileFormat = 'jsonl' | 'csv' | 'raw'
+export type FileFormat = Exclude<ImportFormat, 'text'>
 /** Imported files can also be plain text, with one record per line. */
-export type ImportFormat = FileFormat | 'text'
+export type ImportFormat = InputOf<'transfer.import'>['format']
 
 const optionsOf = <Format extends string>(words: Readonly<Record<Format, readonly [label: string, hint: string]>>) =>
   (Object.keys(words) as Format[]).map(value => ({ value, label: words[value][0], hint: words[value][1] }))
