@@ -5,7 +5,7 @@ import { compactText, decodedText, decoderOf, previewOf } from './decode.ts'
 import type { DecoderChoice } from './decode.ts'
 import { DecodeError } from './decoder.ts'
 import type { Decoder } from './decoder.ts'
-import { uuidText } from './schemas/framings.ts'
+import { dashedUuid } from './schemas/framings.ts'
 import { protobufTree } from './protobuf/protobuf-tree.ts'
 
 /** The header of AWS Glue: a 3, the compression, and the 16 bytes of a schema version's id. */
@@ -51,7 +51,7 @@ export function glueDecoder(bytes: Uint8Array, own: Decoder | undefined): Decode
     name,
     language: isJson(name) ? 'json' : 'plaintext',
     recognise: () =>
-      `AWS Glue, schema version ${uuidText(bytes.subarray(2, frontBytes))} (Glue schemas are not fetched); content: ${reasonOf(shown)}`,
+      `AWS Glue, schema version ${dashedUuid(bytes.subarray(2, frontBytes))} (Glue schemas are not fetched); content: ${reasonOf(shown)}`,
     decode() {
       const { value, choice } = inside()
       return decodedText(value, choice, extra)

@@ -1,11 +1,11 @@
 import { decimalText } from './cbor-tags.ts'
 import { DecodeError } from './decoder.ts'
 import { instantText } from './instant-text.ts'
-import { uuidText } from './schemas/framings.ts'
+import { dashedUuid } from './schemas/framings.ts'
 import { ByteReader } from './spans/byte-reader.ts'
 import { bsonSpans } from './spans/bson-spans.ts'
 import { structuredDecoder } from './structured.ts'
-import { bytesText, numberText } from './value-text.ts'
+import { bytesJson, numberText } from './value-text.ts'
 
 /** MongoDB allows 100 levels. */
 const depthMax = 500
@@ -137,9 +137,9 @@ class BsonReader extends ByteReader {
     const size = this.#int32()
     const subtype = this.uint(1)
     const data = this.part(size)
-    if (subtype === 4 && size === 16) return `"${uuidText(data)}"`
+    if (subtype === 4 && size === 16) return `"${dashedUuid(data)}"`
     // The old subtype repeats the length.
-    return bytesText(subtype === 2 && size >= 4 ? data.subarray(4) : data)
+    return bytesJson(subtype === 2 && size >= 4 ? data.subarray(4) : data)
   }
 
   /** Milliseconds since 1970. Dates that JavaScript cannot represent are shown as the number. */

@@ -3,7 +3,7 @@ import { decodeBudget } from './decode-budget.ts'
 import { DecodeError } from './decoder.ts'
 import { shortestFloat32 } from './float32.ts'
 import { ByteReader } from './spans/byte-reader.ts'
-import { bytesText, keyText, numberText } from './value-text.ts'
+import { bytesJson, memberNameJson, numberText } from './value-text.ts'
 
 const depthMax = 500
 const breakByte = 0xff
@@ -41,7 +41,7 @@ class CborReader extends ByteReader {
       case 1:
         return typeof count === 'number' ? String(-1 - count) : String(-1n - (count ?? 0n))
       case 2:
-        return bytesText(this.#string(major, count))
+        return bytesJson(this.#string(major, count))
       case 3:
         return JSON.stringify(typeof count === 'number' ? this.text(count) : utf8.decode(this.#string(major, count)))
       case 4:
@@ -108,7 +108,7 @@ class CborReader extends ByteReader {
     for (; count === undefined ? !this.#isBreak() : index < count; index += 1) {
       const key = this.value(depth + 1)
       if (isPlain) isPlain = /^["\d-]/.test(key)
-      text += `${index === 0 ? '' : ','}${keyText(key)}:${this.value(depth + 1)}`
+      text += `${index === 0 ? '' : ','}${memberNameJson(key)}:${this.value(depth + 1)}`
     }
     if (isPlain) this.fields = index
     return `${text}}`

@@ -1,4 +1,4 @@
-import { decimalText } from './avro/avro-decimal.ts'
+import { avroDecimalText } from './avro/avro-decimal.ts'
 import { numberLogical } from './avro/avro-logical.ts'
 import { LongNumber, parseAvroJson } from './avro/avro-json.ts'
 import type { AvroJson } from './avro/avro-json.ts'
@@ -86,5 +86,5 @@ function logicalText(value: AvroJson, schema: AvroJson | undefined): string | un
 /** Base64 of a whole number, of which the last `scale` digits are behind the point. */
 const decimal = (value: AvroJson, scale: number): string | undefined =>
   typeof value === 'string' && scale >= 0 && scale <= 1_000
-    ? decimalText(Buffer.from(value, 'base64'), scale, Number.POSITIVE_INFINITY)
+    ? avroDecimalText(Buffer.from(value, 'base64'), scale, Number.POSITIVE_INFINITY)
     : undefined

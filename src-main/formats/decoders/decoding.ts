@@ -7,7 +7,7 @@ import type { DecoderChoice } from './decode.ts'
 import { hex } from './binary.ts'
 import { DecodeError } from './decoder.ts'
 import type { Decoder } from './decoder.ts'
-import { internalDecoder, isInternalTopic } from './internal-topics.ts'
+import { internalDecoder, hasInternalDecoder } from './internal-topics.ts'
 import type { LogRecord } from '../log-record.ts'
 import type { LocalSchemas } from './schemas/local-schemas.ts'
 import type { PartSpans } from './spans/field-spans.ts'
@@ -117,7 +117,7 @@ function plainReader(choice: DecodingChoice, part: Part, chosen: Exclude<ChosenD
   const of = (): DecoderChoice => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
   const extra = (bytes: Uint8Array, around: Around | undefined) => extraDecoders(choice, part, bytes, around)
   const hasOwnSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
-  const isInternal = isInternalTopic(choice.topic)
+  const isInternal = hasInternalDecoder(choice.topic)
   const isText = (bytes: Uint8Array, around: Around | undefined) =>
     !isInternal && !(chosen === 'auto' && (hasOwnSchema() || isNamedInHeaders(choice, part, around))) && isCharacters(bytes, of())
   return {
@@ -219,7 +219,7 @@ const none: readonly Decoder[] = []
 function extraDecoders(choice: DecodingChoice, part: Part, bytes: Uint8Array, around: Around | undefined): readonly Decoder[] {
   const { topic, schemas, local } = choice
   if (part === 'header') return none
-  if (isInternalTopic(topic)) {
+  if (hasInternalDecoder(topic)) {
     const key = around?.key ?? null
     const decoder = part === 'value' && key === null ? undefined : internalDecoder(topic, part === 'key' ? null : key)
     return decoder === undefined ? none : [decoder]

@@ -18,7 +18,7 @@ const readers: Readonly<Record<string, (key: Uint8Array, value: Uint8Array | nul
   __share_group_state: decodeShareRecord,
 }
 
-export const isInternalTopic = (topic: string): boolean => Object.hasOwn(readers, topic)
+export const hasInternalDecoder = (topic: string): boolean => Object.hasOwn(readers, topic)
 
 /** The decoder for the keys of an internal topic, or for the value of `key`, since the key determines the type of the value. */
 export function internalDecoder(topic: string, key: Uint8Array | null): Decoder | undefined {

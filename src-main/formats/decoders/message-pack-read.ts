@@ -3,7 +3,7 @@ import { DecodeError } from './decoder.ts'
 import { shortestFloat32 } from './float32.ts'
 import { instantText } from './instant-text.ts'
 import { ByteReader } from './spans/byte-reader.ts'
-import { bytesText, keyText, numberText } from './value-text.ts'
+import { bytesJson, memberNameJson, numberText } from './value-text.ts'
 
 /** Deeper than real data, and far from a stack overflow. */
 const depthMax = 500
@@ -46,7 +46,7 @@ class MessagePackReader extends ByteReader {
     if (first === 0xc2) return 'false'
     if (first === 0xc3) return 'true'
     if (first >= 0xc7) return this.#extension(this.uint(sizes[first - 0xc7] as 1 | 2 | 4))
-    if (first >= 0xc4) return bytesText(this.part(this.uint(sizes[first - 0xc4] as 1 | 2 | 4)))
+    if (first >= 0xc4) return bytesJson(this.part(this.uint(sizes[first - 0xc4] as 1 | 2 | 4)))
     throw new DecodeError('it contains the invalid byte c1')
   }
 
@@ -91,7 +91,7 @@ class MessagePackReader extends ByteReader {
     this.names ??= names
     let text = '{'
     for (let index = 0; index < count; index += 1) {
-      const name = keyText(this.value(depth + 1))
+      const name = memberNameJson(this.value(depth + 1))
       names?.push(name)
       text += `${index === 0 ? '' : ','}${name}:${this.value(depth + 1)}`
     }
@@ -108,7 +108,7 @@ class MessagePackReader extends ByteReader {
     const type = this.view.getInt8(this.take(1))
     const data = this.part(size)
     const time = type === timestampType ? timestampText(data) : undefined
-    return time === undefined ? `{"$extension":${type},"data":${bytesText(data)}}` : JSON.stringify(time)
+    return time === undefined ? `{"$extension":${type},"data":${bytesJson(data)}}` : JSON.stringify(time)
   }
 }
 

@@ -26,16 +26,16 @@ const depthMax = 500
 export const numberText = (value: number): string =>
   Number.isFinite(value) ? (Object.is(value, -0) ? '-0.0' : String(value)) : `"${value}"`
 
-export const bytesText = (bytes: Uint8Array): string =>
+export const bytesJson = (bytes: Uint8Array): string =>
   `"0x${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex')}"`
 
 /** The name of a JSON member, from the JSON of a key. Keys that are not text become text. */
-export const keyText = (json: string): string => (json.startsWith('"') ? json : JSON.stringify(json))
+export const memberNameJson = (json: string): string => (json.startsWith('"') ? json : JSON.stringify(json))
 
 function objectText(value: object, depth: number): string {
-  if (value instanceof Uint8Array) return bytesText(value)
+  if (value instanceof Uint8Array) return bytesJson(value)
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'null' : JSON.stringify(value.toISOString())
   if (Array.isArray(value)) return `[${value.map(element => valueText(element, depth + 1)).join(',')}]`
   const entries = value instanceof Map ? [...value] : Object.entries(value)
-  return `{${entries.map(([key, field]) => `${keyText(valueText(key, depth + 1))}:${valueText(field, depth + 1)}`).join(',')}}`
+  return `{${entries.map(([key, field]) => `${memberNameJson(valueText(key, depth + 1))}:${valueText(field, depth + 1)}`).join(',')}}`
 }

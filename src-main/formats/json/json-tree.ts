@@ -1,7 +1,7 @@
 import { forEachToken } from './json-tokens.ts'
 
 /** Parsed JSON with the position of each part in the text. Numbers stay as written. */
-export type JsonNode = JsonObject | JsonArray | JsonString | JsonWord
+export type JsonPart = JsonObject | JsonArray | JsonString | JsonWord
 
 interface Part {
   readonly from: number
@@ -16,11 +16,11 @@ interface JsonMember extends Part {
   readonly name: string
   /** The position after the name. */
   readonly nameTo: number
-  readonly value: JsonNode
+  readonly value: JsonPart
 }
 interface JsonArray extends Part {
   readonly kind: 'array'
-  readonly items: readonly JsonNode[]
+  readonly items: readonly JsonPart[]
 }
 interface JsonString extends Part {
   readonly kind: 'string'
@@ -36,7 +36,7 @@ interface JsonWord extends Part {
 const depthMax = 500
 
 /** Undefined if the text is not JSON or is nested too deeply. */
-export function jsonTree(text: string): JsonNode | undefined {
+export function jsonTree(text: string): JsonPart | undefined {
   try {
     JSON.parse(text)
     return treeOf(text)
@@ -50,7 +50,7 @@ interface Token extends Part {
 }
 
 /** Reads text that is known to be valid JSON, so it does not check anything. */
-function treeOf(json: string): JsonNode {
+function treeOf(json: string): JsonPart {
   const tokens: Token[] = []
   forEachToken(json, (text, from) => {
     if (text !== ',' && text !== ':') tokens.push({ text, from, to: from + text.length })
@@ -67,7 +67,7 @@ function treeOf(json: string): JsonNode {
     const [name, value] = [take(), node(depth)]
     return { name: JSON.parse(name.text) as string, nameTo: name.to, value, from: name.from, to: value.to }
   }
-  const node = (depth: number): JsonNode => {
+  const node = (depth: number): JsonPart => {
     if (depth > depthMax) throw new RangeError('it is nested too deeply')
     const { text, from, to } = take()
     if (text === '{') return { kind: 'object', members: partsUpTo('}', () => member(depth + 1)), from, to: take().to }
@@ -79,8 +79,8 @@ function treeOf(json: string): JsonNode {
   return node(0)
 }
 
-export const memberOf = (node: JsonNode | undefined, name: string): JsonNode | undefined =>
+export const memberOf = (node: JsonPart | undefined, name: string): JsonPart | undefined =>
   node?.kind === 'object' ? node.members.findLast(member => member.name === name)?.value : undefined
 
-export const textOf = (node: JsonNode | undefined): string | undefined => (node?.kind === 'string' ? node.value : undefined)
-export const itemsOf = (node: JsonNode | undefined): readonly JsonNode[] => (node?.kind === 'array' ? node.items : [])
+export const textOf = (node: JsonPart | undefined): string | undefined => (node?.kind === 'string' ? node.value : undefined)
+export const itemsOf = (node: JsonPart | undefined): readonly JsonPart[] => (node?.kind === 'array' ? node.items : [])

@@ -1,7 +1,7 @@
 import type { NewField, SchemaField, SchemaType } from '../../contract/views/registry.ts'
 import { parseDocument } from '../decoders/protobuf/parse-document.ts'
 import type { DocumentMessage } from '../decoders/protobuf/proto-document.ts'
-import { itemsOf, type JsonNode, jsonTree, memberOf, textOf } from '../json/json-tree.ts'
+import { itemsOf, type JsonPart, jsonTree, memberOf, textOf } from '../json/json-tree.ts'
 import { laidOut } from './laid-out.ts'
 
 type Place = Pick<SchemaField, 'from' | 'to'>
@@ -11,7 +11,7 @@ export const replaced = (schema: string, { from, to }: Place, text: string): str
   schema.slice(0, from) + text + schema.slice(to)
 
 /** Removes a field or an item of a list, with the comma or the line that it needed. */
-export function without(type: SchemaType, schema: string, { from, to }: Place): string {
+export function withoutPart(type: SchemaType, schema: string, { from, to }: Place): string {
   const [before, after] = [schema.slice(0, from).trimEnd(), schema.slice(to)]
   if (type === 'PROTOBUF') return before + after
   return before.endsWith(',') ? before.slice(0, -1) + after : before + after.replace(/^\s*,/, '')
@@ -26,7 +26,7 @@ export function insertedBehind(type: SchemaType, schema: string, sibling: Place,
 }
 
 /** Adds an item to a JSON list, or a member to an object. */
-function appended(schema: string, node: JsonNode, text: string): string {
+function appended(schema: string, node: JsonPart, text: string): string {
   const isEmpty = schema.slice(node.from + 1, node.to - 1).trim() === ''
   return replaced(schema, { from: node.to - 1, to: node.to - 1 }, isEmpty ? text : `,${text}`)
 }
@@ -49,7 +49,7 @@ const types: Readonly<Record<NewField['type'], Readonly<Record<SchemaType, strin
 }
 
 /** Adds an optional field to the record, the object or the first message of a schema. Throws an Error if there is none. */
-export function withField(type: SchemaType, schema: string, field: NewField): string {
+export function withOptionalField(type: SchemaType, schema: string, field: NewField): string {
   const [name, fieldType] = [JSON.stringify(field.name), types[field.type][type]]
   if (type === 'PROTOBUF') return withProtoField(schema, `${fieldType} ${field.name}`)
   const tree = jsonTree(schema)

@@ -1,5 +1,5 @@
 import type { SchemaField } from '../../contract/views/registry.ts'
-import { itemsOf, type JsonNode, memberOf, textOf } from '../json/json-tree.ts'
+import { itemsOf, type JsonPart, memberOf, textOf } from '../json/json-tree.ts'
 
 /** A schema may refer to itself, and to others in many places. So the depth is limited, and the text that references add. */
 const depthMax = 8
@@ -10,13 +10,13 @@ interface Reading {
   readonly depth: number
   /** The path of the enclosing property. */
   readonly path: string
-  readonly resolve: (node: JsonNode) => JsonNode
+  readonly resolve: (node: JsonPart) => JsonPart
 }
 
 /** The properties of a JSON schema as a tree. */
-export function jsonSchemaFields(tree: JsonNode, schema: string): SchemaField {
+export function jsonSchemaFields(tree: JsonPart, schema: string): SchemaField {
   let referencedChars = 0
-  const resolve = (node: JsonNode) => {
+  const resolve = (node: JsonPart) => {
     const target = referencedChars < referencedCharsMax ? resolved(node, tree) : node
     if (target !== node) referencedChars += target.to - target.from
     return target
@@ -25,12 +25,12 @@ export function jsonSchemaFields(tree: JsonNode, schema: string): SchemaField {
   return fieldOf({ name, value: tree, from: tree.from, to: tree.to }, false, { schema, depth: 0, path: '', resolve })
 }
 
-type Property = Pick<SchemaField, 'name' | 'from' | 'to'> & { readonly value: JsonNode }
+type Property = Pick<SchemaField, 'name' | 'from' | 'to'> & { readonly value: JsonPart }
 
 function fieldOf({ name, value: own, from, to }: Property, isOptional: boolean, reading: Reading): SchemaField {
   const node = reading.resolve(own)
   const fallback = memberOf(own, 'default') ?? memberOf(node, 'default')
-  const written = (part: JsonNode) => reading.schema.slice(part.from, part.to)
+  const written = (part: JsonPart) => reading.schema.slice(part.from, part.to)
   return {
     ...{ name, path: reading.path, number: null, from, to },
     type: [typeText(node, reading), isOptional ? 'optional' : ''].filter(Boolean).join(', '),
@@ -42,7 +42,7 @@ function fieldOf({ name, value: own, from, to }: Property, isOptional: boolean, 
 }
 
 /** The schema's own properties, those of its array items, and those of the schemas in `allOf`, `anyOf` and `oneOf`. */
-function propertiesOf(node: JsonNode, reading: Reading): readonly SchemaField[] {
+function propertiesOf(node: JsonPart, reading: Reading): readonly SchemaField[] {
   const required = new Set(itemsOf(memberOf(node, 'required')).map(textOf))
   const properties = memberOf(node, 'properties')
   const own = properties?.kind === 'object' ? properties.members : []
@@ -52,14 +52,14 @@ function propertiesOf(node: JsonNode, reading: Reading): readonly SchemaField[] 
     ...own.map(member => fieldOf(member, !required.has(member.name), { ...reading, path: pathOf(member.name) })),
     ...(reading.depth >= depthMax
       ? []
-      : inner.flatMap(it => propertiesOf(reading.resolve(it as JsonNode), { ...reading, depth: reading.depth + 1 }))),
+      : inner.flatMap(it => propertiesOf(reading.resolve(it as JsonPart), { ...reading, depth: reading.depth + 1 }))),
   ]
 }
 
-const combined = (node: JsonNode): readonly JsonNode[] =>
+const combined = (node: JsonPart): readonly JsonPart[] =>
   ['allOf', 'anyOf', 'oneOf'].flatMap(name => itemsOf(memberOf(node, name)))
 
-function typeText(node: JsonNode, reading: Reading): string {
+function typeText(node: JsonPart, reading: Reading): string {
   if (reading.depth > depthMax) return ''
   const type = memberOf(node, 'type')
   const names = type?.kind === 'array' ? type.items.map(textOf) : [textOf(type)]
@@ -76,13 +76,13 @@ function typeText(node: JsonNode, reading: Reading): string {
 }
 
 /** The target of a reference such as `#/definitions/Address`. Without a reference or a target, the node itself. */
-export function resolved(node: JsonNode, root: JsonNode): JsonNode {
+export function resolved(node: JsonPart, root: JsonPart): JsonPart {
   const reference = textOf(memberOf(node, '$ref'))
   if (reference?.startsWith('#/') !== true) return node
   const found = reference
     .slice(2)
     .split('/')
-    .reduce<JsonNode | undefined>((at, part) => memberOf(at, nameOf(part)), root)
+    .reduce<JsonPart | undefined>((at, part) => memberOf(at, nameOf(part)), root)
   return found ?? node
 }
 

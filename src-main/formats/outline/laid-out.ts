@@ -1,5 +1,5 @@
 import { jsonTree } from '../json/json-tree.ts'
-import type { JsonNode } from '../json/json-tree.ts'
+import type { JsonPart } from '../json/json-tree.ts'
 
 const lineCharsMax = 88
 
@@ -10,13 +10,13 @@ const lineCharsMax = 88
 export function laidOut(schema: string): string {
   const tree = jsonTree(schema)
   if (tree === undefined) return schema
-  const flat = new Map<JsonNode, string>()
+  const flat = new Map<JsonPart, string>()
   flatten(tree, schema, flat)
   return written(tree, { schema, flat, indent: '', before: 0 })
 }
 
 /** Writes each part on one line and stores it in `flat`, unless it is too long. */
-function flatten(node: JsonNode, schema: string, flat: Map<JsonNode, string>): string | undefined {
+function flatten(node: JsonPart, schema: string, flat: Map<JsonPart, string>): string | undefined {
   const parts = partsOf(node).map(({ label, value }) => {
     const inner = flatten(value, schema, flat)
     return inner === undefined ? undefined : `${label === undefined ? '' : `${schema.slice(label.from, label.to)}: `}${inner}`
@@ -27,7 +27,7 @@ function flatten(node: JsonNode, schema: string, flat: Map<JsonNode, string>): s
   return text
 }
 
-function flatText(node: JsonNode, schema: string, parts: readonly (string | undefined)[]): string | undefined {
+function flatText(node: JsonPart, schema: string, parts: readonly (string | undefined)[]): string | undefined {
   if (node.kind !== 'object' && node.kind !== 'array') return schema.slice(node.from, node.to)
   if (parts.length === 0) return node.kind === 'object' ? '{}' : '[]'
   if (parts.includes(undefined)) return undefined
@@ -39,7 +39,7 @@ interface Label {
   readonly to: number
 }
 
-function partsOf(node: JsonNode): readonly { readonly label: Label | undefined; readonly value: JsonNode }[] {
+function partsOf(node: JsonPart): readonly { readonly label: Label | undefined; readonly value: JsonPart }[] {
   if (node.kind === 'array') return node.items.map(value => ({ label: undefined, value }))
   if (node.kind !== 'object') return []
   return node.members.map(({ from, nameTo, value }) => ({ label: { from, to: nameTo }, value }))
@@ -47,13 +47,13 @@ function partsOf(node: JsonNode): readonly { readonly label: Label | undefined; 
 
 interface Writing {
   readonly schema: string
-  readonly flat: ReadonlyMap<JsonNode, string>
+  readonly flat: ReadonlyMap<JsonPart, string>
   readonly indent: string
   /** The number of characters already on the line, after the indent. */
   readonly before: number
 }
 
-function written(node: JsonNode, { schema, flat, indent, before }: Writing): string {
+function written(node: JsonPart, { schema, flat, indent, before }: Writing): string {
   const line = flat.get(node)
   const isTop = indent === '' && before === 0
   if (line !== undefined && indent.length + before + line.length <= lineCharsMax && !(isTop && node.kind === 'object'))

@@ -1,5 +1,5 @@
 import type { PlacedProblem, SchemaField, SchemaType } from '../../contract/views/registry.ts'
-import { type JsonNode, jsonTree, memberOf, textOf } from '../json/json-tree.ts'
+import { type JsonPart, jsonTree, memberOf, textOf } from '../json/json-tree.ts'
 import { resolved } from './json-schema-fields.ts'
 import { fieldsByPath } from './schema-fields.ts'
 
@@ -20,11 +20,11 @@ export function problemPlaces(type: SchemaType, schema: string): (path: string) 
 }
 
 interface Step {
-  readonly node: JsonNode
+  readonly node: JsonPart
   readonly place: { readonly from: number; readonly to: number }
 }
 
-function jsonPlace(root: JsonNode, parts: readonly string[]): ProblemPlace {
+function jsonPlace(root: JsonPart, parts: readonly string[]): ProblemPlace {
   const names: string[] = []
   let at: Step = { node: root, place: root }
   for (const [index, part] of parts.entries()) {
@@ -38,7 +38,7 @@ function jsonPlace(root: JsonNode, parts: readonly string[]): ProblemPlace {
   return { field: names.join('.'), from: at.place.from, to: at.place.to }
 }
 
-function stepInto(node: JsonNode, part: string): Step | undefined {
+function stepInto(node: JsonPart, part: string): Step | undefined {
   if (node.kind === 'object') {
     const member = node.members.findLast(({ name }) => name === part)
     return member === undefined ? undefined : { node: member.value, place: member }

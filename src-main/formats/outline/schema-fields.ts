@@ -2,13 +2,13 @@ import type { SchemaField, SchemaType } from '../../contract/views/registry.ts'
 import { shortNameOf } from '../decoders/avro/avro-type.ts'
 import { parseDocument } from '../decoders/protobuf/parse-document.ts'
 import type { ProtoDocument } from '../decoders/protobuf/proto-document.ts'
-import { itemsOf, type JsonNode, jsonTree, memberOf, textOf } from '../json/json-tree.ts'
+import { itemsOf, type JsonPart, jsonTree, memberOf, textOf } from '../json/json-tree.ts'
 import { jsonSchemaFields } from './json-schema-fields.ts'
 import { laidOut } from './laid-out.ts'
 import { protoFields } from './proto-fields.ts'
 
 /** Formats a schema for reading, because registries store JSON without spaces. */
-export const readableText = (type: SchemaType, schema: string): string => (type === 'PROTOBUF' ? schema : laidOut(schema))
+export const formattedSchema = (type: SchemaType, schema: string): string => (type === 'PROTOBUF' ? schema : laidOut(schema))
 
 /** The fields of a schema as a tree. Empty if the text cannot be parsed. */
 export function schemaFields(type: SchemaType, schema: string): readonly SchemaField[] {
@@ -42,7 +42,7 @@ function documentOf(schema: string): ProtoDocument | undefined {
 }
 
 /** The fields of an Avro schema as they are written. It need not be valid, and may use the types of other schemas. */
-function avroFields(tree: JsonNode, schema: string): SchemaField {
+function avroFields(tree: JsonPart, schema: string): SchemaField {
   const { text, records, values } = typeOf(tree)
   return {
     name: shortNameOf(textOf(memberOf(tree, 'name')) ?? text),
@@ -53,7 +53,7 @@ function avroFields(tree: JsonNode, schema: string): SchemaField {
   }
 }
 
-const fieldsOf = (record: JsonNode, schema: string, prefix: string): readonly SchemaField[] =>
+const fieldsOf = (record: JsonPart, schema: string, prefix: string): readonly SchemaField[] =>
   itemsOf(memberOf(record, 'fields')).map(field => {
     const { text, records, values } = typeOf(memberOf(field, 'type'))
     const [name, fallback] = [textOf(memberOf(field, 'name')) ?? '', memberOf(field, 'default')]
@@ -68,14 +68,14 @@ const fieldsOf = (record: JsonNode, schema: string, prefix: string): readonly Sc
 interface TypeWords {
   readonly text: string
   /** Records defined inside this type. */
-  readonly records: readonly JsonNode[]
+  readonly records: readonly JsonPart[]
   /** The symbols of an enum. */
   readonly values: readonly string[]
 }
 
 const plain = (text: string): TypeWords => ({ text, records: [], values: [] })
 
-function typeOf(node: JsonNode | undefined): TypeWords {
+function typeOf(node: JsonPart | undefined): TypeWords {
   if (node?.kind === 'string') return plain(shortNameOf(node.value))
   if (node?.kind === 'array') {
     // Null comes last: `string or null` reads better than `null or string`.
@@ -107,7 +107,7 @@ function typeOf(node: JsonNode | undefined): TypeWords {
 
 const within = (words: string, inner: TypeWords): TypeWords => ({ ...inner, text: `${words} ${inner.text}` })
 
-function logicalText(node: JsonNode): string | undefined {
+function logicalText(node: JsonPart): string | undefined {
   const logical = textOf(memberOf(node, 'logicalType'))
   if (logical !== 'decimal') return logical
   const [precision, scale] = ['precision', 'scale'].map(name => {

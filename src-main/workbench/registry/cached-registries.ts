@@ -17,18 +17,18 @@ export interface CachedRegistries {
 
 /** Keeps one client for the registry of each connection, and replaces it when the settings change. */
 export function cachedRegistries(addressOf: (connection: string) => RegistryAddress | null): CachedRegistries {
-  const kept = new Map<string, CachedRegistry & { readonly settings: string }>()
+  const cached = new Map<string, CachedRegistry & { readonly settings: string }>()
   const find = (connection: string): CachedRegistry | null => {
     const address = addressOf(connection)
     if (address === null) {
-      kept.delete(connection)
+      cached.delete(connection)
       return null
     }
     const settings = JSON.stringify(address)
-    const known = kept.get(connection)
+    const known = cached.get(connection)
     if (known?.settings === settings) return known
     const made = { settings, url: address.url, client: registryClient(address) }
-    kept.set(connection, made)
+    cached.set(connection, made)
     return made
   }
   return {

@@ -1,6 +1,13 @@
 import type { IncompatibleWith, RepairStep, SchemaField, SchemaRepair, SchemaType } from '../../contract/views/registry.ts'
-import { insertedBehind, optionalAvroField, replaced, textAt, without, withValues } from '../../formats/outline/edit-schema.ts'
-import { fieldsByPath, readableText } from '../../formats/outline/schema-fields.ts'
+import {
+  insertedBehind,
+  optionalAvroField,
+  replaced,
+  textAt,
+  withoutPart,
+  withValues,
+} from '../../formats/outline/edit-schema.ts'
+import { fieldsByPath, formattedSchema } from '../../formats/outline/schema-fields.ts'
 import { placedProblems } from './placed-problems.ts'
 
 /** Each step parses the schema again, so long advice for large schemas would hold up the main process. */
@@ -20,7 +27,7 @@ export async function repairOf(
   const steps: RepairStep[] = []
   for (let schema = draft; steps.length <= stepsMax; ) {
     const reason = await reasonAgainst(schema)
-    if (reason === null) return { schema: readableText(type, schema), steps }
+    if (reason === null) return { schema: formattedSchema(type, schema), steps }
     const next = nextStep(type, schema, reason)
     if (next?.schema === undefined || next.schema === schema) return null
     steps.push(next.step)
@@ -45,11 +52,11 @@ function nextStep(type: SchemaType, draft: string, reason: IncompatibleWith): Ed
     step: { kind, field, values },
     schema,
   })
-  if (rule === 'REQUIRED_ATTRIBUTE_ADDED' && reason.reader === 'new') return edit('optional', without(type, draft, problem))
+  if (rule === 'REQUIRED_ATTRIBUTE_ADDED' && reason.reader === 'new') return edit('optional', withoutPart(type, draft, problem))
   if (before === undefined) {
     if (now === undefined) return undefined
     if (type === 'AVRO') return edit('optional', replaced(draft, now, optionalAvroField(textAt(draft, now))))
-    if (rule !== 'REQUIRED_FIELD_ADDED') return edit('drop', without(type, draft, now))
+    if (rule !== 'REQUIRED_FIELD_ADDED') return edit('drop', withoutPart(type, draft, now))
     return edit('optional', replaced(draft, now, textAt(draft, now).replace(/^required/, 'optional')))
   }
   const earlier = textAt(reason.schema, before)

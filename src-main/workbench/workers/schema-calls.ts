@@ -2,8 +2,8 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { SchemaOutline, SchemaType } from '../../contract/views/registry.ts'
-import { withField } from '../../formats/outline/edit-schema.ts'
-import { readableText, schemaFields } from '../../formats/outline/schema-fields.ts'
+import { withOptionalField } from '../../formats/outline/edit-schema.ts'
+import { formattedSchema, schemaFields } from '../../formats/outline/schema-fields.ts'
 import { subjectSample } from '../produce/samples/subject-sample.ts'
 import { newestRecords } from '../reading/newest-records.ts'
 import { registryClient } from '../registry/client.ts'
@@ -62,13 +62,13 @@ export const schemaCalls = (context: WorkerContext) => {
       const client = registryClient(registryOf(connection))
       const read = (version: number) => orFailure(`read ${subject}`, () => schemaVersion(client, { subject, version }, signal))
       const found = await Promise.all(versions.map(read))
-      return found.map(it => ({ ...it, ...outlineOf(it.type, readableText(it.type, it.schema)) }))
+      return found.map(it => ({ ...it, ...outlineOf(it.type, formattedSchema(it.type, it.schema)) }))
     },
     'registry.outline': async ({ type, schema, isFormatted }) =>
-      outlineOf(type, isFormatted ? readableText(type, schema) : schema),
+      outlineOf(type, isFormatted ? formattedSchema(type, schema) : schema),
     async 'registry.addField'({ type, schema, field }) {
       try {
-        return withField(type, schema, field)
+        return withOptionalField(type, schema, field)
       } catch (error) {
         throw badInput(`cannot add ${field.name}: ${(error as Error).message}`, 'Edit the schema as text.')
       }

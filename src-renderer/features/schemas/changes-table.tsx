@@ -1,5 +1,5 @@
 import type { PlacedProblem, SchemaField } from '../../../src-main/contract/views/registry.ts'
-import type { FieldChange } from './field-changes.ts'
+import type { ComparedField } from './field-changes.ts'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
 
@@ -9,7 +9,7 @@ const rowsMax = 300
 const indentPx = 16
 
 interface ChangesTableProps {
-  readonly changes: readonly FieldChange[]
+  readonly changes: readonly ComparedField[]
   /** Undefined for the first version of a subject. */
   readonly before: number | undefined
   readonly after: number
@@ -20,15 +20,15 @@ interface ChangesTableProps {
   readonly onOpen?: (field: SchemaField) => void
 }
 
-export const isAbout = ({ before, after }: FieldChange, { field }: PlacedProblem): boolean =>
+export const isAbout = ({ before, after }: ComparedField, { field }: PlacedProblem): boolean =>
   after?.path === field || before?.path === field
 
 /** The fields of two versions side by side. Those that are to blame for a refusal are red. */
 export function ChangesTable({ changes, before, after, problems = [], isComplete = false, onOpen }: ChangesTableProps) {
-  const problemOf = (change: FieldChange) => problems.find(problem => isAbout(change, problem))
-  const matters = (change: FieldChange) => change.difference !== '' || problemOf(change) !== undefined
+  const problemOf = (change: ComparedField) => problems.find(problem => isAbout(change, problem))
+  const matters = (change: ComparedField) => change.difference !== '' || problemOf(change) !== undefined
   const rows = (changes.length > rowsMax ? changes.filter(matters) : changes).slice(0, rowsMax)
-  const isFine = ({ field }: FieldChange) => isComplete && !problems.some(it => field.path.startsWith(`${it.field}.`))
+  const isFine = ({ field }: ComparedField) => isComplete && !problems.some(it => field.path.startsWith(`${it.field}.`))
   return (
     <table className={styles.changes} aria-label={words.label}>
       {rows.length < changes.length && <caption className="muted">{words.more(changes.length - rows.length)}</caption>}
@@ -57,7 +57,7 @@ export function ChangesTable({ changes, before, after, problems = [], isComplete
   )
 }
 
-const Name = ({ change, onOpen }: { readonly change: FieldChange; readonly onOpen: ChangesTableProps['onOpen'] }) => (
+const Name = ({ change, onOpen }: { readonly change: ComparedField; readonly onOpen: ChangesTableProps['onOpen'] }) => (
   <th scope="row" style={{ paddingLeft: 10 + change.level * indentPx }}>
     {onOpen === undefined || change.after === undefined ? (
       change.field.name
@@ -70,7 +70,7 @@ const Name = ({ change, onOpen }: { readonly change: FieldChange; readonly onOpe
 )
 
 interface DifferenceProps {
-  readonly change: FieldChange
+  readonly change: ComparedField
   readonly problem: PlacedProblem | undefined
   readonly isFine: boolean
 }

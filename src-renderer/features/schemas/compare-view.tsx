@@ -7,7 +7,7 @@ import { Bar, Grow } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
 import { ChangesTable } from './changes-table.tsx'
 import { fieldChanges } from './field-changes.ts'
-import { languageOf } from './schema-view.tsx'
+import { schemaLanguage } from './schema-view.tsx'
 import { texts } from './texts.ts'
 import { VersionSelect } from './version-select.tsx'
 import styles from './subject.module.css'
@@ -57,7 +57,7 @@ const Compared = ({ left, right, isText }: ComparedProps) =>
       rightLabel={texts.subject.version(right.version)}
       left={left.text}
       right={right.text}
-      language={languageOf(right)}
+      language={schemaLanguage(right)}
     />
   ) : (
     <div className={styles.compared} role="group" aria-label={words.versions} tabIndex={0}>

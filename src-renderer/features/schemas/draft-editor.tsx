@@ -9,23 +9,23 @@ import { AddField } from './add-field.tsx'
 import { ChangesTable, isAbout } from './changes-table.tsx'
 import { fieldChanges } from './field-changes.ts'
 import { AddReference, DraftReferences } from './references.tsx'
-import { languageOf } from './schema-view.tsx'
+import { schemaLanguage } from './schema-view.tsx'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
 
 const words = texts.change
 const noProblems: readonly PlacedProblem[] = []
 
-export type Draft = Pick<SchemaVersion, 'type' | 'schema' | 'references'>
+export type SchemaDraft = Pick<SchemaVersion, 'type' | 'schema' | 'references'>
 
 interface DraftEditorProps {
   readonly connection: string
-  readonly draft: Draft
+  readonly draft: SchemaDraft
   readonly version: number
   /** Undefined for the first version of a subject. */
   readonly base: OutlinedVersion | undefined
   readonly verdict: SchemaVerdict | undefined
-  readonly onChange: (draft: Draft) => void
+  readonly onChange: (draft: SchemaDraft) => void
   /** Undefined while there is nothing to discard. */
   readonly onDiscard: (() => void) | undefined
 }
@@ -46,7 +46,7 @@ export function DraftEditor(props: DraftEditorProps) {
         <>
           <div className={styles.text}>
             <CodeInput
-              {...{ label: words.editor, value: draft.schema, language: languageOf(draft) }}
+              {...{ label: words.editor, value: draft.schema, language: schemaLanguage(draft) }}
               problems={verdict?.places ?? noProblems}
               onChange={setSchema}
               onEditor={setEditor}

@@ -4,7 +4,7 @@ import { texts } from './texts.ts'
 const words = texts.changes
 
 /** A field in two versions of a schema. At least one of them has it. */
-export interface FieldChange {
+export interface ComparedField {
   readonly field: SchemaField
   readonly before: SchemaField | undefined
   readonly after: SchemaField | undefined
@@ -15,7 +15,7 @@ export interface FieldChange {
 }
 
 /** Lists the fields of the later version in its order. Those that only the earlier one has follow their neighbours. */
-export function fieldChanges(before: readonly SchemaField[], after: readonly SchemaField[]): readonly FieldChange[] {
+export function fieldChanges(before: readonly SchemaField[], after: readonly SchemaField[]): readonly ComparedField[] {
   const [left, right] = [before[0], after[0]]
   // A line for the whole schema only helps if it has no fields, or has changed itself.
   const isPlainRoot = right?.path === '' && right.fields.length > 0 && (left === undefined || differenceOf(left, right) === '')
@@ -25,10 +25,15 @@ export function fieldChanges(before: readonly SchemaField[], after: readonly Sch
 /** Protobuf knows a field by its number, whatever it is called. */
 const identityOf = ({ number, path, name }: SchemaField): string | number => number ?? (path === '' ? '' : name)
 
-function paired(before: readonly SchemaField[], after: readonly SchemaField[], level: number, isInBoth: boolean): FieldChange[] {
+function paired(
+  before: readonly SchemaField[],
+  after: readonly SchemaField[],
+  level: number,
+  isInBoth: boolean,
+): ComparedField[] {
   const earlier = new Map(before.map(field => [identityOf(field), field]))
   const kept = new Set(after.map(identityOf))
-  const rows = (field: SchemaField, left: SchemaField | undefined, right: SchemaField | undefined): FieldChange[] => [
+  const rows = (field: SchemaField, left: SchemaField | undefined, right: SchemaField | undefined): ComparedField[] => [
     { field, before: left, after: right, level, difference: isInBoth ? differenceOf(left, right) : '' },
     ...paired(left?.fields ?? [], right?.fields ?? [], level + 1, left !== undefined && right !== undefined),
   ]
@@ -58,7 +63,7 @@ function differenceOf(before: SchemaField | undefined, after: SchemaField | unde
 }
 
 /** A few words for a whole version: `note added`, `3 fields changed`. Empty if its fields are the same. */
-export function changeSummary(changes: readonly FieldChange[]): string {
+export function changeSummary(changes: readonly ComparedField[]): string {
   const [first, ...others] = changes.filter(({ difference }) => difference !== '')
   if (first === undefined) return ''
   if (others.length > 0) return words.several(others.length + 1)

@@ -4,8 +4,8 @@ import type { SchemaType } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { Select } from '../../widgets/select.tsx'
 import { Loaded } from '../../widgets/states.tsx'
-import { ChangeView } from './change-view.tsx'
-import type { Draft } from './draft-editor.tsx'
+import { DraftView } from './draft-view.tsx'
+import type { SchemaDraft } from './draft-editor.tsx'
 import { SubjectHead, useSubjectTopic } from './subject-head.tsx'
 import { texts } from './texts.ts'
 import styles from './subject.module.css'
@@ -22,7 +22,7 @@ interface FirstSchemaProps {
 /** Creates the first schema of a subject. The draft is inferred from the newest JSON records of the topic, or is an example. */
 export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaProps) {
   const [type, setType] = useState<SchemaType>('AVRO')
-  const [edited, setEdited] = useState<Partial<Record<SchemaType, Draft | null>>>({})
+  const [edited, setEdited] = useState<Partial<Record<SchemaType, SchemaDraft | null>>>({})
   const use = useSubjectTopic(connection, subject)
   const { data, failure } = useCall(
     'records.inferSchemas',
@@ -39,7 +39,7 @@ export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaPr
       </SubjectHead>
       <Loaded state={outline}>
         {({ text }) => (
-          <ChangeView
+          <DraftView
             {...{ connection, subject, version: 1, base: undefined, onRegistered }}
             draft={edited[type] ?? { type, schema: text, references: [] }}
             onChange={draft => setEdited({ ...edited, [type]: draft })}
@@ -49,7 +49,7 @@ export function FirstSchema({ connection, subject, onRegistered }: FirstSchemaPr
                 {inferred === undefined ? words.example : words.inferred(data?.values ?? 0, use?.topic ?? '')}
               </p>
             )}
-          </ChangeView>
+          </DraftView>
         )}
       </Loaded>
     </>

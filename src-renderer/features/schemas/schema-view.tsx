@@ -4,7 +4,7 @@ import { CodeView } from '../../editor/code-view.tsx'
 import { texts } from './texts.ts'
 import styles from './schemas.module.css'
 
-export const languageOf = ({ type }: Pick<SchemaVersion, 'type'>): string => (type === 'PROTOBUF' ? 'proto' : 'json')
+export const schemaLanguage = ({ type }: Pick<SchemaVersion, 'type'>): string => (type === 'PROTOBUF' ? 'proto' : 'json')
 
 /** The fields of one version. Its text appears beside them when one is selected, or if it has none. */
 export function FieldsView({ schema }: { readonly schema: OutlinedVersion }) {
@@ -13,7 +13,7 @@ export function FieldsView({ schema }: { readonly schema: OutlinedVersion }) {
     () => (selected === undefined ? undefined : { from: selected.from, to: selected.to, isRevealed: true }),
     [selected],
   )
-  const text = <CodeView label={texts.subject.text} text={schema.text} language={languageOf(schema)} marked={marked} />
+  const text = <CodeView label={texts.subject.text} text={schema.text} language={schemaLanguage(schema)} marked={marked} />
   if (schema.fields.length === 0) return text
   return (
     <div className={styles.split} data-with-text={selected !== undefined}>

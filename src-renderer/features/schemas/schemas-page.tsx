@@ -20,7 +20,7 @@ import { type SubjectRow, rowsWithFacts, subjectRows } from './subject-rows.ts'
 import { texts } from './texts.ts'
 import { useIsActiveTab } from '../../bridge/active.ts'
 import { useTopics } from '../../bridge/use-topics.ts'
-import { useFacts, type Facts } from './use-facts.ts'
+import { useFacts, type KnownFacts } from './use-facts.ts'
 
 const words = texts.list
 /** Others may register schemas, too. The list is also refreshed when the user returns to the tab. */
@@ -168,7 +168,7 @@ function useSubjectRows(
   connection: string,
   { subjects, level }: SubjectList,
   { type, isWhole }: Wanted,
-): { readonly rows: readonly SubjectRow[]; readonly reader: Facts['reader']; readonly readCount: number } {
+): { readonly rows: readonly SubjectRow[]; readonly reader: KnownFacts['reader']; readonly readCount: number } {
   const { reader, known } = useFacts(connection)
   const isActive = useIsActiveTab()
   useEffect(() => {

@@ -5,7 +5,7 @@ import { levelText } from './level-text.ts'
 import type { SubjectRow } from './subject-rows.ts'
 import { texts } from './texts.ts'
 import { useWanted } from './use-facts.ts'
-import type { Facts } from './use-facts.ts'
+import type { KnownFacts } from './use-facts.ts'
 
 const words = texts.list
 const titles = words.columns
@@ -13,7 +13,7 @@ const titles = words.columns
 /** Columns whose values need extra requests. Sorting by one of them requires the facts of every row. */
 export const isFact = (column: string): boolean => ['type', 'versions', 'id', 'level'].includes(column)
 
-export const subjectColumns = (connection: string, reader: Facts['reader']): readonly Column<SubjectRow>[] => [
+export const subjectColumns = (connection: string, reader: KnownFacts['reader']): readonly Column<SubjectRow>[] => [
   {
     id: 'subject',
     title: titles.subject,
@@ -69,7 +69,7 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
 interface SubjectNameProps {
   readonly connection: string
   readonly row: SubjectRow
-  readonly reader: Facts['reader']
+  readonly reader: KnownFacts['reader']
 }
 
 /** Only visible rows are rendered, so each row requests its own facts. */

@@ -16,14 +16,14 @@ import { Menu } from '../../widgets/menu.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { Loaded } from '../../widgets/states.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
-import { ChangeView } from './change-view.tsx'
+import { DraftView } from './draft-view.tsx'
 import { CompareView } from './compare-view.tsx'
 import { DeleteDialog } from './delete-dialog.tsx'
-import type { Draft } from './draft-editor.tsx'
+import type { SchemaDraft } from './draft-editor.tsx'
 import { FirstSchema } from './first-schema.tsx'
 import { LevelSelect } from './level-select.tsx'
 import { ReferencesView } from './references.tsx'
-import { FieldsView, languageOf } from './schema-view.tsx'
+import { FieldsView, schemaLanguage } from './schema-view.tsx'
 import { versionSentence } from './sentences.ts'
 import { SubjectHead, useSubjectTopic } from './subject-head.tsx'
 import { texts } from './texts.ts'
@@ -69,7 +69,7 @@ function Subject({ route, detail, onReload }: SubjectProps) {
   const { connection, subject } = route
   const { versions } = detail
   const [view, setView] = useState<View>('fields')
-  const [edited, setEdited] = useState<Draft | null>(null)
+  const [edited, setEdited] = useState<SchemaDraft | null>(null)
   const latest = versions.findLast(it => !it.isDeleted)
   const shown = versions.find(it => it.version === route.version) ?? latest ?? versions.at(-1) ?? { version: 1, isDeleted: false }
   const [version, next] = [shown.version, (versions.at(-1)?.version ?? 0) + 1]
@@ -106,14 +106,14 @@ function Subject({ route, detail, onReload }: SubjectProps) {
       <Loaded state={state}>
         {([schema]) =>
           schema === undefined ? null : view === 'change' ? (
-            <ChangeView
+            <DraftView
               // The verdict depends on the level, and on the versions that exist.
               key={JSON.stringify(detail)}
               {...{ connection, subject, version: next, base: schema, onChange: setEdited, onRegistered: registered }}
               draft={edited ?? { type: schema.type, schema: schema.text, references: schema.references }}
             >
               {draftState => strip({ version: next, state: draftState })}
-            </ChangeView>
+            </DraftView>
           ) : (
             <VersionView {...{ connection, view, schema, versions }} />
           )
@@ -144,7 +144,7 @@ function VersionView({ connection, view, schema, versions }: VersionViewProps) {
     case 'compare':
       return <CompareView connection={connection} schema={schema} versions={versions} />
     case 'source':
-      return <CodeView label={words.text} text={schema.text} language={languageOf(schema)} />
+      return <CodeView label={words.text} text={schema.text} language={schemaLanguage(schema)} />
     case 'references':
       return <ReferencesView connection={connection} schema={schema} />
   }

@@ -4,13 +4,13 @@ import { bridge } from '../../bridge/bridge.ts'
 import { factsReader } from './facts-reader.ts'
 import type { FactsReader } from './facts-reader.ts'
 
-export interface Facts {
+export interface KnownFacts {
   readonly reader: Pick<FactsReader, 'want' | 'wantAll' | 'renew'>
   readonly known: ReadonlyMap<string, SubjectAnswer>
 }
 
 /** The facts about the subjects of a connection that have been read so far. */
-export function useFacts(connection: string): Facts {
+export function useFacts(connection: string): KnownFacts {
   const { reader, subscribe } = useMemo(() => {
     const listeners = new Set<() => void>()
     const made = factsReader(

@@ -8,7 +8,7 @@ const decimalBytesMax = 4_096
 const digitsMax = 10_000
 
 /** Undefined for empty bytes, and for a number with more digits than `precision`. */
-export function decimalText(bytes: Buffer, scale: number, precision: number): string | undefined {
+export function avroDecimalText(bytes: Buffer, scale: number, precision: number): string | undefined {
   const number = wholeNumber(bytes)
   if (number === undefined) return undefined
   const isNegative = number < 0

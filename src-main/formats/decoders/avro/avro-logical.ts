@@ -1,4 +1,4 @@
-import { atScale, decimalBytes, decimalDigits, decimalText } from './avro-decimal.ts'
+import { atScale, decimalBytes, decimalDigits, avroDecimalText } from './avro-decimal.ts'
 import type { AvroJson } from './avro-json.ts'
 import * as times from './avro-times.ts'
 
@@ -32,7 +32,7 @@ const ofText = (
 const timeOfDay = (perSecond: times.PerSecond): NumberLogical =>
   ofText(
     value => times.timeText(value, perSecond),
-    text => times.parseTime(text, perSecond),
+    text => times.parseTimeOfDay(text, perSecond),
   )
 const instant = (perSecond: times.PerSecond): NumberLogical =>
   ofText(
@@ -86,7 +86,7 @@ function decimal(sizeBytes: number | undefined, { precision, scale = 0 }: Attrib
   const [digits, behind] = [precision as number, scale as number]
   if (behind < 0 || behind > digits) return undefined
   return {
-    show: bytes => decimalText(bytes, behind, digits),
+    show: bytes => avroDecimalText(bytes, behind, digits),
     parse(json) {
       const written = decimalDigits(json)
       return written === undefined ? undefined : decimalBytes(atScale(written, behind, digits), sizeBytes)
@@ -102,7 +102,7 @@ const uuid: BytesLogical = {
 }
 
 const duration: BytesLogical = {
-  show: bytes => `"${times.durationText([bytes.readUInt32LE(0), bytes.readUInt32LE(4), bytes.readUInt32LE(8)])}"`,
+  show: bytes => `"${times.avroDurationText([bytes.readUInt32LE(0), bytes.readUInt32LE(4), bytes.readUInt32LE(8)])}"`,
   parse(json) {
     if (typeof json !== 'string') return undefined
     const bytes = Buffer.alloc(12)

@@ -55,7 +55,7 @@ export function parseDate(text: string): number {
 
 const timePattern = /^(\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?$/
 
-export function parseTime(text: string, perSecond: PerSecond): bigint {
+export function parseTimeOfDay(text: string, perSecond: PerSecond): bigint {
   const time = timeIn(text, perSecond)
   if (time === undefined) throw new Error('is not a time of day such as 11:42:00')
   return time
@@ -102,7 +102,7 @@ function timeIn(text: string, perSecond: PerSecond): bigint | undefined {
 export type AvroDuration = readonly [months: number, days: number, milliseconds: number]
 
 /** `P1Y2M3DT4H5M6.007S`. */
-export function durationText([months, days, milliseconds]: AvroDuration): string {
+export function avroDurationText([months, days, milliseconds]: AvroDuration): string {
   const part = (count: number, unit: string) => (count === 0 ? '' : `${count}${unit}`)
   const seconds = Math.floor(milliseconds / 1000)
   const fraction = fractionText((milliseconds % 1000) * 1_000_000)

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { DecodeError } from '../decoder.ts'
 import { ProtobufBytes } from './protobuf-bytes.ts'
 import type { ProtobufTag } from './protobuf-bytes.ts'
-import { bytesText } from '../value-text.ts'
+import { bytesJson } from '../value-text.ts'
 
 export const guessDepthMax = 50
 
@@ -53,7 +53,7 @@ function guess(bytes: Uint8Array, depth: number): string {
   try {
     return guessMessage(bytes, depth + 1).text
   } catch (error) {
-    if (error instanceof DecodeError) return bytesText(bytes)
+    if (error instanceof DecodeError) return bytesJson(bytes)
     throw error
   }
 }

@@ -1,7 +1,7 @@
-import { decimalText } from '../avro/avro-decimal.ts'
+import { avroDecimalText } from '../avro/avro-decimal.ts'
 import { DecodeError } from '../decoder.ts'
 import { fractionText, instantText } from '../instant-text.ts'
-import { bytesOf } from './protobuf-base64.ts'
+import { base64Bytes } from './protobuf-base64.ts'
 import { defaultText } from './protobuf-defaults.ts'
 import type { MessageType } from './proto-types.ts'
 
@@ -93,14 +93,14 @@ function any(text: FieldText, { types }: MessageType, read: ReadInner): string |
 }
 
 /** The bytes of a field's JSON. */
-const bytesIn = (json = '""'): Buffer => bytesOf(json.slice(1, -1)) ?? Buffer.alloc(0)
+const bytesIn = (json = '""'): Buffer => base64Bytes(json.slice(1, -1)) ?? Buffer.alloc(0)
 
 /** Shows the message with a number instead of its bytes. In older files, it has no precision, and the scale has another field number. */
 function decimal(text: FieldText, type: MessageType): string | undefined {
   const others = ['precision', 'scale'].map(name => [name, text(type.named(name)?.number ?? 0)] as const)
   const scale = Number(others[1]?.[1] ?? 0)
   const bytes = bytesIn(text(1))
-  const number = scale >= 0 && scale <= 1_000 ? decimalText(bytes, scale, Number.POSITIVE_INFINITY) : undefined
+  const number = scale >= 0 && scale <= 1_000 ? avroDecimalText(bytes, scale, Number.POSITIVE_INFINITY) : undefined
   if (number === undefined) return undefined
   return `{"value":${number}${others.map(([name, json]) => (json === undefined ? '' : `,"${name}":${json}`)).join('')}}`
 }

@@ -7,7 +7,7 @@ import { defaultText, enumText } from './protobuf-defaults.ts'
 import { scalarText } from './protobuf-scalars.ts'
 import { fieldTypeName } from './proto-types.ts'
 import type { FieldType, MessageType, ScalarType } from './proto-types.ts'
-import { bytesText, keyText } from '../value-text.ts'
+import { bytesJson, memberNameJson } from '../value-text.ts'
 
 /** The same limit as in Google's readers. */
 const depthMax = 100
@@ -179,7 +179,7 @@ export class ProtobufReader extends ProtobufBytes {
     }
     if (this.at !== to) throw new DecodeError('incomplete')
     into.entries ??= new Map()
-    into.entries.set(keyText(key), value)
+    into.entries.set(memberNameJson(key), value)
   }
 
   /** Shows an unknown field by its number; one that occurs once is not shown as a list. */
@@ -193,7 +193,7 @@ export class ProtobufReader extends ProtobufBytes {
     if (tag.wireType === 1) return `{"$fixed64":${this.view.getBigUint64(this.take(8), true)}}`
     if (tag.wireType === 5) return `{"$fixed32":${this.view.getUint32(this.take(4), true)}}`
     const { from, to } = this.pass(tag)
-    const text = bytesText(this.bytes.subarray(from, to))
+    const text = bytesJson(this.bytes.subarray(from, to))
     return tag.wireType === 3 ? `{"$group":${text}}` : text
   }
 }

@@ -4,7 +4,7 @@ import { ordinaryForm } from './protobuf-known-write.ts'
 import { ProtobufOutput } from './protobuf-output.ts'
 import { nullValueName } from './protobuf-defaults.ts'
 import { scalarWireType, type FieldType, type MessageType, type ScalarType, type EnumType } from './proto-types.ts'
-import { bytesOf } from './protobuf-base64.ts'
+import { base64Bytes } from './protobuf-base64.ts'
 
 const depthMax = 100
 
@@ -215,7 +215,7 @@ function realNumber(json: AvroJson, type: 'float' | 'double'): number {
 }
 
 function bytesIn(json: AvroJson): Buffer {
-  const bytes = typeof json === 'string' ? bytesOf(json) : undefined
+  const bytes = typeof json === 'string' ? base64Bytes(json) : undefined
   if (bytes === undefined) throw new Error(`${shownJson(json)} is not bytes: write them in Base64, or as "0x…"`)
   return bytes
 }

@@ -56,7 +56,7 @@ type Named = Omit<Framing, 'isInHeaders' | 'start'>
 function confluentHeader(header: Uint8Array | undefined, subject: string): Named | undefined {
   if (header === undefined) return undefined
   if (header[0] === 1 && header.length >= 17) {
-    const guid = uuidText(header.subarray(1, 17))
+    const guid = dashedUuid(header.subarray(1, 17))
     return { schema: guidKey(guid), name: `schema ${guid}`, messageIndexes: header.subarray(17) }
   }
   const id = header[0] === 0 && header.length >= 5 ? viewOf(header).getUint32(1) : 0
@@ -83,7 +83,7 @@ function apicurioHeader(
 }
 
 /** A UUID with its hyphens. */
-export const uuidText = (bytes: Uint8Array): string =>
+export const dashedUuid = (bytes: Uint8Array): string =>
   Buffer.from(bytes)
     .toString('hex')
     .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')

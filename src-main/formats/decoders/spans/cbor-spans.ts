@@ -1,6 +1,6 @@
 import { readCbor } from '../cbor-read.ts'
 import { DecodeError } from '../decoder.ts'
-import { keyText } from '../value-text.ts'
+import { memberNameJson } from '../value-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { leaf, named, nameBytesMax, locatedDepthMax } from './span-tree.ts'
 import type { SpanTree } from './span-tree.ts'
@@ -86,5 +86,5 @@ function readName(reader: ByteReader, depth: number): string | undefined {
   const from = reader.at
   readNode(reader, depth)
   if (reader.at - from > nameBytesMax) return undefined
-  return JSON.parse(keyText(readCbor(reader.bytes.subarray(from, reader.at)).text)) as string
+  return JSON.parse(memberNameJson(readCbor(reader.bytes.subarray(from, reader.at)).text)) as string
 }

@@ -1,6 +1,6 @@
 import { DecodeError } from '../decoder.ts'
 import { readMessagePack } from '../message-pack-read.ts'
-import { keyText } from '../value-text.ts'
+import { memberNameJson } from '../value-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { leaf, named, nameBytesMax, locatedDepthMax } from './span-tree.ts'
 import type { SpanTree } from './span-tree.ts'
@@ -48,7 +48,7 @@ function readName(reader: ByteReader, depth: number): string | undefined {
   const from = reader.at
   readNode(reader, depth + 1)
   if (reader.at - from > nameBytesMax) return undefined
-  return JSON.parse(keyText(readMessagePack(reader.bytes.subarray(from, reader.at)).text)) as string
+  return JSON.parse(memberNameJson(readMessagePack(reader.bytes.subarray(from, reader.at)).text)) as string
 }
 
 /** How many bytes follow the first byte and the length, for values that contain no others. */

@@ -6,7 +6,7 @@ import { hasOwnForm } from '../protobuf/protobuf-known.ts'
 import { defaultText } from '../protobuf/protobuf-defaults.ts'
 import { scalarText } from '../protobuf/protobuf-scalars.ts'
 import type { FieldType, MessageType, ScalarType } from '../protobuf/proto-types.ts'
-import { keyText } from '../value-text.ts'
+import { memberNameJson } from '../value-text.ts'
 import { leaf, named } from './span-tree.ts'
 import type { SpanTree } from './span-tree.ts'
 
@@ -128,7 +128,7 @@ function entrySpans(reader: ProtobufBytes, field: FieldType, keyType: ScalarType
   for (const { tagFrom, tag, ...range } of fieldsIn(reader, { from, to }))
     if (tag.number === 1) key = keyAt(reader, keyType, tagFrom)
     else value = valueSpans(reader, plain, tag, range, depth)[0] ?? value
-  const name = JSON.parse(keyText(key)) as string
+  const name = JSON.parse(memberNameJson(key)) as string
   return { ...leaf(from, to), members: new Map([[name, { ...value, from, to: Math.max(to, value.to) }]]) }
 }
 

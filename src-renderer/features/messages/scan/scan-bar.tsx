@@ -17,7 +17,7 @@ import { KindChoice } from './kind-choice.tsx'
 import { SavedMenu, useSavedFilters } from './saved-menu.tsx'
 import { draftText, pinnedOf, withRecent } from './saved-filters.ts'
 import { rememberedRunning, rememberRunning, useScanDraft } from './scan-draft.ts'
-import { firstOptions, isScanOptions, optionEntries, rangeText, scanOrder, scanRange } from './scan-options.ts'
+import { firstOptions, isScanOptions, optionEntries, rangeText, scanInput, scanRange } from './scan-options.ts'
 import { isWholeTopic, overWholeTopic, rangeTitle } from './scan-range.ts'
 import { useScanRequest } from './scan-request.ts'
 import { cancelScan, clearScan, scanKey, startScan, useScanRuns } from './scan-runs.ts'
@@ -68,7 +68,7 @@ export function ScanBar(props: ScanBarProps) {
   const canStart = filter !== null && problem === undefined
   const start = () => canStart && scan(draft)
   const [options] = useScanOptions()
-  const isLimited = canStart && run === undefined && !isWholeTopic(scanOrder(context, filter, options, undefined))
+  const isLimited = canStart && run === undefined && !isWholeTopic(scanInput(context, filter, options, undefined))
   return (
     <div className={styles.scan}>
       <div className={styles.row}>
@@ -127,7 +127,7 @@ function useScanStarter({ context, fields }: ScanBarProps, key: string, setDraft
     setDraft(draft)
     rememberRunning(key, draft)
     keep(withRecent(kept, key, draft))
-    const request = scanOrder(context, filter, options, fields)
+    const request = scanInput(context, filter, options, fields)
     startScan(isWhole ? overWholeTopic(request) : request)
   }
   const request = useScanRequest(state => state.request)

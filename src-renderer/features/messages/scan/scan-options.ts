@@ -31,7 +31,7 @@ export const scanRange = (context: ReadContext, options: ScanOptions): ScanRange
 })
 
 /** The input for `records.scan`. */
-export function scanOrder(
+export function scanInput(
   context: ReadContext,
   filter: ScanFilter,
   options: ScanOptions,

@@ -20,17 +20,17 @@ export interface ScanRun {
 /** The most scans that are kept. The oldest are dropped first, but never a running one. */
 const runsMax = 4
 
-const keptKey = 'brokerbench.scans'
+const storageKey = 'brokerbench.scans'
 
 /** One scan per topic. It continues in the background while other tabs are active. */
 export const useScanRuns = create<{ readonly runs: ReadonlyMap<string, ScanRun> }>(() => ({
-  runs: scansFromText(sessionStorage.getItem(keptKey)),
+  runs: scansFromText(sessionStorage.getItem(storageKey)),
 }))
 
 // Saved only when the page is closed, since doing so during a scan would slow it down.
 window.addEventListener('pagehide', () => {
   try {
-    sessionStorage.setItem(keptKey, scansToText(useScanRuns.getState().runs))
+    sessionStorage.setItem(storageKey, scansToText(useScanRuns.getState().runs))
   } catch {
     // The browser does not allow storage. Scans are then lost when the page is reloaded.
   }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { withField } from '../../../../src-main/formats/outline/edit-schema.ts'
+import { withOptionalField } from '../../../../src-main/formats/outline/edit-schema.ts'
 
 const note = { name: 'note', type: 'text' } as const
 
@@ -8,17 +8,17 @@ it.each([
   ['JSON', '{"properties":{"a":true}}', { properties: { a: true, note: { type: 'string' } } }],
   ['JSON', '{ }', { properties: { note: { type: 'string' } } }],
 ] as const)('adds an optional field to %s %s', (type, schema, expected) => {
-  expect(JSON.parse(withField(type, schema, note))).toEqual(expected)
+  expect(JSON.parse(withOptionalField(type, schema, note))).toEqual(expected)
 })
 
 it('gives a Protobuf field a number that no other has had', () => {
   const file = (more: string) =>
     `syntax = "proto3";\nmessage A {\n  int32 a = 2; // Two.${more}\n  oneof o { int32 b = 4; }\n  reserved 7, 5 to 6, "c";\n}`
-  expect(withField('PROTOBUF', file(''), note)).toBe(file('\n  string note = 8;'))
-  expect(withField('PROTOBUF', 'message A {}', note)).toBe('message A {\n  optional string note = 1;\n}')
+  expect(withOptionalField('PROTOBUF', file(''), note)).toBe(file('\n  string note = 8;'))
+  expect(withOptionalField('PROTOBUF', 'message A {}', note)).toBe('message A {\n  optional string note = 1;\n}')
 })
 
 it('says why a schema cannot have fields', () => {
-  expect(() => withField('AVRO', '"string"', note)).toThrow('the schema is not a record')
-  expect(() => withField('PROTOBUF', 'enum E { A = 0; }', note)).toThrow('the schema has no message')
+  expect(() => withOptionalField('AVRO', '"string"', note)).toThrow('the schema is not a record')
+  expect(() => withOptionalField('PROTOBUF', 'enum E { A = 0; }', note)).toThrow('the schema has no message')
 })

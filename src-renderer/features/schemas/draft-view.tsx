@@ -10,7 +10,7 @@ import { FailureText } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { useSettled } from '../../widgets/use-settled.ts'
-import { type Draft, DraftEditor } from './draft-editor.tsx'
+import { type SchemaDraft, DraftEditor } from './draft-editor.tsx'
 import { FitPanel, useFit } from './fit-panel.tsx'
 import { draftSentence, repairText } from './sentences.ts'
 import { texts } from './texts.ts'
@@ -20,23 +20,23 @@ import styles from './subject.module.css'
 const words = texts.change
 const settledAfterMs = 500
 
-interface ChangeViewProps {
+interface DraftViewProps {
   readonly connection: string
   readonly subject: string
   /** The number that the draft will get. */
   readonly version: number
   /** The version that it changes. Undefined for the first one of a subject. */
   readonly base: OutlinedVersion | undefined
-  readonly draft: Draft
+  readonly draft: SchemaDraft
   /** Null discards the draft. */
-  readonly onChange: (draft: Draft | null) => void
+  readonly onChange: (draft: SchemaDraft | null) => void
   readonly onRegistered: () => void
   /** What stands below the sentence. */
   readonly children: (state: DraftStep['state']) => ReactNode
 }
 
 /** Edits a schema, and checks it against the registry and real records before it is registered. */
-export function ChangeView({ connection, subject, version, base, draft, onChange, onRegistered, children }: ChangeViewProps) {
+export function DraftView({ connection, subject, version, base, draft, onChange, onRegistered, children }: DraftViewProps) {
   const isChanged = draft.schema !== base?.text || JSON.stringify(draft.references) !== JSON.stringify(base.references)
   const request = { connection, subject, ...draft, schema: draft.schema || ' ', references: [...draft.references] }
   const settled = useSettled(request, settledAfterMs)
@@ -47,7 +47,7 @@ export function ChangeView({ connection, subject, version, base, draft, onChange
   const sentence = draftSentence({ version, copyOf, verdict: verdict ?? (failure && 'failed'), fit: fit.state.data })
   const both = useRef<HTMLDivElement>(null)
   // The button that replaces the draft disappears, and would take the focus with it.
-  const replace = (next: Draft | null) => {
+  const replace = (next: SchemaDraft | null) => {
     both.current?.focus()
     onChange(next)
   }
