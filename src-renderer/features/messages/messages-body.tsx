@@ -41,6 +41,7 @@ export interface MessagesBodyProps {
   readonly onFilter: (filter: string) => void
   readonly onReadAgain: () => void
   readonly following: Following
+  readonly widthPx: number
   /** Receives the row at the top of the screen. */
   readonly onTopRow: (row: RecordRow | undefined) => void
 }
@@ -57,7 +58,7 @@ export function MessagesBody(props: MessagesBodyProps) {
   const rows = useMemo(() => rowsMatching(loaded, filter, timeZone, isInWhole), [loaded, filter, timeZone, isInWhole])
   const columns = useMessageColumns({
     ...{ topic: context.topic, rows: loaded, formats: props.formats, fields, highlight },
-    ...{ session: isReading ? session.session : null, isLive: live !== null },
+    ...{ session: isReading ? session.session : null, isLive: live !== null, widthPx: props.widthPx },
   })
   return (
     <>

@@ -4,6 +4,7 @@ import { useIsActiveTab } from '../../bridge/active.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { MessagesShown } from '../../navigation/topic-address.ts'
 import { useCall } from '../../bridge/use-call.ts'
+import { useWidth } from '../../charts/use-width.ts'
 import { useDecoderChoices } from '../../common/decoder-choice.ts'
 import { isStringList, useRemembered } from '../../preferences/use-remembered.ts'
 import { useSettled } from '../../widgets/use-settled.ts'
@@ -85,8 +86,9 @@ export function MessagesView(props: MessagesViewProps) {
   useShownInAddress(shownInAddress({ choice, partitions: reading.partitions, filter }, search), props.onShown)
   const shown = { choice, filter, selected, reading, isInspecting, following, session }
   const onTopRow = useSavedView({ connection, topic, at }, topRow => snapshotOf(shown, topRow))
+  const [view, widthPx] = useWidth()
   return (
-    <div className={styles.view}>
+    <div className={styles.view} ref={view}>
       <div className={styles.toolbar} role="group" aria-label={texts.toolbar.name}>
         <PositionTools choice={choice} onChoice={choose} onRefresh={reading.readAgain} />
         <FilterField value={filter} onChange={setFilter} loaded={loaded.length} isShown={isShown} />
@@ -108,6 +110,7 @@ export function MessagesView(props: MessagesViewProps) {
       <MessagesBody
         {...{ context, session, fields, setFields, filter, highlight, loaded, scan, selected, formats, following, onTopRow }}
         live={isLive ? live : null}
+        widthPx={widthPx}
         onSelect={select}
         onStart={kind => choose(chosenKind(choice, kind, Date.now()))}
         onFilter={setFilter}

@@ -31,6 +31,15 @@ export function firstFields(rows: readonly RecordRow[]): FirstField[] {
     })
 }
 
+/** Time, partition, offset and key, and enough of the value to read a match. */
+const otherColumnsPx = 680
+
+/** The fields that leave room for the value in a list of this width. */
+export function fieldsBesideValue(fields: readonly FirstField[], listWidthPx: number): readonly FirstField[] {
+  let leftPx = listWidthPx - otherColumnsPx
+  return fields.filter(({ widthPx }) => (leftPx -= widthPx) >= 0)
+}
+
 export function firstFieldText(row: RecordRow, name: string): string | null {
   const value = objectOf(row)?.[name]
   return isPlain(value) ? String(value) : null

@@ -9,7 +9,7 @@ import { useColumnLayout } from '../../../widgets/table/use-column-layout.ts'
 import type { ColumnChoice } from '../../../widgets/table/use-column-layout.ts'
 import { zoneOffsetMs } from '../../../widgets/time.ts'
 import { batchColumns, messageColumns } from './columns.tsx'
-import { firstFields } from './first-fields.ts'
+import { fieldsBesideValue, firstFields } from './first-fields.ts'
 import type { FirstField } from './first-fields.ts'
 import { texts } from '../texts.ts'
 import type { RowFormats } from './row-formats.ts'
@@ -32,6 +32,7 @@ export interface ColumnsInput {
   readonly highlight: RegExp | null
   readonly session: RecordSession | null
   readonly isLive: boolean
+  readonly widthPx: number
 }
 
 export interface MessageColumns {
@@ -43,7 +44,8 @@ export interface MessageColumns {
 }
 
 /** The columns chosen for the topic. Columns that are empty in all loaded rows are hidden. */
-export function useMessageColumns({ topic, rows, formats, fields, highlight, session, isLive }: ColumnsInput): MessageColumns {
+export function useMessageColumns(input: ColumnsInput): MessageColumns {
+  const { topic, rows, formats, fields, highlight, session, isLive } = input
   const timeZone = useTimeZone()
   const nowMs = useNow(60_000)
   const isShortTime = useMemo(() => isAllToday(rows, nowMs, zoneOffsetMs(nowMs, timeZone)), [rows, nowMs, timeZone])
@@ -51,7 +53,12 @@ export function useMessageColumns({ topic, rows, formats, fields, highlight, ses
   const order = orderText(session, isLive)
   // A string, so that `useMemo` only reacts if its content changes.
   const numeric = useMemo(() => fields.map((_, index) => (isNumericField(rows, index) ? '1' : '0')).join(''), [rows, fields])
-  const first = useMemo(() => (fields.length > 0 ? '[]' : JSON.stringify(firstFields(rows))), [rows, fields])
+  // A match may be anywhere in the value, so fields must not push that out of sight while somebody searches.
+  const roomPx = highlight === null ? Number.POSITIVE_INFINITY : input.widthPx
+  const first = useMemo(
+    () => JSON.stringify(fields.length > 0 ? [] : fieldsBesideValue(firstFields(rows), roomPx)),
+    [rows, fields, roomPx],
+  )
   const all = useMemo(
     () =>
       messageColumns({

@@ -1,7 +1,7 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { texts } from '../texts.ts'
 
-export type FileFormat = Exclude<ImportFormat, 'text'>
+export type FileFormat = InputOf<'transfer.export'>['format']
 /** Imported files can also be plain text, with one record per line. */
 export type ImportFormat = InputOf<'transfer.import'>['format']
 

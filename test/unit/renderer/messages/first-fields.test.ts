@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
-import { firstFields, firstFieldText } from '../../../../src-renderer/features/messages/grid/first-fields.ts'
+import { fieldsBesideValue, firstFields, firstFieldText } from '../../../../src-renderer/features/messages/grid/first-fields.ts'
 import { firstShown } from '../../../../src-renderer/features/messages/grid/mark-parts.ts'
 
 const row = (key: string, text: string, truncated = false) => ({ key: { text: key }, value: { text, truncated } }) as RecordRow
@@ -29,4 +29,9 @@ it('begins a cell shortly before a match that is further on', () => {
   expect(firstShown('Headphones', /head/i)).toBe(0)
   expect(firstShown(text, /none/)).toBe(0)
   expect(firstShown(text, null)).toBe(0)
+})
+
+it('keeps as many fields as leave room for the value', () => {
+  const fields = [80, 200, 64].map(widthPx => ({ name: String(widthPx), widthPx, isNumeric: false }))
+  expect([700, 830, 1_200].map(widthPx => fieldsBesideValue(fields, widthPx).length)).toEqual([0, 1, 3])
 })
