@@ -1,5 +1,6 @@
 import { useState } from 'react'
 import { Ellipsis } from 'lucide-react'
+import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { OutlinedVersion, SchemaVersion, SubjectDetail } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
@@ -73,7 +74,7 @@ function Subject({ route, detail, onReload }: SubjectProps) {
   const latest = versions.findLast(it => !it.isDeleted)
   const shown = versions.find(it => it.version === route.version) ?? latest ?? versions.at(-1) ?? { version: 1, isDeleted: false }
   const [version, next] = [shown.version, (versions.at(-1)?.version ?? 0) + 1]
-  const state = useCall('registry.outlines', { connection, subject, versions: [version] })
+  const state = useOutline({ connection, subject, versions: [version] }, view === 'change')
   const { topic, uses, asOfMs } = useUses(connection, subject)
   const newestRoute = { kind: 'subject', connection, subject } as const
   const strip = (draft: DraftStep | undefined) => (
@@ -121,6 +122,14 @@ function Subject({ route, detail, onReload }: SubjectProps) {
       </Loaded>
     </>
   )
+}
+
+/** With `isHeld`, the last version stays until the next one is read, so that a draft keeps its editor and the focus. */
+function useOutline(input: InputOf<'registry.outlines'>, isHeld: boolean) {
+  const state = useCall('registry.outlines', input)
+  const [last, setLast] = useState(state.data)
+  if (state.data !== undefined && state.data !== last) setLast(state.data)
+  return isHeld && state.failure === undefined ? { ...state, data: state.data ?? last } : state
 }
 
 /** Which versions the newest records of the subject's topic have. */

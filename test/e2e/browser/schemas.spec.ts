@@ -76,6 +76,11 @@ test('leads from the tree to a subject, its fields and what changed', async () =
 
 test('says why a change is refused and which records it breaks, and registers one that fits', async () => {
   await tab('Change')
+  await press('Version 1')
+  await expect(panel().getByText('Version 3 starts as a copy of 1.')).toBeVisible()
+  await expect(shownVersion()).toBeFocused()
+  await press('Version 2 in use, note added')
+  await expect(panel().getByText('Version 3 starts as a copy of 2.')).toBeVisible()
   await press('status')
   await expect(panel().getByRole('textbox', { name: 'New schema' })).toBeFocused()
   await write(order(id, status('OPEN'), note, { name: 'region', type: 'string' }))
