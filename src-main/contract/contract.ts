@@ -40,6 +40,7 @@ import type {
   RecordSession,
   TextChunk,
   TopicSchemas,
+  UsualTypes,
 } from './views/records.ts'
 import type {
   ConfigDefinition,
@@ -62,8 +63,10 @@ import type { MetadataRecords, MetadataState } from './views/metadata.ts'
 import type { KeyStoreContents, PastedConnection } from './views/pasted.ts'
 import type { ReassignmentPlan, ReassignmentView } from './views/reassignments.ts'
 import type {
+  OutlinedVersion,
   RecordsFit,
   RegisteredVersion,
+  SchemaOutline,
   SchemaReferrer,
   SchemaUses,
   SchemaVerdict,
@@ -250,6 +253,7 @@ export const contract = {
   'records.sample': call<string>()(records.sample),
   /** Schemas that the newest JSON records of a topic fit; null: there are none. */
   'records.inferSchemas': call<InferredSchemas | null>()(records.inferSchemas),
+  'records.usualTypes': call<UsualTypes>()(records.inferSchemas),
   /** The subjects of the connection's schema registry, sorted; null if it has none. */
   'registry.subjects': call<readonly string[] | null>()(onConnection),
   /** Sends many records from a template or a file. Ends after the last one, or with its signal. */
@@ -320,6 +324,11 @@ export const contract = {
   'registry.messages': call<readonly string[]>()(registry.onSubject),
   'registry.subject': call<SubjectDetail>()(registry.onSubject),
   'registry.version': call<SchemaVersion>()(registry.onVersion),
+  'registry.outlines': call<readonly OutlinedVersion[]>()(registry.onVersions),
+  /** The fields of a draft. */
+  'registry.outline': call<SchemaOutline>()(registry.outlineSchema),
+  /** The text of a draft with one more optional field. Registers nothing. */
+  'registry.addField': call<string>()(registry.addField),
   /** Schemas that refer to a version, at most 100. */
   'registry.referrers': call<readonly SchemaReferrer[]>()(registry.onVersion),
   /** Whether a schema could be registered now, and what keeps it from that. */

@@ -4,6 +4,7 @@ import { useIsActiveTab } from '../../bridge/active.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { MessagesShown } from '../../navigation/topic-address.ts'
 import { useCall } from '../../bridge/use-call.ts'
+import { useWidth } from '../../charts/use-width.ts'
 import { useDecoderChoices } from '../../common/decoder-choice.ts'
 import { isStringList, useRemembered } from '../../preferences/use-remembered.ts'
 import { useSettled } from '../../widgets/use-settled.ts'
@@ -23,6 +24,7 @@ import { MessagesBody } from './messages-body.tsx'
 import { PositionTools, ViewTools } from './toolbar/messages-toolbar.tsx'
 import { ScanBar } from './scan/scan-bar.tsx'
 import type { ScanResult } from './scan/scan-bar.tsx'
+import { useLinkedSearch } from './scan/scan-request.ts'
 import { chosenKind, chosenSpan, firstChoice } from './toolbar/start-choice.ts'
 import type { StartChoice } from './toolbar/start-choice.ts'
 import { useLive } from './live/use-live.ts'
@@ -80,11 +82,13 @@ export function MessagesView(props: MessagesViewProps) {
   useEffect(() => setSelected(null), [context])
   useFirstSelection(choice.kind === 'record' ? choice.record : null, session.window.rows, select)
   useFirstSelection(kept?.selected ?? null, loaded, row => setSelected(before => before ?? row))
-  useShownInAddress(shownInAddress({ choice, partitions: reading.partitions, filter }), props.onShown)
+  const search = useLinkedSearch(connection, topic, props.shown?.search)
+  useShownInAddress(shownInAddress({ choice, partitions: reading.partitions, filter }, search), props.onShown)
   const shown = { choice, filter, selected, reading, isInspecting, following, session }
   const onTopRow = useSavedView({ connection, topic, at }, topRow => snapshotOf(shown, topRow))
+  const [view, widthPx] = useWidth()
   return (
-    <div className={styles.view}>
+    <div className={styles.view} ref={view}>
       <div className={styles.toolbar} role="group" aria-label={texts.toolbar.name}>
         <PositionTools choice={choice} onChoice={choose} onRefresh={reading.readAgain} />
         <FilterField value={filter} onChange={setFilter} loaded={loaded.length} isShown={isShown} />
@@ -106,6 +110,7 @@ export function MessagesView(props: MessagesViewProps) {
       <MessagesBody
         {...{ context, session, fields, setFields, filter, highlight, loaded, scan, selected, formats, following, onTopRow }}
         live={isLive ? live : null}
+        widthPx={widthPx}
         onSelect={select}
         onStart={kind => choose(chosenKind(choice, kind, Date.now()))}
         onFilter={setFilter}
@@ -119,7 +124,7 @@ export function MessagesView(props: MessagesViewProps) {
 function openingView({ shown, ...owner }: MessagesViewProps): SavedView | undefined {
   const kept = savedView(owner)
   if (shown === undefined) return kept
-  return kept !== undefined && isSame(shownInAddress(kept), shown) ? kept : viewOfAddress(shown)
+  return kept !== undefined && isSame(shownInAddress(kept, shown.search), shown) ? kept : viewOfAddress(shown)
 }
 
 const isSame = (a: MessagesShown | undefined, b: MessagesShown | undefined) => JSON.stringify(a) === JSON.stringify(b)

@@ -1,26 +1,26 @@
+import { isDesktop } from '../../bridge/port.ts'
 import { useMemo, useState, useEffect } from 'react'
 import { Plus, RefreshCw } from 'lucide-react'
 import type { SchemaType, SubjectList } from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useReadOnlyReason } from '../../common/connections.ts'
+import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { Checkbox } from '../../widgets/fields.tsx'
-import { Page } from '../../widgets/layout.tsx'
+import { Bar, Page, Title } from '../../widgets/layout.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { LevelSelect } from './level-select.tsx'
 import { NewSchemaDialog } from './new-schema-dialog.tsx'
-import { NoRegistry } from './no-registry.tsx'
 import { isFact, subjectColumns } from './subject-columns.tsx'
 import { type SubjectRow, rowsWithFacts, subjectRows } from './subject-rows.ts'
 import { texts } from './texts.ts'
 import { useIsActiveTab } from '../../bridge/active.ts'
 import { useTopics } from '../../bridge/use-topics.ts'
-import { useFacts, type Facts } from './use-facts.ts'
+import { useFacts, type KnownFacts } from './use-facts.ts'
 
 const words = texts.list
 /** Others may register schemas, too. The list is also refreshed when the user returns to the tab. */
@@ -70,56 +70,62 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
   const [isWhole, setWhole] = useState(false)
   const { rows, reader, readCount } = useSubjectRows(connection, list, { type: type === 'any' ? null : type, isWhole })
   const columns = useMemo(() => subjectColumns(connection, reader), [connection, reader])
+  const refresh = () => {
+    reader.renew()
+    reload()
+  }
   return (
-    <DataTable
-      {...words.table}
-      rows={rows}
-      columns={columns}
-      rowKey={subjectOf}
-      storageKey="schemas"
-      initialSorting={bySubject}
-      onSort={column => isFact(column) && setWhole(true)}
-      onOpen={({ subject }) => openPage({ kind: 'subject', connection, subject })}
-      rowMenu={({ subject }) => menuOf(connection, subject)}
-      tools={
-        <>
-          {isWhole && readCount < list.subjects.length && (
-            <span className="muted">{words.reading(readCount, list.subjects.length)}</span>
-          )}
-          <Checkbox label={words.showDeleted} checked={withDeleted} onChange={onWithDeleted} />
-          <Select
-            label={words.typeFilter}
-            value={type}
-            options={typeOptions}
-            onChange={next => {
-              setType(next)
-              if (next !== 'any') setWhole(true)
-            }}
-          />
-          <span className="muted">{words.columns.level}</span>
-          <LevelSelect connection={connection} subject={null} level={list.level} inherited={null} onChanged={reload} />
-          <IconButton
-            label={words.refresh}
-            onClick={() => {
-              reader.renew()
-              reload()
-            }}
-          >
-            <RefreshCw aria-hidden />
-          </IconButton>
-          <NewSchema connection={connection} />
-        </>
-      }
-      empty={
-        list.subjects.length > 0 ? (
-          <EmptyState title={words.noneOfType} />
-        ) : (
-          <EmptyState title={words.none} actions={<NewSchema connection={connection} />}>
-            {words.noneDetail(list.url)}
-          </EmptyState>
-        )
-      }
-    />
+    <>
+      <Bar>
+        <Title>{words.title}</Title>
+        <span className="muted cut grow" title={words.address}>
+          {list.url}
+        </span>
+        <span className="muted">{words.columns.level}</span>
+        <LevelSelect connection={connection} subject={null} level={list.level} inherited={null} onChanged={reload} />
+        <IconButton label={words.refresh} onClick={refresh}>
+          <RefreshCw aria-hidden />
+        </IconButton>
+        <NewSchema connection={connection} />
+      </Bar>
+      <DataTable
+        {...words.table}
+        rows={rows}
+        columns={columns}
+        rowKey={subjectOf}
+        storageKey="schemas"
+        initialSorting={bySubject}
+        onSort={column => isFact(column) && setWhole(true)}
+        onOpen={({ subject }) => openPage({ kind: 'subject', connection, subject })}
+        rowMenu={({ subject }) => menuOf(connection, subject)}
+        tools={
+          <>
+            {isWhole && readCount < list.subjects.length && (
+              <span className="muted">{words.reading(readCount, list.subjects.length)}</span>
+            )}
+            <Checkbox label={words.showDeleted} checked={withDeleted} onChange={onWithDeleted} />
+            <Select
+              label={words.typeFilter}
+              value={type}
+              options={typeOptions}
+              onChange={next => {
+                setType(next)
+                if (next !== 'any') setWhole(true)
+              }}
+            />
+          </>
+        }
+        empty={
+          list.subjects.length > 0 ? (
+            <EmptyState title={words.noneOfType} />
+          ) : (
+            <EmptyState title={words.none} actions={<NewSchema connection={connection} />}>
+              {words.noneDetail(list.url)}
+            </EmptyState>
+          )
+        }
+      />
+    </>
   )
 }
 
@@ -162,7 +168,7 @@ function useSubjectRows(
   connection: string,
   { subjects, level }: SubjectList,
   { type, isWhole }: Wanted,
-): { readonly rows: readonly SubjectRow[]; readonly reader: Facts['reader']; readonly readCount: number } {
+): { readonly rows: readonly SubjectRow[]; readonly reader: KnownFacts['reader']; readonly readCount: number } {
   const { reader, known } = useFacts(connection)
   const isActive = useIsActiveTab()
   useEffect(() => {
@@ -178,4 +184,28 @@ function useSubjectRows(
   const named = useMemo(() => subjectRows(subjects, new Set(topicNames?.split('\n'))), [subjects, topicNames])
   const rows = useMemo(() => rowsWithFacts({ rows: named, level, facts: known, type }), [named, level, known, type])
   return { rows, reader, readCount: known.size }
+}
+
+/** Explains where schemas come from, or how to add a registry, if the connection has none. */
+function NoRegistry({ connection }: { readonly connection: string }) {
+  const { noRegistry } = texts
+  const kind = useConnection(connection)?.kind
+  if (kind === 'directory') return <EmptyState title={noRegistry.title}>{noRegistry.directory}</EmptyState>
+  if (kind === 'local' && isDesktop())
+    return (
+      <EmptyState
+        title={noRegistry.title}
+        actions={<Button onClick={() => openPage({ kind: 'settings' })}>{noRegistry.settings}</Button>}
+      >
+        {noRegistry.off}
+      </EmptyState>
+    )
+  return (
+    <EmptyState
+      title={noRegistry.title}
+      actions={<Button onClick={() => openPage({ kind: 'connections' })}>{noRegistry.connections}</Button>}
+    >
+      {kind === 'local' ? noRegistry.served : noRegistry.detail}
+    </EmptyState>
+  )
 }

@@ -5,7 +5,7 @@ import { levelText } from './level-text.ts'
 import type { SubjectRow } from './subject-rows.ts'
 import { texts } from './texts.ts'
 import { useWanted } from './use-facts.ts'
-import type { Facts } from './use-facts.ts'
+import type { KnownFacts } from './use-facts.ts'
 
 const words = texts.list
 const titles = words.columns
@@ -13,18 +13,18 @@ const titles = words.columns
 /** Columns whose values need extra requests. Sorting by one of them requires the facts of every row. */
 export const isFact = (column: string): boolean => ['type', 'versions', 'id', 'level'].includes(column)
 
-export const subjectColumns = (connection: string, reader: Facts['reader']): readonly Column<SubjectRow>[] => [
+export const subjectColumns = (connection: string, reader: KnownFacts['reader']): readonly Column<SubjectRow>[] => [
   {
     id: 'subject',
     title: titles.subject,
-    widthPx: 220,
+    widthPx: 160,
     grows: true,
     mono: true,
     value: row => row.subject,
     render: row => <SubjectName connection={connection} row={row} reader={reader} />,
   },
   {
-    ...{ id: 'type', title: titles.type, widthPx: 106, isUnfiltered: true },
+    ...{ id: 'type', title: titles.type, widthPx: 98, isUnfiltered: true },
     value: ({ facts }) => (facts === undefined ? null : texts.types[facts.type]),
     render: row => <Fact row={row}>{row.facts === undefined ? '' : texts.types[row.facts.type]}</Fact>,
   },
@@ -34,12 +34,12 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
     render: ({ facts }) => (facts === undefined ? '' : formatCount(facts.versions.length)),
   },
   {
-    ...{ id: 'id', title: titles.id, widthPx: 80, align: 'end', mono: true, isUnfiltered: true },
+    ...{ id: 'id', title: titles.id, widthPx: 76, align: 'end', mono: true, isUnfiltered: true },
     value: ({ facts }) => facts?.id ?? null,
     render: ({ facts }) => facts?.id ?? '',
   },
   {
-    ...{ id: 'level', title: titles.level, widthPx: 190, isUnfiltered: true },
+    ...{ id: 'level', title: titles.level, widthPx: 140, isUnfiltered: true },
     value: ({ level }) => (level === null ? null : levelText(level)),
     render: ({ facts, level }) =>
       level === null ? (
@@ -52,7 +52,7 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
       ),
   },
   {
-    ...{ id: 'topic', title: titles.topic, widthPx: 200, mono: true, hint: words.topicHint },
+    ...{ id: 'topic', title: titles.topic, widthPx: 150, grows: true, mono: true, hint: words.topicHint },
     value: ({ topic }) => topic?.topic ?? null,
     render: ({ topic }) =>
       topic === undefined ? (
@@ -69,7 +69,7 @@ export const subjectColumns = (connection: string, reader: Facts['reader']): rea
 interface SubjectNameProps {
   readonly connection: string
   readonly row: SubjectRow
-  readonly reader: Facts['reader']
+  readonly reader: KnownFacts['reader']
 }
 
 /** Only visible rows are rendered, so each row requests its own facts. */
