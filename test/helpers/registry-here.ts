@@ -9,7 +9,7 @@ export function registryHere() {
   const client: RegistryClient = {
     async ask(path, { method = 'GET', body } = {}) {
       asked.push(`${method} ${path}`)
-      const answer = await registry.ask(`${method} ${path}`, body)
+      const answer = await registry.ask(`${method} ${path}`, body as object | undefined)
       const isRefusal = typeof answer === 'number' && answer >= 10_000
       if (!isRefusal) return typeof answer === 'string' ? answer : JSON.stringify(answer)
       const text = JSON.stringify({ error_code: answer, message: `error ${answer}` })

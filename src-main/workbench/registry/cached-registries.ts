@@ -16,7 +16,10 @@ export interface CachedRegistries {
 }
 
 /** Keeps one client for the registry of each connection, and replaces it when the settings change. */
-export function cachedRegistries(addressOf: (connection: string) => RegistryAddress | null): CachedRegistries {
+export function cachedRegistries(
+  addressOf: (connection: string) => RegistryAddress | null,
+  clientOf: (address: RegistryAddress) => RegistryClient = registryClient,
+): CachedRegistries {
   const kept = new Map<string, CachedRegistry & { readonly settings: string }>()
   const find = (connection: string): CachedRegistry | null => {
     const address = addressOf(connection)
@@ -27,7 +30,7 @@ export function cachedRegistries(addressOf: (connection: string) => RegistryAddr
     const settings = JSON.stringify(address)
     const known = kept.get(connection)
     if (known?.settings === settings) return known
-    const made = { settings, url: address.url, client: registryClient(address) }
+    const made = { settings, url: address.url, client: clientOf(address) }
     kept.set(connection, made)
     return made
   }

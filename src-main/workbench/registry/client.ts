@@ -19,23 +19,36 @@ interface AskOptions {
    * Default: GET. Any request may be sent twice, even to another address, because repeating a registration, setting or deletion
    * changes nothing.
    */
-  readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
-  /** Sent as JSON. */
-  readonly body?: object
+  readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
+  /** Sent as JSON. A text is JSON already. */
+  readonly body?: object | string
+  /** For a request that may rightly take long: the time limit for one address, until the whole response has arrived. */
+  readonly timeoutMs?: number
 }
 
-const answerBytesMax = 4_194_304
+/** What differs between the REST services of a connection. */
+export interface RestService {
+  readonly contentType: string
+  readonly answerBytesMax: number
+  readonly problemOf: typeof problemOf
+}
+
+const schemaRegistry: RestService = {
+  contentType: 'application/vnd.schemaregistry.v1+json',
+  answerBytesMax: 4_194_304,
+  problemOf,
+}
 /** The time limit for one address, until the whole response has arrived. */
 const askTimeoutMs = 8_000
 
-export function registryClient(address: RegistryAddress): RegistryClient {
+export function registryClient(address: RegistryAddress, service = schemaRegistry): RegistryClient {
   let routes: Promise<readonly Route[]> | undefined
   let answered: Route | undefined
-  const headers = { accept: 'application/vnd.schemaregistry.v1+json, application/json, */*;q=0.1', ...authorization(address) }
+  const headers = { accept: `${service.contentType}, application/json, */*;q=0.1`, ...authorization(address) }
   const askOne = async (route: Route, path: string, options: AskOptions) => {
     const url = `${baseUrl(route.url, options.api ?? 'confluent')}${path}`
-    const answer = await send(url, route, headers, options)
-    const problem = problemOf(answer, url, 'authorization' in headers)
+    const answer = await send(url, route, headers, { ...service, ...options })
+    const problem = service.problemOf(answer, url, 'authorization' in headers)
     if (problem !== undefined) throw problem
     return answer.text
   }
@@ -72,17 +85,25 @@ async function send(
   url: string,
   { dispatcher }: Route,
   headers: Readonly<Record<string, string>>,
-  { signal, method = 'GET', body }: AskOptions,
+  { signal, method = 'GET', body, timeoutMs, contentType, answerBytesMax }: AskOptions & RestService,
 ): Promise<HttpAnswer> {
-  const either = AbortSignal.any([AbortSignal.timeout(askTimeoutMs), ...(signal === undefined ? [] : [signal])])
+  const either = AbortSignal.any([AbortSignal.timeout(timeoutMs ?? askTimeoutMs), ...(signal === undefined ? [] : [signal])])
   const sent =
     body === undefined
       ? { method, headers }
-      : { method, headers: { ...headers, 'content-type': 'application/vnd.schemaregistry.v1+json' }, body: JSON.stringify(body) }
+      : {
+          method,
+          headers: { ...headers, 'content-type': contentType },
+          body: typeof body === 'string' ? body : JSON.stringify(body),
+        }
   const sendOnce = async (): Promise<HttpAnswer> => {
     const { request } = await import('undici')
-    const answer = await request(url, { ...sent, dispatcher, signal: either })
-    return { status: answer.statusCode, location: firstOf(answer.headers['location']), text: await boundedText(answer.body) }
+    const answer = await request(url, { ...sent, dispatcher, signal: either, headersTimeout: timeoutMs ?? null })
+    return {
+      status: answer.statusCode,
+      location: firstOf(answer.headers['location']),
+      text: await boundedText(answer.body, answerBytesMax),
+    }
   }
   try {
     // The server may have closed a kept-alive connection in the meantime, so try once more.
@@ -98,7 +119,7 @@ const isClosed = (error: unknown): boolean =>
 const firstOf = (header: string | readonly string[] | undefined): string | undefined =>
   typeof header === 'string' ? header : header?.[0]
 
-async function boundedText(body: AsyncIterable<Uint8Array>): Promise<string> {
+async function boundedText(body: AsyncIterable<Uint8Array>, answerBytesMax: number): Promise<string> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of body) {

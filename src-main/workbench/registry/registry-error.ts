@@ -41,7 +41,7 @@ function innermost(error: unknown): { readonly code: string; readonly message: s
   return { code: String(at.code ?? ''), message: String(at.message ?? at).trim() }
 }
 
-const trustHint = 'add its CA certificate to the registry’s trusted certificates'
+const trustHint = 'add its CA certificate to the trusted certificates for this address'
 
 const byCode: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused: nothing is listening on this port',
