@@ -15,6 +15,7 @@ import type {
   ClusterFeatures,
   ClusterOverview,
   ClusterStatus,
+  ConnectionHealth,
   DataDirectorySize,
   LocalBrokerView,
   LocalClusterView,
@@ -25,6 +26,7 @@ import type {
   RetireProgress,
   SampleShopView,
 } from './views/cluster.ts'
+import type { ConfigCheck, ConnectCluster, ConnectorDetail, ConnectorOffset, ConnectorPlugin } from './views/connect.ts'
 import type { DirectoriesItem } from './views/directories.ts'
 import type { CompactionForecastItem, StorageForecast, TopicForecast } from './views/forecast.ts'
 import type { GroupDetail, GroupLagLine, GroupList, LagHistory, LagItem, RebalanceEvent, Stand } from './views/groups.ts'
@@ -52,6 +54,7 @@ import type {
   TopicLayout,
   TopicList,
   TopicListPart,
+  TopicMarks,
 } from './views/topics.ts'
 import type { ConsumerLabItem } from './views/lab-consumer.ts'
 import type { KeyPage, KeysProgress } from './views/keys.ts'
@@ -83,6 +86,7 @@ import type { ImportPreview, TransferProgress } from './views/transfer.ts'
 import * as access from './inputs/access.ts'
 import * as app from './inputs/app.ts'
 import { nothing, onConnection, onGroup, onTopic } from './inputs/common.ts'
+import * as connect from './inputs/connect.ts'
 import * as forecast from './inputs/forecast.ts'
 import * as groups from './inputs/groups.ts'
 import * as keys from './inputs/keys.ts'
@@ -149,6 +153,12 @@ export const contract = {
   'connections.readSettings': call<PastedConnection>()(app.readSettings),
   /** PKCS12, JKS or PEM. */
   'connections.readKeyStore': call<KeyStoreContents>()(app.readKeyStore),
+
+  /** Each cluster as soon as it answers or fails, then every five seconds. One that refuses the sign-in is not asked again. */
+  'health.watch': stream<readonly ConnectionHealth[]>()(app.watchHealth),
+  /** Favourites and notes of topics, initially and after every change. */
+  'marks.watch': stream<TopicMarks>()(onConnection),
+  'marks.set': call<null>()(app.setMarks),
 
   'cluster.overview': call<ClusterOverview>()(onConnection),
   'cluster.features': call<ClusterFeatures>()(onConnection),
@@ -330,6 +340,23 @@ export const contract = {
   'registry.register': call<RegisteredVersion>()(registry.registerSchema),
   'registry.setLevel': call<null>()(registry.setLevel),
   'registry.delete': call<null>()(registry.deleteSchemas),
+
+  /** All connectors with their tasks. Null: the connection names no Kafka Connect cluster. */
+  'connect.list': call<ConnectCluster | null>()(onConnection),
+  'connect.plugins': call<readonly ConnectorPlugin[]>()(onConnection),
+  'connect.connector': call<ConnectorDetail>()(connect.onConnector),
+  /** What the worker says about settings. It runs the connector's own checks, so read-only connections refuse it. */
+  'connect.validate': call<ConfigCheck>()(connect.connectorConfig),
+  /** Creates a connector, or replaces all its settings. */
+  'connect.save': call<null>()(connect.connectorConfig),
+  /** Returns when the worker has accepted it. The state follows a moment later. */
+  'connect.control': call<null>()(connect.controlConnector),
+  'connect.restartTask': call<null>()(connect.onTask),
+  'connect.delete': call<null>()(connect.onConnector),
+  'connect.offsets': call<readonly ConnectorOffset[]>()(connect.onConnector),
+  /** These two need a stopped connector. */
+  'connect.alterOffsets': call<null>()(connect.alterOffsets),
+  'connect.resetOffsets': call<null>()(connect.onConnector),
 
   'groups.list': call<GroupList>()(onConnection),
   'groups.detail': call<GroupDetail>()(onGroup),

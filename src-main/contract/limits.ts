@@ -10,3 +10,5 @@ export const auditMax = 1_000
 export const jobsMax = 16
 /** The number of live views at the same time, in all windows together. */
 export const tailsMax = 64
+/** The length of a note on a topic. */
+export const noteCharsMax = 2_000

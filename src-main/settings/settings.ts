@@ -9,6 +9,7 @@ import {
   type ConnectionProfile,
   type SettingsContent,
 } from './settings-files.ts'
+import { openConnectAddresses, type ConnectAddresses } from './connect-addresses.ts'
 import { sharedValue, type SharedValue } from './shared-value.ts'
 import { z } from 'zod'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
@@ -34,6 +35,7 @@ export interface Settings {
   profiles(): readonly ConnectionProfile[]
   /** `change` gets the connections that are saved now, also by other running programs. */
   changeProfiles(change: (profiles: readonly ConnectionProfile[]) => readonly ConnectionProfile[]): void
+  readonly connectAddresses: ConnectAddresses
 }
 
 /**
@@ -68,6 +70,7 @@ export function openSettings(path: string, onProblem: (problem: string) => void,
         settings.change(before => applyPatch(before, { ...patch, window: Object.fromEntries(shared) }))
       return preferences()
     },
+    connectAddresses: openConnectAddresses(join(dirname(path), 'kafka-connect.json'), onProblem),
     profiles: () => settings.value.profiles,
     changeProfiles: change => settings.change(before => ({ ...before, profiles: change(before.profiles) })),
   }

@@ -17,6 +17,7 @@ import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
 import { openAuditLog } from './audit/audit-log.ts'
 import { auditedHandlers } from './audit/audited-handlers.ts'
 import { clusterHandlers } from './handlers/cluster-handlers.ts'
+import { connectHandlers } from './handlers/connect-handlers.ts'
 import { openClusters } from './connections/clusters.ts'
 import type { Clusters } from './connections/clusters.ts'
 import { clientSecurity } from './connections/connection-secrets.ts'
@@ -56,7 +57,10 @@ import type { StartWorker } from './workers/worker-process.ts'
 import { workerStore } from './workers/worker-store.ts'
 import { windowFiles } from './transfer/window-files.ts'
 import { fileHandlers } from './handlers/file-handlers.ts'
-import { watchClusters } from './watch-clusters.ts'
+import { healthHandlers } from './handlers/health-handlers.ts'
+import { markHandlers } from './handlers/mark-handlers.ts'
+import { openTopicMarks } from '../settings/topic-marks.ts'
+import { historyName, watchClusters } from './watch-clusters.ts'
 
 export interface WorkbenchOptions {
   readonly cluster: ClusterHost | undefined
@@ -116,6 +120,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const workerParts = { workers: store, crashing: crashingValues(tmpdir()), sourceOf }
   const [worker, workers] = [sharedWorker(workerParts), ownWorkers(workerParts)]
   const audit = openAuditLog(join(dataDirectory, 'audit.jsonl'), reportProblem)
+  const marks = openTopicMarks(join(dataDirectory, 'topic-notes.json'), settings, reportProblem)
   const handlers: Handlers = {
     ...passedCalls(worker),
     ...appHandlers({
@@ -134,6 +139,9 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...timelineHandlers({ monitors, timelines }),
     ...recordHandlers({ clusters, worker, nowMs, filesOf, registryOf }),
     ...registryHandlers({ registries, connections }),
+    ...connectHandlers(connections),
+    ...healthHandlers({ clusters, monitors }),
+    ...markHandlers(marks, id => historyName(connections.get(id))),
     ...fileHandlers({ cluster, opened, clusters, monitors, nowMs, filesOf, workers }),
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
     ...traceHandlers(clusters, workers),

@@ -26,6 +26,7 @@ import { texts } from './texts.ts'
 import { Toasts } from './toast-list.tsx'
 import { TopBar } from './top-bar.tsx'
 import { useAppKeys } from './use-app-keys.ts'
+import { useDroppedFiles } from './use-dropped-files.ts'
 import { useRestoredTabs } from './use-restored-tabs.ts'
 import { useTitle } from './use-title.ts'
 import { useIsNarrow } from './use-narrow.ts'
@@ -43,6 +44,8 @@ import { SideTree } from './side-tree.tsx'
 import { ActiveTab } from '../bridge/active.ts'
 import type { PageKind, Route, RouteOf } from '../navigation/pages.ts'
 import { AccessPage } from '../features/access/access-page.tsx'
+import { ConnectPage } from '../features/connect/connect-page.tsx'
+import { ConnectorPage } from '../features/connect/connector-page.tsx'
 import { ConnectionsPage } from '../features/connections/connections-page.tsx'
 import { DirectoriesPage } from '../features/storage/directories/directories-page.tsx'
 import { GroupPage } from '../features/groups/group-page.tsx'
@@ -70,6 +73,7 @@ import { useRemembered } from '../preferences/use-remembered.ts'
 export function App() {
   useAppearance()
   useAppKeys()
+  useDroppedFiles()
   useTitle()
   useStream('connections.watch', undefined, connections => useConnections.setState({ connections, isKnown: true }))
   useStream('local.watch', undefined, local => useLocalCluster.setState({ local }))
@@ -251,6 +255,8 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
   timeline: route => <TimelinePage key={route.connection} {...route} />,
   trace: route => <TracePage key={JSON.stringify(route.search)} connection={route.connection} search={route.search} />,
   access: AccessPage,
+  connect: ConnectPage,
+  connector: route => <ConnectorPage route={route} />,
   topics: TopicsPage,
   topic: route => <TopicPage route={route} />,
   produce: ProducePage,

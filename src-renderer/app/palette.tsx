@@ -1,21 +1,30 @@
 import { useState } from 'react'
 import { Command } from 'cmdk'
+import { Star } from 'lucide-react'
 import { Dialog as Radix } from 'radix-ui'
+import type { TopicSummary } from '../../src-main/contract/views/topics.ts'
 import { useCall } from '../bridge/use-call.ts'
 import { useTopicSummaries } from '../bridge/use-topics.ts'
-import { setPreferences } from '../preferences/preferences.ts'
 import { useRemembered } from '../preferences/use-remembered.ts'
 import { useConnections } from '../common/connections.ts'
+import { useTopicMarks, type Marks } from '../common/topic-marks.ts'
 import { routeId, pageTitle } from '../navigation/route.ts'
 import { pageOf, pagesAt } from '../navigation/pages.ts'
 import type { Route } from '../navigation/pages.ts'
 import { isRecentList, recentKey, recentPages } from '../navigation/recent-pages.ts'
-import { addConnection, openToDo } from '../navigation/page-actions.ts'
 import { openPage, useTabs } from '../navigation/tabs.ts'
-import { topicViews } from '../navigation/topic-address.ts'
-import { showClientCode } from '../features/overview/use-first-steps.ts'
 import { useCurrentConnection } from './current-connection.ts'
-import { openShortcutHelp, setPaletteOpen, useOverlays } from './overlays.ts'
+import { setPaletteOpen, useOverlays } from './overlays.ts'
+import {
+  clusterActions,
+  connectorActions,
+  groupActions,
+  pageButtons,
+  to,
+  topicActions,
+  windowActions,
+} from './palette-actions.ts'
+import type { Action } from './palette-actions.ts'
 import { texts } from './texts.ts'
 import { matchRank } from './word-match.ts'
 import styles from './app.module.css'
@@ -40,20 +49,14 @@ export function Palette() {
   )
 }
 
-interface Action {
-  readonly label: string
-  readonly hint: string
-  readonly run: () => void
-}
 type ActionGroup = readonly [heading: string, actions: readonly Action[]]
 
 function PaletteList() {
   const [text, setText] = useState('')
   const recent = useRecentActions()
-  const groups = usePaletteGroups()
+  const groups = usePaletteGroups(text !== '')
   // Recent pages are hidden while somebody types, because the groups list them too.
-  const shown: readonly ActionGroup[] =
-    text === '' ? [[words.recent, recent], ...groups.filter(([heading]) => !onlyTyped.has(heading))] : groups
+  const shown: readonly ActionGroup[] = text === '' ? [[words.recent, recent], ...groups] : groups
   return (
     <Command shouldFilter={false} label={words.label}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
@@ -73,8 +76,9 @@ function PaletteList() {
                   }}
                 >
                   <span className="cut">{action.label}</span>
+                  {action.isFavourite === true && <Star size={12} fill="currentColor" className="warn" aria-hidden />}
                   <span className="grow" />
-                  <span className="faint cut">{action.hint}</span>
+                  <span className={`faint cut ${styles.paletteHint}`}>{action.hint}</span>
                 </Command.Item>
               ))}
             </Command.Group>
@@ -108,68 +112,64 @@ function useRecentActions(): readonly Action[] {
   })
 }
 const noneYet: string[] = []
-/** There is one for each topic or group, which would hide everything else. */
-const onlyTyped: ReadonlySet<string> = new Set([words.actionsOfTopics, words.actionsOfGroups])
-const isNamed = (route: Route): route is Extract<Route, { kind: 'topic' | 'group' | 'subject' }> =>
-  ['topic', 'group', 'subject'].includes(route.kind)
+const isNamed = (route: Route): route is Extract<Route, { kind: 'topic' | 'group' | 'subject' | 'connector' }> =>
+  ['topic', 'group', 'subject', 'connector'].includes(route.kind)
 
 const listed = ['first', 'topics', 'groups', 'inside', 'window'] as const
 
-/** All that can be opened or done by name. */
-function usePaletteGroups(): readonly ActionGroup[] {
+/** All that can be opened or done by name. What there is for each topic, group and connector is only listed once somebody types. */
+function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
   const connection = useCurrentConnection()
   const connections = useConnections(state => state.connections)
+  const view = connections.find(({ id }) => id === connection)
   const topics = useTopicSummaries(connection) ?? []
+  const marks = useTopicMarks(connection)
   const groups = useCall('groups.list', connection === null ? null : { connection }).data?.groups ?? []
   const subjects = useCall('registry.subjects', connection === null ? null : { connection }).data ?? []
-  const toPage = (route: Route): Action => to(pageOf(route.kind).title, pageOf(route.kind).words, route)
-  const hasFiles = connections.find(({ id }) => id === connection)?.kind !== 'foreign'
-  if (connection === null) return [[words.goTo, pagesAt('window', '', false).map(toPage)]]
-  const own = topics.filter(topic => !topic.internal).map(({ name }) => name)
-  return [
-    [
-      words.topics,
-      topics
-        .toSorted((a, b) => Number(a.internal) - Number(b.internal))
-        .map(({ name }) => to(name, words.topic, { kind: 'topic', connection, topic: name, view: 'messages' })),
-    ],
+  const connectors = useCall('connect.list', view?.connect ? { connection: view.id } : null).data?.connectors ?? []
+  const [buttons] = useState(pageButtons)
+  if (connection === null)
+    return [
+      [words.goTo, pagesAt('window', '', false).map(toPage)],
+      [words.actions, windowActions],
+    ]
+  const target = { connection, isLocal: view?.kind === 'local', isWritable: view?.readOnly === false }
+  const clusters = connections
+    .filter(one => one !== view)
+    .map(one => to(one.name, one.bootstrap.join(', '), { kind: 'overview', connection: one.id }))
+  const places: readonly ActionGroup[] = [
+    [words.topics, topicPlaces(connection, topics, marks)],
     [words.groups, groups.map(({ group }) => to(group, words.group, { kind: 'group', connection, group }))],
     [words.subjects, subjects.map(subject => to(subject, words.subject, { kind: 'subject', connection, subject }))],
     [
-      words.goTo,
-      [
-        ...listed.flatMap(place => pagesAt(place, connection, hasFiles)).map(toPage),
-        ...connections
-          .filter(one => one.id !== connection)
-          .map(one => to(one.name, one.bootstrap.join(', '), { kind: 'overview', connection: one.id })),
-      ],
+      words.connectors,
+      connectors.map(({ name }) => to(name, words.connector, { kind: 'connector', connection, connector: name, view: 'tasks' })),
     ],
-    [words.actions, clusterActions(connection)],
-    [words.actionsOfTopics, own.flatMap(topic => topicActions(connection, topic))],
-    [words.actionsOfGroups, groups.flatMap(({ group }) => groupActions(connection, group))],
+    [words.goTo, [...listed.flatMap(place => pagesAt(place, connection, view?.kind !== 'foreign')).map(toPage), ...clusters]],
+    [words.actions, [...clusterActions(target, Boolean(view?.connect)), ...windowActions]],
+  ]
+  if (!isTyping) return places
+  return [
+    ...places,
+    [
+      words.actionsOfTopics,
+      topics.flatMap(({ name, internal }) => (internal ? [] : topicActions(target, name, marks.favourites.has(name)))),
+    ],
+    [words.actionsOfGroups, groups.flatMap(({ group }) => groupActions(target, group))],
+    [words.actionsOfConnectors, connectors.flatMap(connector => connectorActions(target, connector))],
+    [words.onThisPage, buttons],
   ]
 }
 
-const to = (label: string, hint: string, route: Route): Action => ({ label, hint, run: () => openPage(route) })
+const toPage = (route: Route): Action => to(pageOf(route.kind).title, pageOf(route.kind).words, route)
 
-const clusterActions = (connection: string): readonly Action[] => [
-  { label: words.createTopic, hint: '', run: () => openToDo({ kind: 'topics', connection }, 'create-topic') },
-  { label: words.addConnection, hint: words.addConnectionHint, run: addConnection },
-  { label: words.clientCode, hint: words.clientCodeHint, run: () => showClientCode(connection) },
-  { label: texts.tools.lightTheme, hint: '', run: () => setPreferences({ theme: 'light' }) },
-  { label: texts.tools.darkTheme, hint: '', run: () => setPreferences({ theme: 'dark' }) },
-  { label: texts.tools.systemTheme, hint: '', run: () => setPreferences({ theme: 'system' }) },
-  { label: texts.keys.title, hint: '?', run: openShortcutHelp },
-]
-
-const topicActions = (connection: string, topic: string): readonly Action[] => [
-  to(words.produceTo(topic), words.produceHint, { kind: 'produce', connection, topic }),
-  ...topicViews
-    .filter(view => view !== 'messages')
-    .map(view => to(words.viewOf(texts.topic.views[view], topic), '', { kind: 'topic', connection, topic, view })),
-]
-
-const groupActions = (connection: string, group: string): readonly Action[] => [
-  to(words.lagOf(group), '', { kind: 'group', connection, group }),
-  { label: words.resetOf(group), hint: '', run: () => openToDo({ kind: 'group', connection, group }, 'reset-offsets') },
-]
+/** Favourites first, internal topics last. A note is the hint, so its words find the topic. */
+function topicPlaces(connection: string, topics: readonly TopicSummary[], { favourites, notes }: Marks): Action[] {
+  const rank = ({ name, internal }: TopicSummary) => (favourites.has(name) ? 0 : internal ? 2 : 1)
+  return topics
+    .toSorted((a, b) => rank(a) - rank(b))
+    .map(({ name }) => ({
+      ...to(name, notes.get(name) ?? words.topic, { kind: 'topic', connection, topic: name, view: 'messages' }),
+      isFavourite: favourites.has(name),
+    }))
+}

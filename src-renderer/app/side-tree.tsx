@@ -1,5 +1,6 @@
 import { useMemo, useState, type KeyboardEvent } from 'react'
 import { useConnection } from '../common/connections.ts'
+import { setFavourite, useTopicMarks } from '../common/topic-marks.ts'
 import { useCall } from '../bridge/use-call.ts'
 import { useTopicSummaries } from '../bridge/use-topics.ts'
 import { isStringList, useRemembered } from '../preferences/use-remembered.ts'
@@ -9,7 +10,7 @@ import { useCurrentConnection } from './current-connection.ts'
 import { treeItems, type TreeItem } from './tree-items.ts'
 import styles from './tree.module.css'
 import { texts } from './texts.ts'
-import { ChevronDown, ChevronRight, Star } from 'lucide-react'
+import { ChevronDown, ChevronRight, Star, StickyNote } from 'lucide-react'
 
 const refreshMs = 3_000
 
@@ -22,17 +23,15 @@ export function SideTree() {
 function Tree({ connection }: { readonly connection: string }) {
   const topics = useTopicSummaries(connection)
   const groups = useCall('groups.list', { connection }, { refreshMs }).data?.groups
-  const [favourites, setFavourites] = useRemembered(`favourites.${connection}`, noNames, isStringList)
+  const { favourites, notes } = useTopicMarks(connection)
   const [closed, setClosed] = useRemembered('tree.closed', noNames, isStringList)
   const [showInternal, setShowInternal] = useState(false)
   const hasFiles = useConnection(connection)?.kind !== 'foreign'
   const items = useMemo(
-    () => treeItems({ connection, topics, groups, favourites, showInternal, closed, hasFiles }),
-    [connection, topics, groups, favourites, showInternal, closed, hasFiles],
+    () => treeItems({ connection, topics, groups, favourites, notes, showInternal, closed, hasFiles }),
+    [connection, topics, groups, favourites, notes, showInternal, closed, hasFiles],
   )
-  const toggle = (list: readonly string[], name: string) =>
-    list.includes(name) ? list.filter(one => one !== name) : [...list, name]
-  const fold = (part: string) => setClosed(toggle(closed, part))
+  const fold = (part: string) => setClosed(closed.includes(part) ? closed.filter(one => one !== part) : [...closed, part])
   const run = (item: TreeItem) => {
     if (item.kind === 'internal') setShowInternal(!showInternal)
     else if (item.route === undefined) fold(item.key)
@@ -44,7 +43,7 @@ function Tree({ connection }: { readonly connection: string }) {
       run={run}
       keep={item => 'route' in item && item.route !== undefined && openPage(item.route)}
       onFold={fold}
-      onFavourite={topic => setFavourites(toggle(favourites, topic))}
+      onFavourite={topic => setFavourite(connection, topic, !favourites.has(topic))}
     />
   )
 }
@@ -116,6 +115,7 @@ interface TreeRowProps {
 
 function TreeRow({ item, isSelected, isFocused, onRun, onKeep, onFold, onFavourite }: TreeRowProps) {
   const isHeading = item.kind === 'heading'
+  const note = item.kind === 'topic' ? item.note : undefined
   return (
     <div
       role="treeitem"
@@ -123,13 +123,14 @@ function TreeRow({ item, isSelected, isFocused, onRun, onKeep, onFold, onFavouri
       aria-selected={isSelected}
       {...(isHeading ? { 'aria-expanded': item.isOpen } : {})}
       data-focused={isFocused}
-      title={item.label}
+      title={note === undefined ? item.label : `${item.label}\n${note}`}
       className={isHeading ? styles.heading : styles.item}
       onClick={onRun}
       onDoubleClick={() => !isHeading && onKeep()}
     >
       {isHeading ? null : <item.icon size={15} strokeWidth={1.75} aria-hidden className={styles.icon} />}
       <span className="cut">{item.label}</span>
+      {note !== undefined && <StickyNote size={11} aria-hidden className={styles.icon} />}
       {isHeading && <Fold item={item} onFold={onFold} />}
       {item.kind === 'topic' && <Favourite topic={item.label} isOn={item.isFavourite} onFavourite={onFavourite} />}
       {item.kind === 'group' && item.lag !== null && (

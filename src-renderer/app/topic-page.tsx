@@ -12,9 +12,11 @@ import { ConfigView } from '../features/topics/config-view.tsx'
 import { ConsumersView } from '../features/topics/consumers-view.tsx'
 import { PartitionsView } from '../features/topics/partitions-view.tsx'
 import { TopicMenu } from '../features/topics/topic-menu.tsx'
+import { FavouriteStar, TopicNote } from '../features/topics/topic-note.tsx'
 import { TopicSentence } from '../features/topics/topic-sentence.tsx'
 import { useReadOnlyReason } from '../common/connections.ts'
 import { recordsText, sizeText } from '../common/topic-amounts.ts'
+import { useTopicMarks } from '../common/topic-marks.ts'
 import { routeId } from '../navigation/route.ts'
 import { topicViews } from '../navigation/topic-address.ts'
 import type { Route } from '../navigation/pages.ts'
@@ -28,6 +30,7 @@ import { Banner } from '../widgets/states.tsx'
 import { SubTabs } from '../widgets/tabs.tsx'
 import { TopicKeys } from './topic-keys.tsx'
 import { TopicSchemas } from './topic-schemas.tsx'
+import { TopicTransfer } from './topic-transfer.tsx'
 import { useRecreated } from './use-recreated.ts'
 import { SplitBelow } from './split-below.tsx'
 import { texts } from './texts.ts'
@@ -46,10 +49,13 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
   const { connection, topic, view } = route
   const detail = useCall('topics.detail', { connection, topic }, { refreshMs: 5_000 })
   const recreated = useRecreated(connection, topic, detail.data)
+  const { favourites, notes } = useTopicMarks(connection)
+  const note = notes.get(topic)
   return (
     <Page label={topic}>
       <Bar>
         <Title>{topic}</Title>
+        <FavouriteStar connection={connection} topic={topic} isOn={favourites.has(topic)} />
         <TopicFacts connection={connection} detail={detail.data} />
         <TopicSchemas connection={connection} topic={topic} />
         <Grow />
@@ -61,8 +67,10 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
         >
           {words.produce}
         </Button>
-        <TopicMenu connection={connection} topic={topic} />
+        <TopicMenu connection={connection} topic={topic} isFavourite={favourites.has(topic)} />
       </Bar>
+      {note !== undefined && <TopicNote route={route} note={note} />}
+      <TopicTransfer route={route} />
       {detail.failure?.code === 'NOT_FOUND' && <TopicGone route={route} />}
       <TopicSentence {...{ connection, topic }} detail={detail.data} onlyTrouble={!['partitions', 'consumers'].includes(view)} />
       <KeptView key={`messages ${recreated}`} isShown={view === 'messages'}>

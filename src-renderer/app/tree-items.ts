@@ -21,7 +21,13 @@ export type TreeItem =
   /** The name of a part of the tree. The route is the list of all that stands below. */
   | (Common & { readonly kind: 'heading'; readonly route?: Route; readonly isOpen: boolean })
   | (Common & { readonly kind: 'page' | 'more'; readonly icon: LucideIcon; readonly route: Route })
-  | (Common & { readonly kind: 'topic'; readonly icon: LucideIcon; readonly route: Route; readonly isFavourite: boolean })
+  | (Common & {
+      readonly kind: 'topic'
+      readonly icon: LucideIcon
+      readonly route: Route
+      readonly isFavourite: boolean
+      readonly note: string | undefined
+    })
   /** `lag` is null unless the group needs attention. */
   | (Common & { readonly kind: 'group'; readonly icon: LucideIcon; readonly route: Route; readonly lag: string | null })
   | (Common & { readonly kind: 'internal'; readonly icon: LucideIcon })
@@ -30,7 +36,8 @@ export interface TreeInput {
   readonly connection: string
   readonly topics: readonly TopicSummary[] | undefined
   readonly groups: readonly GroupSummary[] | undefined
-  readonly favourites: readonly string[]
+  readonly favourites: ReadonlySet<string>
+  readonly notes: ReadonlyMap<string, string>
   readonly showInternal: boolean
   /** Parts that are folded. */
   readonly closed: readonly string[]
@@ -59,17 +66,15 @@ const pageItems = (place: 'first' | 'inside', { connection, hasFiles }: TreeInpu
     return { kind: 'page', key: route.kind, label: title, icon, route }
   })
 
-function topicItems({ connection, topics, favourites, showInternal }: TreeInput): TreeItem[] {
+function topicItems({ connection, topics, favourites, notes, showInternal }: TreeInput): TreeItem[] {
   const own = topics?.filter(topic => !topic.internal) ?? []
   const internal = topics?.filter(topic => topic.internal) ?? []
-  const ordered = [
-    ...own.filter(topic => favourites.includes(topic.name)),
-    ...own.filter(topic => !favourites.includes(topic.name)),
-  ]
+  const ordered = [...own.filter(topic => favourites.has(topic.name)), ...own.filter(topic => !favourites.has(topic.name))]
   const toItem = ({ name, cleanupPolicy }: TopicSummary): TreeItem => ({
     ...{ kind: 'topic', key: `topic ${name}`, label: name },
     icon: cleanupPolicy?.includes('compact') === true ? Sheet : pageOf('topic').icon,
-    isFavourite: favourites.includes(name),
+    isFavourite: favourites.has(name),
+    note: notes.get(name),
     route: { kind: 'topic', connection, topic: name, view: 'messages' },
   })
   return [

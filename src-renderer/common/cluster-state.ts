@@ -43,7 +43,10 @@ export interface ClusterState {
 }
 
 /** One state has one colour and the same words, wherever the window shows it. */
-export function clusterState(status: ClusterStatus | undefined, local: LocalClusterView | undefined): ClusterState {
+export function clusterState(
+  status: Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'brokersTotal' | 'health'> | undefined,
+  local: LocalClusterView | undefined,
+): ClusterState {
   if (local !== undefined && local.state !== 'running')
     return { tone: local.state === 'failed' ? 'bad' : 'faint', text: words.states[local.state] }
   if (status === undefined) return { tone: 'faint', text: '' }

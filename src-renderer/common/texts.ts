@@ -2,6 +2,7 @@ import { plural } from '../widgets/format.ts'
 
 /** Texts that several features share: titles of pages, and descriptions of property values. */
 export const texts = {
+  favouriteNotSaved: 'The favourite could not be saved',
   produce: (topic: string) => `Produce · ${topic}`,
   noGroupId: '(empty group ID)',
 

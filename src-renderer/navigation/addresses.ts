@@ -43,6 +43,16 @@ export const subjectAddress: Address<SubjectChoice> = {
       : { subject, ...(part === 'version' && /^[1-9]\d{0,9}$/.test(version) ? { version: Number(version) } : {}) },
 }
 
+export const connectorViews = ['tasks', 'settings', 'offsets'] as const
+export interface ConnectorChoice {
+  readonly connector: string
+  readonly view: (typeof connectorViews)[number]
+}
+export const connectorAddress: Address<ConnectorChoice> = {
+  write: ({ connector, view }) => [connector, view],
+  read: ([connector, view]) => (connector ? { connector, view: connectorViews.find(it => it === view) ?? 'tasks' } : undefined),
+}
+
 export interface ProduceChoice {
   readonly topic: string
 }

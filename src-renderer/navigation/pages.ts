@@ -1,4 +1,5 @@
 import {
+  Cable,
   ChartLine,
   Database,
   FileBraces,
@@ -17,6 +18,7 @@ import {
 } from 'lucide-react'
 import type { LucideIcon } from 'lucide-react'
 import {
+  connectorAddress,
   groupAddress,
   labsAddress,
   overviewAddress,
@@ -69,6 +71,8 @@ export const pages = {
     address: traceAddress,
   },
   access: { title: 'Access', icon: KeyRound, place: 'first', words: 'TLS, users, permissions, ACLs' },
+  connect: { title: 'Connect', icon: Cable, place: 'first', words: 'Kafka Connect: connectors, tasks, workers' },
+  connector: { title: 'Connector', icon: Cable, place: null, words: 'connector', address: connectorAddress },
   topics: { title: 'Topics', icon: List, place: 'topics', words: 'the whole list' },
   topic: { title: 'Topic', icon: List, place: null, words: 'topic', address: topicAddress },
   produce: { title: 'Produce', icon: Send, place: null, words: 'write records', address: produceAddress },
@@ -85,7 +89,7 @@ export const pages = {
     needsFiles: true,
   },
   metadata: { title: 'Metadata', icon: Database, place: 'inside', words: 'what the quorum knows', needsFiles: true },
-  connections: { title: 'Connections', icon: Network, place: 'window', words: 'other clusters' },
+  connections: { title: 'Connections', icon: Network, place: 'window', words: 'all clusters and their health' },
   labs: { title: 'Labs', icon: FlaskConical, place: 'window', words: 'see how Kafka works', address: labsAddress },
   settings: { title: 'Settings', icon: Settings, place: 'window', words: 'theme, density, time zone' },
 } as const satisfies Readonly<Record<string, Page>>

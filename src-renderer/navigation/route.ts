@@ -9,10 +9,11 @@ export function routeId(route: Route): string {
   return [route.kind, ...('connection' in route ? [route.connection] : []), ...(name === undefined ? [] : [name])].join(' ')
 }
 
-/** The topic, group or subject that the page is about. */
+/** The topic, group, subject or connector that the page is about. */
 function nameOf(route: Route): string | undefined {
   if ('topic' in route) return route.topic
   if ('group' in route) return route.group
+  if ('connector' in route) return route.connector
   return 'subject' in route ? route.subject : undefined
 }
 

@@ -1,5 +1,7 @@
 import { z } from 'zod'
-import { brokerId, connection, throttle } from './common.ts'
+import { noteCharsMax } from '../limits.ts'
+import { brokerId, connection, onTopic, throttle } from './common.ts'
+import { connectCluster } from './connect.ts'
 import { registry, registryPort } from './registry.ts'
 import { aws, mechanism, oauth, pem } from './sign-in.ts'
 
@@ -53,6 +55,10 @@ const secrets = z.object({
   registryToken: z.string().max(20_000).nullable().optional(),
   registryKeyPem: pem.nullable().optional(),
   registryProxyPassword: z.string().max(10_000).nullable().optional(),
+  connectPassword: z.string().max(10_000).nullable().optional(),
+  connectToken: z.string().max(20_000).nullable().optional(),
+  connectKeyPem: pem.nullable().optional(),
+  connectProxyPassword: z.string().max(10_000).nullable().optional(),
 })
 
 export const addConnection = z.object({
@@ -63,6 +69,7 @@ export const addConnection = z.object({
   security: security.nullable().default(null),
   secrets: secrets.nullable().default(null),
   registry: registry.nullable().default(null),
+  connect: connectCluster.nullable().optional(),
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
 })
@@ -77,6 +84,7 @@ export const updateConnection = z.object({
   /** Replaces the given secrets. Null deletes one. */
   secrets: secrets.nullable().optional(),
   registry: registry.nullable().optional(),
+  connect: connectCluster.nullable().optional(),
 })
 
 export const testConnection = z.object({
@@ -85,9 +93,17 @@ export const testConnection = z.object({
   secrets: secrets.nullable().default(null),
   /** Missing secrets are taken from this connection. */
   connection: connection.nullable().default(null),
-  /** If given, it is tested as the last step. */
+  /** If given, these are tested as the last steps. */
   registry: registry.nullable().optional(),
+  connect: connectCluster.nullable().optional(),
 })
+
+export const watchHealth = z.object({
+  connections: z.array(connection).max(1_000),
+})
+
+/** Changes only what is given. An empty note deletes it. */
+export const setMarks = onTopic.extend({ isFavourite: z.boolean().optional(), note: z.string().max(noteCharsMax).optional() })
 
 export const readSettings = z.object({
   text: z.string().max(200_000),

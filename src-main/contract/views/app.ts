@@ -91,6 +91,8 @@ export interface ConnectionView {
   readonly colour: string | null
   readonly security: ConnectionSecurity | null
   readonly registry: RegistrySettings | null
+  /** The REST address of its Kafka Connect cluster, which is reached and signed in to like a registry. */
+  readonly connect?: RegistrySettings | null | undefined
   /** Which secrets are stored, and where, but never the secrets themselves. */
   readonly secretsKept: {
     readonly password: boolean
@@ -99,6 +101,10 @@ export interface ConnectionView {
     readonly registryToken?: boolean
     readonly registryKey?: boolean
     readonly registryProxyPassword?: boolean
+    readonly connectPassword?: boolean
+    readonly connectToken?: boolean
+    readonly connectKey?: boolean
+    readonly connectProxyPassword?: boolean
     /** For temporary AWS keys. */
     readonly sessionToken?: boolean
     /** `session`: there is no keychain, so they are lost when the app ends. */
@@ -146,7 +152,7 @@ export interface RegistrySettings {
 
 /** One step of a connection test, in order. The first `failed` step is the cause. */
 export interface ConnectionTestStep {
-  readonly step: 'dns' | 'tcp' | 'tls' | 'sasl' | 'api-versions' | 'metadata' | 'advertised' | 'registry'
+  readonly step: 'dns' | 'tcp' | 'tls' | 'sasl' | 'api-versions' | 'metadata' | 'advertised' | 'registry' | 'connect'
   readonly state: 'ok' | 'failed' | 'skipped'
   readonly detail: string
   readonly durationMs: number

@@ -1,4 +1,5 @@
 import type { ConfigDefinition } from './topics.ts'
+import type { GroupSummary } from './groups.ts'
 import type { Failure } from '../failure.ts'
 
 export interface ClusterOverview {
@@ -306,4 +307,24 @@ export interface ClusterEvent {
   readonly reason: string | null
   /** The number of similar changes that this event stands for. */
   readonly count: number
+}
+
+/** One of the two is null. */
+export interface ConnectionHealth {
+  readonly connection: string
+  readonly failure: Failure | null
+  readonly figures: ClusterFigures | null
+}
+
+export interface ClusterFigures extends Pick<ClusterStatus, 'brokersUp' | 'brokersTotal' | 'health'> {
+  /** Without internal topics. */
+  readonly topicCount: number
+  /** Null until a page of the cluster has been opened. */
+  readonly sampled: {
+    readonly recordsInPerSecond: number | null
+    /** Records written, over the last 15 minutes. */
+    readonly rates: readonly { readonly atMs: number; readonly perSecond: number }[]
+    /** The group with the oldest unread record. */
+    readonly slowest: GroupSummary | null
+  } | null
 }

@@ -160,3 +160,9 @@ export interface TopicLayout {
   /** The replicas of each partition, with the preferred leader first. */
   readonly replicas: readonly (readonly number[])[]
 }
+
+/** What the user has noted about the topics of a cluster, on this computer. */
+export interface TopicMarks {
+  readonly favourites: readonly string[]
+  readonly notes: readonly { readonly topic: string; readonly text: string }[]
+}

@@ -161,6 +161,12 @@ const auditedCalls: Targets = {
     `compatibility of ${input.subject === null ? 'all subjects' : `subject ${input.subject}`}: ${input.level ?? 'the default'}`,
   'registry.delete': input =>
     `subject ${input.subject}${input.version === null ? '' : `, version ${input.version}`} deleted${input.isPermanent ? ' for good' : ''}`,
+  'connect.save': input => `connector ${input.connector} ${input.isNew ? 'created' : 'changed'}`,
+  'connect.control': input => `connector ${input.connector}: ${input.action}`,
+  'connect.restartTask': input => `connector ${input.connector}: restart task ${input.task}`,
+  'connect.delete': input => `connector ${input.connector} deleted`,
+  'connect.alterOffsets': input => `connector ${input.connector}: offsets changed`,
+  'connect.resetOffsets': input => `connector ${input.connector}: offsets reset`,
   'sampleShop.start': () => 'sample shop: topics and groups created',
   'sampleShop.read': input => `sample shop: consumers ${input.isReading ? 'started' : 'stopped'}`,
   'local.reset': input => `all files of the brokers in ${input.confirm}`,

@@ -18,6 +18,8 @@ export interface ConnectionMonitor {
 export interface ConnectionMonitors {
   /** Starts sampling at the first call for a connection. Throws NOT_FOUND. */
   of(connection: string): ConnectionMonitor
+  /** Starts nothing. */
+  find(connection: string): ConnectionMonitor | undefined
   close(): void
 }
 
@@ -54,6 +56,7 @@ export function connectionMonitors(options: MonitorOptions): ConnectionMonitors 
       onBegin(connection, monitor)
       return monitor
     },
+    find: connection => monitors.get(connection),
     close() {
       for (const connection of [...monitors.keys()]) leave(connection)
     },

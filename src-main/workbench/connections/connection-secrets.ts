@@ -16,16 +16,23 @@ const kept = z.object({
   registryToken: z.string().nullable().default(null),
   registryKeyPem: z.string().nullable().default(null),
   registryProxyPassword: z.string().nullable().default(null),
+  connectPassword: z.string().nullable().default(null),
+  connectToken: z.string().nullable().default(null),
+  connectKeyPem: z.string().nullable().default(null),
+  connectProxyPassword: z.string().nullable().default(null),
 })
 export type ConnectionSecrets = z.output<typeof kept>
 export type SecretsPatch = { readonly [K in keyof ConnectionSecrets]?: string | null | undefined }
 
 export const noSecrets: ConnectionSecrets = kept.parse({})
 
+/** Older releases drop the secrets that they do not know when they save a connection. So those for Kafka Connect have their own entry. */
+const connectEntry = (connection: string): string => `${connection}/connect`
+const isForConnect = ([name]: readonly [string, unknown]): boolean => name.startsWith('connect')
+
 export function readSecrets(store: SecretStore, connection: string): ConnectionSecrets {
-  const text = store.read(connection)
-  if (text === undefined) return noSecrets
-  const parsed = kept.safeParse(JSON.parse(text))
+  const read = (entry: string) => JSON.parse(store.read(entry) ?? '{}') as object
+  const parsed = kept.safeParse({ ...read(connection), ...read(connectEntry(connection)) })
   return parsed.success ? parsed.data : noSecrets
 }
 
@@ -47,8 +54,14 @@ export function mergeSecrets(before: ConnectionSecrets, patch: SecretsPatch | nu
 }
 
 export function writeSecrets(store: SecretStore, connection: string, secrets: ConnectionSecrets): void {
-  const isEmpty = Object.values(secrets).every(value => value === null)
-  store.write(connection, isEmpty ? undefined : JSON.stringify(secrets))
+  const write = (entry: string, part: readonly (readonly [string, string | null])[]) =>
+    store.write(entry, part.every(([, value]) => value === null) ? undefined : JSON.stringify(Object.fromEntries(part)))
+  const all = Object.entries(secrets)
+  write(
+    connection,
+    all.filter(it => !isForConnect(it)),
+  )
+  write(connectEntry(connection), all.filter(isForConnect))
 }
 
 export const keptView = (store: SecretStore, secrets: ConnectionSecrets): ConnectionView['secretsKept'] => ({
@@ -59,6 +72,10 @@ export const keptView = (store: SecretStore, secrets: ConnectionSecrets): Connec
   ...(secrets.registryToken === null ? {} : { registryToken: true }),
   ...(secrets.registryKeyPem === null ? {} : { registryKey: true }),
   ...(secrets.registryProxyPassword === null ? {} : { registryProxyPassword: true }),
+  ...(secrets.connectPassword === null ? {} : { connectPassword: true }),
+  ...(secrets.connectToken === null ? {} : { connectToken: true }),
+  ...(secrets.connectKeyPem === null ? {} : { connectKey: true }),
+  ...(secrets.connectProxyPassword === null ? {} : { connectProxyPassword: true }),
   where: store.kind,
 })
 

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { FailureError } from '../../contract/failure.ts'
 import type { ConnectionView } from '../../contract/views/app.ts'
+import type { ConnectAddresses } from '../../settings/connect-addresses.ts'
 import type { SecretStore } from '../../settings/secret-store.ts'
 import type { Settings } from '../../settings/settings.ts'
 import type { ConnectionProfile } from '../../settings/settings-files.ts'
@@ -19,6 +20,8 @@ export const localConnection = 'local'
 export const openedConnection = 'opened'
 const connectionsMax = 1_000
 
+type ConnectionSettings = Omit<ConnectionProfile, 'id'> & Pick<ConnectionView, 'connect'>
+
 /** All connections that the window can use: the local cluster, then those from the command line, then the saved ones. */
 export interface Connections {
   readonly list: Watched<readonly ConnectionView[]>
@@ -32,8 +35,8 @@ export interface Connections {
    */
   whileWritable(id: string): AbortSignal
   /** A connection with `isKept: false` is dropped when the app ends, like those from the command line. */
-  add(profile: Omit<ConnectionProfile, 'id'>, secrets: SecretsPatch | null, isKept?: boolean): ConnectionView
-  update(id: string, patch: Partial<Omit<ConnectionProfile, 'id'>>, secrets?: SecretsPatch | null): ConnectionView
+  add(profile: ConnectionSettings, secrets: SecretsPatch | null, isKept?: boolean): ConnectionView
+  update(id: string, patch: Partial<ConnectionSettings>, secrets?: SecretsPatch | null): ConnectionView
   /** The secrets of an existing connection. Only for its client. */
   secrets(id: string): ConnectionSecrets
   remove(id: string): void
@@ -42,7 +45,7 @@ export interface Connections {
 }
 
 export interface ConnectionsOptions {
-  readonly settings: Pick<Settings, 'profiles' | 'changeProfiles'>
+  readonly settings: Pick<Settings, 'profiles' | 'changeProfiles' | 'connectAddresses'>
   readonly store: SecretStore
   readonly localBootstrap: string | undefined
   /** The address of the local cluster's schema registry, if there is one. */
@@ -53,8 +56,10 @@ export interface ConnectionsOptions {
 
 export function openConnections(options: ConnectionsOptions): Connections {
   const { store } = options
+  const connectAddresses = withUnsaved(options.settings.connectAddresses)
   const withKept = (view: Omit<ConnectionView, 'secretsKept'>): ConnectionView => ({
     ...view,
+    connect: connectAddresses.read(view.id),
     secretsKept: keptView(store, readSecrets(store, view.id)),
   })
   const saved = () => options.settings.profiles().map(profile => ({ ...profile, kind: 'foreign' as const }))
@@ -75,23 +80,21 @@ export function openConnections(options: ConnectionsOptions): Connections {
     writable,
     whileWritable: id => writers.signal(writable(id)),
     secrets: id => (list.value.some(view => view.id === id) ? readSecrets(store, id) : noSecrets),
-    add(profile, secrets, isKept = true) {
+    add({ connect = null, ...profile }, secrets, isKept = true) {
       if (list.value.length >= connectionsMax)
         throw refused(`there are already ${connectionsMax} connections, which is the limit`)
       const id = `${isKept ? '' : `${openedConnection}-`}${randomBytes(9).toString('base64url')}`
       const added = { ...profile, id, bootstrap: [...profile.bootstrap] }
       if (isKept) options.settings.changeProfiles(profiles => [...profiles, added])
       else fixedNow = [...fixedNow, { ...added, kind: 'foreign' }]
+      connectAddresses.write(id, connect)
       writeSecrets(store, id, mergeSecrets(noSecrets, secrets))
       publish()
       return get(id)
     },
-    update(id, patch, secrets) {
-      const view = get(id)
-      if (view.kind === 'local' && patch.readOnly === true) throw refused('the local cluster cannot be made read-only')
-      if (view.kind === 'local' && (patch.bootstrap !== undefined || patch.security !== undefined))
-        throw refused('the address of the local cluster cannot be changed here')
-      if (view.kind === 'directory' && patch.readOnly === false) throw refused('a log directory is always read-only')
+    update(id, { connect, ...patch }, secrets) {
+      refuseFixedParts(get(id), patch)
+      if (connect !== undefined) connectAddresses.write(id, connect)
       if (secrets !== undefined) writeSecrets(store, id, mergeSecrets(readSecrets(store, id), secrets))
       const changes = Object.fromEntries(Object.entries(patch).filter(([, value]) => value !== undefined))
       fixedNow = fixedNow.map(candidate => (candidate.id === id ? { ...candidate, ...changes } : candidate))
@@ -109,7 +112,8 @@ export function openConnections(options: ConnectionsOptions): Connections {
       if (view.kind === 'local') throw refused('the local cluster cannot be removed')
       fixedNow = fixedNow.filter(candidate => candidate.id !== id)
       options.settings.changeProfiles(profiles => profiles.filter(profile => profile.id !== id))
-      store.write(id, undefined)
+      connectAddresses.write(id, null)
+      writeSecrets(store, id, noSecrets)
       publish()
       writers.end(view)
     },
@@ -117,6 +121,22 @@ export function openConnections(options: ConnectionsOptions): Connections {
       fixedNow = fixedNow.map(it => (it.id === localConnection ? { ...it, bootstrap: bootstrap.split(',') } : it))
       publish()
     },
+  }
+}
+
+function refuseFixedParts({ kind }: ConnectionView, patch: Partial<ConnectionSettings>): void {
+  if (kind === 'local' && patch.readOnly === true) throw refused('the local cluster cannot be made read-only')
+  if (kind === 'local' && (patch.bootstrap !== undefined || patch.security !== undefined))
+    throw refused('the address of the local cluster cannot be changed here')
+  if (kind === 'directory' && patch.readOnly === false) throw refused('a log directory is always read-only')
+}
+
+/** What the command line opened is another cluster next time, so its Connect address stays in memory. */
+function withUnsaved(saved: ConnectAddresses): ConnectAddresses {
+  const unsaved = new Map<string, ReturnType<ConnectAddresses['read']>>()
+  return {
+    read: id => (id.startsWith(openedConnection) ? (unsaved.get(id) ?? null) : saved.read(id)),
+    write: (id, address) => (id.startsWith(openedConnection) ? void unsaved.set(id, address) : saved.write(id, address)),
   }
 }
 

@@ -12,6 +12,7 @@ import { badInput, refused } from '../../base/failures.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { LocalHandlers } from './local-handlers.ts'
 import { registryAddress, testRegistry } from '../registry/registry-settings.ts'
+import { connectAddress, testConnect } from '../connect/connect-client.ts'
 import { testConnection } from '../connections/test-connection.ts'
 import { X509Certificate } from 'node:crypto'
 import type { KeyStoreContents } from '../../contract/views/pasted.ts'
@@ -85,13 +86,15 @@ export function appHandlers(sources: AppSources): AppHandlers {
     },
     ...pastedHandlers,
     'connections.audit': ({ connection }, { signal }) => sources.audit.read(connection, signal),
-    async 'connections.test'({ bootstrap, security, secrets, connection, registry }, { signal }) {
+    async 'connections.test'({ bootstrap, security, secrets, connection, registry, connect }, { signal }) {
       const kept = connection === null ? noSecrets : connections.secrets(connection)
       const all = mergeSecrets(kept, (await withOpenKey(secrets)) ?? undefined)
       const address = registryAddress(registry ?? null, security, all)
+      const worker = connectAddress(connect ?? null, security, all)
       const steps = await Promise.all([
         testConnection(bootstrap, signal, clientSecurity(security, all)),
         ...(address === null ? [] : [testRegistry(address, signal)]),
+        ...(worker === null ? [] : [testConnect(worker, signal)]),
       ])
       return steps.flat()
     },

@@ -15,8 +15,8 @@ import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf } from '.
 import type { Draft, DraftProblems } from './draft.ts'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
-import { registryProblems } from './registry-draft.ts'
-import { RegistryFields } from './registry-fields.tsx'
+import { serviceProblems, services } from './service-draft.ts'
+import { ServiceFields } from './service-fields.tsx'
 import { SecurityFields } from './security-fields.tsx'
 import { useTest } from './use-test.ts'
 import { TestResult } from './test-result.tsx'
@@ -27,18 +27,29 @@ import { texts } from './texts.ts'
 
 const words = texts.dialog
 
+interface ConnectionDialogProps {
+  /** Undefined adds one. */
+  readonly view: ConnectionView | undefined
+  readonly beginsPasting: boolean
+  readonly onSaved: () => void
+  readonly onClose: () => void
+}
+
 /** Adds or changes a connection. Mistakes are shown after the first attempt to save or test. */
-export function ConnectionDialog({ view, onClose }: { readonly view: ConnectionView | undefined; readonly onClose: () => void }) {
+export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: ConnectionDialogProps) {
   const [draft, setDraft] = useState<Draft>(() => (view === undefined ? blankDraft : draftOf(view)))
   const [isChecked, setChecked] = useState(false)
-  const [isPasting, setPasting] = useState(false)
+  const [isPasting, setPasting] = useState(beginsPasting)
   const [storePasswords, setStorePasswords] = useState<readonly string[]>([])
-  const saving = useSaving(view, onClose)
+  const saving = useSaving(view, () => {
+    onSaved()
+    onClose()
+  })
   const test = useTest()
   const change = (patch: Partial<Draft>) => setDraft(before => ({ ...before, ...patch }))
   const isReachable = view === undefined || view.kind === 'foreign'
-  const hasRegistry = view?.kind !== 'directory'
-  const found = isReachable ? problemsOf(draft, view?.secretsKept) : registryProblems(draft, view?.secretsKept)
+  const hasServices = view?.kind !== 'directory'
+  const found = isReachable ? problemsOf(draft, view?.secretsKept) : serviceProblems(draft, view?.secretsKept)
   const problems = isChecked ? found : {}
   const ifValid = (run: () => void) => {
     setChecked(true)
@@ -54,7 +65,7 @@ export function ConnectionDialog({ view, onClose }: { readonly view: ConnectionV
       note={<Note failure={saving.failure} problems={problems} />}
       actions={
         <>
-          {hasRegistry && (
+          {hasServices && (
             <Button disabled={test.isRunning} onClick={() => ifValid(() => void test.run(testOf(draft, view?.id ?? null)))}>
               {words.test}
             </Button>
@@ -86,7 +97,10 @@ export function ConnectionDialog({ view, onClose }: { readonly view: ConnectionV
           storePasswords={storePasswords}
         />
       )}
-      {hasRegistry && <RegistryFields draft={draft} change={change} problems={problems} kept={view?.secretsKept} />}
+      {hasServices &&
+        services.map(service => (
+          <ServiceFields key={service} {...{ service, draft, change, problems }} kept={view?.secretsKept} />
+        ))}
       <p className="muted">{secretStorageText(useSecretStorage())}</p>
       <TestResult test={test} />
     </Dialog>
@@ -140,11 +154,11 @@ function Note({ failure, problems }: { readonly failure: Failure | undefined; re
   return count === 0 ? null : <span className="bad">{words.fixFirst}</span>
 }
 
-const useSaving = (view: ConnectionView | undefined, onClose: () => void) =>
+const useSaving = (view: ConnectionView | undefined, onSaved: () => void) =>
   useAction(async (draft: Draft) => {
     if (view === undefined) {
       const added = await bridge.call('connections.add', additionOf(draft))
       openPage({ kind: 'overview', connection: added.id })
     } else await bridge.call('connections.update', changeOf(draft, view))
-    onClose()
+    onSaved()
   })

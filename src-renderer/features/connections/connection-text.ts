@@ -20,18 +20,10 @@ export function securityText(security: ConnectionView['security']): string {
 const signInText = (mechanism: string, user: string | null): string => (user === null ? mechanism : texts.as(mechanism, user))
 
 /** Names the stored secrets and where they are, but never shows them. */
-export function secretsText(kept: ConnectionView['secretsKept']): string | null {
-  const names = [
-    ...(kept.password ? [secrets.password] : []),
-    ...(kept.key ? [secrets.key] : []),
-    ...(kept.sessionToken === true ? [secrets.sessionToken] : []),
-    ...(kept.registryPassword ? [secrets.registryPassword] : []),
-    ...(kept.registryToken === true ? [secrets.registryToken] : []),
-    ...(kept.registryKey === true ? [secrets.registryKey] : []),
-    ...(kept.registryProxyPassword === true ? [secrets.proxyPassword] : []),
-  ]
+export function secretsText({ where, ...kept }: ConnectionView['secretsKept']): string | null {
+  const names = (Object.keys(kept) as (keyof typeof kept)[]).filter(name => kept[name] === true).map(name => secrets[name])
   if (names.length === 0) return null
-  return `${names.join(', ')} · ${kept.where === 'keychain' ? secrets.inKeychain : secrets.thisSession}`
+  return `${names.join(', ')} · ${where === 'keychain' ? secrets.inKeychain : secrets.thisSession}`
 }
 
 export const secretStorageText = (where: ConnectionView['secretsKept']['where']): string =>

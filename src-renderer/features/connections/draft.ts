@@ -1,7 +1,7 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectionSecurity, ConnectionView } from '../../../src-main/contract/views/app.ts'
-import { blankRegistry, registryDraftOf, registryOf, registryProblems, registrySecrets } from './registry-draft.ts'
-import type { RegistryDraft } from './registry-draft.ts'
+import { serviceDraftOf, serviceOf, serviceProblems, serviceSecrets, services } from './service-draft.ts'
+import type { ServiceDraft } from './service-draft.ts'
 import { blankSignIn, needsPassword, signInDraftOf, signInProblems, signInSettings } from './sign-in-draft.ts'
 import type { SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
@@ -12,7 +12,7 @@ export type Protocol = ConnectionSecurity['protocol']
 export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
 
 /** The fields of the dialog, as typed. */
-export interface Draft extends SignInDraft, RegistryDraft {
+export interface Draft extends SignInDraft, ServiceDraft {
   readonly name: string
   readonly bootstrap: string
   readonly protocol: Protocol
@@ -45,7 +45,7 @@ const noSecret: SecretDraft = { text: '', isForgotten: false }
 
 export const blankDraft: Draft = {
   ...blankSignIn,
-  ...blankRegistry,
+  ...serviceDraftOf({}),
   name: '',
   bootstrap: '',
   protocol: 'plaintext',
@@ -65,7 +65,7 @@ export const blankDraft: Draft = {
 }
 
 export function draftOf(view: ConnectionView): Draft {
-  const { security, registry } = view
+  const { security } = view
   return {
     ...blankDraft,
     name: view.name,
@@ -81,7 +81,7 @@ export function draftOf(view: ConnectionView): Draft {
     verify: security?.verify ?? true,
     verifyName: security?.verifyName ?? true,
     ...signInDraftOf(security ?? {}),
-    ...registryDraftOf(registry),
+    ...serviceDraftOf(view),
   }
 }
 
@@ -112,7 +112,7 @@ export function problemsOf(draft: Draft, kept: ConnectionView['secretsKept'] | u
   }
   if (usesSasl(draft)) Object.assign(problems, signInProblems(draft))
   if (usesTls(draft)) Object.assign(problems, pemProblems(draft, kept?.key === true && !draft.keyPem.isForgotten))
-  return { ...problems, ...registryProblems(draft, kept) }
+  return { ...problems, ...serviceProblems(draft, kept) }
 }
 
 /** The labels of the two credential fields, which depend on the mechanism. */
@@ -173,10 +173,12 @@ export function secretsOf(draft: Draft): SecretsInput | null {
   const isUsed: Partial<Record<DraftField, boolean>> = {
     password: usesSasl(draft) && needsPassword(draft),
     keyPem: usesTls(draft),
-    ...Object.fromEntries(registrySecrets.map(name => [name, draft.registryUrl.trim() !== ''] as const)),
+    ...Object.fromEntries(
+      services.flatMap(it => serviceSecrets(it).map(name => [name, draft[`${it}Url`].trim() !== ''] as const)),
+    ),
     sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
   }
-  for (const name of ['password', 'keyPem', 'sessionToken', ...registrySecrets] as const) {
+  for (const name of ['password', 'keyPem', 'sessionToken', ...services.flatMap(serviceSecrets)] as const) {
     const { text, isForgotten } = draft[name]
     if (text !== '' && isUsed[name]) secrets[name] = text
     else if (isForgotten) secrets[name] = null
@@ -188,6 +190,8 @@ export function secretsOf(draft: Draft): SecretsInput | null {
 /** A connection without a name gets its first address as its name. */
 const nameOf = (draft: Draft): string => (draft.name.trim() || (bootstrapOf(draft.bootstrap)[0] ?? '')).slice(0, 100)
 
+const servicesOf = (draft: Draft) => ({ registry: serviceOf('registry', draft), connect: serviceOf('connect', draft) })
+
 export const additionOf = (draft: Draft): InputOf<'connections.add'> => ({
   name: nameOf(draft),
   bootstrap: bootstrapOf(draft.bootstrap),
@@ -195,7 +199,7 @@ export const additionOf = (draft: Draft): InputOf<'connections.add'> => ({
   readOnly: draft.readOnly,
   security: securityOf(draft),
   secrets: secretsOf(draft),
-  registry: registryOf(draft),
+  ...servicesOf(draft),
 })
 
 /** The local cluster has fixed addresses. Of a directory, only name and colour can change. */
@@ -203,9 +207,9 @@ export function changeOf(draft: Draft, view: ConnectionView): InputOf<'connectio
   const secrets = secretsOf(draft)
   const appearance = { connection: view.id, name: nameOf(draft), colour: draft.colour }
   if (view.kind === 'directory') return appearance
-  const registry = { ...appearance, registry: registryOf(draft), ...(secrets === null ? {} : { secrets }) }
-  if (view.kind === 'local') return registry
-  return { ...registry, bootstrap: bootstrapOf(draft.bootstrap), security: securityOf(draft), readOnly: draft.readOnly }
+  const shared = { ...appearance, ...servicesOf(draft), ...(secrets === null ? {} : { secrets }) }
+  if (view.kind === 'local') return shared
+  return { ...shared, bootstrap: bootstrapOf(draft.bootstrap), security: securityOf(draft), readOnly: draft.readOnly }
 }
 
 export const testOf = (draft: Draft, connection: string | null): InputOf<'connections.test'> => ({
@@ -213,7 +217,7 @@ export const testOf = (draft: Draft, connection: string | null): InputOf<'connec
   security: securityOf(draft),
   secrets: secretsOf(draft),
   connection,
-  registry: registryOf(draft),
+  ...servicesOf(draft),
 })
 
 const orNull = (text: string): string | null => (text.trim() === '' ? null : text)

@@ -1,4 +1,5 @@
 import type { ConnectionTestStep } from '../../../src-main/contract/views/app.ts'
+import type { Service } from './service-draft.ts'
 import { texts } from './texts.ts'
 
 const words = texts.test
@@ -16,30 +17,30 @@ export interface TestStep {
 const titles = (['dns', 'tcp', 'tls', 'sasl', 'api-versions', 'metadata', 'advertised'] as const).map(
   step => [step, words.steps[step]] as const,
 )
-/** A separate step, only for connections with a schema registry. */
-const registryTitle = words.steps.registry
+/** Separate steps, only for connections that have these services. */
+const isService = (step: TestStep['step']): step is Service => step === 'registry' || step === 'connect'
 
 /**
  * All steps in order. A later request can show that TLS or SASL does not work. This failure then replaces the earlier result of that step,
  * and the steps after it count as not reached.
  */
 export function testSteps(steps: readonly ConnectionTestStep[]): TestStep[] {
-  const failed = steps.find(step => step.state === 'failed' && step.step !== 'registry')
+  const failed = steps.find(step => step.state === 'failed' && !isService(step.step))
   const failedAt = titles.findIndex(([step]) => step === failed?.step)
-  const registry = steps.filter(({ step }) => step === 'registry').map(step => ({ ...step, title: registryTitle }))
+  const serviceSteps = steps.filter(({ step }) => isService(step)).map(step => ({ ...step, title: words.steps[step.step] }))
   const clusterSteps = titles.map(([step, title], at): TestStep => {
     const reported = at === failedAt ? failed : steps.find(candidate => candidate.step === step)
     if (reported === undefined || (failedAt !== -1 && at > failedAt))
       return { step, title, state: 'not-reached', detail: '', durationMs: 0 }
     return { ...reported, title }
   })
-  return [...clusterSteps, ...registry]
+  return [...clusterSteps, ...serviceSteps]
 }
 
 /** The result in one sentence. */
 export function testSummary(steps: readonly TestStep[]): string {
   const failed = steps.find(step => step.state === 'failed')
   if (failed === undefined) return words.works
-  if (failed.step === 'registry') return words.registryFails
+  if (isService(failed.step)) return words.serviceFails[failed.step]
   return failed.step === 'advertised' ? words.advertisedFails : words.failedAt(failed.title, failed.detail)
 }

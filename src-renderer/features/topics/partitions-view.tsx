@@ -5,6 +5,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
 import type { PartitionView, TopicDetail } from '../../../src-main/contract/views/topics.ts'
 import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
+import { usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Page } from '../../widgets/layout.tsx'
 import { Loaded, MissingBanner } from '../../widgets/states.tsx'
@@ -39,6 +40,9 @@ export function PartitionsView({ connection, topic, partition }: PartitionsViewP
   const { reload } = state
   const after = useCallback(() => void reload(), [reload])
   const close = () => setOpen(null)
+  const route = { kind: 'topic', connection, topic, view: 'partitions' } as const
+  usePageAction(route, 'add-partitions', () => setOpen('add'))
+  usePageAction(route, 'reassign', () => setOpen('reassign'))
   return (
     <Page label={words.title}>
       <Loaded state={state} lines={10}>

@@ -10,6 +10,21 @@ export const texts = {
   edit: 'Edit…',
   more: 'More actions',
 
+  marks: {
+    favourite: 'Add to favourites',
+    unfavourite: 'Remove from favourites',
+    favouriteOf: (topic: string) => `Favourite ${topic}`,
+    only: (count: number) => `Favourites (${count})`,
+    note: 'Note',
+    openNote: 'Note…',
+    editNote: 'Edit the note',
+    noteOf: (topic: string) => `Note on ${topic}`,
+    placeholder: 'Who owns it, what is in it, what to be careful with',
+    hint: 'It stays on this computer. The cluster does not change.',
+    save: 'Save',
+    deleteNote: 'Delete the note',
+  },
+
   list: {
     table: { name: 'Topics', rowNoun: 'topic' },
     title: 'Topics',
@@ -209,7 +224,7 @@ export const texts = {
     throttle: 'Throttle in MB/s',
     noLimit: 'no limit',
     throttleHint: 'Limits how fast each broker copies.',
-    throttleError: 'Enter a number of megabytes per second, or leave it empty.',
+    throttleError: 'Enter megabytes per second or a size such as 500 kB, or leave it empty.',
     brokers: 'Brokers to use',
     down: ' (down)',
     chooseBroker: 'Choose at least one broker.',

@@ -6,6 +6,8 @@ import { texts } from './texts.ts'
 import type { TopicRow } from './topic-rows.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { ConfirmTopicsDialog, type TopicsDialogProps } from './confirm-topics.tsx'
+import { setFavourite } from '../../common/topic-marks.ts'
+import { NoteDialog } from './topic-note.tsx'
 import { eachTopic } from './each-topic.ts'
 
 const words = texts.list
@@ -13,6 +15,7 @@ const words = texts.list
 /** The action whose dialog is open. `like` names the topic to copy settings from. */
 export type TopicAction =
   | { readonly kind: 'create'; readonly like: string | null }
+  | { readonly kind: 'note'; readonly topic: string }
   | { readonly kind: 'delete' | 'empty'; readonly rows: readonly TopicRow[] }
 
 export interface ActionDialogsProps {
@@ -32,10 +35,27 @@ export function ActionDialogs({ connection, action, known, onClose, onDeleted }:
       return <DeleteTopicsDialog connection={connection} rows={action.rows} onClose={onClose} onDone={onDeleted} />
     case 'empty':
       return <EmptyTopicsDialog connection={connection} rows={action.rows} onClose={onClose} />
+    case 'note':
+      return <NoteDialog connection={connection} topic={action.topic} onClose={onClose} />
     default:
       return null
   }
 }
+
+/** These change nothing in the cluster. */
+export const markActions = (
+  connection: string,
+  topic: string,
+  isFavourite: boolean,
+  onAction: (action: TopicAction) => void,
+): MenuEntry[] => [
+  {
+    label: isFavourite ? texts.marks.unfavourite : texts.marks.favourite,
+    run: () => setFavourite(connection, topic, !isFavourite),
+  },
+  { label: texts.marks.openNote, run: () => onAction({ kind: 'note', topic }) },
+  { kind: 'separator' },
+]
 
 /** The commands for a topic, both in the list and on its page. */
 export function topicActions(row: TopicRow, readOnly: string | undefined, onAction: (action: TopicAction) => void): MenuEntry[] {

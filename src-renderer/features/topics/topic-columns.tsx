@@ -3,6 +3,7 @@ import type { TopicSummary } from '../../../src-main/contract/views/topics.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { readableDuration } from '../../common/config-value-text.ts'
+import type { Marks } from '../../common/topic-marks.ts'
 import { recordsCell, sizeText } from '../../common/topic-amounts.ts'
 import { formatBytes, formatCount, formatRate, unknownText } from '../../widgets/format.ts'
 import { Status } from '../../widgets/marks.tsx'
@@ -10,6 +11,7 @@ import type { Tone } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
+import { FavouriteStar } from './topic-note.tsx'
 import type { TopicRow } from './topic-rows.ts'
 
 const words = texts.list
@@ -74,21 +76,33 @@ const sizeColumn = (largestBytes: number): Column<TopicRow> => ({
   ),
 })
 
+const noteColumn = (notes: Marks['notes']): Column<TopicRow> => ({
+  ...{ id: 'note', title: texts.marks.note, widthPx: 120, grows: true },
+  value: row => notes.get(row.topic.name) ?? null,
+  render: row => <span className="muted">{notes.get(row.topic.name)}</span>,
+})
+
 /** `largestBytes` is the size of the topic with the longest bar. */
-export const topicColumns = (connection: string, largestBytes: number): readonly Column<TopicRow>[] => [
+export const topicColumns = (
+  connection: string,
+  largestBytes: number,
+  { favourites, notes }: Marks,
+): readonly Column<TopicRow>[] => [
   {
     id: 'name',
     title: titles.name,
-    widthPx: 160,
+    widthPx: 180,
     grows: true,
     mono: true,
     value: row => row.topic.name,
     render: ({ topic }) => (
-      <span className={classes(topic.internal && 'muted')}>
+      <span className={classes(styles.named, topic.internal && 'muted')}>
         <PageLink route={{ kind: 'topic', connection, topic: topic.name, view: 'messages' }}>{topic.name}</PageLink>
+        <FavouriteStar connection={connection} topic={topic.name} isOn={favourites.has(topic.name)} isInList />
       </span>
     ),
   },
+  ...(notes.size === 0 ? [] : [noteColumn(notes)]),
   number('partitions', titles.partitions, 76, row => row.topic.partitionCount, formatCount),
   {
     ...number('replication', titles.replication, 84, row => row.topic.replicationFactor, formatCount),

@@ -2,26 +2,41 @@ import { useMemo, useState } from 'react'
 import { Ellipsis } from 'lucide-react'
 import { useTopicSummaries } from '../../bridge/use-topics.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { usePageAction } from '../../navigation/page-actions.ts'
 import { routeId } from '../../navigation/route.ts'
 import { closeTab } from '../../navigation/tabs.ts'
 import { IconButton } from '../../widgets/button.tsx'
 import { Menu } from '../../widgets/menu.tsx'
 import { texts } from './texts.ts'
-import { ActionDialogs, topicActions } from './topic-actions.tsx'
+import { ActionDialogs, markActions, topicActions } from './topic-actions.tsx'
 import type { TopicAction } from './topic-actions.tsx'
 
+interface TopicMenuProps {
+  readonly connection: string
+  readonly topic: string
+  readonly isFavourite: boolean
+}
+
 /** The menu on the page of a topic. */
-export function TopicMenu({ connection, topic }: { readonly connection: string; readonly topic: string }) {
+export function TopicMenu({ connection, topic, isFavourite }: TopicMenuProps) {
   const topics = useTopicSummaries(connection)
   const readOnly = useReadOnlyReason(connection)
   const [action, setAction] = useState<TopicAction | null>(null)
   const known = useMemo(() => topics?.map(({ name }) => name) ?? [], [topics])
   const summary = topics?.find(({ name }) => name === topic)
   const row = summary === undefined ? undefined : { topic: summary, groupCount: null, worstLag: null, worstGroup: null }
+  const route = { kind: 'topic', connection, topic, view: 'messages' } as const
+  usePageAction(route, 'edit-note', () => setAction({ kind: 'note', topic }))
+  usePageAction(route, 'clone-topic', () => setAction({ kind: 'create', like: topic }))
+  usePageAction(route, 'empty-topic', row && (() => setAction({ kind: 'empty', rows: [row] })))
+  usePageAction(route, 'delete-topic', row && (() => setAction({ kind: 'delete', rows: [row] })))
   return (
     <>
       {row !== undefined && (
-        <Menu entries={topicActions(row, readOnly, setAction)} align="end">
+        <Menu
+          entries={[...markActions(connection, topic, isFavourite, setAction), ...topicActions(row, readOnly, setAction)]}
+          align="end"
+        >
           <IconButton label={texts.more}>
             <Ellipsis aria-hidden />
           </IconButton>
@@ -32,7 +47,7 @@ export function TopicMenu({ connection, topic }: { readonly connection: string; 
         action={action}
         known={known}
         onClose={() => setAction(null)}
-        onDeleted={() => closeTab(routeId({ kind: 'topic', connection, topic, view: 'messages' }))}
+        onDeleted={() => closeTab(routeId(route))}
       />
     </>
   )

@@ -5,6 +5,7 @@ import type { TopicList } from '../../bridge/topic-list.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { retryTopics, useTopics } from '../../bridge/use-topics.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { useTopicMarks } from '../../common/topic-marks.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
@@ -16,7 +17,7 @@ import { EmptyState, FailureState, MissingBanner, Skeleton, StaleBanner } from '
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { texts } from './texts.ts'
 import { topicColumns } from './topic-columns.tsx'
-import { ActionDialogs, topicActions, multipleTopicActions } from './topic-actions.tsx'
+import { ActionDialogs, markActions, topicActions, multipleTopicActions } from './topic-actions.tsx'
 import type { TopicAction } from './topic-actions.tsx'
 import { topicRows } from './topic-rows.ts'
 import type { TopicRow } from './topic-rows.ts'
@@ -72,11 +73,15 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
   const readOnly = useReadOnlyReason(connection)
   const [showInternal, setShowInternal] = useState(false)
   const [marked, setMarked] = useState<ReadonlySet<string>>(new Set())
-  const rows = useMemo(() => topicRows(topics, lags, showInternal), [topics, lags, showInternal])
+  const marks = useTopicMarks(connection)
+  const [onlyFavourites, setOnlyFavourites] = useState(false)
+  const all = useMemo(() => topicRows(topics, lags, showInternal), [topics, lags, showInternal])
+  const favourites = useMemo(() => all.filter(row => marks.favourites.has(row.topic.name)), [all, marks])
+  const rows = onlyFavourites && favourites.length > 0 ? favourites : all
   const chosen = useMemo(() => rows.filter(row => marked.has(row.topic.name)), [rows, marked])
   // With two digits, so that new records do not draw every row again.
   const largestBytes = Number(Math.max(0, ...rows.map(row => row.topic.sizeBytes ?? 0)).toPrecision(2))
-  const columns = useMemo(() => topicColumns(connection, largestBytes), [connection, largestBytes])
+  const columns = useMemo(() => topicColumns(connection, largestBytes, marks), [connection, largestBytes, marks])
   const internalCount = useMemo(() => topics.filter(topic => topic.internal).length, [topics])
   const create = (
     <Button tone="primary" disabledReason={readOnly} onClick={() => onAction({ kind: 'create', like: null })}>
@@ -87,7 +92,11 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
   const menu = (row: TopicRow) =>
     chosen.length > 1 && marked.has(row.topic.name)
       ? multipleTopicActions(chosen, readOnly, onAction)
-      : entriesFor(connection, row, readOnly, onAction)
+      : [
+          ...viewEntries(connection, row.topic.name, readOnly),
+          ...markActions(connection, row.topic.name, marks.favourites.has(row.topic.name), onAction),
+          ...topicActions(row, readOnly, onAction),
+        ]
   return (
     <DataTable
       {...words.table}
@@ -107,6 +116,9 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
       tools={
         <>
           <MarkedTools chosen={chosen} readOnly={readOnly} onAction={onAction} onClear={() => setMarked(new Set())} />
+          {favourites.length > 0 && (
+            <Checkbox label={texts.marks.only(favourites.length)} checked={onlyFavourites} onChange={setOnlyFavourites} />
+          )}
           {internalCount > 0 && (
             <Checkbox label={words.internal(internalCount)} checked={showInternal} onChange={setShowInternal} />
           )}
@@ -143,13 +155,7 @@ function MarkedTools({ chosen, readOnly, onAction, onClear }: MarkedToolsProps) 
   )
 }
 
-function entriesFor(
-  connection: string,
-  row: TopicRow,
-  readOnly: string | undefined,
-  onAction: (action: TopicAction) => void,
-): MenuEntry[] {
-  const topic = row.topic.name
+function viewEntries(connection: string, topic: string, readOnly: string | undefined): MenuEntry[] {
   const open = (view: 'messages' | 'partitions' | 'consumers' | 'config') => () =>
     openPage({ kind: 'topic', connection, topic, view })
   return [
@@ -159,6 +165,5 @@ function entriesFor(
     { label: words.config, run: open('config') },
     { label: words.produce, disabledReason: readOnly, run: () => openPage({ kind: 'produce', connection, topic }) },
     { kind: 'separator' },
-    ...topicActions(row, readOnly, onAction),
   ]
 }

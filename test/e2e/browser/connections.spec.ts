@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { expect, type Page } from '@playwright/test'
 import { freePortRun } from '../../helpers/free-ports.ts'
+import { recordedWorker, signIn } from '../../helpers/recorded-connect.ts'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
@@ -64,6 +65,13 @@ test('fails at TLS if the broker has a plaintext listener', async ({ page }) => 
 test('fills the fields from pasted settings, and lists what it did not understand', async ({ page }) => {
   const dialog = await openDialog(page)
   await dialog.getByRole('button', { name: 'Paste client settings' }).click()
+  const dataTransfer = await page.evaluateHandle(() => {
+    const dropped = new DataTransfer()
+    dropped.items.add(new File(['client.id=dropped'], 'client.properties'))
+    return dropped
+  })
+  await dialog.getByLabel('Client settings').dispatchEvent('drop', { dataTransfer })
+  await expect(dialog.getByLabel('Client settings')).toHaveValue('client.id=dropped')
   const hostile = '/etc/<img src=x onerror=alert(1)>.jks'
   await dialog
     .getByLabel('Client settings')
@@ -116,7 +124,7 @@ test('tests and adds a foreign cluster, opens it read-only, and removes it', asy
   await expectAccessible(page)
 
   await openConnections(page)
-  await expect(list(page).getByRole('row').filter({ hasText: 'neighbour' })).toContainText('read-only')
+  await expect(list(page).getByRole('row').filter({ hasText: 'neighbour' })).toContainText(/All good.*read-only/)
   await expectAccessible(page)
   // One of each cluster.
   const overviews = page.getByRole('navigation', { name: 'Open tabs' }).getByText('Overview', { exact: true })
@@ -143,6 +151,30 @@ test('lists changes to a foreign cluster in the audit', async ({ page }) => {
   const audit = page.getByRole('table', { name: 'Audit' })
   await expect(audit.getByRole('row').filter({ hasText: 'sampleShop.stop' })).toContainText('done')
   await expect(audit.getByRole('row').filter({ hasText: 'sampleShop.start' })).toContainText('changed')
+})
+
+test('shows why a connector has failed, and its settings as the worker has checked them', async ({ page }) => {
+  const worker = await recordedWorker()
+  worker.step = 'a sink fails'
+  const dialog = await openDialog(page)
+  await dialog.getByLabel('Bootstrap servers').fill(other.bootstrap)
+  await dialog.getByLabel(/^Read-only/).uncheck()
+  await dialog.getByLabel('Connect address').fill(worker.url)
+  await dialog.getByLabel('Connect user').fill(signIn.username)
+  await dialog.getByLabel('Connect password').fill(signIn.password)
+  await dialog.getByRole('button', { name: 'Add connection' }).click()
+  await expect(dialog).toBeHidden()
+  await page.getByRole('treeitem', { name: 'Connect', exact: true }).click()
+  await expect(page.getByRole('heading', { name: 'writer cannot read a record. Task 0 stopped.' })).toBeVisible()
+  await expect(page.getByRole('group', { name: 'Stack trace of task 0' })).toContainText('JsonParseException')
+  await expect(page.getByText('These workers use another Kafka cluster')).toBeVisible()
+  await expectAccessible(page)
+  await page.keyboard.press('Control+k')
+  await typeToFind(page, 'edit writer')
+  await page.getByRole('option', { name: /^Edit connector writer/ }).click()
+  await expect(page.getByText('The worker has no objections.')).toBeVisible()
+  await expect(page.getByLabel('topics', { exact: true })).toHaveValue('orders')
+  await worker.close()
 })
 
 test('remembers the theme, and changes the time zone everywhere', async ({ page, serve }) => {

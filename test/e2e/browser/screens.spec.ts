@@ -144,6 +144,7 @@ test('shows hostile names of topics, groups and clients as text on every other s
     [['local', 'timeline'], () => panel().getByRole('grid', { name: 'Events' })],
     [['local', 'timeline', 'group', markup], () => panel().getByRole('grid', { name: 'Events' }).getByText(markup)],
     [['local', 'access'], () => panel().getByText('Everybody may do everything here')],
+    [['local', 'connect'], () => panel().getByText('This connection has no Kafka Connect cluster')],
     [['local', 'transactions'], () => panel().getByRole('searchbox', { name: 'Filter transactions' })],
     [['local', 'metadata'], () => panel().getByRole('slider', { name: 'Offset of the metadata log' })],
     [['local', 'trace', 'any', markup], () => panel().getByRole('button', { name: topic })],

@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { expectNothingCut, workbench } from '../workbench.ts'
+import { expectNothingCut, typeToFind, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -137,10 +137,30 @@ test('copies the settings of another topic', async () => {
   await expect(topicRow('orders-again')).toContainText('1 day')
 })
 
+async function byName(words: string, option: RegExp): Promise<void> {
+  await page.keyboard.press('Control+k')
+  await typeToFind(page, words)
+  await page.getByRole('option', { name: option }).click()
+}
+
+test('keeps a favourite and a note, which finds its topic in the palette', async () => {
+  await fromMenu('orders-again', 'Add to favourites')
+  await expect(page.getByRole('tree').getByRole('button', { name: 'Favourite orders-again', pressed: true })).toBeVisible()
+  await byName('note again', /^Note on orders-again/)
+  await page.getByRole('dialog').getByRole('textbox', { name: 'Note' }).fill('Owned by <b>checkout</b>')
+  await page.keyboard.press('Control+Enter')
+  await expect(page.getByRole('note')).toHaveText('Owned by <b>checkout</b>')
+  await openTopics()
+  await expect(topicRow('orders-again')).toContainText('Owned by')
+  await byName('checkout', /^orders-again/)
+  await expect(page.getByRole('note')).toBeVisible()
+})
+
 test('adds partitions after a warning that keys will move', async () => {
   await fromMenu('orders-again', 'Partitions')
   await expect(partitionRows()).toHaveCount(5)
-  await page.getByRole('button', { name: 'Add partitions…' }).click()
+  // The palette also finds the buttons of the open page.
+  await byName('add partitions', /^Add partitions…/)
   const dialog = page.getByRole('dialog', { name: 'Add partitions' })
   await expect(dialog).toContainText('Keys will map to other partitions')
   await dialog.getByLabel('New total').fill('4')

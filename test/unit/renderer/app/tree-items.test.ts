@@ -16,7 +16,8 @@ const input = (change: Partial<TreeInput>): TreeInput => ({
   connection: 'local',
   topics: [topic('orders'), topic('payments'), topic('__consumer_offsets', true)],
   groups: [],
-  favourites: [],
+  favourites: new Set(),
+  notes: new Map(),
   showInternal: false,
   closed: [],
   hasFiles: false,
@@ -27,7 +28,7 @@ const labels = (change: Partial<TreeInput>) => treeItems(input(change)).map(item
 describe('the tree', () => {
   it('lists the pages around topics and groups, and hides internal topics until somebody asks for them', () => {
     expect(labels({})).toEqual([
-      ...['Overview', 'Lag', 'Timeline', 'Trace', 'Access'],
+      ...['Overview', 'Lag', 'Timeline', 'Trace', 'Access', 'Connect'],
       ...['Topics', 'orders', 'payments', 'Show internal (1)'],
       'Groups',
       ...['Inside', 'Schemas', 'Transactions'],
@@ -37,8 +38,8 @@ describe('the tree', () => {
   })
 
   it('puts favourites first and folds its parts', () => {
-    expect(labels({ favourites: ['payments'] }).slice(6, 8)).toEqual(['payments', 'orders'])
-    expect(labels({ closed: ['topics', 'inside'] }).slice(5)).toEqual(['Topics', 'Groups', 'Inside'])
+    expect(labels({ favourites: new Set(['payments']) }).slice(7, 9)).toEqual(['payments', 'orders'])
+    expect(labels({ closed: ['topics', 'inside'] }).slice(6)).toEqual(['Topics', 'Groups', 'Inside'])
   })
 
   it('says how far a group is behind only if somebody should look at it', () => {

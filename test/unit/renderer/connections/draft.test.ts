@@ -85,6 +85,7 @@ describe('the draft of a connection', () => {
       security: { protocol: 'sasl-tls', mechanism: 'SCRAM-SHA-256', username: 'anna', caPem: pem, verify: true },
       secrets: { password: 'p' },
       registry: null,
+      connect: null,
     })
     expect(testConnection.parse(testOf(secure, 'x'))).toMatchObject({ connection: 'x', secrets: { password: 'p' } })
     expect(updateConnection.parse(changeOf(draftOf(view), view))).toEqual({
@@ -95,6 +96,7 @@ describe('the draft of a connection', () => {
       bootstrap: view.bootstrap,
       security: view.security,
       registry: null,
+      connect: null,
     })
   })
 
@@ -109,7 +111,13 @@ describe('the draft of a connection', () => {
   })
 
   it('sends only what can change for the local cluster and for directories', () => {
-    expect(Object.keys(changeOf(draftOf(view), { ...view, kind: 'local' }))).toEqual(['connection', 'name', 'colour', 'registry'])
+    expect(Object.keys(changeOf(draftOf(view), { ...view, kind: 'local' }))).toEqual([
+      'connection',
+      'name',
+      'colour',
+      'registry',
+      'connect',
+    ])
     expect(Object.keys(changeOf(draftOf(view), { ...view, kind: 'directory' }))).toEqual(['connection', 'name', 'colour'])
   })
 

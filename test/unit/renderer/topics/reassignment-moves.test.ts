@@ -56,7 +56,8 @@ describe('replicas chosen by hand', () => {
     expect(bytesOf(moveLines(partitions, undefined, new Map([[1, '1']]), [1, 2, 3]))).toBeNull()
   })
 
-  it('are moved with a throttle in megabytes', () => {
+  it('are moved with a throttle in megabytes, or in the unit that is typed', () => {
+    expect([throttleBytes('500 kB/s'), throttleBytes('2 MiB'), throttleBytes('10 B')]).toEqual([500_000, 2_097_152, undefined])
     expect([throttleBytes(''), throttleBytes('1.5'), throttleBytes('0'), throttleBytes('x')]).toEqual([
       null,
       1_500_000,

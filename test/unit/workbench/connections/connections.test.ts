@@ -9,6 +9,7 @@ beforeEach(() => {
   profiles = []
 })
 const settings = {
+  connectAddresses: { read: () => null, write: () => undefined },
   profiles: () => profiles,
   changeProfiles: (change: (before: readonly ConnectionProfile[]) => readonly ConnectionProfile[]) => {
     profiles = change(profiles)

@@ -9,7 +9,7 @@ import {
   testOf,
 } from '../../../../src-renderer/features/connections/draft.ts'
 import type { Draft } from '../../../../src-renderer/features/connections/draft.ts'
-import { registryOf } from '../../../../src-renderer/features/connections/registry-draft.ts'
+import { serviceOf } from '../../../../src-renderer/features/connections/service-draft.ts'
 import { testSteps, testSummary } from '../../../../src-renderer/features/connections/test-steps.ts'
 
 const pem = '-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----'
@@ -29,8 +29,8 @@ const whole: Draft = {
 
 describe('the draft of a schema registry', () => {
   it('contains only address and user if nothing else was set', () => {
-    expect(registryOf(plain)).toEqual({ url: 'http://r:8081', username: null })
-    expect(registryOf({ ...plain, registryUrl: ' ' })).toBeNull()
+    expect(serviceOf('registry', plain)).toEqual({ url: 'http://r:8081', username: null })
+    expect(serviceOf('registry', { ...plain, registryUrl: ' ' })).toBeNull()
   })
 
   it('produces input that the main process accepts, with all settings', () => {
@@ -48,7 +48,7 @@ describe('the draft of a schema registry', () => {
       secretsKept: { password: false, key: false, registryPassword: false, where: 'session' },
     } as const
     const again = draftOf({ ...view, name: 'x', bootstrap: ['b:9092'], readOnly: true, colour: null, security: null, registry })
-    expect(registryOf(again)).toEqual(registry)
+    expect(serviceOf('registry', again)).toEqual(registry)
   })
 
   it.each<[string, Partial<Draft>, keyof Draft]>([

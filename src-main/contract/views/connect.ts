@@ -1,0 +1,78 @@
+export interface ConnectCluster {
+  readonly url: string
+  /** Of the worker that answered. */
+  readonly version: string
+  /** The Kafka cluster that the workers use. It need not be that of the connection. */
+  readonly kafkaClusterId: string | null
+  /** Sorted by name. */
+  readonly connectors: readonly ConnectorSummary[]
+}
+
+/** A connector or one of its tasks, on a worker. */
+export interface ConnectInstance {
+  /** `RUNNING`, `PAUSED`, `STOPPED`, `FAILED`, `RESTARTING` or `UNASSIGNED`. */
+  readonly state: string
+  /** `host:port`. */
+  readonly worker: string | null
+  /** The innermost exception, in one line; null unless it has failed. */
+  readonly cause: string | null
+}
+
+export interface ConnectTask extends ConnectInstance {
+  readonly task: number
+}
+
+export interface ConnectorSummary extends ConnectInstance {
+  readonly name: string
+  /** `source`, `sink` or `unknown`. */
+  readonly type: string
+  readonly className: string
+  readonly tasks: readonly ConnectTask[]
+  /** The topics that its settings name. */
+  readonly topics: readonly string[]
+  /** Instead of `topics`: the pattern of a sink, or the prefix of a source. */
+  readonly topicPattern: string | null
+  /** The consumer group of a sink. */
+  readonly group: string | null
+}
+
+export interface ConnectorDetail extends ConnectorSummary {
+  /** Secrets have the value `[hidden]`. */
+  readonly config: Readonly<Record<string, string>>
+  /** The topics that it has used. Empty if the worker does not track them. */
+  readonly activeTopics: readonly string[]
+  /** Stack traces of what has failed, without secrets. Null as `task` means the connector itself. */
+  readonly traces: readonly { readonly task: number | null; readonly trace: string }[]
+}
+
+export interface ConnectorPlugin {
+  readonly className: string
+  readonly type: string
+  readonly version: string | null
+}
+
+/** Every setting that the plugin knows with the given values, and what is wrong with each. */
+export interface ConfigCheck {
+  readonly fields: readonly ConnectorField[]
+}
+
+export interface ConnectorField {
+  readonly name: string
+  /** `STRING`, `INT`, `BOOLEAN`, `LIST`, `CLASS`, `PASSWORD`, … */
+  readonly type: string
+  readonly group: string | null
+  readonly isRequired: boolean
+  readonly isImportant: boolean
+  /** False if other settings make it needless. */
+  readonly isVisible: boolean
+  readonly defaultValue: string | null
+  readonly documentation: string
+  readonly recommended: readonly string[]
+  readonly errors: readonly string[]
+}
+
+/** Both are JSON objects as text, so that no digit is lost. Each source connector has its own fields. */
+export interface ConnectorOffset {
+  readonly partition: string
+  readonly offset: string
+}

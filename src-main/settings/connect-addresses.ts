@@ -1,0 +1,36 @@
+import { dirname } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { z } from 'zod'
+import { connectCluster } from '../contract/inputs/connect.ts'
+import type { RegistrySettings } from '../contract/views/app.ts'
+import { readJsonFile, writeJsonFile } from './json-file.ts'
+import { sharedValue } from './shared-value.ts'
+
+/** An address that only a later release can read stays as it is. */
+const file = z.looseObject({ version: z.literal(1), connections: z.record(z.string(), z.unknown()) })
+
+/** The Kafka Connect cluster of each connection, by the id of the connection. */
+export interface ConnectAddresses {
+  read(connection: string): RegistrySettings | null
+  write(connection: string, address: RegistrySettings | null): void
+}
+
+/** A file of their own, so that older releases still show the connections, and cannot drop the addresses. */
+export function openConnectAddresses(path: string, onProblem: (problem: string) => void): ConnectAddresses {
+  const shared = sharedValue({
+    folder: dirname(path),
+    read: () => readJsonFile(path, file, { version: 1, connections: {} }, onProblem),
+    write: value => writeJsonFile(path, value),
+    onUnsaved: error => onProblem(`the address of Kafka Connect could not be saved: ${error.message}`),
+  })
+  return {
+    read: connection => connectCluster.safeParse(shared.value.connections[connection]).data ?? null,
+    write(connection, address) {
+      if (isDeepStrictEqual(shared.value.connections[connection] ?? null, address)) return
+      shared.change(({ connections: { [connection]: _before, ...others }, ...rest }) => ({
+        ...rest,
+        connections: address === null ? others : { ...others, [connection]: address },
+      }))
+    },
+  }
+}

@@ -1,0 +1,103 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { badInput } from '../../base/failures.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import type { ConfigCheck, ConnectorOffset } from '../../contract/views/connect.ts'
+import { exactValues, pathTree } from '../../formats/json/exact-fields.ts'
+import { everyElement } from '../../formats/json/json-path.ts'
+import { RegistryError } from '../registry/registry-error.ts'
+import { orFailure } from './connect-client.ts'
+import type { ConnectClient } from './connect-client.ts'
+import { secretHider, withSecrets } from './hidden-secrets.ts'
+import { passwordNames, patientMs, validateConfig } from './plugins.ts'
+import { connectorPath, storedConfig } from './read-connectors.ts'
+
+export interface Change {
+  readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
+  readonly path: string
+  readonly body?: object | string
+}
+
+const attemptsMax = 10
+const rebalancePauseMs = 300
+
+/** Workers refuse changes while they rebalance, which they do after every change. */
+export async function sendChange(client: ConnectClient, { path, ...request }: Change, signal: AbortSignal): Promise<null> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      await client.ask(path, { ...request, timeoutMs: patientMs, signal })
+      return null
+    } catch (error) {
+      if (attempt === attemptsMax || !isRebalancing(error)) throw error
+      await sleep(rebalancePauseMs)
+    }
+  }
+}
+
+const isRebalancing = (error: unknown): boolean =>
+  error instanceof RegistryError &&
+  /rebalance is expected|stale configuration|worker rebalance|no known leader/.test(error.answer?.message ?? '')
+
+export function controlChange({ connector, action }: ParsedOf<'connect.control'>): Change {
+  const path = connectorPath(connector)
+  if (action !== 'restart' && action !== 'restart-failed') return { method: 'PUT', path: `${path}/${action}` }
+  return { method: 'POST', path: `${path}/restart?includeTasks=true&onlyFailed=${action === 'restart-failed'}` }
+}
+
+type ConfigRequest = ParsedOf<'connect.save'>
+
+/** The settings as the worker needs them, and what hides their secrets in its answers. */
+function prepared(client: ConnectClient, { connector, isNew, config: typed }: ConfigRequest, signal: AbortSignal) {
+  if (!typed['connector.class']) throw badInput('connector.class is missing', 'It names the plugin, such as FileStreamSink.')
+  return orFailure('read the settings', async () => {
+    const stored = isNew ? {} : await storedConfig(client, connector, signal)
+    const config = { ...withSecrets(typed, stored), name: connector }
+    return { config, hide: secretHider(config, await passwordNames(client, config, signal)) }
+  })
+}
+
+export async function checkConnector(client: ConnectClient, request: ConfigRequest, signal: AbortSignal): Promise<ConfigCheck> {
+  const { config, hide } = await prepared(client, request, signal)
+  return await orFailure('check the settings', () => validateConfig(client, config, hide, signal), hide)
+}
+
+/** A new connector never replaces one of the same name, and a change never brings back one that was deleted. */
+export async function saveConnector(client: ConnectClient, request: ConfigRequest, signal: AbortSignal): Promise<null> {
+  const { connector, isNew } = request
+  if (connector.trim() === '') throw badInput('the connector needs a name')
+  const { config, hide } = await prepared(client, request, signal)
+  const change: Change = isNew
+    ? { method: 'POST', path: '/connectors', body: { name: connector, config } }
+    : { method: 'PUT', path: `${connectorPath(connector)}/config`, body: config }
+  return await orFailure(`${isNew ? 'create' : 'change'} ${connector}`, () => sendChange(client, change, signal), hide)
+}
+
+export const offsetsPath = (connector: string): string => `${connectorPath(connector)}/offsets`
+
+const offsetEntries = pathTree([['offsets', everyElement]])
+const offsetParts = pathTree([['partition'], ['offset']])
+
+/** Positions in the log of a database may have 64 bits, so the JSON is cut apart, not parsed. */
+export async function readOffsets(client: ConnectClient, connector: string, signal: AbortSignal): Promise<ConnectorOffset[]> {
+  const text = await client.ask(offsetsPath(connector), { timeoutMs: patientMs, signal })
+  return (exactValues(text, offsetEntries, 1)[0] ?? []).map(entry => {
+    const [partition, offset] = exactValues(entry, offsetParts, 2)
+    return { partition: partition?.[0] ?? 'null', offset: offset?.[0] ?? 'null' }
+  })
+}
+
+export function offsetsChange({ connector, offsets }: ParsedOf<'connect.alterOffsets'>): Change {
+  const entries = offsets.map(
+    ({ partition, offset }) => `{"partition":${checked('partition', partition)},"offset":${checked('offset', offset ?? 'null')}}`,
+  )
+  return { method: 'PATCH', path: offsetsPath(connector), body: `{"offsets":[${entries.join(',')}]}` }
+}
+
+function checked(part: string, text: string): string {
+  try {
+    JSON.parse(text)
+    if (/^\s*(\{|null)/.test(text)) return text
+  } catch {
+    // Reported below.
+  }
+  throw badInput(`the ${part} is not a JSON object`, 'Write it as the connector does, such as {"position": 120}.')
+}

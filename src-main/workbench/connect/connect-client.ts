@@ -1,0 +1,117 @@
+import { z } from 'zod'
+import { FailureError } from '../../contract/failure.ts'
+import type { Failure } from '../../contract/failure.ts'
+import type { ConnectionSecurity, ConnectionTestStep, RegistrySettings } from '../../contract/views/app.ts'
+import type { ConnectionSecrets } from '../connections/connection-secrets.ts'
+import type { RegistryAddress } from '../registry/address.ts'
+import { problemOf } from '../registry/answer.ts'
+import type { HttpAnswer } from '../registry/answer.ts'
+import { registryClient } from '../registry/client.ts'
+import type { RegistryClient } from '../registry/client.ts'
+import { RegistryError } from '../registry/registry-error.ts'
+import { registryAddress } from '../registry/registry-settings.ts'
+
+/** Sends requests to the first worker that responds. Workers pass on to each other what is not theirs. */
+export type ConnectClient = RegistryClient
+
+export const connectAddress = (
+  connect: RegistrySettings | null,
+  security: ConnectionSecurity | null,
+  secrets: ConnectionSecrets,
+): RegistryAddress | null =>
+  registryAddress(connect, security, {
+    ...secrets,
+    registryPassword: secrets.connectPassword,
+    registryToken: secrets.connectToken,
+    registryKeyPem: secrets.connectKeyPem,
+    registryProxyPassword: secrets.connectProxyPassword,
+  })
+
+/** The list of connectors has the stack trace of every failed task. */
+const answerBytesMax = 33_554_432
+
+export const connectClient = (address: RegistryAddress): ConnectClient =>
+  registryClient(address, { contentType: 'application/json', answerBytesMax, problemOf: workerProblem })
+
+const workerError = z.object({ error_code: z.number(), message: z.string().nullish() })
+
+/** The worker's own words may quote settings, so they are only in `answer`, never in the message. */
+function workerProblem(answer: HttpAnswer, url: string, hasCredentials: boolean): RegistryError | undefined {
+  const { status, text } = answer
+  if (status < 300 && !/^\s*</.test(text)) return undefined
+  if (status === 401 || (status >= 300 && status < 400)) return problemOf({ ...answer, text: '' }, url, hasCredentials)
+  const said = workerError.safeParse(jsonOf(text)).data
+  const told = { answer: { status, code: undefined, message: said?.message ?? undefined } }
+  if (status === 403) return new RegistryError('refused', 'this user is not allowed to (403)', told)
+  if (status >= 502 || status === 429) return new RegistryError('outage', `the worker or a proxy is unavailable (${status})`)
+  if (said === undefined) return new RegistryError('outage', `what answers here is not Kafka Connect (${status}): check the URL`)
+  if (status === 404) return new RegistryError('missing', 'the worker does not know it (404)', told)
+  return new RegistryError('refused', `the worker refused it (${status})`, told)
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+/** The error does not quote the answer, which may have secrets. */
+export function readAnswer<S extends z.ZodType>(text: string, schema: S): z.output<S> {
+  const read = schema.safeParse(jsonOf(text))
+  if (read.success) return read.data
+  throw new RegistryError('refused', 'the answer is not that of Kafka Connect 2.3 or newer: check the URL')
+}
+
+/**
+ * Turns a failed request into a failure for the window. `what` completes "cannot …". The worker's own words go into the hint, which the
+ * list of changes does not store, after `hide` has removed the secrets.
+ */
+export async function orFailure<T>(what: string, ask: () => Promise<T>, hide = (text: string) => text): Promise<T> {
+  try {
+    return await ask()
+  } catch (error) {
+    throw error instanceof RegistryError ? new FailureError(failureOf(error, what, hide)) : error
+  }
+}
+
+const saidCharsMax = 1_000
+
+function failureOf({ kind, answer, message }: RegistryError, what: string, hide: (text: string) => string): Failure {
+  const told = { message: `cannot ${what}: ${message}` }
+  if (answer?.status === 401 || answer?.status === 403)
+    return { ...told, code: 'REFUSED', hint: 'Check the sign-in for Kafka Connect in the settings of the connection.' }
+  if (kind === 'outage') return { ...told, code: 'UNREACHABLE', retriable: true }
+  const hint = answer?.message === undefined ? {} : { hint: shortened(hide(answer.message)).slice(0, saidCharsMax) }
+  return { ...told, ...hint, code: kind === 'missing' ? 'NOT_FOUND' : 'REFUSED' }
+}
+
+/** Leaves out what helps only those who send requests by hand. */
+const shortened = (said: string): string =>
+  said
+    .replace(/^[\w.]+Exception: /, '')
+    .replace(
+      /, available connectors are: .*|\s*You can also find the above list .*|\s*This can be done for the specified .*/s,
+      '',
+    )
+    .replace(/^HTTP 40[45] .*/, 'Check the URL, and the version of the worker: stopping needs Kafka 3.5, changing offsets 3.6.')
+
+const about = z.object({ version: z.string(), kafka_cluster_id: z.string().nullish() })
+
+export async function aboutWorker(client: ConnectClient, signal: AbortSignal): Promise<z.output<typeof about>> {
+  return readAnswer(await client.ask('/', { signal }), about)
+}
+
+/** A step of the connection test. It lists the connectors too, because some workers show their version without a sign-in. */
+export async function testConnect(address: RegistryAddress, signal: AbortSignal): Promise<ConnectionTestStep> {
+  const startMs = performance.now()
+  const client = connectClient(address)
+  const ask = async () => {
+    const { version } = await aboutWorker(client, signal)
+    const { length } = readAnswer(await client.ask('/connectors', { signal }), z.array(z.string()))
+    return { state: 'ok', detail: `version ${version}, ${length} ${length === 1 ? 'connector' : 'connectors'}` } as const
+  }
+  const result = await ask().catch((error: Error) => ({ state: 'failed', detail: error.message }) as const)
+  return { step: 'connect', ...result, durationMs: Math.round(performance.now() - startMs) }
+}

@@ -1,0 +1,99 @@
+import { z } from 'zod'
+import type { ConfigCheck, ConnectorField, ConnectorPlugin } from '../../contract/views/connect.ts'
+import { RegistryError } from '../registry/registry-error.ts'
+import { readAnswer } from './connect-client.ts'
+import type { ConnectClient } from './connect-client.ts'
+import type { Config } from './hidden-secrets.ts'
+
+/** A connector's own checks may try to reach a database. The worker gives up after 90 s. */
+export const patientMs = 95_000
+
+const pluginPath = (className: string): string => `/connector-plugins/${encodeURIComponent(className)}`
+
+const plugins = z.array(z.object({ class: z.string(), type: z.string().nullish(), version: z.string().nullish() }))
+
+export async function listPlugins(client: ConnectClient, signal: AbortSignal): Promise<ConnectorPlugin[]> {
+  return readAnswer(await client.ask('/connector-plugins', { signal }), plugins).map(plugin => ({
+    className: plugin.class,
+    type: plugin.type ?? 'unknown',
+    version: plugin.version ?? null,
+  }))
+}
+
+const definition = z.object({
+  name: z.string(),
+  type: z.string(),
+  required: z.boolean(),
+  default_value: z.string().nullish(),
+  importance: z.string().nullish(),
+  documentation: z.string().nullish(),
+  group: z.string().nullish(),
+})
+
+/** When there are more, all are forgotten. */
+const knownPluginsMax = 500
+const knownPasswords = new WeakMap<ConnectClient, Map<string, ReadonlySet<string>>>()
+
+/** The settings that a plugin declares to be passwords. None if the worker cannot tell: before Kafka 3.2, or without that plugin. */
+export async function passwordNames(client: ConnectClient, config: Config, signal: AbortSignal): Promise<ReadonlySet<string>> {
+  const className = config['connector.class'] ?? ''
+  const known = knownPasswords.get(client) ?? new Map<string, ReadonlySet<string>>()
+  knownPasswords.set(client, known)
+  const names = known.get(className) ?? (await askPasswordNames(client, className, signal))
+  if (known.size >= knownPluginsMax) known.clear()
+  known.set(className, names)
+  return names
+}
+
+async function askPasswordNames(client: ConnectClient, className: string, signal: AbortSignal): Promise<ReadonlySet<string>> {
+  try {
+    const all = readAnswer(await client.ask(`${pluginPath(className)}/config`, { signal }), z.array(definition))
+    return new Set(all.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name))
+  } catch (error) {
+    if (error instanceof RegistryError && error.kind !== 'outage') return new Set()
+    throw error
+  }
+}
+
+const checkedValue = z.object({
+  name: z.string(),
+  recommended_values: z.array(z.string().nullable()).nullish(),
+  errors: z.array(z.string().nullable()).nullish(),
+  visible: z.boolean().nullish(),
+})
+/** Connectors report errors for settings that they have not defined, and the other way round. */
+const checked = z.object({ definition: definition.nullish(), value: checkedValue.nullish() })
+
+export async function validateConfig(
+  client: ConnectClient,
+  config: Config,
+  hide: (text: string) => string,
+  signal: AbortSignal,
+): Promise<ConfigCheck> {
+  const path = `${pluginPath(config['connector.class'] ?? '')}/config/validate`
+  const text = await client.ask(path, { method: 'PUT', body: config, timeoutMs: patientMs, signal })
+  const fields = new Map<string, ConnectorField>()
+  for (const one of readAnswer(text, z.object({ configs: z.array(checked) })).configs) {
+    const field = fieldOf(one, hide)
+    // A connector may define a setting of the worker again.
+    const errors = [...new Set([...(fields.get(field.name)?.errors ?? []), ...field.errors])]
+    if (field.name !== '') fields.set(field.name, { ...field, errors })
+  }
+  return { fields: [...fields.values()] }
+}
+
+function fieldOf({ definition: defined, value }: z.output<typeof checked>, hide: (text: string) => string): ConnectorField {
+  const texts = (list: readonly (string | null)[] | null | undefined) => (list ?? []).filter(text => text !== null)
+  return {
+    name: defined?.name ?? value?.name ?? '',
+    type: defined?.type ?? 'STRING',
+    group: defined?.group ?? null,
+    isRequired: defined?.required ?? false,
+    isImportant: defined?.importance === 'HIGH',
+    isVisible: value?.visible ?? true,
+    defaultValue: defined?.default_value ?? null,
+    documentation: defined?.documentation ?? '',
+    recommended: texts(value?.recommended_values),
+    errors: texts(value?.errors).map(hide),
+  }
+}

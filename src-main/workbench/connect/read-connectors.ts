@@ -1,0 +1,100 @@
+import { z } from 'zod'
+import { inTurns } from '../../base/in-turns.ts'
+import type { ConnectCluster, ConnectInstance, ConnectorDetail, ConnectorSummary } from '../../contract/views/connect.ts'
+import { RegistryError } from '../registry/registry-error.ts'
+import { aboutWorker, readAnswer } from './connect-client.ts'
+import type { ConnectClient } from './connect-client.ts'
+import { secretHider, withoutSecrets } from './hidden-secrets.ts'
+import type { Config } from './hidden-secrets.ts'
+import { passwordNames } from './plugins.ts'
+
+const instance = z.object({ state: z.string(), worker_id: z.string().nullish(), trace: z.string().nullish() })
+const status = z.object({ connector: instance, tasks: z.array(instance.extend({ id: z.number() })) })
+/** A setting without a value means the same as a missing one. */
+const config = z
+  .record(z.string(), z.string().nullable())
+  .transform((all): Config => Object.fromEntries(Object.entries(all).filter((it): it is [string, string] => it[1] !== null)))
+const info = z.object({ config, type: z.string().nullish() })
+/** A connector has no status until a worker has started it. */
+const expanded = z.object({ status: status.nullish(), info: info.nullish() })
+type Expanded = z.output<typeof expanded>
+
+const askedAtOnce = 4
+const causeCharsMax = 500
+
+export const connectorPath = (name: string): string => `/connectors/${encodeURIComponent(name)}`
+
+export async function listConnectors(client: ConnectClient, signal: AbortSignal): Promise<Omit<ConnectCluster, 'url'>> {
+  const [about, text] = await Promise.all([
+    aboutWorker(client, signal),
+    client.ask('/connectors?expand=status&expand=info', { signal }),
+  ])
+  const all = Object.entries(readAnswer(text, z.record(z.string(), expanded))).sort(([a], [b]) => (a < b ? -1 : 1))
+  const connectors = await inTurns(all, askedAtOnce, async ([name, one]) => {
+    const settings = one.info?.config ?? {}
+    const passwords = tracesOf(one).length === 0 ? new Set<string>() : await passwordNames(client, settings, signal)
+    return summaryOf(name, one, secretHider(settings, passwords))
+  })
+  return { version: about.version, kafkaClusterId: about.kafka_cluster_id ?? null, connectors }
+}
+
+/** With its secrets. Not for the window. */
+export const storedConfig = async (client: ConnectClient, name: string, signal: AbortSignal): Promise<Config> =>
+  readAnswer(await client.ask(connectorPath(name), { signal }), info).config
+
+export async function connectorDetail(client: ConnectClient, name: string, signal: AbortSignal): Promise<ConnectorDetail> {
+  const ask = async <S extends z.ZodType>(part: string, schema: S) =>
+    readAnswer(await client.ask(`${connectorPath(name)}${part}`, { signal }), schema)
+  const [settings, state, used] = await Promise.all([
+    ask('', info),
+    ask('/status', status).catch(nullIf('missing')),
+    ask('/topics', z.record(z.string(), z.object({ topics: z.array(z.string()) }))).catch(nullIf('missing', 'refused')),
+  ])
+  const passwords = await passwordNames(client, settings.config, signal)
+  const hide = secretHider(settings.config, passwords)
+  const one = { info: settings, status: state }
+  return {
+    ...summaryOf(name, one, hide),
+    config: withoutSecrets(settings.config, passwords),
+    activeTopics: Object.values(used ?? {}).flatMap(({ topics }) => topics.toSorted()),
+    traces: tracesOf(one).map(({ task, trace }) => ({ task, trace: hide(trace) })),
+  }
+}
+
+const nullIf =
+  (...kinds: RegistryError['kind'][]) =>
+  (error: unknown): null => {
+    if (error instanceof RegistryError && kinds.includes(error.kind)) return null
+    throw error
+  }
+
+const tracesOf = ({ status: state }: Expanded): ConnectorDetail['traces'] =>
+  [{ id: null, trace: state?.connector.trace }, ...(state?.tasks ?? [])].flatMap(({ id, trace }) =>
+    trace ? [{ task: id, trace }] : [],
+  )
+
+function summaryOf(name: string, one: Expanded, hide: (text: string) => string): ConnectorSummary {
+  const settings = one.info?.config ?? {}
+  const type = one.info?.type ?? 'unknown'
+  const viewOf = ({ state, worker_id: worker, trace }: z.output<typeof instance>): ConnectInstance => ({
+    ...{ state, worker: worker ?? null },
+    cause: trace ? innermostCause(hide(trace)) : null,
+  })
+  const topics = settings['topics'] ?? settings['topic'] ?? settings['kafka.topic'] ?? ''
+  const prefix = settings['topic.prefix']
+  return {
+    ...{ name, type, className: settings['connector.class'] ?? '' },
+    ...viewOf(one.status?.connector ?? { state: 'UNASSIGNED' }),
+    tasks: (one.status?.tasks ?? []).map(task => ({ task: task.id, ...viewOf(task) })).sort((a, b) => a.task - b.task),
+    topics: topics.split(',').flatMap(topic => topic.trim() || []),
+    topicPattern: settings['topics.regex'] || (prefix ? `${prefix}*` : null),
+    group: type === 'sink' ? (settings['consumer.override.group.id'] ?? `connect-${name}`) : null,
+  }
+}
+
+/** For example `JsonParseException: Unexpected end-of-input`. */
+function innermostCause(trace: string): string {
+  const lines = trace.split(/\r?\n/)
+  const line = lines.findLast(it => it.startsWith('Caused by: '))?.slice('Caused by: '.length) ?? lines[0] ?? ''
+  return line.slice(0, causeCharsMax).replace(/^(?:[a-z_]\w*\.)+(?=[A-Z])/, '')
+}

@@ -1,0 +1,65 @@
+import type { Handlers } from '../../base/calls/handlers.ts'
+import { refused } from '../../base/failures.ts'
+import {
+  checkConnector,
+  controlChange,
+  offsetsChange,
+  offsetsPath,
+  readOffsets,
+  saveConnector,
+  sendChange,
+} from '../connect/change-connectors.ts'
+import type { Change } from '../connect/change-connectors.ts'
+import { connectAddress, connectClient, orFailure } from '../connect/connect-client.ts'
+import { listPlugins } from '../connect/plugins.ts'
+import { connectorDetail, connectorPath, listConnectors } from '../connect/read-connectors.ts'
+import type { Connections } from '../connections/connections.ts'
+import { cachedRegistries } from '../registry/cached-registries.ts'
+
+export type ConnectHandlers = Pick<Handlers, Extract<keyof Handlers, `connect.${string}`>>
+
+/** What people look up and change in the Kafka Connect cluster of a connection. */
+export function connectHandlers(connections: Connections): ConnectHandlers {
+  const clients = cachedRegistries(id => {
+    const { connect, security } = connections.get(id)
+    return connectAddress(connect ?? null, security, connections.secrets(id))
+  }, connectClient)
+  const clientOf = (connection: string) => {
+    const found = clients.find(connection)
+    if (found !== null) return found.client
+    throw refused('this connection has no Kafka Connect cluster', 'Enter its address in the settings of the connection.')
+  }
+  const writableClient = (connection: string) => clientOf(connections.writable(connection).id)
+  const send = (connection: string, what: string, change: Change, signal: AbortSignal) =>
+    orFailure(what, () => sendChange(writableClient(connection), change, signal))
+  return {
+    async 'connect.list'({ connection }, { signal }) {
+      const found = clients.find(connection)
+      if (found === null) return null
+      return { url: found.url, ...(await orFailure('list the connectors', () => listConnectors(found.client, signal))) }
+    },
+    'connect.plugins': ({ connection }, { signal }) =>
+      orFailure('list the plugins', () => listPlugins(clientOf(connection), signal)),
+    'connect.connector': ({ connection, connector }, { signal }) =>
+      orFailure(`read ${connector}`, () => connectorDetail(clientOf(connection), connector, signal)),
+    'connect.validate': async (request, { signal }) => await checkConnector(writableClient(request.connection), request, signal),
+    'connect.save': async (request, { signal }) => await saveConnector(writableClient(request.connection), request, signal),
+    'connect.control': (request, { signal }) =>
+      send(request.connection, `${request.action.replace('-failed', '')} ${request.connector}`, controlChange(request), signal),
+    'connect.restartTask': ({ connection, connector, task }, { signal }) =>
+      send(
+        connection,
+        `restart task ${task}`,
+        { method: 'POST', path: `${connectorPath(connector)}/tasks/${task}/restart` },
+        signal,
+      ),
+    'connect.delete': ({ connection, connector }, { signal }) =>
+      send(connection, `delete ${connector}`, { method: 'DELETE', path: connectorPath(connector) }, signal),
+    'connect.offsets': ({ connection, connector }, { signal }) =>
+      orFailure(`read the offsets of ${connector}`, () => readOffsets(clientOf(connection), connector, signal)),
+    'connect.alterOffsets': async (request, { signal }) =>
+      await send(request.connection, `change the offsets of ${request.connector}`, offsetsChange(request), signal),
+    'connect.resetOffsets': ({ connection, connector }, { signal }) =>
+      send(connection, `reset the offsets of ${connector}`, { method: 'DELETE', path: offsetsPath(connector) }, signal),
+  }
+}

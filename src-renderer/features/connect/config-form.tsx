@@ -1,0 +1,154 @@
+import { useId, useState } from 'react'
+import { X } from 'lucide-react'
+import { hasSecretName, hidden } from '../../../src-main/contract/connector-secrets.ts'
+import type { ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { valueMeaning } from '../../common/config-value-text.ts'
+import { plainSetting } from '../../common/typed-setting.ts'
+import { Button, IconButton } from '../../widgets/button.tsx'
+import { Checkbox, TextField } from '../../widgets/fields.tsx'
+import { SearchSelect } from '../../widgets/search-select.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { fieldGroups, isNumber } from './connector-config.ts'
+import type { Config } from './connector-config.ts'
+import { pluginName } from './connector-state.ts'
+import styles from './connect.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.editor
+
+interface ConfigFormProps {
+  readonly connection: string
+  readonly isNew: boolean
+  readonly config: Config
+  /** The settings before this change. */
+  readonly stored: Config
+  readonly fields: readonly ConnectorField[]
+  /** False until somebody wants to save: a new form is not wrong for being empty. */
+  readonly showsMissing: boolean
+  readonly firstFind: string
+  readonly onChange: (config: Config) => void
+  /** A field was left. */
+  readonly onSettled: () => void
+}
+
+export function ConfigForm(props: ConfigFormProps) {
+  const { config, fields, onChange } = props
+  const [touched, setTouched] = useState<ReadonlySet<string>>(new Set(Object.keys(config)))
+  const [find, setFind] = useState(props.firstFind)
+  const [showsAll, setShowsAll] = useState(false)
+  const touch = (name: string) => setTouched(new Set([...touched, name]))
+  const set = (name: string, value: string | undefined) => {
+    const { [name]: _before, ...others } = config
+    touch(name)
+    onChange(value === undefined ? others : { ...config, [name]: value })
+  }
+  const wanted = find.trim()
+  const isAddable = /^\S+$/.test(wanted) && !touched.has(wanted) && !fields.some(({ name }) => name === wanted)
+  return (
+    <>
+      {props.isNew && <Identity {...props} set={set} />}
+      {config['connector.class'] === undefined ? (
+        <p className="muted">{words.begin}</p>
+      ) : (
+        <div className={styles.row}>
+          <div className="grow">
+            <TextField
+              {...{ label: words.find, placeholder: words.find, hideLabel: true, type: 'search', value: find, onChange: setFind }}
+              onKeyDown={event => event.key === 'Enter' && event.preventDefault()}
+            />
+          </div>
+          {isAddable && <Button onClick={() => touch(wanted)}>{words.addSetting(wanted)}</Button>}
+          {fields.length > 0 && <Checkbox label={words.all(fields.length)} checked={showsAll} onChange={setShowsAll} />}
+        </div>
+      )}
+      {fieldGroups(fields, { touched, find, showsAll }).map(([title, group]) => (
+        <fieldset key={title} className={styles.group}>
+          <legend>{title}</legend>
+          {group.map(field => (
+            <Setting key={field.name} {...props} field={field} set={set} />
+          ))}
+        </fieldset>
+      ))}
+    </>
+  )
+}
+
+type WithSet = ConfigFormProps & { readonly set: (name: string, value: string | undefined) => void }
+
+function Identity({ connection, config, fields, showsMissing, set, onSettled }: WithSet) {
+  const plugins = useCall('connect.plugins', { connection })
+  const chosen = config['connector.class']
+  const shown = chosen === undefined ? words.choosePlugin : pluginName(chosen)
+  const options = plugins.data?.map(it => ({ value: it.className, label: pluginName(it.className), hint: it.type })) ?? []
+  return (
+    <div className={styles.identity}>
+      <TextField
+        label={words.name}
+        mono
+        value={config['name'] ?? ''}
+        onChange={name => set('name', name)}
+        onBlur={onSettled}
+        error={showsMissing ? fields.find(({ name }) => name === 'name')?.errors[0] : undefined}
+      />
+      <SearchSelect
+        key={options.length}
+        label={`${words.plugin}: ${shown}`}
+        value={chosen ?? ''}
+        shown={shown}
+        // A worker lists a plugin once for each version.
+        options={() => [...new Map(options.map(it => [it.value, it])).values()]}
+        onChange={plugin => set('connector.class', plugin)}
+        placeholder={words.findPlugin}
+        nothing={words.noPlugin}
+      />
+      {plugins.failure !== undefined && <FailureText failure={plugins.failure} />}
+    </div>
+  )
+}
+
+function Setting({ field, config, stored, showsMissing, set, onSettled }: WithSet & { readonly field: ConnectorField }) {
+  const { name, type, documentation } = field
+  const listId = useId()
+  const value = config[name]
+  const isKept = value === hidden
+  const choices = type === 'BOOLEAN' ? ['true', 'false'] : field.recommended
+  const meaning = isNumber(field)
+    ? valueMeaning(name, value === undefined ? field.defaultValue : plainSetting(name, value))
+    : null
+  // A field of one line would drop the line breaks of a query or a certificate.
+  const isLong = value?.includes('\n') === true
+  return (
+    <div className={styles.setting}>
+      <div>
+        <code>{name}</code> {field.isRequired && <span className="faint">{words.required}</span>}
+        <p className={styles.about} title={documentation}>
+          {documentation}
+        </p>
+      </div>
+      <TextField
+        label={name}
+        hideLabel
+        mono
+        readOnly={isLong}
+        {...(type === 'PASSWORD' || hasSecretName(name) ? { type: 'password', autoComplete: 'new-password' } : { list: listId })}
+        value={isKept ? '' : (value ?? '')}
+        placeholder={isKept ? words.kept : (field.defaultValue ?? '')}
+        hint={isLong ? words.severalLines : (meaning ?? undefined)}
+        error={value === undefined && !showsMissing ? undefined : field.errors[0]}
+        onChange={text => set(name, text === '' ? (stored[name] === hidden ? hidden : undefined) : text)}
+        onBlur={onSettled}
+      />
+      {value !== undefined && (
+        <IconButton label={words.remove(name)} onClick={() => set(name, undefined)}>
+          <X aria-hidden />
+        </IconButton>
+      )}
+      <datalist id={listId}>
+        {[...new Set(choices)].map(choice => (
+          <option key={choice} value={choice} />
+        ))}
+      </datalist>
+    </div>
+  )
+}

@@ -1,0 +1,119 @@
+import { Fragment } from 'react'
+import type { ConnectorPlugin, ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
+import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
+import { isLate } from '../../common/late-group.ts'
+import { PageLink } from '../../navigation/page-link.tsx'
+import { classes } from '../../widgets/classes.ts'
+import { formatCount, formatRate, unknownText } from '../../widgets/format.ts'
+import type { Column } from '../../widgets/table/column.ts'
+import { connectorState, pluginName, stateText, stateTone } from './connector-state.ts'
+import type { WorkerLoad } from './connector-state.ts'
+import styles from './connect.module.css'
+import { texts } from './texts.ts'
+
+const titles = texts.columns
+
+export interface ConnectorRow {
+  readonly connector: ConnectorSummary
+  /** The consumer group of a sink, if it is in the cluster of the connection. */
+  readonly group: GroupSummary | undefined
+}
+
+function wayText({ type, className, topics, topicPattern }: ConnectorSummary): string {
+  const ends = [topics.join(', ') || (topicPattern ?? 'Kafka'), pluginName(className).replace(/(?<=.)(Sink|Source)$/, '')]
+  return (type === 'sink' ? ends : ends.toReversed()).join(' → ')
+}
+
+/** With more tasks, their number is easier to read than squares. */
+const squaresMax = 6
+
+function Tasks({ tasks }: Pick<ConnectorSummary, 'tasks'>) {
+  if (tasks.length === 0 || tasks.length > squaresMax) return formatCount(tasks.length)
+  const each = tasks.map(({ task, state }) => texts.taskState(task, stateText(state))).join(', ')
+  return (
+    <span className={styles.tasks} role="img" aria-label={each} title={each}>
+      {tasks.map(({ task, state }) => (
+        <i key={task} data-tone={stateTone(state)} />
+      ))}
+    </span>
+  )
+}
+
+export const connectorColumns = (connection: string): readonly Column<ConnectorRow>[] => [
+  {
+    ...{ id: 'name', title: titles.name, widthPx: 150, grows: true },
+    value: ({ connector }) => connector.name,
+    render: ({ connector: { name } }) => (
+      <PageLink route={{ kind: 'connector', connection, connector: name, view: 'tasks' }}>{name}</PageLink>
+    ),
+  },
+  { id: 'way', title: titles.way, widthPx: 160, grows: true, mono: true, value: ({ connector }) => wayText(connector) },
+  {
+    ...{ id: 'tasks', title: titles.tasks, widthPx: 110 },
+    value: ({ connector }) => connector.tasks.length,
+    render: ({ connector }) => <Tasks tasks={connector.tasks} />,
+  },
+  {
+    ...{ id: 'rate', title: titles.rate, widthPx: 76, align: 'end', mono: true, hint: texts.sinksOnly },
+    value: ({ group }) => group?.committedPerSecond ?? null,
+    render: ({ group }) => formatRate(group?.committedPerSecond),
+  },
+  {
+    ...{ id: 'lag', title: titles.lag, widthPx: 76, align: 'end', mono: true, hint: texts.sinksOnly },
+    value: ({ group }) => group?.totalLag ?? null,
+    render: ({ group }) =>
+      group === undefined ? (
+        unknownText
+      ) : (
+        <span className={classes(isLate(group) && 'warn')}>
+          <PageLink route={{ kind: 'group', connection, group: group.group }} title={group.group}>
+            {formatCount(group.totalLag)}
+          </PageLink>
+        </span>
+      ),
+  },
+  {
+    ...{ id: 'state', title: titles.state, widthPx: 130, grows: true },
+    value: ({ connector }) => connectorState(connector).text,
+    render({ connector }) {
+      const { tone, text } = connectorState(connector)
+      return <span className={classes(tone === 'good' ? 'muted' : tone !== 'muted' && tone)}>{text}</span>
+    },
+  },
+  {
+    ...{ id: 'error', title: titles.error, widthPx: 220, grows: true, hiddenAtFirst: true },
+    value: ({ connector }) => connector.cause ?? connector.tasks.find(({ cause }) => cause !== null)?.cause ?? null,
+  },
+]
+
+const ofWorker = texts.workers.columns
+
+export const workerColumns = (connection: string): readonly Column<WorkerLoad>[] => [
+  { id: 'worker', title: ofWorker.worker, widthPx: 220, mono: true, value: row => row.worker },
+  { id: 'tasks', title: ofWorker.tasks, widthPx: 70, align: 'end', mono: true, value: row => row.tasks },
+  {
+    ...{ id: 'failed', title: ofWorker.failed, widthPx: 70, align: 'end', mono: true },
+    value: row => row.failed,
+    render: row => row.failed > 0 && <span className="bad">{row.failed}</span>,
+  },
+  {
+    ...{ id: 'connectors', title: ofWorker.connectors, widthPx: 240, grows: true },
+    value: row => row.connectors.join(', '),
+    render: row =>
+      row.connectors.map((connector, at) => (
+        <Fragment key={connector}>
+          {at > 0 && ', '}
+          <PageLink route={{ kind: 'connector', connection, connector, view: 'tasks' }}>{connector}</PageLink>
+        </Fragment>
+      )),
+  },
+]
+
+const ofPlugin = texts.plugins.columns
+
+export const pluginColumns: readonly Column<ConnectorPlugin>[] = [
+  { id: 'name', title: ofPlugin.name, widthPx: 200, value: row => pluginName(row.className) },
+  { id: 'type', title: ofPlugin.type, widthPx: 80, value: row => row.type },
+  { id: 'version', title: ofPlugin.version, widthPx: 110, mono: true, value: row => row.version },
+  { id: 'class', title: ofPlugin.className, widthPx: 280, grows: true, mono: true, value: row => row.className },
+]

@@ -1,0 +1,164 @@
+import { useMemo, useState } from 'react'
+import { Plus, Settings2 } from 'lucide-react'
+import type { ConnectorPlugin, ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useConnection } from '../../common/connections.ts'
+import { editConnection, usePageAction } from '../../navigation/page-actions.ts'
+import { openPage } from '../../navigation/tabs.ts'
+import { Button, IconButton } from '../../widgets/button.tsx'
+import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
+import { Banner, EmptyState, Loaded } from '../../widgets/states.tsx'
+import { DataTable } from '../../widgets/table/data-table.tsx'
+import { SubTabs } from '../../widgets/tabs.tsx'
+import { connectorColumns, pluginColumns, workerColumns } from './connect-columns.tsx'
+import type { ConnectorRow } from './connect-columns.tsx'
+import { useConnectorActions } from './connector-actions.tsx'
+import type { ConnectorActions } from './connector-actions.tsx'
+import { connectSentence, failedConnector, workersOf } from './connector-state.ts'
+import { NoAddress } from './no-address.tsx'
+import { Situation } from './trouble.tsx'
+import { useKafkaSide } from './use-kafka-side.ts'
+import type { KafkaSide } from './use-kafka-side.ts'
+import styles from './connect.module.css'
+import { texts } from './texts.ts'
+
+const refreshMs = 3_000
+const views = (['connectors', 'workers', 'plugins'] as const).map(value => ({ value, label: texts.views[value] }))
+
+/** The Kafka Connect cluster of a connection. */
+export function ConnectPage({ connection }: { readonly connection: string }) {
+  const url = useConnection(connection)?.connect?.url
+  return (
+    <Page label={texts.title}>
+      {url === undefined ? <NoAddress connection={connection} /> : <Cluster key={url} connection={connection} />}
+    </Page>
+  )
+}
+
+function Cluster({ connection }: { readonly connection: string }) {
+  const list = useCall('connect.list', { connection }, { refreshMs })
+  const kafka = useKafkaSide(connection, list.data)
+  const actions = useConnectorActions(connection, list.reload)
+  const [view, setView] = useState<keyof typeof texts.views>('connectors')
+  const add = () => actions.ask({ kind: 'edit', connector: null })
+  usePageAction({ kind: 'connect', connection }, 'add-connector', add)
+  const connectors = list.data?.connectors ?? []
+  const workers = workersOf(connectors)
+  const ofWorkers = useMemo(() => workerColumns(connection), [connection])
+  return (
+    <>
+      <Bar>
+        <Title>{texts.title}</Title>
+        {list.data && (
+          <span className="muted cut" title={list.data.url}>
+            {texts.counts(connectors.length, workers.length)} · {texts.version(list.data.version)}
+          </span>
+        )}
+        <Grow />
+        <SubTabs label={texts.viewsLabel} tabs={views} value={view} onChange={setView} />
+        <Button disabledReason={actions.readOnly} onClick={add}>
+          <Plus aria-hidden />
+          {texts.add}
+        </Button>
+        <IconButton label={texts.changeAddress} onClick={() => editConnection(connection)}>
+          <Settings2 aria-hidden />
+        </IconButton>
+      </Bar>
+      {kafka.isSame === false && <Banner tone="info">{texts.otherCluster}</Banner>}
+      {view === 'connectors' && (
+        <Loaded state={list}>{() => <Connectors {...{ connection, connectors, kafka, actions }} />}</Loaded>
+      )}
+      {view === 'workers' && (
+        <Loaded state={list}>
+          {() => (
+            <DataTable
+              {...texts.workers.table}
+              rows={workers}
+              columns={ofWorkers}
+              rowKey={row => row.worker}
+              storageKey="connect.workers"
+              empty={<EmptyState title={texts.workers.none}>{texts.workers.noneDetail}</EmptyState>}
+            />
+          )}
+        </Loaded>
+      )}
+      {view === 'plugins' && <Plugins connection={connection} actions={actions} />}
+      {actions.dialog}
+    </>
+  )
+}
+
+interface ConnectorsProps {
+  readonly connection: string
+  readonly connectors: readonly ConnectorSummary[]
+  readonly kafka: KafkaSide
+  readonly actions: ConnectorActions
+}
+
+function Connectors({ connection, connectors, kafka, actions }: ConnectorsProps) {
+  const [selected, setSelected] = useState<string | null>(null)
+  const failed = failedConnector(connectors, selected)
+  const detail = useCall('connect.connector', failed ? { connection, connector: failed.name } : null, { refreshMs }).data
+  const groups = useCall('groups.list', kafka.isSame === true ? { connection } : null, { refreshMs }).data?.groups
+  const rows = connectors.map(connector => ({ connector, group: groups?.find(({ group }) => group === connector.group) }))
+  const columns = useMemo(() => connectorColumns(connection), [connection])
+  const open = ({ connector }: ConnectorRow) =>
+    openPage({ kind: 'connector', connection, connector: connector.name, view: 'tasks' })
+  const trace = detail?.traces[0]
+  if (connectors.length === 0) return <NoConnectors actions={actions} />
+  return (
+    <div className={styles.body}>
+      <Situation
+        {...{ connection, detail, trace, kafka, actions }}
+        sentence={connectSentence(connectors, failed, trace?.trace)}
+      />
+      <div className={styles.list}>
+        <DataTable
+          {...texts.table}
+          {...{ rows, columns }}
+          rowKey={row => row.connector.name}
+          storageKey="connectors"
+          selectedKey={selected ?? failed?.name ?? null}
+          onSelect={row => setSelected(row.connector.name)}
+          onOpen={open}
+          rowMenu={row => [{ label: texts.actions.open, hint: 'Enter', run: () => open(row) }, ...actions.menu(row.connector)]}
+          empty={null}
+        />
+      </div>
+    </div>
+  )
+}
+
+const NoConnectors = ({ actions }: { readonly actions: ConnectorActions }) => (
+  <EmptyState
+    title={texts.none}
+    actions={
+      <Button tone="primary" disabledReason={actions.readOnly} onClick={() => actions.ask({ kind: 'edit', connector: null })}>
+        {texts.add}
+      </Button>
+    }
+  >
+    {texts.noneDetail}
+  </EmptyState>
+)
+
+function Plugins({ connection, actions }: { readonly connection: string; readonly actions: ConnectorActions }) {
+  const add = ({ className }: ConnectorPlugin) =>
+    actions.readOnly === undefined && actions.ask({ kind: 'edit', connector: null, preset: { 'connector.class': className } })
+  return (
+    <Loaded state={useCall('connect.plugins', { connection })}>
+      {plugins => (
+        <DataTable
+          {...texts.plugins.table}
+          rows={plugins}
+          columns={pluginColumns}
+          rowKey={row => `${row.className} ${row.version}`}
+          storageKey="connect.plugins"
+          onOpen={add}
+          rowMenu={row => [{ label: texts.plugins.use, hint: 'Enter', disabledReason: actions.readOnly, run: () => add(row) }]}
+          empty={<EmptyState title={texts.plugins.none}>{texts.plugins.noneDetail}</EmptyState>}
+        />
+      )}
+    </Loaded>
+  )
+}

@@ -1,0 +1,112 @@
+import { useState } from 'react'
+import type { ReactNode } from 'react'
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
+import { bridge, failureOf } from '../../bridge/bridge.ts'
+import { useReadOnlyReason } from '../../common/connections.ts'
+import { routeId } from '../../navigation/route.ts'
+import { closeTab } from '../../navigation/tabs.ts'
+import { ConfirmDialog } from '../../widgets/confirm.tsx'
+import type { MenuEntry } from '../../widgets/menu.tsx'
+import { toast } from '../../widgets/toasts.ts'
+import type { Config } from './connector-config.ts'
+import { ConnectorDialog } from './connector-dialog.tsx'
+import { hasFailed } from './connector-state.ts'
+import { texts } from './texts.ts'
+
+const words = texts.actions
+
+type Control = Exclude<InputOf<'connect.control'>['action'], 'stop'>
+
+/** `preset` is laid over the settings that the connector has. */
+type Asked =
+  | { readonly kind: 'edit'; readonly connector: string | null; readonly preset?: Config }
+  | { readonly kind: 'stop' | 'delete'; readonly connector: string }
+
+export interface ConnectorActions {
+  /** Why nothing can be changed, if so. */
+  readonly readOnly: string | undefined
+  readonly control: (connector: string, action: Control) => void
+  readonly restartTask: (connector: string, task: number) => void
+  /** Opens the dialog of an action. */
+  readonly ask: (asked: Asked) => void
+  readonly menu: (connector: ConnectorSummary) => MenuEntry[]
+  readonly dialog: ReactNode
+}
+
+/** All that can be done to connectors, for the list and for the page of one. `onChanged` loads them again. */
+export function useConnectorActions(connection: string, onChanged: () => Promise<unknown>): ConnectorActions {
+  const readOnly = useReadOnlyReason(connection)
+  const [asked, ask] = useState<Asked | null>(null)
+  /** A task that fails again at once would look as if nothing had happened, so restarts are confirmed. */
+  const run = async (change: Promise<null>, restarted?: string) => {
+    try {
+      await change
+      if (restarted !== undefined) toast({ level: 'info', title: words.restarted(restarted), detail: '' })
+      await onChanged()
+    } catch (error) {
+      const { message, hint = '' } = failureOf(error)
+      toast({ level: 'error', title: words.notDone, detail: `${message} ${hint}`.trim() })
+    }
+  }
+  const control = (connector: string, action: Control) =>
+    void run(
+      bridge.call('connect.control', { connection, connector, action }),
+      action.startsWith('restart') ? connector : undefined,
+    )
+  const actions = { readOnly, control, ask }
+  return {
+    ...actions,
+    restartTask: (connector, task) =>
+      void run(bridge.call('connect.restartTask', { connection, connector, task }), `Task ${task} of ${connector}`),
+    menu: connector => menuOf(connector, actions),
+    dialog: asked !== null && <AskedDialog {...{ connection, asked, onChanged }} onClose={() => ask(null)} />,
+  }
+}
+
+function menuOf(summary: ConnectorSummary, actions: Pick<ConnectorActions, 'readOnly' | 'control' | 'ask'>): MenuEntry[] {
+  const { name: connector, state } = summary
+  const entry = (label: string, run: () => void) => ({ label, run, disabledReason: actions.readOnly })
+  const control = (action: Control, isOffered: boolean) =>
+    isOffered ? [entry(words[action], () => actions.control(connector, action))] : []
+  return [
+    entry(words.edit, () => actions.ask({ kind: 'edit', connector })),
+    ...control('resume', state === 'PAUSED' || state === 'STOPPED'),
+    ...control('pause', state !== 'PAUSED'),
+    ...(state === 'STOPPED' ? [] : [entry(`${words.stop}…`, () => actions.ask({ kind: 'stop', connector }))]),
+    ...control('restart-failed', hasFailed(summary)),
+    ...control('restart', state !== 'STOPPED'),
+    { kind: 'separator' },
+    { ...entry(words.delete, () => actions.ask({ kind: 'delete', connector })), tone: 'danger' },
+  ]
+}
+
+interface AskedDialogProps {
+  readonly connection: string
+  readonly asked: Asked
+  readonly onChanged: () => Promise<unknown>
+  readonly onClose: () => void
+}
+
+function AskedDialog({ connection, asked, onChanged, onClose }: AskedDialogProps) {
+  if (asked.kind === 'edit')
+    return <ConnectorDialog {...{ connection, onClose }} connector={asked.connector} preset={asked.preset} onSaved={onChanged} />
+  const { kind, connector } = asked
+  const run = async () => {
+    if (kind === 'stop') await bridge.call('connect.control', { connection, connector, action: 'stop' })
+    else await bridge.call('connect.delete', { connection, connector })
+    if (kind === 'delete') closeTab(routeId({ kind: 'connector', connection, connector, view: 'tasks' }))
+    await onChanged()
+  }
+  return (
+    <ConfirmDialog
+      isOpen
+      title={words[`${kind}Title`](connector)}
+      action={words[`${kind}Action`](connector)}
+      {...(kind === 'delete' ? { typeToConfirm: connector } : {})}
+      {...{ onClose, run }}
+    >
+      {words[`${kind}What`]}
+    </ConfirmDialog>
+  )
+}

@@ -1,0 +1,105 @@
+import { hidden } from '../../../src-main/contract/connector-secrets.ts'
+import { parseJavaProperties } from '../../../src-main/contract/java-properties.ts'
+import type { ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { plainSetting } from '../../common/typed-setting.ts'
+import { texts } from './texts.ts'
+
+const words = texts.editor
+
+/** The settings of a connector, with `name` and `connector.class`. */
+export type Config = Readonly<Record<string, string>>
+
+const first = ['name', 'connector.class']
+
+/** As the worker takes it when a connector is changed. */
+export function configText(config: Config): string {
+  const names = [
+    ...first.filter(name => name in config),
+    ...Object.keys(config)
+      .filter(name => !first.includes(name))
+      .sort(),
+  ]
+  return JSON.stringify(Object.fromEntries(names.map(name => [name, config[name]])), null, 2)
+}
+
+type ReadConfig = { readonly config: Config } | { readonly problem: string }
+
+/** Reads the three forms in which connectors are passed around: JSON settings, JSON with `name` and `config`, and properties. */
+export function readConfig(text: string): ReadConfig {
+  if (!/^\s*[{[]/.test(text)) return { config: Object.fromEntries(parseJavaProperties(text)) }
+  try {
+    const whole: unknown = JSON.parse(text)
+    if (!isObject(whole)) return { problem: words.notObject }
+    return flatConfig(isObject(whole['config']) ? { name: whole['name'], ...whole['config'] } : whole)
+  } catch (error) {
+    return { problem: words.notJson((error as Error).message) }
+  }
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+function flatConfig(settings: object): ReadConfig {
+  const entries = Object.entries(settings).filter(([, value]) => value !== null && value !== undefined)
+  for (const [name, value] of entries) {
+    if (typeof value === 'object') return { problem: words.notFlat(name) }
+    if (Number.isInteger(value) && !Number.isSafeInteger(value)) return { problem: words.longNumber(name) }
+  }
+  return { config: Object.fromEntries(entries.map(([name, value]) => [name, String(value)])) }
+}
+
+/** Replaces `30 s` and `1 MiB` by their numbers, where the worker expects a number. */
+export function plainConfig(config: Config, fields: readonly ConnectorField[]): Config {
+  const numbers = new Set(fields.filter(isNumber).map(({ name }) => name))
+  const plain = (name: string, value: string) => (numbers.has(name) && value !== hidden ? plainSetting(name, value) : value)
+  return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, plain(name, value)]))
+}
+
+export const isNumber = ({ type }: ConnectorField): boolean => type === 'INT' || type === 'LONG'
+
+export const changedNames = (before: Config, after: Config): string[] =>
+  Object.keys({ ...before, ...after }).filter(name => before[name] !== after[name])
+
+export interface FieldChoice {
+  /** Settings that have or had a value. They stay in view when they are emptied. */
+  readonly touched: ReadonlySet<string>
+  readonly find: string
+  readonly showsAll: boolean
+}
+
+/** The fields of the form by group, those of the plugin first. Settings that the worker does not describe come last. */
+export function fieldGroups(fields: readonly ConnectorField[], choice: FieldChoice): [string, ConnectorField[]][] {
+  const known = new Set(fields.map(({ name }) => name))
+  const all = [
+    ...fields.filter(({ group }) => group === null),
+    ...fields.filter(({ group }) => group !== null),
+    ...[...choice.touched].filter(name => !known.has(name)).map(undescribed),
+  ]
+  const groups = new Map<string, ConnectorField[]>()
+  for (const field of all.filter(it => !first.includes(it.name) && isShown(it, choice))) {
+    const title = field.group ?? words.ownGroup
+    groups.set(title, [...(groups.get(title) ?? []), field])
+  }
+  return [...groups]
+}
+
+function isShown(field: ConnectorField, { touched, find, showsAll }: FieldChoice): boolean {
+  if (field.errors.length > 0) return true
+  if (find.trim() !== '') return field.name.toLowerCase().includes(find.trim().toLowerCase())
+  // A required setting that is missing without an error is one that the worker sets itself.
+  return touched.has(field.name) || (field.isVisible && (showsAll || (field.isImportant && !field.isRequired)))
+}
+
+const undescribed = (name: string): ConnectorField => ({
+  ...{ name, type: 'STRING', group: words.otherGroup, defaultValue: null, documentation: '', recommended: [], errors: [] },
+  ...{ isRequired: false, isImportant: false, isVisible: true },
+})
+
+/** Lets a sink skip the records that it cannot read. The worker creates the topic for them, by default with three replicas. */
+export const skipSettings = (connector: string, config: Config, brokers: number): Config => ({
+  'errors.tolerance': 'all',
+  'errors.deadletterqueue.topic.name':
+    config['errors.deadletterqueue.topic.name'] || `${connector.replace(/[^\w.-]+/g, '-').slice(0, 240)}-failed`,
+  'errors.deadletterqueue.context.headers.enable': 'true',
+  ...(brokers < 3 ? { 'errors.deadletterqueue.topic.replication.factor': String(brokers) } : {}),
+})

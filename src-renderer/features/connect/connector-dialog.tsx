@@ -1,0 +1,168 @@
+import { useEffect, useState } from 'react'
+import { bridge } from '../../bridge/bridge.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import { openPage } from '../../navigation/tabs.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { TextArea } from '../../widgets/fields.tsx'
+import { FailureText, Loaded } from '../../widgets/states.tsx'
+import { SubTabs } from '../../widgets/tabs.tsx'
+import { texts as common } from '../../widgets/texts.ts'
+import { useAction } from '../../widgets/use-action.ts'
+import { ConfigForm } from './config-form.tsx'
+import { changedNames, configText, plainConfig, readConfig } from './connector-config.ts'
+import type { Config } from './connector-config.ts'
+import { useConfigCheck } from './use-config-check.ts'
+import styles from './connect.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.editor
+const modes = (['form', 'text'] as const).map(value => ({ value, label: words.modes[value] }))
+
+interface ConnectorDialogProps {
+  readonly connection: string
+  /** Null creates one. */
+  readonly connector: string | null
+  readonly preset: Config | undefined
+  readonly onSaved: () => Promise<unknown>
+  readonly onClose: () => void
+}
+
+/** Creates or changes a connector. The form is the worker's answer: it says which settings there are, and what is wrong with them. */
+export function ConnectorDialog(props: ConnectorDialogProps) {
+  const { connection, connector, onClose } = props
+  const stored = useCall('connect.connector', connector === null ? null : { connection, connector })
+  if (connector === null || stored.data !== undefined) return <Editor {...props} stored={stored.data?.config ?? {}} />
+  return (
+    <Dialog title={words.editTitle(connector)} isOpen onClose={onClose} widthPx={820}>
+      <Loaded state={stored}>{() => null}</Loaded>
+    </Dialog>
+  )
+}
+
+type EditorProps = ConnectorDialogProps & { readonly stored: Config }
+
+function useEditing({ connection, connector, preset, stored, onSaved, onClose }: EditorProps) {
+  const [config, setConfig] = useState<Config>({ ...stored, ...preset })
+  /** Null in the form. */
+  const [text, setText] = useState<string | null>(null)
+  const [wasAsked, setAsked] = useState(false)
+  const checker = useConfigCheck()
+  const name = connector ?? config['name']?.trim() ?? ''
+  const request = { connection, connector: name, isNew: connector === null, config: plainConfig(config, checker.fields) }
+  const problem = problemOf(text, config, connector)
+  const isChecked = checker.checked === JSON.stringify(request)
+  const check = () => config['connector.class'] && !isChecked && void checker.run(request)
+  // Another plugin has other fields.
+  const latest = useLatestValue(check)
+  const plugin = text === null ? config['connector.class'] : undefined
+  useEffect(() => void (plugin && latest.current()), [plugin, latest])
+  const saving = useAction(async (saves: boolean) => {
+    setAsked(true)
+    if (problem !== undefined || !(await checker.run(request)) || !saves) return
+    await bridge.call('connect.save', request)
+    onClose()
+    if (connector === null) openPage({ kind: 'connector', connection, connector: name, view: 'tasks' })
+    await onSaved()
+  })
+  const type = (typed: string) => {
+    setText(typed)
+    const read = readConfig(typed)
+    if ('config' in read) setConfig(connector === null ? read.config : { name: connector, ...read.config })
+  }
+  const show = (mode: 'form' | 'text') => {
+    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : configText(config)))
+    else if (text !== null && 'problem' in readConfig(text)) setAsked(true)
+    else setText(null)
+  }
+  const changed = connector === null ? [] : changedNames(stored, request.config)
+  return { config, setConfig, text, type, show, wasAsked, checker, isChecked, check, problem, saving, changed }
+}
+
+type Editing = ReturnType<typeof useEditing>
+
+/** What the worker need not be asked about. */
+function problemOf(text: string | null, config: Config, connector: string | null): string | undefined {
+  const read = text === null ? { config } : readConfig(text)
+  if ('problem' in read) return read.problem
+  const { name = '', 'connector.class': plugin } = config
+  if (!plugin) return words.pluginMissing
+  if (connector === null) return name.trim() === '' ? words.nameMissing : undefined
+  return name === connector ? undefined : words.otherName(name)
+}
+
+function Editor(props: EditorProps) {
+  const { connection, connector, stored, onClose } = props
+  const editing = useEditing(props)
+  const { config, text, checker, saving, wasAsked } = editing
+  return (
+    <Dialog
+      title={connector === null ? texts.add : words.editTitle(connector)}
+      isOpen
+      onClose={onClose}
+      widthPx={820}
+      onSubmit={() => void saving.run(true)}
+      note={<Verdict {...editing} />}
+      actions={
+        <>
+          <Button onClick={() => void saving.run(false)}>{words.check}</Button>
+          <Button onClick={onClose}>{common.cancel}</Button>
+          <Button tone="primary" submits>
+            {connector === null ? words.create : words.save}
+          </Button>
+        </>
+      }
+    >
+      <div className={styles.editor}>
+        <SubTabs label={words.modesLabel} tabs={modes} value={text === null ? 'form' : 'text'} onChange={editing.show} />
+        {text === null ? (
+          <ConfigForm
+            {...{ connection, config, stored }}
+            isNew={connector === null}
+            fields={checker.fields}
+            firstFind={props.preset?.['errors.tolerance'] === undefined ? '' : 'errors.'}
+            showsMissing={wasAsked || connector !== null}
+            onChange={editing.setConfig}
+            onSettled={editing.check}
+          />
+        ) : (
+          <TextMode {...editing} />
+        )}
+      </div>
+    </Dialog>
+  )
+}
+
+const TextMode = ({ text, type, checker, isChecked }: Editing) => (
+  <>
+    <TextArea label={words.text} hideLabel hint={words.textHint} className="mono" rows={16} value={text ?? ''} onChange={type} />
+    {isChecked && (
+      <ul className="bad">
+        {checker.fields
+          .filter(({ errors }) => errors.length > 0)
+          .map(({ name, errors }) => (
+            <li key={name}>
+              <code>{name}</code>: {errors[0]}
+            </li>
+          ))}
+      </ul>
+    )}
+  </>
+)
+
+function Verdict({ wasAsked, problem, checker, isChecked, saving, changed }: Editing) {
+  const failure = saving.failure ?? checker.failure
+  const objections = isChecked ? checker.fields.filter(({ errors }) => errors.length > 0).length : 0
+  const say = (tone: string, text: string) => (
+    <span className={`${tone} ${styles.verdict}`} role="status">
+      {text}
+    </span>
+  )
+  if (wasAsked && problem !== undefined) return say('bad', problem)
+  if (checker.isRunning || saving.isRunning) return say('muted', words.checking)
+  if (failure !== undefined) return <FailureText failure={failure} />
+  if (objections > 0) return wasAsked ? say('bad', words.problems(objections)) : null
+  if (changed.length > 0) return say('muted', `${isChecked ? `${words.fine} ` : ''}${words.changed(changed)}`)
+  return isChecked && problem === undefined ? say('good', words.fine) : null
+}

@@ -1,0 +1,71 @@
+import type { Failure } from '../../../src-main/contract/failure.ts'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import type { ClusterFigures, ConnectionHealth, LocalClusterView } from '../../../src-main/contract/views/cluster.ts'
+import { clusterState } from '../../common/cluster-state.ts'
+import { isLate } from '../../common/late-group.ts'
+import { firstCause } from '../../diagnosis/sentence.ts'
+import type { Sentence } from '../../diagnosis/sentence.ts'
+import { formatDuration } from '../../widgets/format.ts'
+import { texts } from './texts.ts'
+
+const words = texts.health
+
+export interface ClusterRow {
+  readonly view: ConnectionView
+  readonly figures: ClusterFigures | null
+  /** Why the cluster does not answer. */
+  readonly failure: Failure | null
+  /** `faint` if nothing is known, or nothing is expected to run. */
+  readonly tone: 'good' | 'warn' | 'bad' | 'faint'
+  readonly text: string
+}
+
+/** `local` is given for the local cluster only. */
+export function clusterRow(view: ConnectionView, health: ConnectionHealth | undefined, local?: LocalClusterView): ClusterRow {
+  const silent = { view, figures: null, failure: null }
+  if (view.kind === 'directory') return { ...silent, tone: 'faint', text: words.directory }
+  if (local !== undefined && local.state !== 'running') return { ...silent, ...clusterState(undefined, local) }
+  if (health === undefined) return { ...silent, tone: 'faint', text: words.asking }
+  const { figures, failure } = health
+  if (figures === null) return { ...silent, failure, tone: 'bad', text: withoutAddress(failure?.message ?? '') }
+  const state = clusterState({ ...figures, reachable: true }, local)
+  return { ...silent, figures, ...(state.tone === 'good' ? groupsState(figures) : state) }
+}
+
+/** The address has a column of its own. */
+const withoutAddress = (message: string): string => message.replace(/^\S+:\d+:? /, '').replace(/^./, first => first.toUpperCase())
+
+/** "All good" would say too much while nothing is known about the groups. */
+function groupsState({ sampled }: ClusterFigures): Pick<ClusterRow, 'tone' | 'text'> {
+  if (sampled === null) return { tone: 'good', text: words.inSync }
+  const { slowest } = sampled
+  return slowest !== null && isLate(slowest)
+    ? { tone: 'warn', text: words.late(slowest.group, formatDuration(slowest.lagMs)) }
+    : { tone: 'good', text: words.good }
+}
+
+/** The cluster that needs attention first. */
+export const worstOf = (rows: readonly ClusterRow[]): ClusterRow | undefined =>
+  rows.find(({ tone }) => tone === 'bad') ?? rows.find(({ tone }) => tone === 'warn')
+
+export const healthSentence = (rows: readonly ClusterRow[]): Sentence | undefined => firstCause({ trouble, calm }, rows)
+
+function trouble(rows: readonly ClusterRow[]): Sentence | undefined {
+  const worst = worstOf(rows)
+  if (worst === undefined) return undefined
+  const others = words.others(rows.filter(({ tone }) => tone === 'bad' || tone === 'warn').length - 1)
+  const { view, failure, text } = worst
+  const tone = worst.tone === 'bad' ? 'bad' : 'warn'
+  if (failure === null) return { tone, main: words.needsLook(view.name), rest: `${text}.${others}` }
+  const isRefused = failure.kafkaError === 'SASL_AUTHENTICATION_FAILED'
+  return { tone, main: (isRefused ? words.refuses : words.unreachable)(view.name), rest: others.trim() }
+}
+
+function calm(rows: readonly ClusterRow[]): Sentence | undefined {
+  const good = rows.filter(({ tone }) => tone === 'good')
+  const waiting = rows.filter(({ text }) => text === words.asking).length
+  if (good.length === 0)
+    return rows.length === 0 ? undefined : { tone: 'muted', main: waiting > 0 ? words.askingAll : words.noneRuns, rest: '' }
+  const main = good.length === 1 ? words.oneAnswers(good[0]?.view.name ?? '') : words.allAnswer(good.length)
+  return { tone: 'good', main, rest: waiting > 0 ? words.waiting(waiting) : words.allInSync }
+}

@@ -1,0 +1,82 @@
+import { useEffect } from 'react'
+import { Check, RefreshCw, X } from 'lucide-react'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import { Button } from '../../widgets/button.tsx'
+import { copyText } from '../../widgets/clipboard.ts'
+import { FailureText } from '../../widgets/states.tsx'
+import { draftOf, testOf } from './draft.ts'
+import { testSummary } from './test-steps.ts'
+import type { TestStep } from './test-steps.ts'
+import { useTest } from './use-test.ts'
+import styles from './connections.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.failing
+
+interface FailingStepProps {
+  readonly view: ConnectionView
+  readonly onEdit: () => void
+  /** Somebody has asked for another test. */
+  readonly onAgain: () => void
+}
+
+/** Tests a cluster that does not answer, and shows the step at which it fails. */
+export function FailingStep({ view, onEdit, onAgain }: FailingStepProps) {
+  const test = useTest()
+  const run = () => void test.run({ ...testOf(draftOf(view), view.id), registry: null, connect: null })
+  const latest = useLatestValue(run)
+  useEffect(() => latest.current(), [latest])
+  const steps = test.steps?.filter(({ state }) => state !== 'skipped')
+  const failed = steps?.find(({ state }) => state === 'failed')
+  const again = () => {
+    run()
+    onAgain()
+  }
+  return (
+    <section className={styles.failing} aria-label={words.label(view.name)}>
+      <div className={styles.walkHead}>
+        <h2 className="grow cut" aria-live="polite">
+          {failed !== undefined
+            ? words.failsAt(view.name, failed.title)
+            : steps === undefined
+              ? words.testing(view.name)
+              : testSummary(steps)}
+        </h2>
+        <Button onClick={onEdit}>{words.edit}</Button>
+        <Button disabled={test.isRunning} onClick={again}>
+          <RefreshCw aria-hidden />
+          {words.again}
+        </Button>
+      </div>
+      {test.failure !== undefined && <FailureText failure={test.failure} />}
+      {steps !== undefined && <Path steps={steps} />}
+      {steps !== undefined && failed !== undefined && (
+        <div className={styles.walkHead}>
+          <p className="grow">{failed.detail}</p>
+          <Button tone="quiet" onClick={() => void copyText(ticketText(view, steps))}>
+            {words.copy}
+          </Button>
+        </div>
+      )}
+    </section>
+  )
+}
+
+const Path = ({ steps }: { readonly steps: readonly TestStep[] }) => (
+  <ol className={styles.path}>
+    {steps.map(({ step, title, state }) => (
+      <li key={step} data-state={state}>
+        <i aria-hidden>{state === 'ok' ? <Check size={13} /> : state === 'failed' && <X size={13} />}</i>
+        {title}
+        <span className="visually-hidden">: {texts.test.states[state]}</span>
+      </li>
+    ))}
+  </ol>
+)
+
+const ticketText = ({ name, bootstrap }: ConnectionView, steps: readonly TestStep[]): string =>
+  [
+    `${name} (${bootstrap.join(', ')})`,
+    ...steps.map(it => `${it.title}: ${texts.test.states[it.state]} ${it.detail}`.trim()),
+  ].join('\n')

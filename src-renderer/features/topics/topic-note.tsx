@@ -1,0 +1,94 @@
+import { useState } from 'react'
+import { Pencil, Star } from 'lucide-react'
+import { noteCharsMax } from '../../../src-main/contract/limits.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { setFavourite, useTopicMarks } from '../../common/topic-marks.ts'
+import { openToDo } from '../../navigation/page-actions.ts'
+import type { RouteOf } from '../../navigation/pages.ts'
+import { Button, IconButton } from '../../widgets/button.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { TextArea } from '../../widgets/fields.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { texts as common } from '../../widgets/texts.ts'
+import { useAction } from '../../widgets/use-action.ts'
+import styles from './topics.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.marks
+
+interface OnTopic {
+  readonly connection: string
+  readonly topic: string
+}
+
+/** In a list, the keyboard uses the menu of the row instead. */
+export const FavouriteStar = ({
+  connection,
+  topic,
+  isOn,
+  isInList = false,
+}: OnTopic & { readonly isOn: boolean; readonly isInList?: boolean }) => (
+  <button
+    type="button"
+    className={styles.star}
+    tabIndex={isInList ? -1 : 0}
+    aria-pressed={isOn}
+    aria-label={words.favouriteOf(topic)}
+    title={isOn ? words.unfavourite : words.favourite}
+    onClick={() => setFavourite(connection, topic, !isOn)}
+    onDoubleClick={event => event.stopPropagation()}
+  >
+    <Star size={isInList ? 12 : 14} fill={isOn ? 'currentColor' : 'none'} aria-hidden />
+  </button>
+)
+
+/** The note of a topic, in a line below its title. */
+export function TopicNote({ route, note }: { readonly route: RouteOf<'topic'>; readonly note: string }) {
+  return (
+    <div className={styles.note} role="note" aria-label={words.noteOf(route.topic)}>
+      <p title={note}>{note}</p>
+      <IconButton label={words.editNote} onClick={() => openToDo(route, 'edit-note')}>
+        <Pencil aria-hidden />
+      </IconButton>
+    </div>
+  )
+}
+
+export function NoteDialog({ connection, topic, onClose }: OnTopic & { readonly onClose: () => void }) {
+  const { isKnown, notes } = useTopicMarks(connection)
+  const [typed, setTyped] = useState<string | undefined>()
+  const note = typed ?? notes.get(topic) ?? ''
+  const saving = useAction(() => bridge.call('marks.set', { connection, topic, note }).then(onClose))
+  if (!isKnown) return null
+  return (
+    <Dialog
+      title={words.noteOf(topic)}
+      isOpen
+      onClose={onClose}
+      onSubmit={() => void saving.run()}
+      note={saving.failure !== undefined && <FailureText failure={saving.failure} />}
+      actions={
+        <>
+          <Button onClick={onClose}>{common.cancel}</Button>
+          <Button tone="primary" submits>
+            {note.trim() === '' && notes.has(topic) ? words.deleteNote : words.save}
+          </Button>
+        </>
+      }
+    >
+      <TextArea
+        {...{
+          label: words.note,
+          hideLabel: true,
+          hint: words.hint,
+          placeholder: words.placeholder,
+          value: note,
+          onChange: setTyped,
+        }}
+        rows={4}
+        maxLength={noteCharsMax}
+        onKeyDown={event => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && void saving.run()}
+      />
+    </Dialog>
+  )
+}

@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { IncomingMessage } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
+
+/** The answers of a worker of Apache Kafka: by step of `connect-story.ts`, then by request. Of equal requests, the last answer counts. */
+export type Recording = Record<string, Record<string, { readonly status: number; readonly body: string }>>
+
+export const recordingPath = fileURLToPath(new URL('../fixtures/kafka-connect.json', import.meta.url))
+export const signIn = { username: 'anna', password: 'worker-password' }
+
+export interface ConnectWorker {
+  readonly url: string
+  /** The step that the next requests belong to. */
+  step: string
+  readonly requests: string[]
+  close(): Promise<void>
+}
+
+type Answer = (step: string, key: string, request: IncomingMessage, body: string) => Promise<Recording[string][string]>
+
+async function serve(answer: Answer): Promise<ConnectWorker> {
+  const server = createServer((request, response) => {
+    const { step } = worker
+    void text(request).then(async body => {
+      const user = Buffer.from(request.headers.authorization?.slice('Basic '.length) ?? '', 'base64').toString()
+      const sender = user === `${signIn.username}:${signIn.password}` ? '' : 'stranger: '
+      const key = `${sender}${request.method} ${request.url} ${request.headers['content-type'] ?? ''} ${body}`.trim()
+      worker.requests.push(key)
+      const { status, body: sent } = await answer(step, key, request, body)
+      response.writeHead(status, { 'content-type': 'application/json' }).end(sent)
+    })
+  })
+  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
+  const worker: ConnectWorker = {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    step: '',
+    requests: [],
+    close: () => new Promise(resolve => server.close(() => resolve()).closeAllConnections()),
+  }
+  return worker
+}
+
+/** Passes requests on to a real worker, and notes its answers. */
+export const recordingWorker = (url: string, recording: Recording): Promise<ConnectWorker> =>
+  serve(async (step, key, { url: path, method = 'GET', headers }, body) => {
+    const passed = Object.entries(headers).filter(([name]) => ['accept', 'authorization', 'content-type'].includes(name))
+    const answer = await fetch(`${url}${path}`, { method, headers: passed as [string, string][], body: body || null })
+    const told = { status: answer.status, body: await answer.text() }
+    recording[step] = { ...recording[step], [key]: told }
+    return told
+  })
+
+/** Answers as the real worker did in this step, or last before it. A request that it never got is an error. */
+export function recordedWorker(): Promise<ConnectWorker> {
+  const recording = JSON.parse(readFileSync(recordingPath, 'utf8')) as Recording
+  const steps = Object.keys(recording)
+  return serve((step, key) => {
+    const answers = steps.slice(0, steps.indexOf(step) + 1).map(name => recording[name]?.[key])
+    const unknown = { status: 500, body: JSON.stringify({ error_code: 500, message: `not recorded in “${step}”: ${key}` }) }
+    return Promise.resolve(answers.findLast(answer => answer !== undefined) ?? unknown)
+  })
+}

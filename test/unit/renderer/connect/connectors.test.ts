@@ -1,0 +1,115 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import type { ConnectorField, ConnectorSummary } from '../../../../src-main/contract/views/connect.ts'
+import {
+  configText,
+  fieldGroups,
+  plainConfig,
+  readConfig,
+  skipSettings,
+} from '../../../../src-renderer/features/connect/connector-config.ts'
+import {
+  connectSentence,
+  connectorState,
+  failedConnector,
+  workersOf,
+} from '../../../../src-renderer/features/connect/connector-state.ts'
+import { offsetText, typedOffset } from '../../../../src-renderer/features/connect/offset-text.ts'
+
+const connector = (name: string, state: string, ...tasks: string[]): ConnectorSummary => ({
+  ...{ name, state, type: 'sink', className: 'a.B', worker: 'w0', cause: null, topics: [], topicPattern: null, group: null },
+  tasks: tasks.map((taskState, task) => ({ task, state: taskState, worker: `w${task}`, cause: null })),
+})
+const said = (all: ConnectorSummary[], selected: string | null = null, trace?: string) => {
+  const { main, rest } = connectSentence(all, failedConnector(all, selected), trace)
+  return `${main} ${rest}`.trim()
+}
+
+describe('the state of connectors', () => {
+  it.each([
+    [connector('a', 'RUNNING', 'RUNNING', 'FAILED'), 'Task 1 failed', 'a has failed. Task 1 stopped.'],
+    [connector('a', 'FAILED'), 'Failed', 'a has failed.'],
+    [connector('a', 'RUNNING'), 'No tasks', 'a has no tasks. It moves no records.'],
+    [connector('a', 'RUNNING', 'UNASSIGNED'), 'Task 0 on no worker', 'a waits for a worker.'],
+    [connector('a', 'PAUSED', 'PAUSED'), 'Paused', 'Nothing has failed. 1 connector is running, 1 is paused.'],
+  ])('is the worst of the connector and its tasks: %#', (one, text, sentence) => {
+    expect(connectorState(one).text).toBe(text)
+    expect(said([connector('fine', 'RUNNING', 'RUNNING'), one])).toBe(sentence)
+  })
+
+  it('blames a record only if the stack trace does, and follows the selection', () => {
+    const all = [connector('a', 'FAILED'), connector('b', 'RUNNING', 'FAILED')]
+    const trace = 'Tolerance exceeded in error handler\n\tat WorkerSinkTask.convertAndTransformRecord'
+    expect(said(all, 'b', trace)).toBe('b cannot read a record. Task 0 stopped. 1 other connector failed too.')
+    expect(said(all, 'b', 'Connection refused')).toMatch(/^b has failed/)
+  })
+
+  it('does not count a task for the worker that it has left', () => {
+    expect(workersOf([connector('a', 'RUNNING', 'FAILED', 'UNASSIGNED')])).toEqual([
+      { worker: 'w0', connectors: ['a'], tasks: 1, failed: 1 },
+    ])
+  })
+})
+
+const field = (name: string, more: Partial<ConnectorField> = {}): ConnectorField => ({
+  ...{ name, type: 'STRING', group: 'Common', isRequired: false, isImportant: false, isVisible: true },
+  ...{ defaultValue: null, documentation: '', recommended: [], errors: [], ...more },
+})
+
+describe('the settings of a connector', () => {
+  it.each(['{"name":"a","config":{"tasks.max":2}}', '{"name":"a","tasks.max":"2","x":null}', 'name=a\n# two\ntasks.max = 2'])(
+    'are read from %j',
+    text => expect(readConfig(text)).toEqual({ config: { name: 'a', 'tasks.max': '2' } }),
+  )
+
+  it.each(['{"a":', '[]', '{"a":["b"]}', '{"a":9007199254740993}'])('are not read from %s', text =>
+    expect(readConfig(text)).toHaveProperty('problem'),
+  )
+
+  it('survive the way through the text', () => {
+    const configs = fc.dictionary(fc.string(), fc.string({ unit: fc.constantFrom(...'a1 "\\\n={é') }), { noNullPrototype: true })
+    fc.assert(
+      fc.property(configs, config => void expect(readConfig(configText(config))).toEqual({ config })),
+      { seed: 27 },
+    )
+  })
+
+  it('may have durations and sizes where the worker expects a number', () => {
+    const fields = [field('poll.ms', { type: 'LONG' }), field('max.bytes', { type: 'INT' }), field('text.ms')]
+    const plain = plainConfig({ 'poll.ms': '30 s', 'max.bytes': '1 KiB', 'text.ms': '30 s' }, fields)
+    expect(plain).toEqual({ 'poll.ms': '30000', 'max.bytes': '1024', 'text.ms': '30 s' })
+  })
+
+  it('are shown if they matter, are set or are wrong, those of the plugin first', () => {
+    const fields = [field('rare'), field('wrong', { errors: ['no'] }), field('file', { group: null, isImportant: true })]
+    const shown = (find: string) =>
+      fieldGroups(fields, { touched: new Set(['name', 'own']), find, showsAll: false }).map(([, group]) =>
+        group.map(it => it.name),
+      )
+    expect(shown('')).toEqual([['file'], ['wrong'], ['own']])
+    expect(shown('RAR')).toEqual([['rare', 'wrong']])
+  })
+
+  it('skip records into a topic that the cluster can have', () => {
+    expect(skipSettings('to search/1', {}, 1)).toMatchObject({
+      'errors.deadletterqueue.topic.name': 'to-search-1-failed',
+      'errors.deadletterqueue.topic.replication.factor': '1',
+    })
+  })
+})
+
+describe('a typed offset', () => {
+  it('of a sink is a partition and a number', () => {
+    const stored = { partition: '{"kafka_topic":"eu-orders-2","kafka_partition":3}', offset: '{"kafka_offset":1200}' }
+    expect(offsetText(stored, true)).toEqual({ partition: 'eu-orders-2-3', offset: '1200' })
+    expect(typedOffset({ partition: 'eu-orders-2-3', offset: '1,200' }, true)).toEqual(stored)
+    expect(typedOffset({ partition: 'orders-3', offset: ' ' }, true)).toMatchObject({ offset: null })
+    expect(typedOffset({ partition: 'orders-3', offset: '-1' }, true)).toHaveProperty('problems.offset')
+  })
+
+  it('of a source keeps every digit', () => {
+    const stored = { partition: '{"server":"a"}', offset: '{"lsn":9007199254740993}' }
+    expect(typedOffset(offsetText(stored, false), false)).toEqual(stored)
+    expect(typedOffset({ ...stored, offset: '12' }, false)).toHaveProperty('problems.offset')
+  })
+})

@@ -1,0 +1,60 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { sessionSecrets } from '../../../src-main/settings/secret-store.ts'
+import { openSettings } from '../../../src-main/settings/settings.ts'
+import { openTopicMarks } from '../../../src-main/settings/topic-marks.ts'
+import { openConnections } from '../../../src-main/workbench/connections/connections.ts'
+
+const noProblem = (problem: string) => expect.fail(problem)
+
+function newInstallation() {
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-unit-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const [path, store] = [join(folder, 'settings.json'), sessionSecrets()]
+  const start = () => {
+    const settings = openSettings(path, noProblem)
+    const connections = openConnections({
+      settings,
+      store,
+      localBootstrap: 'a:1',
+      opened: { kind: 'cluster', bootstrap: ['b:1'] },
+    })
+    return { connections, marks: openTopicMarks(join(folder, 'topic-notes.json'), settings, noProblem) }
+  }
+  /** The only file of these that an older release reads and writes. */
+  const read = () => JSON.parse(readFileSync(path, 'utf8')) as { window: Record<string, string>; profiles: object[] }
+  return { start, store, read, write: (content: object) => writeFileSync(path, JSON.stringify(content)) }
+}
+
+const local = { connection: 'local', cluster: 'local' }
+
+it('shares favourites with older releases, and keeps notes out of their reach', () => {
+  const { start, read, write } = newInstallation()
+  const { marks } = start()
+  marks.setFavourite(local, 'orders', true)
+  for (const topic of ['__proto__', 'gone']) marks.setNote(local, topic, 'ours')
+  marks.setNote({ ...local, cluster: 'other' }, '__proto__', 'theirs')
+  marks.setNote(local, 'gone', '')
+  expect(read().window).toEqual({ 'favourites.local': '["orders"]' })
+  write({ ...read(), window: { 'favourites.local': '["orders","payments"]' } })
+  expect(start().marks.read(local)).toEqual({ favourites: ['orders', 'payments'], notes: [{ topic: '__proto__', text: 'ours' }] })
+})
+
+it('keeps the address and the secrets of Kafka Connect while an older release changes the connection', () => {
+  const { start, store, read } = newInstallation()
+  const connect = { url: 'http://worker:8083', username: 'anna' }
+  const profile = { name: 'Staging', bootstrap: ['s:1'], readOnly: true, colour: null, security: null, registry: null }
+  const before = start().connections
+  const { id } = before.add({ ...profile, connect }, { password: 'old', connectPassword: 's3cret' })
+  for (const fixed of ['local', 'opened']) before.update(fixed, { connect })
+  expect(read().profiles).toEqual([{ ...profile, id }])
+  store.write(id, '{"password":"new"}')
+
+  const { connections } = start()
+  expect(['local', 'opened', id].map(it => connections.get(it).connect)).toEqual([connect, null, connect])
+  expect(connections.secrets(id)).toMatchObject({ password: 'new', connectPassword: 's3cret' })
+  connections.remove(id)
+  expect([store.read(id), store.read(`${id}/connect`)]).toEqual([undefined, undefined])
+})
