@@ -1,5 +1,6 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
+import { bytesAfter } from '../../base/bytes/bytes-after.ts'
 import type { Disk, DiskFile } from '../disk.ts'
 import { codeOf, diskError, mapped } from './disk-error.ts'
 import { lockFile } from './disk-lock.ts'
@@ -9,6 +10,9 @@ const openFlags = {
   write: fs.constants.O_RDWR,
   create: fs.constants.O_RDWR | fs.constants.O_CREAT,
 } as const
+
+/** One after the other, so that thousands of them leave Node's thread pool to others too. */
+let removals: Promise<void> = Promise.resolve()
 
 /** The file system of this machine. On Windows, Node accepts `/` between parts. */
 export const nodeDisk: Disk = {
@@ -34,8 +38,10 @@ export const nodeDisk: Disk = {
   remove(path) {
     mapped(path, () => fs.rmSync(path, { force: true }))
   },
-  removeDirectory(path) {
-    mapped(path, () => fs.rmSync(path, { recursive: true, force: true }))
+  removeInBackground(path) {
+    const removed = removals.then(() => fs.promises.rm(path, { recursive: true, force: true }))
+    removals = removed.catch(() => undefined)
+    return removed.catch((error: unknown) => Promise.reject(diskError(path, error)))
   },
   syncDirectory(path) {
     // Windows opens no directories, and its file system keeps renames in its own journal.
@@ -117,19 +123,6 @@ function writeFully(fd: number, chunks: readonly Uint8Array[], position: number)
     const written =
       rest.length === 1 && first !== undefined ? fs.writeSync(fd, first, 0, first.length, at) : fs.writevSync(fd, rest, at)
     at += written
-    rest = after(rest, written)
+    rest = bytesAfter(rest, written)
   }
-}
-
-/** The remaining bytes of the chunks after their first `count` bytes. */
-function after(chunks: readonly Uint8Array[], count: number): readonly Uint8Array[] {
-  let left = count
-  let index = 0
-  for (; index < chunks.length; index++) {
-    const length = chunks[index]?.length ?? 0
-    if (left < length) break
-    left -= length
-  }
-  const [partial, ...whole] = chunks.slice(index)
-  return partial === undefined ? [] : [partial.subarray(left), ...whole]
 }
