@@ -120,7 +120,6 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const workerParts = { workers: store, crashing: crashingValues(tmpdir()), sourceOf }
   const [worker, workers] = [sharedWorker(workerParts), ownWorkers(workerParts)]
   const audit = openAuditLog(join(dataDirectory, 'audit.jsonl'), reportProblem)
-  const marks = openTopicMarks(join(dataDirectory, 'topic-notes.json'), settings, reportProblem)
   const handlers: Handlers = {
     ...passedCalls(worker),
     ...appHandlers({
@@ -139,9 +138,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...timelineHandlers({ monitors, timelines }),
     ...recordHandlers({ clusters, worker, nowMs, filesOf, registryOf }),
     ...registryHandlers({ registries, connections }),
-    ...connectHandlers(connections),
-    ...healthHandlers({ clusters, monitors }),
-    ...markHandlers(marks, id => historyName(connections.get(id))),
+    ...besideClusters({ connections, clusters, monitors, settings, dataDirectory, reportProblem }),
     ...fileHandlers({ cluster, opened, clusters, monitors, nowMs, filesOf, workers }),
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
     ...traceHandlers(clusters, workers),
@@ -159,6 +156,22 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       await labs.close()
       await clusters.close()
     },
+  }
+}
+
+interface BesideParts extends Pick<SourceParts, 'connections' | 'clusters' | 'settings'> {
+  readonly monitors: ConnectionMonitors
+  readonly dataDirectory: string
+  readonly reportProblem: (problem: string) => void
+}
+
+/** What a connection has beside its records and groups: Kafka Connect, its health in the list of all, favourites and notes. */
+function besideClusters({ connections, clusters, monitors, settings, dataDirectory, reportProblem }: BesideParts) {
+  const marks = openTopicMarks(join(dataDirectory, 'topic-notes.json'), settings, reportProblem)
+  return {
+    ...connectHandlers(connections),
+    ...healthHandlers({ clusters, monitors }),
+    ...markHandlers(marks, id => historyName(connections.get(id))),
   }
 }
 

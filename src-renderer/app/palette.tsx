@@ -137,6 +137,7 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
   const clusters = connections
     .filter(one => one !== view)
     .map(one => to(one.name, one.bootstrap.join(', '), { kind: 'overview', connection: one.id }))
+  const actions = [...clusterActions(target, Boolean(view?.connect)), ...windowActions]
   const places: readonly ActionGroup[] = [
     [words.topics, topicPlaces(connection, topics, marks)],
     [words.groups, groups.map(({ group }) => to(group, words.group, { kind: 'group', connection, group }))],
@@ -146,7 +147,7 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
       connectors.map(({ name }) => to(name, words.connector, { kind: 'connector', connection, connector: name, view: 'tasks' })),
     ],
     [words.goTo, [...listed.flatMap(place => pagesAt(place, connection, view?.kind !== 'foreign')).map(toPage), ...clusters]],
-    [words.actions, [...clusterActions(target, Boolean(view?.connect)), ...windowActions]],
+    [words.actions, actions],
   ]
   if (!isTyping) return places
   return [
@@ -157,7 +158,7 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
     ],
     [words.actionsOfGroups, groups.flatMap(({ group }) => groupActions(target, group))],
     [words.actionsOfConnectors, connectors.flatMap(connector => connectorActions(target, connector))],
-    [words.onThisPage, buttons],
+    [words.onThisPage, buttons.filter(button => !actions.some(({ label }) => label === button.label))],
   ]
 }
 

@@ -5,7 +5,7 @@ import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { Button } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { FailureText } from '../../widgets/states.tsx'
-import { draftOf, testOf } from './draft.ts'
+import { draftOf, testOf, usesSasl, usesTls } from './draft.ts'
 import { testSummary } from './test-steps.ts'
 import type { TestStep } from './test-steps.ts'
 import { useTest } from './use-test.ts'
@@ -24,10 +24,13 @@ interface FailingStepProps {
 /** Tests a cluster that does not answer, and shows the step at which it fails. */
 export function FailingStep({ view, onEdit, onAgain }: FailingStepProps) {
   const test = useTest()
-  const run = () => void test.run({ ...testOf(draftOf(view), view.id), registry: null, connect: null })
+  const draft = draftOf(view)
+  const run = () => void test.run({ ...testOf(draft, view.id), registry: null, connect: null })
   const latest = useLatestValue(run)
   useEffect(() => latest.current(), [latest])
-  const steps = test.steps?.filter(({ state }) => state !== 'skipped')
+  const steps = test.steps?.filter(
+    ({ step, state }) => state === 'failed' || ((step !== 'tls' || usesTls(draft)) && (step !== 'sasl' || usesSasl(draft))),
+  )
   const failed = steps?.find(({ state }) => state === 'failed')
   const again = () => {
     run()

@@ -46,7 +46,9 @@ export const texts = {
     refuses: (name: string) => `The sign-in to ${name} fails.`,
     needsLook: (name: string) => `${name} needs a look:`,
     others: (count: number) =>
-      count === 0 ? '' : ` ${plural(count, 'other cluster')} ${count === 1 ? 'needs' : 'need'} a look too.`,
+      count === 0
+        ? ''
+        : ` ${plural(count, 'other cluster').replace(' ', '\u00a0')} ${count === 1 ? 'needs' : 'need'} a look too.`,
     askingAll: 'Asking the clusters…',
     noneRuns: 'No cluster is running.',
     oneAnswers: (name: string) => `${name} answers.`,

@@ -3,6 +3,8 @@ import type { ReactNode } from 'react'
 import type { ConfigDefinition } from '../../../src-main/contract/views/topics.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
+import { listItems } from '../../common/config-rules.ts'
+import { Select } from '../../widgets/select.tsx'
 import { readableValue } from '../../common/config-value-text.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
@@ -209,21 +211,41 @@ function FirstSettings({ form, errors, definitions, onChange }: FirstSettingsPro
     const { [name]: _before, ...others } = form.configs
     onChange({ ...form, configs: text === '' ? others : { ...others, [name]: text } })
   }
-  return firstSettings.map(name => {
-    const usual = definitions.find(definition => definition.name === name)?.defaultValue ?? null
-    return (
-      <TextField
-        key={name}
-        label={words.first[name]}
-        value={form.configs[name] ?? ''}
-        placeholder={readableValue(name, usual)}
-        error={errors.configs[name]}
-        hint={words.firstHints[name]}
-        onChange={text => set(name, text)}
-      />
-    )
-  })
+  const usualOf = (name: string) => definitions.find(definition => definition.name === name)?.defaultValue ?? null
+  const fields = firstSettings.map(name => (
+    <TextField
+      key={name}
+      label={words.first[name]}
+      value={form.configs[name] ?? ''}
+      placeholder={readableValue(name, usualOf(name))}
+      error={errors.configs[name]}
+      hint={words.firstHints[name]}
+      onChange={text => set(name, text)}
+    />
+  ))
+  const policy = listItems(form.configs['cleanup.policy'] ?? usualOf('cleanup.policy') ?? 'delete')
+    .toSorted()
+    .join(',')
+  return (
+    <>
+      <div className={styles.policy}>
+        <span className="muted" aria-hidden>
+          {words.policy}
+        </span>
+        <Select
+          label={words.policy}
+          className={styles.wide ?? ''}
+          value={policy}
+          options={policies}
+          onChange={next => set('cleanup.policy', next)}
+        />
+      </div>
+      {fields}
+    </>
+  )
 }
+
+const policies = Object.entries(words.policies).map(([value, label]) => ({ value, label, hint: value }))
 
 const Presets = ({ form, onChange }: Pick<ShapeFieldsProps, 'form' | 'onChange'>) => (
   <div role="group" aria-label={words.presets.name} className={styles.presets}>

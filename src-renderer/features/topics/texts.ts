@@ -90,9 +90,11 @@ export const texts = {
       'retention.bytes': 'Of each partition, such as 10 GB',
       'min.insync.replicas': 'How many must have a record with acks=all',
     },
+    policy: 'Cleanup',
+    policies: { delete: 'By age and size', compact: 'Newest of each key', 'compact,delete': 'Both' },
     all: 'All settings',
     layout: 'Replica layout',
-    layoutLater: 'Enter a name to see the layout',
+    layoutLater: 'Shown once the name and the settings are checked',
     preferredLeader: 'preferred leader',
     layoutMore: (count: number) => `and ${count} more like these`,
     layoutSum: (brokerId: number, leads: number, holds: number) =>

@@ -57,6 +57,7 @@ test('creates a topic with configuration and the replicas that were shown', asyn
   const layout = dialog.getByRole('region', { name: 'Replica layout' })
   await expect(layout).toContainText('broker 1 leads')
   await dialog.getByRole('button', { name: /^Table/ }).click()
+  await expect(dialog.getByRole('combobox', { name: 'Cleanup', exact: true })).toHaveText('Newest of each key')
   await dialog.getByRole('button', { name: /^Events/ }).click()
   await dialog.getByText('All settings').click()
   await dialog.getByRole('searchbox', { name: 'Search configuration' }).fill('retention')
@@ -154,6 +155,10 @@ test('keeps a favourite and a note, which finds its topic in the palette', async
   await expect(topicRow('orders-again')).toContainText('Owned by')
   await byName('checkout', /^orders-again/)
   await expect(page.getByRole('note')).toBeVisible()
+  await byName('more actions', /^More actions/)
+  await expect(page.getByRole('menuitem', { name: 'Remove from favourites' })).toBeFocused()
+  await page.keyboard.press('Escape')
+  await expect(page.getByRole('menu')).toHaveCount(0)
 })
 
 test('adds partitions after a warning that keys will move', async () => {

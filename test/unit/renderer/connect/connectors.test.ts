@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ConnectorField, ConnectorSummary } from '../../../../src-main/contract/views/connect.ts'
 import {

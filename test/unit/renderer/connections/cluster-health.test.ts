@@ -34,7 +34,7 @@ it.each([
   [[answers('A'), answers('B')], '2 clusters answer. Every replica is in sync.'],
   [[answers('A'), clusterRow(view('B'), undefined)], 'A answers. 1 has not answered yet.'],
   [[answers('A', { brokersUp: 2 })], 'A needs a look: 2 of 3 brokers.'],
-  [[answers('A', { brokersUp: 2 }), fails('B')], 'B cannot be reached. 1 other cluster needs a look too.'],
+  [[answers('A', { brokersUp: 2 }), fails('B')], 'B cannot be reached. 1\u00a0other cluster needs a look too.'],
   [[fails('B', { kafkaError: 'SASL_AUTHENTICATION_FAILED' })], 'The sign-in to B fails.'],
 ])('says the worst about all clusters: %#', (rows, text) => {
   const sentence = healthSentence(rows)

@@ -18,8 +18,8 @@ const partition = {
 const topics = new Map([['t', { name: 't', topicId: '', isInternal: false, error: 'NONE', partitions: [partition] } as const]])
 
 const answers: Readonly<Record<string, KafkaClient['refresh']>> = {
-  silent: (_topics, options) =>
-    new Promise((_resolve, reject) => (options?.signal as AbortSignal).addEventListener('abort', reject)),
+  silent: (_topics, options = {}) =>
+    new Promise((_resolve, reject) => (options.signal as AbortSignal).addEventListener('abort', reject)),
   limping: () => Promise.resolve({ ...noMetadata, brokers, topics }),
   locked: () => Promise.reject(new KafkaClientError('SASL_AUTHENTICATION_FAILED', {}, 'wrong password')),
 }
