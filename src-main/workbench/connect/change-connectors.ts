@@ -64,6 +64,11 @@ export async function checkConnector(client: ConnectClient, request: ConfigReque
 export async function saveConnector(client: ConnectClient, request: ConfigRequest, signal: AbortSignal): Promise<null> {
   const { connector, isNew } = request
   if (connector.trim() === '') throw badInput('the connector needs a name')
+  if (isNew && /[/\\%]/.test(connector))
+    throw badInput(
+      'the name cannot contain /, \\ or %',
+      'Kafka 4 creates such a connector, but can then neither change nor delete it.',
+    )
   const { config, hide } = await prepared(client, request, signal)
   const change: Change = isNew
     ? { method: 'POST', path: '/connectors', body: { name: connector, config } }

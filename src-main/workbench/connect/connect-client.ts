@@ -44,6 +44,8 @@ function workerProblem(answer: HttpAnswer, url: string, hasCredentials: boolean)
   const told = { answer: { status, code: undefined, message: said?.message ?? undefined } }
   if (status === 403) return new RegistryError('refused', 'this user is not allowed to (403)', told)
   if (status >= 502 || status === 429) return new RegistryError('outage', `the worker or a proxy is unavailable (${status})`)
+  if (status === 400 && said === undefined && /%(2F|25|5C)/.test(url))
+    return new RegistryError('refused', 'the worker’s web server refuses names with /, \\ or % (400)')
   if (said === undefined) return new RegistryError('outage', `what answers here is not Kafka Connect (${status}): check the URL`)
   if (status === 404) return new RegistryError('missing', 'the worker does not know it (404)', told)
   return new RegistryError('refused', `the worker refused it (${status})`, told)

@@ -21,7 +21,7 @@ import { useConnectorActions } from './connector-actions.tsx'
 import type { ConnectorActions } from './connector-actions.tsx'
 import { configText } from './connector-config.ts'
 import { connectorSentence, pluginName, stateText, stateTone } from './connector-state.ts'
-import { OffsetsView } from './offsets-view.tsx'
+import { OffsetsView, keepEnter } from './offsets-view.tsx'
 import { Situation } from './trouble.tsx'
 import { useKafkaSide } from './use-kafka-side.ts'
 import type { KafkaSide } from './use-kafka-side.ts'
@@ -116,6 +116,13 @@ function TasksView({ connection, detail, kafka, actions }: ViewProps) {
         storageKey="connector.tasks"
         selectedKey={String(selected ?? trace?.task)}
         onSelect={({ task }) => setSelected(task)}
+        rowMenu={({ task }) => [
+          {
+            label: texts.actions.restartTask(task),
+            disabledReason: actions.readOnly,
+            run: () => actions.restartTask(detail.name, task),
+          },
+        ]}
         empty={null}
       />
     </div>
@@ -158,6 +165,7 @@ const taskColumns = (connector: string, actions: ConnectorActions): readonly Col
         {...{ tone: 'quiet', className: styles.inRow, disabledReason: actions.readOnly }}
         aria-label={texts.actions.restartTask(task)}
         onClick={() => actions.restartTask(connector, task)}
+        onKeyDown={keepEnter}
       >
         {texts.actions.restartShort}
       </Button>

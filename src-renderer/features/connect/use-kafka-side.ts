@@ -10,7 +10,7 @@ export interface KafkaSide {
 
 /** A Kafka cluster that does not answer does not hold up the connectors. */
 export function useKafkaSide(connection: string, cluster: ConnectCluster | null | undefined): KafkaSide {
-  const overview = useCall('cluster.overview', cluster ? { connection } : null).data
+  const overview = useCall('cluster.overview', cluster ? { connection } : null, { refreshMs: 60_000 }).data
   const isSame = overview?.clusterId && cluster?.kafkaClusterId ? overview.clusterId === cluster.kafkaClusterId : undefined
   return { isSame, brokers: isSame === true ? (overview?.brokers.length ?? 3) : 3 }
 }

@@ -42,7 +42,7 @@ export const clusterColumns = (tools: ColumnTools): readonly Column<ClusterRow>[
     render: ({ tone, text }) => <span className={tone === 'good' ? 'muted' : tone}>{text}</span>,
   },
   {
-    ...{ id: 'rate', title: titles.rate, widthPx: 104, hint: texts.health.rateHint, ...figure },
+    ...{ id: 'rate', title: titles.rate, widthPx: 104, grows: true, hint: texts.health.rateHint, ...figure },
     value: row => row.figures?.sampled?.recordsInPerSecond ?? null,
     render: row => <Rate {...row} />,
   },

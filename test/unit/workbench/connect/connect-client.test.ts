@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { FailureError } from '../../../../src-main/contract/failure.ts'
-import { offsetsChange, sendChange } from '../../../../src-main/workbench/connect/change-connectors.ts'
+import { offsetsChange, saveConnector, sendChange } from '../../../../src-main/workbench/connect/change-connectors.ts'
 import { connectClient, orFailure } from '../../../../src-main/workbench/connect/connect-client.ts'
 import { listConnectors } from '../../../../src-main/workbench/connect/read-connectors.ts'
 import { mockRegistry } from '../../../helpers/mock-registry.ts'
@@ -30,6 +30,13 @@ it.each([
   )
   expect(failure).toMatchObject({ code, message: expect.stringContaining(message) })
   expect(failure?.message).not.toContain('s3cret')
+})
+
+it('creates no connector whose name the web server of a worker refuses, and says why one cannot be read', async () => {
+  const client = await clientOf(() => [400, '<html><title>Error 400 Ambiguous URI path separator</title>'])
+  const request = { connection: 'a', connector: 'a/b', isNew: true, config: { 'connector.class': 'A' } }
+  await expect(saveConnector(client, request, signal)).rejects.toThrow('the name cannot contain /')
+  await expect(saveConnector(client, { ...request, isNew: false }, signal)).rejects.toThrow('refuses names with /')
 })
 
 it('repeats a change that a worker refuses while it rebalances', async () => {
