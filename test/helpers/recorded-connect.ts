@@ -53,12 +53,22 @@ export const recordingWorker = (url: string, recording: Recording): Promise<Conn
     return told
   })
 
+/** A worker returns settings in any order, and they go back to it in that order. */
+const inOrder = (key: string): string =>
+  key.startsWith('PUT')
+    ? key.replace(/\{.*/, body =>
+        JSON.stringify(Object.entries(JSON.parse(body) as object).sort(([a], [b]) => a.localeCompare(b))),
+      )
+    : key
+
 /** Answers as the real worker did in this step, or last before it. A request that it never got is an error. */
 export function recordedWorker(): Promise<ConnectWorker> {
   const recording = JSON.parse(readFileSync(recordingPath, 'utf8')) as Recording
   const steps = Object.keys(recording)
   return serve((step, key) => {
-    const answers = steps.slice(0, steps.indexOf(step) + 1).map(name => recording[name]?.[key])
+    const answers = steps
+      .slice(0, steps.indexOf(step) + 1)
+      .map(name => Object.entries(recording[name] ?? {}).find(([known]) => inOrder(known) === inOrder(key))?.[1])
     const unknown = { status: 500, body: JSON.stringify({ error_code: 500, message: `not recorded in “${step}”: ${key}` }) }
     return Promise.resolve(answers.findLast(answer => answer !== undefined) ?? unknown)
   })

@@ -27,7 +27,7 @@ interface AskOptions {
 }
 
 /** What differs between the REST services of a connection. */
-export interface RestService {
+interface RestService {
   readonly contentType: string
   readonly answerBytesMax: number
   readonly problemOf: typeof problemOf
