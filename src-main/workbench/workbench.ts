@@ -18,6 +18,7 @@ import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
 import { openAuditLog } from './audit/audit-log.ts'
 import { auditedHandlers } from './audit/audited-handlers.ts'
 import { clusterHandlers } from './handlers/cluster-handlers.ts'
+import { connectHandlers } from './handlers/connect-handlers.ts'
 import { openClusters } from './connections/clusters.ts'
 import type { Clusters } from './connections/clusters.ts'
 import { clientSecurity } from './connections/connection-secrets.ts'
@@ -57,7 +58,10 @@ import type { StartWorker } from './workers/worker-process.ts'
 import { workerStore } from './workers/worker-store.ts'
 import { windowFiles } from './transfer/window-files.ts'
 import { fileHandlers } from './handlers/file-handlers.ts'
-import { watchClusters } from './watch-clusters.ts'
+import { healthHandlers } from './handlers/health-handlers.ts'
+import { markHandlers } from './handlers/mark-handlers.ts'
+import { openTopicMarks } from '../settings/topic-marks.ts'
+import { historyName, watchClusters } from './watch-clusters.ts'
 
 export interface WorkbenchOptions {
   readonly cluster: ClusterHost | undefined
@@ -137,6 +141,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...timelineHandlers({ monitors, timelines }),
     ...recordHandlers({ clusters, worker, nowMs, filesOf, registryOf }),
     ...registryHandlers({ registries, connections }),
+    ...besideClusters({ connections, clusters, monitors, settings, dataDirectory, reportProblem }),
     ...fileHandlers({ cluster, opened, clusters, monitors, nowMs, filesOf, workers }),
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
     ...traceHandlers(clusters, workers),
@@ -154,6 +159,22 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       await labs.close()
       await clusters.close()
     },
+  }
+}
+
+interface BesideParts extends Pick<SourceParts, 'connections' | 'clusters' | 'settings'> {
+  readonly monitors: ConnectionMonitors
+  readonly dataDirectory: string
+  readonly reportProblem: (problem: string) => void
+}
+
+/** What a connection has beside its records and groups: Kafka Connect, its health in the list of all, favourites and notes. */
+function besideClusters({ connections, clusters, monitors, settings, dataDirectory, reportProblem }: BesideParts) {
+  const marks = openTopicMarks(join(dataDirectory, 'topic-notes.json'), settings, reportProblem)
+  return {
+    ...connectHandlers(connections),
+    ...healthHandlers({ clusters, monitors }),
+    ...markHandlers(marks, id => historyName(connections.get(id))),
   }
 }
 

@@ -1,3 +1,5 @@
+import { formatCount, plural } from '../../widgets/format.ts'
+
 /** Every text about connections: the list, the audit log, and the dialog from its top to its end. */
 export const texts = {
   table: { name: 'Connections', rowNoun: 'connection' },
@@ -15,11 +17,16 @@ export const texts = {
     `The settings and secrets for ${addresses} will be deleted here, and its tabs closed. The cluster itself does not change.`,
   localStays: 'The local cluster cannot be removed.',
   columns: {
-    name: 'Name',
+    name: 'Cluster',
+    health: 'Health',
+    rate: 'Written',
+    brokers: 'Brokers',
+    topics: 'Topics',
     kind: 'Kind',
     address: 'Address',
     security: 'Security',
     registry: 'Registry',
+    connect: 'Connect',
     access: 'Access',
     secrets: 'Secrets',
     actions: 'Actions',
@@ -27,6 +34,37 @@ export const texts = {
   kinds: { local: 'local', foreign: 'cluster', directory: 'directory' },
   readOnly: 'read-only',
   writable: 'read and write',
+
+  health: {
+    asking: 'Asking…',
+    directory: 'Files without a broker',
+    good: 'All good',
+    inSync: 'All replicas in sync',
+    late: (group: string, age: string) => `${group} is ${age} behind`,
+    rateHint: 'Records, now and over the last 15 minutes. Rates and lag are measured once a cluster has been opened.',
+    unreachable: (name: string) => `${name} cannot be reached.`,
+    refuses: (name: string) => `The sign-in to ${name} fails.`,
+    needsLook: (name: string) => `${name} needs a look:`,
+    others: (count: number) =>
+      count === 0
+        ? ''
+        : ` ${plural(count, 'other cluster').replace(' ', '\u00a0')} ${count === 1 ? 'needs' : 'need'} a look too.`,
+    askingAll: 'Asking the clusters…',
+    noneRuns: 'No cluster is running.',
+    oneAnswers: (name: string) => `${name} answers.`,
+    allAnswer: (count: number) => `${formatCount(count)} clusters answer.`,
+    waiting: (count: number) => `${formatCount(count)} ${count === 1 ? 'has' : 'have'} not answered yet.`,
+    allInSync: 'Every replica is in sync.',
+  },
+
+  failing: {
+    label: (name: string) => `Test of ${name}`,
+    testing: (name: string) => `Testing ${name} step by step…`,
+    failsAt: (name: string, step: string) => `${name} fails at ${step}`,
+    edit: 'Edit…',
+    again: 'Test again',
+    copy: 'Copy for a ticket',
+  },
 
   protocols: { plaintext: 'PLAINTEXT', tls: 'TLS', 'sasl-plaintext': 'SASL', 'sasl-tls': 'SASL over TLS' },
   protocolHints: {
@@ -45,7 +83,11 @@ export const texts = {
     registryPassword: 'registry password',
     registryToken: 'registry token',
     registryKey: 'registry key',
-    proxyPassword: 'proxy password',
+    registryProxyPassword: 'proxy password',
+    connectPassword: 'Connect password',
+    connectToken: 'Connect token',
+    connectKey: 'Connect key',
+    connectProxyPassword: 'Connect proxy password',
     inKeychain: 'in the keychain',
     thisSession: 'for this session only',
     whereKeychain: 'Secrets are stored in this system’s keychain and never shown again.',
@@ -192,28 +234,51 @@ export const texts = {
     takenFrom: (file: string, summary: string) => `Taken from ${file}: ${summary}.`,
   },
 
-  registry: {
-    title: 'Schema registry',
-    address: 'Registry address',
-    user: 'Registry user',
-    password: 'Registry password',
+  service: {
     none: 'none',
     more: 'Token, certificates and proxy',
-    token: 'Registry token',
     userOrToken: 'Use either a user or a token. Only the user is sent.',
-    trusted: 'Trusted certificates for the registry (PEM)',
     trustedPlaceholder: 'In addition to those of this system and the brokers',
-    verify: 'Verify the registry’s certificate',
-    unverified: 'Anyone on the network can read the password and change schemas. Use this for tests only.',
-    certificate: 'Client certificate for the registry (PEM)',
-    certificatePlaceholder: 'Only if the registry asks for one',
-    key: 'Private key for the registry (PEM)',
-    proxy: 'HTTP proxy',
+    certificatePlaceholder: 'Only if the server asks for one',
     proxyPlaceholder: 'from HTTPS_PROXY and HTTP_PROXY',
-    proxyUser: 'Proxy user',
-    proxyPassword: 'Proxy password',
     addressError: 'Enter an address such as http://host:port, without user or query.',
     proxyError: 'Enter an address such as http://host:port.',
+  },
+
+  registry: {
+    title: 'Schema registry',
+    verify: 'Verify the registry’s certificate',
+    unverified: 'Anyone on the network can read the password and change schemas. Use this for tests only.',
+    labels: {
+      Url: 'Registry address',
+      Username: 'Registry user',
+      Password: 'Registry password',
+      Token: 'Registry token',
+      CaPem: 'Trusted certificates for the registry (PEM)',
+      CertificatePem: 'Client certificate for the registry (PEM)',
+      KeyPem: 'Private key for the registry (PEM)',
+      ProxyUrl: 'HTTP proxy',
+      ProxyUsername: 'Proxy user',
+      ProxyPassword: 'Proxy password',
+    },
+  },
+
+  connect: {
+    title: 'Kafka Connect',
+    verify: 'Verify the worker’s certificate',
+    unverified: 'Anyone on the network can read all passwords and change connectors. Use this for tests only.',
+    labels: {
+      Url: 'Connect address',
+      Username: 'Connect user',
+      Password: 'Connect password',
+      Token: 'Connect token',
+      CaPem: 'Trusted certificates for Connect (PEM)',
+      CertificatePem: 'Client certificate for Connect (PEM)',
+      KeyPem: 'Private key for Connect (PEM)',
+      ProxyUrl: 'HTTP proxy for Connect',
+      ProxyUsername: 'Proxy user for Connect',
+      ProxyPassword: 'Proxy password for Connect',
+    },
   },
 
   bootstrapMissing: 'Enter at least one host:port.',
@@ -233,9 +298,13 @@ export const texts = {
       metadata: 'Metadata',
       advertised: 'Advertised listeners',
       registry: 'Schema registry',
+      connect: 'Kafka Connect',
     },
     works: 'The connection works.',
-    registryFails: 'The cluster works, but its schema registry does not.',
+    serviceFails: {
+      registry: 'The cluster works, but its schema registry does not.',
+      connect: 'The cluster works, but Kafka Connect does not.',
+    },
     advertisedFails: 'The cluster answers, but the addresses it gives to clients cannot be reached.',
     failedAt: (step: string, detail: string) => (detail === '' ? `Failed at ${step}` : `Failed at ${step}: ${detail}`),
   },

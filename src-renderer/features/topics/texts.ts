@@ -10,6 +10,21 @@ export const texts = {
   edit: 'Edit…',
   more: 'More actions',
 
+  marks: {
+    favourite: 'Add to favourites',
+    unfavourite: 'Remove from favourites',
+    favouriteOf: (topic: string) => `Favourite ${topic}`,
+    only: (count: number) => `Favourites (${count})`,
+    note: 'Note',
+    openNote: 'Note…',
+    editNote: 'Edit the note',
+    noteOf: (topic: string) => `Note on ${topic}`,
+    placeholder: 'Who owns it, what is in it, what to be careful with',
+    hint: 'It stays on this computer. The cluster does not change.',
+    save: 'Save',
+    deleteNote: 'Delete the note',
+  },
+
   list: {
     table: { name: 'Topics', rowNoun: 'topic' },
     title: 'Topics',
@@ -75,9 +90,11 @@ export const texts = {
       'retention.bytes': 'Of each partition, such as 10 GB',
       'min.insync.replicas': 'How many must have a record with acks=all',
     },
+    policy: 'Cleanup',
+    policies: { delete: 'By age and size', compact: 'Newest of each key', 'compact,delete': 'Both' },
     all: 'All settings',
     layout: 'Replica layout',
-    layoutLater: 'Enter a name to see the layout',
+    layoutLater: 'Shown once the name and the settings are checked',
     preferredLeader: 'preferred leader',
     layoutMore: (count: number) => `and ${count} more like these`,
     layoutSum: (brokerId: number, leads: number, holds: number) =>
@@ -209,7 +226,7 @@ export const texts = {
     throttle: 'Throttle in MB/s',
     noLimit: 'no limit',
     throttleHint: 'Limits how fast each broker copies.',
-    throttleError: 'Enter a number of megabytes per second, or leave it empty.',
+    throttleError: 'Enter megabytes per second or a size such as 500 kB, or leave it empty.',
     brokers: 'Brokers to use',
     down: ' (down)',
     chooseBroker: 'Choose at least one broker.',
