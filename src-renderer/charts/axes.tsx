@@ -1,6 +1,8 @@
 import type { PlotBox, TimeRange } from './series.ts'
 import { tickText, ticksThatFit, timeTicks, valueTicks } from './ticks.ts'
 import type { ValueUnit } from './ticks.ts'
+import { useTimeZone } from '../preferences/use-appearance.ts'
+import { useWidth } from './use-width.ts'
 import styles from './charts.module.css'
 
 const tickSpacePx = 95
@@ -45,3 +47,16 @@ export const ValueTicks = ({ top, unit, formatValue, plot }: ValueTicksProps) =>
       </g>
     )
   })
+
+/** Round times below a picture that is no chart. For the eyes only. */
+export function TimeAxis({ range }: { readonly range: TimeRange }) {
+  const [box, widthPx] = useWidth()
+  const timeZone = useTimeZone()
+  return (
+    <div ref={box} aria-hidden>
+      <svg className={styles.small} height={22}>
+        <TimeTicks {...{ range, timeZone }} plot={{ x: 0, y: 0, width: widthPx, height: 0 }} y={16} />
+      </svg>
+    </div>
+  )
+}

@@ -32,3 +32,16 @@ export function rangeWithin(range: AxisRange, limits: AxisLimits): AxisRange {
   const from = Math.min(Math.max(range.from, limits.from), limits.to - length)
   return { from, to: from + length }
 }
+
+/**
+ * A step of the way from one range to another. The scale changes by the same factor in each step, and one position stays where it is, as when
+ * somebody zooms with the wheel.
+ */
+export function rangeBetween(first: AxisRange, last: AxisRange, share: number): AxisRange {
+  const [firstLength, lastLength] = [first.to - first.from, last.to - last.from]
+  const length = firstLength * (lastLength / firstLength) ** share
+  const isZoom = Math.abs(firstLength - lastLength) > firstLength * 0.001
+  const done = isZoom ? (length - firstLength) / (lastLength - firstLength) : share
+  const from = first.from + (last.from - first.from) * done
+  return { from, to: from + length }
+}

@@ -2,7 +2,7 @@ import type { RefObject } from 'react'
 import { Camera } from 'lucide-react'
 import { useTimeZone } from '../preferences/use-appearance.ts'
 import { Button, IconButton } from '../widgets/button.tsx'
-import { Select } from '../widgets/select.tsx'
+import { Segmented } from '../widgets/segmented.tsx'
 import { formatTime } from '../widgets/time.ts'
 import { toast } from '../widgets/toasts.ts'
 import { chartSpans, useShownRange } from './shown-range.ts'
@@ -17,9 +17,10 @@ const words = {
   notCopied: 'The chart was not copied',
 } as const
 
-/** The period of all charts, and the way back from a part of it. */
-export function RangeTools() {
-  const { span, setSpan, zoom, setZoom } = useShownRange()
+/** The period of all charts, and the way back from a part of it. Periods beyond `keptMs` are not offered. */
+export function RangeTools({ keptMs = Number.POSITIVE_INFINITY }: { readonly keptMs?: number }) {
+  const { spanMs, setSpan, zoom, setZoom } = useShownRange()
+  const spans = chartSpans.filter(({ ms }) => ms <= keptMs)
   return (
     <>
       {zoom !== null && (
@@ -27,10 +28,10 @@ export function RangeTools() {
           {words.back}
         </Button>
       )}
-      <Select
+      <Segmented
         label={words.range}
-        value={span}
-        options={chartSpans.map(({ id, label }) => ({ value: id, label }))}
+        value={zoom === null ? spans.findLast(({ ms }) => ms <= spanMs)?.id : undefined}
+        options={spans.map(({ id, label }) => ({ value: id, label }))}
         onChange={setSpan}
       />
     </>

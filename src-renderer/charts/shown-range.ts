@@ -23,7 +23,6 @@ const isSpan = (value: unknown): value is ChartSpanId => chartSpans.some(span =>
 const useZoom = create<{ readonly zoom: TimeRange | null }>(() => ({ zoom: null }))
 
 export interface ShownRange {
-  readonly span: ChartSpanId
   readonly spanMs: number
   readonly setSpan: (span: ChartSpanId) => void
   /** The part that somebody has dragged over; null while charts follow the time. */
@@ -41,5 +40,5 @@ export function useShownRange(): ShownRange {
     setZoom(null)
     remember(next)
   }
-  return { span, spanMs: chartSpans.find(({ id }) => id === span)?.ms ?? hour, setSpan, zoom, setZoom }
+  return { spanMs: chartSpans.find(({ id }) => id === span)?.ms ?? hour, setSpan, zoom, setZoom }
 }

@@ -1,4 +1,4 @@
-import { useLayoutEffect, useRef, useState } from 'react'
+import { useLayoutEffect, useRef, useState, useSyncExternalStore } from 'react'
 import type { RefObject } from 'react'
 
 /** The width of an element in whole pixels, or 0 while it is hidden. */
@@ -16,3 +16,11 @@ export function useWidth(): readonly [RefObject<HTMLDivElement | null>, number] 
   }, [])
   return [box, widthPx]
 }
+
+const followWindow = (onChange: () => void) => {
+  window.addEventListener('resize', onChange)
+  return () => window.removeEventListener('resize', onChange)
+}
+
+/** For pictures that take the room which the window has. */
+export const useWindowHeight = (): number => useSyncExternalStore(followWindow, () => window.innerHeight)

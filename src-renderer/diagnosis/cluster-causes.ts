@@ -46,14 +46,25 @@ const clusterCauses = {
       ? undefined
       : { tone: 'warn', ...words.late(worst.group, worst.totalLag ?? 0, late.length - 1) }
   },
-  'all good': ({ overview, rows, groups }) =>
-    overview === undefined
-      ? undefined
-      : { tone: 'good', ...words.good(rows.length, groups?.filter(group => group.totalLag !== null).length ?? 0) },
+  'all good': ({ overview, rows, groups = [] }) =>
+    overview === undefined ? undefined : { tone: 'good', ...words.good(rows.length, readersText(groups)) },
 } as const satisfies Readonly<Record<string, Cause<ClusterFacts>>>
 
 /** What is going on in a cluster: the worst that its brokers report. */
 export const clusterSentence = (facts: ClusterFacts): Sentence | undefined => firstCause<ClusterFacts>(clusterCauses, facts)
+
+/** Most clients commit every 5 s, so younger records may well have been read. */
+const keepsUpMs = 10_000
+
+/** Nothing if there are no groups, or if it is unknown how old their unread records are. */
+function readersText(groups: readonly GroupSummary[]): string {
+  const known = groups.filter(group => group.totalLag !== null)
+  const behind = known.filter(group => group.totalLag !== 0)
+  if (known.length === 0 || behind.some(group => group.lagMs === null)) return ''
+  const [worst] = behind.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
+  const lagMs = worst?.lagMs ?? 0
+  return worst === undefined || lagMs < keepsUpMs ? words.keepUp(known.length) : words.littleBehind(worst.group, lagMs)
+}
 
 const ifAny = (count: number | undefined, say: (count: number) => Sentence): Sentence | undefined =>
   count === undefined || count === 0 ? undefined : say(count)

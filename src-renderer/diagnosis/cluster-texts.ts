@@ -1,4 +1,4 @@
-import { formatCount, plural } from '../widgets/format.ts'
+import { formatCount, formatDuration, plural } from '../widgets/format.ts'
 
 const areDown = (names: string): string => (names.includes(' and ') ? 'are down' : 'is down')
 const numbers = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine'] as const
@@ -34,8 +34,10 @@ export const texts = {
         ? ''
         : `So ${others === 1 ? 'is another group' : `are ${formatCount(others)} other groups`}, by a minute or more.`,
   }),
-  good: (count: number, groups: number) => ({
+  good: (count: number, readers: string) => ({
     main: 'All good.',
-    rest: `${inWords(count)} ${count === 1 ? 'broker runs' : 'brokers run'}${groups === 0 ? '' : `, and ${groups === 1 ? 'the group' : 'every group'} keeps up`}.`,
+    rest: `${inWords(count)} ${count === 1 ? 'broker runs' : 'brokers run'}${readers === '' ? '' : `, and ${readers}`}.`,
   }),
+  keepUp: (groups: number) => `${groups === 1 ? 'the group' : 'every group'} keeps up`,
+  littleBehind: (group: string, lagMs: number) => `${group} is ${formatDuration(lagMs)} behind`,
 } as const

@@ -127,7 +127,8 @@ function keepsUp({ detail }: GroupFacts): Sentence | undefined {
   return lag > 0 && stalled(detail).some(it => it.lagMs !== null) ? undefined : texts.keepsUp(lag, read, partitions.length)
 }
 
-const stalled = ({ partitions, asOfMs }: GroupDetail): readonly GroupPartition[] =>
+/** Partitions in which records wait although nothing was committed for a while. */
+export const stalled = ({ partitions, asOfMs }: GroupDetail): readonly GroupPartition[] =>
   partitions.filter(it => behind(it) > 0 && asOfMs - (it.stoodSinceMs ?? asOfMs) >= stalledMinMs)
 
 /** A member has lag on a partition but has not committed there for a while. */

@@ -1,6 +1,7 @@
 import { createStore } from 'zustand/vanilla'
 import type { StoreApi } from 'zustand/vanilla'
-import { looksLike, pannedTime, rangeBetween, spanOf, withinLimits, zoomedTime } from '../charts/time-view.ts'
+import { AxisGlide, type Frames } from '../charts/axis-glide.ts'
+import { pannedTime, rangeOf, spanOf, timesOf, withinLimits, zoomedTime } from '../charts/time-view.ts'
 import type { TimeRange } from '../charts/series.ts'
 
 export interface AxisState {
@@ -14,21 +15,14 @@ export interface AxisState {
 }
 
 /** What the view needs of the browser. */
-export interface AxisClock {
+export interface AxisClock extends Frames {
   readonly nowMs: () => number
-  /** Runs a function before the next frame, with a time in milliseconds. Returns a function that prevents it. */
-  readonly nextFrame: (run: (atMs: number) => void) => () => void
-  /** Whether changes happen at once instead of smoothly. */
-  readonly isCalm: () => boolean
 }
 
 const dayMs = 86_400_000
 const shortestStoredMs = 60_000
 /** The free space before the first event, so that its mark is whole. */
 const marginShare = 0.01
-/** How fast a range approaches its target: the time for two thirds of the way. */
-const easeMs = 55
-const frameMs = 1_000 / 60
 /** A range that ends this close to the present, as a share of its length, moves on with it. */
 const presentShare = 0.005
 
@@ -38,12 +32,11 @@ export class AxisView {
   readonly #clock: AxisClock
   #stored: TimeRange
   #isPast = false
-  /** Where the range is moving to. */
-  #target: TimeRange | null = null
-  #cancelFrame = () => {}
+  readonly #glide: AxisGlide
 
   constructor(spanMs: number, clock: AxisClock) {
     this.#clock = clock
+    this.#glide = new AxisGlide(clock, range => this.store.setState({ range: timesOf(range) }))
     this.#stored = { fromMs: clock.nowMs() - shortestStoredMs, toMs: clock.nowMs() }
     this.store = createStore<AxisState>(() => ({ range: this.#last(spanMs), isLive: true, isAll: false, marked: null }))
   }
@@ -87,7 +80,7 @@ export class AxisView {
 
   /** Ends a movement at its target. */
   arrive(): void {
-    if (this.#target !== null) this.#arrive(this.#target)
+    this.#glide.arrive()
   }
 
   setLive(isLive: boolean): void {
@@ -102,35 +95,17 @@ export class AxisView {
   /** Moves a live range on to the present. */
   tick(): void {
     const { isLive, isAll, range } = this.store.getState()
-    if (isLive && this.#target === null) this.store.setState({ range: isAll ? this.#all() : this.#last(spanOf(range)) })
+    if (isLive && this.#glide.target === null) this.store.setState({ range: isAll ? this.#all() : this.#last(spanOf(range)) })
   }
 
   /** Ends a movement where it is. */
   stop(): void {
-    this.#cancelFrame()
-    this.#target = null
+    this.#glide.stop()
   }
 
   #approach(range: TimeRange, isLive = this.#endsNow(range)): void {
-    const isMoving = this.#target !== null
-    this.#target = range
     this.store.setState({ isLive, isAll: false })
-    if (this.#clock.isCalm()) this.#arrive(range)
-    else if (!isMoving) this.#cancelFrame = this.#clock.nextFrame(atMs => this.#move(atMs - frameMs, atMs))
-  }
-
-  #move(beforeMs: number, atMs: number): void {
-    if (this.#target === null) return
-    const share = 1 - Math.exp(-Math.max(1, atMs - beforeMs) / easeMs)
-    const range = rangeBetween(this.store.getState().range, this.#target, share)
-    if (looksLike(range, this.#target)) return this.#arrive(this.#target)
-    this.store.setState({ range })
-    this.#cancelFrame = this.#clock.nextFrame(nextMs => this.#move(atMs, nextMs))
-  }
-
-  #arrive(range: TimeRange): void {
-    this.stop()
-    this.store.setState({ range })
+    this.#glide.start(rangeOf(this.store.getState().range), rangeOf(range))
   }
 
   #presentMs(): number {
@@ -138,7 +113,8 @@ export class AxisView {
   }
 
   #aim(): TimeRange {
-    return this.#target ?? this.store.getState().range
+    const { target } = this.#glide
+    return target === null ? this.store.getState().range : timesOf(target)
   }
 
   #last(spanMs: number): TimeRange {

@@ -19,7 +19,7 @@ export function brushOf(context: CanvasRenderingContext2D): Brush {
   return { context, colour }
 }
 
-const fontOf = (style: CSSStyleDeclaration): string => `11px ${style.fontFamily}`
+const fontOf = (style: CSSStyleDeclaration): string => `12px ${style.fontFamily}`
 
 const widthsMax = 5_000
 

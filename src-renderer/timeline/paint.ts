@@ -1,7 +1,6 @@
 import { cutText } from './brush.ts'
 import type { Brush } from './brush.ts'
-import { colourOf } from '../common/timeline-kinds.ts'
-import { mainItem } from './mark-text.ts'
+import { levelColours } from '../common/timeline-kinds.ts'
 import type { MarkBox, TrackMark } from './track-marks.ts'
 
 /** The horizontal band that a track fills. */
@@ -10,7 +9,7 @@ export interface Band {
   readonly heightPx: number
 }
 
-const [momentPx, tallestPx, barPx, radiusPx] = [11, 18, 15, 3]
+const [momentPx, tallestPx, barPx, radiusPx] = [9, 16, 18, 3]
 /** Shorter ones would be hidden by the mark. */
 const sinceMinPx = 3
 
@@ -31,14 +30,14 @@ export function paintMarks(brush: Brush, boxes: readonly MarkBox[], band: Band, 
   if (selected.size > 0) for (const box of boxes) if (hasEvent(box.mark, selected)) paintOutline(brush, box, band)
 }
 
-const markColour = ({ items, kind, level }: TrackMark): string => colourOf(kind ?? mainItem(items).kind, level)
+const markColour = ({ level }: TrackMark): string => levelColours[level]
 const hasEvent = ({ items }: TrackMark, ids: ReadonlySet<number>): boolean =>
   items.some(({ event }) => event !== null && ids.has(event.id))
 
 function paintBar({ context, colour }: Brush, { mark, x, widthPx }: MarkBox, band: Band): void {
   const y = band.y + (band.heightPx - barPx) / 2
   context.fillStyle = colour(markColour(mark))
-  context.globalAlpha = 0.24
+  context.globalAlpha = 0.2
   fillBox(context, { x, y, widthPx, heightPx: barPx })
   context.globalAlpha = 1
   context.fillRect(Math.round(x), Math.round(y) + 1, 3, barPx - 2)
@@ -69,14 +68,14 @@ function paintLabel({ context, colour }: Brush, { mark, label }: MarkBox, band: 
     context.fillStyle = colour('--panel')
     context.fillRect(label.x - 2, middle - 7, label.widthPx + 4, 14)
   }
-  context.fillStyle = colour(mark.isBar || mark.level !== 'info' ? '--text' : '--muted')
+  context.fillStyle = colour(mark.isBar || mark.level === 'info' ? '--text' : markColour(mark))
   context.fillText(cutText(label.text, label.textPx, label.widthPx), label.x, middle + 0.5)
 }
 
 function paintOutline({ context, colour }: Brush, { mark, x, widthPx }: MarkBox, band: Band): void {
   const heightPx = (mark.isBar ? barPx : heightOf(mark)) + 4
-  context.strokeStyle = colour('--text')
-  context.lineWidth = 1.5
+  context.strokeStyle = colour('--accent')
+  context.lineWidth = 2
   context.beginPath()
   context.roundRect(x - 2, band.y + (band.heightPx - heightPx) / 2, widthPx + 4, heightPx, radiusPx + 1)
   context.stroke()

@@ -27,7 +27,7 @@ const dayMs = 24 * hourMs
 /** For screen readers, which cannot see the picture. */
 const namedMax = 8
 const sizes = { max: 1_000, steps: 1 } as const
-const [marksPx, timesPx, endPx, tickSpacePx] = [24, 15, 12, 130]
+const [marksPx, timesPx, endPx, tickSpacePx] = [24, 18, 12, 130]
 
 interface RecentStripProps {
   readonly connection: string

@@ -2,8 +2,8 @@ import { useEffect, useMemo, useRef } from 'react'
 import type { RefObject } from 'react'
 import { useIsActiveTab } from '../bridge/active.ts'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
+import { browserFrames } from '../charts/axis-glide.ts'
 import { useTheme } from '../preferences/use-appearance.ts'
-import { prefersReducedMotion } from '../widgets/reduced-motion.ts'
 import { AxisView } from './axis-view.ts'
 import type { AxisState } from './axis-view.ts'
 import { brushOf } from './brush.ts'
@@ -33,14 +33,7 @@ export function useAxisView(spanMs: number): AxisView {
 }
 const widthGuessPx = 1_000
 
-const browserClock = {
-  nowMs: () => Date.now(),
-  nextFrame: (run: (atMs: number) => void) => {
-    const frame = requestAnimationFrame(run)
-    return () => cancelAnimationFrame(frame)
-  },
-  isCalm: prefersReducedMotion,
-}
+const browserClock = { ...browserFrames, nowMs: () => Date.now() }
 
 export interface CanvasSize {
   readonly widthPx: number

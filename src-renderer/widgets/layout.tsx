@@ -10,8 +10,17 @@ export const Page = ({ label, children }: { readonly label: string; readonly chi
     {children}
   </section>
 )
-export const Bar = ({ children, label }: { readonly children: ReactNode; readonly label?: string }) => (
-  <div className={styles.bar} {...(label === undefined ? {} : { role: 'group', 'aria-label': label })}>
+/** A row of tools. In a narrow window it gets a second line. `isOpen` leaves out the line below, where a sentence follows. */
+export const Bar = ({
+  children,
+  label,
+  isOpen = false,
+}: {
+  readonly children: ReactNode
+  readonly label?: string
+  readonly isOpen?: boolean
+}) => (
+  <div className={styles.bar} data-open={isOpen} {...(label === undefined ? {} : { role: 'group', 'aria-label': label })}>
     {children}
   </div>
 )
@@ -26,40 +35,62 @@ export const Scroll = ({ children, style }: { readonly children: ReactNode; read
     {children}
   </div>
 )
+/** Scrolls parts that stand one below the other, such as a sentence, a picture and a `Shelf`. */
+export const Stack = ({ children }: { readonly children: ReactNode }) => (
+  <div className={classes(styles.scroll, styles.stack)} tabIndex={-1}>
+    {children}
+  </div>
+)
 
-/** A titled section of a page. */
-export function Card(props: {
+interface TitledProps {
   readonly title: string
   readonly aside?: ReactNode
   readonly children: ReactNode
   readonly style?: CSSProperties
-}) {
-  return (
-    <section className={styles.card} aria-label={props.title} style={props.style}>
-      <div className={styles.cardHead}>
-        <h2>{props.title}</h2>
-        {props.aside}
-      </div>
-      {props.children}
-    </section>
-  )
 }
 
-/** A large number with its label above and a note below. */
+const Titled = ({ title, aside, children, style, className }: TitledProps & { readonly className: string | undefined }) => (
+  <section className={className} aria-label={title} style={style}>
+    <div className={styles.head}>
+      <h2>{title}</h2>
+      {aside}
+    </div>
+    {children}
+  </section>
+)
+
+/** A titled box. */
+export const Card = (props: TitledProps) => <Titled {...props} className={styles.card} />
+
+/** A titled part of a page, without a box. */
+export const Section = (props: TitledProps) => <Titled {...props} className={styles.section} />
+
+/** The details below the picture of a page, on a ground of their own. In a column, it reaches down to the end. */
+export const Shelf = ({ children }: { readonly children: ReactNode }) => <div className={styles.shelf}>{children}</div>
+
+/** A large number with its label above. `swatch` names the colour and the shape that it has in a chart. */
 export function Figure(props: {
   readonly label: string
   readonly value: ReactNode
   readonly note?: ReactNode
   readonly tone?: Tone | undefined
+  readonly hint?: string
+  readonly swatch?: { readonly colour: string; readonly isArea: boolean }
 }) {
+  const { label, swatch } = props
   return (
-    <div className={classes(styles.card, styles.figure)} role="group" aria-label={props.label}>
-      <div className="muted">{props.label}</div>
+    <div className={styles.figure} role="group" aria-label={label} title={props.hint}>
+      <div>
+        {swatch !== undefined && <i data-area={swatch.isArea} style={{ color: `var(--${swatch.colour})` }} aria-hidden />}
+        {label}
+      </div>
       <div className={classes(styles.figureValue, props.tone)}>{props.value}</div>
-      <div className="faint">{props.note ?? '\u00a0'}</div>
+      <div>{props.note}</div>
     </div>
   )
 }
+
+export const Figures = ({ children }: { readonly children: ReactNode }) => <div className={styles.figures}>{children}</div>
 
 /** Pairs of names and values, one per line. */
 export const Facts = ({

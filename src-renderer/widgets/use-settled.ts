@@ -10,3 +10,10 @@ export function useSettled<T>(value: T | null, afterMs: number): T | null {
   }, [key, afterMs])
   return key !== null && settled === key ? value : null
 }
+
+/** The last value that was defined. */
+export function useLast<T>(value: T | undefined): T | undefined {
+  const [last, setLast] = useState(value)
+  if (value !== undefined && value !== last) setLast(value)
+  return value ?? last
+}

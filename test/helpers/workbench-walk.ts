@@ -225,9 +225,12 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
   await call('sampleShop.start', { connection, ordersPerSecond: 100 })
   const abort = new AbortController()
   const lags: number[] = []
+  let paused: Promise<null> | undefined
   for await (const item of stream('groups.lag', { connection, group: 'fulfilment' }, abort.signal)) {
     if (item.kind === 'history') lags.push(...item.history.samples.map(sample => sample.totalLag))
     else if (item.kind === 'sample') lags.push(item.sample.totalLag)
+    // Its consumers keep up at first.
+    if (lags.length > 0) await (paused ??= call('sampleShop.read', { connection, isReading: false }))
     if (lags.some(lag => lag > 100)) abort.abort()
   }
   expect(Math.max(...lags)).toBeGreaterThan(100)

@@ -20,6 +20,8 @@ export interface ReplicaForecast {
   readonly settings: readonly ForecastSetting[]
   /** Oldest first. The last one is active. */
   readonly segments: readonly SegmentForecast[]
+  /** The time of the first batch. Missing if there is none. */
+  readonly oldestMs?: number
   /** What the next retention check deletes. */
   readonly deletion: DeletionForecast
   readonly roll: RollForecast
@@ -44,6 +46,8 @@ export interface SegmentForecast {
   /** The base offset of the next segment, or the log end. */
   readonly endOffset: number
   readonly sizeBytes: number
+  /** The time by which retention judges its age: that of its newest record. */
+  readonly newestMs?: number
   /** The next retention check deletes it. */
   readonly isDeleted: boolean
   readonly reason: DeletionReason

@@ -14,7 +14,7 @@ export function segmentDeletions(log: ReplicaLog, config: LogConfig, nowMs: numb
   const verdicts = [...judgeSegments(log.segments, limits)]
   /** The segment that goes last among those before the current one. */
   let slowest = { baseOffset: -1, afterMs: -Infinity }
-  return log.segments.map(({ baseOffset, endOffset, sizeBytes }, index): SegmentForecast => {
+  return log.segments.map(({ baseOffset, endOffset, sizeBytes, newestMs }, index): SegmentForecast => {
     const verdict = verdicts[index] as RetentionVerdict
     const isDelayed = slowest.afterMs > verdict.afterMs && slowest.afterMs >= nowMs
     // If it is delayed, the segment that delays it stays the slowest.
@@ -23,6 +23,7 @@ export function segmentDeletions(log: ReplicaLog, config: LogConfig, nowMs: numb
       baseOffset,
       endOffset,
       sizeBytes,
+      newestMs,
       reason: verdict.reason,
       isDeleted: index < deleted,
       waitsFor: isDelayed ? slowest.baseOffset : null,

@@ -20,7 +20,9 @@ export function replicaForecast(log: ReplicaLog, circumstances: Circumstances): 
   const segments = segmentDeletions(log, config, nowMs)
   const cleanable = config.compact ? cleanableLog(log, config) : undefined
   const compactions = cleanable === undefined ? undefined : segmentCompactions(cleanable, nowMs)
+  const oldestMs = log.segments[0]?.firstBatchTimestampMs ?? -1
   return {
+    ...(oldestMs < 0 ? {} : { oldestMs }),
     segments: compactions === undefined ? segments : segments.map((one, index) => ({ ...one, ...compactions[index] })),
     deletion: deletionForecast(log, circumstances),
     roll: rollForecast(log.segments.at(-1) as ReplicaSegment, config, nowMs),

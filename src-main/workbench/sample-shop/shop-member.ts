@@ -2,7 +2,6 @@ import { setTimeout } from 'node:timers/promises'
 import type { AssignorName } from '../../../broker-core/client/consumer/assignors.ts'
 import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { PartitionOffset } from '../../../broker-core/client/admin/admin-types.ts'
 import { closeQuietly } from '../../base/close-quietly.ts'
 import { newPace } from './shop-pace.ts'
 
@@ -34,8 +33,6 @@ export interface MemberOptions {
 
 /** One consumer of the shop: a real group member that joins, reads at its own rate, commits and leaves. */
 export interface ShopMember {
-  /** The next offset of each partition that it reads. */
-  positions(): readonly PartitionOffset[]
   /** Commits and leaves the group. If the cluster does not answer in time, the member disappears as if it had crashed. */
   leave(mode: LeaveMode): Promise<void>
 }
@@ -72,11 +69,6 @@ export function joinShopGroup(options: MemberOptions): ShopMember {
   const reading = read()
 
   return {
-    positions: () =>
-      consumer.assignment().flatMap(at => {
-        const offset = consumer.position(at)
-        return offset === undefined ? [] : [{ ...at, offset }]
-      }),
     async leave(mode) {
       leaving.abort()
       pace.end()

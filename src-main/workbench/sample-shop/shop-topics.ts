@@ -21,5 +21,5 @@ export const shopTopics: readonly Omit<TopicToCreate, 'replicationFactor'>[] = [
 
 export const shopTopicNames: readonly string[] = shopTopics.map(topic => topic.name)
 
-/** `billing` keeps up; `fulfilment` falls behind and catches up again. */
+/** `billing` keeps up; `fulfilment` falls behind now and then, and catches up again. */
 export const shopGroups = ['billing', 'fulfilment'] as const

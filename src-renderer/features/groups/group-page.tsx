@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import { RefreshCw } from 'lucide-react'
+import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
@@ -52,7 +52,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   usePageAction({ kind: 'group', connection, group }, 'reset-offsets', () => setDialog('reset'))
   return (
     <Page label={nameOf(group)}>
-      <Bar>
+      <Bar isOpen={view === 'lag'}>
         <Title>{nameOf(group)}</Title>
         {state.data !== undefined && <HeadFacts detail={state.data} />}
         <Grow />
@@ -66,7 +66,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
           onDeleteOffsets={() => setDialog('delete-offsets')}
         />
       </Bar>
-      <RecentStrip connection={connection} filter={{ group }} />
+      {view !== 'lag' && <RecentStrip connection={connection} filter={{ group }} />}
       <Loaded state={state} lines={10}>
         {detail => (
           <>
@@ -158,7 +158,9 @@ function MoreMenu(props: {
         <RefreshCw aria-hidden />
       </IconButton>
       <Menu align="end" entries={entries}>
-        <IconButton label={words.more}>⋮</IconButton>
+        <IconButton label={words.more}>
+          <Ellipsis aria-hidden />
+        </IconButton>
       </Menu>
     </>
   )

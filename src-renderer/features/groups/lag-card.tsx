@@ -1,4 +1,4 @@
-import { useMemo, useRef, useState } from 'react'
+import { useMemo, useRef, useState, type ReactNode } from 'react'
 import { Download } from 'lucide-react'
 import { useCall } from '../../bridge/use-call.ts'
 import { ChartLegend, linesMax, noChoice, type SeriesChoice } from '../../charts/chart-legend.tsx'
@@ -6,6 +6,7 @@ import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
 import { ranked, type ChartSeries, type TimeRange, type ChartPoint } from '../../charts/series.ts'
 import { useShownRange } from '../../charts/shown-range.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
+import { useWindowHeight } from '../../charts/use-width.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useRemembered } from '../../preferences/use-remembered.ts'
 import { IconButton } from '../../widgets/button.tsx'
@@ -29,6 +30,9 @@ import { partitionColour } from '../../widgets/marks.tsx'
 
 const words = texts.lag
 
+/** The sentence, the figures and six partitions. */
+const otherPartsPx = 540
+
 type Unit = 'count' | 'time'
 const isUnit = (value: unknown): value is Unit => value === 'count' || value === 'time'
 
@@ -36,12 +40,14 @@ interface LagCardProps {
   readonly connection: string
   readonly group: string
   readonly feed: LagFeed
+  /** They stand above the chart. */
+  readonly figures: ReactNode
   /** The topic whose messages a click opens. */
   readonly topic: string | undefined
 }
 
 /** The lag chart, with live samples and the history on disk. */
-export function LagCard({ connection, group, feed, topic }: LagCardProps) {
+export function LagCard({ connection, group, feed, figures, topic }: LagCardProps) {
   const [unit, setUnit] = useRemembered<Unit>('lag.unit', 'count', isUnit)
   const { spanMs, zoom, setZoom } = useShownRange()
   const stored = useStoredLag(connection, group, spanMs, zoom)
@@ -51,6 +57,7 @@ export function LagCard({ connection, group, feed, topic }: LagCardProps) {
   const [choice, setChoice] = useState(noChoice)
   const { listed, drawn, all } = useSeries(merged, { unit, range, choice })
   const marks = useRebalanceMarks(connection, group, range)
+  const heightPx = Math.min(480, Math.max(220, useWindowHeight() - otherPartsPx))
   const chart = useRef<HTMLDivElement>(null)
   const openMessages = (atMs: number) =>
     topic !== undefined &&
@@ -58,13 +65,17 @@ export function LagCard({ connection, group, feed, topic }: LagCardProps) {
   return (
     <section className={styles.chart} aria-label={words.card}>
       <div className={styles.tools}>
+        {figures}
+        <Grow />
+        <RangeTools />
+      </div>
+      <div className={styles.tools}>
         <ChartLegend
           {...{ listed, choice, onChoice: setChoice, all: () => ranked(all, range), allCount: all.length }}
           noun={texts.partitions.rowNoun}
         />
         <Grow />
         <SubTabs label={words.unit} tabs={words.units} value={unit} onChange={setUnit} />
-        <RangeTools />
         <PictureButton box={chart} title={words.pictureTitle(group)} lines={drawn} />
         <ExportMenu group={group} merged={merged} />
       </div>
@@ -80,7 +91,7 @@ export function LagCard({ connection, group, feed, topic }: LagCardProps) {
             formatValue={unit === 'count' ? formatCountShort : formatAge}
             unit={unit === 'count' ? 'number' : 'milliseconds'}
             {...(unit === 'count' ? { unitText: words.records.toLowerCase().split(' ')[0] ?? '' } : {})}
-            heightPx={320}
+            heightPx={heightPx}
           />
         </div>
       )}

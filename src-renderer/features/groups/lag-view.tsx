@@ -2,7 +2,7 @@ import { useMemo } from 'react'
 import { partitionName } from '../../common/partition-name.ts'
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
 import { formatCount, formatDuration, formatRate, unknownText } from '../../widgets/format.ts'
-import { Figure, Scroll } from '../../widgets/layout.tsx'
+import { Figure, Figures, Scroll } from '../../widgets/layout.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
 import { Trend } from './group-columns.tsx'
@@ -10,10 +10,11 @@ import { LagCard } from './lag-card.tsx'
 import { partitionGrowth } from './lag-feed.ts'
 import type { LagFeed } from './lag-feed.ts'
 import { lagTone, movingLag } from './lag-text.ts'
+import { MemberCards } from './members-view.tsx'
 import { partitionColumns, partitionRows } from './partition-columns.tsx'
 import { useGroupSentence } from './use-group-sentence.ts'
 import type { GroupFacts } from '../../diagnosis/group-causes.ts'
-import { Headline } from '../../diagnosis/headline.tsx'
+import { PageHead } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { texts } from './texts.ts'
@@ -34,17 +35,24 @@ export function LagView({ connection, detail, feed, rebalances }: LagViewProps) 
   const rows = useMemo(() => partitionRows(detail, growth, feed.history), [detail, growth, feed.history])
   return (
     <Scroll>
+      {sentence !== undefined && (
+        <PageHead {...sentence}>
+          {isHeld ? (
+            <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
+              {words.showTransactions}
+            </Button>
+          ) : (
+            (sentence.tone === 'bad' || sentence.tone === 'warn') && <OpenNext {...{ connection, detail }} />
+          )}
+        </PageHead>
+      )}
       <div className={styles.content}>
-        <header className={styles.head}>
-          {sentence !== undefined && <Headline {...sentence} />}
-          {isHeld && <Button onClick={() => openPage({ kind: 'transactions', connection })}>{words.showTransactions}</Button>}
-        </header>
-        <LagFigures detail={detail} feed={feed} />
         <LagCard
           {...{ connection, feed, group: detail.summary.group }}
+          figures={<LagFigures detail={detail} feed={feed} />}
           topic={detail.summary.worstLag?.topic ?? detail.summary.topics[0]}
         />
-        <div className={styles.tableCard}>
+        <div className={styles.below}>
           <DataTable
             name={texts.partitions.name}
             rowNoun={texts.partitions.rowNoun}
@@ -55,9 +63,26 @@ export function LagView({ connection, detail, feed, rebalances }: LagViewProps) 
             isFitted
             empty={<EmptyState title={texts.partitions.none}>{texts.partitions.noneHint}</EmptyState>}
           />
+          <MemberCards detail={detail} />
         </div>
       </div>
     </Scroll>
+  )
+}
+
+/** Leads to the record at which the group stands in its worst partition. */
+function OpenNext({ connection, detail: { summary, partitions } }: Pick<LagViewProps, 'connection' | 'detail'>) {
+  const worst = partitions.find(it => it.topic === summary.worstLag?.topic && it.partition === summary.worstLag.partition)
+  if (worst === undefined || worst.committed === null || (worst.lag ?? 0) <= 0) return null
+  const at = { kind: 'record', partition: worst.partition, offset: Math.max(worst.committed, worst.startOffset ?? 0) } as const
+  return (
+    <Button
+      tone="primary"
+      title={words.openRecordHint(partitionName(worst))}
+      onClick={() => openPage({ kind: 'topic', connection, topic: worst.topic, view: 'messages', at })}
+    >
+      {words.openRecord}
+    </Button>
   )
 }
 
@@ -72,9 +97,10 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
   )
   const lagMs = summary.lagMs ?? oldest?.lagMs ?? null
   return (
-    <div className={styles.figures}>
+    <Figures>
       <Figure
         label={words.records}
+        swatch={{ colour: 'behind', isArea: true }}
         value={formatCount(totalLag)}
         tone={lagTone(totalLag, lagMs)}
         note={<Trend totalLag={movingLag(summary)} growthPerSecond={growth} lagMs={lagMs} />}
@@ -87,10 +113,10 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
       />
       <Figure
         label={words.rates}
-        value={`${perSecond(sample?.committedPerSecond)} / ${perSecond(sample?.appendedPerSecond)}`}
+        value={`${perSecond(sample?.committedPerSecond)} of ${perSecond(sample?.appendedPerSecond)}`}
         note={words.ratesNote}
       />
-    </div>
+    </Figures>
   )
 }
 

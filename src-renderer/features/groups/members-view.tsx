@@ -1,6 +1,9 @@
 import { partitionName } from '../../common/partition-name.ts'
 import type { GroupDetail, GroupMember } from '../../../src-main/contract/views/groups.ts'
-import { PartitionBadge } from '../../widgets/marks.tsx'
+import { stalled } from '../../diagnosis/group-causes.ts'
+import { memberName } from '../../diagnosis/member-name.ts'
+import { formatDuration } from '../../widgets/format.ts'
+import { PartitionBadge, Status } from '../../widgets/marks.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
@@ -44,7 +47,7 @@ const Assigned = ({ assigned }: Pick<GroupMember, 'assigned'>) =>
   assigned.length === 0 ? (
     <span className="muted">{words.noneAssigned}</span>
   ) : (
-    <span style={{ display: 'inline-flex', gap: 10 }}>
+    <span className={styles.assigned}>
       {assigned.map(({ topic, partitions }) => (
         <span key={topic} className={styles.badges}>
           <span className="mono">{topic}</span>
@@ -68,3 +71,37 @@ export const MembersView = ({ detail }: { readonly detail: GroupDetail }) => (
     empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
   />
 )
+
+const cardsMax = 4
+
+/** The members that are furthest behind, with what a broker sees of them. */
+export function MemberCards({ detail }: { readonly detail: GroupDetail }) {
+  const { members, partitions, asOfMs } = detail
+  if (members.length === 0) return null
+  const standing = stalled(detail)
+  const cards = members.map(member => ({
+    ...{ member, name: memberName(members, member.memberId) },
+    lag: partitions.reduce((sum, it) => sum + (it.memberId === member.memberId ? Math.max(0, it.lag ?? 0) : 0), 0),
+    sinceMs: standing.find(it => it.memberId === member.memberId)?.stoodSinceMs ?? null,
+  }))
+  const worst = cards.toSorted((a, b) => b.lag - a.lag).slice(0, cardsMax)
+  return (
+    <ul className={styles.members} aria-label={words.name}>
+      {worst
+        .sort((a, b) => a.name.localeCompare(b.name))
+        .map(({ member, name, lag, sinceMs }) => (
+          <li key={member.memberId} data-stands={sinceMs !== null}>
+            <Status tone={sinceMs === null ? 'good' : 'bad'}>
+              <b>{name}</b>
+            </Status>
+            <Assigned assigned={member.assigned} />
+            <p className="muted">
+              {sinceMs !== null && <span className="bad">{words.standsFor(formatDuration(asOfMs - sinceMs))} </span>}
+              {words.behind(lag)}
+            </p>
+          </li>
+        ))}
+      {members.length > cardsMax && <li className="muted">{words.more(members.length - cardsMax)}</li>}
+    </ul>
+  )
+}

@@ -3,7 +3,7 @@ import { pageOf } from '../../navigation/pages.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { formatBytes, formatCount } from '../../widgets/format.ts'
-import { Card, Figure } from '../../widgets/layout.tsx'
+import { Card, Figure, Figures } from '../../widgets/layout.tsx'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
 
@@ -16,11 +16,11 @@ export function DirectoryOverview({ overview }: { readonly overview: ClusterOver
   const sizeBytes = brokers.reduce((sum, { logBytes }) => sum + (logBytes ?? 0), 0)
   return (
     <>
-      <div className={styles.figures}>
+      <Figures>
         <TopicsFigure overview={overview} />
         <Figure label={words.partitions} value={formatCount(partitionCount)} note={words.ofTopics} />
         <Figure label={words.size} value={formatBytes(sizeBytes)} note={words.ofFiles} />
-      </div>
+      </Figures>
       <Card title={words.title}>
         <div className={styles.directory}>
           <p>{words.what}</p>

@@ -31,6 +31,8 @@ export function FirstStepsCard({ connection }: { readonly connection: string }) 
       <div className={styles.head}>
         <h2>{words.title}</h2>
         <span className="muted grow">{words.intro}</span>
+        <span className="muted">{words.ownCluster}</span>
+        <Button onClick={addConnection}>{words.connectOwn}</Button>
         <IconButton label={words.dismiss} onClick={steps.hide}>
           <X aria-hidden />
         </IconButton>
@@ -48,10 +50,6 @@ export function FirstStepsCard({ connection }: { readonly connection: string }) 
           </Button>
         </Step>
       </ol>
-      <div className={styles.foot}>
-        <span className="muted">{words.ownCluster}</span>
-        <Button onClick={addConnection}>{words.connectOwn}</Button>
-      </div>
     </section>
   )
 }

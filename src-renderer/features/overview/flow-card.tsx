@@ -1,11 +1,14 @@
-import { useMemo } from 'react'
+import { useMemo, useRef } from 'react'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
-import { RangeTools } from '../../charts/chart-tools.tsx'
+import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
 import type { ChartSeries } from '../../charts/series.ts'
 import { useShownRange } from '../../charts/shown-range.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
+import { ZoomOverview } from '../../charts/zoom-overview.tsx'
+import { openPage } from '../../navigation/tabs.ts'
 import { formatCount, formatCountShort } from '../../widgets/format.ts'
+import { Figure, Figures } from '../../widgets/layout.tsx'
 import { flowOf } from './flow.ts'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
@@ -15,42 +18,64 @@ const words = texts.flow
 /** The rates of brokers are not stored, so that there is nothing older. */
 const keptMs = 900_000
 const shortestMs = 30_000
+/** How much of the lag is shown on both sides of a click. */
+const aroundMs = 45_000
 
 interface FlowCardProps {
+  readonly connection: string
   readonly samples: readonly RateSample[]
   readonly groups: readonly GroupSummary[] | undefined
 }
 
 /** How many records are written and read now, how far readers are behind, and how that came about. */
-export function FlowCard({ samples, groups = [] }: FlowCardProps) {
+export function FlowCard({ connection, samples, groups = [] }: FlowCardProps) {
   const { spanMs, zoom, setZoom } = useShownRange()
   const newestMs = samples.at(-1)?.atMs
   // Right after the start there is less to show than asked for.
   const knownMs = Math.max(shortestMs, (newestMs ?? 0) - (samples[0]?.atMs ?? 0))
-  const range = useMemo(() => {
+  const whole = useMemo(() => {
     const toMs = newestMs ?? 0
-    return zoom ?? { fromMs: toMs - Math.min(spanMs, keptMs, knownMs), toMs }
-  }, [zoom, newestMs, spanMs, knownMs])
+    return { fromMs: toMs - Math.min(spanMs, keptMs, knownMs), toMs }
+  }, [newestMs, spanMs, knownMs])
+  const charts = useRef<HTMLDivElement>(null)
   const now = flowOf(samples.slice(-6))
   const [rates, lag] = useMemo(() => flowSeries(samples), [samples])
   const behind = groups.filter(group => (group.totalLag ?? 0) > 0).length
-  const shared = { range, formatValue: formatCountShort, onZoom: setZoom }
+  const explain = (atMs: number) => {
+    setZoom({ fromMs: atMs - aroundMs, toMs: Math.min(whole.toMs, atMs + aroundMs) })
+    openPage({ kind: 'lag', connection })
+  }
+  const shared = {
+    range: zoom ?? whole,
+    formatValue: formatCountShort,
+    onZoom: setZoom,
+    onOpen: explain,
+    openHint: words.openHint,
+  }
+  const figure = (name: keyof typeof now) => ({
+    ...{ label: words[name], value: formatCount(now[name].at(-1)?.value) },
+    swatch: { colour: name, isArea: name !== 'read' },
+  })
   return (
     <section className={styles.flow} aria-label={words.label}>
       <div className={styles.sectionHead}>
-        <dl className={styles.figures}>
-          <Figure name={words.written} colour="written" value={now.written.at(-1)?.value} unit={words.perSecond} isArea />
-          <Figure name={words.read} colour="read" value={now.read.at(-1)?.value} unit={words.perSecond} hint={words.readHint} />
-          <Figure name={words.behind} colour="behind" value={now.behind.at(-1)?.value} unit={words.inGroups(behind)} isArea />
-        </dl>
+        <Figures>
+          <Figure {...figure('written')} note={words.perSecond} />
+          <Figure {...figure('read')} note={words.perSecond} hint={words.readHint} />
+          <Figure {...figure('behind')} note={words.inGroups(behind)} />
+        </Figures>
         <span className="grow" />
-        <RangeTools />
+        <RangeTools keptMs={keptMs} />
+        <PictureButton box={charts} title={words.label} lines={[...rates, ...lag]} />
       </div>
       {newestMs !== undefined && (
-        <>
+        <div ref={charts} className={styles.flow}>
           <TimeChart {...shared} label={words.label} series={rates} unitText={words.perSecond} heightPx={214} hasTimes={false} />
           <TimeChart {...shared} label={words.lagLabel} series={lag} unitText={words.records} heightPx={128} />
-        </>
+        </div>
+      )}
+      {zoom !== null && rates[0] !== undefined && (
+        <ZoomOverview series={rates[0]} limits={whole} zoom={zoom} onZoom={setZoom} label={words.overview} />
       )}
     </section>
   )
@@ -66,24 +91,3 @@ function flowSeries(samples: readonly RateSample[]): readonly [rates: readonly C
     [{ id: 'behind', name: words.behind, colour: 'var(--behind)', points: behind, isArea: true }],
   ]
 }
-
-interface FigureProps {
-  readonly name: string
-  readonly colour: string
-  readonly value: number | null | undefined
-  readonly unit: string
-  readonly hint?: string
-  readonly isArea?: boolean
-}
-
-const Figure = ({ name, colour, value, unit, hint, isArea = false }: FigureProps) => (
-  <div title={hint}>
-    <dt>
-      <i className={styles.swatch} data-area={isArea} style={{ color: `var(--${colour})` }} aria-hidden />
-      {name}
-    </dt>
-    <dd>
-      {formatCount(value)} <span className={styles.unit}>{unit}</span>
-    </dd>
-  </div>
-)

@@ -108,7 +108,7 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
       </header>
       {view.kind === 'local' && !isStopped && <FirstStepsCard connection={view.id} />}
       {/* It would be outdated while the cluster is stopped. */}
-      {!isStopped && <FlowCard samples={samples} groups={groups} />}
+      {!isStopped && <FlowCard connection={view.id} samples={samples} groups={groups} />}
       {local === undefined ? (
         <Brokers rows={rows} samples={samples} highlighted={broker} />
       ) : (

@@ -11,6 +11,8 @@ export const texts = {
   flow: {
     label: 'Records written and read',
     lagLabel: 'Records that groups have not read',
+    overview: 'The part that the charts show',
+    openHint: 'Click for what happened to the groups then',
     written: 'Written',
     read: 'Read',
     readHint: 'Measured by the committed offsets of all groups',
@@ -57,25 +59,25 @@ export const texts = {
 
   firstSteps: {
     title: 'Get started',
-    intro: 'A real Kafka cluster is running on this computer. See what it can do in three steps:',
+    intro: 'A real Kafka cluster is running on this computer.',
     progress: (done: number) => `${done} of 3 done`,
     dismiss: 'Hide these steps',
     demo: {
       title: 'Load demo data',
-      what: 'A small web shop starts sending orders, payments and page views.',
+      what: 'A web shop sends orders and payments.',
       action: 'Load demo data',
       busy: 'Loading…',
       done: (topics: number) => `${plural(topics, 'topic')} with live traffic`,
     },
     look: {
       title: 'Open the orders topic',
-      what: 'Browse its messages, search them, watch new ones arrive.',
+      what: 'Search its messages as they arrive.',
       action: 'Open orders',
       done: 'You have seen its messages',
     },
     connect: {
       title: 'Connect your client',
-      what: 'Copy a few lines of Java, Python, Go… Copy, paste, run.',
+      what: 'Copy a few lines of Java, Python or Go.',
       action: 'Show the code',
       done: 'Your client is connected',
       waiting: 'Waiting for your client’s first message…',

@@ -42,7 +42,7 @@ export function drawMap(paint: Paint, picture: MapPicture): void {
   if (hovered?.name === 'fields') drawOutline(paint, boxOf(hovered.item, 'bytes'), 'text', 1)
   for (const [index, item] of selected.entries())
     if (item !== undefined && toX(item.start + item.size) >= 0 && toX(item.start) <= paint.widthPx)
-      drawOutline(paint, boxOf(item, rowNames[index] ?? 'records'), 'warn', 2)
+      drawOutline(paint, boxOf(item, rowNames[index] ?? 'records'), 'accent', 2)
 }
 
 const rowNames = ['segments', 'batches', 'records'] as const
@@ -51,9 +51,9 @@ type ToX = (byte: number) => number
 
 function drawScale(paint: Paint, { view, zero }: MapPicture, toX: ToX): void {
   for (const { at, text } of byteTicks(view, paint.widthPx, zero)) {
-    paint.context.fillStyle = paint.colour('line')
+    paint.context.fillStyle = paint.colour('grid')
     paint.context.fillRect(Math.round(toX(at)), 0, 1, mapRows.fields.y)
-    drawWhole(paint, [text], { x: toX(at) + 4, y: 8, width: paint.widthPx - toX(at) - 4 }, { colour: 'faint', sizePx: 10 })
+    drawWhole(paint, [text], { x: toX(at) + 4, y: 8, width: paint.widthPx - toX(at) - 4 }, { colour: 'faint' })
   }
 }
 
@@ -61,7 +61,7 @@ function drawScale(paint: Paint, { view, zero }: MapPicture, toX: ToX): void {
 function drawBelow({ context, colour, widthPx, heightPx }: Paint, from: number, to: number): void {
   if (from > widthPx || to < 0 || to - from > widthPx * 2) return
   context.globalAlpha = 0.07
-  context.fillStyle = colour('warn')
+  context.fillStyle = colour('accent')
   context.fillRect(from, mapRows.segments.y, Math.max(1, to - from), heightPx)
   context.globalAlpha = 1
 }
@@ -96,25 +96,22 @@ function drawLabel(
   { x, y, width, height, tone }: Box & { readonly tone: string },
 ): void {
   const { labels, notes } = textOf(index)
-  const left = Math.max(0, x) + 7
+  const left = Math.max(0, x) + 8
   const room = { x: left, width: Math.min(x + width, paint.widthPx) - left - 5 }
-  const isDark = name === 'segments' || name === 'records' || tone === 'aborted' || tone === 'damaged'
-  const colour = isDark ? 'text' : 'tone-ink'
   const isMono = name !== 'fields'
   const middle = y + height / 2 + 0.5
-  const style = { colour, mono: isMono, sizePx: isMono ? 11 : 10 }
+  const style = { colour: 'text', mono: isMono, sizePx: isMono ? 12 : 11 }
   // The lines of a hatched item would run through its text.
-  const ground = isDark && isHatched(tone) ? { ground: `tone-${tone}` } : {}
+  const ground = isHatched(tone) ? { ground: `tone-${tone}` } : {}
   // The names of fields can be recognised without their ends; numbers cannot.
   if (name === 'fields') drawText(paint, labels[0] ?? '', { ...room, y: middle }, style)
-  else drawWhole(paint, labels, { ...room, y: notes === undefined ? middle : y + 13 }, { ...style, ...ground })
-  if (notes !== undefined) drawWhole(paint, notes, { ...room, y: y + 28 }, { colour: 'tone-note', sizePx: 10.5 })
+  else drawWhole(paint, labels, { ...room, y: notes === undefined ? middle : y + 16 }, { ...style, ...ground })
+  if (notes !== undefined) drawWhole(paint, notes, { ...room, y: y + 32 }, { colour: 'muted' })
 }
 
 function drawHint(paint: Paint, row: MapRow, text: string): void {
   const { y, height } = mapRows[row]
-  paint.context.fillStyle = paint.colour('raised')
-  paint.context.fillRect(0, y, paint.widthPx, height)
+  drawBox(paint, { x: 0, y, width: paint.widthPx, height }, 'empty')
   drawText(paint, text, { x: 8, y: y + height / 2 + 0.5, width: paint.widthPx }, { colour: 'faint' })
 }
 
@@ -179,7 +176,7 @@ function drawSeek(paint: Paint, path: SeekPath | undefined, toX: (byte: number) 
   const { context, colour } = paint
   const { y, height } = mapRows.batches
   const head = mapRows.offsets.y + 4
-  context.fillStyle = colour('warn')
+  context.fillStyle = colour('accent')
   context.fillRect(from - 0.5, head, 2, y + height + 3 - head)
   context.fillRect(from - 0.5, y + height + 1.5, Math.max(3, to - from), 3)
   context.beginPath()
@@ -188,5 +185,5 @@ function drawSeek(paint: Paint, path: SeekPath | undefined, toX: (byte: number) 
   const { scannedBytes, scannedBatches } = path
   const room = { x: Math.max(0, from) + 9, y: mapRows.times.y + mapRows.times.height / 2, width: 260 }
   const text = scannedBytes === 0 ? texts.segment.found : texts.segment.scanned(scannedBytes, scannedBatches)
-  drawText(paint, text, room, { colour: 'warn', sizePx: 10.5, ground: 'panel' })
+  drawText(paint, text, room, { colour: 'accent', sizePx: 10.5, ground: 'panel' })
 }

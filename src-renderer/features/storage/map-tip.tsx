@@ -1,4 +1,3 @@
-import type { MouseEvent } from 'react'
 import styles from './storage.module.css'
 
 export interface Tip {
@@ -24,10 +23,4 @@ export function MapTip({ tip, widthPx }: { readonly tip: Tip | null; readonly wi
       ))}
     </div>
   )
-}
-
-/** Where the pointer is within the element that listens to it. */
-export function pointIn({ currentTarget, clientX, clientY }: MouseEvent): { readonly x: number; readonly y: number } {
-  const { left, top } = currentTarget.getBoundingClientRect()
-  return { x: clientX - left, y: clientY - top }
 }

@@ -34,7 +34,7 @@ export interface Box {
   readonly height: number
 }
 
-const radiusPx = 3
+const radiusPx = 4
 
 /** A part of a file in the colour of its kind. Parts that are too narrow have no round corners. */
 export function drawBox({ context, colour }: Paint, box: Box, tone: string): void {
@@ -48,7 +48,7 @@ export function drawBox({ context, colour }: Paint, box: Box, tone: string): voi
 }
 
 /** The colours of diagonal lines, by tone. They say that consumers get nothing from there, or soon will not. */
-const hatches: Readonly<Record<string, string>> = { deletable: 'line-strong', damaged: 'bad', aborted: 'tone-transactional' }
+const hatches: Readonly<Record<string, string>> = { deletable: 'tone-due', damaged: 'bad', aborted: 'tone-transactional' }
 
 export const isHatched = (tone: string): boolean => tone in hatches
 

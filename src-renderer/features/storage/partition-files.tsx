@@ -1,20 +1,21 @@
-import { useCallback, useRef, useState } from 'react'
+import { useEffect, useState } from 'react'
 import type { PartitionCheckpoints, PartitionStorage, SeekExplanation } from '../../../src-main/contract/views/storage.ts'
-import type { CallState } from '../../bridge/use-call.ts'
+import { useCall, type CallState } from '../../bridge/use-call.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { formatCount } from '../../widgets/format.ts'
-import { Card } from '../../widgets/layout.tsx'
-import { Select } from '../../widgets/select.tsx'
+import { Button } from '../../widgets/button.tsx'
+import { Shelf } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
-import { BatchCard } from './batch-card.tsx'
-import { ForecastCard } from './forecast/forecast-card.tsx'
-import { OtherDataCard } from './other-data-card.tsx'
-import type { OtherDataTab } from './other-data-card.tsx'
+import { BatchView } from './batch-view.tsx'
+import { ForecastView } from './forecast/forecast-view.tsx'
+import { OtherFiles } from './other-files.tsx'
 import { PartitionMap } from './partition-map.tsx'
 import type { PartitionMapProps } from './partition-map.tsx'
 import type { Replica } from './replica.ts'
-import { SeekCard } from './seek-card.tsx'
+import { SeekLadder } from './seek-ladder.tsx'
+import type { SeekTarget } from './seek-steps.ts'
+import type { StorageTab } from './storage-bar.tsx'
 import { StateLegend } from './state-legend.tsx'
 import { texts } from './texts.ts'
 import { useSegment } from './use-segment.ts'
@@ -26,11 +27,15 @@ export interface PartitionFilesProps extends Pick<PartitionMapProps, 'part' | 'e
   readonly connection: string
   readonly topic: string
   readonly state: CallState<PartitionStorage>
-  /** The offset that a link refers to. */
-  readonly offset: number | undefined
+  readonly partitionCount: number
+  readonly tab: StorageTab
+  /** What somebody looks for. */
+  readonly to: SeekTarget | null
+  readonly onTab: (tab: StorageTab) => void
+  readonly onSeek: (to: SeekTarget) => void
 }
 
-/** The files of one replica: a map of them, how a broker searches in them, and the selected segment and batch. */
+/** The files of one replica: a map of them, how a broker searches in them, their indexes, and what will be deleted. */
 export function PartitionFiles(props: PartitionFilesProps) {
   const { connection, topic, part, state } = props
   return (
@@ -50,62 +55,88 @@ export function PartitionFiles(props: PartitionFilesProps) {
   )
 }
 
-function Files(props: PartitionFilesProps & { readonly storage: PartitionStorage; readonly replica: Replica }) {
-  const { storage, replica, part, offset, onPart } = props
-  const [seek, setSeek] = useState<SeekExplanation | null>(null)
-  const [wanted, setWanted] = useState({ offset, count: 0 })
-  // Kept here, because the card moves when a batch is selected.
-  const [tab, setTab] = useState<OtherDataTab>('offsets')
-  const map = useRef<HTMLDivElement>(null)
-  const latest = useLatestValue({ part, onPart })
-  const follow = useCallback(
-    (next: SeekExplanation) => {
-      setSeek(next)
-      if (next.segment === null || next.batch === null) return
-      latest.current.onPart(partOf(latest.current.part, next))
-      map.current?.scrollIntoView({ block: 'nearest' })
-    },
-    [latest],
-  )
+type FilesProps = PartitionFilesProps & { readonly storage: PartitionStorage; readonly replica: Replica }
+
+function Files(props: FilesProps) {
+  const { storage, replica, part, tab, to, partitionCount, onTab, onSeek, onPart } = props
+  const seek = useSeek(props)
   const { segments } = storage
-  const segment = segments.find(({ baseOffset }) => baseOffset === part.segment) ?? segments.at(-1)
-  const shown = useSegment(replica, segment?.baseOffset ?? 0, part.batch ?? 0)
-  const batch = shown.data?.window.batches.find(({ position }) => position === part.batch)
-  const otherData = shown.data !== undefined && (
-    <OtherDataCard
-      partition={storage}
-      {...shown.data}
-      tab={tab}
-      onTab={setTab}
-      onOffset={next => setWanted(before => ({ offset: next, count: before.count + 1 }))}
-      onBatch={position => {
-        onPart({ ...partitionOf(part), segment: segment?.baseOffset ?? 0, batch: position })
-        map.current?.scrollIntoView({ block: 'nearest' })
-      }}
-    />
+  const segment = (segments.find(({ baseOffset }) => baseOffset === part.segment) ?? segments.at(-1))?.baseOffset ?? 0
+  const shown = useSegment(replica, segment, part.batch ?? 0)
+  const isDamaged = shown.data?.window.batches.find(({ position }) => position === part.batch)?.header === null
+  const openBatch = (position: number) => {
+    onPart({ ...partitionOf(part), segment, batch: position })
+    onTab('map')
+  }
+  if (tab === 'retention') return <ForecastView {...{ replica, partitionCount }} />
+  if (tab === 'files')
+    return (
+      <Loaded state={shown}>
+        {files => <OtherFiles partition={storage} {...files} onOffset={offset => onSeek({ offset })} onBatch={openBatch} />}
+      </Loaded>
+    )
+  if (tab === 'map')
+    return (
+      <>
+        <section className={styles.padded} aria-label={words.partitionShown(part.partition)}>
+          <PartitionMap {...props} seek={seek.data ?? null} legend={<Legend storage={storage} />} />
+          <Facts storage={storage} />
+        </section>
+        <SelectedBatch {...props} isDamaged={isDamaged} />
+      </>
+    )
+  if (to === null) return <NoSeek {...props} />
+  return (
+    <Loaded state={seek}>
+      {found => (
+        <>
+          <SeekLadder {...{ replica, storage, to, found }} onMap={() => onTab('map')} />
+          {found.batch !== null && <SelectedBatch {...props} isDamaged={isDamaged} />}
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+/** Looks for the record while the seek is shown, and selects it. The map keeps the last one. */
+function useSeek({ replica, part, tab, to, onPart }: FilesProps): CallState<SeekExplanation> {
+  const [sought, setSought] = useState<SeekTarget | null>(null)
+  if (tab === 'seek' && to !== sought) setSought(to)
+  const state = useCall('storage.seek', sought === null ? null : { ...replica, to: sought })
+  const latest = useLatestValue({ part, onPart })
+  const found = tab === 'seek' ? state.data : undefined
+  useEffect(() => {
+    if (found !== undefined && found.batch !== null) latest.current.onPart(partOf(latest.current.part, found))
+  }, [found, latest])
+  return state
+}
+
+function NoSeek({ storage: { segments, checkpoints }, onSeek }: FilesProps) {
+  const first = checkpoints.logStart ?? segments[0]?.baseOffset ?? 0
+  const offset = Math.floor((first + (checkpoints.highWatermark ?? first)) / 2)
+  const example = (
+    <Button tone="primary" onClick={() => onSeek({ offset })}>
+      {texts.seek.example(offset)}
+    </Button>
   )
   return (
-    <>
-      <Card title={words.partitionShown(part.partition)} aside={<Facts {...props} />}>
-        <div ref={map} className={styles.padded}>
-          <PartitionMap {...props} seek={seek} legend={<Legend storage={storage} />} />
-        </div>
-      </Card>
-      <div className={styles.columns}>
-        <SeekCard key={wanted.count} replica={replica} offset={wanted.offset} onFound={follow} />
-        {part.segment !== undefined && part.batch !== undefined && batch?.header !== null && (
-          <BatchCard
-            {...{ replica, segment: part.segment, position: part.batch, record: part.record ?? null }}
-            onRecord={record => onPart({ ...part, record })}
-          />
-        )}
-        {batch?.header === null && <p className={styles.note}>{texts.batch.damaged}</p>}
-        {part.batch === undefined && otherData}
-      </div>
-      {part.batch !== undefined && otherData}
-      {/* Loaded after the map, since it reads more. */}
-      {shown.data !== undefined && <ForecastCard replica={replica} />}
-    </>
+    <EmptyState title={texts.seek.title} actions={example}>
+      {texts.seek.intro}
+    </EmptyState>
+  )
+}
+
+function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { readonly isDamaged: boolean }) {
+  const { segment, batch: position, record = null } = part
+  if (segment === undefined || position === undefined) return null
+  return (
+    <Shelf>
+      {isDamaged ? (
+        <p className={styles.note}>{texts.batch.damaged}</p>
+      ) : (
+        <BatchView {...{ replica, segment, position, record }} onRecord={next => onPart({ ...part, record: next })} />
+      )}
+    </Shelf>
   )
 }
 
@@ -122,33 +153,15 @@ function partOf(part: StoragePart, { segment, batch, record }: SeekExplanation):
   }
 }
 
-function Facts({ storage, part, onPart }: PartitionFilesProps & { readonly storage: PartitionStorage }) {
-  const { brokers, brokerId, directory, segments, removed, checkpoints } = storage
-  const options = brokers.map(it => ({
-    value: String(it.brokerId),
-    label: it.isLeader ? words.leader(it.brokerId) : words.follower(it.brokerId),
-  }))
-  const bytes = segments.reduce((sum, segment) => sum + segment.sizeBytes, 0)
-  return (
-    <>
-      <Select
-        label={words.broker}
-        value={String(brokerId)}
-        options={options}
-        onChange={id => onPart({ partition: part.partition, broker: Number(id) })}
-      />
-      <span className={styles.facts}>
-        <span>{words.facts(segments.length, bytes)}</span>
-        {removed.count > 0 && <span>{words.removed(removed.count, removed.sizeBytes)}</span>}
-        <Checkpoints checkpoints={checkpoints} />
-      </span>
-      <span className="grow" />
-      <span className="mono faint cut" title={directory ?? undefined}>
-        {directory}
-      </span>
-    </>
-  )
-}
+const Facts = ({ storage: { directory, removed, checkpoints } }: { readonly storage: PartitionStorage }) => (
+  <p className={styles.facts}>
+    {removed.count > 0 && <span>{words.removed(removed.count, removed.sizeBytes)}</span>}
+    <Checkpoints checkpoints={checkpoints} />
+    <span className="mono faint cut" title={directory ?? undefined}>
+      {directory}
+    </span>
+  </p>
+)
 
 function Checkpoints({ checkpoints }: { readonly checkpoints: PartitionCheckpoints }) {
   const { checkpoint: names, checkpointHints: hints } = texts.beside
@@ -160,12 +173,8 @@ function Checkpoints({ checkpoints }: { readonly checkpoints: PartitionCheckpoin
   ))
 }
 
-function Legend({ storage: { segments, nextDeletionMs, asOfMs } }: { readonly storage: PartitionStorage }) {
+function Legend({ storage: { segments } }: { readonly storage: PartitionStorage }) {
   const counts = new Map<string, number>()
   for (const { state } of segments) counts.set(state, (counts.get(state) ?? 0) + 1)
-  return (
-    <StateLegend counts={counts}>
-      {nextDeletionMs !== null && nextDeletionMs > asOfMs && <span>{texts.segments.nextDeletion(nextDeletionMs - asOfMs)}</span>}
-    </StateLegend>
-  )
+  return <StateLegend counts={counts} />
 }

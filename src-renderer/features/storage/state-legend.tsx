@@ -1,5 +1,4 @@
 import { useMemo } from 'react'
-import type { ReactNode } from 'react'
 import type { SegmentState } from '../../../src-main/contract/views/storage.ts'
 import { formatCount } from '../../widgets/format.ts'
 import { batchKind } from './batch-facts.ts'
@@ -11,13 +10,7 @@ import styles from './storage.module.css'
 const words = texts.segments
 
 /** Explains the colours of segments, and counts them. */
-export function StateLegend({
-  counts,
-  children,
-}: {
-  readonly counts: ReadonlyMap<string, number>
-  readonly children?: ReactNode
-}) {
+export function StateLegend({ counts }: { readonly counts: ReadonlyMap<string, number> }) {
   const states = (Object.keys(words.states) as SegmentState[]).filter(state => (counts.get(state) ?? 0) > 0)
   return (
     <div className={styles.legend}>
@@ -28,7 +21,6 @@ export function StateLegend({
           {`${formatCount(counts.get(state))} ${words.states[state]}`}
         </span>
       ))}
-      {children}
     </div>
   )
 }

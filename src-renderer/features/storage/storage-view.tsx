@@ -1,12 +1,14 @@
 import { useState } from 'react'
 import { changeTopicPage, openPage } from '../../navigation/tabs.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
-import { Page, Scroll } from '../../widgets/layout.tsx'
+import { Page, Stack } from '../../widgets/layout.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../widgets/states.tsx'
 import { PartitionFiles } from './partition-files.tsx'
 import type { StripView } from './strip-layout.ts'
+import type { SeekTarget } from './seek-steps.ts'
+import { StorageBar, type StorageTab } from './storage-bar.tsx'
 import { texts } from './texts.ts'
-import { TopicCard } from './topic-card.tsx'
+import { TopicFilesView } from './topic-files.tsx'
 import { largestBytes } from './topic-rows.ts'
 import type { Entry } from './use-map-view.ts'
 import { useTopicStorage } from './use-topic-storage.ts'
@@ -29,6 +31,8 @@ export interface StorageViewProps {
 export function StorageView({ connection, topic, seek, part }: StorageViewProps) {
   const [entry, setEntry] = useState<Entry | null>(null)
   const [view, setView] = useState<StripView | null>(null)
+  const [chosenTab, setTab] = useState<StorageTab>(seek === undefined ? 'map' : 'seek')
+  const [to, setTo] = useState<SeekTarget | null>(seek === undefined ? null : { offset: seek.offset })
   const { data, failure } = useTopicStorage(connection, topic)
   const page = { kind: 'topic', connection, topic, view: 'storage' } as const
   const shown = part ?? (seek === undefined ? undefined : { partition: seek.partition })
@@ -37,6 +41,7 @@ export function StorageView({ connection, topic, seek, part }: StorageViewProps)
   const show = (next: StoragePart) => changeTopicPage(page, { part: next })
   const showAll = () => {
     setView(null)
+    setTab('map')
     openPage(page)
   }
   if (data === undefined) return failure === undefined ? <Skeleton lines={12} /> : <FailureState failure={failure} />
@@ -46,25 +51,52 @@ export function StorageView({ connection, topic, seek, part }: StorageViewProps)
     setView(null)
     show({ partition })
   }
+  const tab = shown === undefined ? 'map' : chosenTab
+  const onTab = (next: StorageTab) => {
+    setTab(next)
+    if (shown === undefined && next !== 'map') show({ partition: 0 })
+  }
+  const onSeek = (target: SeekTarget) => {
+    setTo(target)
+    onTab('seek')
+  }
   return (
     <Page label={words.title}>
-      <Scroll>
-        <div className={styles.content}>
-          <TopicCard files={data} part={shown} view={view} onOpen={open} onPart={show} onAll={showAll} />
+      <StorageBar
+        {...{ tab, onTab, to, onSeek }}
+        partitionCount={data.rows.length}
+        part={shown}
+        storage={partition.data}
+        onPart={show}
+        onAll={showAll}
+      />
+      <div className={styles.content}>
+        <Stack>
+          {tab === 'map' && (
+            <TopicFilesView
+              files={data}
+              part={shown}
+              storage={partition.data}
+              view={view}
+              onOpen={open}
+              onPart={show}
+              onAll={showAll}
+            />
+          )}
           {shown !== undefined && (
             <PartitionFiles
               key={`${shown.partition} ${shown.broker ?? ''}`}
-              {...{ connection, topic, entry }}
+              {...{ connection, topic, entry, tab, onTab, to, onSeek }}
+              partitionCount={data.rows.length}
               state={partition}
               part={shown}
-              offset={seek?.partition === shown.partition ? seek.offset : undefined}
               onPart={show}
               onOut={showAll}
               onView={setView}
             />
           )}
-        </div>
-      </Scroll>
+        </Stack>
+      </div>
     </Page>
   )
 }

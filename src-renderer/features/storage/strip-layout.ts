@@ -107,19 +107,6 @@ export function fitting({ start, size }: Omit<StripItem, 'tone'>, whole: StripVi
   return rangeWithin({ from: start + size / 2 - length / 2, to: start + size / 2 + length / 2 }, limitsOf(whole))
 }
 
-/**
- * A step of the way from one view to another. The scale changes by the same factor in each step, and one byte keeps its position, as when
- * somebody zooms with the wheel.
- */
-export function viewBetween(first: StripView, last: StripView, share: number): StripView {
-  const [firstLength, lastLength] = [first.to - first.from, last.to - last.from]
-  const length = firstLength * (lastLength / firstLength) ** share
-  const isZoom = Math.abs(firstLength - lastLength) > firstLength * 0.001
-  const done = isZoom ? (length - firstLength) / (lastLength - firstLength) : share
-  const from = first.from + (last.from - first.from) * done
-  return { from, to: from + length }
-}
-
 /** Moves the visible part so that it contains the item. */
 export function showing(view: StripView, whole: StripView, { start, size }: StripItem): StripView {
   if (start >= view.from && start + size <= view.to) return view

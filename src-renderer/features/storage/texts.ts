@@ -7,10 +7,16 @@ export const texts = {
   view: {
     title: 'Storage',
     partitionShown: (partition: number) => `Partition ${partition}`,
+    choice: (shown: string) => `Partition: ${shown}`,
+    noPartition: 'No such partition.',
+    shown: 'What is shown',
+    tabs: { map: 'Map', seek: 'Seek', files: 'Files', retention: 'Retention' },
     broker: 'Broker',
     leader: (broker: number) => `Broker ${broker} · leader`,
     follower: (broker: number) => `Broker ${broker}`,
-    facts: (segments: number, bytes: number) => `${plural(segments, 'segment')} · ${formatBytes(bytes)}`,
+    holds: (partition: number, segments: number, bytes: number) =>
+      `Partition ${partition} has ${formatBytes(bytes)} in ${plural(segments, 'segment')}.`,
+    nextDeletion: (inMs: number) => `The next deletion is in ${formatDuration(inMs)}.`,
     removed: (count: number, bytes: number) => `${formatBytes(bytes)} in ${plural(count, 'deleted file')} still on disk`,
     noFiles: 'No log files on this computer',
     noFilesHint: 'To look into a copy of a broker’s log directory, run: brokerbench open DIRECTORY',
@@ -34,6 +40,10 @@ export const texts = {
     facts: (partitions: number, segments: number, size: string) =>
       `${plural(partitions, 'partition')} · ${plural(segments, 'segment')} · ${size}`,
     reading: 'reading…',
+    holds: (segments: number, bytes: number) => `The topic has ${formatBytes(bytes)} in ${plural(segments, 'segment')}.`,
+    copies: (replicas: number) => (replicas === 1 ? 'There is no second replica.' : `Each partition is on ${replicas} brokers.`),
+    readingFiles: 'Reading the files…',
+    someRead: 'Not all partitions are read yet.',
     intro:
       'Each strip is the log of one partition, made of segment files; new records are added at its right end. The thin strips below are its other replicas. Click a partition, or zoom into it with Ctrl and the wheel.',
     differences: 'Replicas that differ',
@@ -107,7 +117,6 @@ export const texts = {
       compacted: 'The log cleaner has been through all of it',
       deletable: 'The next retention check deletes it',
     },
-    nextDeletion: (inMs: number) => `next deletion in ${formatDuration(inMs)}`,
   },
 
   segment: {
@@ -191,16 +200,26 @@ export const texts = {
 
   // Basis: DISK-10, DISK-11, DISK-13, DISK-15, FETCH-03, LO-05
   seek: {
-    title: 'Explain this seek',
+    title: 'How does a broker find a record?',
     by: 'Look for',
     kinds: { offset: 'Offset', time: 'Time' },
     offset: 'Offset',
     time: 'Time',
-    offsetExample: '88418',
-    timeExample: '14:03 or -15m',
+    offsetExample: 'Find a record, such as 48116',
+    timeExample: 'Find a record, such as 14:03 or -15m',
     explain: 'Explain',
     badOffset: 'Enter a whole number from 0 on.',
-    intro: 'See how a broker finds an offset or a time: the segment, the index entry, the bytes it reads, and the record.',
+    intro: 'Enter an offset or a time above to see the segment, the index entry, the bytes that it reads, and the record.',
+    example: (offset: number) => `Find offset ${formatCount(offset)}`,
+    foundAfter: (offset: number, bytes: number) =>
+      `Offset ${formatCount(offset)} is found ${bytes === 0 ? 'at once' : `after ${formatBytes(bytes)}`}.`,
+    withoutIndex: (bytes: number) => `Without an index it would take ${formatBytes(bytes)}.`,
+    fromStart: 'Reading starts with its segment.',
+    notFound: 'No record was found.',
+    onMap: 'Show on the map',
+    more: (count: number) => `${formatCount(count)} more`,
+    entry: (entry: number) => `entry ${formatCount(entry)}`,
+    start: 'start',
     steps: 'Steps',
     segment: 'Segment',
     timeIndex: 'Time index',
@@ -235,7 +254,7 @@ export const texts = {
   },
 
   beside: {
-    title: 'Other files',
+    title: (segment: number) => `Files beside segment ${formatCount(segment)}`,
     views: 'Kinds of files',
     tabs: {
       offsets: 'Offset index',

@@ -10,15 +10,15 @@ import { runItems } from './topic-rows.ts'
 import type { TopicRow } from './topic-rows.ts'
 
 /** The strip of the leader, then a thin one for each other replica. Few partitions get more room. */
-const leaderPx = { least: 15, most: 30 }
+const leaderPx = { least: 15, most: 46 }
 const followerPx = 3
-const gapPx = { between: 1, rows: 9, small: 2 }
+const gapPx = { between: 1, rows: 12, small: 2 }
 const smallRowPx = 9
 const heightMax = { large: 460, small: 90 }
 /** The height of the scale. The small map has none, but room for the frame around the first row. */
 const scalePx = { large: 18, small: 3 }
-const leftPx = 60
-const rightPx = 152
+const leftPx = 96
+const rightPx = 140
 
 export interface TopicGeometry {
   readonly rowPx: number
@@ -98,7 +98,7 @@ export function drawTopic(paint: Paint, rows: readonly TopicRow[], geometry: Top
 
 /** Drawn before the strips, so that these stay whole. */
 function drawTickLines(paint: Paint, { largest, stripPx }: TopicGeometry, heightPx: number): void {
-  paint.context.fillStyle = paint.colour('line')
+  paint.context.fillStyle = paint.colour('grid')
   for (const { at } of byteTicks({ from: 0, to: largest }, stripPx))
     paint.context.fillRect(leftPx + (at / largest) * stripPx, 0, 1, heightPx)
 }
@@ -109,11 +109,9 @@ function drawScale(paint: Paint, geometry: TopicGeometry): void {
   paint.context.fillStyle = paint.colour('panel')
   paint.context.fillRect(0, 0, paint.widthPx, topPx)
   drawTickLines(paint, geometry, topPx)
-  const heading = { x: 0, y: topPx / 2 - 1, width: leftPx - 10 }
-  drawText(paint, texts.topic.heading, heading, { colour: 'faint', sizePx: 10, align: 'end' })
   for (const { at, text } of byteTicks({ from: 0, to: largest }, stripPx)) {
     const x = leftPx + (at / largest) * stripPx
-    drawText(paint, text, { x: x + 4, y: topPx / 2 - 1, width: 100 }, { colour: 'faint', sizePx: 10 })
+    drawText(paint, text, { x: x + 4, y: topPx / 2 - 1, width: 100 }, { colour: 'faint' })
   }
 }
 
@@ -136,9 +134,9 @@ function drawRow(paint: Paint, { partition, replicas }: TopicRow, { geometry, y,
   if (!isSmall || isCurrent)
     drawText(
       paint,
-      String(partition),
-      { x: 0, y: middle, width: leftPx - 10 },
-      { colour: isCurrent ? 'text' : 'muted', mono: true, align: 'end', sizePx: isSmall ? 9 : 11 },
+      texts.topic.partition(partition),
+      { x: 0, y: middle, width: leftPx - 4 },
+      { colour: isSmall ? 'muted' : 'text', sizePx: isSmall ? 10 : 13 },
     )
   if (leader === undefined) return
   drawReplica(paint, leader, { geometry, y, height })
@@ -172,9 +170,9 @@ function drawReplica(paint: Paint, replica: ReplicaStorage, { geometry: { stripP
     drawBox(paint, box, tone)
     const run = replica.runs[main ?? -1]
     if (height < labelledPx || run?.count !== 1) continue
-    const room = { x: box.x + 6, y: y + height / 2 + 0.5, width: width - 12 }
+    const room = { x: box.x + 8, y: y + height / 2 + 0.5, width: width - 12 }
     const labels = [texts.map.offset(run.baseOffset), formatCount(run.baseOffset)]
-    drawWhole(paint, labels, room, { colour: 'text', mono: true, sizePx: 10.5 })
+    drawWhole(paint, labels, room, { colour: 'text', mono: true, sizePx: 12 })
   }
 }
 
@@ -185,7 +183,7 @@ const labelledPx = 18
 function drawView(paint: Paint, view: StripView | null, { geometry: { stripPx, largest }, y, height }: Strip): void {
   if (view === null) return
   const [from, to] = [view.from, view.to].map(byte => leftPx + (byte / largest) * stripPx) as [number, number]
-  drawOutline(paint, { x: from - 1, y: y - 1, width: Math.max(4, to - from + 2), height: height + 2 }, 'warn')
+  drawOutline(paint, { x: from - 1, y: y - 1, width: Math.max(4, to - from + 2), height: height + 2 }, 'accent')
 }
 
 const known = new WeakMap<ReplicaStorage, readonly StripItem[]>()

@@ -1,9 +1,10 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState, type KeyboardEvent, type MouseEvent, type RefObject } from 'react'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import { pointIn, useWheel } from '../../charts/axis-pointer.ts'
 import { useWidth } from '../../charts/use-width.ts'
 import { useTheme } from '../../preferences/use-appearance.ts'
 import { formatBytes, plural } from '../../widgets/format.ts'
-import { MapTip, pointIn, type Tip } from './map-tip.tsx'
+import { MapTip, type Tip } from './map-tip.tsx'
 import { paintOn } from './paint.ts'
 import type { StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
@@ -37,9 +38,12 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
   const geometry = topicGeometry({ rows, widthPx, scrollPx, smallness, largest })
   useInSight(box, geometry, current, opened !== null)
   const rowAt = (y: number) => rows[partitionAt(geometry, y, rows.length) ?? -1]
-  useZoomIn(box, (x, y) => {
+  // Zooming in with Ctrl and the wheel, or with two fingers, opens what is under the pointer.
+  useWheel(box, (step, { x, y }) => {
+    if (step.kind !== 'zoom' || !step.isPinch) return false
     const row = rowAt(y)
-    if (row !== undefined) onOpen(row.partition, byteAt(geometry, x))
+    if (row !== undefined && step.factor < 1) onOpen(row.partition, byteAt(geometry, x))
+    return true
   })
   const onKeyDown = (event: KeyboardEvent) => {
     const next = rowAfter(event, current, rows.length)
@@ -152,24 +156,6 @@ function describeRow({ partition, replicas }: TopicRow): Pick<Tip, 'title' | 'li
             ),
           ),
   }
-}
-
-/** Zooming in with Ctrl and the wheel, or with two fingers, opens what is under the pointer. */
-function useZoomIn(box: RefObject<HTMLDivElement | null>, onZoomIn: (x: number, y: number) => void): void {
-  const latest = useLatestValue(onZoomIn)
-  useEffect(() => {
-    const element = box.current
-    if (element === null) return undefined
-    const onWheel = (event: WheelEvent) => {
-      if (!event.ctrlKey && !event.metaKey) return
-      event.preventDefault()
-      const { left, top } = element.getBoundingClientRect()
-      if (event.deltaY < 0) latest.current(event.clientX - left, event.clientY - top)
-    }
-    // React's own wheel listeners are passive, so they could not keep the page from zooming.
-    element.addEventListener('wheel', onWheel, { passive: false })
-    return () => element.removeEventListener('wheel', onWheel)
-  }, [box, latest])
 }
 
 const lastsMs = 220

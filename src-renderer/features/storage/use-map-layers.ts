@@ -2,14 +2,13 @@ import { useMemo } from 'react'
 import type { PartitionStorage } from '../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
-import { useSettled } from '../../widgets/use-settled.ts'
+import { useLast, useSettled } from '../../widgets/use-settled.ts'
 import { batchLayer, fieldLayer, headerBytes, recordBytesOf, recordLayer, segmentLayer } from './map-layers.ts'
 import type { Layer, OpenBatch, OpenBytes } from './map-layers.ts'
 import type { Replica } from './replica.ts'
 import type { StripItem, StripView } from './strip-layout.ts'
 import { useBatches } from './use-batches.ts'
 import type { LoadedBatches, VisibleBatches } from './use-batches.ts'
-import { useLast } from './use-segment.ts'
 
 const settledMs = 90
 /** From these widths on, the content of an item is loaded. A selected item may be narrower. */

@@ -1,10 +1,9 @@
-import { useState, type MouseEvent, type RefObject, useRef, type PointerEvent } from 'react'
+import { useState, type MouseEvent, type RefObject } from 'react'
+import { pointIn, useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
 import { hitAt, type Drawn, type MapHit } from './map-hit.ts'
 import { isInRow, mapRows } from './map-rows.ts'
-import { pointIn } from './map-tip.tsx'
 import { zoomed, type StripView, panned } from './strip-layout.ts'
 import type { useMapView } from './use-map-view.ts'
-import { dragFromPx, useAxisWheel } from '../../common/axis-wheel.ts'
 
 interface Pointed {
   readonly drawn: Drawn
@@ -21,94 +20,41 @@ const tipGapPx = 16
 /** What the pointer does on the map: describe, select, zoom and move. */
 export function usePointer(box: RefObject<HTMLDivElement | null>, { drawn, whole, map, onOut }: Pointed) {
   const { view, widthPx } = drawn
-  const [hovered, setHovered] = useState<(MapHit & { readonly x: number; readonly y: number }) | null>(null)
-  const onMove = (next: StripView) => {
+  const [hovered, setHovered] = useState<(MapHit & Point) | null>(null)
+  const move = (next: StripView) => {
     setHovered(null)
     map.move(next)
   }
-  const moved = { view, whole, widthPx, onMove, onOut }
-  useWheel(box, moved)
-  const drag = useDrag(moved)
-  const hit = (event: MouseEvent) => {
-    const point = pointIn(event)
-    const found = hitAt(drawn, point)
-    if (found === undefined) return null
-    // The text about an index entry must not cover the batch that it leads to.
-    const isEntry = isInRow('offsets', point.y) || isInRow('times', point.y)
-    return { ...found, x: point.x, y: isEntry ? mapRows.records.y - tipGapPx : point.y }
-  }
-  return {
-    hovered,
-    handlers: {
-      ...drag.handlers,
-      onMouseMove: (event: MouseEvent) => setHovered(event.buttons === 0 ? hit(event) : null),
-      onMouseLeave: () => setHovered(null),
-      onClick: (event: MouseEvent) => {
-        const found = drag.wasDragged() ? null : hit(event)
-        if (found?.part !== undefined) map.select(found.part)
-        else if (found !== null)
-          map.glide(zoomed(view, whole, clickZoom, view.from + (found.x * (view.to - view.from)) / widthPx))
-      },
-      onDoubleClick: (event: MouseEvent) => {
-        const found = hit(event)
-        if (found?.part !== undefined) map.zoomTo(found.part)
-      },
+  const handlers = useAxisPointer(box, {
+    widthPx,
+    range: () => view,
+    pan: (from, bytes) => move(panned(from, whole, bytes)),
+    // When everything is visible, the wheel scrolls the page as usual, and only a pinch zooms out further.
+    zoom: (factor, around, isPinch) => {
+      const isAllAndOut = view.to - view.from >= whole.to - whole.from && factor > 1
+      if (!isAllAndOut) move(zoomed(view, whole, factor, around))
+      else if (isPinch) onOut()
+      return !isAllAndOut || isPinch
     },
-  }
-}
-
-interface Moved {
-  readonly view: StripView
-  readonly whole: StripView
-  readonly widthPx: number
-  readonly onMove: (view: StripView) => void
-  /** Zooming out goes on after everything is visible. */
-  readonly onOut: () => void
-}
-
-const bytesPerPx = ({ view, widthPx }: Moved): number => (view.to - view.from) / Math.max(1, widthPx)
-
-/**
- * The wheel zooms, and scrolls sideways with Shift or a second axis. When everything is visible, the wheel scrolls the page as usual, and
- * only Ctrl with the wheel, which is also how browsers report two fingers, zooms out further.
- */
-function useWheel(box: RefObject<HTMLDivElement | null>, moved: Moved): void {
-  const { view, whole, onMove, onOut } = moved
-  useAxisWheel(box, step => {
-    if (step.kind === 'pan') onMove(panned(view, whole, step.byPx * bytesPerPx(moved)))
-    else {
-      const isAllAndOut = view.to - view.from >= whole.to - whole.from && step.factor > 1
-      if (isAllAndOut && !step.isPinch) return false
-      if (isAllAndOut) onOut()
-      else onMove(zoomed(view, whole, step.factor, view.from + step.atPx * bytesPerPx(moved)))
-    }
-    return true
+    onHover: point => setHovered(point === null ? null : tipAt(drawn, point)),
+    onClick: point => {
+      const found = hitAt(drawn, point)
+      if (found?.part !== undefined) map.select(found.part)
+      else if (found !== undefined)
+        map.glide(zoomed(view, whole, clickZoom, view.from + (point.x * (view.to - view.from)) / widthPx))
+    },
   })
+  const onDoubleClick = (event: MouseEvent) => {
+    const found = hitAt(drawn, pointIn(event))
+    if (found?.part !== undefined) map.zoomTo(found.part)
+  }
+  return { hovered, handlers: { ...handlers, onDoubleClick } }
 }
 
-/** Dragging moves the visible part. The click at the end of a drag selects nothing. */
-function useDrag(moved: Moved) {
-  const start = useRef<{ readonly x: number; readonly view: StripView } | null>(null)
-  const isDragged = useRef(false)
-  return {
-    wasDragged: () => isDragged.current,
-    handlers: {
-      onPointerDown: (event: PointerEvent) => {
-        isDragged.current = false
-        start.current = { x: event.clientX, view: moved.view }
-      },
-      onPointerMove: (event: PointerEvent<HTMLElement>) => {
-        const from = start.current
-        if (from === null || event.buttons !== 1) return
-        if (!isDragged.current && Math.abs(event.clientX - from.x) > dragFromPx) {
-          isDragged.current = true
-          event.currentTarget.setPointerCapture(event.pointerId)
-        }
-        if (isDragged.current) moved.onMove(panned(from.view, moved.whole, (from.x - event.clientX) * bytesPerPx(moved)))
-      },
-      onPointerUp: () => {
-        start.current = null
-      },
-    },
-  }
+function tipAt(drawn: Drawn, point: Point): (MapHit & Point) | null {
+  const found = hitAt(drawn, point)
+  if (found === undefined) return null
+  // The text about an index entry must not cover the batch that it leads to.
+  const isEntry = isInRow('offsets', point.y) || isInRow('times', point.y)
+  return { ...found, x: point.x, y: isEntry ? mapRows.records.y - tipGapPx : point.y }
 }

@@ -1,6 +1,7 @@
-import { useMemo, useState } from 'react'
+import { useMemo } from 'react'
 import type { BatchWindow, SegmentStorage } from '../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../bridge/use-call.ts'
+import { useLast } from '../../widgets/use-settled.ts'
 import type { Replica } from './replica.ts'
 
 /** Sealed segments can change too, since compaction replaces them. */
@@ -30,11 +31,4 @@ export function useSegment(replica: Replica, baseOffset: number, at: number) {
       void window.reload()
     },
   }
-}
-
-/** The last value that was defined. */
-export function useLast<T>(value: T | undefined): T | undefined {
-  const [last, setLast] = useState(value)
-  if (value !== undefined && value !== last) setLast(value)
-  return value ?? last
 }

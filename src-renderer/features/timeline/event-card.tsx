@@ -36,7 +36,7 @@ export function EventCard({ connection, selected, events, lag, onSelect, onShow,
   return (
     <section className={styles.card} aria-label={words.name}>
       <div className={styles.cardHead}>
-        {selected.every(({ kind }) => kind === first.kind) && <KindLabel event={first} />}
+        {selected.every(({ kind }) => kind === first.kind) && <KindLabel kind={first.kind} level={first.level} />}
         <span className="grow" />
         <IconButton label={words.show} onClick={onShow}>
           <Crosshair aria-hidden />

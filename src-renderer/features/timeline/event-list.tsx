@@ -60,12 +60,19 @@ const columnsOf = (timeZone: string, withDate: boolean): readonly Column<Timelin
   {
     id: 'kind',
     title: words.kind,
-    widthPx: 138,
+    widthPx: 144,
     value: event => axisTexts.kinds[event.kind],
-    render: event => <KindLabel event={event} />,
+    render: event => <KindLabel kind={event.kind} level={event.level} />,
   },
-  { id: 'what', title: words.what, widthPx: 240, grows: true, value: event => event.text },
-  { id: 'why', title: words.why, widthPx: 220, grows: true, value: event => event.reason, render: event => event.reason ?? '' },
+  { id: 'what', title: words.what, widthPx: 200, grows: true, value: event => event.text },
+  {
+    id: 'why',
+    title: words.why,
+    widthPx: 140,
+    grows: true,
+    value: event => event.reason,
+    render: event => <span className="muted">{event.reason}</span>,
+  },
   {
     id: 'lasted',
     title: words.lasted,

@@ -1,21 +1,39 @@
 import type { CSSProperties } from 'react'
-import type { TimelineEvent } from '../../../src-main/contract/views/timeline.ts'
-import { colourOf } from '../../common/timeline-kinds.ts'
+import {
+  ArrowLeftRight,
+  Boxes,
+  Copy,
+  Crown,
+  HardDrive,
+  List,
+  Server,
+  Settings2,
+  Shrink,
+  Trash2,
+  Users,
+  Workflow,
+} from 'lucide-react'
+import type { TimelineEvent, TimelineKind } from '../../../src-main/contract/views/timeline.ts'
+import { levelColours } from '../../common/timeline-kinds.ts'
 import { texts } from '../../timeline/texts.ts'
 import styles from './timeline.module.css'
 
+const icons = {
+  ...{ cluster: Boxes, broker: Server, disk: HardDrive, election: Crown, 'in-sync': Copy, replicas: ArrowLeftRight },
+  ...{ topic: List, configuration: Settings2, rebalance: Users, transaction: Workflow, retention: Trash2, compaction: Shrink },
+} satisfies Record<TimelineKind, unknown>
+
 /** The colour that an event has on the axis. */
-export const Swatch = ({ event }: { readonly event: Pick<TimelineEvent, 'kind' | 'level'> }) => (
-  <span
-    className={styles.swatch}
-    style={{ '--swatch': `var(${colourOf(event.kind, event.level)})` } as CSSProperties}
-    aria-hidden
-  />
+export const Swatch = ({ event }: { readonly event: Pick<TimelineEvent, 'level'> }) => (
+  <span className={styles.swatch} style={{ '--swatch': `var(${levelColours[event.level]})` } as CSSProperties} aria-hidden />
 )
 
-export const KindLabel = ({ event }: { readonly event: TimelineEvent }) => (
-  <span className={styles.kind}>
-    <Swatch event={event} />
-    {texts.kinds[event.kind]}
-  </span>
-)
+export function KindLabel({ kind, level = 'info' }: { readonly kind: TimelineKind; readonly level?: TimelineEvent['level'] }) {
+  const Icon = icons[kind]
+  return (
+    <span className={styles.kind} style={level === 'info' ? undefined : { color: `var(${levelColours[level]})` }}>
+      <Icon size={14} strokeWidth={1.6} aria-hidden />
+      {texts.kinds[kind]}
+    </span>
+  )
+}

@@ -3,17 +3,22 @@ import { ZoomIn, ZoomOut } from 'lucide-react'
 import type { AxisView } from '../../timeline/axis-view.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { useScreenKeys } from '../../widgets/keys.ts'
+import { Segmented } from '../../widgets/segmented.tsx'
 import { texts } from './texts.ts'
 import styles from './timeline.module.css'
 
 const words = texts.range
 const spans = Object.keys(words.last) as (keyof typeof words.last)[]
+const options = [
+  ...spans.map(value => ({ value, label: words.last[value], hint: words.lastHint(words.last[value]) })),
+  { value: 'all', label: words.all, hint: words.allHint },
+]
 const [zoomStep, panShare] = [1.5, 0.2]
 /** A range counts as the last hour, for example, if its length differs by less than this share. */
 const sameShare = 0.01
 
 /** Follows the present, or stops. */
-export function LiveButton({ view }: { readonly view: AxisView }) {
+function LiveButton({ view }: { readonly view: AxisView }) {
   const isLive = useStore(view.store, state => state.isLive)
   return (
     <Button
@@ -30,7 +35,7 @@ export function LiveButton({ view }: { readonly view: AxisView }) {
 }
 
 /** Common periods, and buttons to zoom. The keys W, A, S and D do the same, as in other tools with a time axis. */
-export function RangeBar({ view }: { readonly view: AxisView }) {
+export function RangeBar({ view, isPast }: { readonly view: AxisView; readonly isPast: boolean }) {
   const isAll = useStore(view.store, state => state.isAll)
   const span = useStore(view.store, ({ isLive, range }) => {
     const spanMs = range.toMs - range.fromMs
@@ -46,21 +51,14 @@ export function RangeBar({ view }: { readonly view: AxisView }) {
     { key: '-', label: words.zoomOut, run: zoomOut },
   ])
   return (
-    <div className={styles.ranges} role="group" aria-label={words.name}>
-      {spans.map(one => (
-        <Button
-          key={one}
-          tone="quiet"
-          isPressed={span === one}
-          title={words.lastHint(words.last[one])}
-          onClick={() => view.showLast(Number(one))}
-        >
-          {words.last[one]}
-        </Button>
-      ))}
-      <Button tone="quiet" isPressed={isAll} title={words.allHint} onClick={() => view.showAll()}>
-        {words.all}
-      </Button>
+    <div className={styles.ranges}>
+      <Segmented
+        label={words.name}
+        value={isAll ? 'all' : span}
+        options={options}
+        onChange={next => (next === 'all' ? view.showAll() : view.showLast(Number(next)))}
+      />
+      {!isPast && <LiveButton view={view} />}
       <IconButton label={words.zoomOut} onClick={zoomOut}>
         <ZoomOut aria-hidden />
       </IconButton>

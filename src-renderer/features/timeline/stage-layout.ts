@@ -9,10 +9,8 @@ export interface Track {
 }
 
 export const timesPx = 24
-const trackPx = 24
-export const lagPx = 64
-/** Free space after the present, so that the newest mark is whole. */
-export const endPx = 14
+/** After the present: room for the newest mark, and for the values of the lag. */
+export const endPx = 58
 
 /** One track for each kind that has events, causes above effects. */
 export function tracksOf(items: readonly AxisItem[]): readonly Track[] {
@@ -28,11 +26,19 @@ export function tracksOf(items: readonly AxisItem[]): readonly Track[] {
   })
 }
 
-export const bandOf = (track: number) => ({ y: timesPx + track * trackPx, heightPx: trackPx })
-export const stageHeightPx = (trackCount: number): number => timesPx + trackCount * trackPx + lagPx
+/** From top to bottom: the tracks, the lag, the times. */
+export interface StageLayout {
+  readonly trackPx: number
+  readonly lagY: number
+  readonly timesY: number
+  readonly heightPx: number
+}
 
-/** The track at a height of the picture, or undefined for the times and the lag. */
-export function trackAt(y: number, trackCount: number): number | undefined {
-  const track = Math.floor((y - timesPx) / trackPx)
-  return track >= 0 && track < trackCount ? track : undefined
+/** The picture takes about the same share of any window, and the lag gets what the tracks leave. */
+export function stageLayout(trackCount: number, windowPx: number): StageLayout {
+  const roomPx = Math.round(windowPx * 0.7) - 250
+  const trackPx = Math.max(22, Math.min(32, Math.floor((roomPx * 0.6) / Math.max(1, trackCount))))
+  const lagY = trackCount * trackPx
+  const timesY = lagY + Math.max(64, Math.min(240, roomPx - lagY))
+  return { trackPx, lagY, timesY, heightPx: timesY + timesPx }
 }

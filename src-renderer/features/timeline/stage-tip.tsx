@@ -1,23 +1,22 @@
 import { useCallback, useEffect, useRef, useState } from 'react'
-import type { CSSProperties } from 'react'
 import { useStore } from 'zustand'
 import { createStore } from 'zustand/vanilla'
 import type { StoreApi } from 'zustand/vanilla'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisView } from '../../timeline/axis-view.ts'
-import { colourOf } from '../../common/timeline-kinds.ts'
 import { markText } from '../../timeline/mark-text.ts'
 import { texts as axisTexts } from '../../timeline/texts.ts'
 import type { TrackMark } from '../../timeline/track-marks.ts'
 import { useWithView } from '../../timeline/use-with-view.ts'
 import { formatTime } from '../../widgets/time.ts'
 import { classes } from '../../widgets/classes.ts'
+import { Swatch } from './kind-label.tsx'
 import { lagAt } from './lag-points.ts'
 import type { LagPoints } from './lag-points.ts'
 import { texts } from './texts.ts'
 import styles from './timeline.module.css'
-import type { Point } from './use-stage-pointer.ts'
+import type { Point } from '../../charts/axis-pointer.ts'
 
 /** Where the pointer is. */
 type Hover = StoreApi<{ readonly point: Point | null }>
@@ -99,7 +98,7 @@ function MarkLines({ mark, timeZone }: { readonly mark: TrackMark; readonly time
       {events.length !== 1 && <div className={styles.tipHead}>{markText(mark)}</div>}
       {shown.map(event => (
         <div key={event.id} className={styles.tipLine}>
-          <span className={styles.swatch} style={{ '--swatch': `var(${colourOf(event.kind, event.level)})` } as CSSProperties} />
+          <Swatch event={event} />
           <span className="mono faint">{formatTime(event.atMs, timeZone, 'time')}</span>
           <span>{event.text}</span>
         </div>

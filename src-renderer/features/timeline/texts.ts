@@ -24,12 +24,20 @@ export const texts = {
     partition: (partition: number) => `Partition ${partition}`,
     transaction: (id: string) => `Transaction ${id}`,
     remove: (what: string) => `Remove filter: ${what}`,
-    count: (count: number) => plural(count, 'event'),
+  },
+
+  sentence: {
+    quiet: 'Nothing happened in this period.',
+    events: (count: number) => `${plural(count, 'event')} in this period.`,
+    noProblem: (count: number) => (count === 1 ? 'It is no problem.' : 'None of them is a problem.'),
+    lagGrew: (before: number, highest: number) => `Then lag grew from ${formatCount(before)} to ${formatCount(highest)}.`,
+    otherProblems: (count: number) => `${plural(count, 'more problem')} in this period.`,
+    stored: (count: number) => `${plural(count, 'event')} stored`,
   },
 
   range: {
     name: 'Period',
-    last: { '900000': '15 min', '3600000': '1 h', '86400000': '1 day' },
+    last: { '300000': '5 min', '900000': '15 min', '3600000': '1 h', '86400000': '1 day' },
     lastHint: (span: string) => `The last ${span}`,
     all: 'All',
     allHint: 'Everything that is stored',

@@ -5,6 +5,7 @@ import type { TimelineEvent, TimelineKind } from '../../../src-main/contract/vie
 import { useCall } from '../../bridge/use-call.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { useConnection } from '../../common/connections.ts'
+import { PageHead } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import type { TimelineChoice, TimelineFilter } from '../../navigation/timeline-route.ts'
 import type { AxisView } from '../../timeline/axis-view.ts'
@@ -20,11 +21,12 @@ import { EventCard } from './event-card.tsx'
 import { EventList } from './event-list.tsx'
 import { FilterBar } from './filter-bar.tsx'
 import { OverviewStrip } from './overview-strip.tsx'
-import { LiveButton, RangeBar } from './range-bar.tsx'
+import { RangeBar } from './range-bar.tsx'
 import { Stage } from './stage.tsx'
 import { tracksOf } from './stage-layout.ts'
 import { texts } from './texts.ts'
 import styles from './timeline.module.css'
+import { timelineSentence } from './timeline-sentence.ts'
 import { useLag } from './use-lag.ts'
 import { useStoredEvents, type StoredEvents } from './use-stored-events.ts'
 
@@ -53,11 +55,11 @@ export function TimelinePage({ connection, filter = everything, atMs }: Timeline
   const setFilter = (next: TimelineFilter) => openPage({ kind: 'timeline', connection, filter: next })
   return (
     <Page label={texts.title}>
-      <Bar>
+      <Bar isOpen>
         <Title>{texts.title}</Title>
         <FilterBar connection={connection} brokers={cluster.data?.brokers ?? noBrokers} filter={filter} onFilter={setFilter} />
         <Grow />
-        {period !== undefined && <span className="muted">{texts.filter.count(stored.total)}</span>}
+        {stored.items.length > 0 && <RangeBar view={view} isPast={isPast} />}
       </Bar>
       {cluster.failure !== undefined && <Banner tone="warn">{texts.unreachable(cluster.failure.message)}</Banner>}
       {period === undefined && failure === undefined && <Skeleton lines={10} />}
@@ -86,6 +88,7 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   const { events, items, whole, oldestMs } = stored
   const tracks = useMemo(() => tracksOf(items), [items])
   const lag = useLag(connection, filter.group ?? null, range)
+  const sentence = useMemo(() => timelineSentence(items, range, lag.points), [items, range, lag.points])
   const [selectedIds, setSelectedIds] = useState<ReadonlySet<number>>(new Set())
   const selected = useMemo(() => events.filter(({ id }) => selectedIds.has(id)), [events, selectedIds])
   const [firstSelected, ...otherSelected] = selected
@@ -115,11 +118,7 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   if (items.length === 0) return <Nothing isFiltered={Object.keys(filter).length > 0} onShowAll={() => setFilter(everything)} />
   return (
     <>
-      <div className={styles.time}>
-        {isPast ? <span /> : <LiveButton view={view} />}
-        <OverviewStrip view={view} items={items} whole={whole} />
-        <RangeBar view={view} />
-      </div>
+      <PageHead {...sentence} isOneLine />
       <Stage
         {...{ view, tracks, lag, oldestMs, selected }}
         onSelect={onMark}
@@ -127,6 +126,10 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
         kinds={filter.kinds ?? null}
         onKind={toggleKind}
       />
+      <div className={styles.time}>
+        <span className="faint">{texts.sentence.stored(stored.total)}</span>
+        <OverviewStrip view={view} items={items} whole={whole} />
+      </div>
       <Marked view={view} />
       <div className={styles.below}>
         <VisibleEvents {...{ view, events, range, selected }} onSelect={event => select([event])} />

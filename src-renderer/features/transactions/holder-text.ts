@@ -1,3 +1,5 @@
+import { partitionName } from '../../common/partition-name.ts'
+import type { Sentence } from '../../diagnosis/sentence.ts'
 import { formatDuration } from '../../widgets/format.ts'
 import type { Holder } from './holders.ts'
 import { texts } from './texts.ts'
@@ -16,4 +18,26 @@ export function futureText(holder: Holder, asOfMs: number): string {
   if (row === undefined || row.startedAtMs === null || row.timeoutMs === null) return words.open
   const leftMs = row.startedAtMs + row.timeoutMs - asOfMs
   return leftMs > 0 ? words.openUntil(formatDuration(leftMs)) : words.overdue
+}
+
+export const holderName = ({ kind, transactionalId, idOfProducer, producerId }: Holder): string =>
+  transactionalId ??
+  texts.held.withoutId[kind === 'hanging' ? 'hanging' : 'unknown'](idOfProducer ?? texts.held.producer(producerId))
+
+/** Who holds up whom: the groups that wait, or else the partitions. */
+export function holderSentence(holder: Holder): Sentence {
+  const { kind, waitingGroups, held, waitingRecords } = holder
+  const names = waitingGroups.length > 0 ? waitingGroups : held.map(partitionName)
+  return {
+    tone: kind === 'hanging' ? 'bad' : 'warn',
+    main: texts.held.holdsUp(holderName(holder), names.length === 0 ? texts.held.groupOffsets : texts.held.whom(names)),
+    rest: held.length === 0 ? '' : texts.held.wait(waitingRecords),
+  }
+}
+
+export function ageText({ row, lastWrittenAtMs }: Holder, asOfMs: number): string {
+  const sinceMs = row?.startedAtMs ?? null
+  return sinceMs === null
+    ? texts.held.lastWrote(formatDuration(asOfMs - lastWrittenAtMs))
+    : texts.held.isOpenFor(formatDuration(asOfMs - sinceMs))
 }

@@ -1,4 +1,6 @@
+import type { Histogram } from '../../../src-main/contract/views/search.ts'
 import type { HeldPartition, TransactionList, TransactionRow } from '../../../src-main/contract/views/transactions.ts'
+import type { ChartPoint } from '../../charts/series.ts'
 
 /** An open transaction for which consumers with read_committed wait. */
 export interface Holder {
@@ -70,3 +72,18 @@ function kindOf(held: readonly HeldPartition[], row: TransactionRow | undefined)
 }
 
 const recordsBehind = ({ endOffset, lastStableOffset }: HeldPartition): number => endOffset - lastStableOffset
+
+/** How many records waited at earlier times: those that wait now, without those that were written since. */
+export function heldOverTime(
+  written: Histogram | undefined,
+  now: { readonly records: number; readonly atMs: number },
+): ChartPoint[] {
+  const points = [{ atMs: now.atMs, value: now.records }]
+  if (written === undefined) return points
+  let waiting = now.records
+  for (const [bucket, count] of [...written.counts.entries()].reverse()) {
+    waiting = Math.max(0, waiting - count)
+    points.unshift({ atMs: written.fromMs + bucket * written.bucketMs, value: waiting })
+  }
+  return points
+}

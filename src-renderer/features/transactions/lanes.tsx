@@ -1,6 +1,6 @@
-import { ticksThatFit, tickText, timeTicks } from '../../charts/ticks.ts'
+import type { KeyboardEvent, ReactNode } from 'react'
 import { useWidth } from '../../charts/use-width.ts'
-import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { formatDuration } from '../../widgets/format.ts'
 import { laneBars } from './lane-bars.ts'
 import type { Lane, LaneBar, TimeRange } from './lane-bars.ts'
 import { texts } from './texts.ts'
@@ -9,71 +9,102 @@ import styles from './transactions.module.css'
 
 const words = texts.timeline
 /** Narrower bars show no details. */
-const partsMinPx = 30
+const [partsMinPx, labelMinPx] = [30, 84]
 
-/** A line for each transactional id, with its transactions as bars. */
-export function Lanes(props: {
-  readonly lanes: readonly Lane[]
+interface LaneRowProps {
+  readonly name: ReactNode
+  readonly note?: string
+  /** Stands after the present. */
+  readonly end?: ReactNode
+  readonly children: ReactNode
+}
+
+export const LaneRow = ({ name, note, end, children }: LaneRowProps) => (
+  <div className={styles.lane}>
+    <div>
+      <b className="cut" title={typeof name === 'string' ? name : undefined}>
+        {name}
+      </b>
+      {note !== undefined && <small>{note}</small>}
+    </div>
+    <div className={styles.laneTrack}>{children}</div>
+    <div className={styles.laneEnd}>{end}</div>
+  </div>
+)
+
+interface TransactionLaneProps {
+  readonly lane: Lane
   readonly range: TimeRange
   readonly selectedKey: string | null
   readonly onSelect: (key: string) => void
-}) {
-  const { lanes, range, selectedKey, onSelect } = props
+}
+
+/** From here on, the end of an open transaction is worth a look. */
+const longMs = 5_000
+
+/** The transactions of one transactional id as bars. Tab reaches one of them, and the arrow keys the others. */
+export function TransactionLane({ lane, range, selectedKey, onSelect }: TransactionLaneProps) {
   const [box, widthPx] = useWidth()
+  const bars = widthPx === 0 ? [] : laneBars(lane.spans, range, widthPx)
+  const selected = bars.find(bar => bar.spans.some(span => span.key === selectedKey))
+  const { endedAtMs, decidedAtMs, startedAtMs, timeoutMs } = lane.spans.at(-1) as TransactionSpan
+  const leftMs = startedAtMs + timeoutMs - range.toMs
+  const isLong = endedAtMs === null && decidedAtMs === null && range.toMs - startedAtMs > longMs && leftMs > 0
   return (
-    <div className={styles.lanes}>
-      <div className={styles.laneNames}>
-        {lanes.map(lane => (
-          <div key={lane.id} className="mono cut" title={lane.id}>
-            {lane.id}
-          </div>
+    <LaneRow name={lane.id} end={isLong && <span className={styles.future}>{texts.held.abortedIn(formatDuration(leftMs))}</span>}>
+      <div ref={box} className={styles.bars}>
+        {bars.map(bar => (
+          <Bar
+            key={bar.spans[0]?.key}
+            {...{ bar, onSelect }}
+            id={lane.id}
+            toMs={range.toMs}
+            isSelected={bar === selected}
+            isTabStop={bar === (selected ?? bars.at(-1))}
+          />
         ))}
       </div>
-      <div ref={box} className={styles.laneBars}>
-        {widthPx > 0 &&
-          lanes.map(lane => (
-            <div key={lane.id} className={styles.lane}>
-              {laneBars(lane.spans, range, widthPx).map(bar => (
-                <Bar
-                  key={bar.spans[0]?.key}
-                  id={lane.id}
-                  bar={bar}
-                  toMs={range.toMs}
-                  selectedKey={selectedKey}
-                  onSelect={onSelect}
-                />
-              ))}
-            </div>
-          ))}
-        <Times range={range} widthPx={widthPx} />
-      </div>
-    </div>
+    </LaneRow>
   )
+}
+
+function toNeighbour(event: KeyboardEvent<HTMLElement>): void {
+  const { previousElementSibling, nextElementSibling } = event.currentTarget
+  const next = event.key === 'ArrowLeft' ? previousElementSibling : event.key === 'ArrowRight' ? nextElementSibling : null
+  if (!(next instanceof HTMLElement)) return
+  next.focus()
+  next.click()
 }
 
 function Bar(props: {
   readonly id: string
   readonly bar: LaneBar
   readonly toMs: number
-  readonly selectedKey: string | null
+  readonly isSelected: boolean
+  readonly isTabStop: boolean
   readonly onSelect: (key: string) => void
 }) {
-  const { id, bar, toMs, selectedKey } = props
+  const { id, bar, toMs } = props
   const last = bar.spans.at(-1) as TransactionSpan
   const lastedMs = (last.endedAtMs ?? toMs) - last.startedAtMs
   const label = bar.spans.length > 1 ? words.several(id, bar.spans.length) : words.one(id, words.outcomes[last.outcome], lastedMs)
+  const isWide = bar.spans.length === 1 && bar.widthPx >= partsMinPx
   return (
     <button
       type="button"
       className={styles.bar}
       data-outcome={bar.outcome}
-      data-selected={bar.spans.some(span => span.key === selectedKey)}
+      data-selected={props.isSelected}
+      data-wide={isWide}
       style={{ left: bar.leftPx, width: bar.widthPx }}
+      tabIndex={props.isTabStop ? 0 : -1}
       title={label}
       aria-label={label}
       onClick={() => props.onSelect(last.key)}
+      onKeyDown={toNeighbour}
     >
-      {bar.spans.length === 1 && bar.widthPx >= partsMinPx && <Parts span={last} toMs={toMs} />}
+      {isWide && <Parts span={last} toMs={toMs} />}
+      {isWide && bar.widthPx >= labelMinPx && words.outcomes[last.outcome]}
     </button>
   )
 }
@@ -91,21 +122,5 @@ function Parts({ span, toMs }: { readonly span: TransactionSpan; readonly toMs: 
         <span key={left} className={styles.added} style={{ left }} />
       ))}
     </>
-  )
-}
-
-function Times({ range, widthPx }: { readonly range: TimeRange; readonly widthPx: number }) {
-  const timeZone = useTimeZone()
-  const ticks = timeTicks(range, timeZone, Math.max(2, widthPx / 110))
-  const textOf = (atMs: number) => tickText(atMs, range, timeZone)
-  const xOf = (atMs: number) => ((atMs - range.fromMs) / (range.toMs - range.fromMs)) * widthPx
-  return (
-    <div className={styles.times} aria-hidden>
-      {ticksThatFit(ticks, textOf, { xOf, widthPx }).map(atMs => (
-        <span key={atMs} style={{ left: xOf(atMs) }}>
-          {textOf(atMs)}
-        </span>
-      ))}
-    </div>
   )
 }

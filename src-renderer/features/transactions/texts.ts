@@ -5,17 +5,32 @@ export const texts = {
   page: 'Transactions',
 
   held: {
-    title: 'Consumers are waiting',
+    others: 'Other transactions that consumers wait for',
+    holdsUp: (name: string, whom: string) => `${name} holds up ${whom}.`,
+    whom: ([first = '', ...others]: readonly string[]) =>
+      others.length === 0 ? first : `${first} and ${others.length === 1 ? others[0] : `${formatCount(others.length)} more`}`,
+    groupOffsets: 'the offsets of groups',
+    wait: (records: number) => `${plural(records, 'record')} ${records === 1 ? 'waits' : 'wait'}.`,
+    isOpenFor: (duration: string) => `It has been open for ${duration}.`,
+    lastWrote: (duration: string) => `Its last record came ${duration} ago.`,
+    nothing: 'Nothing is held up.',
+    partlyKnown: 'Not everything could be read.',
+    ended: (committed: number, aborted: number) =>
+      committed + aborted === 0 ? '' : `${plural(committed, 'transaction')} committed, ${formatCount(aborted)} aborted.`,
+    unreadable: 'written, but not readable',
+    byTime: 'Estimated from the timestamps of the records',
+    group: 'group',
+    waitsAt: (offset: number) => `waits at ${formatCount(offset)}`,
+    waiting: (records: number) => plural(records, 'record'),
+    abortedIn: (duration: string) => `aborted in ${duration}`,
     // Basis: TXN-30, TXN-31
-    what: 'With isolation.level=read_committed, they stop at the first record of an open transaction.',
+    what: 'Consumers with read_committed stop at the first record of an open transaction:',
     show: 'Show this transaction on the timeline',
     withoutId: {
       hanging: (owner: string) => `Hanging transaction of ${owner}`,
       unknown: (owner: string) => `Unknown transaction of ${owner}`,
     },
     producer: (id: number) => `producer ${id}`,
-    openFor: (duration: string) => `open for ${duration}`,
-    silentFor: (duration: string) => `last record ${duration} ago`,
     records: (records: number, partitions: number) =>
       `holds back ${plural(records, 'record')} in ${plural(partitions, 'partition')}`,
     onlyOffsets: 'holds back offsets of groups',
@@ -49,9 +64,10 @@ export const texts = {
   },
 
   timeline: {
-    title: 'Timeline',
+    title: 'Transactions over time',
     span: 'Length of the timeline',
-    spans: { '30': '30 seconds', '120': '2 minutes', '600': '10 minutes', '3600': '1 hour' },
+    spans: { '30': '30 s', '120': '2 min', '600': '10 min', '3600': '1 h' },
+    now: 'now',
     pause: 'Pause',
     resume: 'Resume',
     none: 'No transactions in this time',
@@ -67,6 +83,8 @@ export const texts = {
 
   detail: {
     title: (id: string) => `Transaction of ${id}`,
+    ifAborted: 'If you abort it now',
+    openFirst: 'Open first record',
     close: 'Close',
     chart: 'The transaction over time, by partition',
     producer: 'Producer',
@@ -141,6 +159,7 @@ export const texts = {
     // Basis: TXN-05, TXN-08, TXN-33
     lostRecords: (partitions: string) =>
       `What it wrote to ${partitions}. These records stay in the log, but consumers with isolation.level=read_committed never see them.`,
+    inShort: 'Consumers go on at once and skip its records. Its producer gets an error if it comes back.',
     lostOffsets: 'Offsets committed in it are discarded, so its application reads those records again.',
     producer: 'Producer',
     fenced: 'It is fenced: its next request fails with ProducerFencedException, and the application has to create a new one.',

@@ -22,11 +22,11 @@ const ageOf = ({ startedAtMs, state }: TransactionRow, nowMs: number): number | 
 
 /** Ages are relative to the time of the answer, so that rows do not change until the next one. */
 export const transactionColumns = (asOfMs: number): readonly Column<TransactionRow>[] => [
-  { id: 'id', title: words.id, widthPx: 180, grows: true, mono: true, value: it => it.transactionalId },
+  { id: 'id', title: words.id, widthPx: 150, grows: true, mono: true, value: it => it.transactionalId },
   {
     id: 'state',
     title: words.state,
-    widthPx: 110,
+    widthPx: 106,
     value: it => stateText(it.state),
     render: it => <Status tone={tones[it.state] ?? 'muted'}>{stateText(it.state)}</Status>,
   },
@@ -34,7 +34,7 @@ export const transactionColumns = (asOfMs: number): readonly Column<TransactionR
     id: 'age',
     title: words.age,
     hint: words.ageHint,
-    widthPx: 112,
+    widthPx: 100,
     align: 'end',
     mono: true,
     value: it => ageOf(it, asOfMs),
@@ -52,12 +52,12 @@ export const transactionColumns = (asOfMs: number): readonly Column<TransactionR
     value: it => it.timeoutMs,
     render: it => formatDuration(it.timeoutMs),
   },
-  { id: 'partitions', title: words.partitions, widthPx: 190, value: it => partitionNames(it.partitions) || null },
-  { id: 'producer', title: words.producer, widthPx: 92, align: 'end', mono: true, value: it => it.producerId },
+  { id: 'partitions', title: words.partitions, widthPx: 130, grows: true, value: it => partitionNames(it.partitions) || null },
+  { id: 'producer', title: words.producer, widthPx: 80, align: 'end', mono: true, value: it => it.producerId },
   {
     id: 'epoch',
     title: words.epoch,
-    widthPx: 72,
+    widthPx: 66,
     align: 'end',
     mono: true,
     value: it => it.producerEpoch,

@@ -9,14 +9,11 @@ import type { MenuEntry } from '../../widgets/menu.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { AbortDialog, AbortHangingDialog } from './abort-dialog.tsx'
-import { HeldCard } from './held-card.tsx'
 import { holdersOf } from './holders.ts'
 import type { Holder } from './holders.ts'
 import { texts } from './texts.ts'
-import { TimelineCard } from './timeline-card.tsx'
-import type { TransactionChoice } from './timeline-card.tsx'
 import { transactionColumns } from './transaction-columns.tsx'
-import styles from './transactions.module.css'
+import { TransactionsView, type TransactionChoice } from './transactions-view.tsx'
 
 const words = texts.table
 const refreshMs = 2_000
@@ -35,7 +32,7 @@ interface TransactionsPageProps {
 export function TransactionsPage({ connection, chosen }: TransactionsPageProps) {
   const state = useCall('transactions.list', { connection }, { refreshMs })
   const [abort, setAbort] = useState<Abort | null>(null)
-  const [choice, setChoice] = useState<TransactionChoice | null>(chosen ?? null)
+  const [choice, setChoice] = useState<TransactionChoice | null | undefined>(chosen)
   const readOnly = useReadOnlyReason(connection)
   const close = { connection, onClose: () => setAbort(null), onDone: () => void state.reload() }
   const asOfMs = state.data?.asOfMs ?? 0
@@ -54,35 +51,35 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
       run: () => abortRow(row),
     },
   ]
+  const onAbort = (holder: Holder) => (holder.row === undefined ? setAbort({ kind: 'hanging', holder }) : abortRow(holder.row))
+  const table = (
+    <DataTable
+      name={texts.page}
+      rowNoun={words.rowNoun}
+      rows={state.data?.transactions ?? []}
+      columns={columns}
+      rowKey={it => it.transactionalId}
+      storageKey="transactions"
+      highlightedKey={chosen?.transactionalId}
+      initialSorting={{ column: 'age', descending: true }}
+      rowMenu={rowMenu}
+      onSelect={row => show(row.transactionalId)}
+      empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+    />
+  )
   return (
     <Page label={texts.page}>
       <Loaded state={state}>
         {list => (
           <>
             <MissingBanner missing={list.missing} onRetry={() => void state.reload()} />
-            <div className={styles.cards}>
-              <HeldCard
-                {...{ connection, holders, asOfMs }}
-                onAbort={holder => (holder.row === undefined ? setAbort({ kind: 'hanging', holder }) : abortRow(holder.row))}
-                onShow={show}
-              />
-              {list.transactions.length > 0 && (
-                <TimelineCard connection={connection} listed={list.transactions} choice={choice} onChoose={setChoice} />
-              )}
-            </div>
-            <DataTable
-              name={texts.page}
-              rowNoun={words.rowNoun}
-              rows={list.transactions}
-              columns={columns}
-              rowKey={it => it.transactionalId}
-              storageKey="transactions"
-              highlightedKey={chosen?.transactionalId}
-              initialSorting={{ column: 'age', descending: true }}
-              rowMenu={rowMenu}
-              onSelect={row => show(row.transactionalId)}
-              empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
-            />
+            {list.transactions.length + holders.length === 0 ? (
+              table
+            ) : (
+              <TransactionsView {...{ connection, list, holders, choice, onAbort }} onChoose={setChoice}>
+                {table}
+              </TransactionsView>
+            )}
           </>
         )}
       </Loaded>

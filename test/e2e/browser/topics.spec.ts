@@ -213,10 +213,16 @@ test('tries another retention on the real files, and then deletes exactly what i
   await openFiles()
   const card = page.getByRole('region', { name: 'Retention and compaction' })
   const deleted = card.getByRole('row', { name: /^Records deleted/ })
-  await expect(deleted.getByRole('cell')).toHaveText(['Records deleted', '0'])
   await expect(page.getByRole('region', { name: 'Partitions' })).toContainText('3 segments')
   // The strips of the topic above it were read meanwhile, and nothing moved.
+  await expect(page.getByRole('region', { name: 'Partition 0' })).toBeVisible()
   expect(await tops()).toHaveLength(1)
+  await page.getByRole('radio', { name: 'Retention' }).check()
+  await expect(deleted.getByRole('cell')).toHaveText(['Records deleted', '0'])
+  // The axis begins three days ago, so this is a limit between the oldest two records.
+  await card.getByRole('img', { name: 'Partition 0: 3 segments, 0 to be deleted' }).waitFor()
+  await card.getByRole('slider', { name: 'How long records are kept' }).press('PageUp')
+  await expect(card.getByRole('heading', { name: /^With .*, 1 record would go at once/ })).toBeVisible()
   await expect(card.getByRole('button', { name: 'Apply retention now' })).toBeDisabled()
   await card.getByRole('textbox', { name: 'retention.ms' }).fill('1 day')
   await expect(deleted.getByRole('cell')).toHaveText(['Records deleted', '0', '2'])
@@ -229,6 +235,7 @@ test('tries another retention on the real files, and then deletes exactly what i
   await expect(review).toBeHidden()
 
   await openFiles()
+  await page.getByRole('radio', { name: 'Retention' }).check()
   await card.getByRole('button', { name: 'Apply retention now' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Delete 2 records' }).click()
   const result = card.getByRole('status', { name: 'Retention applied' })

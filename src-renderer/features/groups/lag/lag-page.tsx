@@ -4,6 +4,7 @@ import { useCall } from '../../../bridge/use-call.ts'
 import { PictureButton, RangeTools } from '../../../charts/chart-tools.tsx'
 import { greatestValue, type ChartSeries, type TimeRange } from '../../../charts/series.ts'
 import { useShownRange } from '../../../charts/shown-range.ts'
+import { useWindowHeight } from '../../../charts/use-width.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { useRemembered } from '../../../preferences/use-remembered.ts'
 import { Bar, Grow, Page, Scroll, Title } from '../../../widgets/layout.tsx'
@@ -125,7 +126,8 @@ interface LagChartsProps {
 
 function LagCharts({ connection, series, range, nowMs, unit, isApart, onOpen }: LagChartsProps) {
   const { zoom, setZoom } = useShownRange()
-  const heightPx = zoom === null ? Math.min(620, Math.max(300, window.innerHeight - otherPartsPx)) : zoomedPx
+  const windowPx = useWindowHeight()
+  const heightPx = zoom === null ? Math.min(620, Math.max(300, windowPx - otherPartsPx)) : zoomedPx
   const marks = useRebalanceMarks(connection, null, range)
   const together = useMemo(() => (unit === 'count' ? withTotal(series, range) : series), [unit, series, range])
   const formatValue = unit === 'count' ? formatCountShort : formatAge

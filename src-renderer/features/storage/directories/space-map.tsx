@@ -4,7 +4,7 @@ import type { DirectoryEntry } from '../../../../src-main/contract/views/directo
 import { useWidth } from '../../../charts/use-width.ts'
 import { useTheme } from '../../../preferences/use-appearance.ts'
 import { formatBytes } from '../../../widgets/format.ts'
-import { MapTip, pointIn } from '../map-tip.tsx'
+import { MapTip } from '../map-tip.tsx'
 import { drawBox, drawOutline, drawText, paintOn } from '../paint.ts'
 import type { Paint } from '../paint.ts'
 import type { TopicUse } from './directory-content.ts'
@@ -13,6 +13,7 @@ import type { Area } from './space-layout.ts'
 import { areaBeside, isArrow } from './space-steps.ts'
 import { texts } from './texts.ts'
 import styles from './directories.module.css'
+import { pointIn } from '../../../charts/axis-pointer.ts'
 
 const words = texts.map
 const heightPx = 270

@@ -35,6 +35,7 @@ export function Lanes({ now, tried, asOfMs }: LanesProps) {
   if (!isShown) return null
   return (
     <div className={styles.lanes} data-compares={tried !== null}>
+      <h3>{words.title}</h3>
       <div />
       <div className={styles.laneHead}>
         {scale.nowX > 0 && <span style={{ right: scale.widthPx - scale.nowX + 6 }}>{words.deleted}</span>}

@@ -4,10 +4,35 @@ const percent = (share: number): string => `${formatCount(Math.round(share * 100
 
 export const texts = {
   title: 'Retention and compaction',
+  partition: (partition: number) => `Partition ${partition}`,
+
+  // Basis: RET-01, RET-02, CLEAN-03
+  topic: {
+    theseSettings: 'these settings',
+    amount: (records: number, hasGaps: boolean) => `${hasGaps ? 'up to ' : ''}${plural(records, 'record')}`,
+    wouldGo: (tried: string, amount: string) => `With ${tried}, ${amount} would go at once.`,
+    goes: (amount: string) => `The next check deletes ${amount}.`,
+    noneWith: (tried: string) => `With ${tried}, nothing would be deleted yet.`,
+    wholeSegments: 'Only whole segments go.',
+    nothingDue: 'Nothing is due for deletion.',
+    keptFor: (limit: string) => `Records are kept for ${limit}.`,
+    noAge: 'Their age deletes no records.',
+    onlyCompacted: 'Only compaction removes records here.',
+    nobodyLoses: 'No group loses unread records.',
+    unread: (group: string, records: number) => `${group} has not read ${formatCount(records)} of them.`,
+    limit: 'How long records are kept',
+    lane: (partition: number, segments: number, deleted: number) =>
+      `Partition ${partition}: ${plural(segments, 'segment')}, ${formatCount(deleted)} to be deleted`,
+    offsets: (count: number) => plural(count, 'offset'),
+    active: 'being written',
+    shown: (first: number, last: number, count: number) =>
+      `Partitions ${first} to ${last} of ${formatCount(count)}. The sentence above counts all.`,
+  },
 
   lanes: {
     now: 'Current',
     tried: 'Tried',
+    title: 'When its segments are deleted',
     present: 'now',
     deleted: 'the next check deletes',
     rolls: 'active segment rolls',

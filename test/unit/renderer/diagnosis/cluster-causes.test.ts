@@ -9,7 +9,7 @@ const well: ClusterHealth = { underReplicated: 0, underMinIsr: 0, offline: 0, no
 const overview = (health: Partial<ClusterHealth>) => ({ health: { ...well, ...health } }) as ClusterOverview
 const broker = (brokerId: number, tone: 'good' | 'bad' = 'good') =>
   ({ brokerId, state: { word: '', tone, reason: null } }) as BrokerRow
-const group = (name: string, totalLag: number, lagMs: number) => ({ group: name, totalLag, lagMs }) as GroupSummary
+const group = (name: string, totalLag: number, lagMs: number | null) => ({ group: name, totalLag, lagMs }) as GroupSummary
 const three = [broker(1), broker(2), broker(3)]
 const withoutTwo = [broker(1), broker(2, 'bad'), broker(3)]
 
@@ -27,7 +27,8 @@ it.each([
     [group('a', 9, 90_000), group('b', 7_560, 61_000)],
     'b is 7,560 records behind. So is another group, by a minute or more.',
   ],
-  [{}, three, [group('a', 50_000, 59_000)], 'All good. Three brokers run, and the group keeps up.'],
+  [{}, three, [group('a', 50_000, 59_000)], 'All good. Three brokers run, and a is 59 s behind.'],
+  [{}, three, [group('a', 50_000, null)], 'All good. Three brokers run.'],
 ] as const)('says the worst first: %o', (health, rows, groups, text) => {
   const sentence = clusterSentence({ overview: overview(health), local: undefined, rows, groups })
   expect(`${sentence?.main} ${sentence?.rest}`).toBe(text)

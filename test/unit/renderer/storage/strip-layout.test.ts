@@ -5,11 +5,11 @@ import {
   panned,
   showing,
   stripPieces,
-  viewBetween,
   wholeView,
   zoomed,
 } from '../../../../src-renderer/features/storage/strip-layout.ts'
 import type { StripItem } from '../../../../src-renderer/features/storage/strip-layout.ts'
+import { rangeBetween } from '../../../../src-renderer/charts/axis-range.ts'
 
 /** Items of these sizes, one after the other. */
 function itemsOf(sizes: readonly number[], toneOf = (index: number) => String(index % 2)): StripItem[] {
@@ -100,14 +100,14 @@ describe('the visible part', () => {
       { from: 0, to: 1_024 },
       { from: 192, to: 448 },
     ]
-    expect(viewBetween(first, last, 0)).toEqual(first)
-    expect(viewBetween(first, last, 1)).toEqual(last)
-    const middle = viewBetween(first, last, 0.5)
+    expect(rangeBetween(first, last, 0)).toEqual(first)
+    expect(rangeBetween(first, last, 1)).toEqual(last)
+    const middle = rangeBetween(first, last, 0.5)
     expect(middle.to - middle.from).toBeCloseTo(512)
     const fixed = 256
     const shareOf = ({ from, to }: typeof first) => (fixed - from) / (to - from)
     expect(shareOf(middle)).toBeCloseTo(shareOf(first))
     expect(shareOf(last)).toBeCloseTo(shareOf(first))
-    expect(viewBetween(first, { from: 100, to: 1_124 }, 0.5)).toEqual({ from: 50, to: 1_074 })
+    expect(rangeBetween(first, { from: 100, to: 1_124 }, 0.5)).toEqual({ from: 50, to: 1_074 })
   })
 })

@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import { paymentAvro } from '../../../../src-main/workbench/sample-shop/payment-avro.ts'
 import { newPace, nextFreeMs, waitMaxMs } from '../../../../src-main/workbench/sample-shop/shop-pace.ts'
-import { nextPhase } from '../../../../src-main/workbench/sample-shop/shop-readers.ts'
+import { isSecondAway } from '../../../../src-main/workbench/sample-shop/shop-readers.ts'
 import { seededRandom } from '../../../../src-main/base/random.ts'
 import { shopEvents } from '../../../../src-main/workbench/sample-shop/shop-records.ts'
 import { shopTopicNames } from '../../../../src-main/workbench/sample-shop/shop-topics.ts'
+import { isLate } from '../../../../src-renderer/common/late-group.ts'
 
 describe('the sample shop', () => {
   it('creates the same shop from the same seed, with a record for every topic, readable without settings', () => {
@@ -61,12 +62,13 @@ describe('the sample shop', () => {
     await pace.take(1_000)
   })
 
-  it('gets a second member after a minute, until the lag is gone', () => {
-    const about = { elapsedMs: 1_000, lag: undefined, ordersPerSecond: 20 }
-    expect(nextPhase('alone', about)).toBe('alone')
-    expect(nextPhase('alone', { ...about, elapsedMs: 60_001 })).toBe('together')
-    expect(nextPhase('together', { ...about, elapsedMs: 60_001 })).toBe('together')
-    expect(nextPhase('together', { ...about, lag: 21 })).toBe('together')
-    expect(nextPhase('together', { ...about, lag: 20 })).toBe('alone')
+  it('keeps up at first, and then loses a member too briefly and too rarely to count as trouble', () => {
+    const seconds = Array.from({ length: 3_600 }, (_, second) => second)
+    const changes = seconds.filter(second => isSecondAway(second * 1_000) !== isSecondAway((second - 1) * 1_000))
+    const [leaves = 0, returns = 0, leavesAgain = 0] = changes
+    expect(leaves).toBeGreaterThan(60)
+    // Catching up takes a third of the time away.
+    expect(isLate({ totalLag: 1, lagMs: (returns - leaves) * 1_334 })).toBe(false)
+    expect(leavesAgain - returns).toBeGreaterThan(300)
   })
 })

@@ -5,7 +5,7 @@ import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
 import { formatBytes, formatCount, plural } from '../../widgets/format.ts'
-import { Card } from '../../widgets/layout.tsx'
+import { Section } from '../../widgets/layout.tsx'
 import { Status } from '../../widgets/marks.tsx'
 import { Loaded } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
@@ -15,7 +15,7 @@ import { crcText, headerValue, ratioText } from './batch-facts.ts'
 import { headerMeanings, recordMeanings, type FieldMeanings } from './field-meanings.ts'
 import type { Replica } from './replica.ts'
 import { texts } from './texts.ts'
-import { useLast } from './use-segment.ts'
+import { useLast } from '../../widgets/use-settled.ts'
 import styles from './storage.module.css'
 import { classes } from '../../widgets/classes.ts'
 import { byteRows } from './byte-rows.ts'
@@ -23,7 +23,7 @@ import { byteRows } from './byte-rows.ts'
 const words = texts.batch
 const pageRecords = 200
 
-export interface BatchCardProps {
+interface BatchViewProps {
   readonly replica: Replica
   readonly segment: number
   readonly position: number
@@ -32,26 +32,24 @@ export interface BatchCardProps {
 }
 
 /** A batch with its header fields, their bytes and its records. */
-export function BatchCard({ replica, segment, position, record, onRecord }: BatchCardProps) {
+export function BatchView({ replica, segment, position, record, onRecord }: BatchViewProps) {
   const [turned, setTurned] = useState({ position, page: Math.floor((record ?? 0) / pageRecords) })
   const page = turned.position === position ? turned.page : Math.floor((record ?? 0) / pageRecords)
   const answer = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * pageRecords })
   const state = { ...answer, data: useLast(answer.data) }
   const setPage = (next: number) => setTurned({ position, page: next })
   return (
-    <Card title={words.title(position)} aside={state.data && <CrcState crc={state.data.crc} />}>
-      <div className={styles.padded}>
-        <Loaded state={state} lines={12}>
-          {batch => (
-            <>
-              <Header batch={batch} />
-              <Records {...{ replica, batch, page, record, onRecord }} onPage={setPage} />
-              {record !== null && <RecordBytes key={record} {...{ replica, segment, position, record }} />}
-            </>
-          )}
-        </Loaded>
-      </div>
-    </Card>
+    <Section title={words.title(position)} aside={state.data && <BatchFacts batch={state.data} />}>
+      <Loaded state={state} lines={12}>
+        {batch => (
+          <>
+            <Header batch={batch} />
+            <Records {...{ replica, batch, page, record, onRecord }} onPage={setPage} />
+            {record !== null && <RecordBytes key={record} {...{ replica, segment, position, record }} />}
+          </>
+        )}
+      </Loaded>
+    </Section>
   )
 }
 
@@ -62,32 +60,36 @@ const CrcState = ({ crc: { stored, computed } }: Pick<BatchDetail, 'crc'>) =>
     <Status tone="bad">{words.crcWrong(crcText(stored), crcText(computed))}</Status>
   )
 
-function Header({ batch }: { readonly batch: BatchDetail }) {
-  const timeZone = useTimeZone()
+function BatchFacts({ batch }: { readonly batch: BatchDetail }) {
   const valueOf = (name: string) => batch.fields.find(field => field.name === name)?.value ?? -1
   const [producerId, firstSequence] = [valueOf('producerId'), valueOf('baseSequence')]
   return (
-    <>
-      <p className={styles.facts}>
-        <span>{plural(batch.recordCount, 'record')}</span>
-        <span>{formatBytes(batch.sizeBytes)}</span>
-        <span>{ratioText(batch, batch.header.length / 2)}</span>
-        <span>{producerId < 0 ? words.noProducer : words.producer(producerId, valueOf('producerEpoch'))}</span>
-        {firstSequence >= 0 && <span>{words.sequences(firstSequence, batch.lastSequence)}</span>}
-      </p>
-      <BytesView
-        name={texts.bytes.header}
-        hex={batch.header}
-        fields={batch.fields}
-        startAt={batch.position}
-        meanings={headerMeanings}
-        valueOf={field => headerValue(batch, field, ms => formatTime(ms, timeZone))}
-      />
-    </>
+    <p className={styles.facts}>
+      <span>{plural(batch.recordCount, 'record')}</span>
+      <span>{formatBytes(batch.sizeBytes)}</span>
+      <span>{ratioText(batch, batch.header.length / 2)}</span>
+      <span>{producerId < 0 ? words.noProducer : words.producer(producerId, valueOf('producerEpoch'))}</span>
+      {firstSequence >= 0 && <span>{words.sequences(firstSequence, batch.lastSequence)}</span>}
+      <CrcState crc={batch.crc} />
+    </p>
   )
 }
 
-interface RecordsProps extends Omit<BatchCardProps, 'segment' | 'position'> {
+function Header({ batch }: { readonly batch: BatchDetail }) {
+  const timeZone = useTimeZone()
+  return (
+    <BytesView
+      name={texts.bytes.header}
+      hex={batch.header}
+      fields={batch.fields}
+      startAt={batch.position}
+      meanings={headerMeanings}
+      valueOf={field => headerValue(batch, field, ms => formatTime(ms, timeZone))}
+    />
+  )
+}
+
+interface RecordsProps extends Omit<BatchViewProps, 'segment' | 'position'> {
   readonly batch: BatchDetail
   readonly page: number
   readonly onPage: (page: number) => void

@@ -1,7 +1,8 @@
+import { useState } from 'react'
 import type { BatchWindow, PartitionStorage, SegmentStorage } from '../../../src-main/contract/views/storage.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { formatCount } from '../../widgets/format.ts'
-import { Card } from '../../widgets/layout.tsx'
+import { Section } from '../../widgets/layout.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
@@ -10,15 +11,13 @@ import { texts } from './texts.ts'
 import styles from './storage.module.css'
 
 const words = texts.beside
-export type OtherDataTab = keyof typeof words.tabs
+type OtherDataTab = keyof typeof words.tabs
 
-export interface OtherDataCardProps {
+interface OtherFilesProps {
   readonly partition: PartitionStorage
   readonly segment: SegmentStorage
   /** The batches shown. Only index entries that lead to them are listed. */
   readonly window: BatchWindow
-  readonly tab: OtherDataTab
-  readonly onTab: (tab: OtherDataTab) => void
   /** Looks for an offset in the files, and explains how. */
   readonly onOffset: (offset: number) => void
   /** Opens the batch at a position in the segment. */
@@ -29,8 +28,9 @@ type Row = Readonly<Record<string, string | number | null>>
 type RowsByTab = Readonly<Record<OtherDataTab, readonly Row[]>>
 
 /** What brokers store besides records: indexes, producers, aborted transactions and leader epochs. */
-export function OtherDataCard(props: OtherDataCardProps) {
-  const { partition, segment, window, tab, onTab, onOffset, onBatch } = props
+export function OtherFiles(props: OtherFilesProps) {
+  const { partition, segment, window, onOffset, onBatch } = props
+  const [tab, onTab] = useState<OtherDataTab>('offsets')
   const timeZone = useTimeZone()
   const rows: RowsByTab = {
     offsets: window.offsetEntries.map(it => ({ ...it })),
@@ -50,13 +50,16 @@ export function OtherDataCard(props: OtherDataCardProps) {
   }))
   const none = tab === 'producers' && segment.producers !== null ? words.none.noProducers : words.none[tab]
   return (
-    <Card title={words.title} aside={<SubTabs label={words.views} tabs={tabs} value={tab} onChange={onTab} />}>
-      {(segment.problems ?? []).map(problem => (
-        <p key={problem} className={`${styles.padded} bad`}>
-          {problem}
-        </p>
-      ))}
-      <div className={styles.table}>
+    <div className={styles.files}>
+      <Section
+        title={words.title(segment.baseOffset)}
+        aside={<SubTabs label={words.views} tabs={tabs} value={tab} onChange={onTab} />}
+      >
+        {(segment.problems ?? []).map(problem => (
+          <p key={problem} className="bad">
+            {problem}
+          </p>
+        ))}
         <DataTable
           key={tab}
           name={words.tabs[tab]}
@@ -66,10 +69,10 @@ export function OtherDataCard(props: OtherDataCardProps) {
           rowKey={row => JSON.stringify(row)}
           storageKey={`storage-${tab}`}
           isFitted
-          empty={<p className={`${styles.padded} ${styles.note}`}>{none}</p>}
+          empty={<p className={styles.note}>{none}</p>}
         />
-      </div>
-    </Card>
+      </Section>
+    </div>
   )
 }
 
@@ -97,7 +100,7 @@ const link = (id: string, title: string, hint: string, open: (value: number) => 
   },
 })
 
-function columnsOf({ onOffset, onBatch }: Pick<OtherDataCardProps, 'onOffset' | 'onBatch'>) {
+function columnsOf({ onOffset, onBatch }: Pick<OtherFilesProps, 'onOffset' | 'onBatch'>) {
   const offset = (id: string, title: string) => link(id, title, words.offsetHint, onOffset)
   return {
     offsets: [

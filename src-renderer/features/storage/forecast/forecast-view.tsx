@@ -1,8 +1,8 @@
-import { memo, useState } from 'react'
+import { useState } from 'react'
 import { setConfigDraft } from '../../../common/config-draft.ts'
 import { useConnection, useReadOnlyReason } from '../../../common/connections.ts'
 import { openPage } from '../../../navigation/tabs.ts'
-import { Card } from '../../../widgets/layout.tsx'
+import { Section, Shelf } from '../../../widgets/layout.tsx'
 import { Loaded } from '../../../widgets/states.tsx'
 import type { Replica } from '../replica.ts'
 import { CompactionGauge } from './compaction-gauge.tsx'
@@ -11,6 +11,7 @@ import { Lanes } from './lanes.tsx'
 import { MaintenanceButtons, type FinishedTask } from './maintenance-buttons.tsx'
 import { Outcome } from './outcome.tsx'
 import { RemovedRecords } from './removed-records.tsx'
+import { TopicLanes } from './topic-lanes.tsx'
 import { texts } from './texts.ts'
 import type { TypedSettings } from './tried-settings.ts'
 import { useForecasts } from './use-forecasts.ts'
@@ -20,18 +21,13 @@ import type { ReplicaForecast, StorageForecast } from '../../../../src-main/cont
 import { nextPassText } from './next-pass.ts'
 import { keptText, nextSteps, rollText } from './next-steps.ts'
 
-interface ForecastCardProps {
+interface ForecastViewProps {
   readonly replica: Replica
+  readonly partitionCount: number
 }
 
-const isSameReplica = ({ replica: a }: ForecastCardProps, { replica: b }: ForecastCardProps): boolean =>
-  a.connection === b.connection && a.topic === b.topic && a.partition === b.partition && a.broker === b.broker
-
-/**
- * What retention and compaction will do to a replica, also under other settings, and buttons that do it now. It goes through all
- * segments, so it must not be rendered again with every step of a zoom beside it.
- */
-export const ForecastCard = memo(function ForecastCard({ replica }: ForecastCardProps) {
+/** What retention and compaction will do to a topic and to one replica, also under other settings, and buttons that do it now. */
+export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
   const { connection, topic } = replica
   const [typed, setTyped] = useState<TypedSettings>({})
   const [finished, setFinished] = useState<FinishedTask | null>(null)
@@ -53,36 +49,45 @@ export const ForecastCard = memo(function ForecastCard({ replica }: ForecastCard
       {isLocal && now !== null && <MaintenanceButtons of={replica} forecast={now} pass={pass.result} onDone={done} />}
     </span>
   )
+  const onType = (name: string, text: string) => setTyped(before => ({ ...before, [name]: text }))
   return (
-    <Card title={texts.title} aside={aside}>
-      {finished !== null && <Outcome finished={finished} onClose={() => setFinished(null)} />}
-      <Loaded state={state} lines={6}>
-        {({ asOfMs, checks }) =>
-          now !== null && (
-            <div className={styles.body}>
-              <Lanes {...{ now, tried, asOfMs }} />
-              <CompactionGauge now={now} tried={tried} />
-              <div className={styles.columns}>
-                <div className={styles.column}>
-                  <StepsList forecast={tried ?? now} asOfMs={asOfMs} checks={checks} />
-                  <RemovedRecords pass={tried === null ? pass.result : triedPass.result} />
+    <Loaded state={state} lines={6}>
+      {({ asOfMs, checks }) =>
+        now !== null && (
+          <section className={styles.view} aria-label={texts.title}>
+            <TopicLanes
+              {...{ replica, partitionCount, asOfMs }}
+              today={now.settings}
+              set={read.set}
+              changed={finished}
+              onLimit={text => onType('retention.ms', text)}
+            />
+            <Shelf>
+              <Section title={texts.partition(replica.partition)} aside={aside}>
+                {finished !== null && <Outcome finished={finished} onClose={() => setFinished(null)} />}
+                <div className={styles.columns}>
+                  <div className={styles.column}>
+                    <StepsList forecast={tried ?? now} asOfMs={asOfMs} checks={checks} />
+                    <RemovedRecords pass={tried === null ? pass.result : triedPass.result} />
+                  </div>
+                  <Comparison forecasts={forecasts} />
+                  <WhatIf
+                    {...{ typed, read, readOnly, onType }}
+                    today={now.settings}
+                    onClear={() => setTyped({})}
+                    onReview={review}
+                  />
                 </div>
-                <Comparison forecasts={forecasts} />
-                <WhatIf
-                  {...{ typed, read, readOnly }}
-                  today={now.settings}
-                  onType={(name, text) => setTyped(before => ({ ...before, [name]: text }))}
-                  onClear={() => setTyped({})}
-                  onReview={review}
-                />
-              </div>
-            </div>
-          )
-        }
-      </Loaded>
-    </Card>
+                <CompactionGauge now={now} tried={tried} />
+                <Lanes {...{ now, tried, asOfMs }} />
+              </Section>
+            </Shelf>
+          </section>
+        )
+      }
+    </Loaded>
   )
-}, isSameReplica)
+}
 
 interface StepsListProps {
   readonly forecast: ReplicaForecast

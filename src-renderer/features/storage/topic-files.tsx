@@ -1,7 +1,9 @@
 import { ChevronRight } from 'lucide-react'
+import type { PartitionStorage } from '../../../src-main/contract/views/storage.ts'
 import { sizeText } from '../../common/topic-amounts.ts'
+import { PageHead } from '../../diagnosis/headline.tsx'
+import type { Sentence } from '../../diagnosis/sentence.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
-import { Card } from '../../widgets/layout.tsx'
 import { Skeleton } from '../../widgets/states.tsx'
 import { partsOutward } from './map-steps.ts'
 import { partText } from './partition-map.tsx'
@@ -16,9 +18,11 @@ import styles from './storage.module.css'
 
 const words = texts.topic
 
-export interface TopicCardProps {
+interface TopicFilesProps {
   readonly files: TopicFiles
   readonly part: StoragePart | undefined
+  /** The files of the opened partition. */
+  readonly storage: PartitionStorage | undefined
   /** What is visible of the opened partition. */
   readonly view: StripView | null
   readonly onOpen: (partition: number, byte?: number) => void
@@ -27,29 +31,21 @@ export interface TopicCardProps {
 }
 
 /** All partitions of the topic. Stays as a small map above a partition that is shown in detail. */
-export function TopicCard({ files: { rows, isComplete }, part, view, onOpen, onPart, onAll }: TopicCardProps) {
-  const leaders = rows.flatMap(({ replicas }) => replicas.slice(0, 1))
-  const sum = (value: (replica: (typeof leaders)[number]) => number) => leaders.reduce((all, it) => all + value(it), 0)
-  const isRead = isComplete || leaders.length > 0
-  const facts = words.facts(
-    rows.length,
-    sum(it => it.segmentCount),
-    sizeText(
-      sum(it => it.sizeBytes),
-      Math.max(1, ...rows.map(({ replicas }) => replicas.length)),
-    ),
-  )
+export function TopicFilesView({ files, part, storage, view, onOpen, onPart, onAll }: TopicFilesProps) {
+  const { rows, isComplete } = files
+  const { isRead, segments, bytes, replicas } = totalsOf(files)
+  const facts = words.facts(rows.length, segments, sizeText(bytes, replicas))
   return (
-    <Card
-      title={words.title}
-      aside={
-        <>
-          <Path part={part} onPart={onPart} onAll={onAll} />
-          <span className="muted">{isComplete ? facts : isRead ? `${facts} · ${words.reading}` : words.reading}</span>
-        </>
-      }
-    >
-      <div className={styles.padded}>
+    <>
+      <PageHead {...(part === undefined ? topicSentence(files) : partitionSentence(part.partition, storage))} />
+      <section className={styles.padded} aria-label={words.title}>
+        {part !== undefined && (
+          <div className={styles.pager}>
+            <Path part={part} onPart={onPart} onAll={onAll} />
+            <span className="grow" />
+            <span className="cut">{isComplete ? facts : words.reading}</span>
+          </div>
+        )}
         {/* The small map has the height of its partitions at once, so that nothing below it moves when their files have been read. */}
         {isRead || part !== undefined ? (
           <TopicMap rows={rows} opened={part?.partition ?? null} view={view} onOpen={onOpen} />
@@ -63,9 +59,37 @@ export function TopicCard({ files: { rows, isComplete }, part, view, onOpen, onP
             <Differences rows={rows} />
           </>
         )}
-      </div>
-    </Card>
+      </section>
+    </>
   )
+}
+
+/** Of the leaders. */
+function totalsOf({ rows, isComplete }: TopicFiles) {
+  const leaders = rows.flatMap(({ replicas }) => replicas.slice(0, 1))
+  return {
+    isRead: isComplete || leaders.length > 0,
+    segments: leaders.reduce((sum, it) => sum + it.segmentCount, 0),
+    bytes: leaders.reduce((sum, it) => sum + it.sizeBytes, 0),
+    replicas: Math.max(1, ...rows.map(({ replicas }) => replicas.length)),
+  }
+}
+
+function topicSentence(files: TopicFiles): Sentence {
+  const { isRead, segments, bytes, replicas } = totalsOf(files)
+  if (!isRead) return { tone: 'muted', main: '', rest: words.readingFiles }
+  const isEven = files.rows.every(row => row.replicas.length === replicas)
+  const rest = files.isComplete ? (isEven ? words.copies(replicas) : '') : words.someRead
+  return { tone: 'muted', main: words.holds(segments, bytes), rest }
+}
+
+function partitionSentence(partition: number, storage: PartitionStorage | undefined): Sentence {
+  if (storage === undefined) return { tone: 'muted', main: '', rest: words.readingFiles }
+  if (storage.brokerId === null) return { tone: 'muted', main: words.partition(partition), rest: '' }
+  const { segments, nextDeletionMs, asOfMs } = storage
+  const bytes = segments.reduce((sum, it) => sum + it.sizeBytes, 0)
+  const rest = nextDeletionMs !== null && nextDeletionMs > asOfMs ? texts.view.nextDeletion(nextDeletionMs - asOfMs) : ''
+  return { tone: 'muted', main: texts.view.holds(partition, segments.length, bytes), rest }
 }
 
 function stateCounts(rows: readonly TopicRow[]): Map<string, number> {
@@ -76,7 +100,7 @@ function stateCounts(rows: readonly TopicRow[]): Map<string, number> {
 }
 
 /** Leads back from a record to its batch, its segment, its partition and the whole topic. */
-function Path({ part, onPart, onAll }: Pick<TopicCardProps, 'part' | 'onPart' | 'onAll'>) {
+function Path({ part, onPart, onAll }: Pick<TopicFilesProps, 'part' | 'onPart' | 'onAll'>) {
   if (part === undefined) return null
   const steps = partsOutward(part)
   return (

@@ -1,0 +1,50 @@
+import type { KeyboardEvent, PointerEvent } from 'react'
+import { followDrag } from '../widgets/follow-drag.ts'
+import styles from './charts.module.css'
+
+interface AxisHandleProps {
+  readonly label: string
+  /** What its position means, such as `20 min`. */
+  readonly text: string
+  /** From 0 at the left edge of its parent to 1 at the right. */
+  readonly share: number
+  readonly textAt?: 'top' | 'bottom'
+  readonly onMove: (share: number) => void
+}
+
+const keySteps: Readonly<Record<string, number>> = {
+  ...{ ArrowLeft: -0.02, ArrowRight: 0.02, ArrowDown: -0.02, ArrowUp: 0.02 },
+  ...{ PageDown: -0.1, PageUp: 0.1, Home: -1, End: 1 },
+}
+const within = (share: number): number => Math.min(1, Math.max(0, share))
+
+/** A line across a picture that can be dragged, or moved with the arrow keys. */
+export function AxisHandle({ label, text, textAt = 'top', onMove, ...props }: AxisHandleProps) {
+  const share = within(props.share)
+  const onPointerDown = (event: PointerEvent<HTMLElement>) => {
+    const widthPx = event.currentTarget.parentElement?.clientWidth ?? 1
+    followDrag(event, ({ x }) => onMove(within(share + x / widthPx)))
+  }
+  const onKeyDown = (event: KeyboardEvent) => {
+    const step = keySteps[event.key]
+    if (step === undefined) return
+    event.preventDefault()
+    onMove(within(share + step))
+  }
+  return (
+    <div
+      className={styles.handle}
+      data-text={textAt}
+      style={{ left: `${share * 100}%` }}
+      role="slider"
+      tabIndex={0}
+      aria-label={label}
+      aria-valuenow={Math.round(share * 100)}
+      aria-valuetext={text}
+      {...{ onPointerDown, onKeyDown }}
+    >
+      {/* It stays within the picture at both ends. */}
+      <span style={{ translate: `${-share * 100}%` }}>{text}</span>
+    </div>
+  )
+}

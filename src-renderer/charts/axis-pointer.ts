@@ -1,0 +1,135 @@
+import { useEffect, useMemo } from 'react'
+import type { MouseEvent, PointerEvent, RefObject } from 'react'
+import { useLatestValue } from '../bridge/use-latest-value.ts'
+import type { AxisRange } from './axis-range.ts'
+
+/** What a turn of the wheel, or two fingers on a touchpad, do to an axis. */
+type WheelStep =
+  | { readonly kind: 'pan'; readonly byPx: number }
+  /** A `factor` below 1 zooms in around `atPx`. `isPinch` is true for two fingers, or Ctrl with the wheel. */
+  | { readonly kind: 'zoom'; readonly factor: number; readonly atPx: number; readonly isPinch: boolean }
+
+/** Some mice and browsers report lines instead of pixels. */
+const linePx = 16
+/** Browsers report a pinch as a wheel with Ctrl, in much smaller steps. */
+const [wheelZoom, pinchZoom] = [0.003, 0.01]
+
+type Wheel = Pick<WheelEvent, 'deltaX' | 'deltaY' | 'deltaMode' | 'shiftKey' | 'ctrlKey' | 'metaKey'>
+
+/** The wheel zooms. With Shift or on its second axis, it moves the axis sideways. */
+export function wheelStep(event: Wheel, atPx: number): WheelStep {
+  const unitPx = event.deltaMode === 0 ? 1 : linePx
+  const [deltaX, deltaY] = [event.deltaX * unitPx, event.deltaY * unitPx]
+  if (event.shiftKey || Math.abs(deltaX) > Math.abs(deltaY)) return { kind: 'pan', byPx: deltaX === 0 ? deltaY : deltaX }
+  const isPinch = event.ctrlKey || event.metaKey
+  return { kind: 'zoom', factor: Math.exp(deltaY * (isPinch ? pinchZoom : wheelZoom)), atPx, isPinch }
+}
+
+export interface Point {
+  readonly x: number
+  readonly y: number
+}
+
+/** Where the pointer is within the element that listens to it. */
+export function pointIn({ currentTarget, clientX, clientY }: MouseEvent | WheelEvent): Point {
+  const { left, top } = (currentTarget as Element).getBoundingClientRect()
+  return { x: clientX - left, y: clientY - top }
+}
+
+/** An axis that the pointer can move, in its own unit. */
+export interface PointedAxis {
+  readonly widthPx: number
+  readonly range: () => AxisRange
+  readonly pan: (from: AxisRange, by: number) => void
+  /** Returns false to let the page scroll as usual. */
+  readonly zoom: (factor: number, around: number, isPinch: boolean) => boolean
+  /** If a press here marks a part instead of moving the axis: what receives that part. */
+  readonly markerAt?: (point: Point, hasShift: boolean) => ((part: AxisRange) => void) | undefined
+  readonly onClick: (point: Point) => void
+  /** Called with null when the pointer leaves, and while it drags. */
+  readonly onHover: (point: Point | null) => void
+}
+
+/** A press becomes a drag when the pointer has moved this far. */
+const dragFromPx = 4
+
+/** Tells clicks from drags, and turns pixels into the unit of the axis. */
+export class AxisGesture {
+  readonly #axis: () => PointedAxis
+  #press: { readonly x: number; readonly range: AxisRange; readonly mark: ((part: AxisRange) => void) | undefined } | null = null
+  #isDrag = false
+
+  constructor(axis: () => PointedAxis) {
+    this.#axis = axis
+  }
+
+  press(point: Point, hasShift: boolean): void {
+    this.#press = { x: point.x, range: this.#axis().range(), mark: this.#axis().markerAt?.(point, hasShift) }
+    this.#isDrag = false
+  }
+
+  /** Returns whether the pointer drags. */
+  move(point: Point): boolean {
+    const press = this.#press
+    this.#isDrag = press !== null && (this.#isDrag || Math.abs(point.x - press.x) >= dragFromPx)
+    this.#axis().onHover(this.#isDrag ? null : point)
+    if (press === null || !this.#isDrag) return false
+    const [start, now] = [this.#at(press.x, press.range), this.#at(point.x, press.range)]
+    if (press.mark === undefined) this.#axis().pan(press.range, start - now)
+    else press.mark({ from: Math.min(start, now), to: Math.max(start, now) })
+    return true
+  }
+
+  /** Null if the press ended elsewhere. */
+  release(point: Point | null): void {
+    if (point !== null && this.#press !== null && !this.#isDrag) this.#axis().onClick(point)
+    this.#press = null
+  }
+
+  /** Returns whether the axis took the step. */
+  turn(step: WheelStep): boolean {
+    const range = this.#axis().range()
+    if (step.kind === 'zoom') return this.#axis().zoom(step.factor, this.#at(step.atPx, range), step.isPinch)
+    this.#axis().pan(range, this.#at(step.byPx, range) - range.from)
+    return true
+  }
+
+  #at(x: number, { from, to }: AxisRange): number {
+    return from + (x / Math.max(1, this.#axis().widthPx)) * (to - from)
+  }
+}
+
+/** Dragging moves the axis, and the wheel zooms around the pointer. Returns the handlers for the element of `box`. */
+export function useAxisPointer(box: RefObject<HTMLElement | null>, axis: PointedAxis) {
+  const latest = useLatestValue(axis)
+  const gesture = useMemo(() => new AxisGesture(() => latest.current), [latest])
+  useWheel(box, step => gesture.turn(step))
+  return {
+    onPointerDown: (event: PointerEvent) => {
+      if (event.button === 0) gesture.press(pointIn(event), event.shiftKey)
+    },
+    onPointerMove: (event: PointerEvent) => {
+      if (event.buttons === 0) gesture.release(null)
+      if (gesture.move(pointIn(event))) event.currentTarget.setPointerCapture(event.pointerId)
+    },
+    onPointerUp: (event: PointerEvent) => gesture.release(pointIn(event)),
+    onPointerCancel: () => gesture.release(null),
+    onPointerLeave: () => axis.onHover(null),
+  }
+}
+
+/** Calls `onStep` for every turn. It returns false to let the page scroll as usual. */
+export function useWheel(box: RefObject<HTMLElement | null>, onStep: (step: WheelStep, point: Point) => boolean): void {
+  const latest = useLatestValue(onStep)
+  useEffect(() => {
+    const element = box.current
+    if (element === null) return undefined
+    const onWheel = (event: WheelEvent) => {
+      const point = pointIn(event)
+      if (latest.current(wheelStep(event, point.x), point)) event.preventDefault()
+    }
+    // React's own wheel listeners are passive, so they could not keep the page from zooming.
+    element.addEventListener('wheel', onWheel, { passive: false })
+    return () => element.removeEventListener('wheel', onWheel)
+  }, [box, latest])
+}

@@ -1,0 +1,71 @@
+import type { ReplicaForecast, SegmentForecast, TopicDeletion } from '../../../../src-main/contract/views/forecast.ts'
+import { readableValue } from '../../../common/config-value-text.ts'
+import type { Sentence } from '../../../diagnosis/sentence.ts'
+import type { StripItem } from '../strip-layout.ts'
+import { texts } from './texts.ts'
+
+const words = texts.topic
+
+export interface RetentionFacts {
+  /** The settings of today, with those that are tried. */
+  readonly settings: Readonly<Record<string, string>>
+  readonly triedNames: readonly string[]
+  readonly deletion: TopicDeletion
+  /** Not every offset is a record. */
+  readonly hasGaps: boolean
+}
+
+/** What the next check deletes in the whole topic, and who has not read it. */
+export function retentionSentence({ settings, triedNames, deletion, hasGaps }: RetentionFacts): Sentence {
+  const [only] = triedNames.length === 1 && triedNames[0]?.startsWith('retention.') === true ? triedNames : []
+  const tried = only === undefined ? words.theseSettings : readableValue(only, settings[only] ?? null)
+  const isTried = triedNames.length > 0
+  if (deletion.records === 0)
+    return isTried
+      ? { tone: 'muted', main: words.noneWith(tried), rest: deletion.laterRecords > 0 ? words.wholeSegments : '' }
+      : { tone: 'muted', main: words.nothingDue, rest: keptText(settings) }
+  const amount = words.amount(deletion.records, hasGaps)
+  const [loser] = deletion.groups
+  return {
+    tone: loser === undefined ? 'muted' : 'warn',
+    main: isTried ? words.wouldGo(tried, amount) : words.goes(amount),
+    rest: loser === undefined ? words.nobodyLoses : words.unread(loser.group, loser.unreadRecords),
+  }
+}
+
+function keptText(settings: RetentionFacts['settings']): string {
+  if (settings['cleanup.policy']?.includes('delete') !== true) return words.onlyCompacted
+  const limit = settings['retention.ms'] ?? '-1'
+  return limit === '-1' ? words.noAge : words.keptFor(readableValue('retention.ms', limit))
+}
+
+/** The segments on a time axis. Each reaches from the end of the one before it to its newest record. */
+export function segmentTimes({ segments, oldestMs }: ReplicaForecast, nowMs: number): StripItem[] {
+  let start = Math.min(oldestMs ?? nowMs, nowMs)
+  return segments.map((segment, index) => {
+    // Producers choose the times, so these may go back, or lie in the future.
+    const end = segment.sizeBytes === 0 ? start : Math.max(start, Math.min(nowMs, segment.newestMs ?? nowMs))
+    const item = { start, size: end - start, tone: toneOf(segment, index === segments.length - 1) }
+    start = end
+    return item
+  })
+}
+
+function toneOf({ isDeleted, compaction }: SegmentForecast, isLast: boolean): string {
+  if (isDeleted) return 'deleted'
+  if (isLast) return 'active'
+  return compaction === 'clean' ? 'compacted' : 'later'
+}
+
+const units = [
+  ['d', 86_400_000],
+  ['h', 3_600_000],
+  ['min', 60_000],
+  ['s', 1_000],
+] as const
+
+/** A dragged limit as somebody would type it, in a unit that is fine enough for an axis of this length. */
+export function roundLimit(limitMs: number, axisMs: number): string {
+  const [unit, unitMs] = units.find(([, ms]) => ms * 50 <= axisMs) ?? units[3]
+  return `${Math.max(1, Math.round(limitMs / unitMs))} ${unit}`
+}

@@ -1,0 +1,127 @@
+import { useState } from 'react'
+import type { FormEvent } from 'react'
+import { parseTime } from '../../../src-main/contract/text/typed-time.ts'
+import type { PartitionStorage } from '../../../src-main/contract/views/storage.ts'
+import type { StoragePart } from '../../navigation/storage-part.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { Button } from '../../widgets/button.tsx'
+import { TextField } from '../../widgets/fields.tsx'
+import { Bar } from '../../widgets/layout.tsx'
+import { SearchSelect } from '../../widgets/search-select.tsx'
+import { Segmented } from '../../widgets/segmented.tsx'
+import { Select } from '../../widgets/select.tsx'
+import type { SeekTarget } from './seek-steps.ts'
+import { texts } from './texts.ts'
+import styles from './storage.module.css'
+
+const words = texts.seek
+
+export type StorageTab = keyof typeof texts.view.tabs
+const tabs = (Object.keys(texts.view.tabs) as StorageTab[]).map(value => ({ value, label: texts.view.tabs[value] }))
+
+interface StorageBarProps {
+  readonly partitionCount: number
+  readonly part: StoragePart | undefined
+  readonly storage: PartitionStorage | undefined
+  readonly tab: StorageTab
+  readonly to: SeekTarget | null
+  readonly onPart: (part: StoragePart) => void
+  readonly onAll: () => void
+  readonly onTab: (tab: StorageTab) => void
+  readonly onSeek: (to: SeekTarget) => void
+}
+
+/** Chooses a replica, what is shown of it, and a record to look for. */
+export function StorageBar({ partitionCount, part, storage, tab, to, onPart, onAll, onTab, onSeek }: StorageBarProps) {
+  const { partitionShown, leader, follower } = texts.view
+  const shown = part === undefined ? texts.topic.whole : partitionShown(part.partition)
+  const partitions = () => Array.from({ length: partitionCount }, (_, at) => ({ value: String(at), label: partitionShown(at) }))
+  const offset = to !== null && 'offset' in to ? to.offset : undefined
+  return (
+    <Bar>
+      <SearchSelect
+        label={texts.view.choice(shown)}
+        value={String(part?.partition ?? 'all')}
+        shown={shown}
+        placeholder={texts.topic.heading}
+        nothing={texts.view.noPartition}
+        options={() => [{ value: 'all', label: texts.topic.whole }, ...partitions()]}
+        onChange={value => (value === 'all' ? onAll() : onPart({ partition: Number(value) }))}
+      />
+      {part !== undefined && storage !== undefined && storage.brokerId !== null && (
+        <Select
+          label={texts.view.broker}
+          value={String(storage.brokerId)}
+          options={storage.brokers.map(it => ({
+            value: String(it.brokerId),
+            label: (it.isLeader ? leader : follower)(it.brokerId),
+          }))}
+          onChange={id => onPart({ partition: part.partition, broker: Number(id) })}
+        />
+      )}
+      <SeekForm offset={offset} onSeek={onSeek} />
+      <Segmented label={texts.view.shown} value={tab} options={tabs} onChange={onTab} />
+    </Bar>
+  )
+}
+
+type Kind = keyof typeof words.kinds
+
+function SeekForm({ offset, onSeek }: { readonly offset: number | undefined; readonly onSeek: (to: SeekTarget) => void }) {
+  const [kind, setKind] = useState<Kind>('offset')
+  const [text, setText] = useState('')
+  const [known, setKnown] = useState<number | undefined>(undefined)
+  // A link or a table has asked for this offset.
+  if (offset !== known) {
+    setKnown(offset)
+    if (offset !== undefined) {
+      setKind('offset')
+      setText(String(offset))
+    }
+  }
+  const [problem, setProblem] = useState<string | undefined>(undefined)
+  const timeZone = useTimeZone()
+  const submit = (event: FormEvent) => {
+    event.preventDefault()
+    const parsed = kind === 'offset' ? typedOffset(text) : typedTime(text, timeZone)
+    setProblem('problem' in parsed ? parsed.problem : undefined)
+    if (!('problem' in parsed)) onSeek(parsed)
+  }
+  return (
+    <form className={styles.seekForm} onSubmit={submit}>
+      <Select
+        label={words.by}
+        value={kind}
+        options={[
+          { value: 'offset', label: words.kinds.offset },
+          { value: 'time', label: words.kinds.time },
+        ]}
+        onChange={setKind}
+      />
+      <TextField
+        label={words[kind]}
+        hideLabel
+        value={text}
+        onChange={setText}
+        placeholder={kind === 'offset' ? words.offsetExample : words.timeExample}
+        error={problem}
+      />
+      <Button submits>{words.explain}</Button>
+    </form>
+  )
+}
+
+type ParsedTarget = SeekTarget | { readonly problem: string }
+
+const offsetPattern = /^(?:\d+|\d{1,3}(?:[\s,._’']\d{3})+)$/
+
+/** Accepts separators between thousands, since people copy offsets from lists. */
+function typedOffset(text: string): ParsedTarget {
+  const offset = Number(text.replace(/\D/g, ''))
+  return offsetPattern.test(text.trim()) && Number.isSafeInteger(offset) ? { offset } : { problem: words.badOffset }
+}
+
+function typedTime(text: string, timeZone: string): ParsedTarget {
+  const parsed = parseTime(text, { timeZone, nowMs: Date.now() })
+  return 'problem' in parsed ? { problem: parsed.problem } : { timestampMs: parsed.timestampMs }
+}

@@ -1,0 +1,61 @@
+import type { TimelineEvent } from '../../../src-main/contract/views/timeline.ts'
+import type { TimeRange } from '../../charts/series.ts'
+import { firstCause, type Cause, type Sentence } from '../../diagnosis/sentence.ts'
+import { severity, type AxisItem } from '../../timeline/track-marks.ts'
+import { aroundMs } from './around.ts'
+import { lagGrowth, type LagPoints } from './lag-points.ts'
+import { texts } from './texts.ts'
+
+const words = texts.sentence
+
+interface PeriodFacts {
+  readonly events: readonly TimelineEvent[]
+  /** How many more events there are, which are not loaded. */
+  readonly counted: number
+  readonly lag: LagPoints
+}
+
+/** Lag always moves a little. */
+const growthMin = { records: 100, factor: 3 }
+/** Only so many of the newest events are compared with the lag. */
+const candidatesMax = 100
+/** They come all the time, so one of them always precedes a peak. */
+const routine: readonly TimelineEvent['kind'][] = ['retention', 'compaction', 'transaction']
+
+function growthAfter({ atMs }: TimelineEvent, lag: LagPoints) {
+  const growth = lagGrowth(lag, { atMs, withinMs: aroundMs })
+  return growth !== null && growth.highest >= Math.max(growthMin.records, growth.before * growthMin.factor) ? growth : null
+}
+
+const causes = {
+  problem: ({ events, lag }) => {
+    const problems = events.filter(({ level }) => level !== 'info')
+    // The newest of the worst.
+    const worst = problems.toSorted((a, b) => severity[a.level] - severity[b.level]).at(-1)
+    if (worst === undefined) return undefined
+    const growth = growthAfter(worst, lag)
+    const others = problems.length > 1 ? words.otherProblems(problems.length - 1) : ''
+    return { tone: 'warn', main: `${worst.text}.`, rest: growth === null ? others : words.lagGrew(growth.before, growth.highest) }
+  },
+  'lag grew': ({ events, lag }) => {
+    const candidates = events.filter(({ kind }) => !routine.includes(kind)).slice(-candidatesMax)
+    const followed = candidates.flatMap(event => {
+      const growth = growthAfter(event, lag)
+      return growth === null ? [] : [{ event, ...growth }]
+    })
+    const most = followed.sort((a, b) => a.highest - b.highest).at(-1)
+    return most && { tone: 'muted', main: `${most.event.text}.`, rest: words.lagGrew(most.before, most.highest) }
+  },
+  events: ({ events, counted }) =>
+    events.length + counted === 0
+      ? undefined
+      : { tone: 'muted', main: words.events(events.length + counted), rest: counted === 0 ? words.noProblem(events.length) : '' },
+} as const satisfies Readonly<Record<string, Cause<PeriodFacts>>>
+
+/** What matters most in a period. It says what followed an event, not that the event was the cause. */
+export function timelineSentence(items: readonly AxisItem[], { fromMs, toMs }: TimeRange, lag: LagPoints): Sentence {
+  const visible = items.filter(({ atMs, endMs }) => atMs <= toMs && endMs >= fromMs)
+  const events = visible.flatMap(({ event }) => event ?? [])
+  const counted = visible.reduce((sum, { event, count }) => sum + (event === null ? count : 0), 0)
+  return firstCause<PeriodFacts>(causes, { events, counted, lag }) ?? { tone: 'muted', main: words.quiet, rest: '' }
+}

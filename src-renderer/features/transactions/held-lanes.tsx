@@ -1,0 +1,74 @@
+import type { HeldPartition } from '../../../src-main/contract/views/transactions.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import type { TimeRange } from '../../charts/series.ts'
+import { SmallLine } from '../../charts/small-line.tsx'
+import { useWindowHeight } from '../../charts/use-width.ts'
+import { partitionName } from '../../common/partition-name.ts'
+import { PageLink } from '../../navigation/page-link.tsx'
+import { useLast } from '../../widgets/use-settled.ts'
+import { heldOverTime, type Holder } from './holders.ts'
+import { LaneRow } from './lanes.tsx'
+import { texts } from './texts.ts'
+import styles from './transactions.module.css'
+
+const words = texts.held
+const groupsMax = 3
+/** Each bucket costs a request. */
+const [buckets, everyMs] = [24, 5_000]
+
+interface HeldLanesProps {
+  readonly connection: string
+  readonly holder: Holder
+  readonly range: TimeRange
+  readonly asOfMs: number
+}
+
+/** Below an open transaction: the records that pile up behind it in its fullest partition, and the groups that wait there. */
+export function HeldLanes({ connection, holder, range, asOfMs }: HeldLanesProps) {
+  const [held] = holder.held
+  if (held === undefined) return null
+  const sinceMs = holder.row?.startedAtMs ?? holder.lastWrittenAtMs
+  const left = `${Math.min(100, Math.max(0, ((sinceMs - range.fromMs) / (range.toMs - range.fromMs)) * 100))}%`
+  return (
+    <>
+      <LaneRow
+        name={partitionName(held)}
+        note={words.unreadable}
+        end={<b className="behind">{words.waiting(held.endOffset - held.lastStableOffset)}</b>}
+      >
+        <Pile key={partitionName(held)} {...{ connection, held, range, sinceMs, asOfMs }} />
+        <i className={styles.cause} style={{ left }} />
+      </LaneRow>
+      {held.waitingGroups.slice(0, groupsMax).map(group => (
+        <LaneRow
+          key={group}
+          name={<PageLink route={{ kind: 'group', connection, group }}>{group}</PageLink>}
+          note={words.group}
+          end={words.waitsAt(held.lastStableOffset)}
+        >
+          <span className={styles.waits} style={{ left }} />
+          <i className={styles.cause} style={{ left }} />
+        </LaneRow>
+      ))}
+    </>
+  )
+}
+
+interface PileProps extends Omit<HeldLanesProps, 'holder'> {
+  readonly held: HeldPartition
+  readonly sinceMs: number
+}
+
+function Pile({ connection, held, range, sinceMs, asOfMs }: PileProps) {
+  const toMs = Math.floor(asOfMs / everyMs) * everyMs
+  const fromMs = Math.max(0, sinceMs, Math.floor(range.fromMs / everyMs) * everyMs)
+  const input = { connection, topic: held.topic, partitions: [held.partition], fromMs, toMs, buckets }
+  const { data } = useCall('records.histogram', fromMs < toMs ? input : null)
+  const points = heldOverTime(useLast(data), { records: held.endOffset - held.lastStableOffset, atMs: asOfMs })
+  const heightPx = Math.max(56, Math.min(220, useWindowHeight() * 0.5 - 270))
+  return (
+    <div className={styles.pile} title={words.byTime}>
+      <SmallLine {...{ points, range, heightPx }} colour="var(--behind)" widthPx={800} isArea />
+    </div>
+  )
+}

@@ -1,0 +1,115 @@
+import { useMemo } from 'react'
+import { X } from 'lucide-react'
+import { useCall } from '../../bridge/use-call.ts'
+import { openPage } from '../../navigation/tabs.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { Button, IconButton } from '../../widgets/button.tsx'
+import { formatDuration } from '../../widgets/format.ts'
+import { Facts } from '../../widgets/layout.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { formatTime } from '../../widgets/time.ts'
+import { firstHeld } from './holder-list.tsx'
+import type { Holder } from './holders.ts'
+import { SpanChart } from './span-chart.tsx'
+import { spanStory } from './span-story.ts'
+import type { StoryLine } from './span-story.ts'
+import { texts } from './texts.ts'
+import type { TransactionSpan } from './transaction-spans.ts'
+import styles from './transactions.module.css'
+
+const words = texts.detail
+const partitionsMax = 100
+/** The timestamps of records can be this much older than their transaction. */
+const earlierMs = 60_000
+const refreshOpenMs = 4_000
+/** A transaction can have hundreds of partitions, each with a marker. */
+const linesMax = 200
+
+interface SpanProps {
+  readonly connection: string
+  readonly span: TransactionSpan
+  /** Set if consumers wait for it. */
+  readonly holder: Holder | undefined
+  readonly nowMs: number
+  readonly onClose: () => void
+}
+
+/** Shows a single transaction step by step. */
+export function SpanPanel({ connection, span, holder, nowMs, onClose }: SpanProps) {
+  const { partitions, producerId, startedAtMs, endedAtMs } = span
+  // Offsets committed in a transaction are also batches of its producer id, written by the group coordinator.
+  const input = {
+    connection,
+    producerId,
+    partitions: partitions.slice(0, partitionsMax),
+    fromMs: Math.max(0, startedAtMs - earlierMs),
+  }
+  const state = useCall(
+    'transactions.batches',
+    partitions.length === 0 ? null : input,
+    endedAtMs === null ? { refreshMs: refreshOpenMs } : {},
+  )
+  const batches = state.data?.batches
+  const lines = useMemo(() => spanStory(span, batches ?? []), [span, batches])
+  return (
+    <section className={styles.panel} aria-label={words.title(span.transactionalId)}>
+      <div className={styles.panelHead}>
+        <h2 className="cut grow">{span.transactionalId}</h2>
+        <IconButton label={words.close} onClick={onClose}>
+          <X aria-hidden />
+        </IconButton>
+      </div>
+      <Story lines={lines} startedAtMs={startedAtMs} />
+      {span.steps.length === 0 && <p className="muted">{words.noHistory}</p>}
+      {state.failure !== undefined && <FailureText failure={state.failure} />}
+      {state.data?.isCut === true && <p className="muted">{words.cut}</p>}
+      <SpanChart span={span} lines={lines} nowMs={nowMs} />
+      <SpanFacts span={span} nowMs={nowMs} />
+      {holder?.kind === 'open' && <IfAborted connection={connection} holder={holder} />}
+    </section>
+  )
+}
+
+function SpanFacts({ span, nowMs }: Pick<SpanProps, 'span' | 'nowMs'>) {
+  const { producerId, startedAtMs, endedAtMs, outcome, reason, timeoutMs } = span
+  const timeZone = useTimeZone()
+  return (
+    <Facts
+      facts={[
+        [words.outcome, reason === null ? texts.timeline.outcomes[outcome] : words.reasons[reason]],
+        [words.began, formatTime(startedAtMs, timeZone, 'time')],
+        [words.lasted, formatDuration((endedAtMs ?? nowMs) - startedAtMs)],
+        [words.timeout, formatDuration(timeoutMs)],
+        [words.producer, words.producerText(producerId, span.producerEpoch)],
+      ]}
+    />
+  )
+}
+
+function IfAborted({ connection, holder }: { readonly connection: string; readonly holder: Holder }) {
+  const [held] = holder.held
+  return (
+    <div className={styles.ifAborted}>
+      <h3>{words.ifAborted}</h3>
+      <p className="muted">{texts.abort.inShort}</p>
+      {held !== undefined && <Button onClick={() => openPage(firstHeld(connection, held))}>{words.openFirst}</Button>}
+    </div>
+  )
+}
+
+const Story = ({ lines, startedAtMs }: { readonly lines: readonly StoryLine[]; readonly startedAtMs: number }) => (
+  <ol className={styles.story}>
+    {lines.slice(0, linesMax).map(line => (
+      <li key={line.key} data-kind={line.kind}>
+        <span className="mono faint">{words.after(line.atMs - startedAtMs)}</span>
+        <span>{line.text}</span>
+      </li>
+    ))}
+    {lines.length > linesMax && (
+      <li className="muted">
+        <span />
+        {words.moreSteps(lines.length - linesMax)}
+      </li>
+    )}
+  </ol>
+)

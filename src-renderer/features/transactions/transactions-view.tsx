@@ -1,0 +1,236 @@
+import { useMemo, useState, type ReactNode } from 'react'
+import { Pause, Play } from 'lucide-react'
+import type { Failure } from '../../../src-main/contract/failure.ts'
+import type { TransactionList, TransactionRow } from '../../../src-main/contract/views/transactions.ts'
+import { useStream } from '../../bridge/use-stream.ts'
+import { TimeAxis } from '../../charts/axes.tsx'
+import { useConnection } from '../../common/connections.ts'
+import { PageHead } from '../../diagnosis/headline.tsx'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { IconButton } from '../../widgets/button.tsx'
+import { Grow } from '../../widgets/layout.tsx'
+import { Segmented } from '../../widgets/segmented.tsx'
+import { EmptyState, FailureText, Skeleton, useNow } from '../../widgets/states.tsx'
+import { formatTime } from '../../widgets/time.ts'
+import { noSpans, withSteps, type CachedSpans } from './cached-spans.ts'
+import { HeldLanes } from './held-lanes.tsx'
+import { HeldPartitions, HolderHead, OtherHolders } from './holder-list.tsx'
+import type { Holder } from './holders.ts'
+import { lanesOf, type Lane, type TimeRange } from './lane-bars.ts'
+import { TransactionLane } from './lanes.tsx'
+import { SpanPanel } from './span-panel.tsx'
+import { texts } from './texts.ts'
+import { withListed, type TransactionSpan } from './transaction-spans.ts'
+import styles from './transactions.module.css'
+
+const words = texts.timeline
+type Seconds = keyof typeof words.spans
+
+const stepMs = 500
+const pastAfterMs = 60_000
+
+/** A transaction, or the latest one of a transactional id at some time. */
+export type TransactionChoice = { readonly key: string } | { readonly transactionalId: string; readonly atMs: number }
+
+interface TransactionsViewProps {
+  readonly connection: string
+  readonly list: TransactionList
+  readonly holders: readonly Holder[]
+  /** Undefined until somebody chooses: then the transaction that holds consumers up is shown. */
+  readonly choice: TransactionChoice | null | undefined
+  readonly onChoose: (choice: TransactionChoice | null) => void
+  readonly onAbort: (holder: Holder) => void
+  /** The table, below the picture. */
+  readonly children: ReactNode
+}
+
+/** Who holds up whom, the transactions of each transactional id over time, and the selected one step by step. */
+export function TransactionsView({ connection, list, holders, choice, onChoose, onAbort, children }: TransactionsViewProps) {
+  const { asOfMs, transactions } = list
+  const [holderKey, setHolderKey] = useState<string | null>(null)
+  const holder = holders.find(it => it.key === holderKey) ?? holders[0]
+  const period = usePeriod(connection, transactions, choice ?? null, holder?.row?.startedAtMs ?? null)
+  const { range } = period
+  const read = useTransactionSpans(connection, period.readFromMs)
+  const spans = useMemo(() => withListed(read.spans, transactions), [read.spans, transactions])
+  const isHolder = (span: TransactionSpan | undefined) =>
+    span?.endedAtMs === null && span.transactionalId === holder?.transactionalId
+  // Looked up each time, because an open transaction goes on.
+  const selected = choice === undefined ? spans.findLast(isHolder) : choice === null ? undefined : chosenSpan(spans, choice)
+  const { lanes, hidden } = lanesOf(spans, range, selected?.transactionalId ?? holder?.transactionalId ?? null)
+  const laneOf = (lane: Lane) => (
+    <TransactionLane key={lane.id} {...{ lane, range }} selectedKey={selected?.key ?? null} onSelect={key => onChoose({ key })} />
+  )
+  const showHolder = ({ key, transactionalId }: Holder) => {
+    setHolderKey(key)
+    onChoose(transactionalId === null ? null : { transactionalId, atMs: asOfMs })
+  }
+  return (
+    <>
+      {holder === undefined ? (
+        <CalmHead {...{ spans, range }} isComplete={list.missing.length === 0} />
+      ) : (
+        <HolderHead {...{ connection, holder, asOfMs, onAbort }} />
+      )}
+      <div className={styles.body}>
+        <div className={styles.main}>
+          <section className={styles.picture} aria-label={words.title}>
+            <PeriodTools {...period} />
+            <div>
+              {lanes.filter(lane => lane.id === holder?.transactionalId).map(laneOf)}
+              {holder !== undefined && <HeldLanes {...{ connection, holder, range, asOfMs }} />}
+              {lanes.filter(lane => lane.id !== holder?.transactionalId).map(laneOf)}
+              <div className={styles.axis}>
+                <TimeAxis range={range} />
+                {!period.isPaused && <b>{words.now}</b>}
+              </div>
+            </div>
+            <LaneNotes {...read} {...{ hidden, range }} isEmpty={lanes.length === 0 && holder === undefined} />
+            {holder !== undefined && holder.held.length > 0 && <HeldPartitions {...{ connection, holder }} />}
+            <OtherHolders
+              {...{ connection, asOfMs, onAbort }}
+              holders={holders.filter(it => it !== holder)}
+              onShow={showHolder}
+            />
+          </section>
+          {children}
+        </div>
+        {selected !== undefined && (
+          <SpanPanel
+            key={`${selected.key} ${selected.endedAtMs}`}
+            connection={connection}
+            span={selected}
+            holder={isHolder(selected) ? holder : undefined}
+            nowMs={range.toMs}
+            onClose={() => onChoose(null)}
+          />
+        )}
+      </div>
+    </>
+  )
+}
+
+function CalmHead({
+  spans,
+  range,
+  isComplete,
+}: Pick<SpansState, 'spans'> & { readonly range: TimeRange; readonly isComplete: boolean }) {
+  const ended = spans.filter(({ endedAtMs }) => endedAtMs !== null && endedAtMs >= range.fromMs && endedAtMs <= range.toMs)
+  const committed = ended.filter(({ outcome }) => outcome === 'committed').length
+  const { nothing, partlyKnown, ended: endedText } = texts.held
+  return (
+    <PageHead
+      tone="good"
+      isTitle
+      main={isComplete ? nothing : partlyKnown}
+      rest={endedText(committed, ended.length - committed)}
+    />
+  )
+}
+
+/** The period that is shown. Until somebody chooses its length, it reaches back to `sinceMs`. */
+function usePeriod(
+  connection: string,
+  listed: readonly TransactionRow[],
+  choice: TransactionChoice | null,
+  sinceMs: number | null,
+) {
+  const isPast = useConnection(connection)?.kind === 'directory'
+  const [pastMs] = useState(() => pastOf(choice) ?? (isPast ? afterLatest(listed) : null))
+  const [openedAtMs] = useState(() => pastMs ?? Date.now())
+  const [pausedAtMs, setPausedAtMs] = useState<number | null>(pastMs)
+  const [chosen, setSeconds] = useState<Seconds | null>(null)
+  const nowMs = useNow(stepMs)
+  const toMs = pausedAtMs ?? nowMs
+  const seconds = chosen ?? (['120', '600'] as const).find(it => Number(it) * 1_000 > toMs - (sinceMs ?? toMs)) ?? '3600'
+  const spanMs = Number(seconds) * 1_000
+  return {
+    ...{ seconds, setSeconds, range: { fromMs: toMs - spanMs, toMs }, readFromMs: openedAtMs - spanMs },
+    isPaused: pausedAtMs !== null,
+    togglePause: () => setPausedAtMs(pausedAtMs === null ? nowMs : null),
+  }
+}
+
+const PeriodTools = ({ seconds, setSeconds, isPaused, togglePause }: ReturnType<typeof usePeriod>) => (
+  <div className={styles.tools}>
+    <Legend />
+    <Grow />
+    <Segmented label={words.span} value={seconds} onChange={setSeconds} options={spanOptions} />
+    <IconButton label={isPaused ? words.resume : words.pause} onClick={togglePause}>
+      {isPaused ? <Play aria-hidden /> : <Pause aria-hidden />}
+    </IconButton>
+  </div>
+)
+
+/** What the lanes leave out, and why. */
+function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: TimeRange; readonly isEmpty: boolean }) {
+  const { failure, isLoaded, droppedUntilMs, hidden, range, isEmpty } = props
+  const timeZone = useTimeZone()
+  return (
+    <>
+      {failure !== undefined && (
+        <p className="muted">
+          {words.onlyOpen} <FailureText failure={failure} />
+        </p>
+      )}
+      {!isLoaded && failure === undefined && isEmpty && <Skeleton lines={3} />}
+      {isLoaded && isEmpty && <EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+      {hidden > 0 && <p className="muted">{words.more(hidden)}</p>}
+      {droppedUntilMs !== null && droppedUntilMs > range.fromMs && (
+        <p className="muted">{words.dropped(formatTime(droppedUntilMs, timeZone, 'time'))}</p>
+      )}
+    </>
+  )
+}
+
+/** The end of the period that shows a past transaction, such as one that a link refers to; null for the present. */
+const pastOf = (choice: TransactionChoice | null): number | null =>
+  choice !== null && 'atMs' in choice && Date.now() - choice.atMs > pastAfterMs ? choice.atMs + pastAfterMs / 2 : null
+
+/** Shortly after the latest transaction began, since nothing happens now in an opened directory. */
+function afterLatest(listed: readonly TransactionRow[]): number | null {
+  const latestMs = listed.reduce((latest, { startedAtMs }) => Math.max(latest, startedAtMs ?? 0), 0)
+  return latestMs === 0 ? null : latestMs + pastAfterMs / 2
+}
+
+const Legend = () => (
+  <ul className={styles.legend} aria-hidden>
+    {(['open', 'committed', 'aborted', 'ending'] as const).map(kind => (
+      <li key={kind}>
+        <span className={styles.sample} data-outcome={kind} />
+        {words.legend[kind]}
+      </li>
+    ))}
+  </ul>
+)
+
+const chosenSpan = (spans: readonly TransactionSpan[], choice: TransactionChoice): TransactionSpan | undefined =>
+  'key' in choice
+    ? spans.find(span => span.key === choice.key)
+    : spans.findLast(span => span.transactionalId === choice.transactionalId && span.startedAtMs <= choice.atMs)
+
+const spanOptions = (Object.keys(words.spans) as Seconds[])
+  .sort((a, b) => Number(a) - Number(b))
+  .map(value => ({ value, label: words.spans[value] }))
+
+interface SpansState {
+  /** Ordered by their start. */
+  readonly spans: readonly TransactionSpan[]
+  readonly droppedUntilMs: number | null
+  readonly isLoaded: boolean
+  readonly failure: Failure | undefined
+}
+
+/** The transactions that were open at `fromMs` or later, kept up to date. */
+function useTransactionSpans(connection: string, fromMs: number): SpansState {
+  const [kept, setKept] = useState<CachedSpans | undefined>(undefined)
+  const { failure } = useStream(
+    'transactions.steps',
+    { connection, fromMs },
+    more => setKept((before = noSpans) => (more.length === 0 ? before : withSteps(before, more))),
+    () => setKept(undefined),
+  )
+  const { byKey, droppedUntilMs } = kept ?? noSpans
+  const spans = useMemo(() => [...byKey.values()].sort((a, b) => a.startedAtMs - b.startedAtMs), [byKey])
+  return { spans, droppedUntilMs, isLoaded: kept !== undefined, failure }
+}

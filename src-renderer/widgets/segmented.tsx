@@ -1,0 +1,27 @@
+import { useId } from 'react'
+import styles from './controls.module.css'
+
+interface SegmentedProps<T extends string> {
+  /** The accessible name, which is not shown. */
+  readonly label: string
+  /** Undefined if none of the options applies. */
+  readonly value: T | undefined
+  readonly options: readonly { readonly value: T; readonly label: string; readonly hint?: string }[]
+  readonly onChange: (value: T) => void
+  readonly disabled?: boolean
+}
+
+/** A few short options, all in sight. They are radio buttons, so the arrow keys choose the next one. */
+export function Segmented<T extends string>({ label, value, options, onChange, disabled = false }: SegmentedProps<T>) {
+  const name = useId()
+  return (
+    <div className={styles.segmented} role="radiogroup" aria-label={label}>
+      {options.map(option => (
+        <label key={option.value} title={option.hint}>
+          <input type="radio" {...{ name, disabled }} checked={option.value === value} onChange={() => onChange(option.value)} />
+          <span>{option.label}</span>
+        </label>
+      ))}
+    </div>
+  )
+}
