@@ -11,13 +11,23 @@ interface HeadlineProps extends Pick<Sentence, 'tone'> {
   /** The page has no other title. */
   readonly isTitle?: boolean
   readonly isSmall?: boolean
+  /** False for a sentence that changes too often to be read out. */
+  readonly isLive?: boolean
 }
 
 /** The largest text of a page: what is the matter, then what follows from it. */
-export function Headline({ tone, main, rest, isTitle = false, isSmall = false, isOneLine = false }: HeadlineProps) {
+export function Headline({
+  tone,
+  main,
+  rest,
+  isTitle = false,
+  isSmall = false,
+  isOneLine = false,
+  isLive = true,
+}: HeadlineProps) {
   const Heading = isTitle ? 'h1' : 'h2'
   return (
-    <div className="grow" role="status">
+    <div className="grow" role={isLive ? 'status' : undefined}>
       <Heading className={classes(styles.headline, isOneLine && styles.oneLine)} data-tone={tone} data-small={isSmall}>
         {main} <span className="muted">{rest}</span>
       </Heading>

@@ -24,3 +24,9 @@ export function firstCause<Facts>(causes: Readonly<Record<string, Cause<Facts>>>
   }
   return undefined
 }
+
+/** The first sentence of a text, and the others. */
+export function firstAndRest(text: string): Pick<Sentence, 'main' | 'rest'> {
+  const end = text.search(/(?<=[.?!]) /)
+  return end < 0 ? { main: text, rest: '' } : { main: text.slice(0, end), rest: text.slice(end + 1) }
+}

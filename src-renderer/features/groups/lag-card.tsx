@@ -31,7 +31,7 @@ import { partitionColour } from '../../widgets/marks.tsx'
 const words = texts.lag
 
 /** The sentence, the figures and six partitions. */
-const otherPartsPx = 540
+const otherPartsPx = 470
 
 type Unit = 'count' | 'time'
 const isUnit = (value: unknown): value is Unit => value === 'count' || value === 'time'

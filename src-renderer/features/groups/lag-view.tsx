@@ -113,7 +113,7 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
       />
       <Figure
         label={words.rates}
-        value={`${perSecond(sample?.committedPerSecond)} of ${perSecond(sample?.appendedPerSecond)}`}
+        value={`${perSecond(sample?.committedPerSecond)} / ${perSecond(sample?.appendedPerSecond)}`}
         note={words.ratesNote}
       />
     </Figures>

@@ -114,7 +114,7 @@ export const texts = {
     nothingUnread: 'none',
     allRead: 'all records are read',
     beforeWatching: 'written before monitoring started',
-    rates: 'Read of written',
+    rates: 'Read / written',
     ratesNote: 'records/s',
     card: 'Lag',
     noSample: (reason: string) => `Lag is not being updated: ${reason}`,

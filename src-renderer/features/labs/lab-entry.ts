@@ -1,15 +1,13 @@
-import type { ComponentType } from 'react'
+import type { ComponentType, ReactNode } from 'react'
 
-/** A lab in the list of labs. */
-export interface LabEntry {
+/** A lab with a page of its own. */
+export interface LabWithPage {
   /** Also used in the URL: `#/labs/NAME`. */
   readonly name: string
   readonly title: string
   /** The question that the lab answers. */
   readonly answers: string
-}
-
-/** A lab with its own page, which fills the space below the title. */
-export interface LabWithPage extends LabEntry {
+  /** A small drawing for the list, 64 by 36. */
+  readonly drawing: ReactNode
   readonly content: ComponentType
 }

@@ -5,9 +5,9 @@ export const texts = {
   what: 'See how Kafka works by doing it. Labs run on real brokers of their own, which leave nothing behind.',
   explore: 'Look inside',
   start: 'Start here',
-  next: 'Next',
-  allDone: 'You have answered every question. Run any of them again.',
-  open: 'Open',
+  next: (chapter: string) => `Next, in “${chapter}”`,
+  place: (chapter: string, number: number, count: number) => `${chapter}, ${number} of ${count}`,
+  allDone: { main: 'You have answered every question.', rest: 'Run any of them again.' },
   done: 'done',
   areas: {
     logs: 'The log',

@@ -245,7 +245,7 @@ export const texts = {
         ? 'nothing to skip: reading starts with the right batch'
         : `${formatCount(bytes)} bytes skipped, ${plural(count, 'batch header')} read`,
     batchAt: (from: number, to: number, position: number) =>
-      `offsets ${formatCount(from)} to ${formatCount(to)}, at byte ${formatCount(position)}`,
+      `${from === to ? `offset ${formatCount(from)}` : `offsets ${formatCount(from)} to ${formatCount(to)}`}, at byte ${formatCount(position)}`,
     recordAt: (offset: number, time: string, skipped: number) =>
       `offset ${formatCount(offset)}, ${time}${skipped === 0 ? '' : `, after ${plural(skipped, 'record')} in the batch`}`,
     gap: (wanted: number) => ` (${formatCount(wanted)} does not exist: compaction or retention removed it, or it was never used)`,

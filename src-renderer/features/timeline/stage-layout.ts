@@ -36,7 +36,7 @@ export interface StageLayout {
 
 /** The picture takes about the same share of any window, and the lag gets what the tracks leave. */
 export function stageLayout(trackCount: number, windowPx: number): StageLayout {
-  const roomPx = Math.round(windowPx * 0.7) - 250
+  const roomPx = Math.round(windowPx * 0.7) - 270
   const trackPx = Math.max(22, Math.min(32, Math.floor((roomPx * 0.6) / Math.max(1, trackCount))))
   const lagY = trackCount * trackPx
   const timesY = lagY + Math.max(64, Math.min(240, roomPx - lagY))

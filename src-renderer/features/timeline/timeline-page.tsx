@@ -118,7 +118,7 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   if (items.length === 0) return <Nothing isFiltered={Object.keys(filter).length > 0} onShowAll={() => setFilter(everything)} />
   return (
     <>
-      <PageHead {...sentence} isOneLine />
+      <PageHead {...sentence} rest="" note={sentence.rest || '\u00a0'} isOneLine />
       <Stage
         {...{ view, tracks, lag, oldestMs, selected }}
         onSelect={onMark}

@@ -46,13 +46,13 @@ export const transactionColumns = (asOfMs: number): readonly Column<TransactionR
   {
     id: 'timeout',
     title: words.timeout,
-    widthPx: 84,
+    widthPx: 100,
     align: 'end',
     mono: true,
     value: it => it.timeoutMs,
     render: it => formatDuration(it.timeoutMs),
   },
-  { id: 'partitions', title: words.partitions, widthPx: 130, grows: true, value: it => partitionNames(it.partitions) || null },
+  { id: 'partitions', title: words.partitions, widthPx: 110, grows: true, value: it => partitionNames(it.partitions) || null },
   { id: 'producer', title: words.producer, widthPx: 80, align: 'end', mono: true, value: it => it.producerId },
   {
     id: 'epoch',

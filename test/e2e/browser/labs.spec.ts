@@ -12,15 +12,12 @@ test('predicts, runs and changes an experiment with the keyboard', async ({ page
   await expectAccessible(page)
   await page.getByRole('button', { name: /^Does a retry store a record twice/ }).press('Enter')
 
-  const run = page.getByRole('button', { name: 'Run', exact: true })
-  await expect(run).toBeDisabled()
-  await page.getByRole('radio', { name: 'One', exact: true }).press('Space')
-  await run.press('Enter')
+  await page.getByRole('button', { name: 'One', exact: true }).press('Enter')
   await expect(page.getByText('You were right.')).toBeVisible()
   await expect(page.getByRole('region', { name: 'Result: With idempotence' })).toContainText('Payment 2 is in the log once')
 
   const steps = page.getByRole('region', { name: 'What happened: With idempotence' }).getByRole('button')
-  await steps.last().press('ArrowUp')
+  await steps.last().press('ArrowLeft')
   await expect(steps.nth(-2)).toBeFocused()
   await page.getByRole('button', { name: 'batch', exact: true }).press('Enter')
   await expect(page.getByRole('dialog', { name: 'batch' })).toContainText('stored together')
@@ -31,7 +28,7 @@ test('predicts, runs and changes an experiment with the keyboard', async ({ page
   await expect(page.getByRole('dialog', { name: 'Payment 2' })).toContainText(/partition 0, offset 1.*Sequence number1/)
   await page.keyboard.press('Escape')
 
-  await page.getByRole('button', { name: 'Without idempotence' }).press('Enter')
+  await page.getByRole('button', { name: 'Run: Without idempotence' }).press('Enter')
   await expect(page.getByRole('region', { name: 'Result: Without idempotence' })).toContainText('in the log twice')
   await expect(page.getByRole('region', { name: 'Result: With idempotence' })).toContainText('in the log once')
   await expect(page.getByRole('region', { name: 'Why' })).toContainText('takes the repeated payment for a new one')
@@ -40,6 +37,9 @@ test('predicts, runs and changes an experiment with the keyboard', async ({ page
   await page.getByRole('button', { name: 'Next: Does a retry change the order?' }).press('Enter')
   await page.getByRole('button', { name: 'All labs' }).press('Enter')
   await expect(page.getByRole('button', { name: /^done ?Does a retry store a record twice/ })).toBeVisible()
+  // The next question can be answered in the list.
+  await page.getByRole('group', { name: 'What do you expect?' }).getByRole('button').first().press('Enter')
+  await expect(page.getByText(/^You were right\.|^Not this time\./)).toBeVisible()
 })
 
 test('the producer lab shows what a setting does, and one record at every stage', async ({ page, serve }) => {
@@ -53,6 +53,9 @@ test('the producer lab shows what a setting does, and one record at every stage'
   await page.getByRole('radio', { name: 'zstd' }).press('Space')
   const wire = page.getByRole('group', { name: 'On the wire' })
   await expect(wire).toContainText(/\D[1-8]?\d% of the bytes/)
+
+  const latency = page.getByRole('group', { name: 'Time from send() to the acknowledgement' })
+  await expect(latency.locator('[data-line="p99"] path')).toHaveAttribute('d', /L/)
 
   await page.getByRole('button', { name: 'Follow one record' }).press('Enter')
   const steps = page.getByRole('region', { name: 'One record' })

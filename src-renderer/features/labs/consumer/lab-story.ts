@@ -1,8 +1,10 @@
 import type { ConsumerLabItem, ConsumerLabNews, ReaderChange } from '../../../../src-main/contract/views/lab-consumer.ts'
+import type { ChartPoint } from '../../../charts/series.ts'
 
 /** The strips show the last minute. */
 export const stripMs = 60_000
 const newsMax = 40
+const pointEveryMs = 500
 
 /** A time in which one member read a partition, or none did. */
 export interface Stretch {
@@ -18,6 +20,8 @@ export interface LabStory {
   readonly item: ConsumerLabItem
   /** For each partition, in order of time. Strips that did not change stay the same arrays, so that they are not drawn again. */
   readonly strips: readonly (readonly Stretch[])[]
+  /** The lag of all partitions together in the last minute, twice a second. */
+  readonly lag: readonly ChartPoint[]
   /** Newest first. */
   readonly news: readonly ConsumerLabNews[]
 }
@@ -26,9 +30,16 @@ export function continued(before: LabStory | undefined, item: ConsumerLabItem): 
   const strips = before?.strips ?? item.partitions.map(() => [{ fromMs: 0, toMs: null, member: null }])
   return {
     item,
+    lag: withLag(before?.lag ?? [], item),
     strips: item.changes.length === 0 ? strips : changedStrips(strips, item.changes, item.atMs),
     news: item.news.length === 0 ? (before?.news ?? []) : [...item.news.toReversed(), ...(before?.news ?? [])].slice(0, newsMax),
   }
+}
+
+function withLag(points: LabStory['lag'], { atMs, partitions }: ConsumerLabItem): LabStory['lag'] {
+  if (atMs - (points.at(-1)?.atMs ?? -pointEveryMs) < pointEveryMs) return points
+  const value = partitions.reduce((sum, { lag }) => sum + lag, 0)
+  return [...points.filter(point => point.atMs >= atMs - stripMs - pointEveryMs), { atMs, value }]
 }
 
 function changedStrips(strips: LabStory['strips'], changes: readonly ReaderChange[], nowMs: number): LabStory['strips'] {

@@ -1,7 +1,7 @@
 import { labAssignors } from '../../../../src-main/contract/lab-choices.ts'
 import { Checkbox } from '../../../widgets/fields.tsx'
-import { Bar } from '../../../widgets/layout.tsx'
 import { Select } from '../../../widgets/select.tsx'
+import { LabBar } from '../lab-bar.tsx'
 import { texts } from './texts.ts'
 import type { LabRun, LabSettings } from './use-lab-run.ts'
 
@@ -13,7 +13,7 @@ export function SettingsBar({ run }: { readonly run: LabRun }) {
   const { settings } = run
   const change = (some: Partial<LabSettings>) => run.start({ ...settings, ...some })
   return (
-    <Bar label={texts.group}>
+    <LabBar place={texts.title}>
       <Select
         label={texts.protocol}
         value={settings.protocol}
@@ -39,6 +39,6 @@ export function SettingsBar({ run }: { readonly run: LabRun }) {
         onChange={members => change({ members: Number(members) })}
       />
       <Checkbox label={texts.isStatic} checked={settings.isStatic} onChange={isStatic => change({ isStatic })} />
-    </Bar>
+    </LabBar>
   )
 }

@@ -29,13 +29,13 @@ const cardWidthMinPx = 88
 /** With up to this many columns, cards keep their width, so that they do not move when a member joins or leaves. */
 const columnsMin = 4
 const cardsInRowMax = 10
-const headPx = 44
-const actionsPx = 38
+const headPx = 40
+const actionsPx = 34
 const roomyFromPx = 180
 
 /** The positions of all cards and partitions. Partitions are not children of the cards, so that they can move from one to another. */
 export function stageLayout(members: readonly LabMemberView[], partitions: number, widthPx: number): StageLayout {
-  const chipPx = partitions <= 12 ? 36 : partitions <= 24 ? 28 : 22
+  const chipPx = partitions <= 24 ? 26 : 22
   const pitch = chipPx + 4
   const fitting = Math.max(1, Math.min(cardsInRowMax, Math.floor((widthPx + gapPx) / (cardWidthMinPx + gapPx))))
   // Includes the button that adds a member.

@@ -13,7 +13,7 @@ const seconds = (ms: number): string => `${ms < 10_000 ? (ms / 1_000).toFixed(1)
 const noticeableMs = 100
 
 export const texts = {
-  title: 'Consumer groups',
+  title: 'Consumer lab',
   answers: 'Who reads which partition, and what happens when somebody comes, goes or dies?',
 
   protocol: 'Protocol',
@@ -31,8 +31,10 @@ export const texts = {
   nobody: 'Nobody reads these records. Add a member.',
   group: 'Consumer group',
   unread: 'Read by nobody',
-  topic: 'Who read each partition in the last minute',
-  lag: 'Lag',
+  topic: 'Who read each partition',
+  lag: 'Behind',
+  allBehind: 'Behind, all partitions',
+  gap: seconds,
   now: 'now',
   minuteAgo: '1 min ago',
   strip: (partition: number, lag: number, member: number | null) =>
@@ -48,7 +50,7 @@ export const texts = {
   } satisfies Record<(typeof labCommits)[number], string>,
   repeated: 'Repeated',
   missed: 'Skipped',
-  history: 'What happened',
+  history: 'Before that',
 
   actions: {
     pause: ['Pause', 'It stops polling, and its heartbeats go on'],

@@ -1,88 +1,161 @@
 import { useEffect, useState } from 'react'
 import type { ExperimentOutcome, ExperimentView } from '../../../../src-main/contract/views/labs.ts'
-import { openPage } from '../../../navigation/tabs.ts'
+import { PageHead } from '../../../diagnosis/headline.tsx'
+import { firstAndRest } from '../../../diagnosis/sentence.ts'
 import { Button } from '../../../widgets/button.tsx'
+import { Section, Shelf, Stack } from '../../../widgets/layout.tsx'
 import { FailureText } from '../../../widgets/states.tsx'
+import { LabBar } from '../lab-bar.tsx'
+import { texts as labTexts } from '../texts.ts'
 import { useAnswered } from '../use-answered.ts'
 import { WithTerms } from '../with-terms.tsx'
-import { ExperimentStage } from './experiment-stage.tsx'
 import styles from './experiment-page.module.css'
 import { Prediction } from './prediction.tsx'
+import { Results } from './results.tsx'
 import { texts } from './texts.ts'
+import { Timeline } from './timeline.tsx'
 import { usePlayback } from './use-playback.ts'
-import { useRuns } from './use-runs.ts'
+import { useRuns, type Run } from './use-runs.ts'
 
 interface PageProps {
   readonly experiment: ExperimentView
-  /** The experiment after this one. Undefined for the last. */
-  readonly next: ExperimentView | undefined
+  readonly all: readonly ExperimentView[]
+  /** The choice of somebody who has answered already. The run starts at once then. */
+  readonly expected: string | undefined
+  readonly onOpen: (lab: string) => void
 }
 
-/** Question, prediction and explanation on the left, the run on the right. */
-export function ExperimentPage({ experiment, next }: PageProps) {
+/** The question or its answer, what happened step by step, and below it the result of each setting. */
+export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps) {
   const { runs, start, stop } = useRuns(experiment.name)
-  const [predicted, setPredicted] = useState<string | undefined>(undefined)
   const latest = runs.at(-1)
   const playback = usePlayback(latest)
   const isBusy = latest !== undefined && !playback.isOver
-  const [answer, setAnswer] = useState<ExperimentOutcome | undefined>(undefined)
-  if (answer === undefined && playback.isOver && latest?.outcome !== undefined) setAnswer(latest.outcome)
-  const [, noteAnswered] = useAnswered()
-  const isAnswered = answer !== undefined
-  useEffect(() => {
-    if (isAnswered) noteAnswered(experiment.name)
-  }, [isAnswered, noteAnswered, experiment.name])
-  const variant = experiment.variants[latest?.variant ?? 0]
+  const { predicted, predict, answer } = usePrediction(experiment.name, expected, {
+    start,
+    outcome: isBusy ? undefined : latest?.outcome,
+  })
+  const [chosen, setChosen] = useState<{ readonly run: number; readonly step: number } | undefined>(undefined)
+  const step = chosen !== undefined && chosen.run === latest?.id && playback.isOver ? chosen.step : playback.shown - 1
+  const next = all[all.indexOf(experiment) + 1]
+  const chapter = all.filter(({ area }) => area === experiment.area)
   return (
-    <div className={styles.page}>
-      <div className={styles.words}>
-        <h2 className={styles.question}>
-          <WithTerms>{experiment.question}</WithTerms>
-        </h2>
-        {/* The question is about the first variant. Later ones say below what they have changed. */}
-        <p className={styles.setting}>{experiment.variants[0]?.setting}</p>
-        <Prediction
-          choices={experiment.choices}
-          predicted={predicted}
-          answer={answer}
-          onPredict={setPredicted}
-          isFixed={runs.length > 0}
-        />
-        {answer === undefined && (
-          <Button
-            tone={isBusy ? 'plain' : 'primary'}
-            className={styles.run}
-            disabledReason={predicted === undefined ? texts.predictFirst : undefined}
-            onClick={() => (!isBusy ? void start(0) : latest.state === 'running' ? stop() : playback.skip())}
-          >
-            {!isBusy ? texts.run : latest.state === 'running' ? texts.stop : texts.skip}
+    <>
+      <LabBar place={labTexts.place(labTexts.areas[experiment.area], chapter.indexOf(experiment) + 1, chapter.length)}>
+        {isBusy && (
+          <Button onClick={latest.state === 'running' ? stop : () => playback.skip()}>
+            {latest.state === 'running' ? texts.stop : texts.skip}
           </Button>
         )}
-        {latest?.failure !== undefined && <FailureText failure={latest.failure} />}
-        {answer !== undefined && !isBusy && variant !== undefined && (
-          <section aria-label={texts.why} className={styles.why}>
-            <h3 className={styles.heading}>{texts.why}</h3>
-            {variant !== experiment.variants[0] && <p className={styles.setting}>{variant.setting}</p>}
-            <p>
-              <WithTerms>{variant.why}</WithTerms>
-            </p>
-            <p>
-              <WithTerms>{experiment.why}</WithTerms>
-            </p>
-          </section>
-        )}
         {answer !== undefined && next !== undefined && (
-          <Button tone="primary" className={styles.next} onClick={() => openPage({ kind: 'labs', lab: next.name })}>
+          <Button tone="primary" onClick={() => onOpen(next.name)}>
             {texts.next(next.title)}
           </Button>
         )}
-      </div>
-      <ExperimentStage
-        experiment={experiment}
-        runs={runs}
-        playback={playback}
-        onChange={answer === undefined ? undefined : index => void start(index)}
-      />
-    </div>
+      </LabBar>
+      <Stack>
+        <Head {...{ experiment, latest, isBusy, predicted, answer }} />
+        <div className={styles.stage}>
+          {latest?.failure !== undefined && <FailureText failure={latest.failure} />}
+          {answer === undefined && !isBusy && <Prediction choices={experiment.choices} onPredict={predict} />}
+          <Timeline
+            label={texts.steps(experiment.variants[latest?.variant ?? 0]?.title ?? '')}
+            actors={experiment.actors}
+            steps={latest?.steps.slice(0, playback.shown) ?? []}
+            waiting={isBusy ? texts.starting : texts.empty}
+            selected={step}
+            onSelect={index => setChosen({ run: latest?.id ?? 0, step: index })}
+          />
+        </div>
+        {latest !== undefined && (
+          <Shelf>
+            <div className={styles.below}>
+              <Results
+                {...{ experiment, runs, step, isBusy }}
+                onRun={answer === undefined ? undefined : variant => void start(variant)}
+              />
+              {answer !== undefined && !isBusy && <Why experiment={experiment} variant={latest.variant} />}
+            </div>
+          </Shelf>
+        )}
+      </Stack>
+    </>
   )
 }
+
+/** What the user expects, and the outcome of the first run once it has been shown. */
+function usePrediction(
+  name: string,
+  expected: string | undefined,
+  { start, outcome }: { readonly start: (variant: number) => Promise<void>; readonly outcome: ExperimentOutcome | undefined },
+) {
+  const [predicted, setPredicted] = useState(expected)
+  const [answer, setAnswer] = useState<ExperimentOutcome | undefined>(undefined)
+  if (answer === undefined && outcome !== undefined) setAnswer(outcome)
+  useEffect(() => {
+    if (expected !== undefined) void start(0)
+  }, [expected, start])
+  const [, noteAnswered] = useAnswered()
+  const isAnswered = answer !== undefined
+  useEffect(() => {
+    if (isAnswered) noteAnswered(name)
+  }, [isAnswered, noteAnswered, name])
+  const predict = (choice: string) => {
+    setPredicted(choice)
+    void start(0)
+  }
+  return { predicted, predict, answer }
+}
+
+interface HeadProps {
+  readonly experiment: ExperimentView
+  readonly latest: Run | undefined
+  readonly isBusy: boolean
+  readonly predicted: string | undefined
+  readonly answer: ExperimentOutcome | undefined
+}
+
+function Head({ experiment, latest, isBusy, predicted, answer }: HeadProps) {
+  const setting = experiment.variants[latest?.variant ?? 0]?.setting ?? ''
+  const question = <WithTerms>{experiment.question}</WithTerms>
+  // The prediction is about the first variant.
+  const isFirst = latest?.variant === 0
+  const expected = experiment.choices.find(({ id }) => id === predicted)?.text ?? ''
+  if (isBusy || latest?.outcome === undefined)
+    return (
+      <PageHead
+        tone="muted"
+        isTitle
+        main={question}
+        rest=""
+        note={
+          <>
+            {setting} {isFirst && isBusy && <b>{texts.expects(expected)}</b>}
+          </>
+        }
+      />
+    )
+  const verdict = answer?.choice === predicted ? texts.right : texts.wrong(expected)
+  return (
+    <PageHead
+      tone="muted"
+      isTitle
+      {...firstAndRest(latest.outcome.text)}
+      note={
+        <>
+          {question} {setting} {isFirst && <b>{verdict}</b>}
+        </>
+      }
+    />
+  )
+}
+
+const Why = ({ experiment, variant }: { readonly experiment: ExperimentView; readonly variant: number }) => (
+  <Section title={texts.why}>
+    {[experiment.variants[variant]?.why ?? '', experiment.why].map(text => (
+      <p key={text} className={styles.why}>
+        <WithTerms>{text}</WithTerms>
+      </p>
+    ))}
+  </Section>
+)

@@ -9,20 +9,23 @@ interface TimelineProps {
   readonly label: string
   readonly actors: readonly string[]
   readonly steps: readonly TimedStep[]
+  /** Shown until the first step. */
+  readonly waiting: string
   readonly selected: number
   readonly onSelect: (index: number) => void
 }
 
-/** A row for each step and a column for each actor. The up and down keys select a step. */
-export function Timeline({ label, actors, steps, selected, onSelect }: TimelineProps) {
+const moves: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }
+
+/** A line for each actor, and the steps from left to right. The arrow keys select a step. */
+export function Timeline({ label, actors, steps, waiting, selected, onSelect }: TimelineProps) {
   const list = useRef<HTMLOListElement>(null)
   const count = steps.length
   useEffect(() => {
-    // Some browsers return a promise, which React would take for a cleanup function.
-    list.current?.lastElementChild?.scrollIntoView({ block: 'nearest' })
+    if (list.current !== null) list.current.scrollLeft = list.current.scrollWidth
   }, [count])
   const onKeyDown = (event: KeyboardEvent) => {
-    const move = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0
+    const move = moves[event.key] ?? 0
     const next = selected + move
     if (move === 0 || next < 0 || next >= count) return
     event.preventDefault()
@@ -37,6 +40,16 @@ export function Timeline({ label, actors, steps, selected, onSelect }: TimelineP
         ))}
       </div>
       <ol ref={list} onKeyDown={onKeyDown} aria-live="polite">
+        {count === 0 && (
+          <li className={styles.step}>
+            <span className={styles.lanes}>
+              {actors.map(actor => (
+                <i key={actor} className={styles.lane} />
+              ))}
+            </span>
+            <span className={styles.waiting}>{waiting}</span>
+          </li>
+        )}
         {steps.map((step, index) => (
           // oxlint-disable-next-line react/no-array-index-key -- steps are only ever added at the end
           <li key={index}>
@@ -49,8 +62,9 @@ export function Timeline({ label, actors, steps, selected, onSelect }: TimelineP
               onClick={() => onSelect(index)}
             >
               <Lanes actors={actors} step={step} gone={stoppedAfter(steps, index)} />
-              <span className={styles.text}>{step.text}</span>
-              <span className={styles.time}>{texts.time(step.atMs)}</span>
+              <span className={styles.text} data-tone={step.tone}>
+                <span className="mono muted">{texts.time(step.atMs)}</span> {step.text}
+              </span>
             </button>
           </li>
         ))}
@@ -80,7 +94,7 @@ function Lanes({
 }) {
   const from = actors.indexOf(step.actor)
   const to = step.to === undefined ? from : actors.indexOf(step.to)
-  const place = { '--from': from, '--to': to, '--first': Math.min(from, to), '--lanes': Math.abs(to - from) } as CSSProperties
+  const place = { '--from': from, '--lanes': Math.abs(to - from) } as CSSProperties
   return (
     <span className={styles.lanes} data-tone={step.tone} style={place} aria-hidden>
       {actors.map(actor => (

@@ -1,6 +1,11 @@
 import { Footprints } from 'lucide-react'
+import { PageHead } from '../../../diagnosis/headline.tsx'
 import { Button } from '../../../widgets/button.tsx'
+import { Section, Shelf, Stack } from '../../../widgets/layout.tsx'
+import { Segmented } from '../../../widgets/segmented.tsx'
+import { LabBar } from '../lab-bar.tsx'
 import type { LabWithPage } from '../lab-entry.ts'
+import { LatencyChart, Tried } from './effects.tsx'
 import { FiguresRow } from './figures-row.tsx'
 import { FollowPanel } from './follow-panel.tsx'
 import { stepsOf } from './follow-steps.ts'
@@ -11,7 +16,7 @@ import styles from './producer-lab.module.css'
 import { texts } from './texts.ts'
 import { type Following, followRecord, useFollowing } from './use-following.ts'
 import { changeSettings, useRun } from './use-run.ts'
-import { type ReactNode, useId } from 'react'
+import { type CSSProperties, memo, type ReactNode, useId } from 'react'
 
 /** Shows a real producer writing to a real topic, and the effect of its settings. */
 function ProducerLab() {
@@ -19,54 +24,96 @@ function ProducerLab() {
   const following = useFollowing()
   const item = useRunState(state => state.item)
   return (
-    <div className={styles.lab}>
-      <div className={styles.content}>
-        <Situations />
+    <>
+      <Tools />
+      <Stack>
+        <Head />
         <div className={styles.stage}>
           <Scene item={item} spotlight={spotlightOf(following)} />
           <Notice />
         </div>
-        {following.isOpen ? (
-          <FollowPanel />
-        ) : (
-          <>
-            <FiguresRow />
-            <Controls />
-          </>
-        )}
-      </div>
-    </div>
+        {!following.isOpen && <FiguresRow />}
+        <Shelf>{following.isOpen ? <FollowPanel /> : <Below />}</Shelf>
+      </Stack>
+    </>
   )
 }
 
-export const producerLab: LabWithPage = { name: 'producer', title: texts.title, answers: texts.answers, content: ProducerLab }
+/** Records gather in batches, which go to the brokers. */
+const drawing = (
+  <g fill="var(--written)">
+    <path d="M0 15h6v6H0zM9 15h6v6H9zM22 3h16v6H22zM22 15h12v6H22zM22 27h8v6h-8z" />
+    <path d="M50 3h14v6H50zM50 15h14v6H50zM50 27h14v6H50z" opacity={0.45} />
+  </g>
+)
+
+export const producerLab: LabWithPage = {
+  name: 'producer',
+  title: texts.title,
+  answers: texts.answers,
+  drawing,
+  content: ProducerLab,
+}
+
+/** Memoized, since the scene changes ten times a second. */
+const Below = memo(() => (
+  <div className={styles.below}>
+    <Section title={texts.change}>
+      <Controls />
+    </Section>
+    <div className={styles.effects}>
+      <LatencyChart />
+      <Tried />
+    </div>
+  </div>
+))
+
+function Head() {
+  const figures = useRunState(state => state.history.at(-1)?.figures)
+  const chosen = useRunState(state => situationOf(state.settings))
+  const note = chosen === undefined ? texts.ownSettings : texts.situations[chosen][1]
+  if (figures === undefined || figures.latencyMs === null)
+    return <PageHead tone="muted" isTitle isOneLine main={texts.answers} rest="" note={note} />
+  const main = texts.carries(figures.requestsPerSecond, figures.recordsPerSecond)
+  return (
+    <PageHead
+      tone="muted"
+      isTitle
+      isOneLine
+      isLive={false}
+      main={main}
+      rest={texts.takes(figures.latencyMs.median)}
+      note={note}
+    />
+  )
+}
 
 function spotlightOf({ record, step }: Following): Spotlight | undefined {
   const stage = record === undefined ? undefined : stepsOf(record)[step]?.stage
   return stage === undefined ? undefined : { stage, partition: record?.placed?.partition }
 }
 
-function Situations() {
+function Tools() {
   const settings = useRunState(state => state.settings)
   const isRunning = useRunState(state => state.phase === 'running')
   const isFollowing = useFollowing(state => state.isOpen)
   const chosen = situationOf(settings)
   const words = texts.situations
   return (
-    <div className={styles.situations} role="group" aria-label={words.label}>
-      {(Object.keys(situations) as Situation[]).map(name => (
-        <Button key={name} isPressed={name === chosen} onClick={() => changeSettings(situations[name])}>
-          {words[name][0]}
-        </Button>
-      ))}
-      <p role="status">{chosen === undefined ? '' : words[chosen][1]}</p>
+    <LabBar place={texts.title}>
+      <Segmented
+        label={words.label}
+        value={chosen}
+        options={(Object.keys(situations) as Situation[]).map(value => ({ value, label: words[value][0] }))}
+        onChange={name => changeSettings(situations[name])}
+      />
       {!isFollowing && (
         <Button tone="primary" disabled={!isRunning} onClick={() => void followRecord()}>
           <Footprints aria-hidden />
           {texts.follow}
         </Button>
       )}
-    </div>
+    </LabBar>
   )
 }
 
@@ -99,7 +146,7 @@ const Controls = () => (
       <Slider name="recordBytes" />
       <Choice name="keys" />
     </fieldset>
-    <fieldset className={styles.group} data-wide aria-label={texts.controls.producer}>
+    <fieldset className={styles.group} aria-label={texts.controls.producer}>
       <Slider name="batchSize" />
       <Slider name="lingerMs" />
       <Choice name="compression" />
@@ -146,6 +193,7 @@ function Slider({ name }: { readonly name: SliderName }) {
         min={0}
         max={steps.length - 1}
         value={stepOf(steps, value)}
+        style={{ '--share': `${(stepOf(steps, value) / (steps.length - 1)) * 100}%` } as CSSProperties}
         aria-valuetext={text}
         onChange={event => changeSettings({ [name]: steps[Number(event.target.value)] as number })}
       />
@@ -157,10 +205,15 @@ type ChoiceName = 'keys' | 'compression' | 'acks' | 'partitioner'
 
 function Choice<N extends ChoiceName>({ name }: { readonly name: N }) {
   const value = useRunState(state => state.settings[name])
-  const options = Object.entries(texts.choices[name]) as [LabSettings[N], string][]
+  const options = Object.entries(texts.choices[name]).map(([option, label]) => ({ value: option as LabSettings[N], label }))
   return (
     <Control name={name}>
-      <Options name={name} value={value} options={options} onChange={next => changeSettings({ [name]: next })} />
+      <Segmented
+        label={texts.controls[name][0]}
+        value={value}
+        options={options}
+        onChange={next => changeSettings({ [name]: next })}
+      />
     </Control>
   )
 }
@@ -172,43 +225,16 @@ function Idempotence() {
   const { isIdempotent: words } = texts.choices
   return (
     <Control name="isIdempotent" value={canBeOn ? '' : texts.controls.needsAll}>
-      <Options
-        name="isIdempotent"
+      <Segmented
+        label={texts.controls.isIdempotent[0]}
         value={String(isOn && canBeOn)}
         options={[
-          ['true', words.true],
-          ['false', words.false],
+          { value: 'true', label: words.true },
+          { value: 'false', label: words.false },
         ]}
-        isDisabled={!canBeOn}
+        disabled={!canBeOn}
         onChange={next => changeSettings({ isIdempotent: next === 'true' })}
       />
     </Control>
-  )
-}
-
-/** Radio buttons in a row. The arrow keys select the next one. */
-function Options<T extends string>(props: {
-  readonly name: ControlName
-  readonly value: T
-  readonly options: readonly (readonly [T, string])[]
-  readonly isDisabled?: boolean
-  readonly onChange: (value: T) => void
-}) {
-  const group = useId()
-  return (
-    <div className={styles.options} role="radiogroup" aria-label={texts.controls[props.name][0]}>
-      {props.options.map(([value, text]) => (
-        <label key={value}>
-          <input
-            type="radio"
-            name={group}
-            checked={value === props.value}
-            disabled={props.isDisabled ?? false}
-            onChange={() => props.onChange(value)}
-          />
-          <span>{text}</span>
-        </label>
-      ))}
-    </div>
   )
 }

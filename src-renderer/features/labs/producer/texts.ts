@@ -42,6 +42,21 @@ export const texts = {
   inFlight: (brokerId: number, count: number) => `${count.toFixed(1)} requests in flight to broker ${brokerId}`,
   endOffset: (offset: number) => formatCount(offset),
 
+  carries: (requests: number, records: number) =>
+    `${formatRate(requests).replace('/s', ' requests/s')} carry ${formatRate(records).replace('/s', ' records/s')}.`,
+  takes: (ms: number) => `A record takes about ${latencyText(ms)}.`,
+  ownSettings: 'These are your own settings.',
+  change: 'Change something',
+
+  latency: {
+    title: 'Latency',
+    chart: 'Time from send() to the acknowledgement',
+    median: 'Median',
+    p99: 'p99',
+    changed: 'Settings changed',
+  },
+  tried: { title: 'What you have tried', columns: ['Requests', 'Latency', 'Full'], own: 'Your own' },
+
   figures: {
     label: 'Effect',
     records: 'Records',

@@ -57,7 +57,7 @@ async function readRun(signal: AbortSignal): Promise<void> {
     for await (const item of bridge.stream('labs.produce', settings, either)) {
       if (either.aborted) return
       const { phase, settings: wanted } = useRunState.getState()
-      useRunState.setState(state => withItem(state, item, performance.now()))
+      useRunState.setState(state => withItem(state, item, Date.now()))
       // The settings were changed while the brokers started.
       if (phase === 'starting' && wanted !== settings) void sendSettings()
     }
@@ -69,7 +69,7 @@ async function readRun(signal: AbortSignal): Promise<void> {
 /** Takes effect at once, without a new run. If the run has ended, starts a new one. */
 export function changeSettings(change: Partial<LabSettings>): void {
   const { settings, changes, phase } = useRunState.getState()
-  const nowMs = performance.now()
+  const nowMs = Date.now()
   const isSameChange = nowMs - (changes.at(-1) ?? Number.NEGATIVE_INFINITY) < oneChangeMs
   useRunState.setState({ settings: { ...settings, ...change }, changes: isSameChange ? changes : [...changes, nowMs] })
   if (phase === 'running') void sendSettings()

@@ -37,12 +37,12 @@ export function KeysStrip({ progress, list, isCompared, states, onStates, isNow,
     if (next.length > 0) onStates(next)
   }
   return (
-    <div className={styles.strip}>
+    <>
       <div className={styles.states} role="group" aria-label={texts.states.name}>
         {(isCompared ? comparedStates : plainStates).map(state => (
           <Button
             key={state}
-            className={styles.state}
+            tone="quiet"
             isPressed={states.includes(state)}
             title={texts.states.hints[state]}
             onClick={() => toggle(state)}
@@ -54,7 +54,7 @@ export function KeysStrip({ progress, list, isCompared, states, onStates, isNow,
       <span className="grow" />
       {progress !== null && <Progress {...{ progress, isNow, onCancel }} isSorting={list?.isStale !== false} />}
       {tools}
-    </div>
+    </>
   )
 }
 
@@ -86,9 +86,7 @@ function Progress({ progress, isNow, isSorting, onCancel }: ProgressProps) {
         {words.running(records, keys, leftText(progress))}
       </span>
       <ProgressBar name={words.name} share={share} className={scan.progress} />
-      <Button className={styles.state} onClick={onCancel}>
-        {words.cancel}
-      </Button>
+      <Button onClick={onCancel}>{words.cancel}</Button>
     </>
   )
 }

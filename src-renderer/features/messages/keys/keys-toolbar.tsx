@@ -1,12 +1,11 @@
-import { useState } from 'react'
+import { useState, type ReactNode } from 'react'
 import { FileDown, RotateCw } from 'lucide-react'
 import type { KeyMoments, Moment } from '../../../navigation/key-moments.ts'
 import { IconButton } from '../../../widgets/button.tsx'
-import { Grow } from '../../../widgets/layout.tsx'
 import { Select, type SelectOption } from '../../../widgets/select.tsx'
 import { texts as messages } from '../texts.ts'
 import { FileExport, type ExportRequest } from '../transfer/file-export.tsx'
-import styles from '../messages.module.css'
+import styles from './keys.module.css'
 import type { Isolation } from './keys-request.ts'
 import { texts } from './texts.ts'
 import type { OffsetChoice } from '../toolbar/offset-input.ts'
@@ -30,10 +29,21 @@ export interface KeysToolbarProps {
   readonly exported: ExportRequest
   /** The number of keys in the list, or null while it is not known. */
   readonly total: number | null
+  /** Stands between the moments and the reading options. */
+  readonly children: ReactNode
 }
 
 /** Chooses the state of the topic, and an earlier one to compare with. */
-export function KeysToolbar({ moments, onMoments, isolation, onIsolation, onReadAgain, exported, total }: KeysToolbarProps) {
+export function KeysToolbar({
+  moments,
+  onMoments,
+  isolation,
+  onIsolation,
+  onReadAgain,
+  exported,
+  total,
+  children,
+}: KeysToolbarProps) {
   const [isExporting, setExporting] = useState(false)
   const withMoment = (name: keyof KeyMoments, moment: Moment | undefined) => {
     const { [name]: _before, ...others } = moments
@@ -60,7 +70,7 @@ export function KeysToolbar({ moments, onMoments, isolation, onIsolation, onRead
         moment={moments.since}
         onChange={since => withMoment('since', since)}
       />
-      <Grow />
+      {children}
       <Select label={messages.view.isolation} value={isolation} options={isolations} onChange={onIsolation} />
       <IconButton label={words.export} onClick={() => setExporting(true)}>
         <FileDown aria-hidden />

@@ -5,12 +5,15 @@ import { useReadOnlyReason } from '../../../common/connections.ts'
 import type { KeyMoments } from '../../../navigation/key-moments.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { Button, IconButton } from '../../../widgets/button.tsx'
+import { classes } from '../../../widgets/classes.ts'
 import { EmptyState, FailureState } from '../../../widgets/states.tsx'
 import { ColumnsMenu } from '../../../widgets/table/table-menus.tsx'
 import { rowMenu } from '../row-menu/row-menu.ts'
 import type { ScanFilter } from '../scan/filter-draft.ts'
 import styles from '../messages.module.css'
 import { KeyNotes } from './key-notes.tsx'
+import keyStyles from './keys.module.css'
+import { KeysHead } from './keys-head.tsx'
 import { KeysFilters } from './keys-filters.tsx'
 import { contextOf, exportOf, useKeysRequest, type Isolation, type KeysRequest } from './keys-request.ts'
 import { KeysStrip } from './keys-strip.tsx'
@@ -55,41 +58,51 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
   const { progress } = reading
   const keys = useKeyList({ request, moments, progress })
   const { list, columns, find } = keys
+  const isEmpty = progress !== null && hasNoKeys(progress) && !isPast(moments)
+  const hasHead = !isEmpty && !reading.isCancelled && (reading.failure ?? null) === null
   return (
-    <div className={styles.view}>
+    <div className={classes(styles.view, keyStyles.view)}>
+      {hasHead && (
+        <KeysHead
+          {...{ connection, topic, moments, onMoments }}
+          counts={progress?.isDone === true && list?.isStale === false ? list.counts : undefined}
+          limit={filter !== null || find !== '' ? 'partial' : (progress?.leftOut ?? 0) > 0 ? 'incomplete' : undefined}
+        />
+      )}
       <KeysToolbar
         {...{ moments, onMoments, isolation }}
         onIsolation={setIsolation}
         onReadAgain={reading.readAgain}
         exported={exportOf(request, keys)}
         total={list === null || list.isStale ? null : list.total}
-      />
+      >
+        <KeysStrip
+          {...{ progress, list, isCompared: keys.isCompared, states: keys.states }}
+          onStates={keys.setStates}
+          isNow={moments.at === undefined}
+          onCancel={reading.cancel}
+          tools={
+            <>
+              {keys.asFields !== null && (
+                <IconButton
+                  label={texts.asFields}
+                  title={texts.asFieldsHint}
+                  isPressed={keys.asFields}
+                  onClick={() => keys.setAsFields(keys.asFields !== true)}
+                >
+                  <Table2 aria-hidden />
+                </IconButton>
+              )}
+              <ColumnsMenu columns={columns.all} choice={columns.choice} />
+            </>
+          }
+        />
+      </KeysToolbar>
       <KeysFilters
         {...{ find, filter }}
         onFind={keys.setFind}
         onFilter={setFilter}
         sample={list?.rows.values().next().value?.record ?? null}
-      />
-      <KeysStrip
-        {...{ progress, list, isCompared: keys.isCompared, states: keys.states }}
-        onStates={keys.setStates}
-        isNow={moments.at === undefined}
-        onCancel={reading.cancel}
-        tools={
-          <>
-            {keys.asFields !== null && (
-              <IconButton
-                label={texts.asFields}
-                title={texts.asFieldsHint}
-                isPressed={keys.asFields}
-                onClick={() => keys.setAsFields(keys.asFields !== true)}
-              >
-                <Table2 aria-hidden />
-              </IconButton>
-            )}
-            <ColumnsMenu columns={columns.all} choice={columns.choice} />
-          </>
-        }
       />
       {progress !== null && (
         <KeyNotes

@@ -15,6 +15,27 @@ export const texts = {
     export: 'Export these keys…',
   },
 
+  sentence: {
+    reading: 'Reading the topic…',
+    present: (keys: number, isNow: boolean) => `${plural(keys, 'key')} ${isNow ? (keys === 1 ? 'has' : 'have') : 'had'} a value.`,
+    deleted: (keys: number, isNow: boolean) =>
+      keys === 0 ? '' : `${formatCount(keys)} ${isNow ? (keys === 1 ? 'is' : 'are') : keys === 1 ? 'was' : 'were'} deleted.`,
+    changed: (changed: number, keys: number) => `${formatCount(changed)} of ${plural(keys, 'key')} changed.`,
+    unchanged: 'No key changed.',
+    cameAndWent: (added: number, removed: number) =>
+      `${formatCount(added)} ${added === 1 ? 'is' : 'are'} new, ${formatCount(removed)} deleted.`,
+    partial: 'Only keys that match the filter are counted.',
+    incomplete: 'Not all keys are counted.',
+  },
+
+  axis: {
+    then: 'Earlier moment',
+    now: 'Moment of the state',
+    compare: 'Drag to compare',
+    thenAt: (time: string) => `Then: ${time}`,
+    present: 'Now',
+  },
+
   find: 'Filter keys',
   findPlaceholder: 'Filter keys…',
 

@@ -57,15 +57,10 @@ function toneOf({ isDeleted, compaction }: SegmentForecast, isLast: boolean): st
   return compaction === 'clean' ? 'compacted' : 'later'
 }
 
-const units = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['min', 60_000],
-  ['s', 1_000],
-] as const
+const stepsMs = [86_400_000, 3_600_000, 600_000, 60_000, 10_000]
 
-/** A dragged limit as somebody would type it, in a unit that is fine enough for an axis of this length. */
+/** A dragged limit as somebody would type it, in steps that are fine enough for an axis of this length. */
 export function roundLimit(limitMs: number, axisMs: number): string {
-  const [unit, unitMs] = units.find(([, ms]) => ms * 50 <= axisMs) ?? units[3]
-  return `${Math.max(1, Math.round(limitMs / unitMs))} ${unit}`
+  const stepMs = stepsMs.find(ms => ms * 50 <= axisMs) ?? 1_000
+  return readableValue('retention.ms', String(Math.max(1, Math.round(limitMs / stepMs)) * stepMs))
 }

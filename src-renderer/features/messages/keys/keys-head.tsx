@@ -1,0 +1,121 @@
+import { useEffect, useState } from 'react'
+import type { KeyState } from '../../../../src-main/contract/views/keys.ts'
+import type { Histogram } from '../../../../src-main/contract/views/search.ts'
+import { useCall } from '../../../bridge/use-call.ts'
+import { useLatestValue } from '../../../bridge/use-latest-value.ts'
+import { AxisHandle } from '../../../charts/axis-handle.tsx'
+import { PageHead } from '../../../diagnosis/headline.tsx'
+import type { KeyMoments, Moment } from '../../../navigation/key-moments.ts'
+import { useTimeZone } from '../../../preferences/use-appearance.ts'
+import { formatTime } from '../../../widgets/time.ts'
+import { barHeights } from '../histogram/histogram-scale.ts'
+import styles from './keys.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.sentence
+/** Each bucket costs a request, and each new moment reads the topic again. */
+const [buckets, refreshMs, restMs] = [90, 30_000, 300]
+const dayMs = 86_400_000
+
+type Counts = Readonly<Record<KeyState, number>>
+
+interface KeysHeadProps {
+  readonly connection: string
+  readonly topic: string
+  readonly moments: KeyMoments
+  readonly onMoments: (moments: KeyMoments) => void
+  /** Undefined until the topic is read. */
+  readonly counts: Counts | undefined
+  /** Why the counts are not those of the whole topic. */
+  readonly limit: 'partial' | 'incomplete' | undefined
+}
+
+/** What the keys are, or what became of them, above an axis with the two moments. */
+export function KeysHead({ connection, topic, moments, onMoments, counts, limit }: KeysHeadProps) {
+  const written = useCall('records.histogram', { connection, topic, partitions: null, buckets }, { refreshMs }).data
+  const sentence = counts === undefined ? { main: '', rest: words.reading } : keysSentence(counts, moments)
+  const hasAxis = written === undefined || (written.total > 0 && written.counts.length > 0)
+  return (
+    <div className={styles.head}>
+      <PageHead
+        tone="muted"
+        isOneLine
+        main={sentence.main}
+        rest={`${sentence.rest} ${limit === undefined ? '' : words[limit]}`}
+      />
+      {hasAxis && <div className={styles.axis}>{written !== undefined && <Axis {...{ written, moments, onMoments }} />}</div>}
+    </div>
+  )
+}
+
+function keysSentence({ present, deleted, added, changed, removed }: Counts, { at, since }: KeyMoments) {
+  if (since === undefined)
+    return { main: words.present(present, at === undefined), rest: words.deleted(deleted, at === undefined) }
+  const differing = added + changed + removed
+  if (differing === 0) return { main: words.unchanged, rest: '' }
+  return {
+    main: words.changed(differing, differing + present),
+    rest: added + removed === 0 ? '' : words.cameAndWent(added, removed),
+  }
+}
+
+function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | 'onMoments'> & { readonly written: Histogram }) {
+  const timeZone = useTimeZone()
+  const [{ since, at }, drag] = useDragged(moments, onMoments)
+  const { fromMs, toMs, counts } = written
+  const shareOf = (moment: Moment | undefined, otherwise: number) =>
+    moment?.kind === 'time' ? (moment.timestampMs - fromMs) / Math.max(1, toMs - fromMs) : otherwise
+  const [from, to] = [shareOf(since, 0), shareOf(at, 1)]
+  const momentAt = (share: number): Moment => ({ kind: 'time', timestampMs: Math.round(fromMs + share * (toMs - fromMs)) })
+  const timeText = (ms: number) => formatTime(ms, timeZone).slice(Date.now() - fromMs > dayMs ? 0 : 11, 19)
+  const both = (earlier: Moment | undefined, later: Moment | undefined) =>
+    drag({ ...(earlier && { since: earlier }), ...(later && { at: later }) })
+  return (
+    <>
+      {barHeights(counts).map((height, index) => {
+        const middle = (index + 0.5) / counts.length
+        return (
+          <i
+            key={`${index}`}
+            style={{ height: `${height * 0.85}%` }}
+            data-chosen={since !== undefined && middle >= from && middle <= to}
+          />
+        )
+      })}
+      {/* An offset has no place on a time axis. */}
+      {(since === undefined || since.kind === 'time') && (
+        <AxisHandle
+          label={texts.axis.then}
+          textAt="bottom"
+          share={from}
+          text={since === undefined ? texts.axis.compare : texts.axis.thenAt(timeText(since.timestampMs))}
+          onMove={share => both(share === 0 ? undefined : momentAt(Math.min(share, to)), at)}
+        />
+      )}
+      {(at === undefined || at.kind === 'time') && (
+        <AxisHandle
+          label={texts.axis.now}
+          textAt="bottom"
+          share={to}
+          text={at === undefined ? texts.axis.present : timeText(at.timestampMs)}
+          onMove={share => both(since, share === 1 ? undefined : momentAt(Math.max(share, from)))}
+        />
+      )}
+    </>
+  )
+}
+
+/** The moments as they are dragged. They count once they rest. */
+function useDragged(moments: KeyMoments, onMoments: (moments: KeyMoments) => void) {
+  const [dragged, setDragged] = useState<KeyMoments | null>(null)
+  const latest = useLatestValue(onMoments)
+  useEffect(() => {
+    if (dragged === null) return undefined
+    const timer = setTimeout(() => {
+      latest.current(dragged)
+      setDragged(null)
+    }, restMs)
+    return () => clearTimeout(timer)
+  }, [dragged, latest])
+  return [dragged ?? moments, setDragged] as const
+}
