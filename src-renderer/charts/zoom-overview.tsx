@@ -1,7 +1,7 @@
-import { useMemo } from 'react'
+import { useMemo, useRef, useState } from 'react'
 import { Area, Brush, ComposedChart } from 'recharts'
 import { chartRows, valueKey } from './chart-rows.ts'
-import type { ChartSeries, TimeRange } from './series.ts'
+import { firstAtOrAfter, type ChartSeries, type TimeRange } from './series.ts'
 import { axisPx } from './time-chart.tsx'
 import { useWidth } from './use-width.ts'
 import styles from './charts.module.css'
@@ -21,15 +21,39 @@ const [heightPx, stepCount] = [40, 240]
 /** The whole period with a window on the part that the chart above shows. Its edges can be dragged, and moved with the arrow keys. */
 export function ZoomOverview({ series, limits, zoom, onZoom, label }: ZoomOverviewProps) {
   const [box, widthPx] = useWidth()
-  const rows = useMemo(() => evenRows(series, limits), [series, limits])
-  const stepMs = (limits.toMs - limits.fromMs) / stepCount
-  const indexOf = (atMs: number) => Math.min(rows.length - 1, Math.max(0, Math.round((atMs - limits.fromMs) / stepMs)))
+  const newest = useMemo(() => evenRows(series, limits), [series, limits])
+  // New rows would put the window back while somebody drags it.
+  const [held, hold] = useState<typeof newest | null>(null)
+  const rows = held ?? newest
+  const indexOf = (atMs: number) => Math.min(rows.length - 1, firstAtOrAfter(rows, atMs))
+  // The brush begins anew when something else zooms. After its own changes it has to keep the focus.
+  const [own, setOwn] = useState<{ readonly zoom: TimeRange; readonly key: string } | null>(null)
+  const key = own?.zoom === zoom ? own.key : `${zoom.fromMs} ${zoom.toMs}`
+  /** Keys have no end like a drag, so each of their steps counts. */
+  const isByKey = useRef(false)
   const choose = ({ startIndex = 0, endIndex = 0 }: { readonly startIndex?: number; readonly endIndex?: number }) => {
     const [from, to] = [rows[startIndex]?.atMs, rows[Math.max(startIndex + 1, endIndex)]?.atMs]
-    if (from !== undefined && to !== undefined) onZoom({ fromMs: from, toMs: to })
+    hold(null)
+    if (from === undefined || to === undefined) return
+    const next = { fromMs: from, toMs: to }
+    setOwn({ zoom: next, key })
+    onZoom(next)
+  }
+  const onPress = () => {
+    isByKey.current = false
+    hold(rows)
   }
   return (
-    <div ref={box} className={styles.overview} style={{ height: heightPx }} role="group" aria-label={label}>
+    <div
+      ref={box}
+      className={styles.overview}
+      style={{ height: heightPx }}
+      role="group"
+      aria-label={label}
+      onKeyDownCapture={() => (isByKey.current = true)}
+      onPointerDownCapture={onPress}
+      onClick={() => hold(null)}
+    >
       {widthPx > 0 && rows.length > 1 && (
         <ComposedChart
           data={rows as unknown as Record<string, unknown>[]}
@@ -39,7 +63,7 @@ export function ZoomOverview({ series, limits, zoom, onZoom, label }: ZoomOvervi
           accessibilityLayer={false}
         >
           <Brush
-            key={`${zoom.fromMs} ${zoom.toMs}`}
+            key={key}
             {...{ dataKey: 'atMs', x: 0, y: 0, width: widthPx - axisPx, height: heightPx - 2, travellerWidth: 7 }}
             startIndex={indexOf(zoom.fromMs)}
             endIndex={indexOf(zoom.toMs)}
@@ -48,6 +72,7 @@ export function ZoomOverview({ series, limits, zoom, onZoom, label }: ZoomOvervi
             tickFormatter={noText}
             ariaLabel={label}
             onDragEnd={choose}
+            onChange={indexes => isByKey.current && choose(indexes)}
           >
             <ComposedChart>
               <Area

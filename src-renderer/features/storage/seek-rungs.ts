@@ -64,7 +64,7 @@ function indexCells(search: { readonly entry: number; readonly count: number } |
   const { entry, count } = search
   const cells: Cell[] = [
     { kind: 'entries', label: '', weight: entry - 1 },
-    { kind: 'found', label: entry === 0 ? words.start : words.entry(entry), weight: Math.max(1, count) / 9 },
+    { kind: 'found', label: entry === 0 ? words.start : words.entry(entry), weight: Math.max(1, count) / 5 },
     { kind: 'entries', label: '', weight: count - entry },
   ]
   return cells.filter(it => it.weight > 0)

@@ -93,7 +93,7 @@ function Bar(props: {
     <button
       type="button"
       className={styles.bar}
-      data-outcome={bar.outcome}
+      data-outcome={bar.spans.some(span => span.outcome === 'committed') ? 'committed' : bar.outcome}
       data-selected={props.isSelected}
       data-wide={isWide}
       style={{ left: bar.leftPx, width: bar.widthPx }}
@@ -103,10 +103,27 @@ function Bar(props: {
       onClick={() => props.onSelect(last.key)}
       onKeyDown={toNeighbour}
     >
+      {bar.spans.length > 1 && <Exceptions bar={bar} toMs={toMs} />}
       {isWide && <Parts span={last} toMs={toMs} />}
       {isWide && bar.widthPx >= labelMinPx && words.outcomes[last.outcome]}
     </button>
   )
+}
+
+/** In a bar of many transactions: those that were not committed. */
+function Exceptions({ bar: { spans, widthPx }, toMs }: { readonly bar: LaneBar; readonly toMs: number }) {
+  const fromMs = spans[0]?.startedAtMs ?? 0
+  const pxPerMs = widthPx / Math.max(1, Math.min(toMs, spans.at(-1)?.endedAtMs ?? toMs) - fromMs)
+  const others = spans.filter(({ outcome }) => outcome !== 'committed')
+  const byPixel = new Map(others.map(span => [Math.min(widthPx - 2, Math.round((span.startedAtMs - fromMs) * pxPerMs)), span]))
+  return [...byPixel].map(([left, { outcome, startedAtMs, endedAtMs }]) => (
+    <span
+      key={left}
+      className={styles.sample}
+      data-outcome={outcome}
+      style={{ left, width: Math.max(2, ((endedAtMs ?? toMs) - startedAtMs) * pxPerMs) }}
+    />
+  ))
 }
 
 /** Inside of a wide bar: a line where partitions were added, and the time in which the markers were written. */

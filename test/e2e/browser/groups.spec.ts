@@ -121,6 +121,13 @@ test('tells what happened in the part of a chart that was dragged over, and goes
   const story = page.getByRole('region', { name: 'What happened' })
   await expect(story).toContainText('records behind')
   await expect(page.getByRole('slider')).toHaveCount(2)
+  // The edges of the overview move the period with the keys too, and keep the focus.
+  const period = story.getByText(/^\d\d:\d\d:\d\d – /)
+  const start = (await period.innerText()).slice(0, 8)
+  await page.getByRole('slider').first().press('ArrowLeft')
+  await page.keyboard.press('ArrowLeft')
+  await expect(period).not.toContainText(start)
+  await expect(page.getByRole('slider').first()).toBeFocused()
   await expectAccessible(page, shown)
   await chart.dblclick()
   await expect(story).toBeHidden()

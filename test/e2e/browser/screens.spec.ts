@@ -4,6 +4,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
 import { createTopics } from '../created-topics.ts'
+import { cutControls } from '../cut-controls.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { brokerRows, inspector, recordRows, typeToFind } from '../workbench.ts'
 
@@ -124,7 +125,14 @@ test('shows hostile keys, values and headers as text, in the rows and in the ins
   await page.keyboard.press('Escape')
 })
 
-test('shows hostile names of topics, groups and clients as text on every other screen', async () => {
+/** The smallest window of the desktop app. */
+const narrow = { width: 720, height: 700 }
+
+/** Pictures get their sizes a moment after the page. */
+const expectNoControlCut = (where: string) => expect.poll(() => page.evaluate(cutControls), { message: where }).toEqual([])
+
+test('shows hostile names as text on every other screen, and cuts no button in a narrow window', async () => {
+  await page.setViewportSize(narrow)
   const screens: readonly (readonly [string[], () => Locator])[] = [
     [['local', 'overview'], () => brokerRows(page).first()],
     [['local', 'topics'], () => panel().getByRole('grid', { name: 'Topics' }).getByText(topic)],
@@ -135,6 +143,10 @@ test('shows hostile names of topics, groups and clients as text on every other s
     [
       ['local', 'topic', topic, 'storage', 'partition', '0', 'segment', '0', 'batch', '0'],
       () => panel().getByRole('region', { name: 'Batch at byte 0' }),
+    ],
+    [
+      ['local', 'topic', topic, 'storage', 'record', '0', '0'],
+      () => panel().getByRole('list', { name: 'Steps' }).getByText('onerror'),
     ],
     [['local', 'log-directories'], () => panel().getByRole('table', { name: 'Topics' }).getByText(topic)],
     [['local', 'topic', topic, 'config'], () => panel().getByText('retention.ms', { exact: true })],
@@ -160,6 +172,7 @@ test('shows hostile names of topics, groups and clients as text on every other s
     await open(...parts)
     await expect(shown().first()).toBeVisible()
     await expectNothingInterpreted()
+    await expectNoControlCut(parts.join(' ').slice(-80))
   }
   await tab('Members')
   await expect(panel().getByText(markup).first()).toBeVisible()
@@ -169,6 +182,26 @@ test('shows hostile names of topics, groups and clients as text on every other s
   await expect(page.getByRole('option').first()).toBeVisible()
   await expectNothingInterpreted()
   await page.keyboard.press('Escape')
+})
+
+test('cuts no button of a dialog in a narrow window', async () => {
+  const dialogOpeners: readonly (readonly [string[], string])[] = [
+    [['local', 'overview'], 'Add a broker'],
+    [['local', 'topics'], 'Create topic'],
+    [['local', 'topic', plain, 'keys'], 'Export these keys…'],
+    [['local', 'group', 'keys-only'], 'Reset offsets…'],
+    [['connections'], 'Add connection'],
+  ]
+  for (const [parts, name] of dialogOpeners) {
+    await open(...parts)
+    await panel().getByRole('button', { name }).first().click()
+    await expect(page.getByRole('dialog')).toBeVisible()
+    await expectNoControlCut(name)
+    await page.keyboard.press('Escape')
+    await expect(page.getByRole('dialog')).toBeHidden()
+  }
+  await open('local', 'topic', plain, 'messages')
+  await page.setViewportSize({ width: 1_440, height: 900 })
 })
 
 /** Presses Tab until the element has the focus. */

@@ -31,6 +31,7 @@ export function ReadingStrips({ story, isRunning }: { readonly story: LabStory; 
             // oxlint-disable-next-line react/no-array-index-key -- the index is the partition
             <li key={partition} aria-label={texts.strip(partition, lag, story.strips[partition]?.at(-1)?.member ?? null)}>
               {(isTall || partition % 10 === 0) && <span aria-hidden>{partition}</span>}
+              {heightPx >= namedPx && <b aria-hidden>{nameAtEdge(story.strips[partition] ?? [], atMs - stripMs)}</b>}
             </li>
           ))}
         </ul>
@@ -38,7 +39,7 @@ export function ReadingStrips({ story, isRunning }: { readonly story: LabStory; 
           <div ref={track} className={styles.track}>
             {story.strips.map((strip, partition) => (
               // oxlint-disable-next-line react/no-array-index-key -- the index is the partition
-              <Lane key={partition} strip={strip} originMs={originMs} hasNames={heightPx >= 22} />
+              <Lane key={partition} strip={strip} originMs={originMs} hasNames={heightPx >= namedPx} />
             ))}
           </div>
         </div>
@@ -75,6 +76,16 @@ const percentOf = (ms: number, originMs: number): number => 100 + ((ms - originM
 
 /** Shorter gaps have no room for their length. */
 const namedGapMs = 3_000
+
+const namedPx = 22
+
+/** The name of a member moves out of sight with the start of its stretch, so it is repeated at the left edge. */
+function nameAtEdge(strip: readonly Stretch[], edgeMs: number): string {
+  const member = strip.find(
+    ({ fromMs, toMs }) => fromMs < edgeMs - namedGapMs && (toMs ?? Infinity) > edgeMs + namedGapMs,
+  )?.member
+  return member === undefined || member === null ? '' : memberName(member)
+}
 
 function stretchText({ fromMs, toMs, member }: Stretch): string {
   if (member !== null) return memberName(member)

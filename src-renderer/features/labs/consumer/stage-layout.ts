@@ -31,7 +31,7 @@ const columnsMin = 4
 const cardsInRowMax = 10
 const headPx = 40
 const actionsPx = 34
-const roomyFromPx = 180
+const roomyFromPx = 176
 
 /** The positions of all cards and partitions. Partitions are not children of the cards, so that they can move from one to another. */
 export function stageLayout(members: readonly LabMemberView[], partitions: number, widthPx: number): StageLayout {

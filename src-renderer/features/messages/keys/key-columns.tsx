@@ -86,7 +86,7 @@ function PastValue({ row, record, highlight }: PastValueProps) {
   return <ValueCell row={record} highlight={highlight} />
 }
 
-const tones: Readonly<Partial<Record<KeyState, Tone>>> = { added: 'good', changed: 'accent', removed: 'bad' }
+const tones: Readonly<Partial<Record<KeyState, Tone>>> = { added: 'good', changed: 'info', removed: 'bad' }
 
 const stateColumn: Column<KeyRow> = {
   id: 'state',

@@ -4,6 +4,7 @@ import { TextField } from '../../../widgets/fields.tsx'
 import { useScreenKeys } from '../../../widgets/keys.ts'
 import { draftOf, emptyDraft, type ScanFilter, draftProblem, filterOf, type FilterDraft } from '../scan/filter-draft.ts'
 import styles from '../messages.module.css'
+import keyStyles from './keys.module.css'
 import { texts } from './texts.ts'
 import { X } from 'lucide-react'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -39,7 +40,7 @@ export function KeysFilters({ find, onFind, filter, onFilter, sample }: KeysFilt
     onFilter(next)
   }
   return (
-    <div className={styles.filters}>
+    <div className={keyStyles.fields}>
       <div className={styles.filterField} ref={frame}>
         <TextField
           label={texts.find}

@@ -1,4 +1,3 @@
-import type { ReactNode } from 'react'
 import type { KeysProgress, KeyState } from '../../../../src-main/contract/views/keys.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/button.tsx'
@@ -13,48 +12,37 @@ import type { KeyList } from './use-key-rows.ts'
 const words = texts.progress
 const knownAfterMs = 2_000
 
-export interface KeysStripProps {
-  readonly progress: KeysProgress | null
+interface KeyStatesProps {
   readonly list: KeyList | null
   readonly isCompared: boolean
   readonly states: readonly KeyState[]
   readonly onStates: (states: readonly KeyState[]) => void
-  /** Whether the state is the current one, whose time is then worth telling. */
-  readonly isNow: boolean
-  readonly onCancel: () => void
-  /** Buttons for the columns of the list. */
-  readonly tools: ReactNode
 }
 
 const plainStates: readonly KeyState[] = ['present', 'deleted']
 const comparedStates: readonly KeyState[] = ['added', 'changed', 'removed', 'present', 'deleted']
 
-/** How many keys are in each state, as switches for the list, and how far the topic is read. */
-export function KeysStrip({ progress, list, isCompared, states, onStates, isNow, onCancel, tools }: KeysStripProps) {
+/** How many keys are in each state, as switches for the list. */
+export function KeyStates({ list, isCompared, states, onStates }: KeyStatesProps) {
   const names = isCompared ? texts.states.compared : texts.states.plain
   const toggle = (state: KeyState) => {
     const next = states.includes(state) ? states.filter(one => one !== state) : [...states, state]
     if (next.length > 0) onStates(next)
   }
   return (
-    <>
-      <div className={styles.states} role="group" aria-label={texts.states.name}>
-        {(isCompared ? comparedStates : plainStates).map(state => (
-          <Button
-            key={state}
-            tone="quiet"
-            isPressed={states.includes(state)}
-            title={texts.states.hints[state]}
-            onClick={() => toggle(state)}
-          >
-            {names[state]} <span className="faint">{formatCount(list?.counts[state])}</span>
-          </Button>
-        ))}
-      </div>
-      <span className="grow" />
-      {progress !== null && <Progress {...{ progress, isNow, onCancel }} isSorting={list?.isStale !== false} />}
-      {tools}
-    </>
+    <div className={styles.states} role="group" aria-label={texts.states.name}>
+      {(isCompared ? comparedStates : plainStates).map(state => (
+        <Button
+          key={state}
+          tone="quiet"
+          isPressed={states.includes(state)}
+          title={texts.states.hints[state]}
+          onClick={() => toggle(state)}
+        >
+          {names[state]} <span className="faint">{formatCount(list?.counts[state])}</span>
+        </Button>
+      ))}
+    </div>
   )
 }
 
@@ -65,9 +53,16 @@ function leftText({ offsetsDone, offsetsTotal, tookMs }: KeysProgress): string |
   return formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
 }
 
-type ProgressProps = Pick<KeysStripProps, 'isNow' | 'onCancel'> & { readonly progress: KeysProgress; readonly isSorting: boolean }
+interface ProgressProps {
+  readonly progress: KeysProgress
+  /** Whether the state is the current one, whose time is then worth telling. */
+  readonly isNow: boolean
+  readonly isSorting: boolean
+  readonly onCancel: () => void
+}
 
-function Progress({ progress, isNow, isSorting, onCancel }: ProgressProps) {
+/** How far the topic is read. */
+export function Progress({ progress, isNow, isSorting, onCancel }: ProgressProps) {
   const zone = useTimeZone()
   const { isDone, records, keys, offsetsDone, offsetsTotal, tookMs, asOfMs } = progress
   if (isDone)

@@ -70,6 +70,7 @@ export function KeysToolbar({
         moment={moments.since}
         onChange={since => withMoment('since', since)}
       />
+      <span className="grow" />
       {children}
       <Select label={messages.view.isolation} value={isolation} options={isolations} onChange={onIsolation} />
       <IconButton label={words.export} onClick={() => setExporting(true)}>

@@ -16,7 +16,7 @@ import keyStyles from './keys.module.css'
 import { KeysHead } from './keys-head.tsx'
 import { KeysFilters } from './keys-filters.tsx'
 import { contextOf, exportOf, useKeysRequest, type Isolation, type KeysRequest } from './keys-request.ts'
-import { KeysStrip } from './keys-strip.tsx'
+import { KeyStates, Progress } from './keys-strip.tsx'
 import { KeysToolbar } from './keys-toolbar.tsx'
 import { hasNoKeys, NoKeys } from './no-keys.tsx'
 import { texts } from './texts.ts'
@@ -76,34 +76,35 @@ export function KeysView({ connection, topic, moments, onMoments, onInspect }: K
         exported={exportOf(request, keys)}
         total={list === null || list.isStale ? null : list.total}
       >
-        <KeysStrip
-          {...{ progress, list, isCompared: keys.isCompared, states: keys.states }}
-          onStates={keys.setStates}
-          isNow={moments.at === undefined}
-          onCancel={reading.cancel}
-          tools={
-            <>
-              {keys.asFields !== null && (
-                <IconButton
-                  label={texts.asFields}
-                  title={texts.asFieldsHint}
-                  isPressed={keys.asFields}
-                  onClick={() => keys.setAsFields(keys.asFields !== true)}
-                >
-                  <Table2 aria-hidden />
-                </IconButton>
-              )}
-              <ColumnsMenu columns={columns.all} choice={columns.choice} />
-            </>
-          }
-        />
+        {progress !== null && (
+          <Progress
+            progress={progress}
+            isNow={moments.at === undefined}
+            isSorting={list?.isStale !== false}
+            onCancel={reading.cancel}
+          />
+        )}
       </KeysToolbar>
-      <KeysFilters
-        {...{ find, filter }}
-        onFind={keys.setFind}
-        onFilter={setFilter}
-        sample={list?.rows.values().next().value?.record ?? null}
-      />
+      <div className={keyStyles.filters}>
+        <KeyStates list={list} isCompared={keys.isCompared} states={keys.states} onStates={keys.setStates} />
+        <KeysFilters
+          {...{ find, filter }}
+          onFind={keys.setFind}
+          onFilter={setFilter}
+          sample={list?.rows.values().next().value?.record ?? null}
+        />
+        {keys.asFields !== null && (
+          <IconButton
+            label={texts.asFields}
+            title={texts.asFieldsHint}
+            isPressed={keys.asFields}
+            onClick={() => keys.setAsFields(keys.asFields !== true)}
+          >
+            <Table2 aria-hidden />
+          </IconButton>
+        )}
+        <ColumnsMenu columns={columns.all} choice={columns.choice} />
+      </div>
       {progress !== null && (
         <KeyNotes
           {...{ connection, topic, progress, find }}

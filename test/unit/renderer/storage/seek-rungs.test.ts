@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest'
+import type { BatchView, SeekExplanation } from '../../../../src-main/contract/views/storage.ts'
+import { seekRungs, seekSentence } from '../../../../src-renderer/features/storage/seek-rungs.ts'
+
+const batch = (at: number): BatchView => ({
+  position: 50_000 + at * 500,
+  sizeBytes: 500,
+  baseOffset: 900 + at,
+  lastOffset: 900 + at,
+  header: null,
+})
+const found = {
+  ...{ segment: 900, timeIndex: null, offsetIndex: { entry: 12, count: 40 }, scannedBytes: 2_500, scannedBatches: 6 },
+  ...{ batch: batch(5), record: { offset: 905, index: 0 } },
+} as SeekExplanation
+const segments = Array.from({ length: 20 }, (_, at) => ({
+  baseOffset: at * 100,
+  sizeBytes: 1,
+  modifiedMs: 0,
+  state: 'sealed' as const,
+}))
+
+it('draws the neighbours of what a seek found, and counts the others', () => {
+  const rungs = seekRungs(found, { segments, batches: [0, 1, 2, 3, 4, 5, 6].map(batch), records: [], bytes: undefined })
+  const drawn = (title: string) => rungs.get(title)?.map(({ kind, label }) => (kind === 'found' ? `[${label}]` : label))
+  expect(drawn('Segment')).toEqual(['6 more', '600', '700', '800', '[900]', '1,000', '1,100', '8 more'])
+  expect(drawn('Scan')).toEqual(['900', '901', '902', '2 more', '[905]', '906'])
+})
+
+it('names what the index saves only if it saves something', () => {
+  expect(seekSentence(found)).toMatchObject({
+    main: 'Offset 905 is found after 2.5 kB.',
+    rest: 'Without an index it would take 52.5 kB.',
+  })
+  expect(seekSentence({ ...found, scannedBytes: 52_500 }).rest).toBe('Reading starts with its segment.')
+})
