@@ -60,16 +60,10 @@ export function StorageView({ connection, topic, seek, part }: StorageViewProps)
     setTo(target)
     onTab('seek')
   }
+  const shared = { tab, onTab, to, onSeek, onPart: show, partitionCount: data.rows.length }
   return (
     <Page label={words.title}>
-      <StorageBar
-        {...{ tab, onTab, to, onSeek }}
-        partitionCount={data.rows.length}
-        part={shown}
-        storage={partition.data}
-        onPart={show}
-        onAll={showAll}
-      />
+      <StorageBar {...shared} part={shown} storage={partition.data} onAll={showAll} />
       <div className={styles.content}>
         <Stack>
           {tab === 'map' && (
@@ -86,11 +80,10 @@ export function StorageView({ connection, topic, seek, part }: StorageViewProps)
           {shown !== undefined && (
             <PartitionFiles
               key={`${shown.partition} ${shown.broker ?? ''}`}
-              {...{ connection, topic, entry, tab, onTab, to, onSeek }}
-              partitionCount={data.rows.length}
+              {...shared}
+              {...{ connection, topic, entry }}
               state={partition}
               part={shown}
-              onPart={show}
               onOut={showAll}
               onView={setView}
             />

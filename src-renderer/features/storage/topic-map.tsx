@@ -76,10 +76,7 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
         aria-valuemin={0}
         aria-valuemax={Math.max(0, rows.length - 1)}
         aria-valuenow={current}
-        aria-valuetext={rows
-          .slice(current, current + 1)
-          .map(rowText)
-          .join('')}
+        aria-valuetext={rowText(rows[current])}
         onFocus={event => setFocus(event.currentTarget.matches(':focus-visible'))}
         onBlur={() => setFocus(false)}
         onScroll={event => setScrollPx(event.currentTarget.scrollTop)}
@@ -140,7 +137,8 @@ function useInSight(box: RefObject<HTMLDivElement | null>, geometry: TopicGeomet
   }, [box, latest, current, isOpened])
 }
 
-const rowText = (row: TopicRow): string => Object.values(describeRow(row)).flat().join(', ')
+const rowText = (row: TopicRow | undefined): string =>
+  row === undefined ? '' : Object.values(describeRow(row)).flat().join(', ')
 
 function describeRow({ partition, replicas }: TopicRow): Pick<Tip, 'title' | 'lines'> {
   return {

@@ -7,6 +7,7 @@ import { AxisHandle } from '../../../charts/axis-handle.tsx'
 import { PageHead } from '../../../diagnosis/headline.tsx'
 import type { KeyMoments, Moment } from '../../../navigation/key-moments.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
+import { useNow } from '../../../widgets/states.tsx'
 import { formatTime } from '../../../widgets/time.ts'
 import { barHeights } from '../histogram/histogram-scale.ts'
 import styles from './keys.module.css'
@@ -61,13 +62,14 @@ function keysSentence({ present, deleted, added, changed, removed }: Counts, { a
 
 function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | 'onMoments'> & { readonly written: Histogram }) {
   const timeZone = useTimeZone()
+  const nowMs = useNow(refreshMs)
   const [{ since, at }, drag] = useDragged(moments, onMoments)
   const { fromMs, toMs, counts } = written
   const shareOf = (moment: Moment | undefined, otherwise: number) =>
     moment?.kind === 'time' ? (moment.timestampMs - fromMs) / Math.max(1, toMs - fromMs) : otherwise
   const [from, to] = [shareOf(since, 0), shareOf(at, 1)]
   const momentAt = (share: number): Moment => ({ kind: 'time', timestampMs: Math.round(fromMs + share * (toMs - fromMs)) })
-  const timeText = (ms: number) => formatTime(ms, timeZone).slice(Date.now() - fromMs > dayMs ? 0 : 11, 19)
+  const timeText = (ms: number) => formatTime(ms, timeZone).slice(nowMs - fromMs > dayMs ? 0 : 11, 19)
   const both = (earlier: Moment | undefined, later: Moment | undefined) =>
     drag({ ...(earlier && { since: earlier }), ...(later && { at: later }) })
   return (
@@ -85,7 +87,7 @@ function Axis({ written, moments, onMoments }: Pick<KeysHeadProps, 'moments' | '
       {/* An offset has no place on a time axis. */}
       {(since === undefined || since.kind === 'time') && (
         <AxisHandle
-          label={texts.axis.then}
+          label={texts.axis.earlier}
           textAt="bottom"
           share={from}
           text={since === undefined ? texts.axis.compare : texts.axis.thenAt(timeText(since.timestampMs))}

@@ -29,7 +29,7 @@ export const texts = {
   },
 
   axis: {
-    then: 'Earlier moment',
+    earlier: 'Earlier moment',
     now: 'Moment of the state',
     compare: 'Drag to compare',
     thenAt: (time: string) => `Then: ${time}`,
