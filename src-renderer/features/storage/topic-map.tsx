@@ -1,9 +1,10 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState, type KeyboardEvent, type MouseEvent, type RefObject } from 'react'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import { pointIn, useWheel } from '../../charts/axis-pointer.ts'
 import { useWidth } from '../../charts/use-width.ts'
 import { useTheme } from '../../preferences/use-appearance.ts'
 import { formatBytes, plural } from '../../widgets/format.ts'
-import { MapTip, pointIn, type Tip } from './map-tip.tsx'
+import { MapTip, type Tip } from './map-tip.tsx'
 import { paintOn } from './paint.ts'
 import type { StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
@@ -37,9 +38,12 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
   const geometry = topicGeometry({ rows, widthPx, scrollPx, smallness, largest })
   useInSight(box, geometry, current, opened !== null)
   const rowAt = (y: number) => rows[partitionAt(geometry, y, rows.length) ?? -1]
-  useZoomIn(box, (x, y) => {
+  // Zooming in with Ctrl and the wheel, or with two fingers, opens what is under the pointer.
+  useWheel(box, (step, { x, y }) => {
+    if (step.kind !== 'zoom' || !step.isPinch) return false
     const row = rowAt(y)
-    if (row !== undefined) onOpen(row.partition, byteAt(geometry, x))
+    if (row !== undefined && step.factor < 1) onOpen(row.partition, byteAt(geometry, x))
+    return true
   })
   const onKeyDown = (event: KeyboardEvent) => {
     const next = rowAfter(event, current, rows.length)
@@ -72,10 +76,7 @@ export function TopicMap({ rows, opened, view, onOpen }: TopicMapProps) {
         aria-valuemin={0}
         aria-valuemax={Math.max(0, rows.length - 1)}
         aria-valuenow={current}
-        aria-valuetext={rows
-          .slice(current, current + 1)
-          .map(rowText)
-          .join('')}
+        aria-valuetext={rowText(rows[current])}
         onFocus={event => setFocus(event.currentTarget.matches(':focus-visible'))}
         onBlur={() => setFocus(false)}
         onScroll={event => setScrollPx(event.currentTarget.scrollTop)}
@@ -136,7 +137,8 @@ function useInSight(box: RefObject<HTMLDivElement | null>, geometry: TopicGeomet
   }, [box, latest, current, isOpened])
 }
 
-const rowText = (row: TopicRow): string => Object.values(describeRow(row)).flat().join(', ')
+const rowText = (row: TopicRow | undefined): string =>
+  row === undefined ? '' : Object.values(describeRow(row)).flat().join(', ')
 
 function describeRow({ partition, replicas }: TopicRow): Pick<Tip, 'title' | 'lines'> {
   return {
@@ -152,24 +154,6 @@ function describeRow({ partition, replicas }: TopicRow): Pick<Tip, 'title' | 'li
             ),
           ),
   }
-}
-
-/** Zooming in with Ctrl and the wheel, or with two fingers, opens what is under the pointer. */
-function useZoomIn(box: RefObject<HTMLDivElement | null>, onZoomIn: (x: number, y: number) => void): void {
-  const latest = useLatestValue(onZoomIn)
-  useEffect(() => {
-    const element = box.current
-    if (element === null) return undefined
-    const onWheel = (event: WheelEvent) => {
-      if (!event.ctrlKey && !event.metaKey) return
-      event.preventDefault()
-      const { left, top } = element.getBoundingClientRect()
-      if (event.deltaY < 0) latest.current(event.clientX - left, event.clientY - top)
-    }
-    // React's own wheel listeners are passive, so they could not keep the page from zooming.
-    element.addEventListener('wheel', onWheel, { passive: false })
-    return () => element.removeEventListener('wheel', onWheel)
-  }, [box, latest])
 }
 
 const lastsMs = 220
