@@ -160,7 +160,8 @@ export function readableEnd(replica: Partition, reader: FetchReader): number {
   return reader.readCommitted ? replica.log.lastStableOffset : replica.log.highWatermark
 }
 
-const mayReadAtFollower = (reader: FetchReader) => reader.replicaId === -1 && reader.version >= followerReadSince
+/** Also with the id -2 of Kafka's tool that compares replicas. */
+const mayReadAtFollower = (reader: FetchReader) => reader.replicaId < 0 && reader.version >= followerReadSince
 
 function noteFollower(replica: Partition, reader: FetchReader, target: FetchTarget): void {
   replica.followerFetched(reader.replicaId, {

@@ -152,7 +152,7 @@ function parked(deps: FetchDeps, request: Request, reader: FetchReader, turn: Fe
 
 /** Checks without reading whether any partition has bytes or other news for this reader. */
 function hasAnything(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): boolean {
-  const mayBeFollower = reader.replicaId === -1
+  const mayBeFollower = reader.replicaId < 0
   const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0
   for (const { target, highWatermark } of turn.entries()) {
     const replica = findReplica(deps, target)

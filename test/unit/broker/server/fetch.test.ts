@@ -196,6 +196,15 @@ describe('Fetch', () => {
     })
   })
 
+  it("FF-03: a follower also serves Kafka's tool that compares replicas", async () => {
+    const { world, ask, commit } = ground()
+    write(world.replica, 'a')
+    commit()
+    world.replica.assign(assignmentOf({ leader: 2, leaderEpoch: 2, partitionEpoch: 2 }))
+    const answer = await only(ask({}, { replicaState: { replicaId: -2, replicaEpoch: -1 } }))
+    expect([answer.error, answer.bytes > 0]).toEqual(['NONE', true])
+  })
+
   it('FETCH-04: an error, a lost leadership or a failed disk is answered at once', async () => {
     const { world, ask, asFollower } = ground()
     expect(await only(ask({ partition: 7 }))).toMatchObject({ error: 'UNKNOWN_TOPIC_OR_PARTITION', bytes: 0 })
