@@ -76,6 +76,7 @@ import { shareAcknowledge } from './messages/79-share-acknowledge.ts'
 import { addRaftVoter } from './messages/80-add-raft-voter.ts'
 import { removeRaftVoter } from './messages/81-remove-raft-voter.ts'
 import { updateRaftVoter } from './messages/82-update-raft-voter.ts'
+import { streamsGroupDescribe } from './messages/89-streams-group-describe.ts'
 import { describeShareGroupOffsets } from './messages/90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsets } from './messages/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from './messages/92-delete-share-group-offsets.ts'
@@ -160,6 +161,7 @@ export const allApis: readonly Api[] = [
   addRaftVoter,
   removeRaftVoter,
   updateRaftVoter,
+  streamsGroupDescribe,
   describeShareGroupOffsets,
   alterShareGroupOffsets,
   deleteShareGroupOffsets,
@@ -181,7 +183,6 @@ const unusedApis: readonly KnownApi[] = [
   { key: 86, name: 'DeleteShareGroupState', versions: [0, 0], listeners: ['broker'] },
   { key: 87, name: 'ReadShareGroupStateSummary', versions: [0, 1], listeners: ['broker'] },
   { key: 88, name: 'StreamsGroupHeartbeat', versions: [0, 1], listeners: ['broker'] },
-  { key: 89, name: 'StreamsGroupDescribe', versions: [0, 1], listeners: ['broker'] },
   { key: 93, name: 'StreamsGroupTopologyDescriptionUpdate', versions: [0, 0], listeners: ['broker'] },
 ]
 
