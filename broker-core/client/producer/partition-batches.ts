@@ -14,6 +14,8 @@ export interface SendConditions {
   readonly lingerMs: number
   /** True if batches must not wait for more records, because of a flush or because memory is needed. */
   readonly isUrgent: boolean
+  /** True if a request leaves for the leader anyway, so that waiting would save nothing. */
+  readonly isAlongside?: boolean
 }
 
 /**
@@ -80,10 +82,10 @@ export class PartitionBatches {
   }
 
   /** The time when the first batch can be sent. Infinity while others have to be acknowledged first. */
-  dueAtMs({ lingerMs, isUrgent }: Omit<SendConditions, 'nowMs'>): number {
+  dueAtMs({ lingerMs, isUrgent, isAlongside = false }: Omit<SendConditions, 'nowMs'>): number {
     const first = this.#waiting[0]
     if (first === undefined || !this.#mayFollow(first)) return Number.POSITIVE_INFINITY
-    const isReady = isUrgent || this.#waiting.length > 1 || first.closedFor !== undefined
+    const isReady = isUrgent || isAlongside || this.#waiting.length > 1 || first.closedFor !== undefined
     return Math.max(first.notBeforeMs, isReady ? 0 : first.createdAtMs + lingerMs)
   }
 
@@ -104,7 +106,7 @@ export class PartitionBatches {
     if (this.#isIdempotent && this.#sent.length > 0 && this.#sentTo !== brokerId) return undefined
     if (this.#hasGap) this.#restartSequence()
     this.#waiting.shift()
-    first.closedFor ??= conditions.isUrgent ? 'flush' : 'linger'
+    first.closedFor ??= conditions.isUrgent ? 'flush' : conditions.isAlongside === true ? 'alongside' : 'linger'
     this.#number(first, identity)
     this.#lastBytes = first.builder.sizeBytes()
     this.#sent.push(first)

@@ -57,8 +57,8 @@ export interface ConsumerGroupMetadata {
   readonly groupInstanceId: string | null
 }
 
-/** Why a batch was closed. */
-export type CloseReason = 'full' | 'linger' | 'flush'
+/** Why a batch was closed. `alongside`: a batch of another partition was due at the same broker. */
+export type CloseReason = 'full' | 'linger' | 'flush' | 'alongside'
 
 interface AboutBatch {
   readonly topic: string

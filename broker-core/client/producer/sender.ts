@@ -9,7 +9,7 @@ import { type Backoff, backoffMs } from '../retry.ts'
 import type { Observers } from '../observers.ts'
 import type { Accumulator } from './accumulator.ts'
 import type { Packing } from './batch-builder.ts'
-import type { PartitionBatches } from './partition-batches.ts'
+import type { PartitionBatches, SendConditions } from './partition-batches.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 import type { ProducerEvent } from './producer-types.ts'
 import { afterFailure, overdue } from './failure-rules.ts'
@@ -31,6 +31,8 @@ export interface SenderSettings {
 interface BatchesForBroker {
   readonly brokerId: number
   readonly batches: Map<ProducerBatch, PartitionBatches>
+  /** A request has at most one batch of each. */
+  readonly partitions: Set<PartitionBatches>
   bytes: number
 }
 
@@ -185,25 +187,38 @@ export class Sender implements TransactionSender {
     return { nowMs, lingerMs: this.#settings.lingerMs, isUrgent: this.#flushes.length > 0 || this.needsRoom() }
   }
 
+  /** Like Java's producer: once a batch is due, its request also takes the first batch of the broker's other partitions. */
   #sendDue(identity: Identity, nowMs: number): boolean {
     const orders = new Map<number, BatchesForBroker>()
     const conditions = this.#conditions(nowMs)
-    for (const partition of this.#accumulator.busy()) {
-      if (partition.dueAtMs(conditions) > nowMs) continue
-      const brokerId = this.#leaders.leaderOf(partition.topic, partition.partition, nowMs)
-      if (brokerId === undefined || (this.#inFlight.get(brokerId) ?? 0) >= this.#settings.inFlightMax) continue
-      let order = orders.get(brokerId)
-      if (order !== undefined && order.bytes + partition.nextBytes() > this.#settings.requestBytesMax) continue
-      const batch = partition.take(brokerId, identity, conditions)
-      if (batch === undefined) continue
-      // Full batches were already reported when they were closed.
-      if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(batchClosed(batch))
-      if (order === undefined) orders.set(brokerId, (order = { brokerId, batches: new Map(), bytes: 0 }))
-      order.batches.set(batch, partition)
-      order.bytes += batch.builder.sizeBytes()
-    }
+    for (const partition of this.#accumulator.busy()) this.#addBatch(orders, partition, identity, conditions)
+    if (orders.size === 0) return false
+    const alongside = { ...conditions, isAlongside: true }
+    for (const partition of this.#accumulator.busy()) this.#addBatch(orders, partition, identity, alongside)
     for (const order of orders.values()) void this.#send(order)
-    return orders.size > 0
+    return true
+  }
+
+  #addBatch(
+    orders: Map<number, BatchesForBroker>,
+    partition: PartitionBatches,
+    identity: Identity,
+    conditions: SendConditions,
+  ): void {
+    if (partition.dueAtMs(conditions) > conditions.nowMs) return
+    const brokerId = this.#leaders.leaderOf(partition.topic, partition.partition, conditions.nowMs)
+    if (brokerId === undefined || (this.#inFlight.get(brokerId) ?? 0) >= this.#settings.inFlightMax) return
+    let order = orders.get(brokerId)
+    if (order === undefined ? conditions.isAlongside : order.partitions.has(partition)) return
+    if (order !== undefined && order.bytes + partition.nextBytes() > this.#settings.requestBytesMax) return
+    const batch = partition.take(brokerId, identity, conditions)
+    if (batch === undefined) return
+    // Full batches were already reported when they were closed.
+    if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(batchClosed(batch))
+    if (order === undefined) orders.set(brokerId, (order = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }))
+    order.batches.set(batch, partition)
+    order.partitions.add(partition)
+    order.bytes += batch.builder.sizeBytes()
   }
 
   /** Running requests wake the sender when they are answered. */

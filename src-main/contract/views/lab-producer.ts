@@ -91,7 +91,7 @@ export interface FollowedRecord {
   readonly collected: {
     /** When its batch was sent. */
     readonly atMs: number
-    readonly because: 'full' | 'linger' | 'flush'
+    readonly because: 'full' | 'linger' | 'flush' | 'alongside'
     /** The position of the record in its batch, starting at 1. */
     readonly place: number
     readonly records: number

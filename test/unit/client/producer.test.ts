@@ -61,6 +61,17 @@ const count = (n: number): readonly string[] => Array.from({ length: n }, (_, i)
 const valuesIn = (appended: readonly Appended[]): readonly string[] => appended.flatMap(it => it.values)
 
 describe('the producer', () => {
+  it("takes the open batches of a broker along with one that is due, as Java's does", async () => {
+    const { producer, cluster, events } = await producing(() => 'NONE', { 'linger.ms': 60_000, 'batch.size': 150, acks: 0 })
+    cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [1, 2] })
+    const send = (partition: number, value: string) => producer.send({ topic: 't', partition, value })
+    const [sameBroker] = [send(1, 'a'), send(2, 'b'), send(0, 'x'.repeat(80)), send(0, 'y'.repeat(80))]
+    await sameBroker
+    const closed = events.flatMap(it => (it.type === 'batchClosed' ? [`${it.partition} ${it.reason}`] : []))
+    expect(closed).toEqual(['0 full', '1 alongside'])
+    expect(events.filter(it => it.type === 'requestSent')).toHaveLength(1)
+  })
+
   it('keeps the order with several batches in flight, whatever is temporarily refused', async () => {
     const moved = { error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 2, leaderEpoch: 2 } as const
     const judge = ({ nodeId }: Appended, n: number): Verdict => {

@@ -14,10 +14,13 @@ export const texts = {
   notFollowed: 'No record could be followed',
   heldBack: 'buffer.memory is full: send() has to wait',
 
-  // Basis: KIP-480, KIP-794, KIP-1030, ProducerConfig
+  // Basis: KIP-480, KIP-794, KIP-1030, ProducerConfig, RecordAccumulator
   situations: {
     label: 'Try',
-    slow: ['Slow motion', 'Records gather in batches. A batch leaves when it is full, or when linger.ms is over.'],
+    slow: [
+      'Slow motion',
+      'Records gather in batches. A batch leaves when it is full or linger.ms is over, and takes the others for its broker along.',
+    ],
     hurried: ['Send at once', 'With linger.ms=0 batches leave as soon as they can: many requests, with few records in each.'],
     patient: ['Wait for more', 'With linger.ms=100 records wait for each other: fewer, fuller requests.'],
     distant: ['Far away', 'With one request in flight to each broker, batches queue up. Allow more.'],
@@ -103,10 +106,11 @@ export const texts = {
       title: `It waits in the queue of partition ${partition}`,
       text:
         collected === null
-          ? 'Its batch takes more records until it is full, or until linger.ms is over.'
+          ? 'Its batch takes more records until it is full, linger.ms is over, or another batch leaves for the same broker.'
           : {
               full: 'Its batch left when the next record no longer fitted into batch.size.',
               linger: 'Its batch left when linger.ms was over.',
+              alongside: 'Its batch left early, together with a batch of another partition that was due at the same broker.',
               flush: 'Its batch left early, because the producer was asked to send everything.',
             }[collected.because],
       looks:
