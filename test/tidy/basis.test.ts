@@ -17,17 +17,23 @@ it('each experiment and each term of the glossary names what supports it', () =>
   expect(glossary.flatMap(({ term, basis }) => unsupported(term, basis))).toEqual([])
 })
 
-const teaching = ['labs/producer', 'storage', 'transactions'].map(folder => `src-renderer/features/${folder}`)
+const teaching = [
+  ...['labs/producer', 'storage', 'transactions'].map(folder => `src-renderer/features/${folder}`),
+  'src-main/workbench/metadata',
+]
 /** Groups of texts that explain Kafka, by their names. */
 const group = /^ *(?:export const )?(\w*(?:[hH]ints|Meanings)|reasons|future|seek|steps|situations|stages)(?:: \w+)?(?: =|:) \{$/
 
+/** The tables of the log directories, and the functions that put records of the metadata log into words. */
+const wording = /^(?:const (\w+Problems|kinds):|(?:export )?function (summaryOf|\w+Summary|\w+Changes)\()/
+
 it('texts that explain Kafka say above them what supports them', () => {
-  const files = sourceFiles(teaching, /(?:texts|field-meanings)\.ts$/)
+  const files = sourceFiles(teaching, /(?:texts|field-meanings|record-words)\.ts$/)
   let groups = 0
   const missing = files.flatMap(({ path, text }) => {
     const lines = text.split('\n')
     return lines.flatMap((line, index) => {
-      const name = group.exec(line)?.[1]
+      const name = (group.exec(line) ?? wording.exec(line))?.slice(1).join('')
       if (name === undefined) return []
       groups += 1
       const basis = /^ *\/\/ Basis: (.+)$/.exec(lines[index - 1] ?? '')?.[1]?.split(', ') ?? []
@@ -35,5 +41,5 @@ it('texts that explain Kafka say above them what supports them', () => {
     })
   })
   expect(missing).toEqual([])
-  expect(groups).toBeGreaterThan(15)
+  expect(groups).toBeGreaterThan(23)
 })

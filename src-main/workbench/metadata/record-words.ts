@@ -69,6 +69,7 @@ function configSubjects(resourceType: number, name: string): MetadataSubject[] {
 const nameOf = ({ topicId }: { readonly topicId: string }, names: TopicNames): string => names.get(topicId) ?? topicId
 
 /** What a record changed, in a few words. */
+// Basis: KIP-631, KIP-730, IDEM-01
 export function summaryOf(record: MetadataRecord, names: TopicNames): string {
   switch (record.type) {
     case 'TopicRecord':
@@ -90,6 +91,7 @@ export function summaryOf(record: MetadataRecord, names: TopicNames): string {
   }
 }
 
+// Basis: KIP-631, KIP-919, REPL-20
 function brokerSummary(record: MetadataRecord): string | undefined {
   switch (record.type) {
     case 'RegisterBrokerRecord':
@@ -111,6 +113,7 @@ function brokerSummary(record: MetadataRecord): string | undefined {
   }
 }
 
+// Basis: KIP-546, KIP-801, KIP-900
 function accessSummary(record: MetadataRecord): string {
   switch (record.type) {
     case 'ClientQuotaRecord':
@@ -130,6 +133,7 @@ function accessSummary(record: MetadataRecord): string {
 
 type Change = Extract<MetadataRecord, { type: 'PartitionChangeRecord' }>
 
+// Basis: REPL-10, LEAD-03, LEAD-04, LEAD-09, KIP-858
 function partitionChanges(change: Change): string {
   const list = (name: string, ids: readonly number[] | null) => (ids === null ? [] : [`${name} ${ids.join(', ') || 'none'}`])
   const parts = [
@@ -139,11 +143,14 @@ function partitionChanges(change: Change): string {
     ...list('adding', change.addingReplicas),
     ...list('removing', change.removingReplicas),
     ...list('eligible leaders', change.eligibleLeaderReplicas),
+    ...list('last known leaders', change.lastKnownElr),
+    ...(change.leaderRecoveryState < 0 ? [] : [change.leaderRecoveryState === 0 ? 'leader recovered' : 'leader recovering']),
     ...(change.directories === null ? [] : ['directories changed']),
   ]
-  return parts.join(' · ') || 'new leader epoch'
+  return parts.join(' · ') || 'new partition epoch'
 }
 
+// Basis: REPL-19, REPL-20, KIP-841, KIP-858
 function registrationChanges(record: Extract<MetadataRecord, { type: 'BrokerRegistrationChangeRecord' }>): string {
   if (record.inControlledShutdown > 0) return 'is shutting down'
   if (record.fenced !== 0) return record.fenced > 0 ? 'fenced' : 'unfenced'

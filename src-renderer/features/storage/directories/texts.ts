@@ -1,6 +1,7 @@
 import type { DirectoryProblem, EntryKind, EntryProblem } from '../../../../src-main/contract/views/directories.ts'
 import { formatBytes, formatCount, plural } from '../../../widgets/format.ts'
 
+// Basis: DISK-31, DISK-32, DISK-38, KIP-631, KIP-858, MetaPropertiesEnsemble
 const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {
   unreadable: 'cannot be read. Check the permissions of this folder.',
   'no-meta-properties':
@@ -10,16 +11,19 @@ const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {
     'is in use, or its broker was not stopped cleanly. After a crash, the broker checks the newest segments when it starts.',
 }
 
+// Basis: DISK-13, DISK-30, DISK-38, LogLoader, CheckpointFileWithFailureHandler
 const entryProblems: Readonly<Record<EntryProblem, string>> = {
   unreadable: 'cannot be read. Check its permissions.',
   'no-segments': 'has no segment files, so it contains no records.',
   'not-batches': 'The newest segment does not begin with a batch of records: it is damaged, or not a file of a broker.',
-  'damaged-index': 'An index file ends in the middle of an entry. A broker rebuilds it when it starts.',
+  'damaged-index': 'An index file ends in the middle of an entry. Delete it while the broker is stopped, and it is rebuilt.',
   'missing-index': 'The offset index of a segment is missing. A broker rebuilds it when it starts.',
-  'damaged-checkpoint': 'This checkpoint cannot be read. A broker does without it, and checks its logs from the beginning.',
+  'damaged-checkpoint':
+    'This checkpoint is damaged, so a broker takes the whole directory offline. Delete it while the broker is stopped.',
   'unknown-files': 'contains files that brokers do not write.',
 }
 
+// Basis: REPL-18, KIP-113, KIP-631, KIP-858, LogManager
 const kinds: Readonly<Record<EntryKind, string>> = {
   partition: 'partition',
   moving: 'copy of a replica that is being moved to this directory',
@@ -42,6 +46,7 @@ export const texts = {
   facts: (topics: number, partitions: number, bytes: number) =>
     `${plural(topics, 'topic')} · ${plural(partitions, 'replica')} · ${formatBytes(bytes)}`,
 
+  // Basis: RET-06, LogManager
   answers: {
     title: 'At a glance',
     largest: 'Largest topic',
@@ -60,12 +65,14 @@ export const texts = {
     uneven: 'Most uneven topic',
     unevenDetail: (partition: number, factor: number) => `Partition ${partition}: ${factor.toFixed(1)} × the average`,
     even: 'Partitions are similar in size',
-    removableHint: 'Brokers soon remove replaced files and deleted replicas. Stray replicas stay until you delete them.',
+    removableHint:
+      'Brokers remove replaced files and deleted replicas after file.delete.delay.ms, a minute by default. Stray replicas stay until you delete them.',
     none: 'None',
     nothing: 'Nothing',
     unknown: 'Unknown',
   },
 
+  // Basis: DISK-38
   directories: {
     title: 'Directories',
     broker: (id: number | null) => (id === null ? 'Unknown broker' : `Broker ${id}`),

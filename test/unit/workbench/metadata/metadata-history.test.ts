@@ -1,6 +1,7 @@
 import { copyFileSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { partitionChange } from '../../../../broker-core/broker/controller/metadata-records.ts'
 import type { MetadataSection } from '../../../../src-main/contract/views/metadata.ts'
 import { metadataHistory } from '../../../../src-main/workbench/metadata/metadata-history.ts'
 import { metadataLogRecords } from '../../../../src-main/workbench/metadata/metadata-log-records.ts'
@@ -72,4 +73,14 @@ it('hides passwords in what it says and shows of a record', () => {
   const record = { type: 'ConfigRecord', resourceType: 4, resourceName: '1', name: 'ssl.key.password', value: 'hunter2' } as const
   expect(summaryOf(record, new Map())).toBe('Broker 1: ssl.key.password=(hidden)')
   expect(jsonOf(record)).not.toContain('hunter2')
+})
+
+it('REPL-10: a change without a leader is not called a new leader epoch', () => {
+  const change = partitionChange('id', 0)
+  const changes = [{ leaderRecoveryState: 0 }, { lastKnownElr: [2] }, {}]
+  expect(changes.map(it => summaryOf({ ...change, ...it }, new Map([['id', 't']])))).toEqual([
+    't-0: leader recovered',
+    't-0: last known leaders 2',
+    't-0: new partition epoch',
+  ])
 })
