@@ -1,3 +1,4 @@
+import { noActiveVersion, subjectIsAssociated } from './associations/association.ts'
 import { latestOf, modeFor, subjectNotFound, versionNumber } from './find.ts'
 import { referringTo } from './references.ts'
 import { errorCode, Refusal } from './refusal.ts'
@@ -17,19 +18,29 @@ export function deleteSubject(state: RegistryView, subject: string, isPermanent:
       `Subject '${subject}' was soft deleted. Set permanent=true to delete permanently`,
     )
   checkWritable(state, subject)
-  // Versions of a subject may refer to each other.
-  for (const version of isPermanent ? all : left) checkUnused(state, version, isPermanent, it => it.subject !== subject)
+  if (isAssociated(state, subject)) throw subjectIsAssociated(subject)
   if (isPermanent) {
+    const changes = purged(state, subject)
     if (left.length > 0)
       throw new Refusal(
         errorCode.subjectNotSoftDeleted,
         `Subject '${subject}' was not deleted first before being permanently deleted`,
       )
-    return { changes: [...removals(state, all), ...settingsRemoved(state, subject)], answer: all.map(it => it.version) }
+    return { changes, answer: all.map(it => it.version) }
   }
+  for (const version of left) checkUnused(state, version, false, it => it.subject !== subject)
   const upTo = left.at(-1)?.version ?? 0
   return { changes: [{ kind: 'subject deleted', subject, upTo }], answer: left.map(it => it.version) }
 }
+
+/** Removes a subject for good, with its settings. Its versions may refer to each other, but no other subject to them. */
+export function purged(state: RegistryView, subject: string): readonly Change[] {
+  const all = state.versionsOf(subject)
+  for (const version of all) checkUnused(state, version, true, it => it.subject !== subject)
+  return [...removals(state, all), ...settingsRemoved(state, subject)]
+}
+
+const isAssociated = (state: RegistryView, subject: string): boolean => state.associations().some(it => it.subject === subject)
 
 export function deleteVersion(state: RegistryView, subject: string, requested: string, isPermanent: boolean): Decision<number> {
   const version = versionToDelete(state, subject, requested)
@@ -38,6 +49,10 @@ export function deleteVersion(state: RegistryView, subject: string, requested: s
     throw new Refusal(errorCode.versionSoftDeleted, `${name} was soft deleted. Set permanent=true to delete permanently`)
   checkWritable(state, subject)
   checkUnused(state, version, isPermanent)
+  if (isAssociated(state, subject)) {
+    if (isPermanent) throw subjectIsAssociated(subject)
+    if (state.versionsOf(subject).every(it => it === version || it.isDeleted)) throw noActiveVersion(subject)
+  }
   if (!isPermanent) return { changes: [{ kind: 'version', version: { ...version, isDeleted: true } }], answer: version.version }
   if (!version.isDeleted)
     throw new Refusal(errorCode.versionNotSoftDeleted, `${name} was not deleted first before being permanently deleted`)

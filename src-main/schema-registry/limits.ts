@@ -6,6 +6,7 @@ const schemaCharactersMax = 1_048_576
 export const bodyBytesMax = 4_194_304
 const subjectsMax = 10_000
 const versionsPerSubjectMax = 1_000
+const associationsMax = 20_000
 /** Limit for all schemas together, because they are kept in memory. */
 const charactersMax = 268_435_456
 
@@ -16,6 +17,11 @@ export function checkCapacity(state: RegistryView, subject: string, schema: stri
   if (versions === 0 && subjects >= subjectsMax) refuse(`There are already ${subjectsMax} subjects`)
   if (versions >= versionsPerSubjectMax) refuse(`Subject '${subject}' already has ${versionsPerSubjectMax} versions`)
   if (characters + schema.length > charactersMax) refuse(`All schemas together already have ${charactersMax} characters`)
+}
+
+export function checkAssociations(state: RegistryView): void {
+  if (state.associations().length >= associationsMax)
+    throw new Refusal(errorCode.tooManyAssociations, `A maximum of ${associationsMax} associations already exist`)
 }
 
 function refuse(problem: string): never {

@@ -2,6 +2,7 @@ import { createServer } from 'node:http'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { errorCode, Refusal } from '../refusal.ts'
 import { checkOrigin, hasBody, readBody, registryType, targetOf } from './request.ts'
+import { MultiStatus } from './router.ts'
 import type { Serving } from './serving.ts'
 import { listenOnLoopback } from '../../base/listen-on-loopback.ts'
 
@@ -16,7 +17,7 @@ export async function serveRegistry(requestedPort: number, now: () => Serving | 
   const port = await listenOnLoopback(server, requestedPort)
   server.on('request', (request, response) => {
     answerOf(request, port, now()).then(
-      answer => send(request, response, answer === undefined ? 204 : 200, answer),
+      answer => send(request, response, answer === undefined ? 204 : answer instanceof MultiStatus ? 207 : 200, answer),
       (error: unknown) => sendError(request, response, error),
     )
   })

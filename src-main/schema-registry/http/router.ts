@@ -14,6 +14,15 @@ export interface RegistryRequest {
 export type Handler = (request: RegistryRequest) => unknown
 export type Routes = Readonly<Record<string, Handler>>
 
+/** The answer to a batch, each of whose requests has its own result. Sent with status 207. */
+export class MultiStatus {
+  readonly results: readonly object[]
+
+  constructor(results: readonly object[]) {
+    this.results = results
+  }
+}
+
 interface Route {
   readonly method: string
   readonly parts: readonly string[]

@@ -2,6 +2,8 @@ import type { RegistryView } from '../storage/registry-view.ts'
 import type { SchemaLog } from '../storage/schema-log.ts'
 import type { SchemaWriter } from '../storage/schema-writer.ts'
 import { Router, type Routes, contextName, type RegistryRequest } from './router.ts'
+import { associationRoutes } from './association-routes.ts'
+import { retaggedVersion, withRequestedTags } from '../tags/tag-requests.ts'
 import { settingRoutes } from './setting-routes.ts'
 import { findIncompatible } from '../compatibility-check.ts'
 import { deleteContext, deleteSubject, deleteVersion } from '../deletion.ts'
@@ -23,7 +25,7 @@ import { register } from '../registration.ts'
 import { lookedUp } from '../same-schema.ts'
 import type { SchemaVersion } from '../storage/records.ts'
 import { checkNotGlobal, flag, schemaOf, servedSubject, pageOf, withoutAlias } from './given.ts'
-import { formatted, foundView, registeredView, contentView, idView, versionView } from './views.ts'
+import { formatted, foundView, registeredView, contentView, idView, tagsView, versionView, withAssociations } from './views.ts'
 import { rulePhases } from '../metadata.ts'
 import { referringTo } from '../references.ts'
 import { contextOf, defaultContext, inContext } from '../subject-name.ts'
@@ -40,13 +42,18 @@ interface Storage {
   readonly writer: Pick<SchemaWriter, 'write'>
 }
 
-export const serving = ({ state, log, writer }: Storage, clusterId: string): Serving => ({
-  log,
-  router: new Router({
+export function serving({ state, log, writer }: Storage, clusterId: string): Serving {
+  const parsed = new ParsedVersions()
+  const router = new Router({
     ...{ ...aboutRoutes(clusterId), ...schemaRoutes(state), ...subjectRoutes(state) },
-    ...{ ...changeRoutes(state, writer), ...settingRoutes(state, writer) },
-  }),
-})
+    ...{
+      ...changeRoutes(state, writer, parsed),
+      ...settingRoutes(state, writer),
+      ...associationRoutes({ state, writer, parsed }),
+    },
+  })
+  return { log, router }
+}
 
 /** The release of Confluent's registry whose interface this one has. Clients compare it with the release that they need. */
 const interfaceVersion = '8.3.1'
@@ -63,8 +70,7 @@ const aboutRoutes = (clusterId: string): Routes => ({
 })
 
 /** Routes that register, compare and delete schemas. */
-function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>): Routes {
-  const parsed = new ParsedVersions()
+function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>, parsed: ParsedVersions): Routes {
   const isNormalized = (request: RegistryRequest, subject: string) =>
     flag(request, 'normalize') || settingsFor(state, subject).normalize === true
   const problems = (request: RegistryRequest, subject: string, earlier: readonly SchemaVersion[]): readonly string[] => {
@@ -88,8 +94,18 @@ function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>):
       const [subject, given] = [servedSubject(state, request), schemaOf(request)]
       checkNotGlobal(subject)
       checkRules(given.ruleSet)
-      const version = await writer.write(now => register(now, parsed, subject, given, isNormalized(request, subject)))
+      const version = await writer.write(now =>
+        register(now, parsed, subject, withRequestedTags(now, subject, given, request.body), isNormalized(request, subject)),
+      )
       return registeredView(version, formatted(state, version, request))
+    },
+    'POST /subjects/{subject}/versions/{version}/tags': async request => {
+      const subject = servedSubject(state, request)
+      const version = await writer.write(now => {
+        const earlier = versionIn(now, subject, request.path['version'] ?? '')
+        return register(now, parsed, subject, retaggedVersion(now, subject, earlier, request.body), false)
+      })
+      return registeredView(version, version.content.schema)
     },
     'POST /subjects/{subject}': request => {
       const [subject, given, withDeleted] = [servedSubject(state, request), schemaOf(request), flag(request, 'deleted')]
@@ -161,12 +177,12 @@ function schemaRoutes(state: RegistryView): Routes {
           .filter(it => (flag(request, 'deleted') || !it.isDeleted) && hasRule(it, request.query.get('ruleType') ?? ''))
         return flag(request, 'latestOnly') ? all.slice(-1) : all
       })
-      return pageOf(versions, request).map(version => versionView(version, version.content.schema))
+      return pageOf(withAssociations(state, versions, request), request)
     },
     'GET /schemas/ids/{id}': request => {
       const [first] = byId(request) as [SchemaVersion]
       const maxId = flag(request, 'fetchMaxId') ? { maxId: state.highestId(contextOf(first.subject)) } : {}
-      return { ...idView(first, text(first, request)), ...maxId }
+      return { ...idView(first, text(first, request)), ...tagsView(first, request), ...maxId }
     },
     'GET /schemas/guids/{guid}': request => {
       const guid = request.path['guid']?.toLowerCase() ?? ''
@@ -208,7 +224,7 @@ function subjectRoutes(state: RegistryView): Routes {
     },
     'GET /subjects/{subject}/versions/{version}': request => {
       const version = requested(request)
-      return versionView(version, text(version, request))
+      return { ...versionView(version, text(version, request)), ...tagsView(version, request) }
     },
     'GET /subjects/{subject}/versions/{version}/schema': request => text(requested(request), request),
     'GET /subjects/{subject}/versions/{version}/referencedby': request => [

@@ -1,4 +1,5 @@
 import { compiledProto } from '../../formats/compatibility/protobuf/compiled-proto.ts'
+import { matching } from '../associations/association.ts'
 import { guidOf } from '../guid.ts'
 import { readSchema } from '../read-schema.ts'
 import { referencedTexts } from '../references.ts'
@@ -6,6 +7,7 @@ import { errorCode, Refusal } from '../refusal.ts'
 import type { SchemaVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
 import { contextOf } from '../subject-name.ts'
+import { tagsIn } from '../tags/schema-tags.ts'
 import type { RegistryRequest } from './router.ts'
 
 /** A version as answers have it. `schema` is the text in the requested format. */
@@ -43,6 +45,36 @@ export function contentView({ content }: SchemaVersion, schema: string): object 
     ...(ruleSet === undefined ? {} : { ruleSet }),
     schema,
   }
+}
+
+/** With `findTags`, the parts of the schema that have one of these tags. An asterisk means any. */
+export function tagsView({ content }: SchemaVersion, { query }: RegistryRequest): object {
+  const wanted = query.getAll('findTags')
+  const isWanted = (tag: string): boolean => wanted.includes('*') || wanted.includes(tag)
+  const schemaTags = wanted.length === 0 ? [] : tagsIn(content).filter(it => it.tags.some(isWanted))
+  return schemaTags.length === 0 ? {} : { schemaTags }
+}
+
+/** If the query asks for associations, only the versions that have them, and with the lifecycle `NONE` those without any. */
+export function withAssociations(
+  state: RegistryView,
+  versions: readonly SchemaVersion[],
+  { query }: RegistryRequest,
+): readonly object[] {
+  const [resourceType, types, lifecycles] = [
+    query.get('resourceType') ?? undefined,
+    query.getAll('associationType'),
+    query.getAll('lifecycle'),
+  ]
+  const isAsked = resourceType !== undefined || types.length + lifecycles.length > 0
+  const all = isAsked ? matching(state.associations(), { resourceType, types }) : []
+  return versions.flatMap(version => {
+    const view = versionView(version, version.content.schema)
+    const own = all.filter(it => it.subject === version.subject)
+    if (own.length === 0) return !isAsked || lifecycles.includes('NONE') ? [view] : []
+    const associations = matching(own, { lifecycles })
+    return associations.length === 0 ? [] : [{ ...view, associations }]
+  })
 }
 
 /**

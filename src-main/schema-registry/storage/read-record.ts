@@ -1,3 +1,4 @@
+import { associationKey } from '../associations/association.ts'
 import { changedSettings, modeOf } from '../settings.ts'
 import type { Change, Reference, SchemaContent, SchemaType, SchemaVersion, StoredRecord } from './records.ts'
 
@@ -28,6 +29,8 @@ export function changeOf({ key, value }: StoredRecord): Change | undefined {
       return { kind: 'mode', subject, mode: modeOf(fields?.['mode']) ?? null }
     case 'CONTEXT':
       return { kind: 'context', context: String(keyed['context']), isListed: fields !== undefined }
+    case 'ASSOC':
+      return associationChange(keyed, fields)
     case 'NOOP':
       return fields === undefined ? undefined : { kind: 'highest ids', ids: wholeNumbersIn(fields['highestIds']) }
     default:
@@ -48,6 +51,19 @@ function versionChange(subject: string, version: unknown, fields: Members | unde
   }
   const read: SchemaVersion = { subject, version, id, content, isDeleted: deleted === true }
   return { kind: 'version', version: read }
+}
+
+function associationChange(keyed: Members, fields: Members | undefined): Change {
+  const key = associationKey(keyed)
+  if (fields === undefined) return { kind: 'association', key, association: null }
+  const { guid, resourceId, lifecycle, frozen, createTs, updateTs } = fields
+  const association = {
+    ...{ ...key, guid: String(guid), resourceId: String(resourceId), frozen: frozen === true },
+    lifecycle: lifecycle === 'STRONG' ? ('STRONG' as const) : ('WEAK' as const),
+    ...(isPositive(createTs) ? { createTs } : {}),
+    ...(isPositive(updateTs) ? { updateTs } : {}),
+  }
+  return { kind: 'association', key, association }
 }
 
 /** Missing for Avro, which used to be the only type. */

@@ -1,3 +1,4 @@
+import type { Association, AssociationKey } from '../associations/association.ts'
 import { md5Of } from '../guid.ts'
 import type { Metadata, RuleSet } from '../metadata.ts'
 import type { Mode, Settings } from '../settings.ts'
@@ -44,6 +45,8 @@ export type Change =
   | { readonly kind: 'mode'; readonly subject: string | null; readonly mode: Mode | null }
   /** A context is listed until it is deleted, also without subjects. */
   | { readonly kind: 'context'; readonly context: string; readonly isListed: boolean }
+  /** Null if the association is deleted. */
+  | { readonly kind: 'association'; readonly key: AssociationKey; readonly association: Association | null }
   /** The highest id of each context. Permanently deleted schemas may have had higher ids than the remaining ones. */
   | { readonly kind: 'highest ids'; readonly ids: Readonly<Record<string, number>> }
 
@@ -72,6 +75,10 @@ export function recordOf(change: Change): StoredRecord {
     case 'context': {
       const of = { tenant: 'default', context: change.context }
       return record({ keytype: 'CONTEXT', ...of, magic: 0 }, change.isListed ? of : null)
+    }
+    case 'association': {
+      const [tenant, { key, association }] = ['default', change]
+      return record({ keytype: 'ASSOC', tenant, ...key, magic: 0 }, association && { ...association, tenant })
     }
     case 'highest ids':
       // Other registries ignore the value of this key.

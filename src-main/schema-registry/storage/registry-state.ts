@@ -1,3 +1,4 @@
+import type { Association } from '../associations/association.ts'
 import { guidOf, isOlderGuid, olderGuidOf } from '../guid.ts'
 import type { Mode, Settings } from '../settings.ts'
 import { contextOf, isWithin } from '../subject-name.ts'
@@ -18,6 +19,7 @@ export class RegistryState {
   readonly #listed = new Set<string>()
   readonly #settings = new Map<string | null, Settings>()
   readonly #modes = new Map<string | null, Mode>()
+  readonly #associations = new Map<string | null, Association>()
   #characters = 0
 
   get size(): { readonly subjects: number; readonly characters: number } {
@@ -40,6 +42,8 @@ export class RegistryState {
         return set(this.#settings, change.subject, change.settings)
       case 'mode':
         return set(this.#modes, change.subject, change.mode)
+      case 'association':
+        return set(this.#associations, JSON.stringify(change.key), change.association)
       case 'context':
         if (change.isListed) this.#listed.add(change.context)
         else this.#listed.delete(change.context)
@@ -159,6 +163,10 @@ export class RegistryState {
   /** Undefined if there are none for this subject. */
   settingsOf(subject: string | null): Settings | undefined {
     return this.#settings.get(subject)
+  }
+
+  associations(): readonly Association[] {
+    return [...this.#associations.values()]
   }
 
   modeOf(subject: string | null): Mode | undefined {

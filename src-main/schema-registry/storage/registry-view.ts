@@ -63,6 +63,10 @@ export class RegistryWithPending implements RegistryView {
     return this.#state.settingsOf(subject)
   }
 
+  associations(): ReturnType<RegistryState['associations']> {
+    return this.#state.associations()
+  }
+
   modeOf(subject: string | null): ReturnType<RegistryState['modeOf']> {
     return this.#state.modeOf(subject)
   }
