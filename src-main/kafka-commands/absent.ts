@@ -16,8 +16,6 @@ const absent = (name: string, reason: string) =>
 
 const connect =
   'Kafka Connect runs connectors written in Java; start it from a Kafka release, with this cluster as bootstrap.servers'
-const shareGroups =
-  'share groups can only be listed and described; consume with Kafka’s own client, on a cluster with share.version 1'
 
 const reasons = {
   'connect-standalone': connect,
@@ -27,9 +25,6 @@ const reasons = {
   trogdor: 'it tests Kafka itself, with agents written in Java',
   jmx: 'there is no Java process to ask; brokerbench lag, log-dirs and the workbench show figures of a cluster',
   'metadata-shell': 'dump-log --cluster-metadata-decoder prints the metadata log, and the workbench shows its state',
-  'console-share-consumer': shareGroups,
-  'share-consumer-perf-test': shareGroups,
-  'verifiable-share-consumer': shareGroups,
 } as const
 
 export const absentCommands = Object.fromEntries(

@@ -75,3 +75,12 @@ function partitionerOf(className: string) {
   if (/(^|\.)RoundRobinPartitioner$/.test(className)) return partitioners.roundRobin()
   throw new UsageFailure(`partitioner.class: ${className} is Java: only RoundRobinPartitioner is known here`)
 }
+
+/** The group of a console consumer, which may be named twice. */
+export function groupOf(option: string | undefined, property: string | undefined, fileOption: string): string | undefined {
+  if (option !== undefined && property !== undefined && option !== property)
+    throw new UsageFailure(
+      `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '${fileOption}') do not match. Detected group ids: '${option}', '${property}'`,
+    )
+  return option ?? property
+}

@@ -2,14 +2,14 @@ import type { IsolationLevel } from '../../broker-core/client/admin/offsets.ts'
 import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
-import { consumerProperties } from './client-properties.ts'
+import { consumerProperties, groupOf } from './client-properties.ts'
 import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { follow, type TakeRecords } from './follow-topics.ts'
 import { flag, text, texts, whole } from './options.ts'
 import { OutputBuffer } from './output-buffer.ts'
 import { connectionProperties, readProperties } from './properties.ts'
-import { formatOf } from './record-formats.ts'
+import { chosenFormat, formatOptions } from './record-formats.ts'
 import { topicPattern } from './topic-pattern.ts'
 import { walkRecords } from './walk-records.ts'
 
@@ -24,15 +24,7 @@ const options = {
   'timeout-ms': whole('MS', 'end when nothing came for so long'),
   group: text('GROUP', 'read as a member of this group, and commit'),
   'isolation-level': text('LEVEL', 'read_committed or read_uncommitted'),
-  'formatter-property': texts(
-    'NAME=VALUE',
-    'print.key, print.timestamp, print.partition, print.offset, print.epoch, print.headers, print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer',
-  ),
-  property: texts('NAME=VALUE', 'the same, by its name of before Kafka 4.2'),
-  'formatter-config': text('FILE', 'a file with such properties'),
-  formatter: text('CLASS', "one of Kafka's formatters, such as those of internal topics"),
-  'key-deserializer': text('CLASS', 'StringDeserializer, LongDeserializer, …'),
-  'value-deserializer': text('CLASS', 'the same for values'),
+  ...formatOptions,
   'command-property': texts('NAME=VALUE', 'a property of a Kafka consumer: group.id, auto.offset.reset, …'),
   'consumer-property': texts('NAME=VALUE', 'the same, by its name of before Kafka 4.2'),
   'consumer.config': text('FILE', 'the same as --command-config'),
@@ -74,12 +66,7 @@ async function run(context: Context): Promise<void> {
 
 /** Prints records until one of the limits is reached. */
 function printing({ given, io }: Context, client: KafkaClient, isolation: IsolationLevel) {
-  const properties = new Map(readProperties(io, given['formatter-config'], [...given.property, ...given['formatter-property']]))
-  for (const part of ['key', 'value'] as const) {
-    const deserializer = given[`${part}-deserializer`]
-    if (deserializer !== undefined) properties.set(`${part}.deserializer`, deserializer)
-  }
-  const print = formatOf(given.formatter, properties)
+  const print = chosenFormat(given, io)
   const output = new OutputBuffer(io)
   const recordsMax = given['max-messages'] ?? Number.POSITIVE_INFINITY
   const skips = given['skip-message-on-error']
@@ -90,7 +77,8 @@ function printing({ given, io }: Context, client: KafkaClient, isolation: Isolat
     async take(batches: Parameters<typeof walkRecords>[0]) {
       const walked = walkRecords(batches, reading, record => {
         try {
-          print(record, output)
+          if (skips) output.addWhole(() => print(record, output))
+          else print(record, output)
         } catch (error) {
           if (!skips) throw error
           io.complain(`${record.topic}-${record.partition} at offset ${record.offset}: ${(error as Error).message}`)
@@ -112,7 +100,7 @@ async function prepare(context: Context) {
   const properties = new Map(readProperties(io, file, [...given['consumer-property'], ...given['command-property']]))
   const isolation = isolationOf(given['isolation-level'] ?? properties.get('isolation.level') ?? 'read_uncommitted')
   const offsetReset = resetOf(properties.get('auto.offset.reset'), given['from-beginning'])
-  const groupId = groupOf(given.group, properties.get('group.id'))
+  const groupId = groupOf(given.group, properties.get('group.id'), '--consumer.config')
   const usesGroup = groupId !== undefined && given.partition === undefined
   properties.delete('group.id')
   if (usesGroup) properties.set('group.id', groupId)
@@ -157,14 +145,6 @@ function resetOf(written: string | undefined, isFromBeginning: boolean): string 
       `Can't simultaneously specify --from-beginning and 'auto.offset.reset=${written}', please remove one option`,
     )
   return isFromBeginning ? 'earliest' : (written ?? 'latest')
-}
-
-function groupOf(option: string | undefined, property: string | undefined): string | undefined {
-  if (option !== undefined && property !== undefined && option !== property)
-    throw new UsageFailure(
-      `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: '${option}', '${property}'`,
-    )
-  return option ?? property
 }
 
 function matching(client: KafkaClient, pattern: string): readonly string[] {

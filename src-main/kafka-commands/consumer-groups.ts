@@ -1,4 +1,4 @@
-import { deleteGroups, type ListedGroup, listGroups } from '../../broker-core/client/admin/groups.ts'
+import { deleteGroups, type GroupType, type ListedGroup, listGroups } from '../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { row, widthOf } from './columns.ts'
 import { command, type CommandContext } from './command.ts'
@@ -71,15 +71,17 @@ export const consumerGroups = command({
   },
 })
 
-/** Lists groups of consumers, without classic groups of other protocols, such as Kafka Connect's. */
-export async function consumerGroupsOf(client: KafkaClient): Promise<readonly ListedGroup[]> {
+/** Lists groups of consumers, without classic groups of other protocols, such as Kafka Connect's. `more` adds other types. */
+export async function consumerGroupsOf(client: KafkaClient, more: readonly GroupType[] = []): Promise<readonly ListedGroup[]> {
   const { groups, silentBrokers } = await listGroups(client)
   const [silent] = silentBrokers
   if (silent !== undefined)
     throw new CommandFailure(`broker ${silent.brokerId} did not say which groups it has: ${silent.error.detail}`)
   return groups.filter(
     it =>
-      it.type === 'consumer' || ((it.type === 'classic' || it.type === 'unknown') && ['', 'consumer'].includes(it.protocolType)),
+      it.type === 'consumer' ||
+      more.includes(it.type) ||
+      ((it.type === 'classic' || it.type === 'unknown') && ['', 'consumer'].includes(it.protocolType)),
   )
 }
 

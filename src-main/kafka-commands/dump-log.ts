@@ -15,6 +15,7 @@ const options = {
   'transaction-log-decoder': flag('decode the records of __transaction_state'),
   'cluster-metadata-decoder': flag('decode the records of __cluster_metadata'),
   'share-group-state-decoder': flag('decode the records of __share_group_state'),
+  'remote-log-metadata-decoder': flag('decode the records of __remote_log_metadata'),
   'index-sanity-check': flag('only tell whether the size of an index is right'),
   'verify-index-only': flag('compare an index with its segment, and print nothing of it'),
   'max-bytes': whole('BYTES', 'end after so much of a segment'),

@@ -29,6 +29,7 @@ import { decodeShareRecord } from '../../broker-core/kafka/protocol/persisted/sh
 import { decodeTransactionRecord } from '../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import { controlTypeOf, coordinatorEpochOf } from '../../broker-core/kafka/records/control-records.ts'
 import { recordJson } from './record-json.ts'
+import { remoteLogMetadataText } from './remote-log-metadata.ts'
 
 /** Prints a `.log` file batch by batch, so that its size does not matter. */
 export async function dumpSegment(path: string, context: DumpContext, output: OutputBuffer): Promise<void> {
@@ -135,7 +136,8 @@ function recordPrinter({ given, io }: DumpContext, decode: ReturnType<typeof dec
       const parts = hidesMetadata ? ['|'] : [`| offset: ${offset} ${time}: ${timestampMs} ${sizes} headerKeys: [${names}]`]
       if (isControl) parts.push(controlText(key, value))
       else if (printsData) {
-        const decoded = decode === undefined ? { key: key && textOf(key), value: value && textOf(value) } : decode(key, value)
+        const decoded =
+          decode === undefined ? { key: key && textOf(key), value: value && textOf(value) } : decode(key, value, offset)
         if (decoded === undefined) io.complain(`the record at offset ${offset} is of a type that is not known here`)
         if (typeof decoded?.key === 'string') parts.push(`key: ${decoded.key}`)
         if (typeof decoded?.value === 'string') parts.push(`payload: ${decoded.value}`)
@@ -150,7 +152,7 @@ interface DecodedTexts {
   readonly value: string | null
 }
 /** Returns undefined for a record of an unknown type. */
-type DecodeRecord = (key: Uint8Array | null, value: Uint8Array | null) => DecodedTexts | undefined
+type DecodeRecord = (key: Uint8Array | null, value: Uint8Array | null, offset: number) => DecodedTexts | undefined
 
 type ReadRecord = (key: Uint8Array, value: Uint8Array | null) => { readonly key: unknown; readonly value: unknown } | undefined
 
@@ -176,7 +178,16 @@ const ofMetadata: DecodeRecord = (_, value) => {
   return { key: null, value: `{"type":"${name}","version":${version},"data":${recordJson(data)}}` }
 }
 
+const ofRemoteLog: DecodeRecord = (_, value, offset) => {
+  try {
+    return { key: null, value: remoteLogMetadataText(value ?? new Uint8Array(0)) }
+  } catch (error) {
+    return { key: null, value: `Error at offset ${offset}, skipping. ${(error as Error).message}` }
+  }
+}
+
 const decoders = {
+  'remote-log-metadata-decoder': ofRemoteLog,
   'offsets-decoder': ofCoordinator(decodeGroupRecord),
   'transaction-log-decoder': ofCoordinator(decodeTransactionRecord),
   'share-group-state-decoder': ofCoordinator(decodeShareRecord),

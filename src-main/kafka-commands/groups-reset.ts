@@ -45,7 +45,7 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   }
 }
 
-async function stateOf(client: KafkaClient, group: string): Promise<string> {
+export async function stateOf(client: KafkaClient, group: string): Promise<string> {
   try {
     return (await describeGroup(client, group)).state
   } catch (error) {
@@ -68,8 +68,23 @@ async function plan(
     return own.map((it, index) => ({ ...it, offset: within(ranges[index], it.offset) }))
   }
   const committed = await committedOffsets(client, group)
-  const all = given['all-topics'] ? committed.filter(it => it.offset >= 0) : placesOf(client, given.topic)
-  const places = [...all].sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+  const places = given['all-topics'] ? committed.filter(it => it.offset >= 0) : placesOf(client, given.topic)
+  return plannedOffsets(client, { group, places, target, committed })
+}
+
+export const inOrder = <T extends TopicPartition>(all: readonly T[]): readonly T[] =>
+  all.toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+
+interface Reset {
+  readonly group: string
+  readonly places: readonly TopicPartition[]
+  readonly target: Exclude<ResetTarget, { to: 'file' }>
+  readonly committed: readonly Omit<NewOffset, 'group'>[]
+}
+
+export async function plannedOffsets(client: KafkaClient, reset: Reset): Promise<readonly NewOffset[]> {
+  const { group, target, committed } = reset
+  const places = inOrder(reset.places)
   const current = new Map(committed.filter(it => it.offset >= 0).map(it => [partitionName(it.topic, it.partition), it.offset]))
   const ranges = await offsetRanges(
     client,
@@ -142,6 +157,10 @@ function outputOf(planned: readonly NewOffset[], groups: readonly string[], give
     const cells = (it: NewOffset) => [...(groups.length > 1 ? [it.group] : []), it.topic, it.partition, it.offset]
     return planned.map(it => `${cells(it).join(',')}\n`).join('')
   }
+  return offsetsTable(planned)
+}
+
+export function offsetsTable(planned: readonly NewOffset[]): string {
   const widths = [widthOf(planned.map(it => it.group)), widthOf(planned.map(it => it.topic)), 10]
   const head = row(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
   return `\n${head}${planned.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`

@@ -21,7 +21,7 @@ export const lag = command({
     const client = await context.connect()
     const before = new Map<string, number>()
     const printLag = async () => {
-      const groups = given.group.length > 0 ? given.group : (await consumerGroupsOf(client)).map(it => it.groupId)
+      const groups = given.group.length > 0 ? given.group : (await consumerGroupsOf(client, ['streams'])).map(it => it.groupId)
       const rows = await Promise.all(
         groups.map(async groupId => lagOf(groupId, await offsetsOf(client, await describeGroup(client, groupId)))),
       )

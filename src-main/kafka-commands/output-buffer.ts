@@ -49,6 +49,17 @@ export class OutputBuffer {
     this.#length += this.#bytes.write(text, this.#length, 'utf8')
   }
 
+  /** Takes back what `add` has added if it throws, so that no half of a line is printed. */
+  addWhole(add: () => void): void {
+    const length = this.#length
+    try {
+      add()
+    } catch (error) {
+      this.#length = length
+      throw error
+    }
+  }
+
   async flush(): Promise<void> {
     if (this.#length === 0) return
     const [full, length] = [this.#bytes, this.#length]

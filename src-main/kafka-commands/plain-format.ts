@@ -13,8 +13,14 @@ interface PlainFormat {
 /** The smallest size of a record: length, attributes, two deltas, two lengths and the number of headers. */
 const recordBytesMin = 7
 
-/** Prints keys and values unchanged, which is the most common case. It only copies bytes and creates no object per record. */
-export function plainFormat({ printsKey, printsValue, keySeparator, lineSeparator, nullLiteral }: PlainFormat): PrintRecord {
+/**
+ * Prints keys and values unchanged, which is the most common case. It only copies bytes and creates no object per record.
+ * `general` prints records that come without their batch.
+ */
+export function plainFormat(
+  { printsKey, printsValue, keySeparator, lineSeparator, nullLiteral }: PlainFormat,
+  general: PrintRecord,
+): PrintRecord {
   if (!printsKey && !printsValue) return () => {}
   const betweenBytes = keySeparator.length + lineSeparator.length + 2 * nullLiteral.length
   let opened: RecordCursor | undefined
@@ -28,7 +34,9 @@ export function plainFormat({ printsKey, printsValue, keySeparator, lineSeparato
     if (length < 0) output.add(nullLiteral)
     else output.addFromSource(at, length)
   }
-  return ({ cursor }, output) => {
+  return (record, output) => {
+    const { cursor } = record
+    if (cursor === undefined) return general(record, output)
     if (cursor !== opened) open(cursor, output)
     if (printsKey) {
       addPart(cursor.keyAt, cursor.keyLength, output)

@@ -8,14 +8,17 @@ export interface PrintedRecord {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  readonly leaderEpoch: number
+  /** Share consumers do not print it. */
+  readonly leaderEpoch: number | undefined
+  /** Only records of share groups have one. */
+  readonly deliveryCount?: number
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   readonly timestampMs: number
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   headers(): ReturnType<RecordCursor['headers']>
-  /** A cursor at this record, with the positions of its parts in the batch. */
-  readonly cursor: RecordCursor
+  /** A cursor at this record, with the positions of its parts in the batch. Missing if the batch is not printed in order. */
+  readonly cursor?: RecordCursor
 }
 
 export type PrintRecord = (record: PrintedRecord, output: OutputBuffer) => void
@@ -32,22 +35,13 @@ export function defaultFormat(properties: ReadonlyMap<string, string>): PrintRec
     addPart(deserializerOf(properties.get(`${part}.deserializer`))),
   ) as [ReturnType<typeof addPart>, ReturnType<typeof addPart>, ReturnType<typeof addPart>]
 
-  const isPlain = ['timestamp', 'partition', 'offset', 'epoch', 'headers'].every(name => !isOn(`print.${name}`))
-  if (isPlain && ['key', 'value'].every(part => deserializerOf(properties.get(`${part}.deserializer`)) === undefined))
-    return plainFormat({
-      printsKey: isOn('print.key'),
-      printsValue: isOn('print.value', true),
-      keySeparator,
-      lineSeparator,
-      nullLiteral,
-    })
-
   const columns: PrintRecord[] = []
   const column = (name: string, print: PrintRecord, fallback = false) => isOn(name, fallback) && columns.push(print)
   column('print.timestamp', (it, output) => output.addText(`${it.timestampType}:${it.timestampMs}`))
   column('print.partition', (it, output) => output.addText(`Partition:${it.partition}`))
   column('print.offset', (it, output) => output.addText(`Offset:${it.offset}`))
-  column('print.epoch', (it, output) => output.addText(`Epoch:${it.leaderEpoch}`))
+  column('print.delivery', (it, output) => output.addText(`Delivery:${it.deliveryCount ?? 'NOT_PRESENT'}`))
+  column('print.epoch', (it, output) => output.addText(`Epoch:${it.leaderEpoch ?? 'NOT_PRESENT'}`))
   column('print.headers', (it, output) => {
     const headers = it.headers()
     if (headers.length === 0) output.addText('NO_HEADERS')
@@ -59,12 +53,17 @@ export function defaultFormat(properties: ReadonlyMap<string, string>): PrintRec
   })
   column('print.key', (it, output) => addKey(it.key, output))
   column('print.value', (it, output) => addValue(it.value, output), true)
-  return (record, output) => {
+  const general: PrintRecord = (record, output) => {
     for (const [index, print] of columns.entries()) {
       print(record, output)
       output.add(index === columns.length - 1 ? lineSeparator : keySeparator)
     }
   }
+  const isPlain =
+    ['timestamp', 'partition', 'offset', 'delivery', 'epoch', 'headers'].every(name => !isOn(`print.${name}`)) &&
+    ['key', 'value'].every(part => deserializerOf(properties.get(`${part}.deserializer`)) === undefined)
+  const prints = { printsKey: isOn('print.key'), printsValue: isOn('print.value', true) }
+  return isPlain ? plainFormat({ ...prints, keySeparator, lineSeparator, nullLiteral }, general) : general
 }
 
 /** Converts a key, value or header to the text that Kafka would print. Undefined: the bytes are printed unchanged. */

@@ -1,8 +1,33 @@
 import { UsageFailure } from './failure.ts'
+import type { CommandIo } from './io.ts'
+import { type ParsedWords, text, texts } from './options.ts'
+import { readProperties } from './properties.ts'
 import { defaultFormat, type PrintRecord } from './record-format.ts'
 import { decodeGroupRecord } from '../../broker-core/kafka/protocol/persisted/group/group-record.ts'
 import { decodeTransactionRecord } from '../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import { recordJson } from './record-json.ts'
+
+/** The options with which console consumers choose how records are printed. */
+export const formatOptions = {
+  'formatter-property': texts(
+    'NAME=VALUE',
+    'print.key, print.timestamp, print.partition, print.offset, print.delivery, print.epoch, print.headers, print.value, key.separator, line.separator, headers.separator, null.literal, key.deserializer, value.deserializer',
+  ),
+  property: texts('NAME=VALUE', 'the same, by its name of before Kafka 4.2'),
+  'formatter-config': text('FILE', 'a file with such properties'),
+  formatter: text('CLASS', "one of Kafka's formatters, such as those of internal topics"),
+  'key-deserializer': text('CLASS', 'StringDeserializer, LongDeserializer, …'),
+  'value-deserializer': text('CLASS', 'the same for values'),
+}
+
+export function chosenFormat(given: ParsedWords<typeof formatOptions>['given'], io: CommandIo): PrintRecord {
+  const properties = new Map(readProperties(io, given['formatter-config'], [...given.property, ...given['formatter-property']]))
+  for (const part of ['key', 'value'] as const) {
+    const deserializer = given[`${part}-deserializer`]
+    if (deserializer !== undefined) properties.set(`${part}.deserializer`, deserializer)
+  }
+  return formatOf(given.formatter, properties)
+}
 
 /** Finds a formatter by the name of Kafka's class, with or without its package. */
 export function formatOf(className: string | undefined, properties: ReadonlyMap<string, string>): PrintRecord {

@@ -1,5 +1,6 @@
 import { describeGroup } from '../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
+import { removeMembers } from '../../broker-core/client/admin/groups.ts'
 import { listOffsets, offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { deleteTopics } from '../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
@@ -27,7 +28,7 @@ const options = {
   'from-file': text('FILE', 'begin at the offsets in a file with lines of topic,partition,offset'),
   'config-file': text('FILE', 'the same as --command-config'),
   'dry-run': flag('only show what would be done'),
-  force: flag('accepted for programs that have ended; running ones have to be stopped'),
+  force: flag('remove the members that a stopped program has left in its group'),
 }
 
 type Context = CommandContext<typeof options>
@@ -47,7 +48,7 @@ export const streamsApplicationReset = command({
       ...(given['bootstrap-server'] === undefined && given.connection === undefined ? { bootstrap: 'localhost:9092' } : {}),
       ...(configFile === undefined ? {} : { configFile }),
     })
-    await expectStopped(client, id)
+    await expectStopped(context, client, id)
     if (given['dry-run'])
       await io.write('----Dry run displays the actions which will be performed when running Streams Reset Tool----\n')
     const status = await resetOffsets(context, client, id)
@@ -56,7 +57,7 @@ export const streamsApplicationReset = command({
   },
 })
 
-async function expectStopped(client: KafkaClient, id: string): Promise<void> {
+async function expectStopped({ given, io }: Context, client: KafkaClient, id: string): Promise<void> {
   const members = await describeGroup(client, id).then(
     group => group.members,
     (error: unknown) => {
@@ -65,9 +66,13 @@ async function expectStopped(client: KafkaClient, id: string): Promise<void> {
     },
   )
   if (members.length === 0) return
+  if (given.force) {
+    await io.write(`Force deleting all active members in the group: ${id}\n`)
+    return given['dry-run'] ? undefined : removeMembers(client, id, members)
+  }
   const names = members.map(it => it.memberId).join(', ')
   throw new CommandFailure(
-    `Consumer group '${id}' is still active and has following members: ${names}. Make sure to stop all running application instances before running the reset tool.`,
+    `Consumer group '${id}' is still active and has following members: ${names}. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,
   )
 }
 
@@ -84,14 +89,31 @@ async function resetOffsets({ given, io }: Context, client: KafkaClient, id: str
   if (between.length > 0) await io.write(`Seek-to-end for intermediate topics ${shown(between)}\n`)
   const isKnown = (name: string) => client.cluster().topics.get(name)?.error === 'NONE'
   const missing = [...inputs, ...between].filter(name => !isKnown(name))
-  if (missing.length > 0)
-    await io.write(`Following input topics are not found, skipping them\n${missing.map(name => `Topic: ${name}\n`).join('')}`)
+  const notFound = (kind: string, label: string, names: readonly string[]): string =>
+    names.length === 0
+      ? ''
+      : `Following ${kind} topics are not found, skipping them\n${names.map(it => `${label}${it}\n`).join('')}`
+  await io.write(
+    notFound(
+      'input',
+      'Topic: ',
+      inputs.filter(name => !isKnown(name)),
+    ),
+  )
+  await io.write(
+    notFound(
+      'intermediate',
+      'Topic:',
+      between.filter(name => !isKnown(name)),
+    ),
+  )
+  if (missing.length === inputs.length + between.length) return 1
   const planned = await plan({ given, io }, client, id, inputs.filter(isKnown))
   const ends = await offsetRanges(client, placesOf(client, between.filter(isKnown)))
   if (planned.length > 0) await io.write(`Following input topics offsets will be reset to (for consumer group ${id})\n`)
   for (const it of planned) await io.write(`Topic: ${it.topic} Partition: ${it.partition} Offset: ${it.offset}\n`)
   if (ends.length > 0) {
-    const names = [...new Set(ends.map(it => `Topic: ${it.topic}\n`))].join('')
+    const names = ends.map(it => `Topic: ${it.topic}\n`).join('')
     await io.write(`Following intermediate topics offsets will be reset to end (for consumer group ${id})\n${names}`)
   }
   const all = [...planned, ...ends.map(({ topic, partition, endOffset: offset }) => ({ topic, partition, offset }))]

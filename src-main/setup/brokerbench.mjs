@@ -37,9 +37,10 @@ Kafka's own commands, without a JVM; each explains itself with --help:
   topics, console-producer, console-consumer, consumer-groups, configs, get-offsets, delete-records, broker-api-versions, cluster,
   metadata-quorum, features, log-dirs, leader-election, reassign-partitions, transactions, dump-log, client-metrics, acls, groups,
   share-groups, streams-groups, producer-perf-test, consumer-perf-test, verifiable-producer, verifiable-consumer, e2e-latency,
-  delegation-tokens, streams-application-reset, storage, server-start, server-stop, run-class
+  delegation-tokens, streams-application-reset, storage, server-start, server-stop, run-class, replica-verification,
+  console-share-consumer, share-consumer-perf-test, verifiable-share-consumer
   (not here, and each says why: connect-standalone, connect-distributed, connect-mirror-maker, connect-plugin-path, trogdor, jmx,
-  metadata-shell, console-share-consumer, share-consumer-perf-test, verifiable-share-consumer)
+  metadata-shell)
 
 Beyond Kafka's:
   browse TOPIC    decoded records: the newest, between two times, or those that match

@@ -9,6 +9,7 @@ import { KafkaClientError, throwOnError } from '../client-error.ts'
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
 import type { GroupType } from './groups.ts'
+import { partitionsOfTasks, streamsGroupOf } from './streams-group.ts'
 
 export interface GroupMember {
   readonly memberId: string
@@ -49,8 +50,8 @@ export async function describeGroup(
   groupId: string,
   options: RetryOptions & { readonly type?: GroupType } = {},
 ): Promise<GroupDescription> {
-  const kinds = [describeConsumer, describeClassic, describeShare]
-  const order = options.type === 'classic' ? [describeClassic, describeConsumer, describeShare] : kinds
+  const kinds = [describeConsumer, describeClassic, describeShare, describeStreams]
+  const order = options.type === 'classic' ? [describeClassic, describeConsumer, describeShare, describeStreams] : kinds
   let failure: unknown
   for (const describe of order) {
     try {
@@ -83,6 +84,28 @@ const describeShare: Describe = async (client, groupId, options) => {
   const group = reply.groups[0]
   throwOnError(group?.errorCode ?? -1, { api: shareGroupDescribe.name, group: groupId }, group?.errorMessage)
   return epochGroup('share', group as NonNullable<typeof group>, await client.coordinator('group', groupId))
+}
+
+const describeStreams: Describe = async (client, groupId, options) => {
+  const group = await streamsGroupOf(client, groupId, options)
+  const { groupState: state, groupEpoch, assignmentEpoch } = group
+  const members = group.members.map(({ memberId, instanceId, clientId, rackId, memberEpoch, ...member }) => ({
+    ...{ memberId, instanceId, clientId, host: member.clientHost, rackId, memberEpoch },
+    subscribedTopics: group.topology?.subtopologies?.flatMap(it => it.sourceTopics) ?? [],
+    subscribedPattern: null,
+    assignment: partitionsOfTasks(group, member.assignment),
+    targetAssignment: partitionsOfTasks(group, member.targetAssignment),
+  }))
+  const kind = { type: 'streams', protocolType: 'streams', assignor: group.assignorName ?? '' } as const
+  return {
+    groupId,
+    ...kind,
+    state,
+    groupEpoch,
+    assignmentEpoch,
+    members,
+    coordinatorId: await client.coordinator('group', groupId),
+  }
 }
 
 type EpochGroup =

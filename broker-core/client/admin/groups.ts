@@ -1,5 +1,6 @@
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import { deleteGroups as deleteGroupsApi } from '../../kafka/protocol/messages/42-delete-groups.ts'
+import { leaveGroup } from '../../kafka/protocol/messages/13-leave-group.ts'
 import { listGroups as listGroupsApi } from '../../kafka/protocol/messages/16-list-groups.ts'
 import { type Outcome, KafkaClientError, outcomeOf, throwOnError } from '../client-error.ts'
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
@@ -92,6 +93,22 @@ export function deleteGroups(
       return { groupId, ...outcomeOf(result?.errorCode ?? -1, result?.errorMessage) }
     }),
   )
+}
+
+/** Removes members from their group at once. Those that are still running join again; those that have left are no error. */
+export function removeMembers(
+  client: KafkaClient,
+  groupId: string,
+  removed: readonly { readonly memberId: string; readonly instanceId: string | null }[],
+): Promise<void> {
+  const reason = 'member was removed by an admin'
+  const members = removed.map(({ memberId, instanceId }) => ({ memberId, groupInstanceId: instanceId, reason }))
+  return client.retry(async () => {
+    const destination = { to: 'coordinator', of: 'group', key: groupId } as const
+    const reply = await client.send(leaveGroup, { groupId, memberId: '', members }, destination, { versionMin: 3 })
+    for (const { errorCode } of [reply, ...reply.members])
+      if (errorName(errorCode) !== 'UNKNOWN_MEMBER_ID') throwOnError(errorCode, { api: leaveGroup.name, group: groupId })
+  })
 }
 
 const coordinatorErrors: ReadonlySet<KafkaErrorName> = new Set([

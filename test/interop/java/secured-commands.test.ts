@@ -24,8 +24,6 @@ describe.runIf(missing === undefined)("prints the same as Kafka's own tool on a 
     opened.push((theirs = await startSecuredKafka()))
     opened.push((ours = await startSecuredKafka()))
     tools = startKafkaTools()
-    // The first call loads most of Kafka's classes, which takes longer than a tool may.
-    await tools.run(theirs.argumentsOf(['topics', '{server}', '--list']), '')
   }, 290_000)
   afterAll(() => {
     // It may be missing if a cluster did not start.

@@ -25,7 +25,9 @@ public class RunTools {
     /** What has to be done before the JVM of a tool ends: the producer sends its last records then. */
     static final List<Runnable> hooks = new CopyOnWriteArrayList<>();
 
-    static final int patienceMs = 15_000;
+    // A tool that is given up still ends some time later, and its status would count for the next one.
+    static final int toolPatienceMs = 200_000;
+    static final int hookPatienceMs = 15_000;
 
     static synchronized void exited(int newStatus) {
         end(newStatus);
@@ -75,7 +77,7 @@ public class RunTools {
         speak();
         Thread tool = new Thread(() -> end(statusOf(mainClass, arguments)));
         tool.start();
-        tool.join(patienceMs);
+        tool.join(toolPatienceMs);
         if (tool.isAlive()) {
             end(-1);
             tool.interrupt();
@@ -93,7 +95,7 @@ public class RunTools {
     private static void finish(Runnable hook) throws InterruptedException {
         Thread thread = new Thread(hook);
         thread.start();
-        thread.join(patienceMs);
+        thread.join(hookPatienceMs);
     }
 
     private static int statusOf(String mainClass, String[] arguments) {

@@ -19,7 +19,7 @@ export function compared(ours: Answer, theirs: Answer, line: CommandLine): reado
 }
 
 function comparable({ status, stdout, stderr }: Answer, { compares }: CommandLine): Compared {
-  const lines = stdout.split('\n').filter(line => !/^(Option|Warning:) --.* is deprecated/.test(line))
+  const lines = stdout.split('\n').filter(line => !/^(Option|Warning:|WARN:) `?--.* is deprecated/.test(line))
   if (status !== 0) return { status, reason: reasonIn(`${stderr}\n${lines.join('\n')}`) }
   // Kafka's tools print errors and warnings there, too.
   const data = lines
@@ -38,16 +38,15 @@ function comparable({ status, stdout, stderr }: Answer, { compares }: CommandLin
 
 /** Some lists are in the order of Java's maps. */
 const inOrder = (line: string): string =>
-  line.replace(
-    /(Configs: |throttles on topics )(\S+)$/,
-    (_, before: string, list: string) => `${before}${list.split(',').sort().join()}`,
-  )
+  line
+    .replace(/(?<=Configs: |throttles on topics )\S+$/, list => list.split(',').sort().join())
+    .replace(/(?<=^SCRAM credential configs .* are ).*$/, list => list.split(', ').sort().join(', '))
 
 /** The first meaningful line, without class names and the reference to our help. */
 function reasonIn(text: string): string {
   const [first = ''] = text.split('\n').filter(line => line.trim() !== '' && !/^(WARN|\s+at |.* with args ')/.test(line))
   return first
-    .replace(/^(Error[\w ]*: ?|Exception in thread "main" )?([\w.$]+(Exception|Error): )*(requirement failed: )?/, '')
+    .replace(/^(Error[\w ]*: ?|ERROR: |Exception in thread "main" )?([\w.$]+(Exception|Error): )*(requirement failed: )?/, '')
     .replace(/ \(brokerbench .*\)$/, '')
     .replace(/Request Request\(.*\) needs/, 'the request needs')
     .replace(/\.? *$/, '')

@@ -68,4 +68,7 @@ const overridesFor = (port: number, secured: number): readonly string[] => [
   'delegation.token.secret.key=only-for-tests',
   'group.initial.rebalance.delay.ms=0',
   'offsets.topic.num.partitions=1',
+  'share.coordinator.state.topic.num.partitions=1',
+  'group.share.heartbeat.interval.ms=500',
+  'group.share.min.heartbeat.interval.ms=500',
 ]

@@ -1,0 +1,68 @@
+import type { TopicPartition } from '../../kafka/model/ids.ts'
+import { describeShareGroupOffsets } from '../../kafka/protocol/messages/90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsets } from '../../kafka/protocol/messages/91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsets } from '../../kafka/protocol/messages/92-delete-share-group-offsets.ts'
+import { type Outcome, outcomeOf, throwOnError } from '../client-error.ts'
+import type { KafkaClient } from '../kafka-client.ts'
+import { groupByTopic } from './group-by-topic.ts'
+
+/** Where a share group stands in a partition. Each number is -1 if the broker does not know it. */
+export interface ShareOffset extends TopicPartition {
+  /** Everything before it has been acknowledged or given up. */
+  readonly startOffset: number
+  readonly leaderEpoch: number
+  readonly lag: number
+}
+
+const coordinatorOf = (groupId: string) => ({ to: 'coordinator', of: 'group', key: groupId }) as const
+
+export function shareOffsets(client: KafkaClient, groupId: string): Promise<readonly ShareOffset[]> {
+  return client.retry(async () => {
+    const reply = await client.send(describeShareGroupOffsets, { groups: [{ groupId, topics: null }] }, coordinatorOf(groupId))
+    const [group] = reply.groups
+    throwOnError(group?.errorCode ?? -1, { group: groupId }, group?.errorMessage)
+    return (group?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
+      partitions
+        .filter(it => it.errorCode === 0)
+        .map(({ partitionIndex: partition, startOffset, leaderEpoch, lag }) => ({
+          topic,
+          partition,
+          startOffset,
+          leaderEpoch,
+          lag,
+        })),
+    )
+  })
+}
+
+/** Sets the start offsets of a share group without members. Throws the first error. */
+export function alterShareOffsets(
+  client: KafkaClient,
+  groupId: string,
+  offsets: readonly (TopicPartition & { readonly offset: number })[],
+): Promise<void> {
+  const topics = groupByTopic(offsets).map(([topicName, some]) => ({
+    topicName,
+    partitions: some.map(it => ({ partitionIndex: it.partition, startOffset: it.offset })),
+  }))
+  return client.retry(async () => {
+    const reply = await client.send(alterShareGroupOffsets, { groupId, topics }, coordinatorOf(groupId))
+    throwOnError(reply.errorCode, { group: groupId }, reply.errorMessage)
+    for (const { topicName: topic, partitions } of reply.responses)
+      for (const it of partitions) throwOnError(it.errorCode, { topic, partition: it.partitionIndex }, it.errorMessage)
+  })
+}
+
+/** Makes a share group without members forget these topics. Returns one result per topic. */
+export function deleteShareOffsets(
+  client: KafkaClient,
+  groupId: string,
+  topics: readonly string[],
+): Promise<readonly (Outcome & { readonly topic: string })[]> {
+  return client.retry(async () => {
+    const body = { groupId, topics: topics.map(topicName => ({ topicName })) }
+    const reply = await client.send(deleteShareGroupOffsets, body, coordinatorOf(groupId))
+    throwOnError(reply.errorCode, { group: groupId }, reply.errorMessage)
+    return reply.responses.map(it => ({ topic: it.topicName, ...outcomeOf(it.errorCode, it.errorMessage) }))
+  })
+}

@@ -1,0 +1,27 @@
+import type { TopicPartition } from '../../kafka/model/ids.ts'
+import type { ResponseOf } from '../../kafka/protocol/api.ts'
+import { streamsGroupDescribe } from '../../kafka/protocol/messages/89-streams-group-describe.ts'
+import { throwOnError } from '../client-error.ts'
+import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
+import { signalOf } from './controller-call.ts'
+
+export type StreamsGroup = ResponseOf<typeof streamsGroupDescribe>['groups'][number]
+export type StreamsTasks = StreamsGroup['members'][number]['assignment']
+
+/** One attempt to describe a streams group (KIP-1071). Throws GROUP_ID_NOT_FOUND for a group of another type. */
+export async function streamsGroupOf(client: KafkaClient, groupId: string, options: RetryOptions = {}): Promise<StreamsGroup> {
+  const body = { ...streamsGroupDescribe.request.zero, groupIds: [groupId] }
+  const reply = await client.send(streamsGroupDescribe, body, { to: 'coordinator', of: 'group', key: groupId }, signalOf(options))
+  const [group] = reply.groups
+  throwOnError(group?.errorCode ?? -1, { api: streamsGroupDescribe.name, group: groupId }, group?.errorMessage)
+  return group as StreamsGroup
+}
+
+/** An active task reads the partition with its number in each source topic of its part of the topology. */
+export function partitionsOfTasks({ topology }: StreamsGroup, { activeTasks }: StreamsTasks): readonly TopicPartition[] {
+  return activeTasks.flatMap(({ subtopologyId, partitions }) => {
+    const part = topology?.subtopologies?.find(it => it.subtopologyId === subtopologyId)
+    const topics = part === undefined ? [] : [...part.sourceTopics, ...part.repartitionSourceTopics.map(it => it.name)]
+    return topics.flatMap(topic => partitions.map(partition => ({ topic, partition })))
+  })
+}

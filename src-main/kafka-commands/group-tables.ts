@@ -1,0 +1,56 @@
+import { type GroupType, listGroups } from '../../broker-core/client/admin/groups.ts'
+import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import { row, widthOf } from './columns.ts'
+import type { CommandContext } from './command.ts'
+import { UsageFailure } from './failure.ts'
+import { flag, perhapsText, texts, whole } from './options.ts'
+
+/** The options that `share-groups` and `streams-groups` have in common. */
+export const groupOptions = {
+  list: flag('list the groups'),
+  describe: flag('show offsets and lag, members, or the state of groups'),
+  group: texts('GROUP', 'the group; may be given several times'),
+  'all-groups': flag('all groups'),
+  offsets: flag('with --describe: offsets and lag, which is also what it does alone'),
+  members: flag('with --describe: the members'),
+  state: perhapsText('STATE,…', 'with --describe: the state; with --list: the state of each, or only groups in these'),
+  verbose: flag('with --describe: more columns'),
+  timeout: whole('MS', 'accepted, and makes no difference'),
+}
+
+type Context = CommandContext<typeof groupOptions>
+
+export const groupsOfType = async (client: KafkaClient, type: GroupType) =>
+  (await listGroups(client)).groups.filter(it => it.type === type)
+
+export async function printGroups(type: GroupType, { given, io, connect }: Context): Promise<void> {
+  const wanted = (given.state ?? '').toLowerCase().match(/\w+/g)
+  const all = (await groupsOfType(await connect(), type)).map(({ groupId: group, state }) => ({ group, state }))
+  const found = all.filter(it => wanted?.includes(it.state.toLowerCase()) ?? true)
+  if (given.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
+  if (given.state === undefined) return io.write(found.map(it => `${it.group}\n`).join(''))
+  const widths = [widthOf(found.map(it => it.group))]
+  await io.write([{ group: 'GROUP', state: 'STATE' }, ...found].map(it => row([it.group, it.state], widths)).join(''))
+}
+
+export async function namedGroups(client: KafkaClient, type: GroupType, given: Context['given']): Promise<readonly string[]> {
+  return given['all-groups'] ? (await groupsOfType(client, type)).map(it => it.groupId) : [...new Set(given.group)].sort()
+}
+
+/** What `--describe` is to show. */
+export function describedPart(given: Context['given']): 'members' | 'state' | 'offsets' {
+  if (given.group.length === 0 && !given['all-groups'])
+    throw new UsageFailure('Option [describe] takes one of these options: [all-groups], [group]')
+  if ([given.members, given.offsets, given.state !== undefined].filter(Boolean).length > 1)
+    throw new UsageFailure('Option [describe] takes at most one of these options: [members], [offsets], [state]')
+  return given.members ? 'members' : given.state === undefined ? 'offsets' : 'state'
+}
+
+/** A column: its name, its width, and whether only `--verbose` shows it. */
+export type Column = readonly [name: string, width: number, shown?: 'verbose']
+
+export function table(columns: readonly Column[], rows: readonly (readonly (string | number)[])[], isVerbose: boolean): string {
+  const shown = <T>(cells: readonly T[]) => cells.filter((_, at) => isVerbose || columns[at]?.[2] === undefined)
+  const widths = shown(columns).map(([, width]) => width)
+  return [columns.map(([name]) => name), ...rows].map(cells => row(shown(cells), widths)).join('')
+}
