@@ -31,7 +31,7 @@ import type { ProducerSnapshots } from './producer-snapshots.ts'
 import type { ProducerStates } from './producer-state.ts'
 import { countToDelete } from './retention.ts'
 import { offsetRangeMax, type Segment } from './segment.ts'
-import { createSegment, deleteSegmentFiles, loadSegment } from './segment-files.ts'
+import { deleteSegmentFiles, loadSegment, startSegment } from './segment-files.ts'
 import { mustRoll } from './segment-roll.ts'
 import { replaceSegmentFiles } from './segment-replacement.ts'
 import type { SegmentList } from './segment-list.ts'
@@ -100,7 +100,6 @@ export class Log implements PartitionLog {
     this.#highWatermark = loaded.highWatermark
     this.#durability = new Durability(loaded, context, loaded)
     this.#firstDirtyOffset = loaded.firstDirtyOffset
-    this.segments.active.activate(this.#config.segmentIndexBytes)
   }
 
   get topicId(): string {
@@ -170,7 +169,7 @@ export class Log implements PartitionLog {
       const epoch = batchLeaderEpoch(batches, at)
       if (epoch >= 0) this.epochs.assign(epoch, batchBaseOffset(batches, at))
     }
-    if (sizeBytes > 0) this.#append(sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes), 'borrowed')
+    if (sizeBytes > 0) this.#append(sizeBytes === batches.length ? batches : batches.subarray(0, sizeBytes), 'follower')
     return { lastOffset: this.#logEndOffset - 1, batchCount }
   }
 
@@ -191,15 +190,12 @@ export class Log implements PartitionLog {
     return { sizeBytes: at, batchCount }
   }
 
-  /**
-   * Writes stamped batches at once, except for a new segment. Borrowed bytes may be reused afterwards, so the tail does not keep
-   * them.
-   */
-  #append(bytes: Uint8Array, ownership: 'kept' | 'borrowed' = 'kept'): void {
+  /** Writes stamped batches at once, except for a new segment, and keeps no view on them. Few read from a follower, so it has no tail. */
+  #append(bytes: Uint8Array, role: 'leader' | 'follower' = 'leader'): void {
     this.#durability.beforeAppend()
     for (let at = 0; at < bytes.length; ) {
       const end = this.#endOfRun(bytes, at)
-      this.#appendRun(at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end), ownership)
+      this.#appendRun(at === 0 && end === bytes.length ? bytes : bytes.subarray(at, end), role)
       at = end
     }
     const unflushed = this.#logEndOffset - this.recoveryPoint
@@ -224,8 +220,9 @@ export class Log implements PartitionLog {
     return end
   }
 
-  #appendRun(bytes: Uint8Array, ownership: 'kept' | 'borrowed'): void {
+  #appendRun(bytes: Uint8Array, role: 'leader' | 'follower'): void {
     const active = this.segments.active
+    if (!active.isActive) active.activate(this.#config.segmentIndexBytes)
     active.append(bytes, this.#config.indexIntervalBytes, this.#context.env.clock.nowMs())
     const baseOffset = batchBaseOffset(bytes, 0)
     let lastOffset = baseOffset
@@ -234,7 +231,7 @@ export class Log implements PartitionLog {
       const aborted = noteProducerOf(this.producerStates, bytes, at, this.#context.env.compression)
       if (aborted !== undefined) active.transactionIndex.append(aborted)
     }
-    if (ownership === 'kept') this.#tail.add(bytes, baseOffset, lastOffset)
+    if (role === 'leader') this.#tail.add(bytes, baseOffset, lastOffset)
     else this.#tail.clear()
     this.#logEndOffset = lastOffset + 1
   }
@@ -246,8 +243,7 @@ export class Log implements PartitionLog {
     sealed.seal()
     this.#durability.sealed(sealed, this.#logEndOffset)
     this.#snapshots.take(this.producerStates, this.#logEndOffset)
-    this.segments.add(createSegment(this.#context, this.directory, baseOffset, this.#config))
-    this.segments.active.activate(this.#config.segmentIndexBytes)
+    this.segments.add(startSegment(this.#context, this.directory, baseOffset, this.#config))
     this.#durability.directoryChanged()
     const generation = this.#generation
     this.#durability.flushInBackground(baseOffset, () => this.#generation === generation && !this.#isClosed)
@@ -311,8 +307,7 @@ export class Log implements PartitionLog {
     this.#generation++
     this.#drop([...this.segments.all].reverse())
     this.#tail.clear()
-    this.segments.add(createSegment(this.#context, this.directory, offset, this.#config))
-    this.segments.active.activate(this.#config.segmentIndexBytes)
+    this.segments.add(startSegment(this.#context, this.directory, offset, this.#config))
     this.#truncationIsDurable()
     this.epochs.clear()
     this.#lowerTo(offset)
@@ -441,12 +436,12 @@ export class Log implements PartitionLog {
   }
 
   /** `flush.ms`. */
-  maintain(): void {
-    if (this.#durability.isDue(this.#config.flushMs, this.#logEndOffset)) this.flush()
+  get isFlushDue(): boolean {
+    return this.#durability.isDue(this.#config.flushMs, this.#logEndOffset)
   }
 
   writeEpochs(): void {
-    this.#durability.writeEpochs()
+    this.#durability.writeEpochs(this.#logEndOffset)
   }
 
   /** RET-01 to RET-06. A copy only removes records below its start (REPL-18). Returns the bytes deleted. */
@@ -476,11 +471,12 @@ export class Log implements PartitionLog {
   /** Clean stop: makes everything durable and writes the producer snapshot at the log end (DISK-22). */
   close(): void {
     if (this.#isClosed) return
-    this.flush()
+    // A log that never had a record has nothing to lose.
+    if (this.#logEndOffset > 0) this.flush()
     this.writeEpochs()
     // Not synced: after a loss of power the next start only has to replay or rebuild them.
     this.#snapshots.take(this.producerStates, this.#logEndOffset)
-    this.segments.active.seal()
+    if (this.segments.active.isActive) this.segments.active.seal()
     // Unlike the other indexes, an incomplete transaction index cannot be recognised.
     this.segments.active.transactionIndex.sync()
     this.abandon()
