@@ -1,8 +1,10 @@
 import { describeGroup } from '../../broker-core/client/admin/describe-group.ts'
+import { groupByTopic } from '../../broker-core/client/admin/group-by-topic.ts'
+import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import { row, widthOf } from './columns.ts'
 import { command } from './command.ts'
 import { consumerGroupsOf } from './consumer-groups.ts'
-import { offsetsOf } from './groups-describe.ts'
+import { lagsOf } from './group-lag.ts'
 import { flag, texts, whole } from './options.ts'
 
 const everyDefaultMs = 2_000
@@ -23,7 +25,13 @@ export const lag = command({
     const printLag = async () => {
       const groups = given.group.length > 0 ? given.group : (await consumerGroupsOf(client, ['streams'])).map(it => it.groupId)
       const rows = await Promise.all(
-        groups.map(async groupId => lagOf(groupId, await offsetsOf(client, await describeGroup(client, groupId)))),
+        groups.map(async groupId => {
+          const group = await describeGroup(client, groupId).catch((error: unknown) => {
+            // One that was listed may have been deleted since.
+            if (given.group.length > 0 || !(error instanceof KafkaClientError) || error.code !== 'GROUP_ID_NOT_FOUND') throw error
+          })
+          return group === undefined ? [] : lagOf(groupId, await lagsOf(client, group))
+        }),
       )
       return rows.flat()
     }
@@ -31,6 +39,8 @@ export const lag = command({
       const rows = await printLag()
       if (given.json) await io.write(`${JSON.stringify(given.watch ? { time: new Date().toISOString(), lag: rows } : rows)}\n`)
       else await io.write(`${given.watch && io.isTerminal ? clearScreen : ''}${tableOf(rows, before)}`)
+      for (const { group, topic, removed } of before.size === 0 && !given.json ? rows : [])
+        if (removed !== undefined) io.complain(`${group} never read ${removed} records of ${topic} that have been removed`)
       for (const it of rows) before.set(`${it.group} ${it.topic}`, it.lag)
       if (given.watch) await pause(given.every ?? everyDefaultMs, io.signal)
     } while (given.watch && !io.signal.aborted)
@@ -42,16 +52,16 @@ interface TopicLag {
   readonly topic: string
   readonly lag: number
   readonly partitions: number
+  /** Unread records that retention has removed. */
+  readonly removed?: number
 }
 
 /** The lag per topic. Partitions without a committed offset do not count. */
-function lagOf(group: string, offsets: readonly { readonly topic: string; readonly lag: number | null }[]): readonly TopicLag[] {
-  const topics = new Map<string, { lag: number; partitions: number }>()
-  for (const { topic, lag: behind } of offsets) {
-    const sum = topics.get(topic) ?? { lag: 0, partitions: 0 }
-    topics.set(topic, { lag: sum.lag + Math.max(0, behind ?? 0), partitions: sum.partitions + 1 })
-  }
-  return [...topics].map(([topic, sum]) => ({ group, topic, ...sum }))
+function lagOf(group: string, offsets: Awaited<ReturnType<typeof lagsOf>>): readonly TopicLag[] {
+  return groupByTopic(offsets).map(([topic, some]) => {
+    const sum = (part: 'lag' | 'removed'): number => some.reduce((total, it) => total + (it[part] ?? 0), 0)
+    return { group, topic, lag: sum('lag'), partitions: some.length, ...(sum('removed') === 0 ? {} : { removed: sum('removed') }) }
+  })
 }
 
 function tableOf(rows: readonly TopicLag[], before: ReadonlyMap<string, number>): string {

@@ -12,8 +12,7 @@ import { listGroups } from '../../broker-core/client/admin/groups.ts'
 import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
 import { registryClient } from '../workbench/registry/client.ts'
 import { CommandFailure } from './failure.ts'
-import { offsetsOf } from './groups-describe.ts'
-import { lagReason } from './lag-reason.ts'
+import { lagReason, lagsOf } from './group-lag.ts'
 import { readRecords } from './mcp-records.ts'
 import { topicPattern } from './topic-pattern.ts'
 
@@ -173,7 +172,7 @@ const groupLag = tool({
   async run(given, context) {
     const client = await context.client()
     const group = await describeGroup(client, given.group)
-    const offsets = await offsetsOf(client, group)
+    const offsets = await lagsOf(client, group)
     const lag = offsets.reduce((sum, it) => sum + Math.max(0, it.lag ?? 0), 0)
     const about = {
       group: given.group,
@@ -182,8 +181,9 @@ const groupLag = tool({
       lag,
       reason: lagReason(group, offsets),
     }
-    const rows = offsets.map(({ topic: name, partition, committed, end, lag: behind, member }) => ({
+    const rows = offsets.map(({ topic: name, partition, committed, end, lag: behind, removed, member }) => ({
       ...{ topic: name, partition, committed, end, lag: behind },
+      ...(removed === 0 ? {} : { removedUnread: removed }),
       member: member?.memberId ?? null,
       clientId: member?.clientId ?? null,
     }))

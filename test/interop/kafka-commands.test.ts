@@ -59,6 +59,25 @@ else
   })
 
 if (!records)
+  it('lag leaves out the records that have been removed, and replica-verification finds no difference between replicas', async () => {
+    const run = (name: string, line: string, input = '', more = {}) => runOurs([name, ...scene.server, ...line.split(' ')], input, more)
+    await run('topics', '--create --topic purged --partitions 1 --replication-factor 3')
+    await run('console-producer', '--topic purged', 'a\nb\nc\nd\ne\n')
+    await run('consumer-groups', '--group nightly --topic purged --reset-offsets --to-offset 1 --execute')
+    const offsets = Buffer.from('{"version":1,"partitions":[{"topic":"purged","partition":0,"offset":4}]}')
+    await run('delete-records', '--offset-json-file offsets.json', '', { readFile: () => offsets })
+    const lag = JSON.parse((await run('lag', '--group nightly --json')).stdout) as unknown
+    expect(lag).toEqual([{ group: 'nightly', topic: 'purged', lag: 1, partitions: 1, removed: 3 }])
+
+    const [ending, lines] = [new AbortController(), [] as string[]]
+    const write = async (line: string) => void (lines.push(line) && line.includes('max lag is 0') && ending.abort())
+    const words = '--topics-include purged --time -2 --report-interval-ms 0 --max-wait-ms 10'
+    await run('replica-verification', words, '', { write, signal: ending.signal })
+    expect(lines.at(-1)).toMatch(/: max lag is 0 for partition purged-0 at offset 5 among 1 partitions\n$/)
+    expect(lines.filter(line => /match/.test(line))).toEqual([])
+  })
+
+if (!records)
   describe('as a process', () => {
     const start = (...words: readonly string[]) => {
       const [name = '', ...others] = words

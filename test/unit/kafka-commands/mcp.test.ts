@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { lagReason } from '../../../src-main/kafka-commands/lag-reason.ts'
+import { lagReason } from '../../../src-main/kafka-commands/group-lag.ts'
 import { answerText, cutText } from '../../../src-main/kafka-commands/mcp-tool.ts'
 
 describe('answers for agents', () => {
