@@ -2,6 +2,8 @@ import { z } from 'zod'
 import { onConnection, topicName } from './common.ts'
 import { pem } from './sign-in.ts'
 
+const cloudId = z.string().regex(/^[!-~]{1,1000}$/, 'must be an id such as lsrc-1 or pool-2, without spaces')
+
 /** A schema registry with the API of Confluent or Apicurio. Secrets are in `secrets`. */
 export const registry = z.object({
   /** One or several addresses, separated by commas. If one does not respond, the next one is used. */
@@ -11,6 +13,9 @@ export const registry = z.object({
     .regex(/^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/, 'must look like http://host:port/path, without user name or query'),
   /** Null authenticates with a token, if one is stored. */
   username: z.string().min(1).max(1_000).nullable().default(null),
+  /** Sent with a token to Confluent Cloud: the ids of the registry and of an identity pool. */
+  logicalCluster: cloudId.optional(),
+  identityPool: cloudId.optional(),
   /** Trusted certificate authorities, in addition to the system's. */
   caPem: pem.nullable().optional(),
   certificatePem: pem.nullable().optional(),

@@ -138,6 +138,9 @@ export interface RegistrySettings {
   /** One or several addresses, separated by commas. */
   readonly url: string
   readonly username: string | null
+  /** Sent with a token to Confluent Cloud. */
+  readonly logicalCluster?: string | undefined
+  readonly identityPool?: string | undefined
   readonly caPem?: string | null | undefined
   readonly certificatePem?: string | null | undefined
   readonly verify?: boolean | undefined

@@ -12,8 +12,9 @@ export interface PastedConnection {
     readonly keyPem?: string | undefined
     readonly sessionToken?: string | undefined
     readonly registryPassword?: string | undefined
+    readonly registryToken?: string | undefined
   }
-  readonly registry: { readonly url?: string | undefined; readonly username?: string | undefined }
+  readonly registry: Readonly<Partial<Record<'url' | 'username' | 'logicalCluster' | 'identityPool', string | undefined>>>
   /** The names of the settings that were used. */
   readonly taken: readonly string[]
   /** Connection settings that could not be used, with advice: one sentence each. */

@@ -6,6 +6,9 @@ export interface RegistryAddress {
   readonly password: string | null
   /** Only used without a user name. */
   readonly token?: string | null | undefined
+  /** Confluent Cloud needs these ids beside a token. */
+  readonly logicalCluster?: string | undefined
+  readonly identityPool?: string | undefined
   /** Trusted certificate authorities, in addition to the system's. */
   readonly caPem?: string | null | undefined
   readonly certificatePem?: string | null | undefined

@@ -60,9 +60,15 @@ export function registryClient(address: RegistryAddress): RegistryClient {
   }
 }
 
-function authorization({ username, password, token }: RegistryAddress): { readonly authorization?: string } {
+function authorization(address: RegistryAddress): Readonly<Record<string, string>> {
+  const { username, password, token, logicalCluster, identityPool } = address
   if (username !== null) return { authorization: `Basic ${Buffer.from(`${username}:${password ?? ''}`).toString('base64')}` }
-  return token ? { authorization: `Bearer ${token}` } : {}
+  if (!token) return {}
+  return {
+    authorization: `Bearer ${token}`,
+    ...(logicalCluster === undefined ? {} : { 'target-sr-cluster': logicalCluster }),
+    ...(identityPool === undefined ? {} : { 'confluent-identity-pool-id': identityPool }),
+  }
 }
 
 const answeredFirst = (routes: readonly Route[], answered: Route | undefined): readonly Route[] =>

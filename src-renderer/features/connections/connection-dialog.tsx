@@ -13,6 +13,7 @@ import { ColourChoice } from './colour-choice.tsx'
 import { secretStorageText } from './connection-text.ts'
 import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf } from './draft.ts'
 import type { Draft, DraftProblems } from './draft.ts'
+import { CloudFields } from './cloud-fields.tsx'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
 import { registryProblems } from './registry-draft.ts'
@@ -87,6 +88,7 @@ export function ConnectionDialog({ view, onClose }: { readonly view: ConnectionV
         />
       )}
       {hasRegistry && <RegistryFields draft={draft} change={change} problems={problems} kept={view?.secretsKept} />}
+      <CloudFields draft={draft} change={change} kept={view?.secretsKept} />
       <p className="muted">{secretStorageText(useSecretStorage())}</p>
       <TestResult test={test} />
     </Dialog>

@@ -30,6 +30,9 @@ export interface Draft extends SignInDraft, RegistryDraft {
   /** Decrypts the private key that was typed. It is not stored. */
   readonly keyPassword: string
   readonly sessionToken: SecretDraft
+  /** For a registry in Confluent Cloud. */
+  readonly logicalCluster: string
+  readonly identityPool: string
 }
 
 /** Stored secrets are never shown. An empty text keeps the stored one, `isForgotten` deletes it. */
@@ -62,6 +65,8 @@ export const blankDraft: Draft = {
   keyPem: noSecret,
   keyPassword: '',
   sessionToken: noSecret,
+  logicalCluster: '',
+  identityPool: '',
 }
 
 export function draftOf(view: ConnectionView): Draft {
@@ -72,6 +77,8 @@ export function draftOf(view: ConnectionView): Draft {
     bootstrap: view.bootstrap.join(', '),
     colour: view.colour,
     readOnly: view.readOnly,
+    logicalCluster: view.registry?.logicalCluster ?? '',
+    identityPool: view.registry?.identityPool ?? '',
     protocol: security?.protocol ?? 'plaintext',
     mechanism: security?.mechanism ?? 'PLAIN',
     username: security?.username ?? '',

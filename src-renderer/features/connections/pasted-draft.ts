@@ -16,6 +16,9 @@ export function fieldsOf({ bootstrap, security, secrets, registry }: PastedConne
     registryUrl: registry.url,
     registryUsername: registry.username,
     registryPassword: secrets.registryPassword === undefined ? undefined : secret(secrets.registryPassword),
+    registryToken: secrets.registryToken === undefined ? undefined : secret(secrets.registryToken),
+    logicalCluster: registry.logicalCluster,
+    identityPool: registry.identityPool,
     ...signInDraftOf({ oauth, aws }),
   }
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined && value !== null)) as Partial<Draft>

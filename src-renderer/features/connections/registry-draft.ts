@@ -62,6 +62,8 @@ export function registryOf(draft: Draft): InputOf<'connections.add'>['registry']
     username: orNull(draft.registryUsername),
     ...(orNull(caPem) === null ? {} : { caPem }),
     ...(orNull(certificatePem) === null ? {} : { certificatePem }),
+    ...(draft.logicalCluster === '' ? {} : { logicalCluster: draft.logicalCluster }),
+    ...(draft.identityPool === '' ? {} : { identityPool: draft.identityPool }),
     ...(draft.registryVerify ? {} : { verify: false }),
     ...(orNull(proxy) === null ? {} : { proxy: { url: proxy.trim(), username: orNull(draft.registryProxyUsername) } }),
   }

@@ -165,6 +165,14 @@ export const texts = {
     regionError: 'Enter a region such as eu-west-1.',
   },
 
+  cloud: {
+    title: 'Registry token for Confluent Cloud',
+    logicalCluster: 'ID of the registry',
+    logicalClusterPlaceholder: 'lsrc-…, only for Confluent Cloud',
+    identityPool: 'Identity pool',
+    identityPoolPlaceholder: 'pool-…, only for Confluent Cloud',
+  },
+
   tls: {
     trusted: 'Trusted certificates (PEM)',
     systemCertificates: 'This system’s certificates',

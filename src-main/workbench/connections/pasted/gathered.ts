@@ -19,8 +19,8 @@ export interface Gathered {
   readonly security: Changeable<Omit<ConnectionSecurity, 'oauth' | 'aws'>>
   readonly oauth: Changeable<OauthSettings>
   readonly aws: Changeable<AwsSettings>
-  readonly secrets: { password?: string; keyPem?: string; sessionToken?: string; registryPassword?: string }
-  readonly registry: { url?: string; username?: string }
+  readonly secrets: { password?: string; keyPem?: string; sessionToken?: string; registryPassword?: string; registryToken?: string }
+  readonly registry: { url?: string; username?: string; logicalCluster?: string; identityPool?: string }
   readonly trustStore: NamedFile
   readonly keyStore: NamedFile
   readonly caFile: NamedFile

@@ -39,6 +39,12 @@ describe('a registry is asked', () => {
     ])
   })
 
+  it('with the ids that Confluent Cloud needs beside a token', async () => {
+    const registry = await mockRegistry([])
+    await ask(registry.url, { token: 't0', logicalCluster: 'lsrc-1', identityPool: 'pool-2' })
+    expect(registry.requests[0]?.headers).toMatchObject({ 'target-sr-cluster': 'lsrc-1', 'confluent-identity-pool-id': 'pool-2' })
+  })
+
   it('below the path of its address', async () => {
     const registry = await mockRegistry([], (_request, response) => {
       response.end('[]')
