@@ -140,7 +140,7 @@ function rejectEntries(entries: readonly Entry[], reason: ConnectionLost): void 
 }
 
 const overdue = ({ label, timeoutMs }: Question<unknown>): RequestTimeout =>
-  new RequestTimeout(`${label()}: no answer within ${timeoutMs} ms`)
+  new RequestTimeout(`${label()}: no answer within ${Math.round(timeoutMs)} ms`)
 
 function checkCorrelation(entry: Entry | undefined, correlationId: number): void {
   if (entry?.correlationId === correlationId) return
