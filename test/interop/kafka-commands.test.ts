@@ -68,6 +68,7 @@ if (!records)
     await run('delete-records', '--offset-json-file offsets.json', '', { readFile: () => offsets })
     const lag = JSON.parse((await run('lag', '--group nightly --json')).stdout) as unknown
     expect(lag).toEqual([{ group: 'nightly', topic: 'purged', lag: 1, partitions: 1, removed: 3 }])
+    expect((await run('lag', '--group nigthly')).stderr).toBe('Group nigthly not found.\n')
 
     const [ending, lines] = [new AbortController(), [] as string[]]
     const write = async (line: string) => void (lines.push(line) && line.includes('max lag is 0') && ending.abort())

@@ -58,7 +58,9 @@ export async function describeGroup(
       return await client.retry(() => describe(client, groupId, options), options)
     } catch (error) {
       if (!(error instanceof KafkaClientError) || !wrongType.has(error.code)) throw error
-      if (failure === undefined || error.code === 'GROUP_ID_NOT_FOUND') failure = error
+      // Each answer only denies one type, which misleads whoever has misspelt the name.
+      if (error.code === 'GROUP_ID_NOT_FOUND') failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
+      failure ??= error
     }
   }
   throw failure
