@@ -18,16 +18,16 @@ const urisMax = 1_000
 /** Throws an Error if the text is not a schema. */
 export function knownJsonSchema(schema: string, references: readonly ReferencedSchema[]): KnownJsonSchema {
   const read = JSON.parse(schema) as JsonSchemaNode
-  const [draft, formats] = draftOf(read)
-  const root = withKnownFormats(read, formats) as JsonSchemaNode
+  const dialect = draftOf(read)
+  const root = inDialect(read, dialect) as JsonSchemaNode
   const parts = dereference(root)
   const referenced = references.map(({ name, schema: text }): Referenced => {
     const document = JSON.parse(text) as JsonSchemaNode
-    return { name, document: withKnownFormats(document, draftOf(document, read)[1]) as JsonSchemaNode }
+    return { name, document: inDialect(document, draftOf(document, read)) as JsonSchemaNode }
   })
   for (const { document } of referenced) if (typeof document === 'object' && idOf(document) !== undefined) add(parts, document)
   addNamed(parts, referenced, baseOf(root))
-  return { root, draft, parts }
+  return { root, draft: dialect.draft, parts }
 }
 
 interface Referenced {
@@ -76,22 +76,36 @@ const draft6Formats = [...firstFormats, 'uri-reference', 'uri-template', 'json-p
 const draft7Formats = [...draft6Formats, 'date', 'time', 'regex', 'relative-json-pointer']
 const newFormats = [...draft7Formats, 'duration', 'uuid']
 
-/** The drafts by a part of their URI, with the formats that each defines. */
-const drafts: readonly (readonly [string, SchemaDraft, readonly string[]])[] = [
-  ['draft-04', '4', firstFormats],
-  ['draft-06', '7', draft6Formats],
-  ['draft-07', '7', draft7Formats],
-  ['2019-09', '2019-09', newFormats],
-  ['2020-12', '2020-12', newFormats],
-]
+const since2020 = ['prefixItems']
+const since2019 = [...since2020, 'dependentRequired', 'dependentSchemas', 'unevaluatedItems', 'unevaluatedProperties', 'minContains', 'maxContains']
+const since7 = [...since2019, 'if']
+const since6 = [...since7, 'const', 'contains', 'propertyNames']
+
+/** A draft: the formats that it defines, and the keywords that only later ones have. */
+interface Dialect {
+  readonly draft: SchemaDraft
+  readonly formats: readonly string[]
+  readonly later: readonly string[]
+}
+
+const draft7: Dialect = { draft: '7', formats: draft7Formats, later: since2019 }
+
+/** By a part of their URI. */
+const drafts: Readonly<Record<string, Dialect>> = {
+  'draft-04': { draft: '4', formats: firstFormats, later: since6 },
+  'draft-06': { draft: '7', formats: draft6Formats, later: since7 },
+  'draft-07': draft7,
+  '2019-09': { draft: '2019-09', formats: newFormats, later: since2020 },
+  '2020-12': { draft: '2020-12', formats: newFormats, later: [] },
+}
 
 /** Without `$schema`, that of the referring schema or Confluent's default counts: draft 7. Throws an Error for older drafts. */
-function draftOf(root: JsonSchemaNode, referring?: JsonSchemaNode): readonly [SchemaDraft, ReadonlySet<string>] {
+function draftOf(root: JsonSchemaNode, referring?: JsonSchemaNode): Dialect {
   const uri: unknown = typeof root === 'object' && root !== null ? root.$schema : undefined
-  if (typeof uri !== 'string' && referring !== undefined) return draftOf(referring)
-  if (typeof uri === 'string' && /draft-0[0-3]/.test(uri)) throw new Error('its draft is older than draft 4')
-  const found = typeof uri === 'string' ? drafts.find(([name]) => uri.includes(name)) : undefined
-  return found === undefined ? ['7', new Set(draft7Formats)] : [found[1], new Set(found[2])]
+  // Who names no draft and uses a newer keyword means it, and validators for Python and JavaScript apply it.
+  if (typeof uri !== 'string') return referring === undefined ? { ...draft7, later: [] } : draftOf(referring)
+  if (/draft-0[0-3]/.test(uri)) throw new Error('its draft is older than draft 4')
+  return Object.entries(drafts).find(([name]) => uri.includes(name))?.[1] ?? { ...draft7, later: [] }
 }
 
 /** Keywords whose members are schemas, whatever their names. */
@@ -99,15 +113,21 @@ const ofSchemas = new Set(['$defs', 'definitions', 'properties', 'patternPropert
 /** Keywords that contain values. */
 const ofValues = new Set(['const', 'enum', 'default', 'examples'])
 
-/** A copy without the formats that the draft does not define. Validators must ignore these. */
-function withKnownFormats(node: unknown, formats: ReadonlySet<string>): unknown {
-  if (Array.isArray(node)) return node.map(part => withKnownFormats(part, formats))
+/** Java and Python allow a backslash before any sign, such as `\_`. With the flag `u`, JavaScript allows it only before some. */
+const forUnicode = (pattern: string): string =>
+  pattern.replace(/\\[^]/g, escape => (/[ !"#%&',:;<=>@_`~-]/.test(escape) ? `\\x${escape.charCodeAt(1).toString(16)}` : escape))
+
+/** A copy without the formats and keywords that the draft does not define. Validators must ignore these. */
+function inDialect(node: unknown, dialect: Dialect): unknown {
+  if (Array.isArray(node)) return node.map(part => inDialect(part, dialect))
   if (typeof node !== 'object' || node === null) return node
   const members = Object.entries(node).flatMap(([key, value]: [string, unknown]): [string, unknown][] => {
-    if (key === 'format' && typeof value === 'string' && !formats.has(value)) return []
+    if (key === 'format' && typeof value === 'string' && !dialect.formats.includes(value)) return []
+    if (dialect.later.includes(key)) return []
+    if (key === 'pattern' && typeof value === 'string') return [[key, forUnicode(value)]]
     if (ofValues.has(key)) return [[key, value]]
-    if (!ofSchemas.has(key) || typeof value !== 'object' || value === null) return [[key, withKnownFormats(value, formats)]]
-    const schemas = Object.entries(value).map(([name, schema]) => [name, withKnownFormats(schema, formats)])
+    if (!ofSchemas.has(key) || typeof value !== 'object' || value === null) return [[key, inDialect(value, dialect)]]
+    const schemas = Object.entries(value).map(([name, schema]) => [name, inDialect(schema, dialect)])
     return [[key, Object.fromEntries(schemas)]]
   })
   return Object.fromEntries(members)

@@ -90,3 +90,14 @@ describe('a value is not checked', () => {
     expect(check({ properties: { a: { $ref: 'gone.json' } } }, { b: 1 })).toBeUndefined()
   })
 })
+
+it('keywords of later drafts do not count, and patterns may escape any sign', () => {
+  const check = (draft: string, schema: object, value: unknown) =>
+    jsonCheck(JSON.stringify({ $schema: `http://json-schema.org/${draft}/schema#`, ...schema }), [])(JSON.stringify(value))
+  const misfit = { misfit: expect.any(String) as unknown }
+  expect([check('draft-04', { const: 1 }, 2), check('draft-06', { const: 1 }, 2)]).toEqual([undefined, misfit])
+  expect(check('draft-07', { unevaluatedProperties: false }, { a: 1 })).toBeUndefined()
+  expect(check('draft-04', { properties: { const: { type: 'string' } } }, { const: 1 })).toEqual(misfit)
+  const pattern = { pattern: String.raw`^[a\-z\_]+\-\d\\-$` }
+  expect(['a_-1\\-', 'b-1\\-'].map(text => check('draft-07', pattern, text))).toEqual([undefined, misfit])
+})
