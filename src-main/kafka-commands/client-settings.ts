@@ -36,7 +36,7 @@ export async function settingsOf(choice: ConnectionChoice, io: CommandIo): Promi
   const lines = Object.entries(choice.properties).map(([name, value]) => `${name}=${value.replaceAll('\\', '\\\\')}`)
   const file = choice.configFile === undefined ? '' : decodeText(io.readFile(choice.configFile)).text
   const text = [file, ...lines].join('\n')
-  const read = text.trim() === '' ? undefined : await readConnection(`${text}\n`, async path => io.readFile(path))
+  const read = text.trim() === '' ? undefined : await readConnection(`${text}\n`, async path => io.readFile(path), undefined, true)
   const [problem] = read?.problems ?? []
   if (problem !== undefined) throw new CommandFailure(`${choice.configFile ?? 'the properties'}: ${problem}`)
   const security: ConnectionSecurity = { ...noSecurity, ...saved?.security, ...withoutUndefined(read?.security) }

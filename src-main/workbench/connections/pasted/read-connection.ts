@@ -8,17 +8,19 @@ import { readSettingsText } from './settings-text.ts'
 import { addressSettings } from './address-settings.ts'
 import { namesWithoutEffect } from './other-names.ts'
 import { registrySettings } from './registry-settings.ts'
+import { inSectionsByAddress, withoutOverridden } from './repeated-addresses.ts'
 import { tlsSettings } from './tls-settings.ts'
 
 const namesMax = 1_000
 
 /**
  * Converts client settings in any common format into a connection. Files that they refer to are read with `readFile`. If they are of several
- * clusters, only those of one are used: `chosen`, or the first.
+ * clusters, only those of one are used: `chosen`, or the first. With `isOneFile`, repeated addresses replace the earlier ones, as for
+ * Kafka's tools.
  */
-export async function readConnection(text: string, readFile: ReadFile, chosen?: string): Promise<PastedConnection> {
+export async function readConnection(text: string, readFile: ReadFile, chosen?: string, isOneFile = false): Promise<PastedConnection> {
   const { form, settings: all } = await readSettingsText(text)
-  const clusters = clustersIn(all)
+  const clusters = clustersIn(withoutOverridden(isOneFile ? all : inSectionsByAddress(all, it => isAddress(lookUpSetting(it.name)?.take))))
   const { name: cluster, settings } = clusters.find(({ name }) => name === chosen) ?? (clusters[0] as ClusterSettings)
   const gathered = nothingGathered()
   const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)

@@ -10,6 +10,8 @@ export interface Setting {
    * cluster even if it has no addresses.
    */
   readonly section?: string
+  /** In properties and variables: equal for settings with no empty line or comment between them. */
+  readonly paragraph?: object
 }
 
 export interface SettingsText {

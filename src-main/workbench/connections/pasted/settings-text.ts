@@ -34,8 +34,16 @@ export async function readSettingsText(pasted: string): Promise<SettingsText> {
 /** Separates the sections of an ini file, and the documents of a properties file of Spring. */
 const sectionsOf = (text: string): string[] => text.split(/^(?=[ \t]*\[[^\]\n=]*\][ \t]*$|[#!]---[ \t]*$)/m)
 
+/** A line that ends with a backslash stays with the next one. */
+const linesOf = (text: string): string[] => text.split(/(?<!\\)\n/)
+
 function settingsInProperties(text: string): Setting[] {
-  const settings = [...parseJavaProperties(text.replace(section, ''))].map(([name, value]) => ({ name, value }))
+  let paragraph = {}
+  const settings = linesOf(text.replace(section, '')).flatMap(line => {
+    const found = [...parseJavaProperties(line)]
+    if (found.length === 0) paragraph = {}
+    return found.map(([name, value]) => ({ name, value, paragraph }))
+  })
   const title = /^[ \t]*\[([^\]\n=]*)\]/.exec(text)?.[1]?.trim() ?? ''
   return inSection(settings, title)
 }
@@ -108,11 +116,15 @@ const isEnvironment = (text: string): boolean =>
     .split('\n')
     .every(line => comment.test(line))
 
-const settingsInEnvironment = (text: string): Setting[] =>
-  [...text.matchAll(variable)].map(([, name = '', double, single, plain = '']) => ({
-    name,
-    value: double?.replace(/\\([\s\S])/g, (_all, sign: string) => ({ n: '\n', t: '\t' })[sign] ?? sign) ?? single ?? plain,
-  }))
+function settingsInEnvironment(text: string): Setting[] {
+  let [paragraph, end] = [{}, 0]
+  return [...text.matchAll(variable)].map(({ 0: whole, 1: name = '', 2: double, 3: single, 4: plain = '', index }) => {
+    if (index > end) paragraph = {}
+    end = index + whole.length
+    const unescaped = double?.replace(/\\([\s\S])/g, (_all, sign: string) => ({ n: '\n', t: '\t' })[sign] ?? sign)
+    return { name, value: unescaped ?? single ?? plain, paragraph }
+  })
+}
 
 /**
  * True if there are indented lines, or a marker such as `---`. Colons are not enough, because a properties file may have them,

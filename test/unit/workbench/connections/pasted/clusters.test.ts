@@ -155,6 +155,21 @@ describe('settings of two clusters are never mixed', () => {
     })
   })
 
+  it.each([
+    ['properties', 'bootstrap.servers=prod:9093\nsasl.password=secret\nbootstrap.servers=dev:9092'],
+    ['properties with the addresses last', 'bootstrap.servers=dev:9092\n# prod\nsasl.password=secret\nbootstrap.servers=prod:9093'],
+    ['properties in paragraphs', 'bootstrap.servers=prod:9093\n\nsasl.password=secret\n\nbootstrap.servers=dev:9092\nacks=1'],
+    ['variables', 'KAFKA_BOOTSTRAP_SERVERS=dev:9092\n\nKAFKA_SASL_PASSWORD=secret\nKAFKA_BOOTSTRAP_SERVERS=prod:9093'],
+    ['documents of YAML', 'bootstrap.servers: prod:9093\nsasl.password: secret\n---\nbootstrap.servers: dev:9092'],
+    ['Java', 'p.put("bootstrap.servers", "prod:9093");\np.put("sasl.password", "secret");\np.put("bootstrap.servers", "dev:9092");'],
+  ])('even if nothing but their order separates them: %s', async (_name, text) => {
+    expect((await read(text)).clusters?.toSorted()).toEqual(['dev:9092', 'prod:9093'])
+    expect([await read(text, 'dev:9092'), await read(text, 'prod:9093')].map(it => [it.bootstrap, it.secrets])).toEqual([
+      [['dev:9092'], {}],
+      [['prod:9093'], { password: 'secret' }],
+    ])
+  })
+
   it('even if one has no addresses', async () => {
     const found = await read('[dev]\nbootstrap.servers=dev:9092\n[prod]\nsasl.username=admin\nsasl.password=prod-secret')
     expect(found).toMatchObject({ clusters: ['dev', 'prod'], bootstrap: ['dev:9092'], secrets: {} })
