@@ -81,7 +81,7 @@ class Client implements KafkaClient {
 
   async topic(name: string, options: RetryOptions = {}): Promise<TopicMetadata> {
     return this.retry(async () => {
-      if (this.#metadata.topicAgeMs(name) > this.settings.metadataMaxAgeMs) await this.#metadata.refresh([name])
+      if (this.#metadata.topicAgeMs(name) > this.settings.metadataMaxAgeMs) await this.#metadata.refreshTopic(name)
       const topic = this.cluster().topics.get(name)
       if (topic === undefined) throw new KafkaClientError('UNKNOWN_TOPIC_OR_PARTITION', { topic: name })
       if (topic.error !== 'NONE') throw new KafkaClientError(topic.error, { topic: name })

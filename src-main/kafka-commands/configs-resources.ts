@@ -57,9 +57,12 @@ export async function describeResources(context: ConfigsContext, entity: Entity)
   if (entity.type === 'topics' && typeof entity.name === 'string' && !client.cluster().topics.has(entity.name))
     return io.write(`The topic '${entity.name}' doesn't exist and doesn't have dynamic config.\n`)
   const json: unknown[] = []
-  for (const name of await namesOf(client, entity)) {
+  const names = await namesOf(client, entity)
+  const answers = await describeConfigs(client, names.map(name => resourceOf({ type: entity.type, name })))
+  const byName = new Map(answers.map(it => [it.resource.name, it]))
+  for (const name of names) {
     const resource = resourceOf({ type: entity.type, name })
-    const [described] = await describeConfigs(client, [resource])
+    const described = byName.get(resource.name)
     expectDone(described)
     const own = name === null ? ['brokersDefault'] : ownSources[resource.type]
     const isLogger = resource.type === 'brokerLogger'

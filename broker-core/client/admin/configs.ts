@@ -52,6 +52,9 @@ export interface DescribedConfigs extends Outcome {
   readonly configs: readonly ConfigValue[]
 }
 
+/** The answer about one topic has some 3 kB, and a broker must write all of it within the time of one request. */
+const resourcesPerRequest = 500
+
 /** Sends the resources of a broker to that broker, and all others to any broker. Returns one result per resource. */
 export async function describeConfigs(
   client: KafkaClient,
@@ -61,9 +64,16 @@ export async function describeConfigs(
   const byBroker = new Map<string, ConfigResource[]>()
   for (const resource of resources) {
     const brokerId = isOneBroker(resource) ? resource.name : ''
-    byBroker.set(brokerId, [...(byBroker.get(brokerId) ?? []), resource])
+    const known = byBroker.get(brokerId)
+    if (known === undefined) byBroker.set(brokerId, [resource])
+    else known.push(resource)
   }
-  const requests = [...byBroker].map(([brokerId, some]) => describeAt(client, destinationOf(brokerId), some, options))
+  const requests = [...byBroker].map(async ([brokerId, some]) => {
+    const described: DescribedConfigs[] = []
+    for (let at = 0; at < some.length; at += resourcesPerRequest)
+      described.push(...(await describeAt(client, destinationOf(brokerId), some.slice(at, at + resourcesPerRequest), options)))
+    return described
+  })
   return (await Promise.all(requests)).flat()
 }
 

@@ -94,8 +94,8 @@ async function queryLeaders(
   options: ListOffsetsOptions,
 ): Promise<void> {
   const byLeader = new Map<number, QueryWithEpoch[]>()
-  for (const [topic, some] of groupByTopic(queries)) {
-    const leaders = await leadersOf(client, topic, options)
+  const topics = groupByTopic(queries).map(async ([topic, some]) => ({ topic, some, leaders: await leadersOf(client, topic, options) }))
+  for (const { topic, some, leaders } of await Promise.all(topics)) {
     for (const it of some) {
       if (typeof leaders === 'string') {
         round.answers.set(it, unanswered(it, leaders))

@@ -20,6 +20,7 @@ export class MetadataCache {
   readonly #listeners = new Set<(cluster: ClusterMetadata) => void>()
   readonly #running = new Map<string, Promise<ClusterMetadata>>()
   readonly #topicAtMs = new Map<string, number>()
+  #gathering: { readonly names: Set<string>; readonly refreshed: Promise<ClusterMetadata> } | undefined
   #cluster = noMetadata
   #confirmedAtMs = Number.NEGATIVE_INFINITY
   #requestCount = 0
@@ -80,6 +81,20 @@ export class MetadataCache {
     const started = this.#refreshFromAnyBroker(topics).finally(() => this.#running.delete(key))
     this.#running.set(key, started)
     return started
+  }
+
+  /** Topics that are asked for in the same turn share one request: a group may have offsets in thousands of them. */
+  refreshTopic(name: string): Promise<ClusterMetadata> {
+    if (this.#gathering === undefined) {
+      const names = new Set<string>()
+      const refreshed = Promise.resolve().then(() => {
+        this.#gathering = undefined
+        return this.refresh([...names])
+      })
+      this.#gathering = { names, refreshed }
+    }
+    this.#gathering.names.add(name)
+    return this.#gathering.refreshed
   }
 
   async #refreshFromAnyBroker(topics: readonly string[] | null): Promise<ClusterMetadata> {

@@ -1,4 +1,5 @@
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
+import { describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -9,10 +10,12 @@ import { offsetFetch } from '../../../broker-core/kafka/protocol/messages/09-off
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
 import { listGroups } from '../../../broker-core/kafka/protocol/messages/16-list-groups.ts'
 import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
+import { describeConfigs as describeConfigsApi } from '../../../broker-core/kafka/protocol/messages/32-describe-configs.ts'
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { describeCluster } from '../../../broker-core/kafka/protocol/messages/60-describe-cluster.ts'
 import { env } from '../kafka/wire/loopback.ts'
 import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
+import { ScriptedLog } from './scripted-log.ts'
 import { soon } from './soon.ts'
 
 const clients: KafkaClient[] = []
@@ -325,5 +328,31 @@ describe('connections', () => {
     const before = cluster.count(metadata)
     await Promise.all(Array.from({ length: 10 }, () => client.refresh(['a', 'b'])))
     expect(cluster.count(metadata)).toBe(before + 1)
+  })
+})
+
+describe('with many topics', () => {
+  const names = Array.from({ length: 600 }, (_, index) => `t${index}`)
+
+  it('looks up their leaders in one request', async () => {
+    const cluster = await scriptedCluster(1)
+    for (const name of names) cluster.topics.set(name, { leaderId: 1, leaderEpoch: 1 })
+    new ScriptedLog().serve(cluster)
+    const client = cluster.client()
+    onTestFinished(() => client.close())
+    const ends = await listOffsets(client, names.map(topic => ({ topic, partition: 0, at: 'latest' })))
+    expect([ends.filter(it => it.error === 'NONE').length, cluster.count(metadata)]).toEqual([600, 1])
+  })
+
+  it('asks for their settings in parts', async () => {
+    const cluster = await scriptedCluster(1)
+    cluster.answer(describeConfigsApi, ({ resources }) => ({
+      throttleTimeMs: 0,
+      results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, errorCode: 0, errorMessage: null, configs: [] })),
+    }))
+    const client = cluster.client()
+    onTestFinished(() => client.close())
+    const described = await describeConfigs(client, names.map(name => ({ type: 'topic', name })))
+    expect([described.map(it => it.resource.name), cluster.count(describeConfigsApi)]).toEqual([names, 2])
   })
 })
