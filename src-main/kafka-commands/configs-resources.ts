@@ -58,7 +58,10 @@ export async function describeResources(context: ConfigsContext, entity: Entity)
     return io.write(`The topic '${entity.name}' doesn't exist and doesn't have dynamic config.\n`)
   const json: unknown[] = []
   const names = await namesOf(client, entity)
-  const answers = await describeConfigs(client, names.map(name => resourceOf({ type: entity.type, name })))
+  const answers = await describeConfigs(
+    client,
+    names.map(name => resourceOf({ type: entity.type, name })),
+  )
   const byName = new Map(answers.map(it => [it.resource.name, it]))
   for (const name of names) {
     const resource = resourceOf({ type: entity.type, name })

@@ -60,7 +60,13 @@ interface TopicLag {
 function lagOf(group: string, offsets: Awaited<ReturnType<typeof lagsOf>>): readonly TopicLag[] {
   return groupByTopic(offsets).map(([topic, some]) => {
     const sum = (part: 'lag' | 'removed'): number => some.reduce((total, it) => total + (it[part] ?? 0), 0)
-    return { group, topic, lag: sum('lag'), partitions: some.length, ...(sum('removed') === 0 ? {} : { removed: sum('removed') }) }
+    return {
+      group,
+      topic,
+      lag: sum('lag'),
+      partitions: some.length,
+      ...(sum('removed') === 0 ? {} : { removed: sum('removed') }),
+    }
   })
 }
 

@@ -60,7 +60,8 @@ else
 
 if (!records)
   it('lag leaves out the records that have been removed, and replica-verification finds no difference between replicas', async () => {
-    const run = (name: string, line: string, input = '', more = {}) => runOurs([name, ...scene.server, ...line.split(' ')], input, more)
+    const run = (name: string, line: string, input = '', more = {}) =>
+      runOurs([name, ...scene.server, ...line.split(' ')], input, more)
     await run('topics', '--create --topic purged --partitions 1 --replication-factor 3')
     await run('console-producer', '--topic purged', 'a\nb\nc\nd\ne\n')
     await run('consumer-groups', '--group nightly --topic purged --reset-offsets --to-offset 1 --execute')

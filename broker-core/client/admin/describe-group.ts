@@ -59,7 +59,8 @@ export async function describeGroup(
     } catch (error) {
       if (!(error instanceof KafkaClientError) || !wrongType.has(error.code)) throw error
       // Each answer only denies one type, which misleads whoever has misspelt the name.
-      if (error.code === 'GROUP_ID_NOT_FOUND') failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
+      if (error.code === 'GROUP_ID_NOT_FOUND')
+        failure = new KafkaClientError(error.code, { group: groupId }, `Group ${groupId} not found.`)
       failure ??= error
     }
   }

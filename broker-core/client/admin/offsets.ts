@@ -94,7 +94,11 @@ async function queryLeaders(
   options: ListOffsetsOptions,
 ): Promise<void> {
   const byLeader = new Map<number, QueryWithEpoch[]>()
-  const topics = groupByTopic(queries).map(async ([topic, some]) => ({ topic, some, leaders: await leadersOf(client, topic, options) }))
+  const topics = groupByTopic(queries).map(async ([topic, some]) => ({
+    topic,
+    some,
+    leaders: await leadersOf(client, topic, options),
+  }))
   for (const { topic, some, leaders } of await Promise.all(topics)) {
     for (const it of some) {
       if (typeof leaders === 'string') {

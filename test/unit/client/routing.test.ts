@@ -340,7 +340,10 @@ describe('with many topics', () => {
     new ScriptedLog().serve(cluster)
     const client = cluster.client()
     onTestFinished(() => client.close())
-    const ends = await listOffsets(client, names.map(topic => ({ topic, partition: 0, at: 'latest' })))
+    const ends = await listOffsets(
+      client,
+      names.map(topic => ({ topic, partition: 0, at: 'latest' })),
+    )
     expect([ends.filter(it => it.error === 'NONE').length, cluster.count(metadata)]).toEqual([600, 1])
   })
 
@@ -348,11 +351,20 @@ describe('with many topics', () => {
     const cluster = await scriptedCluster(1)
     cluster.answer(describeConfigsApi, ({ resources }) => ({
       throttleTimeMs: 0,
-      results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, errorCode: 0, errorMessage: null, configs: [] })),
+      results: resources.map(({ resourceType, resourceName }) => ({
+        resourceType,
+        resourceName,
+        errorCode: 0,
+        errorMessage: null,
+        configs: [],
+      })),
     }))
     const client = cluster.client()
     onTestFinished(() => client.close())
-    const described = await describeConfigs(client, names.map(name => ({ type: 'topic', name })))
+    const described = await describeConfigs(
+      client,
+      names.map(name => ({ type: 'topic', name })),
+    )
     expect([described.map(it => it.resource.name), cluster.count(describeConfigsApi)]).toEqual([names, 2])
   })
 })

@@ -77,7 +77,15 @@ const draft7Formats = [...draft6Formats, 'date', 'time', 'regex', 'relative-json
 const newFormats = [...draft7Formats, 'duration', 'uuid']
 
 const since2020 = ['prefixItems']
-const since2019 = [...since2020, 'dependentRequired', 'dependentSchemas', 'unevaluatedItems', 'unevaluatedProperties', 'minContains', 'maxContains']
+const since2019 = [
+  ...since2020,
+  'dependentRequired',
+  'dependentSchemas',
+  'unevaluatedItems',
+  'unevaluatedProperties',
+  'minContains',
+  'maxContains',
+]
 const since7 = [...since2019, 'if']
 const since6 = [...since7, 'const', 'contains', 'propertyNames']
 

@@ -18,9 +18,16 @@ const namesMax = 1_000
  * clusters, only those of one are used: `chosen`, or the first. With `isOneFile`, repeated addresses replace the earlier ones, as for
  * Kafka's tools.
  */
-export async function readConnection(text: string, readFile: ReadFile, chosen?: string, isOneFile = false): Promise<PastedConnection> {
+export async function readConnection(
+  text: string,
+  readFile: ReadFile,
+  chosen?: string,
+  isOneFile = false,
+): Promise<PastedConnection> {
   const { form, settings: all } = await readSettingsText(text)
-  const clusters = clustersIn(withoutOverridden(isOneFile ? all : inSectionsByAddress(all, it => isAddress(lookUpSetting(it.name)?.take))))
+  const clusters = clustersIn(
+    withoutOverridden(isOneFile ? all : inSectionsByAddress(all, it => isAddress(lookUpSetting(it.name)?.take))),
+  )
   const { name: cluster, settings } = clusters.find(({ name }) => name === chosen) ?? (clusters[0] as ClusterSettings)
   const gathered = nothingGathered()
   const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)
