@@ -199,3 +199,21 @@ it('keeps metadata and rules, and finds the newest version with some of the meta
   expect(await found('key=stage&value=test&key=owner&value=Ada')).toMatchObject({ version: 1, ruleSet })
   expect(await found('key=owner&value=Eve')).toBe(40403)
 })
+
+it('serves the goals of the plug-ins for Maven and Gradle, as Confluent’s Java client sends them', async () => {
+  const { ask } = registryInMemory()
+  const schema = { schema: '"int"' }
+  const check = 'POST /compatibility/subjects/s/versions/latest?normalize=false&verbose=true'
+  expect(await ask(check, schema)).toEqual({ is_compatible: true, messages: [] })
+  expect(await ask('POST /subjects/s/versions?normalize=true', { ...schema, propagateSchemaTags: true })).toMatchObject({ id: 1 })
+  expect(await ask('POST /subjects/s?normalize=true&deleted=false', schema)).toMatchObject({ version: 1 })
+  expect(await ask(check, { schema: '"string"' })).toMatchObject({
+    is_compatible: false,
+    messages: expect.arrayContaining([expect.any(String)]),
+  })
+  expect(await ask('PUT /config/s', { compatibility: 'NONE' })).toEqual({ compatibility: 'NONE' })
+  expect(await ask('GET /config/s?defaultToGlobal=false')).toEqual({ compatibilityLevel: 'NONE' })
+  expect(await ask('DELETE /config/s')).toEqual({ compatibilityLevel: 'NONE' })
+  expect(await ask('GET /subjects?deleted=false')).toEqual(['s'])
+  expect(await ask('GET /subjects/s/versions/1?deleted=false')).toMatchObject({ subject: 's', id: 1, ...schema })
+})
