@@ -40,6 +40,7 @@ function comparable({ status, stdout, stderr }: Answer, { compares }: CommandLin
 const inOrder = (line: string): string =>
   line
     .replace(/(?<=Configs: |throttles on topics )\S+$/, list => list.split(',').sort().join())
+    .replace(/(?<="offsets":\[)[\d,]+/g, list => list.split(',').sort().join())
     .replace(/(?<=^SCRAM credential configs .* are ).*$/, list => list.split(', ').sort().join(', '))
 
 /** The first meaningful line, without class names and the reference to our help. */
