@@ -166,7 +166,7 @@ export const texts = {
   },
 
   cloud: {
-    title: 'Registry token for Confluent Cloud',
+    title: 'Token for Confluent Cloud',
     logicalCluster: 'ID of the registry',
     logicalClusterPlaceholder: 'lsrc-…, only for Confluent Cloud',
     identityPool: 'Identity pool',
