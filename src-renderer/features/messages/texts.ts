@@ -131,7 +131,7 @@ export const texts = {
     notFound: 'Nothing found',
     notFoundHint: 'None of the searched records matches. Check the filter, or choose a larger range next to it.',
     noMatch: (rows: number) => `No match in ${plural(rows, 'loaded row')}`,
-    noMatchHint: 'Use Scan to search the whole topic.',
+    noMatchHint: 'Matches far into long values appear after a moment. Use Scan to search the whole topic.',
     clearFilter: 'Clear the filter',
     showNewest: 'Show the newest',
     hidden: 'No records to show',
