@@ -13,9 +13,10 @@ import { ColourChoice } from './colour-choice.tsx'
 import { secretStorageText } from './connection-text.ts'
 import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf } from './draft.ts'
 import type { Draft, DraftProblems } from './draft.ts'
+import { CloudFields } from './cloud-fields.tsx'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
-import { serviceProblems, services } from './service-draft.ts'
+import { serviceProblems } from './service-draft.ts'
 import { ServiceFields } from './service-fields.tsx'
 import { SecurityFields } from './security-fields.tsx'
 import { useTest } from './use-test.ts'
@@ -97,10 +98,13 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
           storePasswords={storePasswords}
         />
       )}
-      {hasServices &&
-        services.map(service => (
-          <ServiceFields key={service} {...{ service, draft, change, problems }} kept={view?.secretsKept} />
-        ))}
+      {hasServices && (
+        <>
+          <ServiceFields service="registry" {...{ draft, change, problems }} kept={view?.secretsKept} />
+          <CloudFields draft={draft} change={change} kept={view?.secretsKept} />
+          <ServiceFields service="connect" {...{ draft, change, problems }} kept={view?.secretsKept} />
+        </>
+      )}
       <p className="muted">{secretStorageText(useSecretStorage())}</p>
       <TestResult test={test} />
     </Dialog>

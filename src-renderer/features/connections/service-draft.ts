@@ -45,6 +45,8 @@ export function serviceOf(service: Service, draft: Draft): InputOf<'connections.
     username: orNull(draft[`${service}Username`]),
     ...(orNull(caPem) === null ? {} : { caPem }),
     ...(orNull(certificatePem) === null ? {} : { certificatePem }),
+    ...(service === 'registry' && draft.logicalCluster !== '' ? { logicalCluster: draft.logicalCluster } : {}),
+    ...(service === 'registry' && draft.identityPool !== '' ? { identityPool: draft.identityPool } : {}),
     ...(draft[`${service}Verify`] ? {} : { verify: false }),
     ...(proxy === null ? {} : { proxy: { url: proxy, username: orNull(draft[`${service}ProxyUsername`]) } }),
   }

@@ -176,7 +176,7 @@ function hasAnything(deps: FetchDeps, reader: FetchReader, turn: FetchTurn): boo
 function hasNews(deps: FetchDeps, reader: FetchReader, { target, highWatermark }: FetchEntry): boolean {
   const replica = findReplica(deps, target)
   if (typeof replica === 'string') return true
-  if (replica.accessRefusal(target.currentLeaderEpoch, reader.replicaId === -1) !== undefined) return true
+  if (replica.accessRefusal(target.currentLeaderEpoch, reader.replicaId < 0) !== undefined) return true
   const hasData = target.fetchOffset < readableEnd(replica, reader) || target.fetchOffset < replica.log.logStartOffset
   const isHeldBack = reader.limit !== undefined && reader.limit.roomBytes() <= 0 && isLimited(replica, reader)
   if (hasData && !isHeldBack) return true
