@@ -1,16 +1,13 @@
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { type AnswerBatch, isDamaged } from '../../broker-core/client/reading/fetched-batch.ts'
-import { type ReadRange, readRanges } from '../../broker-core/client/reading/read-ranges.ts'
+import { type FetchedChunk, type ReadRange, readRanges } from '../../broker-core/client/reading/read-ranges.ts'
 import { parseTime } from '../contract/text/typed-time.ts'
 import type { Decoding } from '../formats/decoders/decoding.ts'
-import { recordsOfBatch } from '../workbench/reading/batch-records.ts'
 import type { LogRecord } from '../formats/log-record.ts'
-import { inTimeRange } from '../workbench/reading/time-range.ts'
 import { type Filter, recordFilter, type RecordFilter } from '../workbench/search/record-filter.ts'
-import { problemText } from '../workbench/search/scan-loop.ts'
+import { type Findings, RecordSearch } from '../workbench/search/record-search.ts'
 import { type RangeRequest, readRange, type ScanRanges, scanRanges } from '../workbench/search/scan-ranges.ts'
 import { type Position, SearchRounds } from '../workbench/search/search-rounds.ts'
-import type { Browsed } from './browse-format.ts'
+import { type Browsed, printedPart } from './browse-format.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 
 /** Selects records of a topic. */
@@ -40,10 +37,11 @@ export interface BrowseRequest {
 
 /** What came of a filter. Records that it cannot judge do not match. */
 export interface Filtering {
-  readonly checked: number
   readonly failed: number
   /** Why the first one could not be judged. */
   readonly firstProblem: string | undefined
+  /** Sentences about what the result may lack, or has beyond what was asked for. */
+  readonly notes: readonly string[]
 }
 
 /**
@@ -54,76 +52,73 @@ export async function browseRecords(
   request: BrowseRequest,
   take: (records: readonly Browsed[]) => Promise<boolean> | boolean,
 ): Promise<Filtering> {
-  const { topic, choice, decoding } = request
+  const { client, choice, decoding } = request
   const filter = filterOf(choice, decoding)
   const range = await rangeOf(request)
-  const isInRange = inTimeRange(range)
-  const filtering: Counted<Filtering> = { checked: 0, failed: 0, firstProblem: undefined }
-  const select = async (partition: number, records: readonly LogRecord[]): Promise<readonly Browsed[]> => {
-    await decoding.prepare(records.filter(it => it.damage === undefined))
-    return records
-      .filter(record => record.control === null && isInRange(record) && matches(filter, partition, record, filtering))
-      .map(record => ({ topic, partition, record }))
+  const search = new RecordSearch({ filter, range, decoding, compression: client.env.compression })
+  const reading = { ...request, range, search, showsDamage: filter === undefined }
+  const fromMs = range.start.kind === 'time' ? range.start.timestampMs : 0
+  let hasEarlier = false
+  const noting = (records: readonly Browsed[]) => {
+    hasEarlier ||= records.some(({ record }) => record.timestampMs >= 0 && record.timestampMs < fromMs)
+    return take(records)
   }
-  if (choice.newest === undefined)
-    await readAll(request, range, async (partition, records) => {
-      const found = await select(partition, records)
-      return found.length === 0 || take(found)
-    })
-  else await take(await newestOf(request, range, choice.newest, select))
-  if (filtering.failed > 0 && filtering.failed === filtering.checked)
-    throw new CommandFailure(`the filter failed on every record: ${filtering.firstProblem}`)
-  return filtering
+  if (choice.newest === undefined) await readAll(reading, noting)
+  else await noting(await newestOf(reading, choice.newest))
+  const failure = search.failure()
+  if (failure !== null) throw new CommandFailure(failure)
+  const notes = [...range.notes, ...(hasEarlier ? [earlierNote] : []), ...search.notes()]
+  return { failed: search.undecodable, firstProblem: search.firstProblem ?? undefined, notes }
+}
+
+const earlierNote = 'some later records have times before the start; with an end time, they are left out'
+
+interface Reading extends BrowseRequest {
+  readonly range: Range
+  readonly search: RecordSearch
+  /** A damaged record is not known to match a filter. */
+  readonly showsDamage: boolean
 }
 
 interface Found extends Position {
   readonly browsed: Browsed
 }
 
-async function newestOf(
-  request: BrowseRequest,
-  { groups }: Range,
-  count: number,
-  select: (partition: number, records: readonly LogRecord[]) => Promise<readonly Browsed[]>,
-): Promise<readonly Browsed[]> {
-  const ranges = groups.flat()
-  const rounds = new SearchRounds<Found>({ ranges, direction: 'newest', count, nowMs: () => performance.now() })
-  const newest: Browsed[] = []
-  for (let reading = rounds.next(); reading.length > 0; reading = rounds.next()) {
-    await readRecords(request, reading, async (partition, records, batch) => {
-      if (!isDamaged(batch)) rounds.passed(partition, batch.header)
-      for (const browsed of await select(partition, records)) {
-        const { offset, timestampMs } = browsed.record
-        rounds.found({ partition, offset, timestampMs, browsed })
+async function newestOf(reading: Reading, count: number): Promise<readonly Browsed[]> {
+  const { topic, range, showsDamage } = reading
+  const rounds = new SearchRounds<Found>({
+    ranges: range.groups.flat(),
+    direction: 'newest',
+    count,
+    nowMs: () => performance.now(),
+  })
+  const newest: (readonly Found[])[] = []
+  for (let ranges = rounds.next(); ranges.length > 0; ranges = rounds.next()) {
+    await readRecords(reading, ranges, partition => ({
+      passed: ({ header }) => rounds.passed(partition, header),
+      found(record) {
+        const { offset, timestampMs, damage } = record
+        if (damage === undefined || showsDamage)
+          rounds.found({ partition, offset, timestampMs, browsed: { topic, partition, record } })
+      },
+    }))
+    newest.push(rounds.settled())
+  }
+  return newest.flatMap(round => round.map(({ browsed }) => browsed)).reverse()
+}
+
+async function readAll(reading: Reading, take: (records: readonly Browsed[]) => Promise<boolean> | boolean): Promise<void> {
+  const { topic, range, showsDamage } = reading
+  for (const group of range.groups)
+    await readRecords(reading, group.map(readRange), partition => {
+      const found: Browsed[] = []
+      return {
+        found(record) {
+          if (record.damage === undefined || showsDamage) found.push({ topic, partition, record })
+        },
+        flush: () => found.length === 0 || take(found.splice(0)),
       }
-      return true
     })
-    newest.push(...rounds.settled().map(({ browsed }) => browsed))
-  }
-  return newest.reverse()
-}
-
-async function readAll(
-  request: BrowseRequest,
-  { groups }: Range,
-  take: (partition: number, records: readonly LogRecord[]) => Promise<boolean>,
-): Promise<void> {
-  for (const group of groups) await readRecords(request, group.map(readRange), take)
-}
-
-type Counted<T> = { -readonly [K in keyof T]: T[K] }
-
-/** A record on which the filter fails does not match. */
-function matches(filter: RecordFilter | undefined, partition: number, record: LogRecord, filtering: Counted<Filtering>): boolean {
-  if (filter === undefined) return true
-  filtering.checked += 1
-  try {
-    return filter.matches(partition, record)
-  } catch (error) {
-    filtering.failed += 1
-    filtering.firstProblem ??= problemText(error)
-    return false
-  }
 }
 
 function filterOf(given: BrowseChoice, decoding: Decoding): RecordFilter | undefined {
@@ -132,17 +127,24 @@ function filterOf(given: BrowseChoice, decoding: Decoding): RecordFilter | undef
   if (given.regex !== undefined) filters.push({ kind: 'regex', pattern: given.regex, in: 'any', caseSensitive: true })
   if (given.filter !== undefined) filters.push({ kind: 'javascript', expression: given.filter })
   const all = filters.map(it => recordFilter(it, decoding))
-  const { key } = given
-  const hasKey = (record: LogRecord) =>
-    key === undefined || (record.key !== null && Buffer.from(record.key).equals(Buffer.from(key)))
-  if (all.length === 0 && key === undefined) return undefined
-  return { needle: undefined, matches: (partition, record) => hasKey(record) && all.every(it => it.matches(partition, record)) }
+  if (given.key !== undefined) all.unshift(keyFilter(given.key, decoding))
+  if (all.length === 0) return undefined
+  const needle = all.find(it => it.needle !== undefined)?.needle
+  return { needle, matches: (partition, record) => all.every(it => it.matches(partition, record)) }
 }
 
-interface Range extends Pick<ScanRanges, 'groups'> {
-  readonly start: RangeRequest['start']
-  readonly untilMs: number | null
+/** The key has exactly these bytes, or is printed as this text, like a number or a UUID. */
+function keyFilter(text: string, decoding: Decoding): RecordFilter {
+  const bytes = Buffer.from(text)
+  const isPrinted = (key: Uint8Array, record: LogRecord) =>
+    decoding.isBinary('key', key, record) && printedPart(record, 'key', decoding) === text
+  return {
+    needle: recordFilter({ kind: 'text', text, in: 'key', caseSensitive: true }, decoding).needle,
+    matches: (_partition, record) => record.key !== null && (bytes.equals(record.key) || isPrinted(record.key, record)),
+  }
 }
+
+type Range = Pick<ScanRanges, 'groups' | 'notes'> & RangeRequest
 
 async function rangeOf({ client, topic, choice, signal }: BrowseRequest): Promise<Range> {
   const known = client.cluster().topics.get(topic)
@@ -154,9 +156,9 @@ async function rangeOf({ client, topic, choice, signal }: BrowseRequest): Promis
   const untilMs = until === undefined || until === 'earliest' ? null : timeOf(until)
   const partitions = partition === undefined ? null : [partition]
   const question = { topic, partitions, isolation: 'read-uncommitted', start, untilMs } as const
-  const { groups, unreadable } = await scanRanges(client, question, signal)
+  const { groups, unreadable, notes } = await scanRanges(client, question, signal)
   if (unreadable !== null) throw new CommandFailure(unreadable)
-  return { groups, start, untilMs }
+  return { ...question, groups, notes }
 }
 
 const startAt = (from: string | undefined): Range['start'] =>
@@ -169,24 +171,11 @@ function timeOf(written: string): number {
 }
 
 async function readRecords(
-  { client, topic, signal }: BrowseRequest,
+  { client, topic, signal, search }: Reading,
   ranges: readonly ReadRange[],
-  take: (partition: number, records: readonly LogRecord[], batch: AnswerBatch) => Promise<boolean>,
+  findingsOf: (partition: number) => Findings,
 ): Promise<void> {
-  await readRanges({
-    client,
-    topic,
-    signal,
-    isolation: 'read_uncommitted',
-    known: { id: client.cluster().topics.get(topic)?.topicId },
-    ranges,
-    async onChunk({ partition, batches, from, to }) {
-      for (const batch of batches)
-        for (const records of recordsOfBatch(batch, { compression: client.env.compression, from })) {
-          const within = records.filter(it => it.offset < to)
-          if (!(await take(partition, within, batch))) return false
-        }
-      return true
-    },
-  })
+  const known = { id: client.cluster().topics.get(topic)?.topicId }
+  const onChunk = (chunk: FetchedChunk) => search.read(chunk, findingsOf(chunk.partition))
+  await readRanges({ client, topic, signal, isolation: 'read_uncommitted', known, ranges, onChunk })
 }

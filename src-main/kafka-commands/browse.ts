@@ -34,11 +34,17 @@ export const browse = command({
     const client = await context.connect({ topics: [topic] })
     const newest = given.newest ?? (given.from === undefined ? newestDefault : undefined)
     const output = new OutputBuffer(io)
-    await browseRecords({ client, topic, choice: { ...given, newest }, decoding, signal: io.signal }, async records => {
+    let uncommitted = 0
+    const request = { client, topic, choice: { ...given, newest }, decoding, signal: io.signal }
+    const { notes } = await browseRecords(request, async records => {
       for (const one of records) output.addText(`${printed(one, decoding, given.json)}\n`)
+      uncommitted += records.filter(({ record }) => record.transaction !== null).length
       await output.flush()
       return true
     })
+    for (const note of notes) io.complain(`Note: ${note}`)
+    if (uncommitted > 0 && !given.json)
+      io.complain(`Note: aborted or open transactions wrote ${uncommitted} of these records; --json marks them`)
   },
 })
 

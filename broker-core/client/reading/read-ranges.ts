@@ -3,7 +3,7 @@ import { type CancelSignal, pause, throwIfCancelled } from '../cancel.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
-import { type AnswerBatch, readAnswer } from './fetched-batch.ts'
+import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, topicRecreated, readPartition } from './read-partition.ts'
 
 /** A range of offsets of one partition. `next` moves from `from` to `to`. */
@@ -42,6 +42,7 @@ export interface RangeReading {
   readonly patienceMs?: number
 }
 
+const partitionBytesMin = 16_384
 const partitionBytesMax = 1_048_576
 const answerBytesMax = 8_388_608
 const waitMs = 100
@@ -56,7 +57,11 @@ const connectionName = 'scan'
 export async function readRanges(reading: RangeReading): Promise<void> {
   const { client, topic, signal, ranges, patienceMs = patienceDefaultMs } = reading
   const { clock, timers } = client.env
-  const state: ReadingState = { isEnded: false, progressAtMs: clock.monotonicMs() }
+  const state: ReadingState = {
+    isEnded: false,
+    progressAtMs: clock.monotonicMs(),
+    sizes: { bytes: 0, offsets: 0, batchBytesMax: 0 },
+  }
   const isStalled = () => clock.monotonicMs() - state.progressAtMs > patienceMs
   try {
     while (ranges.some(isOpen)) {
@@ -71,7 +76,8 @@ export async function readRanges(reading: RangeReading): Promise<void> {
       await client.refresh([topic], { signal, timeoutMs: patienceMs })
     }
   } finally {
-    client.closeConnections(connectionName)
+    // Responses may still be on their way. Otherwise the connections are kept, because a search reads many ranges, one after the other.
+    if (state.isEnded || ranges.some(isOpen)) client.closeConnections(connectionName)
   }
 }
 
@@ -98,6 +104,31 @@ async function byLeader({ client, topic, signal, known }: RangeReading, ranges: 
 interface ReadingState {
   isEnded: boolean
   progressAtMs: number
+  readonly sizes: Sizes
+}
+
+/** Of the batches received so far. */
+interface Sizes {
+  bytes: number
+  offsets: number
+  batchBytesMax: number
+}
+
+function noteSizes(sizes: Sizes, steps: readonly Step[]): void {
+  for (const batch of steps.flatMap(({ chunk }) => chunk?.batches ?? [])) {
+    if (isDamaged(batch)) continue
+    sizes.bytes += batch.bytes.length
+    sizes.offsets += batch.header.lastOffsetDelta + 1
+    sizes.batchBytesMax = Math.max(sizes.batchBytesMax, batch.bytes.length)
+  }
+}
+
+const offsetBytesAtFirst = 1_024
+
+/** A request cannot name the end of a range, so its size limit keeps the broker from sending much more than is left of it. */
+function bytesFor({ next, to }: ReadRange, { bytes, offsets, batchBytesMax }: Sizes): number {
+  const expected = Math.ceil((to - next) * (offsets === 0 ? offsetBytesAtFirst : bytes / offsets)) + batchBytesMax
+  return Math.min(partitionBytesMax, Math.max(partitionBytesMin, expected))
 }
 
 /** Reads the partitions that one broker leads, until they are finished. Returns the error that stopped it earlier, if any. */
@@ -109,12 +140,13 @@ async function readLeader(
 ): Promise<Error | undefined> {
   const { topic, ranges, signal } = reading
   const undecided = new Set<ReadRange>()
-  const requestNext = requester(reading, nodeId, () => ranges.filter(it => isOpen(it) && !undecided.has(it)))
+  const requestNext = requester(reading, nodeId, state.sizes, () => ranges.filter(it => isOpen(it) && !undecided.has(it)))
   try {
     let pending = requestNext()
     while (pending !== undefined && !state.isEnded) {
       const answers = await pending
       const steps = await stepsOf(reading, answers, undecided)
+      noteSizes(state.sizes, steps)
       const failed = answers.find(it => !stepErrors.has(it.error))
       pending = failed === undefined ? requestNext() : undefined
       for (const step of steps) await process(step, reading, state)
@@ -134,7 +166,7 @@ async function readLeader(
 const stepErrors: ReadonlySet<string> = new Set(['NONE', 'OFFSET_OUT_OF_RANGE', 'CORRUPT_MESSAGE'])
 
 /** Returns a function that sends the next request, or undefined if nothing is left. */
-function requester(reading: RangeReading, nodeId: number, openRanges: () => readonly ReadRange[]) {
+function requester(reading: RangeReading, nodeId: number, sizes: Sizes, openRanges: () => readonly ReadRange[]) {
   let turn = 0
   return (): Promise<readonly FetchedPartition[]> | undefined => {
     const open = openRanges()
@@ -142,8 +174,8 @@ function requester(reading: RangeReading, nodeId: number, openRanges: () => read
     turn += 1
     // The order rotates, so that the first partitions do not fill every response.
     const positions = open.map((_, index) => {
-      const { partition, next } = open[(index + turn) % open.length] as ReadRange
-      return { topic: reading.topic, partition, offset: next, bytesMax: partitionBytesMax }
+      const range = open[(index + turn) % open.length] as ReadRange
+      return { topic: reading.topic, partition: range.partition, offset: range.next, bytesMax: bytesFor(range, sizes) }
     })
     // Only read_committed responses contain the aborted transactions. Records after the last stable offset are read afterwards.
     const options = {
@@ -186,8 +218,9 @@ async function stepsOf(
 ): Promise<readonly Step[]> {
   const steps: Step[] = []
   const isAllEmpty = answers.every(({ records }) => records.length === 0)
+  const ranges = new Map(reading.ranges.map(range => [range.partition, range]))
   for (const answer of answers) {
-    const range = reading.ranges.find(it => it.partition === answer.partition)
+    const range = ranges.get(answer.partition)
     if (range === undefined || (answer.error !== 'NONE' && answer.error !== 'CORRUPT_MESSAGE')) continue
     const { batches, unclear } = readAnswer(answer, range.next, reading.client.env)
     if (unclear !== undefined || answer.error !== 'NONE') steps.push(await stepAlone(reading, range))

@@ -15,6 +15,8 @@ export interface TransferProgress {
   readonly tookMs: number
   /** Damaged records that an export has skipped. */
   readonly damaged?: DamageSummary
+  /** What else a finished export may lack, and why. */
+  readonly notes?: readonly string[]
   readonly done: boolean
   /** For an import: nothing is written while the file is checked. */
   readonly phase?: 'checking' | 'writing'

@@ -92,7 +92,7 @@ export function recordSessions(nowMs: () => number): RecordSessions {
         untilMs: request.untilMs,
         signal,
       }
-      const [{ ranges, unreadable: _unreadable, unordered: _unordered, ...start }, timestampType] = await Promise.all([
+      const [{ ranges, unreadable: _unreadable, isCut: _isCut, ...start }, timestampType] = await Promise.all([
         sessionStart(client, question),
         timestampTypeOf(client, request.topic, signal),
       ])

@@ -16,17 +16,19 @@ export interface BatchReading {
   readonly compression: Compression
   /** Earlier records are skipped: a broker sends whole batches, even when the requested offset is in the middle of one. */
   readonly from: number
+  /** Called for each batch. The function that it returns is called with the cursor at each record, which is only created if that gives true. */
+  readonly select?: (cursor: RecordCursor) => (offset: number, timestampMs: number) => boolean
 }
 
 /**
  * The records of a batch, in groups of at most `recordsAtOnceMax`. Where a batch is damaged or cannot be decompressed, one record with
  * `damage` stands for all the missing ones.
  */
-export function* recordsOfBatch(batch: AnswerBatch, { compression, from }: BatchReading): Generator<LogRecord[]> {
+export function* recordsOfBatch(batch: AnswerBatch, reading: BatchReading): Generator<LogRecord[]> {
   if (isDamaged(batch)) return yield [damagedRecord(batch)]
-  let next = Math.max(from, batch.header.baseOffset)
+  let next = Math.max(reading.from, batch.header.baseOffset)
   try {
-    const open = openBatch(batch, compression)
+    const open = openBatch(batch, reading)
     for (let records = open(next); records.length > 0; records = open(next)) {
       next = (records.at(-1) as LogRecord).offset + 1
       yield records
@@ -73,20 +75,21 @@ interface Facts {
 }
 
 /** Returns a function that gives the next records at or above an offset. It runs for every record of a scan, so it uses the cursor directly. */
-function openBatch(batch: FetchedBatch, compression: Compression): (from: number) => LogRecord[] {
+function openBatch(batch: FetchedBatch, { compression, select }: BatchReading): (from: number) => LogRecord[] {
   const { header, bytes, outcome } = batch
   const isControl = batchIsControl(bytes, 0)
   const isAppendTime = batchIsLogAppendTime(bytes, 0)
   const transaction = !isControl && (outcome === 'aborted' || outcome === 'open') ? outcome : null
   const facts: Facts = { timestampType: isAppendTime ? 'append' : 'create', transaction, isControl, origin: batchOrigin(batch) }
   const cursor = openRecords(bytes, 0, compression)
+  const isSelected = select?.(cursor)
   return from => {
     const records: LogRecord[] = []
     while (records.length < recordsAtOnceMax && cursor.next()) {
       const offset = header.baseOffset + cursor.offsetDelta
       if (offset < from) continue
       const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta
-      records.push(logRecord(cursor, offset, timestampMs, facts))
+      if (isSelected === undefined || isSelected(offset, timestampMs)) records.push(logRecord(cursor, offset, timestampMs, facts))
     }
     return records
   }

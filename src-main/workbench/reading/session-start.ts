@@ -9,7 +9,9 @@ import { offsetNote } from './offset-note.ts'
 import { levelOf } from './partition-source.ts'
 import type { Isolation } from './partition-source.ts'
 import type { OffsetRange } from './ranged-source.ts'
-import { lateOffsets } from './time-range.ts'
+import { sampleTimes } from './sampled-times.ts'
+import type { PartitionPart } from './sampled-times.ts'
+import { lateOffsets, lateOffsetsOfAll } from './time-range.ts'
 
 type Start = ParsedOf<'records.open'>['start']
 
@@ -18,8 +20,8 @@ export interface SessionStart {
   readonly anchor: Cut
   readonly firstDirection: 'forward' | 'backward'
   readonly note: string | null
-  /** Why later records of the time range may be missing. */
-  readonly unordered: string | null
+  /** Whether records that were written long after the end of the time range are left out, whatever their times. */
+  readonly isCut: boolean
   /** The number of offsets of the range, without those that are only read for late records. */
   readonly recordsAtMost: number
   /** Partitions that cannot be read at present, with the reason. They are left out. */
@@ -35,6 +37,8 @@ export interface StartQuestion {
   readonly start: Start
   /** End of the time range, exclusive. */
   readonly untilMs?: number | null
+  /** Whether the reader has the time to read to the end of a partition, for the late records of a time range. */
+  readonly isThorough?: boolean
   readonly signal: AbortSignal
 }
 
@@ -69,12 +73,14 @@ export async function sessionStart(client: KafkaClient, question: StartQuestion)
   const ranges = new Map(
     untilMs === null ? [] : whole.map((it, index) => [it.partition, rangeOf(it, start, found[index], until[index], late)]),
   )
+  const rests = restsOf(whole, ranges)
+  const unordered = await unorderedIn(client, question, rests, ask)
+  const readOn = question.isThorough === true ? unordered : []
+  for (const partition of readOn) ranges.set(partition, { from: ranges.get(partition)?.from ?? 0, to: Number.POSITIVE_INFINITY })
   const partitions = whole.map(it => narrowed(it, ranges.get(it.partition)))
   const isEmpty = whole.every(({ startOffset, endOffset }) => startOffset === endOffset)
   const isNarrowedAway = !isEmpty && partitions.every(({ startOffset, endOffset }) => startOffset === endOffset)
   const unreadable = failedIn([...starts, ...ends, ...found, ...until])
-  const cut = whole.filter(it => it.endOffset > (ranges.get(it.partition)?.to ?? Number.POSITIVE_INFINITY))
-  const unordered = await mayMissLate(ask, cut, late)
   const isAfterAll = start.kind === 'time' && !isEmpty && found.every(answer => answer.offset < 0)
   return {
     partitions,
@@ -82,8 +88,12 @@ export async function sessionStart(client: KafkaClient, question: StartQuestion)
     firstDirection: start.kind === 'newest' || (isAfterAll && untilMs === null) ? 'backward' : 'forward',
     note:
       unreadableNote(unreadable) ??
-      (isAfterAll ? await nothingAfter(ask) : isNarrowedAway ? nothingBetween : (unordered ?? offsetNote(start, whole))),
-    unordered,
+      (isAfterAll
+        ? await nothingAfter(ask)
+        : isNarrowedAway
+          ? nothingBetween
+          : (unorderedNote(unordered) ?? offsetNote(start, whole))),
+    isCut: readOn.length < rests.length,
     recordsAtMost: partitions.reduce((sum, it, index) => {
       const endAt = until[index]?.offset ?? -1
       const endOffset = endAt < 0 ? it.endOffset : Math.min(it.endOffset, endAt)
@@ -111,21 +121,41 @@ function rangeOf(
   return { from: Math.min(from, to), to }
 }
 
-/** Partitions whose newest time is long before their end have records with earlier times after it, which may belong to the range. */
-async function mayMissLate(
+/** What the partitions have after their ranges. */
+const restsOf = (whole: readonly SessionPartition[], ranges: ReadonlyMap<number, OffsetRange>): PartitionPart[] =>
+  whole
+    .map(({ partition, endOffset: end }) => ({ partition, start: ranges.get(partition)?.to ?? end, end }))
+    .filter(({ start, end }) => start < end)
+
+const restSamples = 4
+
+/**
+ * Partitions whose rest may have records of the time range: their newest time is long before their end, or a sampled record is too old for its
+ * place. For a thorough reader, reading a short rest is better than guessing.
+ */
+async function unorderedIn(
+  client: KafkaClient,
+  { topic, partitions, untilMs, isThorough, signal }: StartQuestion,
+  rests: readonly PartitionPart[],
   ask: (at: OffsetSpec) => Promise<readonly OffsetAnswer[]>,
-  cut: readonly SessionPartition[],
-  late: number,
-): Promise<string | null> {
-  if (cut.length === 0) return null
-  const newest = await ask('maxTimestamp').catch(() => [])
-  const unordered = cut.filter(({ partition, endOffset }) =>
-    newest.some(it => it.partition === partition && it.offset >= 0 && it.offset + late < endOffset),
-  )
-  if (unordered.length === 0) return null
-  const where = partitionsText(unordered.map(({ partition }) => partition))
-  return `the times of ${where} do not rise, so later records of this time range may be missing`
+): Promise<number[]> {
+  const offsets = rests.reduce((sum, { start, end }) => sum + end - start, 0)
+  if (offsets === 0 || (isThorough === true && offsets <= lateOffsetsOfAll)) return rests.map(({ partition }) => partition)
+  const [newest, sampled] = await Promise.all([
+    ask('maxTimestamp').catch(() => []),
+    sampleTimes(client, topic, rests, { samples: restSamples, signal }),
+  ])
+  const newestAt = new Map(newest.filter(it => it.offset >= 0).map(it => [it.partition, it.offset]))
+  const isUnordered = ({ partition, end }: PartitionPart) =>
+    (newestAt.get(partition) ?? end) + lateOffsets(partitions.length) < end ||
+    sampled.get(partition)?.some(({ timestampMs }) => timestampMs < (untilMs ?? 0)) === true
+  return rests.filter(isUnordered).map(({ partition }) => partition)
 }
+
+const unorderedNote = (partitions: readonly number[]): string | null =>
+  partitions.length === 0
+    ? null
+    : `the times of ${partitionsText(partitions)} do not rise, so later records of this time range may be missing`
 
 function narrowed(bounds: SessionPartition, range: OffsetRange | undefined): SessionPartition {
   if (range === undefined) return bounds

@@ -1,3 +1,5 @@
+import { squeeze } from '../../formats/decoders/json.ts'
+import { oneLine } from '../../formats/decoders/text.ts'
 import { compares } from '../../formats/json/json-path.ts'
 import type { PathOperator } from '../../formats/json/json-path.ts'
 
@@ -7,8 +9,23 @@ const number = /^\s*(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?\s*$/
 const exponentMax = 400
 
 /** True when a number may have lost digits when it was parsed. */
-export const mayBeInexact = (value: unknown): boolean =>
+const mayBeInexact = (value: unknown): boolean =>
   typeof value === 'number' && (Number.isInteger(value) ? !Number.isSafeInteger(value) : String(value).length > 16)
+
+/** True when the parsed value may differ from what a column shows of it, in a way that matters for this comparison. */
+export const needsText = (value: unknown, operator: PathOperator): boolean =>
+  typeof value === 'object'
+    ? value !== null && operator !== 'exists'
+    : mayBeInexact(value) || (typeof value === 'number' && operator === 'contains')
+
+/** As `compares`, but a string with a number, as prices often are, is ordered as that number, and one with line breaks also as one line. */
+export function comparesShown(value: unknown, operator: PathOperator, operand: string): boolean {
+  if (typeof value !== 'string' || operator === '=' || operator === '!=' || operator === 'exists')
+    return compares(value, operator, operand)
+  if (operator === 'contains') return value.includes(operand) || (operand.includes(' ') && oneLine(value).includes(operand))
+  const order = decimalOrder(value, operand)
+  return order === undefined ? compares(value, operator, operand) : compares(order, operator, '0')
+}
 
 /** True when a number in text has more digits than a JavaScript number can keep. */
 export function losesDigits(text: string): boolean {
@@ -16,12 +33,18 @@ export function losesDigits(text: string): boolean {
   return match !== null && `${match[2]}${match[3] ?? ''}`.replace(/^0+/, '').length > 15
 }
 
-/** As `compares`, but on the JSON text of a value, so that numbers keep all their digits. */
+/** As `comparesShown`, but on the JSON text of a value, so that numbers keep all their digits. */
 export function comparesExactly(token: string, operator: PathOperator, operand: string): boolean {
-  if (operator === 'contains') return (token.startsWith('"') ? String(JSON.parse(token)) : token).includes(operand)
+  if (operator === 'exists') return true
+  const isNested = token.startsWith('{') || token.startsWith('[')
+  if (isNested && squeeze(token) === operand) return compares(operand, operator, operand)
+  if (operator === 'contains' && !token.startsWith('"'))
+    return (
+      token.includes(operand) ||
+      (isNested && [squeeze(token), JSON.stringify(JSON.parse(token))].some(it => it.includes(operand)))
+    )
   const order = decimalOrder(token, operand)
-  if (order === undefined || operator === 'exists') return compares(JSON.parse(token), operator, operand)
-  return compares(order, operator, '0')
+  return order === undefined ? comparesShown(JSON.parse(token), operator, operand) : compares(order, operator, '0')
 }
 
 /** Compares two decimal numbers: negative, zero or positive. Undefined when one of them cannot be compared exactly. */

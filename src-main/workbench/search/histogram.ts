@@ -10,8 +10,8 @@ import type { PartitionCursor } from '../reading/partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { ReadLimits } from '../reading/partition-source.ts'
 import { chosenPartitions } from '../reading/session-start.ts'
-import { sampledCounts, sampleTimes, timesRise } from './sampled-times.ts'
-import type { SampledTime } from './sampled-times.ts'
+import { sampledCounts, sampleTimes, timesRise } from '../reading/sampled-times.ts'
+import type { SampledTime } from '../reading/sampled-times.ts'
 
 /** Limits the offset look-ups, one for each bucket of each partition. A topic with many partitions gets fewer buckets. */
 const questionsMax = 4_000

@@ -89,7 +89,7 @@ const wrapped = (expression: string, fields: readonly string[]): string => Strin
   const isLong = /\d{16}/
   const read = raw => {
     if (raw === undefined) return null
-    const text = raw.charCodeAt(0) === 0xfeff ? raw.slice(1) : raw
+    const text = raw.trimStart()
     const first = text.charCodeAt(0)
     if (first === 123 || first === 91) {
       try {

@@ -3,55 +3,74 @@ import type { Needle } from './record-filter.ts'
 /** Small enough for the processor's cache, together with its text. */
 const pieceBytes = 16_384
 
-type ByteSearch = (bytes: Uint8Array) => boolean
+/** The first position at or after `from` that may have the needle; Infinity if there is none. */
+type ByteSearch = (from: number) => number
 
-/** Returns a function that says whether bytes may contain the needle. Unless it is case sensitive, the case of ASCII letters is ignored. */
-export function needleSearch({ bytes, caseSensitive }: Pick<Needle, 'bytes' | 'caseSensitive'>): ByteSearch {
-  if (caseSensitive) return exactSearch(bytes)
-  const isIn = narrowed(bytes, patternSearch(bytes))
-  const others = [...asciiInLowerCase].filter(([letter]) => bytes.includes(letter) || bytes.includes(letter - 0x20))
-  const areIn = others.map(([, other]) => exactSearch(other))
-  return areIn.length === 0 ? isIn : block => isIn(block) || areIn.some(search => search(block))
-}
+const none = Number.POSITIVE_INFINITY
 
-const fewBytes = 3
-
-/** Bytes that are no letters can be searched much faster, so blocks without the longest run of them are excluded first. */
-function narrowed(wanted: Uint8Array, isIn: ByteSearch): ByteSearch {
-  const runs = Buffer.from(wanted)
-    .toString('latin1')
-    .split(/[a-z]+/i)
-  const longest = runs.reduce((a, b) => (b.length > a.length ? b : a), '')
-  if (longest.length < fewBytes) return isIn
-  const hasRun = exactSearch(Buffer.from(longest, 'latin1'))
-  return block => hasRun(block) && isIn(block)
-}
-
-/** Characters beyond ASCII whose lower case begins with an ASCII letter: K (Kelvin) and İ. */
-const asciiInLowerCase = new Map([
-  [0x6b, Uint8Array.of(0xe2, 0x84, 0xaa)],
-  [0x69, Uint8Array.of(0xc4, 0xb0)],
-])
-
-function exactSearch(bytes: Uint8Array): ByteSearch {
+/** Returns a function that prepares the search in a block. Unless the needle is case sensitive, the case of ASCII letters is ignored. */
+export function needleSearch({
+  bytes,
+  caseSensitive,
+}: Pick<Needle, 'bytes' | 'caseSensitive'>): (block: Uint8Array) => ByteSearch {
   const wanted = Buffer.from(bytes)
-  return block => Buffer.from(block.buffer, block.byteOffset, block.length).includes(wanted)
+  const letters = caseSensitive
+    ? ''
+    : wanted
+        .toString('latin1')
+        .replaceAll(/[^a-z]/gi, '')
+        .toLowerCase()
+  const pattern = letters === '' ? undefined : patternOf(wanted)
+  const others = likeAscii.filter(({ letter }) => letters.includes(letter))
+  return block => {
+    const buffer = Buffer.from(block.buffer, block.byteOffset, block.length)
+    const own = pattern === undefined ? exactSearch(buffer, wanted) : patternSearch(buffer, pattern, wanted.length)
+    const searches = [own, ...others.map(it => exactSearch(buffer, it.bytes))].map(remembering)
+    return from => searches.reduce((first, search) => Math.min(first, search(from)), none)
+  }
+}
+
+/** Characters beyond ASCII that equal an ASCII letter if case is ignored: K (Kelvin) and İ. */
+const likeAscii = [
+  { letter: 'k', bytes: Buffer.of(0xe2, 0x84, 0xaa) },
+  { letter: 'i', bytes: Buffer.of(0xc4, 0xb0) },
+]
+
+/** Searches each part of the block once, as long as `from` never falls. */
+function remembering(search: ByteSearch): ByteSearch {
+  let found = -1
+  return from => (found < from ? (found = search(from)) : found)
+}
+
+function exactSearch(buffer: Buffer, wanted: Buffer): ByteSearch {
+  return from => {
+    const at = buffer.indexOf(wanted, from)
+    return at === -1 ? none : at
+  }
+}
+
+function patternOf(wanted: Buffer): RegExp {
+  const plain = wanted.toString('latin1').replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
+  // The flag `i` cannot be used: it would also treat bytes from 0xC0 on as letters with two cases.
+  return new RegExp(
+    plain.replace(/[a-z]/gi, letter => `[${letter.toLowerCase()}${letter.toUpperCase()}]`),
+    'g',
+  )
 }
 
 /**
  * Searches Latin-1 text, which has one character for each byte, with a regular expression: twice as fast as a loop over the bytes. The pieces
  * overlap, so that a needle across the end of one is found.
  */
-function patternSearch(wanted: Uint8Array): ByteSearch {
-  const text = Buffer.from(wanted).toString('latin1')
-  const plain = text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')
-  // The flag `i` cannot be used: it would also treat bytes from 0xC0 on as letters with two cases.
-  const pattern = new RegExp(plain.replace(/[a-z]/gi, letter => `[${letter.toLowerCase()}${letter.toUpperCase()}]`))
-  const step = Math.max(pieceBytes, wanted.length * 2)
-  return bytes => {
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    for (let at = 0; at < buffer.length; at += step)
-      if (pattern.test(buffer.toString('latin1', at, at + step + wanted.length - 1))) return true
-    return false
+function patternSearch(buffer: Buffer, pattern: RegExp, length: number): ByteSearch {
+  const step = Math.max(pieceBytes, length * 2)
+  let piece = { at: -1, text: '' }
+  return from => {
+    for (let at = from - (from % step); at < buffer.length; at += step) {
+      if (piece.at !== at) piece = { at, text: buffer.toString('latin1', at, at + step + length - 1) }
+      pattern.lastIndex = Math.max(0, from - at)
+      if (pattern.test(piece.text)) return at + pattern.lastIndex - length
+    }
+    return none
   }
 }

@@ -6,7 +6,7 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { fieldPicker } from '../../formats/json/json-fields.ts'
 import { sandboxedExpression } from './javascript-filter.ts'
 import { exactValues, pathTree } from '../../formats/json/exact-fields.ts'
-import { comparesExactly, losesDigits, mayBeInexact } from './exact-compare.ts'
+import { comparesExactly, comparesShown, losesDigits, needsText } from './exact-compare.ts'
 import { compares, parsePath, valuesAt, type PathOperator } from '../../formats/json/json-path.ts'
 import { inShownText, isShown, type Place, type TextTest } from './shown-text.ts'
 import { parseTime } from '../../contract/text/typed-time.ts'
@@ -58,15 +58,24 @@ const exactKeyFilter = (key: Buffer): RecordFilter => ({
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
 
 function textFilter(filter: Extract<Filter, { kind: 'text' }>, decoding: Decoding): RecordFilter {
-  const { caseSensitive } = filter
-  const wanted = caseSensitive ? filter.text : filter.text.toLowerCase()
-  const test = (text: string) => {
-    const given = caseSensitive ? text : text.toLowerCase()
-    return filter.isWhole === true ? given === wanted : given.includes(wanted)
-  }
+  const folded = textFolding(filter)
+  const wanted = folded(filter.text)
+  const test = (text: string) => (filter.isWhole === true ? folded(text) === wanted : folded(text).includes(wanted))
   const shown = { test, dependsOnLayout: filter.isWhole === true || layout.test(filter.text) }
   return { needle: textNeedle(filter), matches: inShownText(filter.in, decoding, shown) }
 }
+
+/** Removes the differences that nobody sees, or that the user does not care about. */
+function textFolding({ text, caseSensitive }: Extract<Filter, { kind: 'text' }>): (text: string) => string {
+  // An accent may be a character of its own, as in the file names of macOS.
+  const composed = hasTwoForms(text) ? (given: string) => given.normalize('NFC') : (given: string) => given
+  if (caseSensitive) return composed
+  // The lower case of Σ depends on whether a word ends there.
+  if (/[σς]/i.test(text)) return given => composed(given).toLowerCase().replaceAll('ς', 'σ')
+  return given => composed(given).toLowerCase()
+}
+
+const hasTwoForms = (text: string): boolean => text.normalize('NFC') !== text.normalize('NFD')
 
 /** White space, and what JSON may have white space around. */
 const layout = /[\s{}[\],:"]/
@@ -78,9 +87,10 @@ const partsOf: Readonly<Record<Place, readonly Part[]>> = {
   any: ['key', 'value', 'header'],
 }
 
-/** The longest piece that has the same bytes in every layout. Without regard to case, it has only ASCII letters, as others change their bytes. */
+/** The longest piece that has the same bytes in every layout. Letters beyond ASCII change their bytes with their case and their form. */
 function textNeedle({ text, caseSensitive, in: where }: Extract<Filter, { kind: 'text' }>): Needle | undefined {
-  const pieces = text.split(caseSensitive ? /[\s{}[\],:"\\]+/ : /[\s{}[\],:"\\\u0080-\uffff]+/)
+  const isExact = caseSensitive && !hasTwoForms(text)
+  const pieces = isExact ? text.split(/[\s{}[\],:"\\]+/) : text.normalize('NFC').split(/[\s{}[\],:"\\\u0080-\uffff]+/)
   const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
   return longest === '' ? undefined : { bytes: utf8(longest), caseSensitive, decodedParts: partsOf[where] }
 }
@@ -126,11 +136,11 @@ function pathFilter(filter: Extract<Filter, { kind: 'path' }>, decoding: Decodin
       const { value } = record
       if (value === null) return false
       const values = valuesOf(value, record)
-      if (asTime !== undefined) return values.some(found => asTime(found) ?? compares(found, operator, operand))
+      if (asTime !== undefined) return values.some(found => asTime(found) ?? comparesShown(found, operator, operand))
       // Exact comparison is slow, and few values need it.
-      if (isLongOperand || values.some(mayBeInexact))
+      if (isLongOperand || values.some(found => needsText(found, operator)))
         return (exactValues(textOf(value, record), tree, 1)[0] ?? []).some(token => comparesExactly(token, operator, operand))
-      return values.some(found => compares(found, operator, operand))
+      return values.some(found => comparesShown(found, operator, operand))
     },
   }
 }

@@ -6,6 +6,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { chosenPartitions, sessionStart, unreadableNote } from '../reading/session-start.ts'
 import type { SessionStart } from '../reading/session-start.ts'
+import { lateOffsets } from '../reading/time-range.ts'
 
 export type RangeRequest = Pick<ParsedOf<'records.scan'>, 'topic' | 'partitions' | 'isolation' | 'start' | 'untilMs'> &
   Partial<Pick<ParsedOf<'records.scan'>, 'ranges'>>
@@ -20,15 +21,17 @@ export interface ScanRanges {
   readonly known: KnownTopic
   /** Names the partitions that cannot be read at present. The rounds do not include them, so the result is incomplete. */
   readonly unreadable: string | null
-  /** Why later records of the time range may be missing. */
-  readonly unordered: string | null
+  /** About how many records there are: `offsetsTotal` without the offsets that are only read for late records. */
+  readonly recordsAbout: number
+  /** What a time range may lack. */
+  readonly notes: readonly string[]
 }
 
 /** Finds the offsets to read, as of now. */
 export async function scanRanges(client: KafkaClient, request: RangeRequest, signal: AbortSignal): Promise<ScanRanges> {
   const topic = await client.topic(request.topic, { signal })
   const partitions = chosenPartitions(request.partitions, topic.partitions.length)
-  const start = await sessionStart(client, { ...request, partitions, signal })
+  const start = await sessionStart(client, { ...request, partitions, signal, isThorough: true })
   const isNewestFirst = request.start.kind === 'newest'
   const fresh = start.partitions.map(({ partition, startOffset, endOffset }, index) => ({
     partition,
@@ -38,15 +41,20 @@ export async function scanRanges(client: KafkaClient, request: RangeRequest, sig
   const asked = request.ranges ?? null
   const groups = rangeGroups(asked === null ? fresh : within(asked, start))
   const whole = groups.flat()
+  const offsetsTotal = whole.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
   return {
     groups,
     whole,
-    offsetsTotal: whole.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0),
+    offsetsTotal,
+    recordsAbout: Math.min(offsetsTotal, start.recordsAtMost),
     known: { id: topic.topicId === zeroUuid ? undefined : topic.topicId },
     unreadable: asked === null ? unreadableNote(start.unreadable) : null,
-    unordered: start.unordered,
+    notes: start.isCut ? [cutNote(lateOffsets(partitions.length))] : [],
   }
 }
+
+const cutNote = (late: number): string =>
+  `reading ended ${late.toLocaleString('en-US')} offsets after the time range; later records may have earlier times`
 
 /** Limits ranges to offsets that still exist. Ranges of unreadable partitions are kept, and reading waits for these partitions. */
 function within(ranges: readonly OffsetRange[], { partitions, unreadable }: SessionStart): OffsetRange[] {

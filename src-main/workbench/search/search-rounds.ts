@@ -24,6 +24,8 @@ interface Lane {
   reading?: ReadRange | undefined
   /** Where reading has arrived. Undefined while nothing with a time was read. */
   edge?: Position
+  /** Offsets of the last batch. A smaller slice would fetch that batch again and again. */
+  batchOffsets: number
 }
 
 /** Offsets of a partition in the first round. */
@@ -53,7 +55,12 @@ export class SearchRounds<T extends Position> {
   readonly #leftOut = new Map<number, number>()
 
   constructor({ ranges, direction, count, nowMs }: RoundsOptions) {
-    const laneOf = ({ partition, fromOffset: from, toOffset: to }: OffsetRange): Lane => ({ partition, from, to })
+    const laneOf = ({ partition, fromOffset: from, toOffset: to }: OffsetRange): Lane => ({
+      partition,
+      from,
+      to,
+      batchOffsets: 0,
+    })
     this.#lanes = new Map(ranges.map(range => [range.partition, laneOf(range)]))
     this.#sign = direction === 'newest' ? -1 : 1
     this.#count = count
@@ -72,10 +79,11 @@ export class SearchRounds<T extends Position> {
   }
 
   /** Notes a batch that was read. */
-  passed(partition: number, { baseTimestampMs, maxTimestampMs }: BatchTimes): void {
+  passed(partition: number, { baseTimestampMs, maxTimestampMs, lastOffsetDelta }: BatchFacts): void {
     const lane = this.#lanes.get(partition)
     if (lane?.reading === undefined) return
     const { from, to } = lane.reading
+    lane.batchOffsets = lastOffsetDelta + 1
     // Backwards, the first batch of a slice is the last one in the direction of the search.
     if (this.#sign === 1) lane.edge = { partition, offset: to, timestampMs: baseTimestampMs }
     else if (lane.edge?.offset !== from) lane.edge = { partition, offset: from, timestampMs: maxTimestampMs }
@@ -137,8 +145,9 @@ export class SearchRounds<T extends Position> {
   }
 
   #startReading(lane: Lane): ReadRange {
-    const from = this.#sign === 1 ? lane.from : Math.max(lane.from, lane.to - this.#size)
-    const to = this.#sign === 1 ? Math.min(lane.to, lane.from + this.#size) : lane.to
+    const size = Math.max(this.#size, lane.batchOffsets)
+    const from = this.#sign === 1 ? lane.from : Math.max(lane.from, lane.to - size)
+    const to = this.#sign === 1 ? Math.min(lane.to, lane.from + size) : lane.to
     lane.reading = { partition: lane.partition, from, to, next: from, done: from }
     return lane.reading
   }
@@ -162,7 +171,8 @@ export class SearchRounds<T extends Position> {
   }
 }
 
-interface BatchTimes {
+interface BatchFacts {
+  readonly lastOffsetDelta: number
   readonly baseTimestampMs: number
   readonly maxTimestampMs: number
 }

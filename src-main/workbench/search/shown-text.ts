@@ -1,6 +1,7 @@
 import { plainParts } from '../../formats/decoders/plain-text.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
+import { oneLine } from '../../formats/decoders/text.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { RecordFilter } from './record-filter.ts'
 
@@ -50,12 +51,13 @@ export function isShown(
 ): boolean {
   if (bytes === null || bytes.length === 0) return false
   if (test(utf8.decode(bytes))) return true
-  const isPlain = decoding.showsPlainText(part) && plainParts(bytes)(0, bytes.length)
-  if (isPlain && !dependsOnLayout) return false
+  if (!dependsOnLayout && !decoding.isBinary(part, bytes, record) && plainParts(bytes)(0, bytes.length)) return false
   if (test(decoding.preview(part, bytes, record).text)) return true
   const text = decoding.text(part, bytes, record)
-  // A column shows a string of JSON without its quotes and escapes.
-  return test(text) || (text.includes('\\') && test(withoutEscapes(text)))
+  if (test(text)) return true
+  // A column shows a string of JSON on one line, without its quotes and escapes.
+  const unescaped = text.includes('\\') ? withoutEscapes(text) : text
+  return (unescaped !== text && test(unescaped)) || (dependsOnLayout && test(oneLine(unescaped)))
 }
 
 const escape = /\\(?:u[\da-fA-F]{4}|.)/g

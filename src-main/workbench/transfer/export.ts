@@ -3,24 +3,16 @@ import type { WriteStream } from 'node:fs'
 import { dirname } from 'node:path'
 import { finished } from 'node:stream/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
-import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { TransferProgress } from '../../contract/views/transfer.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
-import { refused } from '../../base/failures.ts'
-import { recordsOfBatch } from '../reading/batch-records.ts'
+import { badInput, refused } from '../../base/failures.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { levelOf } from '../reading/partition-source.ts'
-import { newEventLoopPause } from '../search/event-loop-pause.ts'
-import { inTimeRange } from '../reading/time-range.ts'
-import { damageCount } from '../reading/damage-count.ts'
-import type { DamageCount } from '../reading/damage-count.ts'
-import { prepareChunk } from '../search/prepare-chunk.ts'
 import { recordFilter } from '../search/record-filter.ts'
-import type { RecordFilter } from '../search/record-filter.ts'
+import { RecordSearch } from '../search/record-search.ts'
 import { readRange, scanRanges } from '../search/scan-ranges.ts'
 import { LineBytes } from './line-bytes.ts'
 import { csvHead, putRecordLine } from './record-line.ts'
@@ -53,26 +45,29 @@ export async function exportRecords(exporting: Exporting): Promise<void> {
   const { client, request, path, signal, emit } = exporting
   refuseExisting(exporting)
   const startMs = performance.now()
-  const { groups, offsetsTotal, unreadable, known } = await scanRanges(client, request, signal)
+  const search = searchOf(exporting)
+  const { groups, recordsAbout, unreadable, known, notes } = await scanRanges(client, request, signal)
   if (unreadable !== null) throw refused(unreadable, 'Wait until the partition has a leader, or export the other partitions.')
   const file = openFile(path)
-  const counts = { records: 0, scanned: 0, damaged: damageCount(), bytes: 0, reportedAtMs: startMs }
+  const counts = { records: 0, bytes: 0, reportedAtMs: startMs }
   const report = (done: boolean) => {
-    const damaged = counts.damaged.summary()
+    const damaged = search.damaged.summary()
+    const lacks = done ? [...notes, ...search.notes()] : []
     emit({
       path,
       records: counts.records,
-      scanned: counts.scanned,
+      scanned: search.scanned,
       bytes: counts.bytes,
-      recordsTotal: offsetsTotal,
+      recordsTotal: Math.max(recordsAbout, search.scanned),
       tookMs: performance.now() - startMs,
       ...(damaged === undefined ? {} : { damaged }),
+      ...(lacks.length === 0 ? {} : { notes: lacks }),
       done,
     })
   }
   try {
     if (request.format === 'csv') await file.write(Buffer.from(csvHead))
-    const writer = chunkWriter(exporting, file, counts, () => report(false))
+    const writer = chunkWriter(exporting, search, file, counts, () => report(false))
     for (const group of groups)
       await readRanges({
         client,
@@ -83,6 +78,8 @@ export async function exportRecords(exporting: Exporting): Promise<void> {
         signal,
         onChunk: writer.take,
       })
+    const failure = search.failure()
+    if (failure !== null) throw badInput(failure)
     await writer.finish()
     await file.close()
     renameSync(partPath(path), path)
@@ -93,51 +90,34 @@ export async function exportRecords(exporting: Exporting): Promise<void> {
   }
 }
 
+function searchOf({ request, decoding, client }: Exporting): RecordSearch {
+  const filter = request.filter === null ? undefined : recordFilter(request.filter, decoding)
+  return new RecordSearch({ filter, range: request, decoding, compression: client.env.compression })
+}
+
 interface Counts {
   records: number
-  scanned: number
-  readonly damaged: DamageCount
   bytes: number
   reportedAtMs: number
 }
 
 /** Writes one chunk at a time, because several leaders answer at once but there is only one file. */
-function chunkWriter(exporting: Exporting, file: ExportFile, counts: Counts, report: () => void) {
-  const { request, decoding, client } = exporting
-  const { compression } = client.env
-  const filter = request.filter === null ? undefined : recordFilter(request.filter, decoding)
-  const isInRange = inTimeRange(request)
-  const pause = newEventLoopPause()
+function chunkWriter(exporting: Exporting, search: RecordSearch, file: ExportFile, counts: Counts, report: () => void) {
+  const { request, decoding, isWanted } = exporting
   const lines = new LineBytes(writeBytesMin * 1.25)
   let last: Promise<unknown> = Promise.resolve()
-  const putAll = async (records: readonly LogRecord[], { partition, to }: FetchedChunk) => {
-    for (const record of records) {
-      if (record.offset >= to) break
-      if (record.damage !== undefined) {
-        counts.damaged.add(partition, record)
-        continue
-      }
-      if (!isInRange(record)) continue
-      counts.scanned += 1
-      if (pause.isDue()) await pause.take()
-      if (exporting.isWanted?.(partition, record) === false) continue
-      if (filter !== undefined && !isMatch(filter, partition, record)) continue
-      putRecordLine(lines, request.format, partition, record, decoding)
-      counts.records += 1
-    }
-  }
   const write = async (chunk: FetchedChunk) => {
-    // Between two chunks, this process answers the pings that check on it.
-    await pause.take()
-    await prepareChunk(decoding, chunk, compression)
-    for (const batch of chunk.batches) {
-      if (!isDamaged(batch)) {
-        if (batch.header.baseOffset >= chunk.to) break
-        if (batchIsControl(batch.bytes, 0) || (request.isolation === 'read-committed' && batch.outcome === 'aborted')) continue
-      }
-      for (const records of recordsOfBatch(batch, { compression, from: chunk.from })) await putAll(records, chunk)
-      if (lines.length >= writeBytesMin) counts.bytes += await file.write(lines.take())
-    }
+    await search.read(chunk, {
+      found(record) {
+        if (record.damage !== undefined || isWanted?.(chunk.partition, record) === false) return
+        putRecordLine(lines, request.format, chunk.partition, record, decoding)
+        counts.records += 1
+      },
+      async flush() {
+        if (lines.length >= writeBytesMin) counts.bytes += await file.write(lines.take())
+        return true
+      },
+    })
     const nowMs = performance.now()
     if (nowMs - counts.reportedAtMs < progressEveryMs) return
     counts.reportedAtMs = nowMs
@@ -154,15 +134,6 @@ function chunkWriter(exporting: Exporting, file: ExportFile, counts: Counts, rep
     async finish() {
       counts.bytes += await file.write(lines.take())
     },
-  }
-}
-
-/** As in a search, a record on which the filter fails does not match. */
-function isMatch(filter: RecordFilter, partition: number, record: LogRecord): boolean {
-  try {
-    return filter.matches(partition, record)
-  } catch {
-    return false
   }
 }
 

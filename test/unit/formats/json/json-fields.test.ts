@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest'
 import { expressionNames } from '../../../../src-main/workbench/search/expression-names.ts'
 import { fieldPicker, isCompactJson, isJsonText } from '../../../../src-main/formats/json/json-fields.ts'
 import type { JsonField } from '../../../../src-main/formats/json/json-fields.ts'
-import { needleSearch } from '../../../../src-main/workbench/search/needle-search.ts'
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
 const names = ['a', 'total', 'Łamp']
@@ -173,35 +172,5 @@ describe('field names in an expression', () => {
     ['value.naïve', { usesKey: false, usesHeaders: false, valueFields: ['naïve'] }],
   ])('%s', (expression, wanted) => {
     expect(expressionNames(expression)).toEqual(wanted)
-  })
-})
-
-describe('a search that ignores case', () => {
-  it('finds the same as a naive search', () => {
-    const text = fc.string({ unit: fc.constantFrom('a', 'A', 'b', 'B', '-', '@', '`', 'é'), maxLength: 40 })
-    const needle = fc.string({ unit: fc.constantFrom('a', 'A', 'b', 'B', '-', '@'), minLength: 1, maxLength: 7 })
-    fc.assert(
-      fc.property(text, needle, (haystack, wanted) => {
-        const found = needleSearch({ bytes: utf8(wanted), caseSensitive: false })(utf8(haystack))
-        expect(found).toBe(haystack.toLowerCase().includes(wanted.toLowerCase()))
-      }),
-      { numRuns: 1_000 },
-    )
-  })
-
-  it('finds text at any position of a large block', () => {
-    const isIn = needleSearch({ bytes: utf8('Needle-'), caseSensitive: false })
-    const length = 40_000
-    for (let at = 16_384 - 9; at < 16_384 + 3; at += 1) {
-      const block = new Uint8Array(length).fill(0x78)
-      expect(isIn(block)).toBe(false)
-      block.set(utf8('nEEDLE-'), at)
-      expect(isIn(block)).toBe(true)
-      block[at + 6] = 0x79
-      expect(isIn(block)).toBe(false)
-    }
-    const long = utf8('n'.repeat(20_000))
-    expect(needleSearch({ bytes: long, caseSensitive: false })(new Uint8Array(length).fill(0x4e))).toBe(true)
-    expect(needleSearch({ bytes: long, caseSensitive: false })(new Uint8Array(19_999).fill(0x4e))).toBe(false)
   })
 })

@@ -58,11 +58,11 @@ describe('text filters', () => {
       const filter = recordFilter(text(value, { caseSensitive }), decoding)
       if (filter.needle === undefined) throw new Error('a needle was expected')
       const bytes = utf8(`xx ${value.toUpperCase()} yy`)
-      expect(needleSearch(filter.needle)(bytes)).toBe(true)
-      expect(needleSearch(filter.needle)(utf8('nothing of it'))).toBe(false)
+      expect(needleSearch(filter.needle)(bytes)(0)).toBe(3)
+      expect(needleSearch(filter.needle)(utf8('nothing of it'))(0)).toBe(Infinity)
     }
     // Bytes from 0x80 on are not Latin letters.
-    expect(needleSearch({ bytes: Uint8Array.of(0xc3, 0xa9), caseSensitive: false })(Uint8Array.of(0xe3, 0xa9))).toBe(false)
+    expect(needleSearch({ bytes: Uint8Array.of(0xc3, 0xa9), caseSensitive: false })(Uint8Array.of(0xe3, 0xa9))(0)).toBe(Infinity)
     // The bytes of a non-ASCII letter depend on its case, so these batches are opened.
     expect(recordFilter(text('ł'), decoding).needle).toBeUndefined()
   })

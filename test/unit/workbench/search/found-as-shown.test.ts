@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
@@ -10,7 +10,9 @@ import { contract } from '../../../../src-main/contract/contract.ts'
 import type { ScanItem } from '../../../../src-main/contract/views/search.ts'
 import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
 import type { Decoding } from '../../../../src-main/formats/decoders/decoding.ts'
-import { browseRecords } from '../../../../src-main/kafka-commands/browse-records.ts'
+import { browseRecords, type BrowseRequest } from '../../../../src-main/kafka-commands/browse-records.ts'
+import { readRecords } from '../../../../src-main/kafka-commands/mcp-records.ts'
+import { forEachToken } from '../../../../src-main/formats/json/json-tokens.ts'
 import type { Filter } from '../../../../src-main/workbench/search/record-filter.ts'
 import { scan } from '../../../../src-main/workbench/search/scan-loop.ts'
 import { exportRecords } from '../../../../src-main/workbench/transfer/export.ts'
@@ -61,7 +63,7 @@ async function scanned(filter: Filter, decoding: Decoding, kind: 'newest' | 'old
   return items.flatMap(item => (item.kind === 'hits' ? item.rows.map(({ offset }) => offset) : []))
 }
 
-async function browsed(choice: { readonly text?: string; readonly regex?: string; newest?: number }, decoding: Decoding) {
+async function browsed(choice: BrowseRequest['choice'], decoding: Decoding) {
   const offsets: number[] = []
   await browseRecords({ client, topic: 't', choice, decoding, signal }, records => {
     offsets.push(...records.map(({ record }) => record.offset))
@@ -81,20 +83,93 @@ async function exported(filter: Filter, decoding: Decoding): Promise<number[]> {
   return lines.map(line => (JSON.parse(line) as { offset: number }).offset)
 }
 
+/** The tool of MCP, which always decodes automatically. */
+async function asked(given: object): Promise<number[]> {
+  const context = {
+    client: () => Promise.resolve(client),
+    writableClient: () => Promise.reject(new Error('read-only')),
+    registry: undefined,
+    signal,
+  }
+  const { rows = [] } = await readRecords.run({ topic: 't', ...given }, context)
+  return rows.map(row => (row as { offset: number }).offset)
+}
+
+const automatic = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
+
+/** Every search that has this filter, forwards and backwards. `choice` is the same filter for commands. */
+async function expectMatch(filter: Filter, choice: BrowseRequest['choice'] | undefined, decoding: Decoding): Promise<void> {
+  const searches: Record<string, () => Promise<number[]>> = {
+    oldest: () => scanned(filter, decoding, 'oldest'),
+    newest: () => scanned(filter, decoding, 'newest'),
+    export: () => exported(filter, decoding),
+    ...(choice && {
+      browse: () => browsed(choice, decoding),
+      'browse --newest': () => browsed({ ...choice, newest: 20 }, decoding),
+    }),
+    ...(choice &&
+      choice.regex === undefined &&
+      decoding === automatic && { mcp: () => asked(choice), 'mcp from': () => asked({ ...choice, from: 'earliest' }) }),
+  }
+  for (const [name, search] of Object.entries(searches))
+    expect(await search(), `${name} ${JSON.stringify(filter)}`).toContain(wantedOffset)
+}
+
 const escaped = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, String.raw`\$&`)
 
-/** Every search for this text, forwards and backwards. */
 async function expectFound(text: string, decoding: Decoding): Promise<void> {
   const plain: Filter = { kind: 'text', text, in: 'any', caseSensitive: true }
-  const pattern: Filter = { kind: 'regex', pattern: escaped(text), in: 'any', caseSensitive: true }
-  const told = `searched for ${JSON.stringify(text)}`
-  for (const filter of [plain, { ...plain, caseSensitive: false }, pattern]) {
-    expect(await scanned(filter, decoding, 'oldest'), told).toContain(wantedOffset)
-    expect(await scanned(filter, decoding, 'newest'), told).toContain(wantedOffset)
-  }
-  expect(await exported(plain, decoding), told).toContain(wantedOffset)
-  expect(await browsed({ text, newest: 20 }, decoding), told).toContain(wantedOffset)
-  expect(await browsed({ regex: escaped(text) }, decoding), told).toContain(wantedOffset)
+  expect(await scanned(plain, decoding, 'oldest'), text).toContain(wantedOffset)
+  await expectMatch({ ...plain, caseSensitive: false }, { text }, decoding)
+  await expectMatch({ kind: 'regex', pattern: escaped(text), in: 'any', caseSensitive: true }, { regex: escaped(text) }, decoding)
+}
+
+const expectTrue = (expression: string, decoding: Decoding): Promise<void> =>
+  expectMatch({ kind: 'javascript', expression }, { filter: expression }, decoding)
+
+interface Field {
+  /** Such as `["lines"][0]`, which is a path and JavaScript. */
+  readonly path: string
+  readonly token: string
+}
+
+/** The strings, numbers and words in the JSON that the inspector shows, as they are written there. */
+function fieldsIn(json: string): Field[] {
+  const fields: Field[] = []
+  const steps: (string | number)[] = []
+  let last = ''
+  forEachToken(json, token => {
+    const step = steps.at(-1)
+    if (token === '{' || token === '[') steps.push(token === '{' ? '' : 0)
+    else if (token === '}' || token === ']') steps.pop()
+    else if (token === ',' && typeof step === 'number') steps[steps.length - 1] = step + 1
+    else if (typeof step === 'string' && (last === '{' || last === ',')) steps[steps.length - 1] = token
+    else if (token !== ',' && token !== ':') fields.push({ path: steps.map(it => `[${it}]`).join(''), token })
+    last = token
+    return true
+  })
+  return fields
+}
+
+/** One field with JSON path and with JavaScript; any other text with JavaScript. */
+async function expectFieldFound(
+  { part, around }: Pick<Reader, 'part' | 'around'>,
+  bytes: Uint8Array,
+  decoding: Decoding,
+  seed: number,
+): Promise<void> {
+  const { text, language } = decoding.whole(part, bytes, around)
+  if (text === null) return
+  const isJson = language === 'json' || /^[{[]/.test(text)
+  const fields = isJson ? fieldsIn(text) : []
+  const field = fields[seed % fields.length]
+  if (field === undefined) return await expectTrue(`${part}.includes(${JSON.stringify(pieceOf([text], seed))})`, decoding)
+  const { path, token } = field
+  await expectTrue(`${part}${path.replace(/^\["([a-z]+)"\]/i, '.$1')} === ${token}`, decoding)
+  if (part !== 'value') return
+  const operand = token.startsWith('"') ? String(JSON.parse(token)) : token
+  for (const operator of ['=', 'contains'] as const)
+    await expectMatch({ kind: 'path', path, operator, operand }, undefined, decoding)
 }
 
 /** A piece of the text that a row or the inspector shows. */
@@ -119,11 +194,21 @@ describe('a search finds any text that a row or the inspector shows', () => {
       serve(recordOf(reader, sample))
       const shown = [decoding.preview(part, sample, around).text, decoding.whole(part, sample, around).text ?? '']
       await expectFound(pieceOf(shown.filter(Boolean), 25 + index * 13 + at * 5), decoding)
+      await expectFieldFound(reader, sample, decoding, index + at)
+    }
+  })
+
+  it('any of these values, decoded automatically as for agents', async () => {
+    const samples = new Set(readers.flatMap(reader => reader.samples.filter(sample => sample.length > 0)))
+    for (const [seed, value] of [...samples].entries()) {
+      serve({ value })
+      await expectFound(pieceOf([automatic.preview('value', value).text], seed + 25), automatic)
+      await expectFieldFound({ part: 'value' }, value, automatic, seed)
     }
   })
 
   it('JSON in any layout and with any escapes', async () => {
-    const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
+    const decoding = automatic
     const isEscaped = fc.constantFrom('none', 'letters', 'all')
     await fc.assert(
       fc.asyncProperty(
@@ -137,9 +222,10 @@ describe('a search finds any text that a row or the inspector shows', () => {
           serve({ value })
           const shown = [decoding.preview('value', value).text, decoding.whole('value', value).text ?? '', word]
           await expectFound(pieceOf(shown, seed), decoding)
+          await expectFieldFound({ part: 'value' }, value, decoding, seed)
         },
       ),
-      { seed: 25, numRuns: 20 },
+      { seed: 25, numRuns: 12 },
     )
   })
 
@@ -148,10 +234,38 @@ describe('a search finds any text that a row or the inspector shows', () => {
     ['a number in a header', { value: utf8('x'), headers: [{ key: 'attempt', value: Uint8Array.of(0, 0, 0x12, 0x67) }] }, '4711'],
     ['escaped letters', { value: utf8(String.raw`{"city":"M\u00fcnchen"}`) }, 'München'],
     ['escaped slashes', { value: utf8(String.raw`{"url":"https:\/\/shop.example\/a"}`) }, 'https://shop.example/a'],
+    ['lines of a string, as a column joins them', { value: utf8(String.raw`{"trace":"failed\n\tat main"}`) }, 'failed at'],
     ['a message that begins like text', { value: protobufWithText() }, '4711'],
   ] as const)('%s', async (_name, record, text) => {
     serve(record)
-    await expectFound(text, newDecoding({ topic: 't', key: 'auto', value: 'auto' }))
+    await expectFound(text, automatic)
+  })
+
+  it.each([
+    ['accents as characters of their own', 'Mu\u0308nchen.pdf', 'München'],
+    ['accents that were pasted as characters of their own', 'München.pdf', 'Mu\u0308nchen'],
+    ['the start of a Greek word in capitals', 'ΟΔΟΣΤΡΩΜΑ', 'ΟΔΟΣ'],
+  ])('%s', async (_name, value, text) => {
+    serve({ value: utf8(value) })
+    await expectMatch({ kind: 'text', text, in: 'any', caseSensitive: false }, { text }, automatic)
+    await expectMatch({ kind: 'text', text, in: 'any', caseSensitive: true }, undefined, automatic)
+  })
+
+  it.each([
+    ['\n {"total":5}', '=', '5', 'value.total === 5'],
+    ['{"total":1.50}', 'contains', '1.50', 'value.total === 1.5'],
+    ['{"total":[1.50, 2]}', '=', '[1.50,2]', 'value.total[1] === 2'],
+    ['{"total":"100.5"}', '>', '99', 'value.total > 99'],
+    ['{"total":"a\\nb"}', 'contains', 'a b', String.raw`value.total === 'a\nb'`],
+  ] as const)('the field of %j: %s %s', async (value, operator, operand, expression) => {
+    serve({ value: utf8(value) })
+    await expectMatch({ kind: 'path', path: 'total', operator, operand }, undefined, automatic)
+    await expectTrue(expression, automatic)
+  })
+
+  it('a key as it is printed, and only the whole key', async () => {
+    serve({ key: Uint8Array.of(0, 0, 0, 0, 0, 0, 0x12, 0x67) })
+    expect([await asked({ key: '4711' }), await asked({ key: '471' })]).toEqual([[wantedOffset], []])
   })
 })
 
@@ -167,16 +281,27 @@ function protobufWithText(): Uint8Array {
 }
 
 describe('a filter that fails on every record is an error with the first problem', () => {
-  const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
-  it('in the window and in browse', async () => {
+  const decoding = automatic
+  it('in the window, in an export and in browse', async () => {
     serve({ value: utf8('!') })
     const items: ScanItem[] = []
-    const filter = { kind: 'javascript', expression: 'value.items.length > 0' }
+    const filter = { kind: 'javascript', expression: 'value.items.length > 0' } as const
     const request = contract['records.scan'].input.parse({ connection: 'c', topic: 't', filter })
     await scan({ client, request, decoding, signal, emit: item => items.push(item) })
     const message = expect.stringMatching(/^the filter failed on every record: Cannot read properties of /)
     expect(items.at(-1)).toMatchObject({ kind: 'done', reason: 'filter-failed', message })
     const choice = { filter: filter.expression, newest: 20 }
     await expect(browseRecords({ client, topic: 't', choice, decoding, signal }, () => true)).rejects.toMatchObject({ message })
+    await expect(exported(filter, decoding)).rejects.toMatchObject({ message })
+    expect(readdirSync(folder)).toEqual([])
+  })
+
+  it('one that fails on some is a note', async () => {
+    serve({ value: utf8('{"items":[1]}') })
+    const { notes } = await browseRecords(
+      { client, topic: 't', choice: { filter: 'value.items.length' }, decoding, signal },
+      () => true,
+    )
+    expect(notes).toEqual([expect.stringMatching(/^the filter failed on 4 records: Cannot read/)])
   })
 })

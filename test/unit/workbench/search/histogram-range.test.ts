@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { datesOf } from '../../../../src-main/workbench/search/histogram.ts'
-import { sampledCounts, timesRise } from '../../../../src-main/workbench/search/sampled-times.ts'
+import { sampledCounts, timesRise } from '../../../../src-main/workbench/reading/sampled-times.ts'
 
 const nowMs = Date.UTC(2026, 10, 20)
 const [early, late] = [nowMs - 5_000, nowMs - 1_000]

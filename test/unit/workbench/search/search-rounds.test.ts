@@ -39,7 +39,7 @@ function search(partitions: readonly (readonly Stored[])[], rounds: SearchRounds
       for (let at = from; at < to; at += 10) {
         const batch = (partitions[partition] ?? []).slice(at, Math.min(to, at + 10))
         const times = batch.map(it => it.timestampMs)
-        rounds.passed(partition, { baseTimestampMs: times[0] ?? -1, maxTimestampMs: Math.max(...times) })
+        rounds.passed(partition, { baseTimestampMs: times[0] ?? -1, maxTimestampMs: Math.max(...times), lastOffsetDelta: 0 })
         for (const record of batch) if (record.isWanted) rounds.found(record)
       }
     found.push(...rounds.settled())

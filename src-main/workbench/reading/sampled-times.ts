@@ -1,6 +1,6 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { inTurns } from '../../base/in-turns.ts'
-import { nextRecordTime } from '../reading/next-record-time.ts'
+import { nextRecordTime } from './next-record-time.ts'
 
 /** Look-ups by time need times that rise with the offsets. Where they do not, the times of some records stand for all. */
 

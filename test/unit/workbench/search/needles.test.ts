@@ -1,0 +1,119 @@
+import * as fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { batchLastOffset, readBatchHeader } from '../../../../broker-core/kafka/records/batch-header.ts'
+import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
+import type { RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
+import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import type { Decoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import { needleSearch } from '../../../../src-main/workbench/search/needle-search.ts'
+import { recordFilter } from '../../../../src-main/workbench/search/record-filter.ts'
+import type { RecordFilter } from '../../../../src-main/workbench/search/record-filter.ts'
+import { RecordSearch } from '../../../../src-main/workbench/search/record-search.ts'
+import { env } from '../../kafka/wire/loopback.ts'
+
+const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
+const textOf = (units: readonly string[], minLength: number, maxLength: number) =>
+  fc.string({ unit: fc.constantFrom(...units), minLength, maxLength })
+
+describe('the search for a needle', () => {
+  it('finds the same place as a naive search, from any position', () => {
+    const [around, needle] = [textOf(['a', 'A', 'b', 'B', '-', '@', '`', 'é'], 0, 30), textOf(['a', 'A', 'b', '-', '@'], 1, 12)]
+    fc.assert(
+      fc.property(
+        fc.tuple(around, around),
+        needle,
+        fc.boolean(),
+        fc.nat(30),
+        fc.nat(2),
+        ([before, after], wanted, caseSensitive, from, how) => {
+          const block = Buffer.from(before + ['', wanted, wanted.toUpperCase()][how] + after)
+          const folded = (text: string) => (caseSensitive ? text : text.toLowerCase())
+          const expected = folded(block.toString('latin1')).indexOf(folded(wanted), from)
+          expect(needleSearch({ bytes: utf8(wanted), caseSensitive })(block)(from)).toBe(expected === -1 ? Infinity : expected)
+        },
+      ),
+      { seed: 29, numRuns: 1_000 },
+    )
+  })
+
+  it('finds text at any position of a large block', () => {
+    const search = needleSearch({ bytes: utf8('Needle-'), caseSensitive: false })
+    for (let at = 16_384 - 9; at < 16_384 + 3; at += 1) {
+      const block = new Uint8Array(40_000).fill(0x78)
+      block.set(utf8('nEEDLE-'), at)
+      expect([0, at, at + 1].map(search(block))).toEqual([at, at, Infinity])
+    }
+  })
+
+  it('finds a long needle only where it has room', () => {
+    const search = needleSearch({ bytes: utf8('n'.repeat(20_000)), caseSensitive: false })
+    expect([20_000, 19_999].map(length => search(new Uint8Array(length).fill(0x4e))(0))).toEqual([0, Infinity])
+  })
+})
+
+const avro = { type: 'AVRO', schema: '{"type":"enum","name":"E","symbols":["ask","kiss"]}', references: [] } as const
+const decodings = [undefined, { get: () => avro, load: () => Promise.resolve() }].map(schemas =>
+  newDecoding({ topic: 't', key: 'auto', value: 'auto', schemas }),
+)
+
+async function searched(records: readonly Partial<RecordToWrite>[], filter: RecordFilter, decoding: Decoding) {
+  const bytes = encodeBatch({ records: records.map(it => ({ timestampMs: 1, key: null, value: null, ...it })) }, env)
+  const batch = { header: readBatchHeader(bytes), lastOffset: batchLastOffset(bytes, 0), bytes, outcome: 'none' } as const
+  const range = { start: { kind: 'oldest' }, untilMs: null, isolation: 'read-committed' } as const
+  const search = new RecordSearch({ filter, range, decoding, compression: env.compression })
+  const offsets: number[] = []
+  await search.read(
+    { partition: 0, from: 0, to: records.length, batches: [batch], bytes: 0 },
+    { found: it => offsets.push(it.offset) },
+  )
+  return { offsets, scanned: search.scanned }
+}
+
+describe('excluding records by their bytes', () => {
+  const written = textOf(
+    ['s', 'S', 'k', 'i', '/', ' ', 'ü', 'u\u0308', 'K', 'İ', '\\n', '\\"', '\\\\', '\\/', '\\u0073', '\\u212a', '\\u00fc', '1'],
+    0,
+    6,
+  )
+  const part = fc.oneof(
+    { weight: 4, arbitrary: written.map(text => utf8(`{"the first one":"${text}"}`)) },
+    written.map(utf8),
+    fc.constantFrom(null, Uint8Array.of(0, 0, 0, 11), Uint8Array.of(0, 0, 0, 0, 1, 2)),
+  )
+  const record = fc.record({
+    key: part,
+    value: part,
+    headers: fc.array(fc.record({ key: fc.constantFrom('h', 'sk', '__value_schema_id'), value: part }), { maxLength: 2 }),
+  })
+
+  it('finds and counts the same as decoding them all', async () => {
+    const text = textOf(['s', 'k', 'i', '/', ' ', 'ü', '1', '"'], 1, 2)
+    const filter = fc.record({
+      kind: fc.constant('text' as const),
+      text,
+      in: fc.constantFrom('any', 'key', 'value', 'headers'),
+      caseSensitive: fc.boolean(),
+    })
+    await fc.assert(
+      fc.asyncProperty(
+        fc.array(record, { minLength: 8, maxLength: 12 }),
+        filter,
+        fc.constantFrom(...decodings),
+        async (records, given, decoding) => {
+          const fast = recordFilter(given, decoding)
+          expect(await searched(records, fast, decoding)).toEqual(
+            await searched(records, { ...fast, needle: undefined }, decoding),
+          )
+        },
+      ),
+      { seed: 29, numRuns: 250 },
+    )
+  })
+
+  it.each(decodings)('leaves only the record with the text to the filter, also beside a registry', async decoding => {
+    const values = [String.raw`{"id":"A-1004","city":"M\u00fcnchen \"Ost\""}`, '{"note":"a rare Needle"}', 'other text']
+    const records = values.map(value => ({ value: utf8(value), headers: [{ key: 'h', value: utf8('text') }] }))
+    const { needle } = recordFilter({ kind: 'text', text: 'needle', in: 'any', caseSensitive: false }, decoding)
+    expect(await searched(records, { needle, matches: () => true }, decoding)).toEqual({ offsets: [1], scanned: 3 })
+  })
+})
