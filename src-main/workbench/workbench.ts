@@ -138,7 +138,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
     ...traceHandlers(clusters, workers),
     ...keyHandlers(workers),
-    ...searchHandlers({ clusters, connections, workers, pathOf, files: windowFiles(dataDirectory) }),
+    ...searchHandlers({ clusters, connections, monitors, workers, pathOf, files: windowFiles(dataDirectory) }),
     ...shops.handlers,
     ...labs.handlers,
   }

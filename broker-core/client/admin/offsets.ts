@@ -178,7 +178,16 @@ async function queryLeader(
       if (partition === undefined || partition.errorCode !== 0) note(client, round, it, errorName(partition?.errorCode ?? -1))
       else {
         const { offset, timestamp, leaderEpoch } = partition
-        round.answers.set(it, { ...it, offset, timestampMs: timestamp, leaderEpoch, error: 'NONE' })
+        // Spreading the query would take most of the time of a request for thousands of partitions.
+        round.answers.set(it, {
+          topic: it.topic,
+          partition: it.partition,
+          at: it.at,
+          offset,
+          timestampMs: timestamp,
+          leaderEpoch,
+          error: 'NONE',
+        })
       }
     }
   } catch (error) {

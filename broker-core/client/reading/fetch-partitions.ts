@@ -100,7 +100,10 @@ function fetchRequest(
       topic,
       topicId: topicIds.get(topic) ?? zeroUuid,
       partitions: some.map(it => ({
-        ...partitionZero,
+        lastFetchedEpoch: -1,
+        logStartOffset: -1,
+        replicaDirectoryId: zeroUuid,
+        highWatermark: Number.POSITIVE_INFINITY,
         partition: it.partition,
         currentLeaderEpoch: it.leaderEpoch ?? -1,
         fetchOffset: it.offset,
@@ -110,20 +113,14 @@ function fetchRequest(
   }
 }
 
-const partitionZero = {
-  lastFetchedEpoch: -1,
-  logStartOffset: -1,
-  replicaDirectoryId: zeroUuid,
-  highWatermark: Number.POSITIVE_INFINITY,
-}
-
 const noBytes = new Uint8Array(0)
 
 type PartitionData = ResponseOf<typeof fetch>['responses'][number]['partitions'][number]
 
 function fetchedPartition(at: TopicPartition, data: PartitionData, isolation: IsolationLevel): FetchedPartition {
   return {
-    ...at,
+    topic: at.topic,
+    partition: at.partition,
     error: errorName(data.errorCode),
     isolation,
     highWatermark: data.highWatermark,

@@ -5,6 +5,7 @@ import type { CancelSignal } from '../cancel.ts'
 import { withContext, KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
+import type { FetchTogether } from './fetch-together.ts'
 import { type AnswerBatch, readAnswer, isDamaged, type TransactionOutcome } from './fetched-batch.ts'
 import { batchIsControl, batchProducerId, batchHeaderBytes, batchSizeBytes } from '../../kafka/records/batch-header.ts'
 import type { ClientEnv } from '../client-options.ts'
@@ -26,6 +27,8 @@ export interface PartitionRequest extends TopicPartition {
   readonly bytesMax: number
   /** Shared by several calls that belong together. Throws INCONSISTENT_TOPIC_ID if the topic was recreated in the meantime. */
   readonly known?: KnownTopic
+  /** Shared by calls that read many partitions of the topic at the same time. */
+  readonly together?: FetchTogether
   /** Limit for all attempts together. Default: `apiTimeoutMs`. */
   readonly timeoutMs?: number
   readonly signal?: CancelSignal
@@ -131,9 +134,14 @@ async function fetchOne(
     const position = { topic, partition, offset, bytesMax, ...(leaderEpoch === undefined ? {} : { leaderEpoch }) }
     const ownConnection = waitMs === 0 ? {} : { connectionName: 'patient' }
     const options = { isolation, waitMs, bytesMax, ...ownConnection, ...(signal === undefined ? {} : { signal }) }
-    const [fetched] = await fetchPartitions(client, leaderId, [position], options).catch((error: unknown) => {
-      throw error instanceof KafkaClientError ? withContext(error, context) : error
-    })
+    const shared =
+      isolation === 'read_committed' && waitMs === 0 ? await request.together?.(leaderId, position, signal) : undefined
+    const [fetched] =
+      shared === undefined
+        ? await fetchPartitions(client, leaderId, [position], options).catch((error: unknown) => {
+            throw error instanceof KafkaClientError ? withContext(error, context) : error
+          })
+        : [shared]
     if (fetched === undefined) throw new KafkaClientError('THROTTLING_QUOTA_EXCEEDED', context)
     if (!answers.has(fetched.error)) throw new KafkaClientError(fetched.error, context)
     if (request.known !== undefined && topicId !== zeroUuid) request.known.id ??= topicId

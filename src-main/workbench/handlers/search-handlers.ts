@@ -3,6 +3,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import { jobsMax, tailsMax } from '../../contract/limits.ts'
 import type { ScanItem, TailItem } from '../../contract/views/search.ts'
 import type { Clusters } from '../connections/clusters.ts'
+import type { ConnectionMonitors } from '../connections/connection-monitor.ts'
 import type { Connections } from '../connections/connections.ts'
 import { badInput } from '../../base/failures.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
@@ -32,6 +33,7 @@ export type SearchHandlers = Pick<
 export interface SearchSources {
   readonly clusters: Clusters
   readonly connections: Connections
+  readonly monitors: ConnectionMonitors
   readonly workers: OwnWorkers
   /** The full path of a file that the user named. Throws BAD_INPUT. */
   readonly pathOf: (path: string) => string
@@ -39,7 +41,7 @@ export interface SearchSources {
 }
 
 /** Handlers that read many records or run a filter. Each has its own worker process. */
-export function searchHandlers({ clusters, connections, workers, pathOf, files }: SearchSources): SearchHandlers {
+export function searchHandlers({ clusters, connections, monitors, workers, pathOf, files }: SearchSources): SearchHandlers {
   const enterJob = atMost(jobsMax, `${jobsMax} searches, imports and exports are already running`)
   const enterTail = atMost(tailsMax, `${tailsMax} live views are already open`)
   return {
@@ -50,7 +52,9 @@ export function searchHandlers({ clusters, connections, workers, pathOf, files }
     },
     'records.tail': (request, { signal }) => inside(enterTail, () => tailed(workers, request, signal)),
     async 'records.histogram'(request, { signal }) {
-      const answer = await histogram(clusters.client(request.connection), request, signal)
+      // Leaders forget transactions after a day. The count of the topic must not be called records then either.
+      const { noteMarker } = monitors.of(request.connection).facts
+      const answer = await histogram(clusters.client(request.connection), request, signal, noteMarker)
       // A scan is likely to follow.
       workers.prepare()
       return answer

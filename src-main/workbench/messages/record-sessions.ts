@@ -27,6 +27,8 @@ const sweepEveryMs = 60_000
 const readBytesMax = 8_388_608
 const cursorBytesMin = 65_536
 const cursorBytesMax = 524_288
+/** What a forward read has fetched beyond its page serves the next one. */
+const forwardPages = 3
 
 interface Session {
   readonly caller: string
@@ -176,7 +178,10 @@ function cursorsFor(session: Session, request: ParsedOf<'records.page'>): readon
     const { source, wanted } = session
     const options: CursorOptions = { partition, source, wanted, bounds: session.bounds[index] as PartitionBounds }
     const at = from[index] as number
-    return tolerantCursor(direction === 'forward' ? forwardCursor(options, at) : backwardCursor(options, at, firstWidth), failed)
+    return tolerantCursor(
+      direction === 'forward' ? forwardCursor(options, at, firstWidth * forwardPages) : backwardCursor(options, at, firstWidth),
+      failed,
+    )
   })
 }
 

@@ -16,12 +16,14 @@ export interface BatchReading {
   readonly compression: Compression
   /** Earlier records are skipped: a broker sends whole batches, even when the requested offset is in the middle of one. */
   readonly from: number
+  /** The size of the groups. Default: `recordsAtOnceMax`. */
+  readonly atOnce?: number
   /** Called for each batch. The function that it returns is called with the cursor at each record, which is only created if that gives true. */
   readonly select?: (cursor: RecordCursor) => (offset: number, timestampMs: number) => boolean
 }
 
 /**
- * The records of a batch, in groups of at most `recordsAtOnceMax`. Where a batch is damaged or cannot be decompressed, one record with
+ * The records of a batch, in groups. Where a batch is damaged or cannot be decompressed, one record with
  * `damage` stands for all the missing ones.
  */
 export function* recordsOfBatch(batch: AnswerBatch, reading: BatchReading): Generator<LogRecord[]> {
@@ -75,7 +77,10 @@ interface Facts {
 }
 
 /** Returns a function that gives the next records at or above an offset. It runs for every record of a scan, so it uses the cursor directly. */
-function openBatch(batch: FetchedBatch, { compression, select }: BatchReading): (from: number) => LogRecord[] {
+function openBatch(
+  batch: FetchedBatch,
+  { compression, select, atOnce = recordsAtOnceMax }: BatchReading,
+): (from: number) => LogRecord[] {
   const { header, bytes, outcome } = batch
   const isControl = batchIsControl(bytes, 0)
   const isAppendTime = batchIsLogAppendTime(bytes, 0)
@@ -85,7 +90,7 @@ function openBatch(batch: FetchedBatch, { compression, select }: BatchReading): 
   const isSelected = select?.(cursor)
   return from => {
     const records: LogRecord[] = []
-    while (records.length < recordsAtOnceMax && cursor.next()) {
+    while (records.length < atOnce && cursor.next()) {
       const offset = header.baseOffset + cursor.offsetDelta
       if (offset < from) continue
       const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta

@@ -1,5 +1,6 @@
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { fetchTogether } from '../../../broker-core/client/reading/fetch-together.ts'
 import type { AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
 import type { KnownTopic } from '../../../broker-core/client/reading/read-partition.ts'
@@ -19,15 +20,17 @@ export function kafkaSource(client: KafkaClient, topic: string, isolation: Isola
   const { compression } = client.env
   const known: KnownTopic = { id: undefined }
   const level = levelOf(isolation)
+  const together = fetchTogether(client)
   return {
-    async read(partition, offset, { bytesMax, signal }) {
-      const request = { topic, partition, offset, isolation: level, bytesMax, known, signal, timeoutMs: retryMs }
+    async read(partition, offset, { bytesMax, recordsMax = recordsAtOnceMax, signal }) {
+      const request = { topic, partition, offset, isolation: level, bytesMax, known, together, signal, timeoutMs: retryMs }
       const answer = await readPartition(client, request).catch((error: unknown) => {
         const isRecreated = error instanceof KafkaClientError && error.code === 'INCONSISTENT_TOPIC_ID'
         throw isRecreated ? notFound(`${topic} has been deleted and recreated: open it again`) : error
       })
       const unpackedMax = bytesMax * unpackedPerByte
-      const { records, nextOffset, unpacked } = recordsOf(answer.batches, { compression, from: answer.fromOffset }, unpackedMax)
+      const reading = { compression, from: answer.fromOffset, atOnce: Math.min(recordsMax, recordsAtOnceMax) }
+      const { records, nextOffset, unpacked } = recordsOf(answer.batches, reading, unpackedMax)
       const { startOffset, endOffset, bytes } = answer
       return {
         records: isolation === 'read-committed' ? records.filter(record => record.transaction === null) : records,
@@ -52,8 +55,12 @@ interface Opened {
   readonly unpacked: number
 }
 
-/** Opens batches until there are `recordsAtOnceMax` records or `unpackedMax` bytes of them, one batch at least. */
-function recordsOf(batches: readonly AnswerBatch[], reading: BatchReading, unpackedMax: number): Opened {
+/** Opens batches until there are `atOnce` records or `unpackedMax` bytes of them, one batch at least. */
+function recordsOf(
+  batches: readonly AnswerBatch[],
+  reading: BatchReading & { readonly atOnce: number },
+  unpackedMax: number,
+): Opened {
   const records: LogRecord[] = []
   let unpacked = 0
   for (const batch of batches)
@@ -62,7 +69,7 @@ function recordsOf(batches: readonly AnswerBatch[], reading: BatchReading, unpac
         records.push(record)
         unpacked += sizeOf(record)
       }
-      if (records.length >= recordsAtOnceMax || unpacked > unpackedMax)
+      if (records.length >= reading.atOnce || unpacked > unpackedMax)
         return { records, nextOffset: endOf(records.at(-1) as LogRecord), unpacked }
     }
   return { records, unpacked }

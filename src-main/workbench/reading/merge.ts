@@ -33,30 +33,44 @@ export async function takeFromCursors(
 ): Promise<boolean> {
   const sign = direction === 'forward' ? 1 : -1
   const unseen = new Set(limits.unseen)
-  let owed: Map<PartitionCursor, number> | undefined
-  let hasShares = false
+  const heads = cursors.map((cursor): Head => ({ cursor, partition: cursor.partition * sign, due: undefined, owed: 0 }))
+  // Only the cursor that has given a record can need more, or have another head.
+  let moved: readonly Head[] = heads
+  let [areSharesSet, hasShares] = [false, false]
   for (let count = 0; count < limits.count; count += 1) {
-    await fillCursors(cursors, limits)
-    if (limits.rowsBefore + count >= rowsByTime) owed ??= sharesOf([...unseen].filter(cursor => cursor.head() !== undefined))
-    const first = firstOf(cursors, (one, other) => {
-      const byShare = (owed?.get(other) ?? 0) - (owed?.get(one) ?? 0)
-      return byShare || one.due() - other.due() || (one.partition - other.partition) * sign
-    })
-    if (first === undefined) break
-    unseen.delete(first)
-    const share = owed?.get(first) ?? 0
-    if (share > 0) {
-      owed?.set(first, share - 1)
-      hasShares = true
+    await fillCursors(
+      moved.map(({ cursor }) => cursor),
+      limits,
+    )
+    for (const head of moved) head.due = head.cursor.head() === undefined ? undefined : head.cursor.due()
+    if (!areSharesSet && limits.rowsBefore + count >= rowsByTime) {
+      setShares(heads.filter(({ cursor, due }) => due !== undefined && unseen.has(cursor)))
+      areSharesSet = true
     }
-    if (!onTaken({ partition: first.partition, record: first.take() })) break
+    const first = firstOf(heads)
+    if (first === undefined) break
+    unseen.delete(first.cursor)
+    hasShares ||= first.owed > 0
+    first.owed = Math.max(0, first.owed - 1)
+    moved = [first]
+    if (!onTaken({ partition: first.cursor.partition, record: first.cursor.take() })) break
   }
   return !hasShares
 }
 
-function sharesOf(unseen: readonly PartitionCursor[]): Map<PartitionCursor, number> {
-  const share = shareOf(unseen.length)
-  return new Map(unseen.map(cursor => [cursor, share]))
+/** What decides which cursor is next. */
+interface Head {
+  readonly cursor: PartitionCursor
+  /** Ascending in the direction of reading. */
+  readonly partition: number
+  /** Undefined: the cursor has no record. */
+  due: number | undefined
+  /** Rows that are reserved for it. */
+  owed: number
+}
+
+function setShares(unseen: readonly Head[]): void {
+  for (const head of unseen) head.owed = shareOf(unseen.length)
 }
 
 async function fillCursors(cursors: readonly PartitionCursor[], limits: MergeLimits): Promise<void> {
@@ -68,13 +82,13 @@ async function fillCursors(cursors: readonly PartitionCursor[], limits: MergeLim
   }
 }
 
-function firstOf(
-  cursors: readonly PartitionCursor[],
-  compare: (one: PartitionCursor, other: PartitionCursor) => number,
-): PartitionCursor | undefined {
-  let first: PartitionCursor | undefined
-  for (const cursor of cursors)
-    if (cursor.head() !== undefined && (first === undefined || compare(cursor, first) < 0)) first = cursor
+function firstOf(heads: readonly Head[]): Head | undefined {
+  let first: Head | undefined
+  for (const head of heads) {
+    if (head.due === undefined) continue
+    if (first?.due === undefined || (first.owed - head.owed || head.due - first.due || head.partition - first.partition) < 0)
+      first = head
+  }
   return first
 }
 

@@ -3,6 +3,8 @@ import { kafkaSource } from './kafka-source.ts'
 
 const readBytes = 16_384
 const readsMax = 5
+/** Several transactions may end before the next record. */
+const recordsMax = 64
 
 interface Place {
   readonly topic: string
@@ -17,7 +19,7 @@ export async function nextRecordTime(client: KafkaClient, place: Place, signal: 
   let { offset } = place
   // A response may contain no records, if the broker throttles this client or if compaction left a gap.
   for (let reads = 0; reads < readsMax && offset < place.endOffset; reads += 1) {
-    const { records, nextOffset } = await source.read(place.partition, offset, { bytesMax: readBytes, signal })
+    const { records, nextOffset } = await source.read(place.partition, offset, { bytesMax: readBytes, recordsMax, signal })
     const found = records.find(record => record.damage === undefined && record.control === null)
     if (found !== undefined) return found.timestampMs
     offset = nextOffset

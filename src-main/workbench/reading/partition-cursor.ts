@@ -41,8 +41,8 @@ export interface CursorOptions {
 /** Most pages need little. Each further read of the same cursor may be four times as large. */
 const firstReadBytes = 32_768
 
-/** From `from` (inclusive) to later offsets. */
-export function forwardCursor(options: CursorOptions, from: number): PartitionCursor {
+/** From `from` (inclusive) to later offsets. `firstWidth` is the number of records that will probably be taken: a batch may have thousands. */
+export function forwardCursor(options: CursorOptions, from: number, firstWidth = Number.POSITIVE_INFINITY): PartitionCursor {
   let bounds = options.bounds
   let waiting: LogRecord[] = []
   let at = 0
@@ -50,7 +50,7 @@ export function forwardCursor(options: CursorOptions, from: number): PartitionCu
   let scanned = 0
   let isAtEnd = false
   let hasTaken = false
-  let readBytes = firstReadBytes
+  let growth = 1
   let due: number | undefined
   return {
     partition: options.partition,
@@ -65,9 +65,10 @@ export function forwardCursor(options: CursorOptions, from: number): PartitionCu
     isReady: () => isAtEnd || waiting.length - at > lookAhead,
     async fill(limits) {
       if (isAtEnd) return
-      const bytesMax = Math.min(limits.bytesMax, readBytes)
-      readBytes *= 4
-      const result = await options.source.read(options.partition, next, { ...limits, bytesMax })
+      const bytesMax = Math.min(limits.bytesMax, firstReadBytes * growth)
+      const recordsMax = firstWidth * growth
+      growth *= 4
+      const result = await options.source.read(options.partition, next, { ...limits, bytesMax, recordsMax })
       bounds = result
       scanned += result.records.length
       const read = result.records.map(record => (record.offset < next ? { ...record, offset: next } : record))
@@ -162,7 +163,7 @@ async function readWindow(
   let next = range.low
   let bytes = 0
   for (;;) {
-    const result = await source.read(partition, next, limits)
+    const result = await source.read(partition, next, { ...limits, recordsMax: range.high - next })
     for (const record of result.records) if (record.offset < range.high) records.push(endingBefore(record, range.high))
     bytes += result.bytes
     const hasAdvanced = result.nextOffset > next

@@ -22,6 +22,8 @@ export interface ReadResult {
 
 export interface ReadLimits {
   readonly bytesMax: number
+  /** The result ends after this many records, even within a batch. */
+  readonly recordsMax?: number
   readonly signal: AbortSignal
 }
 

@@ -26,7 +26,7 @@ const everyMs = 1_000
  * After each round, the sampler pauses for this many times the length of the round. A slow cluster is therefore asked less often.
  */
 const pauseFactor = 9
-/** The longest pause, so that a cluster that did not answer is nextRound tried again. */
+/** The longest pause, so that a cluster that did not answer is soon tried again. */
 const pauseMaxMs = 15_000
 /** Groups described at the same time. */
 const describedAtOnce = 8
@@ -37,7 +37,7 @@ const rateSamplesMax = historyMs / everyMs
 /** Limit for the numbers in all lag histories together: 16 MB. */
 const lagNumbersMax = 2_000_000
 
-/** The latest sample of a cluster, taken at `asOfMs`. */
+/** The latest sample of a cluster, taken at `asOfMs`. While that is 0, only `cluster` may be known. */
 interface ClusterSample {
   readonly asOfMs: number
   /** Why the last round failed, or null. The other fields are from the last successful round. */
@@ -182,7 +182,11 @@ async function sampleOnce(state: SamplerState, { probe, nowMs, isStopped }: Samp
   setMaxListeners(0, signal)
   try {
     const [cluster, sampled, controllerId] = await Promise.all([
-      probe.metadata(signal),
+      probe.metadata(signal).then(cluster => {
+        // The first round takes long with thousands of topics, whose names can be shown before.
+        if (now.value.asOfMs === 0 && now.value.failure === null) now.set({ ...now.value, cluster })
+        return cluster
+      }),
       probe.groups(signal).catch((error: unknown) => {
         signal.throwIfAborted()
         return toFailure(error)

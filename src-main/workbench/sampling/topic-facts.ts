@@ -4,8 +4,8 @@ import type { DescribedLogDir } from '../../../broker-core/client/admin/log-dire
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { reasonOf } from '../../base/failures.ts'
-import { keyOf } from './probe.ts'
 import { transactionalTopics } from './transactional-topics.ts'
 
 /**
@@ -19,6 +19,8 @@ export interface TopicFacts {
   directories(): readonly DescribedLogDir[] | undefined
   /** Whether transactions have written to this topic, as far as its leaders remember. */
   hasTransactions(topic: TopicMetadata): boolean
+  /** A transaction marker was read in this topic. */
+  noteMarker(topic: TopicMetadata): void
   readonly missing: readonly string[]
   /**
    * Requests the values again if they are older than `maxAgeMs`, or if there is a new topic. If a request takes long, the values
@@ -35,8 +37,8 @@ const topicsPerRequest = 1_000
 const pauseFactor = 19
 
 export function topicFacts(client: () => KafkaClient, nowMs: () => number, hasConfigs = true): TopicFacts {
-  let starts = new Map<string, number>()
-  let sizes = new Map<string, number>()
+  let starts: ByPartition = new Map()
+  let sizes = new Map<number, ByPartition>()
   let configs = new Map<string, ReadonlyMap<string, string | null>>()
   let directories: readonly DescribedLogDir[] | undefined
   const transactional = transactionalTopics()
@@ -71,11 +73,12 @@ export function topicFacts(client: () => KafkaClient, nowMs: () => number, hasCo
   }
 
   return {
-    startOffset: (topic, partition) => starts.get(keyOf(topic, partition)),
-    sizeBytes: (topic, partition, brokerId) => sizes.get(`${brokerId} ${keyOf(topic, partition)}`),
+    startOffset: (topic, partition) => starts.get(topic)?.[partition],
+    sizeBytes: (topic, partition, brokerId) => sizes.get(brokerId)?.get(topic)?.[partition],
     config: (topic, name) => configs.get(topic)?.get(name),
     directories: () => directories,
     hasTransactions: transactional.has,
+    noteMarker: transactional.add,
     get missing() {
       return missing
     },
@@ -93,7 +96,16 @@ export function topicFacts(client: () => KafkaClient, nowMs: () => number, hasCo
   }
 }
 
-async function startsOf(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<Map<string, number>> {
+/** Numbers by topic and partition. Every window looks them all up in each round, which a key that has to be put together would slow down. */
+type ByPartition = Map<string, number[]>
+
+function put(numbers: ByPartition, { topic, partition }: TopicPartition, value: number): void {
+  const ofTopic = numbers.get(topic) ?? []
+  ofTopic[partition] = value
+  numbers.set(topic, ofTopic)
+}
+
+async function startsOf(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<ByPartition> {
   const questions = topics.flatMap(topic =>
     topic.partitions
       .filter(it => it.leaderId >= 0)
@@ -101,14 +113,18 @@ async function startsOf(client: KafkaClient, topics: readonly TopicMetadata[]): 
   )
   if (questions.length === 0) return new Map()
   const answers = await listOffsets(client, questions, { timeoutMs: 5_000 })
-  return new Map(answers.filter(it => it.error === 'NONE').map(it => [keyOf(it.topic, it.partition), it.offset]))
+  const starts: ByPartition = new Map()
+  for (const answer of answers) if (answer.error === 'NONE') put(starts, answer, answer.offset)
+  return starts
 }
 
-function sizesIn(directories: readonly DescribedLogDir[]): Map<string, number> {
-  const sizes = new Map<string, number>()
-  for (const { brokerId, replicas } of directories)
-    for (const replica of replicas)
-      if (!replica.isFuture) sizes.set(`${brokerId} ${keyOf(replica.topic, replica.partition)}`, replica.sizeBytes)
+function sizesIn(directories: readonly DescribedLogDir[]): Map<number, ByPartition> {
+  const sizes = new Map<number, ByPartition>()
+  for (const { brokerId, replicas } of directories) {
+    const ofBroker = sizes.get(brokerId) ?? new Map<string, number[]>()
+    sizes.set(brokerId, ofBroker)
+    for (const replica of replicas) if (!replica.isFuture) put(ofBroker, replica, replica.sizeBytes)
+  }
   return sizes
 }
 

@@ -13,6 +13,8 @@ const answerWithinMs = 5_000
  */
 export interface TransactionalTopics {
   has(topic: TopicMetadata): boolean
+  /** For a topic in which a marker was read. */
+  add(topic: TopicMetadata): void
   /** Asks about some topics that are not known yet, others each time. Never rejects: older clusters cannot tell. */
   ask(client: KafkaClient, topics: readonly TopicMetadata[]): Promise<void>
 }
@@ -21,9 +23,10 @@ export function transactionalTopics(): TransactionalTopics {
   const known = new Set<string>()
   let askedUpTo = 0
   let isAsking = false
-  const has = (topic: TopicMetadata) => known.has(keyOf(topic))
+  const has = (topic: TopicMetadata) => known.size > 0 && known.has(keyOf(topic))
   return {
     has,
+    add: topic => void known.add(keyOf(topic)),
     async ask(client, topics) {
       if (isAsking) return
       isAsking = true

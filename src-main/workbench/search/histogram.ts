@@ -1,6 +1,7 @@
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { OffsetAnswer, OffsetSpec } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Histogram } from '../../contract/views/search.ts'
 import { oddTime } from '../../contract/text/record-time.ts'
@@ -15,7 +16,8 @@ import type { SampledTime } from '../reading/sampled-times.ts'
 
 /** Limits the offset look-ups, one for each bucket of each partition. A topic with many partitions gets fewer buckets. */
 const questionsMax = 4_000
-const readBytes = 1_024
+/** More than the usual batch, which can then be fetched for many partitions at once. */
+const readBytes = 20_000
 /** Enough to see whether times rise, and enough to draw them where they do not. */
 const samples = { toCheck: 8, toDraw: 60 }
 /** How many reads may be spent on finding a record that is not damaged. */
@@ -23,13 +25,13 @@ const readsMax = 20
 
 /**
  * Counts records over time by looking up offsets by timestamp. The counts are exact, in offsets, where timestamps rise. Where they do not, the
- * times of some records are read, and the counts are estimates.
+ * times of some records are read, and the counts are estimates. `onMarker` is called if a partition ends with a transaction marker.
  */
 export async function histogram(
   client: KafkaClient,
   request: ParsedOf<'records.histogram'>,
   signal: AbortSignal,
-  nowMs: () => number = Date.now,
+  onMarker: (topic: TopicMetadata) => void,
 ): Promise<Histogram> {
   const topic = await client.topic(request.topic, { signal })
   const partitions = chosenPartitions(request.partitions, topic.partitions.length)
@@ -55,7 +57,8 @@ export async function histogram(
     starts: starts.map(it => Math.max(0, it.offset)),
     endOffsets,
     signal,
-    nowMs: nowMs(),
+    nowMs: Date.now(),
+    onMarker: () => onMarker(topic),
     ask,
   })
   if (range === undefined || 'reason' in range)
@@ -122,6 +125,7 @@ interface EdgeOffsets {
   readonly endOffsets: readonly number[]
   readonly signal: AbortSignal
   readonly nowMs: number
+  readonly onMarker: () => void
   /** Records in the middle, which may be older or newer than those at the edges. */
   readonly sampled: readonly SampledTime[]
   readonly ask: (at: OffsetSpec) => Promise<readonly OffsetAnswer[]>
@@ -152,9 +156,13 @@ async function timeRange(
   const cursors = filled.map(({ partition, start, end }) => {
     const bounds = { startOffset: start, endOffset: end }
     const options = { partition, source, bounds, wanted: ({ damage }: LogRecord) => damage === undefined }
-    return { first: forwardCursor(options, start), last: backwardCursor(options, end, 1) }
+    return { first: forwardCursor(options, start, 1), last: backwardCursor(options, end, 1) }
   })
-  const timeOf = (cursor: PartitionCursor) => firstTimeOf(cursor, { bytesMax: readBytes, signal: edges.signal })
+  const timeOf = async (cursor: PartitionCursor) => {
+    const record = await firstOf(cursor, { bytesMax: readBytes, signal: edges.signal })
+    if (record !== undefined && record.control !== null) edges.onMarker()
+    return record?.timestampMs
+  }
   const [firsts, lasts] = await Promise.all([
     Promise.all(cursors.map(({ first }) => timeOf(first))),
     Promise.all(cursors.map(({ last }) => timeOf(last))),
@@ -206,8 +214,8 @@ function noDatesReason(timestamps: readonly number[]): string {
   return `the timestamps are in ${[...units].join(' or ')} instead of milliseconds`
 }
 
-async function firstTimeOf(cursor: PartitionCursor, limits: ReadLimits): Promise<number | undefined> {
+async function firstOf(cursor: PartitionCursor, limits: ReadLimits): Promise<LogRecord | undefined> {
   for (let reads = 0; reads < readsMax && cursor.head() === undefined && !cursor.isExhausted(); reads += 1)
     await cursor.fill(limits)
-  return cursor.head()?.timestampMs
+  return cursor.head()
 }

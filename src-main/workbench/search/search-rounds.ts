@@ -31,8 +31,11 @@ interface Lane {
 /** Offsets of a partition in the first round. */
 const firstOffsets = 250
 const firstOffsetsOfAll = 50_000
-/** Rounds become longer until they take this time, since matches are sent after each. */
-const roundMs = 250
+/**
+ * Matches are sent after each round, so rounds grow only until they take a share of the time so far, within these limits. A fixed time would
+ * keep them tiny where even those take long: with many partitions, or a distant cluster.
+ */
+const roundMs = { min: 250, max: 4_000, share: 0.5 }
 
 const slicesMin = 16
 
@@ -47,6 +50,7 @@ export class SearchRounds<T extends Position> {
   readonly #count: number
   readonly #nowMs: () => number
   #size: number
+  readonly #beganMs: number
   #startedMs: number | undefined
   /** Matches that others may still precede. */
   readonly #waiting: T[] = []
@@ -65,6 +69,7 @@ export class SearchRounds<T extends Position> {
     this.#sign = direction === 'newest' ? -1 : 1
     this.#count = count
     this.#nowMs = nowMs
+    this.#beganMs = nowMs()
     this.#size = Math.max(slicesMin, Math.min(firstOffsets, Math.floor(firstOffsetsOfAll / Math.max(1, ranges.length))))
   }
 
@@ -138,9 +143,10 @@ export class SearchRounds<T extends Position> {
 
   #adaptSize(): void {
     const nowMs = this.#nowMs()
-    const tookMs = this.#startedMs === undefined ? roundMs : nowMs - this.#startedMs
-    if (tookMs < roundMs) this.#size *= tookMs < roundMs / 4 ? 4 : 2
-    else if (tookMs > roundMs * 4) this.#size = Math.max(slicesMin, Math.floor(this.#size / 2))
+    const wantedMs = Math.min(roundMs.max, Math.max(roundMs.min, (nowMs - this.#beganMs) * roundMs.share))
+    const tookMs = this.#startedMs === undefined ? wantedMs : nowMs - this.#startedMs
+    if (tookMs < wantedMs) this.#size *= tookMs < wantedMs / 4 ? 4 : 2
+    else if (tookMs > wantedMs * 4) this.#size = Math.max(slicesMin, Math.floor(this.#size / 2))
     this.#startedMs = nowMs
   }
 

@@ -60,6 +60,27 @@ describe('reading ranges of offsets', () => {
     expect(read).toEqual([...allOf(0), ...allOf(1)])
   })
 
+  it('asks for little more than is left of a range', async () => {
+    const asked: number[] = []
+    const answer = (logs[0] as ScriptedLog).fetchAnswer()
+    cluster.answer(fetch, body => {
+      asked.push(...body.topics.flatMap(({ partitions }) => partitions.map(it => it.partitionMaxBytes)))
+      return answer(body)
+    })
+    const ranges = [{ partition: 0, from: 0, to: 6, next: 0, done: 0 }]
+    const { signal } = new AbortController()
+    await readRanges({
+      client,
+      topic: 't',
+      isolation: 'read_committed',
+      ranges,
+      known: { id: undefined },
+      signal,
+      onChunk: () => true,
+    })
+    expect(asked).toEqual([16_384])
+  })
+
   it('reports the missing leader after the time limit', async () => {
     cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [-1] })
     await expect(reading({ patienceMs: 50 }).done).rejects.toMatchObject({

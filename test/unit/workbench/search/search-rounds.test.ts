@@ -97,6 +97,14 @@ it('only a small part of a large topic is read for the newest matches', () => {
   expect(left).toBe(299_000)
 })
 
+it('rounds grow although each takes long, as with a distant cluster', () => {
+  let nowMs = 0
+  const ranges = [{ partition: 0, fromOffset: 0, toOffset: 1_000_000 }]
+  const rounds = new SearchRounds<Stored>({ ranges, direction: 'oldest', count: 1, nowMs: () => nowMs })
+  for (; rounds.next().length > 0; rounds.settled()) nowMs += 400
+  expect(nowMs / 400).toBeLessThan(20)
+})
+
 it('records of one partition are found in the order of their offsets, whatever their times', () => {
   const times = [50, 10, 20, 90, 5, 60]
   const stored = times.map((timestampMs, offset): Stored => ({ partition: 0, offset, timestampMs, isWanted: true }))
