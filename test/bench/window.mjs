@@ -1,6 +1,7 @@
 // `npm run bench:window`: measures every limit of the window on a real cluster, with a real Chromium. `--vs-kafka` then measures
 // Apache Kafka too; `--on-kafka` measures only that. `--records N`, `--topics N`, `--groups N` and `--tail-minutes N` make it
-// smaller or longer. `--only charts,lists,records,values,tail,export` selects parts.
+// smaller or longer. `--only charts,start,records,browse,export,values,tail,windows,wide,lists` selects parts. `--brief` takes a few
+// minutes: it leaves out exports, large values, the live view, JavaScript filters and groups, and on Apache Kafka all but the scan.
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { ensureBuild, ensureDependencies } from '../../src-main/setup/steps.mjs'
@@ -12,6 +13,8 @@ import { measureExport } from './window/exporting.mjs'
 import { measureLists } from './window/lists.mjs'
 import { newFigures } from './window/measured.mjs'
 import { measureRecords, topic } from './window/records.mjs'
+import { measureFirstPage } from './window/first-page.mjs'
+import { measureBrowse, measureWide, measureWindows } from './window/growth.mjs'
 import { measureTail } from './window/tail.mjs'
 import { measureCompacted, measureLargeValue } from './window/values.mjs'
 
@@ -32,7 +35,20 @@ const fills = new Map()
 const parts = {
   charts: measureCharts,
   async records(browser, cluster) {
-    await measureRecords(browser, cluster, figures, await filled(cluster))
+    await measureRecords(browser, cluster, figures, await filled(cluster), options.isBrief)
+  },
+  start: browser => measureFirstPage(browser, figures, load),
+  async browse(_browser, cluster) {
+    await filled(cluster)
+    await measureBrowse(cluster, figures)
+  },
+  async windows(browser, cluster) {
+    await measureWindows(browser, cluster, figures, await filled(cluster))
+  },
+  async wide(browser, cluster) {
+    const written = await load('records', cluster.bootstrap, 'wide', Math.min(options.records, 200_000), 1_000)
+    await load('group', cluster.bootstrap, 'wide', 'wide')
+    await measureWide(browser, cluster, figures, written)
   },
   async export(browser, cluster) {
     await measureExport(browser, cluster, figures, await filled(cluster))
@@ -50,7 +66,7 @@ const parts = {
   // Runs last, so that the other parts are measured with few topics.
   async lists(browser, cluster) {
     const { topicCount, groupCount } = await load('lists', cluster.bootstrap, options.topics, options.groups)
-    await measureLists(browser, cluster, figures, { topicCount, groupCount })
+    await measureLists(browser, cluster, figures, { topicCount, groupCount }, options.isBrief)
   },
 }
 
@@ -61,6 +77,7 @@ try {
   scratch.remove()
 }
 figures.close()
+say(`took ${Math.round(performance.now() / 1_000)} s`)
 
 async function measure(isForeign) {
   const cluster = await startMeasured(isForeign)
@@ -72,7 +89,7 @@ async function measure(isForeign) {
   figures.heading(`== ${cluster.name}`)
   try {
     // Reports a part that fails, and continues with the others.
-    for (const part of options.only) {
+    for (const part of options.only.filter(it => !isForeign || (options.isBrief ? it === 'records' : it !== 'start'))) {
       await parts[part](browser, { ...cluster, isForeign }).catch(error => {
         process.exitCode = 1
         say(`${part} broke off: ${error.stack ?? error}`)
@@ -99,13 +116,16 @@ async function fill(cluster) {
 
 function readOptions(args) {
   const value = (name, otherwise) => (args.includes(name) ? args[args.indexOf(name) + 1] : otherwise)
+  const isBrief = args.includes('--brief')
+  const usual = `charts,start,records,browse,${isBrief ? '' : 'export,values,tail,'}windows,wide,lists`
   return {
+    isBrief,
     onKafka: args.includes('--on-kafka'),
     vsKafka: args.includes('--vs-kafka'),
     records: Number(value('--records', 5_000_000)),
     topics: Number(value('--topics', 10_000)),
-    groups: Number(value('--groups', 2_000)),
+    groups: Number(value('--groups', isBrief ? 0 : 2_000)),
     tailMinutes: Number(value('--tail-minutes', 1)),
-    only: value('--only', 'charts,records,export,values,tail,lists').split(','),
+    only: value('--only', usual).split(','),
   }
 }

@@ -8,7 +8,7 @@ import { findChromium } from '../../setup/requirements.mjs'
 
 const size = { width: 1440, height: 900 }
 /** Longest wait for the effect of an action. After that, there is no figure. */
-const shownWithinMs = 300_000
+const shownWithinMs = 120_000
 
 export async function openBrowser() {
   const found = findChromium(text => process.stdout.write(`${text}\n`))
@@ -21,7 +21,7 @@ export async function openBrowser() {
 export async function openPage(browser, address) {
   const context = await browser.newContext({ viewport: size, timezoneId: 'UTC' })
   const page = await context.newPage()
-  page.setDefaultTimeout(120_000)
+  page.setDefaultTimeout(60_000)
   if (address !== undefined) await page.goto(address)
   return page
 }
@@ -49,7 +49,7 @@ export async function traced(page, act) {
 
 /**
  * Milliseconds from the event `from` (`click`, `keydown`, …) to the frame in which `condition` is true, both measured by the page
- * itself. `condition` runs in the page, with `argument`. Throws if it is not true within five minutes.
+ * itself. `condition` runs in the page, with `argument`. Throws if it is not true within two minutes.
  */
 export async function shownAfter(page, { from, condition, argument }, act) {
   const source = `(${watchFor})(${JSON.stringify(from)}, ${condition}, ${JSON.stringify(argument ?? null)}, ${shownWithinMs})`

@@ -14,7 +14,8 @@ const readyMs = 120_000
 export async function startMeasured(isForeign) {
   const { folder, remove } = scratchFolder()
   if (!isForeign) {
-    const door = await startDoor(folder, ['--brokers', '3'])
+    // With a schema registry, as in the desktop app.
+    const door = await startDoor(folder, ['--brokers', '3', '--port', '0', '--registry-port', '0'])
     return { name: 'local cluster', ...door, stop: () => door.stop().finally(remove) }
   }
   const kafka = startKafka({}, await freeKafkaPort())

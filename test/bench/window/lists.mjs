@@ -1,36 +1,59 @@
 // Measures lists of 10,000 topics and 2,000 groups: how soon they can be used, what refreshing costs, and how much memory they
 // take.
 import { setTimeout as wait } from 'node:timers/promises'
-import { memoryOf, openPage, shownAfter, traced } from './browser.mjs'
+import { memoryOf, openPage, scratchFolder, shownAfter, traced } from './browser.mjs'
+import { startDoor } from './clusters.mjs'
 
-const firstWithinMs = 1_000
+const firstWithinMs = { Topics: 300, Groups: 1_000 }
 const refreshedMs = 15_000
 const rendererMegabytesMax = 250
 const opens = 5
 const countedWithinMs = 300_000
 const loadedWithinMs = 120_000
 
-export async function measureLists(browser, cluster, figures, { topicCount, groupCount }) {
+export async function measureLists(browser, cluster, figures, { topicCount, groupCount }, isBrief) {
   figures.heading(`${topicCount} topics, ${groupCount} groups`)
   const page = await openPage(browser, cluster.workbench)
   await page.getByRole('tree').waitFor()
-  await page.getByText(/[1-9] of \d brokers/).waitFor()
+  await page
+    .getByRole('treeitem', { name: /^list-/ })
+    .first()
+    .waitFor()
   for (const [list, count] of [
     ['Topics', topicCount],
     ['Groups', groupCount],
   ]) {
-    figures.atMost(`${list}: from the click to the first rows`, await clickTo(page, list), 'ms', firstWithinMs)
+    if (count === 0) continue
+    figures.atMost(`${list}: from the click to the first rows`, await clickTo(page, list), 'ms', firstWithinMs[list])
     await allCounted(page, list, count)
     const times = []
     for (let turn = 0; turn < opens; turn += 1) times.push(await loadedTo(page, cluster, list))
-    figures.times(`${list}: from the address to the first rows, app included`, times, firstWithinMs)
+    figures.times(`${list}: from the address to the first rows, app included`, times, firstWithinMs[list])
     await page.getByRole('tree').getByText(list, { exact: true }).first().click()
-    figures.tasks(`${list}: while it refreshes`, await traced(page, () => wait(refreshedMs)))
+    if (!isBrief) figures.tasks(`${list}: while it refreshes`, await traced(page, () => wait(refreshedMs)))
   }
   const { heapMb, processMb } = await memoryOf(page)
   figures.plain('memory of the page, heap', heapMb, 'MB')
   figures.atMost('memory of the renderer', processMb, 'MB', rendererMegabytesMax)
   await page.context().close()
+  await measureNewConnection(browser, cluster, figures)
+}
+
+/** Another app, which knows nothing of the cluster when its window opens. */
+async function measureNewConnection(browser, cluster, figures) {
+  const door = await startDoor(scratchFolder().folder, ['--open', cluster.bootstrap.split(',')[0]])
+  try {
+    const page = await openPage(browser, door.workbench)
+    figures.atMost(
+      'Topics: from the click to the first rows, just connected',
+      await clickTo(page, 'Topics'),
+      'ms',
+      firstWithinMs.Topics,
+    )
+    await page.context().close()
+  } finally {
+    await door.stop()
+  }
 }
 
 const rowsShown = list => document.querySelectorAll(`[role=grid][aria-label=${list}] [role=row]`).length > 20

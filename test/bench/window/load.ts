@@ -11,7 +11,7 @@ const utf8 = new TextEncoder()
 const firstMs = Date.now() - 86_400_000
 const topicsAtOnce = 500
 const recordsAtOnce = 20_000
-const partitions = 6
+const partitionsUsually = 6
 const states = ['open', 'paid', 'sent', 'back']
 
 const [what, bootstrap, ...rest] = process.argv.slice(2)
@@ -26,7 +26,8 @@ try {
 async function run(cluster: KafkaClient, task: string, args: readonly string[]): Promise<object> {
   const [first = '', second = ''] = args
   if (task === 'lists') return await fillLists(cluster, Number(first), Number(second))
-  if (task === 'records') return await fillRecords(cluster, first, Number(second))
+  if (task === 'records') return await fillRecords(cluster, first, Number(second), Number(args[2] ?? partitionsUsually))
+  if (task === 'group') return await commitAll(cluster, first, second)
   if (task === 'compacted') return await fillCompacted(cluster, first, Number(second))
   if (task === 'values') return await fillValues(cluster, first, Number(second))
   if (task === 'rate') return await atRate(cluster, first, Number(second), Number(args[2]))
@@ -51,6 +52,17 @@ async function fillLists(cluster: KafkaClient, topicCount: number, groupCount: n
   return { topicCount, groupCount }
 }
 
+/** A group that stands at the start of every partition of the topic. */
+async function commitAll(cluster: KafkaClient, group: string, topic: string): Promise<object> {
+  const { partitions } = await cluster.topic(topic)
+  await alterGroupOffsets(
+    cluster,
+    group,
+    partitions.map(({ partition }) => ({ topic, partition, offset: 0 })),
+  )
+  return {}
+}
+
 async function create(cluster: KafkaClient, topics: readonly TopicToCreate[]): Promise<void> {
   const outcomes = await createTopics(cluster, topics, { timeoutMs: 120_000 })
   const failed = outcomes.find(it => it.error !== 'NONE' && it.error !== 'TOPIC_ALREADY_EXISTS')
@@ -61,9 +73,10 @@ async function create(cluster: KafkaClient, topics: readonly TopicToCreate[]): P
  * JSON records of 200 bytes. One note in 1,000,000 contains `needle`, and so does the very first. Timestamps are spread evenly
  * over the previous day.
  */
-async function fillRecords(cluster: KafkaClient, topic: string, count: number): Promise<object> {
+async function fillRecords(cluster: KafkaClient, topic: string, count: number, partitions: number): Promise<object> {
   await create(cluster, [{ name: topic, partitions, replicationFactor: 1 }])
-  const producer = new KafkaProducer({ acks: 1, 'linger.ms': 20, 'batch.size': 524_288 }, cluster)
+  const batchBytes = partitions > partitionsUsually ? 16_384 : 524_288
+  const producer = new KafkaProducer({ acks: 1, 'linger.ms': 20, 'batch.size': batchBytes }, cluster)
   const stepMs = 86_000_000 / count
   const startedAt = performance.now()
   await sendAll(producer, count, index => ({
@@ -133,6 +146,7 @@ async function fillValues(cluster: KafkaClient, topic: string, megabytes: number
  * Sends records at a steady rate. Returns how many were sent and how many failed, and the rate until the last acknowledgement.
  */
 async function atRate(cluster: KafkaClient, topic: string, perSecond: number, seconds: number): Promise<object> {
+  const partitions = partitionsUsually
   await create(cluster, [{ name: topic, partitions, replicationFactor: 1, configs: { 'retention.bytes': '536870912' } }])
   const producer = new KafkaProducer({ acks: 1, 'linger.ms': 10, 'batch.size': 524_288, 'buffer.memory': 536_870_912 }, cluster)
   const value = utf8.encode(orderText(1))

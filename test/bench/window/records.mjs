@@ -3,17 +3,20 @@ import { appCpuSeconds } from './app-cost.mjs'
 import { openPage, shownAfter } from './browser.mjs'
 
 const seekWithinMs = 150
-const seeks = 15
-const warmUpMs = 40_000
+const seekGoalMs = 80
+const seeks = 11
+const scans = 3
 export const topic = 'millions'
 
-export async function measureRecords(browser, cluster, figures, filled) {
+/** `isBrief` leaves out the JavaScript filters, and on Apache Kafka the seeks. */
+export async function measureRecords(browser, cluster, figures, filled, isBrief) {
   figures.heading(`${filled.count} records of 200 bytes over 6 partitions`)
   const page = await openPage(browser, cluster.workbench)
   await openTopic(page, topic)
-  if (cluster.isForeign) await warmUp(page, figures)
-  await measureSeeks(page, figures, filled)
+  if (cluster.isForeign) await warmUp(page, figures, isBrief ? 12_000 : 40_000)
+  if (!cluster.isForeign || !isBrief) await measureSeeks(page, figures, filled, cluster)
   await measureScans(page, figures, filled, cluster)
+  if (!isBrief) await measureExpressions(page, figures, filled, cluster)
   await page.context().close()
 }
 
@@ -21,7 +24,7 @@ export async function measureRecords(browser, cluster, figures, filled) {
  * In its first minute, a JVM spends more time compiling than serving. Scans run until that is over, so that it does not distort
  * the figures.
  */
-async function warmUp(page, figures) {
+async function warmUp(page, figures, warmUpMs) {
   const endsAt = performance.now() + warmUpMs
   const text = scanBar(page).getByRole('textbox', { name: 'Text to find' })
   await startAt(page, 'Oldest')
@@ -38,16 +41,19 @@ async function warmUp(page, figures) {
 
 /** Opens a topic by its address, as a link would, since the tree does not show all of thousands of topics. */
 export async function openTopic(page, name) {
-  await page.getByRole('tree').getByText('Overview', { exact: true }).first().click()
-  await page.waitForFunction(() => location.hash.startsWith('#/'))
-  await page.evaluate(to => {
-    const connection = location.hash.split('/')[1]
-    location.hash = `#/${connection}/topic/${to}/messages`
-  }, name)
+  await goTo(page, `topic/${name}/messages`)
   await page.getByRole('grid', { name: 'Messages' }).getByRole('gridcell').first().waitFor()
 }
 
-const keyShown = key => {
+/** Goes to an address within the current connection. */
+export async function goTo(page, address) {
+  await page.waitForFunction(() => location.hash.startsWith('#/'))
+  await page.evaluate(to => {
+    location.hash = `#/${location.hash.split('/')[1]}/${to}`
+  }, address)
+}
+
+export const keyShown = key => {
   const cells = document.querySelectorAll('[role=tabpanel]:not([hidden]) [role=grid][aria-label=Messages] [role=gridcell]')
   return [...cells].some(cell => cell.textContent === key)
 }
@@ -57,8 +63,10 @@ export const startAt = async (page, choice) => {
   await page.getByRole('option', { name: choice }).click()
 }
 
-async function measureSeeks(page, figures, { count, fromMs, toMs }) {
-  const keyOf = index => `A-${String(index).padStart(7, '0')}`
+export const keyOf = index => `A-${String(index).padStart(7, '0')}`
+
+async function measureSeeks(page, figures, filled, { processId }) {
+  const { count } = filled
   const newest = []
   for (let turn = 0; turn < seeks; turn += 1) {
     await startAt(page, 'Oldest')
@@ -68,49 +76,50 @@ async function measureSeeks(page, figures, { count, fromMs, toMs }) {
     newest.push(await shownAfter(page, from, () => page.getByRole('option', { name: 'Newest' }).click()))
   }
   figures.times('newest 200 on the screen', newest, seekWithinMs)
+  const cpuBefore = appCpuSeconds(processId)
+  const times = await timeSeeks(page, filled, seeks)
+  figures.times('time seek, until its record is on the screen', times, seekWithinMs)
+  figures.atMost('time seek: the goal', times.toSorted((a, b) => a - b)[(seeks - 1) / 2], 'ms', seekGoalMs)
+  figures.plain('time seek: processor time without the page', ((appCpuSeconds(processId) - cpuBefore) * 1_000) / seeks, 'ms')
+}
+
+/** Milliseconds from Enter until the first record at that time is shown, for times in the middle of the topic. */
+export async function timeSeeks(page, { count, fromMs, toMs }, turns) {
   const times = []
   await startAt(page, 'At time')
   const box = page.getByRole('textbox', { name: 'Time', exact: true })
-  for (let turn = 0; turn < seeks; turn += 1) {
-    const index = Math.floor(count * (0.2 + (0.6 * turn) / seeks))
-    await box.fill(String(Math.floor(fromMs + (index * (toMs - fromMs - 400_000)) / count)))
-    const wanted = { from: 'keydown', condition: keyShown, argument: keyOf(index) }
-    times.push(await shownAfter(page, { ...wanted, condition: rowsChanged }, () => box.press('Enter')))
+  for (let turn = 0; turn < turns; turn += 1) {
+    const index = Math.floor(count * (0.2 + (0.6 * turn) / turns))
+    await box.fill(String(Math.floor(fromMs + index * ((toMs - fromMs) / count))))
+    times.push(await shownAfter(page, { from: 'keydown', condition: keyShown, argument: keyOf(index) }, () => box.press('Enter')))
   }
-  figures.times('time seek into the middle, until other rows are on the screen', times, seekWithinMs)
-}
-
-/** True once the first row differs from the one on the first call. */
-const rowsChanged = () => {
-  const row = document.querySelector(
-    '[role=tabpanel]:not([hidden]) [role=grid][aria-label=Messages] [role=row][aria-rowindex]:not(:has([role=columnheader]))',
-  )
-  const text = row?.textContent ?? ''
-  globalThis.benchFirst ??= text
-  if (text === '' || text === globalThis.benchFirst) return false
-  globalThis.benchFirst = undefined
-  return true
+  return times
 }
 
 const scanBar = page => page.getByRole('search', { name: 'Scan topic' })
 const strip = page => page.getByRole('group', { name: 'Scan', exact: true })
 const stripSays = words => document.querySelector('[role=group][aria-label=Scan]')?.textContent?.includes(words) === true
 
+const hitShown = () => document.querySelector('[role=tabpanel]:not([hidden]) [role=grid][aria-label=Messages] mark') !== null
+
 async function measureScans(page, figures, { count }, { isForeign, processId }) {
   await startAt(page, 'Oldest')
   const text = scanBar(page).getByRole('textbox', { name: 'Text to find' })
   await text.fill('needle-')
-  const firstMs = await shownAfter(page, { from: 'keydown', condition: keyShown, argument: 'A-0000000' }, () =>
-    text.press('Enter'),
-  )
+  const firstMs = await shownAfter(page, { from: 'keydown', condition: hitShown }, () => text.press('Enter'))
   figures.atMost('scan: from Enter to the first hit on the screen', firstMs, 'ms', 300)
   await done(page)
   const cpuBefore = appCpuSeconds(processId)
-  const tookMs = await shownAfter(page, { from: 'keydown', condition: stripSays, argument: 'done' }, () =>
-    again(page, () => text.press('Enter')),
+  const times = []
+  for (let turn = 0; turn < scans; turn += 1) times.push(await timeScan(page))
+  const tookMs = times.toSorted((a, b) => a - b)[(scans - 1) / 2]
+  figures.atLeast(
+    `scan for a rare string (median of ${scans})`,
+    count / (tookMs / 1_000),
+    'records/s',
+    isForeign ? 1_500_000 : 2_500_000,
   )
-  figures.atLeast('scan for a rare string', count / (tookMs / 1_000), 'records/s', isForeign ? 1_000_000 : 1_500_000)
-  tellCost(figures, 'scan for a rare string', count, appCpuSeconds(processId) - cpuBefore)
+  tellCost(figures, 'scan for a rare string', count * scans, appCpuSeconds(processId) - cpuBefore)
   const found = 1 + Math.floor((count + 234_567) / 1_000_000)
   const told = Number(
     /([\d,]+) found/.exec(
@@ -121,6 +130,9 @@ async function measureScans(page, figures, { count }, { isForeign, processId }) 
     )?.[1],
   )
   figures.equal('scan: found of what there is', told, '', found)
+}
+
+async function measureExpressions(page, figures, { count }, { processId }) {
   await measureExpression(page, figures, count, processId, 'one field', 'value.total < 0')
   await measureExpression(page, figures, count, processId, 'two fields', "value.status === 'gone' || value.total < 0")
   await measureExpression(page, figures, count, processId, 'the whole value', 'Object.keys(value).length === 0')
@@ -140,11 +152,13 @@ async function measureScans(page, figures, { count }, { isForeign, processId }) 
 const done = page => page.waitForFunction(stripSays, 'done', { timeout: 600_000 })
 const scanButton = page => page.getByRole('button', { name: 'Scan', exact: true })
 
-/** Closes the finished scan first, so that its end is not taken for that of the next one. */
-async function again(page, act) {
-  await strip(page).getByRole('button', { name: 'Close scan' }).click()
+/** Milliseconds of a scan for the rare string. A finished scan is closed first, so that its end is not taken for that of this one. */
+export async function timeScan(page) {
+  if (await strip(page).isVisible()) await strip(page).getByRole('button', { name: 'Close scan' }).click()
   await strip(page).waitFor({ state: 'detached' })
-  await act()
+  const text = scanBar(page).getByRole('textbox', { name: 'Text to find' })
+  await text.fill('needle-')
+  return await shownAfter(page, { from: 'keydown', condition: stripSays, argument: 'done' }, () => text.press('Enter'))
 }
 
 /** On a busy machine, elapsed time says little, so this shows the processor time of the app, including local brokers. */
