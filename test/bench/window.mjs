@@ -33,7 +33,7 @@ const load = async (...args) => {
 const figures = newFigures()
 const fills = new Map()
 const parts = {
-  charts: measureCharts,
+  charts: browser => measureCharts(browser, figures),
   async records(browser, cluster) {
     await measureRecords(browser, cluster, figures, await filled(cluster), options.isBrief)
   },

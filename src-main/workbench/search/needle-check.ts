@@ -95,4 +95,4 @@ function plainJson(bytes: Uint8Array, isPlain: IsPlain, hasSlash: boolean): IsPl
 }
 
 /** ASCII, and the letters that equal one of its own if case is ignored. */
-const mayBeAscii = /^(?:00[0-7].|0130|212a)/i
+const mayBeAscii = /^(?:00[0-7].|0130|017f|212a)/i

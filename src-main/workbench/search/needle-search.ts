@@ -30,10 +30,11 @@ export function needleSearch({
   }
 }
 
-/** Characters beyond ASCII that equal an ASCII letter if case is ignored: K (Kelvin) and İ. */
+/** Characters beyond ASCII that equal an ASCII letter if case is ignored: K (Kelvin), İ and ſ. */
 const likeAscii = [
   { letter: 'k', bytes: Buffer.of(0xe2, 0x84, 0xaa) },
   { letter: 'i', bytes: Buffer.of(0xc4, 0xb0) },
+  { letter: 's', bytes: Buffer.of(0xc5, 0xbf) },
 ]
 
 /** Searches each part of the block once, as long as `from` never falls. */

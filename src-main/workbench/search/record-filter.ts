@@ -8,6 +8,7 @@ import { sandboxedExpression } from './javascript-filter.ts'
 import { exactValues, pathTree } from '../../formats/json/exact-fields.ts'
 import { comparesExactly, comparesShown, losesDigits, needsText } from './exact-compare.ts'
 import { compares, parsePath, valuesAt, type PathOperator } from '../../formats/json/json-path.ts'
+import { requiredText } from './required-text.ts'
 import { inShownText, isShown, type Place, type TextTest } from './shown-text.ts'
 import { parseTime } from '../../contract/text/typed-time.ts'
 
@@ -34,7 +35,7 @@ export function recordFilter(filter: Filter, decoding: Decoding): RecordFilter {
     case 'text':
       return textFilter(filter, decoding)
     case 'regex':
-      return { needle: undefined, matches: inShownText(filter.in, decoding, regexTest(filter)) }
+      return regexFilter(filter, decoding)
     case 'exactKey':
       return exactKeyFilter(Buffer.from(filter.key, 'base64'))
     case 'header':
@@ -93,6 +94,11 @@ function textNeedle({ text, caseSensitive, in: where }: Extract<Filter, { kind: 
   const pieces = isExact ? text.split(/[\s{}[\],:"\\]+/) : text.normalize('NFC').split(/[\s{}[\],:"\\\u0080-\uffff]+/)
   const longest = pieces.reduce((a, b) => (b.length > a.length ? b : a), '')
   return longest === '' ? undefined : { bytes: utf8(longest), caseSensitive, decodedParts: partsOf[where] }
+}
+
+function regexFilter(filter: Extract<Filter, { kind: 'regex' }>, decoding: Decoding): RecordFilter {
+  const matches = inShownText(filter.in, decoding, regexTest(filter))
+  return { needle: textNeedle({ ...filter, kind: 'text', text: requiredText(filter.pattern) }), matches }
 }
 
 function regexTest(filter: Extract<Filter, { kind: 'regex' }>): TextTest {

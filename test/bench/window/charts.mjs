@@ -6,7 +6,7 @@ import { openPage, scratchFolder, traced } from './browser.mjs'
 
 const [warmUps, redraws, limitMs] = [60, 200, 10]
 
-export async function measureCharts(browser, _cluster, figures) {
+export async function measureCharts(browser, figures) {
   const scratch = scratchFolder()
   try {
     const page = await openPage(browser)

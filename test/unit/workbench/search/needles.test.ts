@@ -9,6 +9,7 @@ import { needleSearch } from '../../../../src-main/workbench/search/needle-searc
 import { recordFilter } from '../../../../src-main/workbench/search/record-filter.ts'
 import type { RecordFilter } from '../../../../src-main/workbench/search/record-filter.ts'
 import { RecordSearch } from '../../../../src-main/workbench/search/record-search.ts'
+import { requiredText } from '../../../../src-main/workbench/search/required-text.ts'
 import { env } from '../../kafka/wire/loopback.ts'
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -51,6 +52,35 @@ describe('the search for a needle', () => {
   })
 })
 
+describe('the text that a pattern requires', () => {
+  it.each([
+    [String.raw`order-\d+ (failed|lost)`, 'order-'],
+    ['colou?r', 'colo'],
+    ['paid|sent', ''],
+    [String.raw`\u{1F600}\p{Letter}[a-z\]]{2,30}\x41\u0042(?!never)`, ''],
+  ])('%s: %j', (pattern, text) => {
+    expect(requiredText(pattern)).toBe(text)
+  })
+
+  it('is in every match', () => {
+    const atom = fc.constantFrom('a', 'a', 'b', 'b', '.', '[ab]', '[(]', '(a|b)', '(?:ab)', String.raw`\x61`, String.raw`\(`)
+    const step = fc
+      .tuple(atom, fc.constantFrom('', '', '', '?', '*', '+', '{0,2}', '+?', '|', '(?!b)'))
+      .map(parts => parts.join(''))
+    fc.assert(
+      fc.property(
+        fc.array(step, { maxLength: 4 }),
+        fc.array(textOf(['a', 'b', '('], 0, 6), { minLength: 10 }),
+        (steps, texts) => {
+          const pattern = steps.join('')
+          for (const text of texts) if (new RegExp(pattern, 'u').test(text)) expect(text).toContain(requiredText(pattern))
+        },
+      ),
+      { seed: 29, numRuns: 300 },
+    )
+  })
+})
+
 const avro = { type: 'AVRO', schema: '{"type":"enum","name":"E","symbols":["ask","kiss"]}', references: [] } as const
 const decodings = [undefined, { get: () => avro, load: () => Promise.resolve() }].map(schemas =>
   newDecoding({ topic: 't', key: 'auto', value: 'auto', schemas }),
@@ -71,7 +101,27 @@ async function searched(records: readonly Partial<RecordToWrite>[], filter: Reco
 
 describe('excluding records by their bytes', () => {
   const written = textOf(
-    ['s', 'S', 'k', 'i', '/', ' ', 'ü', 'u\u0308', 'K', 'İ', '\\n', '\\"', '\\\\', '\\/', '\\u0073', '\\u212a', '\\u00fc', '1'],
+    [
+      's',
+      'S',
+      'k',
+      'i',
+      '/',
+      ' ',
+      'ü',
+      'u\u0308',
+      'K',
+      'İ',
+      'ſ',
+      '\\n',
+      '\\"',
+      '\\\\',
+      '\\/',
+      '\\u0073',
+      '\\u212a',
+      '\\u00fc',
+      '1',
+    ],
     0,
     6,
   )
@@ -100,7 +150,8 @@ describe('excluding records by their bytes', () => {
         filter,
         fc.constantFrom(...decodings),
         async (records, given, decoding) => {
-          const fast = recordFilter(given, decoding)
+          const asPattern = { kind: 'regex', pattern: given.text, in: given.in, caseSensitive: given.caseSensitive } as const
+          const fast = recordFilter(records.length % 3 === 0 ? asPattern : given, decoding)
           expect(await searched(records, fast, decoding)).toEqual(
             await searched(records, { ...fast, needle: undefined }, decoding),
           )
