@@ -132,7 +132,7 @@ async function fillValues(cluster: KafkaClient, topic: string, megabytes: number
   const row = (id: number) => `{"id":${id},"ledger":9007199254740993,"note":"some words of a row","total":129.90}`
   const rows = Array.from({ length: Math.ceil((megabytes * 1_000_000) / row(100_000).length) }, (_, id) => row(id))
   const large = utf8.encode(`[${rows.join(',')}]`)
-  const producer = new KafkaProducer({ acks: 1, 'linger.ms': 5 }, cluster)
+  const producer = new KafkaProducer({ acks: 1, 'linger.ms': 5, 'max.request.size': 33_554_432 }, cluster)
   const send = (index: number) =>
     producer.send({ topic, partition: 0, key: utf8.encode(`V-${index}`), value: utf8.encode(orderText(index + 1)) })
   await Promise.all(Array.from({ length: 5_000 }, (_, index) => send(index)))
