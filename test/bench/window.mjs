@@ -94,6 +94,8 @@ async function measure(isForeign) {
         process.exitCode = 1
         say(`${part} broke off: ${error.stack ?? error}`)
       })
+      // A window that a broken part has left open would slow down the next ones.
+      for (const context of browser.contexts()) await context.close()
     }
   } finally {
     for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, leave)

@@ -54,7 +54,7 @@ async function restingShare(processId) {
   return ((appCpuSeconds(processId) - before) * 100_000) / restMs
 }
 
-const hasRows = () => document.querySelector('[role=tabpanel]:not([hidden]) [role=grid] [role=gridcell]') !== null
+const hasRows = () => document.querySelector('[role=tabpanel]:not([hidden]) :is([role=gridcell], [role=cell], td)') !== null
 
 /** `wide` is a topic of 1,000 partitions, and a group on all of them. */
 export async function measureWide(browser, cluster, figures, filled) {
