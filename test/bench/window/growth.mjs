@@ -54,17 +54,25 @@ async function restingShare(processId) {
   return ((appCpuSeconds(processId) - before) * 100_000) / restMs
 }
 
-const hasRows = () => document.querySelector('[role=tabpanel]:not([hidden]) :is([role=gridcell], [role=cell], td)') !== null
+const hasRows = cell => document.querySelector(`[role=tabpanel]:not([hidden]) ${cell}`) !== null
+
+/** Pages, each with a cell that the one before does not have. */
+const widePages = {
+  'group/wide': ':is(td, [role=cell])',
+  'topic/wide/keys': '[role=gridcell]',
+  'topic/wide/partitions': ':is(td, [role=cell])',
+  'topic/wide/messages': '[role=gridcell]',
+}
 
 /** `wide` is a topic of 1,000 partitions, and a group on all of them. */
 export async function measureWide(browser, cluster, figures, filled) {
   figures.heading(`${filled.count} records over 1,000 partitions`)
   const page = await openPage(browser, cluster.workbench)
   await page.getByRole('tree').getByText('wide', { exact: true }).nth(1).waitFor()
-  for (const address of ['group/wide', 'topic/wide/partitions', 'topic/wide/keys', 'topic/wide/messages']) {
-    await goTo(page, 'trace')
-    await page.waitForFunction(`!(${hasRows})()`)
-    const shownMs = await shownAfter(page, { from: 'hashchange', condition: hasRows }, () => goTo(page, address))
+  await goTo(page, 'trace')
+  await page.waitForFunction(`!(${hasRows})('td')`)
+  for (const [address, cell] of Object.entries(widePages)) {
+    const shownMs = await shownAfter(page, { from: 'hashchange', condition: hasRows, argument: cell }, () => goTo(page, address))
     figures.atMost(`${address}: from the address to the first rows`, shownMs, 'ms', pageWithinMs)
   }
   figures.times('time seek', await timeSeeks(page, filled, seeks), pageWithinMs)
