@@ -27,6 +27,8 @@ const sweepEveryMs = 60_000
 const readBytesMax = 8_388_608
 const cursorBytesMin = 65_536
 const cursorBytesMax = 524_288
+/** What a forward read has fetched beyond its page serves the next one. */
+const forwardPages = 3
 
 interface Session {
   readonly caller: string
@@ -92,7 +94,7 @@ export function recordSessions(nowMs: () => number): RecordSessions {
         untilMs: request.untilMs,
         signal,
       }
-      const [{ ranges, unreadable: _unreadable, unordered: _unordered, ...start }, timestampType] = await Promise.all([
+      const [{ ranges, unreadable: _unreadable, isCut: _isCut, ...start }, timestampType] = await Promise.all([
         sessionStart(client, question),
         timestampTypeOf(client, request.topic, signal),
       ])
@@ -176,7 +178,10 @@ function cursorsFor(session: Session, request: ParsedOf<'records.page'>): readon
     const { source, wanted } = session
     const options: CursorOptions = { partition, source, wanted, bounds: session.bounds[index] as PartitionBounds }
     const at = from[index] as number
-    return tolerantCursor(direction === 'forward' ? forwardCursor(options, at) : backwardCursor(options, at, firstWidth), failed)
+    return tolerantCursor(
+      direction === 'forward' ? forwardCursor(options, at, firstWidth * forwardPages) : backwardCursor(options, at, firstWidth),
+      failed,
+    )
   })
 }
 

@@ -24,13 +24,18 @@ interface Lane {
   reading?: ReadRange | undefined
   /** Where reading has arrived. Undefined while nothing with a time was read. */
   edge?: Position
+  /** Offsets of the last batch. A smaller slice would fetch that batch again and again. */
+  batchOffsets: number
 }
 
 /** Offsets of a partition in the first round. */
 const firstOffsets = 250
 const firstOffsetsOfAll = 50_000
-/** Rounds become longer until they take this time, since matches are sent after each. */
-const roundMs = 250
+/**
+ * Matches are sent after each round, so rounds grow only until they take a share of the time so far, within these limits. A fixed time would
+ * keep them tiny where even those take long: with many partitions, or a distant cluster.
+ */
+const roundMs = { min: 250, max: 4_000, share: 0.5 }
 
 const slicesMin = 16
 
@@ -45,6 +50,7 @@ export class SearchRounds<T extends Position> {
   readonly #count: number
   readonly #nowMs: () => number
   #size: number
+  readonly #beganMs: number
   #startedMs: number | undefined
   /** Matches that others may still precede. */
   readonly #waiting: T[] = []
@@ -53,11 +59,17 @@ export class SearchRounds<T extends Position> {
   readonly #leftOut = new Map<number, number>()
 
   constructor({ ranges, direction, count, nowMs }: RoundsOptions) {
-    const laneOf = ({ partition, fromOffset: from, toOffset: to }: OffsetRange): Lane => ({ partition, from, to })
+    const laneOf = ({ partition, fromOffset: from, toOffset: to }: OffsetRange): Lane => ({
+      partition,
+      from,
+      to,
+      batchOffsets: 0,
+    })
     this.#lanes = new Map(ranges.map(range => [range.partition, laneOf(range)]))
     this.#sign = direction === 'newest' ? -1 : 1
     this.#count = count
     this.#nowMs = nowMs
+    this.#beganMs = nowMs()
     this.#size = Math.max(slicesMin, Math.min(firstOffsets, Math.floor(firstOffsetsOfAll / Math.max(1, ranges.length))))
   }
 
@@ -72,10 +84,11 @@ export class SearchRounds<T extends Position> {
   }
 
   /** Notes a batch that was read. */
-  passed(partition: number, { baseTimestampMs, maxTimestampMs }: BatchTimes): void {
+  passed(partition: number, { baseTimestampMs, maxTimestampMs, lastOffsetDelta }: BatchFacts): void {
     const lane = this.#lanes.get(partition)
     if (lane?.reading === undefined) return
     const { from, to } = lane.reading
+    lane.batchOffsets = lastOffsetDelta + 1
     // Backwards, the first batch of a slice is the last one in the direction of the search.
     if (this.#sign === 1) lane.edge = { partition, offset: to, timestampMs: baseTimestampMs }
     else if (lane.edge?.offset !== from) lane.edge = { partition, offset: from, timestampMs: maxTimestampMs }
@@ -130,15 +143,17 @@ export class SearchRounds<T extends Position> {
 
   #adaptSize(): void {
     const nowMs = this.#nowMs()
-    const tookMs = this.#startedMs === undefined ? roundMs : nowMs - this.#startedMs
-    if (tookMs < roundMs) this.#size *= tookMs < roundMs / 4 ? 4 : 2
-    else if (tookMs > roundMs * 4) this.#size = Math.max(slicesMin, Math.floor(this.#size / 2))
+    const wantedMs = Math.min(roundMs.max, Math.max(roundMs.min, (nowMs - this.#beganMs) * roundMs.share))
+    const tookMs = this.#startedMs === undefined ? wantedMs : nowMs - this.#startedMs
+    if (tookMs < wantedMs) this.#size *= tookMs < wantedMs / 4 ? 4 : 2
+    else if (tookMs > wantedMs * 4) this.#size = Math.max(slicesMin, Math.floor(this.#size / 2))
     this.#startedMs = nowMs
   }
 
   #startReading(lane: Lane): ReadRange {
-    const from = this.#sign === 1 ? lane.from : Math.max(lane.from, lane.to - this.#size)
-    const to = this.#sign === 1 ? Math.min(lane.to, lane.from + this.#size) : lane.to
+    const size = Math.max(this.#size, lane.batchOffsets)
+    const from = this.#sign === 1 ? lane.from : Math.max(lane.from, lane.to - size)
+    const to = this.#sign === 1 ? Math.min(lane.to, lane.from + size) : lane.to
     lane.reading = { partition: lane.partition, from, to, next: from, done: from }
     return lane.reading
   }
@@ -162,7 +177,8 @@ export class SearchRounds<T extends Position> {
   }
 }
 
-interface BatchTimes {
+interface BatchFacts {
+  readonly lastOffsetDelta: number
   readonly baseTimestampMs: number
   readonly maxTimestampMs: number
 }

@@ -39,7 +39,7 @@ function search(partitions: readonly (readonly Stored[])[], rounds: SearchRounds
       for (let at = from; at < to; at += 10) {
         const batch = (partitions[partition] ?? []).slice(at, Math.min(to, at + 10))
         const times = batch.map(it => it.timestampMs)
-        rounds.passed(partition, { baseTimestampMs: times[0] ?? -1, maxTimestampMs: Math.max(...times) })
+        rounds.passed(partition, { baseTimestampMs: times[0] ?? -1, maxTimestampMs: Math.max(...times), lastOffsetDelta: 0 })
         for (const record of batch) if (record.isWanted) rounds.found(record)
       }
     found.push(...rounds.settled())
@@ -95,6 +95,14 @@ it('only a small part of a large topic is read for the newest matches', () => {
   expect(search(large, rounds)).toHaveLength(1_000)
   const left = rounds.remaining().reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
   expect(left).toBe(299_000)
+})
+
+it('rounds grow although each takes long, as with a distant cluster', () => {
+  let nowMs = 0
+  const ranges = [{ partition: 0, fromOffset: 0, toOffset: 1_000_000 }]
+  const rounds = new SearchRounds<Stored>({ ranges, direction: 'oldest', count: 1, nowMs: () => nowMs })
+  for (; rounds.next().length > 0; rounds.settled()) nowMs += 400
+  expect(nowMs / 400).toBeLessThan(20)
 })
 
 it('records of one partition are found in the order of their offsets, whatever their times', () => {
