@@ -10,7 +10,6 @@ import type { ServeOptions } from './command-line.ts'
 import type { Port, ToWindow } from '../contract/messages.ts'
 import type { AppInfo } from '../contract/views/app.ts'
 import { closeAll } from './closing.ts'
-import { openDirectoryFiles } from '../log-files/opened-directory.ts'
 import { newNotices } from '../base/notices.ts'
 import type { Notices } from '../base/notices.ts'
 import type { LocalRegistry } from './local-registry.ts'
@@ -18,10 +17,7 @@ import { complain, messageOf } from '../base/process-end.ts'
 import { refuseNewerFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
 import { createPrivate, dataDirectoryOf } from './data-directory.ts'
-import { answerPort } from '../base/calls/answer-port.ts'
-import { toFailure } from '../base/failures.ts'
 import type { Handlers } from '../base/calls/handlers.ts'
-import { lazyHandlers } from '../base/calls/lazy-handlers.ts'
 import type { OpenTarget } from '../workbench/connections/open-target.ts'
 import { startNodeWorker } from '../workbench/workers/worker-process.ts'
 import type { StartWorker } from '../workbench/workers/worker-process.ts'
@@ -62,9 +58,10 @@ export interface RunningApp {
   startCluster(): Promise<void>
   /** Loads the workbench, so that it samples metrics from the beginning. Otherwise, it is loaded with the first window. */
   loadWorkbench(): Promise<void>
+  /** The port must hold its messages back until it has a listener. */
   answer(port: Port<unknown, ToWindow>): void
   /** The contract's handlers, for use by the program itself: its menus list connections. */
-  readonly handlers: Handlers
+  loadHandlers(): Promise<Handlers>
   /** Stops everything and saves what has to be saved. Safe to call again. */
   close(): Promise<void>
 }
@@ -77,7 +74,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   if (options.dataDirectory === undefined) createPrivate(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) refuseNewerFile(join(dataDirectory, file))
   // Report a directory that cannot be opened now, not on the first screen.
-  if (options.open?.kind === 'directory') openDirectoryFiles(options.open.path)
+  if (options.open?.kind === 'directory') (await import('../log-files/opened-directory.ts')).openDirectoryFiles(options.open.path)
   const state = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
   const cluster = options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, state }) : undefined
@@ -101,9 +98,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       memoryBytes: options.memoryBytes,
     })
   })
-  const handlers = lazyHandlers(async () => (await load()).handlers)
-  const report = (error: unknown, where: string) =>
-    complain(`internal error in ${where}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
+  const loadHandlers = async () => (await load()).handlers
   const close = once(async () => {
     await Promise.all([registry?.close(), closeAll({ workbench: load.started, cluster })])
   })
@@ -120,8 +115,9 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       await registry?.ready
     },
     loadWorkbench: async () => void (await load()),
-    handlers,
-    answer: port => answerPort(port, { handlers, appVersion: options.version, toFailure, report }),
+    loadHandlers,
+    answer: port =>
+      void import('./answer-window.ts').then(({ answerWindow }) => answerWindow(port, loadHandlers, options.version)),
     close,
   }
 }

@@ -2,6 +2,7 @@ import { app, BrowserWindow, dialog } from 'electron'
 import type { PackageFacts } from '../../base/package-version.ts'
 import type { RunningApp } from '../running-app.ts'
 import { localConnection } from '../../workbench/connections/connections.ts'
+import { lazyHandlers } from '../../base/calls/lazy-handlers.ts'
 import { answerSecondStart } from './answer-second-start.ts'
 import type { SecondStarts } from './claim-program.ts'
 import { knownConnections } from './known-connections.ts'
@@ -44,7 +45,7 @@ export function runWindow(parts: WindowParts): void {
   }
   const refresh = () => refreshMenus({ ...own, running, window, connections, memory, updates })
   const updates = releasePage === undefined ? undefined : watchReleases(parts, releasePage, () => refresh())
-  const connections = knownConnections(running.handlers, () => refresh(), new AbortController().signal)
+  const connections = knownConnections(lazyHandlers(running.loadHandlers), () => refresh(), new AbortController().signal)
   const closing = closingWindow({ memory, runningAt: () => runningAt(running), isEnding, platform: process.platform })
   window.onOpened(opened => {
     closing.guard(opened)

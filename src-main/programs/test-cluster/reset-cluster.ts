@@ -5,10 +5,11 @@ import { deleteRecords } from '../../../broker-core/client/admin/delete-records.
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
 import type { TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
-import { createTopics, deleteTopics, listTopics } from '../../../broker-core/client/admin/topics.ts'
+import { deleteTopics, listTopics } from '../../../broker-core/client/admin/topics.ts'
 import { abortHangingTransaction, describeProducers } from '../../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { createAll } from './create-all.ts'
 
 export interface Reset {
   readonly client: KafkaClient
@@ -22,9 +23,6 @@ export interface Reset {
 
 /** Kept whole: coordinators and the registry remember what is in them. */
 const ownTopics: readonly string[] = ['__consumer_offsets', '__transaction_state', '_schemas']
-
-/** A topic that a running producer creates again each time would otherwise never be as the options say. */
-const attemptsMax = 20
 
 /**
  * Prepares a cluster for the next test while the application under test may still be running. Topics that running consumers read are
@@ -83,19 +81,6 @@ async function runningGroups(client: KafkaClient): Promise<readonly RunningGroup
 /** The last member of a group may leave at any moment, and the group with it. */
 function unlessGone(error: unknown): undefined {
   if (!(error instanceof KafkaClientError) || error.code !== 'GROUP_ID_NOT_FOUND') throw error
-}
-
-/** Creates topics as the options ask for, also if a running program has created some of them in the meantime. */
-export async function createAll(client: KafkaClient, topics: readonly TopicToCreate[]): Promise<void> {
-  let missing = topics
-  for (let attempt = 1; missing.length > 0; attempt += 1) {
-    const refused = (await createTopics(client, missing)).filter(it => it.error !== 'NONE')
-    const taken = refused.filter(it => it.error === 'TOPIC_ALREADY_EXISTS').map(it => it.name)
-    const [other] = refused.filter(it => !taken.includes(it.name) || attempt === attemptsMax)
-    if (other !== undefined) throw new Error(`could not create topic ${other.name}: ${other.message ?? other.error}`)
-    await deleteTopics(client, taken)
-    missing = missing.filter(topic => taken.includes(topic.name))
-  }
 }
 
 /** Removes the records and open transactions of a topic, and gives it the settings of the options. */

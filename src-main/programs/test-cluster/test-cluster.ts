@@ -16,7 +16,7 @@ import { removeForgottenData, temporaryData } from '../../local-cluster/temporar
 import type { TemporaryData } from '../../local-cluster/temporary-data.ts'
 import type { WebServer } from '../web/web-server.ts'
 import type { Cluster, ClusterOptions, TopicOptions } from './index.ts'
-import { createAll, resetCluster } from './reset-cluster.ts'
+import { createAll } from './create-all.ts'
 
 export type TestCluster = Omit<Cluster, typeof Symbol.asyncDispose>
 
@@ -133,8 +133,15 @@ function testCluster({ data, app, host, server, client }: Parts, topics: readonl
     stopBroker: (id: number) => host.broker(id).stop(stopWithinMs),
     killBroker: (id: number) => host.broker(id).kill(),
     restartBroker: (id: number) => host.restartBroker(id),
-    reset: () =>
-      resetCluster({ client, topics, releaseLostClients: host.releaseLostClients, hasRegistry: app.registryUrl !== undefined }),
+    async reset() {
+      const { resetCluster } = await import('./reset-cluster.ts')
+      await resetCluster({
+        client,
+        topics,
+        releaseLostClients: host.releaseLostClients,
+        hasRegistry: app.registryUrl !== undefined,
+      })
+    },
     async stop() {
       // Nothing is left to keep, so no broker has to end in order.
       await Promise.all([client.close(), host.kill()])

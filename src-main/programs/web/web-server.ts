@@ -1,17 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
-import type { Duplex } from 'node:stream'
-import { WebSocketServer, type WebSocket, type RawData } from 'ws'
-import { webSocketProtocol, type Port, type ToWindow } from '../../contract/messages.ts'
-import { admit } from './admission.ts'
+import type { Port, ToWindow } from '../../contract/messages.ts'
 import { pageHeaders } from './page-policy.ts'
 import { staticFile } from './static-files.ts'
 import { isOwnHost, listenOnLoopback, loopback } from '../../base/listen-on-loopback.ts'
-import { decodeMessage, encodeMessage } from '../../contract/wire-format.ts'
-
-const messageBytesMax = 33_554_432
-const windowsMax = 32
-const pingEveryMs = 30_000
+import type { SocketOptions, WebSockets } from './web-sockets.ts'
 
 export interface WebServer {
   /** Contains the token. Anyone who has it can do everything that the window can. */
@@ -41,12 +34,12 @@ export async function startWebServer(options: WebServerOptions): Promise<WebServ
       response.destroy()
     })
   })
-  const sockets = webSockets(server, { host, token, onPort: options.onPort })
+  const sockets = lazyWebSockets(server, { host, token, onPort: options.onPort })
   return {
     url: `http://${host}/#token=${token}`,
     port,
     async close() {
-      sockets.close()
+      await sockets.close()
       server.closeAllConnections()
       await new Promise<void>(resolve => server.close(() => resolve()))
     },
@@ -75,93 +68,14 @@ async function answerRequest(
   response.end(request.method === 'HEAD' ? undefined : file.bytes)
 }
 
-interface SocketOptions {
-  readonly host: string
-  readonly token: string
-  readonly onPort: (port: Port<unknown, ToWindow>) => void
-}
-
-function webSockets(server: Server, options: SocketOptions): { close(): void } {
-  const sockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: messageBytesMax,
-    perMessageDeflate: false,
-    handleProtocols: () => webSocketProtocol,
-  })
+/** The code for WebSockets is loaded with the first window: most clusters of test suites never have one. */
+function lazyWebSockets(server: Server, options: SocketOptions): { close(): Promise<void> } {
+  let loaded: Promise<WebSockets> | undefined
   server.on('upgrade', (request, socket, head) => {
-    const refusal = refusalOf(request, options, sockets.clients.size)
-    if (refusal !== undefined) return refuseUpgrade(socket, refusal)
-    sockets.handleUpgrade(request, socket, head, client => {
-      keepAlive(client)
-      // Ignore the error: a `close` event follows.
-      client.on('error', () => undefined)
-      options.onPort(webSocketPort(client))
-    })
+    // Ignore the error: nothing is left to do for a connection that broke meanwhile.
+    socket.on('error', () => undefined)
+    loaded ??= import('./web-sockets.ts').then(({ webSockets }) => webSockets(options))
+    void loaded.then(sockets => sockets.upgrade(request, socket, head))
   })
-  return {
-    close() {
-      for (const client of sockets.clients) client.terminate()
-      sockets.close()
-    },
-  }
-}
-
-function refusalOf(request: IncomingMessage, options: SocketOptions, windows: number): string | undefined {
-  const { host, origin } = request.headers
-  const protocols = request.headers['sec-websocket-protocol']
-  const admission = admit({ host, origin, protocols, path: request.url }, options)
-  if (admission !== 'admitted') return `403 Forbidden (${admission})`
-  return windows >= windowsMax ? '503 Too Many Windows' : undefined
-}
-
-function refuseUpgrade(socket: Duplex, status: string): void {
-  socket.on('error', () => undefined)
-  socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
-}
-
-/** Detects browsers that disappeared without closing the connection, and ends what runs for them. */
-function keepAlive(client: WebSocket): void {
-  let isAnswered = true
-  const timer = setInterval(() => {
-    if (!isAnswered) return client.terminate()
-    isAnswered = false
-    client.ping()
-  }, pingEveryMs)
-  client.on('pong', () => {
-    isAnswered = true
-  })
-  client.once('close', () => clearInterval(timer))
-}
-
-/** A window is disconnected when this much data is waiting for it. It then reconnects. */
-const bufferedBytesMax = 268_435_456
-
-/** Wraps a WebSocket as a port. A frame that is not a valid message closes it. */
-function webSocketPort(socket: WebSocket): Port<unknown, ToWindow> {
-  return {
-    send(message) {
-      if (socket.readyState !== socket.OPEN) return
-      if (socket.bufferedAmount > bufferedBytesMax) return socket.terminate()
-      socket.send(encodeMessage(message))
-    },
-    onMessage(listener) {
-      socket.on('message', (data, isBinary) => {
-        const message = decoded(data, isBinary)
-        if (message === undefined) socket.close(1007, 'not a message')
-        else listener(message.value)
-      })
-    },
-    onClose: listener => void socket.once('close', listener),
-    close: () => socket.close(1008, 'not understood'),
-    bufferedBytes: () => socket.bufferedAmount,
-  }
-}
-
-function decoded(data: RawData, isBinary: boolean): { value: unknown } | undefined {
-  try {
-    const bytes = Array.isArray(data) ? Buffer.concat(data) : data instanceof ArrayBuffer ? new Uint8Array(data) : data
-    return { value: decodeMessage(isBinary ? bytes : new TextDecoder('utf-8', { fatal: true }).decode(bytes)) }
-  } catch {
-    return undefined
-  }
+  return { close: async () => (await loaded)?.close() }
 }

@@ -1,0 +1,108 @@
+import type { IncomingMessage } from 'node:http'
+import type { Duplex } from 'node:stream'
+import { type RawData, type WebSocket, WebSocketServer } from 'ws'
+import { type Port, type ToWindow, webSocketProtocol } from '../../contract/messages.ts'
+import { decodeMessage, encodeMessage } from '../../contract/wire-format.ts'
+import { admit } from './admission.ts'
+
+const messageBytesMax = 33_554_432
+const windowsMax = 32
+const pingEveryMs = 30_000
+
+export interface SocketOptions {
+  readonly host: string
+  readonly token: string
+  readonly onPort: (port: Port<unknown, ToWindow>) => void
+}
+
+export interface WebSockets {
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void
+  close(): void
+}
+
+export function webSockets(options: SocketOptions): WebSockets {
+  const sockets = new WebSocketServer({
+    noServer: true,
+    maxPayload: messageBytesMax,
+    perMessageDeflate: false,
+    handleProtocols: () => webSocketProtocol,
+  })
+  return {
+    upgrade(request, socket, head) {
+      const refusal = refusalOf(request, options, sockets.clients.size)
+      if (refusal !== undefined) return refuseUpgrade(socket, refusal)
+      sockets.handleUpgrade(request, socket, head, client => {
+        keepAlive(client)
+        // Ignore the error: a `close` event follows.
+        client.on('error', () => undefined)
+        options.onPort(webSocketPort(client))
+      })
+    },
+    close() {
+      for (const client of sockets.clients) client.terminate()
+      sockets.close()
+    },
+  }
+}
+
+function refusalOf(request: IncomingMessage, options: SocketOptions, windows: number): string | undefined {
+  const { host, origin } = request.headers
+  const protocols = request.headers['sec-websocket-protocol']
+  const admission = admit({ host, origin, protocols, path: request.url }, options)
+  if (admission !== 'admitted') return `403 Forbidden (${admission})`
+  return windows >= windowsMax ? '503 Too Many Windows' : undefined
+}
+
+function refuseUpgrade(socket: Duplex, status: string): void {
+  socket.end(`HTTP/1.1 ${status}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`)
+}
+
+/** Detects browsers that disappeared without closing the connection, and ends what runs for them. */
+function keepAlive(client: WebSocket): void {
+  let isAnswered = true
+  const timer = setInterval(() => {
+    if (!isAnswered) return client.terminate()
+    isAnswered = false
+    client.ping()
+  }, pingEveryMs)
+  client.on('pong', () => {
+    isAnswered = true
+  })
+  client.once('close', () => clearInterval(timer))
+}
+
+/** A window is disconnected when this much data is waiting for it. It then reconnects. */
+const bufferedBytesMax = 268_435_456
+
+/** Wraps a WebSocket as a port. A frame that is not a valid message closes it. */
+function webSocketPort(socket: WebSocket): Port<unknown, ToWindow> {
+  // Until it has a listener, so that no message is lost.
+  socket.pause()
+  return {
+    send(message) {
+      if (socket.readyState !== socket.OPEN) return
+      if (socket.bufferedAmount > bufferedBytesMax) return socket.terminate()
+      socket.send(encodeMessage(message))
+    },
+    onMessage(listener) {
+      socket.on('message', (data, isBinary) => {
+        const message = decoded(data, isBinary)
+        if (message === undefined) socket.close(1007, 'not a message')
+        else listener(message.value)
+      })
+      socket.resume()
+    },
+    onClose: listener => void socket.once('close', listener),
+    close: () => socket.close(1008, 'not understood'),
+    bufferedBytes: () => socket.bufferedAmount,
+  }
+}
+
+function decoded(data: RawData, isBinary: boolean): { value: unknown } | undefined {
+  try {
+    const bytes = Array.isArray(data) ? Buffer.concat(data) : data instanceof ArrayBuffer ? new Uint8Array(data) : data
+    return { value: decodeMessage(isBinary ? bytes : new TextDecoder('utf-8', { fatal: true }).decode(bytes)) }
+  } catch {
+    return undefined
+  }
+}
