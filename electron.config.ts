@@ -45,7 +45,10 @@ const brokerCodeInOneFile = {
         emptyOutDir: false,
         target: 'node20',
         minify: false,
-        rollupOptions: { checks, output: { format: 'cjs', entryFileNames: 'broker-code.cjs', codeSplitting: false, comments: { jsdoc: false } } },
+        rollupOptions: {
+          checks,
+          output: { format: 'cjs', entryFileNames: 'broker-code.cjs', codeSplitting: false, comments: { jsdoc: false } },
+        },
       },
     })
   },
@@ -115,7 +118,7 @@ export default defineConfig({
   renderer: {
     root: 'src-renderer',
     plugins: [react(), onlyChosenFeatures],
-    // Relative, because the desktop door serves it from its own scheme and the browser door from a path.
+    // Relative, because the desktop program serves it from its own scheme and the web server from a path.
     base: './',
     build: {
       outDir: 'out/renderer',

@@ -20,7 +20,7 @@ export function directoryNetwork(path: string, codecs: { readonly compression: C
     // The client only sends requests that ApiVersions lists.
     if (request.kind !== 'request') throw new NetworkError('reset', 'not supported on a log directory')
     const { apiVersion, correlationId, clientId } = request.header
-    const body = await answers.get(request.api.key)?.answer(request.body, { ...asker, apiVersion, correlationId, clientId })
+    const body = await answers.get(request.api.key)?.answer(request.body, { ...localCaller, apiVersion, correlationId, clientId })
     return encodeResponse(request.api, apiVersion, correlationId, body)
   }
   return {
@@ -30,7 +30,7 @@ export function directoryNetwork(path: string, codecs: { readonly compression: C
 }
 
 /** The client is in this process. */
-const asker = {
+const localCaller = {
   ...{ listener: 'log-directory', principal: 'User:ANONYMOUS', remoteAddress: 'log-directory', connectionId: 0 },
   isClosed: () => false,
 }

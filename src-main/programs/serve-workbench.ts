@@ -22,10 +22,10 @@ export type WorkbenchOptions = Omit<ServeOptions, 'open'> & { readonly open: Ope
  */
 export async function serveWorkbench(mainFolder: string, parse: () => WorkbenchOptions, threads?: BrokerThreads): Promise<void> {
   let app: RunningApp | undefined
-  let door: WebServer | undefined
+  let server: WebServer | undefined
   let temporary: TemporaryData | undefined
   const ending = endWith(async () => {
-    await Promise.all([door?.close(), app?.close()])
+    await Promise.all([server?.close(), app?.close()])
     temporary?.remove()
   })
   if (isOwnNpmScript) watchParent(() => ending.end(0))
@@ -43,9 +43,9 @@ export async function serveWorkbench(mainFolder: string, parse: () => WorkbenchO
     // Both start at the same time. If one fails, both are ended.
     const starting = app.startCluster()
     starting.catch(() => undefined)
-    door = await opening
+    server = await opening
     await starting
-    process.stdout.write(`${options.readyJson ? readyJson(app, door, options.dataDirectory) : readyLine(app, door)}\n`)
+    process.stdout.write(`${options.readyJson ? readyJson(app, server, options.dataDirectory) : readyLine(app, server)}\n`)
     if (options.isEphemeral) void removeForgottenData()
     if (options.ui) await app.loadWorkbench()
   } catch (error) {
@@ -69,16 +69,16 @@ const withTemporary = (options: WorkbenchOptions, dataDirectory: string): Workbe
 })
 
 /** The content of the `ready` line as JSON, for programs. */
-function readyJson(app: RunningApp, door: WebServer | undefined, dataDirectory: string | undefined): string {
-  const addresses = { bootstrap: app.cluster?.host.bootstrap, workbench: door?.url, registry: app.registryUrl }
+function readyJson(app: RunningApp, server: WebServer | undefined, dataDirectory: string | undefined): string {
+  const addresses = { bootstrap: app.cluster?.host.bootstrap, workbench: server?.url, registry: app.registryUrl }
   return JSON.stringify({ ...addresses, ...securedParts(app), dataDirectory, pid: process.pid })
 }
 
-function readyLine(app: RunningApp, door: WebServer | undefined): string {
+function readyLine(app: RunningApp, server: WebServer | undefined): string {
   const parts = ['ready']
   if (app.cluster !== undefined) parts.push(`bootstrap=${app.cluster.host.bootstrap}`)
   if (app.registryUrl !== undefined) parts.push(`registry=${app.registryUrl}`)
-  if (door !== undefined) parts.push(`workbench=${door.url}`)
+  if (server !== undefined) parts.push(`workbench=${server.url}`)
   for (const [name, value] of Object.entries(securedParts(app))) parts.push(`${name}=${value}`)
   return parts.join(' ')
 }

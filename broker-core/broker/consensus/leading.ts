@@ -26,8 +26,8 @@ export interface Leading {
   /** Offset of the LeaderChange record that opens the epoch. */
   readonly epochStartOffset: number
   readonly progress: LeaderProgress
-  /** At most one per replica; see parkedMax. */
-  readonly parked: Map<string, ParkedFetch>
+  /** At most one per replica; see delayedMax. */
+  readonly delayed: Map<string, DelayedFetch>
   /** With kraft.version 0: what voters reported about themselves in this epoch (UpdateRaftVoter), for an upgrade. */
   readonly reportedVoters: Map<number, Voter>
   /** A change of the voters is in progress. */
@@ -36,13 +36,13 @@ export interface Leading {
   sinceMs: number
 }
 
-interface ParkedFetch {
+interface DelayedFetch {
   /** Answers with what is available now. Has an effect only once. */
   complete(): void
 }
 
 /** Fetches that wait at the same time. Further ones get an empty answer at once. */
-const parkedMax = 64
+const delayedMax = 64
 
 export function enterLeader(core: Core, role: Leader): void {
   const { log, clock } = core.options
@@ -52,7 +52,7 @@ export function enterLeader(core: Core, role: Leader): void {
     epoch: role.epoch,
     epochStartOffset,
     progress: leaderProgress({ self: core.self, voters: () => core.members.voters, epochStartOffset }),
-    parked: new Map(),
+    delayed: new Map(),
     reportedVoters: new Map(),
     isChanging: false,
     cancelFlush: undefined,
@@ -91,7 +91,7 @@ export function leaveLeader(core: Core): void {
   if (leading === undefined) return
   leading.cancelFlush?.()
   core.leading = undefined
-  for (const parked of [...leading.parked.values()]) parked.complete()
+  for (const delayed of [...leading.delayed.values()]) delayed.complete()
 }
 
 /** Appends one atomic batch in `epoch`. Returns undefined when this node does not lead that epoch. */
@@ -118,7 +118,7 @@ export function appendToQuorum(core: Core, leading: Leading, records: readonly C
 function appended(core: Core): void {
   const { leading } = core
   if (leading === undefined) return
-  completeParked(leading)
+  completeDelayed(leading)
   leading.cancelFlush ??= core.options.timers.soon(() => {
     leading.cancelFlush = undefined
     if (core.leading !== leading) return
@@ -132,7 +132,7 @@ function advance(core: Core, leading: Leading): void {
   const committed = leading.progress.committedOffset()
   if (committed === undefined || committed <= core.highWatermark) return
   core.advanceHighWatermark(committed)
-  completeParked(leading)
+  completeDelayed(leading)
   // Later, so that the request that removed this leader is answered first.
   if (hasLeft(core)) core.options.timers.soon(() => core.leading === leading && hasLeft(core) && core.spawn(resign(core)))
 }
@@ -140,8 +140,8 @@ function advance(core: Core, leading: Leading): void {
 /** This leader is no longer a voter, and its removal is committed. */
 const hasLeft = (core: Core): boolean => !core.isVoter && core.highWatermark > core.members.inForce.votersOffset
 
-function completeParked(leading: Leading): void {
-  for (const parked of [...leading.parked.values()]) parked.complete()
+function completeDelayed(leading: Leading): void {
+  for (const delayed of [...leading.delayed.values()]) delayed.complete()
 }
 
 /** Sends BeginQuorumEpoch until the voter fetches. watchMajority repeats it for a voter that is down. */
@@ -208,8 +208,8 @@ export async function answerFetch(core: Core, request: RequestOf<typeof fetch>):
   noteFetch(core, leading, replica, requested.fetchOffset)
   const hasNews = () =>
     core.leading !== leading || core.options.log.endOffset > requested.fetchOffset || core.highWatermark > requested.highWatermark
-  if (!hasNews() && request.maxWaitMs > 0 && leading.parked.size < parkedMax)
-    await park(core, leading, keyText(replica), request.maxWaitMs, hasNews)
+  if (!hasNews() && request.maxWaitMs > 0 && leading.delayed.size < delayedMax)
+    await delayFetch(core, leading, keyText(replica), request.maxWaitMs, hasNews)
   if (core.leading !== leading) return fetchResponse(core, 'NOT_LEADER_OR_FOLLOWER', {})
   const { log } = core.options
   const isBehind = requested.fetchOffset < log.startOffset
@@ -252,21 +252,21 @@ function noteFetch(core: Core, leading: Leading, replica: ReplicaKey, fetchOffse
 }
 
 /** Resolves when there is something new, at the deadline, or when the same replica sends another fetch. */
-function park(core: Core, leading: Leading, replica: string, maxWaitMs: number, hasNews: () => boolean): Promise<void> {
+function delayFetch(core: Core, leading: Leading, replica: string, maxWaitMs: number, hasNews: () => boolean): Promise<void> {
   return new Promise(resolve => {
     const finish = () => {
-      if (leading.parked.get(replica) === entry) leading.parked.delete(replica)
+      if (leading.delayed.get(replica) === entry) leading.delayed.delete(replica)
       cancel()
       resolve()
     }
-    const entry: ParkedFetch = {
+    const entry: DelayedFetch = {
       complete() {
         if (hasNews()) finish()
       },
     }
     const cancel = core.options.timers.after(maxWaitMs, finish)
-    const earlier = leading.parked.get(replica)
-    leading.parked.set(replica, entry)
+    const earlier = leading.delayed.get(replica)
+    leading.delayed.set(replica, entry)
     earlier?.complete()
   })
 }

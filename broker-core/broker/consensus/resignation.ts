@@ -2,7 +2,7 @@ import type { Core } from './core.ts'
 import { endRequest } from './replies.ts'
 
 /** How long a leader waits for the others to learn that it resigns. */
-const farewellMaxMs = 300
+const resignationMaxMs = 300
 
 /**
  * Gives up leadership and informs the other voters, so that the one with the most complete log stands for election at once.
@@ -16,5 +16,5 @@ export async function resign(core: Core): Promise<void> {
   const request = endRequest(core, successors)
   core.become({ kind: 'resigned', epoch: role.epoch })
   const informed = Promise.allSettled(successors.map(voter => core.options.peers.endQuorumEpoch(voter.id, request)))
-  await Promise.race([informed, core.pause(farewellMaxMs)])
+  await Promise.race([informed, core.pause(resignationMaxMs)])
 }

@@ -113,18 +113,18 @@ export class Leadership {
   followerIsStillThere(
     brokerId: number,
     at: { readonly fetchOffset: number; readonly logStartOffset: number },
-    asker: { readonly replicaEpoch: number; readonly nowMs: number },
+    reader: { readonly replicaEpoch: number; readonly nowMs: number },
   ): boolean {
     const progress = this.#progresses.get(brokerId)
     const isSame =
       progress !== undefined &&
       progress.logEndOffset === at.fetchOffset &&
       progress.logStartOffset === at.logStartOffset &&
-      progress.brokerEpoch === asker.replicaEpoch &&
+      progress.brokerEpoch === reader.replicaEpoch &&
       at.fetchOffset === this.#log.logEndOffset &&
       this.#isr.proposed === undefined &&
       this.#isr.committed.includes(brokerId)
-    if (isSame) noteStillThere(progress, asker.nowMs)
+    if (isSame) noteStillThere(progress, reader.nowMs)
     return isSame
   }
 

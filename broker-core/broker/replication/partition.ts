@@ -236,9 +236,9 @@ export class Partition {
   followerIsStillThere(
     brokerId: number,
     at: { readonly fetchOffset: number; readonly logStartOffset: number },
-    asker: { readonly replicaEpoch: number; readonly nowMs: number },
+    reader: { readonly replicaEpoch: number; readonly nowMs: number },
   ): boolean {
-    return this.#leadership?.followerIsStillThere(brokerId, at, asker) === true
+    return this.#leadership?.followerIsStillThere(brokerId, at, reader) === true
   }
 
   /** The followers' progress while this broker leads. */

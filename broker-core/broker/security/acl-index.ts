@@ -10,7 +10,7 @@ const deny = 2
 const everything = '*'
 
 /** Who asks from where. */
-export interface Asker {
+export interface Requester {
   /** `User:alice` */
   readonly principal: string
   /** The address without a port. */
@@ -44,12 +44,12 @@ export class AclIndex {
     for (const entry of entries.values()) this.#add(entry)
   }
 
-  verdict(asker: Asker, wanted: number, resourceType: number, name: string): Verdict {
+  verdict(requester: Requester, wanted: number, resourceType: number, name: string): Verdict {
     let result: Verdict = 'no-entries'
     for (const entries of this.#matching(resourceType, name)) {
       if (result === 'no-entries') result = 'no-match'
       for (const entry of entries) {
-        if (!isFor(entry, asker) || !covers(entry, wanted)) continue
+        if (!isFor(entry, requester) || !covers(entry, wanted)) continue
         if (entry.permissionType === deny) return 'denied'
         result = 'allowed'
       }
@@ -58,7 +58,7 @@ export class AclIndex {
   }
 
   /** KIP-679: whether there is a name of this type with which the user may do this. Implied operations do not count here. */
-  allowsAny(asker: Asker, wanted: number, resourceType: number): boolean {
+  allowsAny(requester: Requester, wanted: number, resourceType: number): boolean {
     const known = this.#types.get(resourceType)
     if (known === undefined) return false
     const names = (of: Map<string, AclEntry[]>, isDeny: boolean) =>
@@ -66,7 +66,7 @@ export class AclIndex {
         entries.some(
           entry =>
             (entry.permissionType === deny) === isDeny &&
-            isFor(entry, asker) &&
+            isFor(entry, requester) &&
             (entry.operation === wanted || entry.operation === operation.all),
         )
           ? [name]
@@ -110,7 +110,7 @@ export class AclIndex {
   }
 }
 
-const isFor = (entry: AclEntry, { host, principal }: Asker): boolean =>
+const isFor = (entry: AclEntry, { host, principal }: Requester): boolean =>
   (entry.principal === principal || entry.principal === 'User:*') && (entry.host === everything || entry.host === host)
 
 const covers = (entry: AclEntry, wanted: number): boolean =>

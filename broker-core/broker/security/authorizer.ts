@@ -2,7 +2,7 @@ import { standardAuthorizer } from '../../kafka/model/broker-configs/restricted.
 import type { Clock } from '../../kafka/env/clock.ts'
 import type { MetadataImage } from '../controller/image.ts'
 import { type Access, operation, resource as resourceTypes } from '../server/access.ts'
-import { AclIndex, type Asker, operationName, resourceTypeName } from './acl-index.ts'
+import { AclIndex, type Requester, operationName, resourceTypeName } from './acl-index.ts'
 import { hostOf, type SecurityEvents } from './security-events.ts'
 import { PermissionUsage } from './usage.ts'
 
@@ -75,7 +75,7 @@ const rememberedMax = 1_000
 class ClientAccess implements Access {
   readonly #rules: Rules
   readonly #client: Client
-  readonly #asker: Asker
+  readonly #requester: Requester
   #index: AclIndex | undefined
   #usageVersion = -1
   /** By operation and resource type, then by name. */
@@ -85,7 +85,7 @@ class ClientAccess implements Access {
   constructor(rules: Rules, client: Client) {
     this.#rules = rules
     this.#client = client
-    this.#asker = { principal: client.principal, host: hostOf(client.remoteAddress) }
+    this.#requester = { principal: client.principal, host: hostOf(client.remoteAddress) }
   }
 
   may(wanted: number, resourceType: number, name: string, isQuiet = false): boolean {
@@ -112,7 +112,7 @@ class ClientAccess implements Access {
     if (this.#isLearning()) return false
     // As in Kafka, a name that nobody has shows whether the user may do everything.
     if (this.#decide(wanted, resourceType, 'hardcode')) return true
-    return this.#rules.index().allowsAny(this.#asker, wanted, resourceType)
+    return this.#rules.index().allowsAny(this.#requester, wanted, resourceType)
   }
 
   operations(possible: number, resourceType: number, name: string): number {
@@ -123,15 +123,15 @@ class ClientAccess implements Access {
   }
 
   #decide(wanted: number, resourceType: number, name: string): boolean {
-    const { principal } = this.#asker
+    const { principal } = this.#requester
     if (this.#rules.usage.isWithheld({ principal, operation: wanted, resourceType, resource: name })) return false
     if (this.#rules.isSuperUser(principal) || this.#rules.usage.isLearning(principal)) return true
-    const verdict = this.#rules.index().verdict(this.#asker, wanted, resourceType, name)
+    const verdict = this.#rules.index().verdict(this.#requester, wanted, resourceType, name)
     return verdict === 'allowed' || (verdict === 'no-entries' && this.#rules.isOpenByDefault)
   }
 
   #isLearning(): boolean {
-    return this.#rules.usage.isLearning(this.#asker.principal)
+    return this.#rules.usage.isLearning(this.#requester.principal)
   }
 
   #forgetOutdated(): void {
@@ -145,7 +145,7 @@ class ClientAccess implements Access {
   }
 
   #note(wanted: number, resourceType: number, name: string): void {
-    const { principal } = this.#asker
+    const { principal } = this.#requester
     if (this.#rules.isSuperUser(principal) && !this.#isLearning()) return
     this.#rules.usage.note({ principal, operation: wanted, resourceType, resource: name })
   }
@@ -153,7 +153,7 @@ class ClientAccess implements Access {
   #report(wanted: number, resourceType: number, name: string): void {
     const { clientId, principal, remoteAddress } = this.#client
     this.#rules.usage.refuse(
-      { principal, operation: wanted, resourceType, resource: name, host: this.#asker.host, clientId: clientId ?? '' },
+      { principal, operation: wanted, resourceType, resource: name, host: this.#requester.host, clientId: clientId ?? '' },
       this.#rules.clock.nowMs(),
     )
     this.#rules.events.operationRefused({

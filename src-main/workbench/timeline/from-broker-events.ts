@@ -1,7 +1,7 @@
 import { noticeOf } from '../../local-cluster/broker-notice.ts'
 import type { HostEvent } from '../../local-cluster/host-events.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
-import { rebalanceHappening } from './from-rebalances.ts'
+import { rebalanceReport } from './from-rebalances.ts'
 import { newEvent, type EventEnd, type ReportedEvent, type NewEvent } from './reported-event.ts'
 import { bytesText, durationText } from '../../contract/text/amounts.ts'
 import { counted, timesText } from './words.ts'
@@ -12,7 +12,7 @@ const partitionsMax = 10_000
 export const clusterOffSpan = 'cluster off'
 const downSpan = (brokerId: number): string => `down ${brokerId}`
 
-/** Turns what the local brokers log, and how they start and end, into happenings. */
+/** Turns what the local brokers log, and how they start and end, into reported events. */
 export function brokerEventReader(): (event: HostEvent) => (ReportedEvent | EventEnd)[] {
   const lives = brokerLives()
   const controllers = controllerChanges()
@@ -169,7 +169,7 @@ function segmentsDeleted({ fields, atMs, brokerId }: HostEvent, at: Partition): 
 }
 
 const rebalanced = ({ fields, atMs }: HostEvent): ReportedEvent =>
-  rebalanceHappening({
+  rebalanceReport({
     group: String(fields['group']),
     endMs: atMs,
     tookMs: Number(fields['tookMs']),

@@ -3,7 +3,7 @@ import type { MetadataImage } from '../../../broker-core/broker/controller/image
 import type { ConfigRecord, MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import type { LoggedRecord } from '../metadata/metadata-history.ts'
 import { isSecretName, resourceText, summaryOf } from '../metadata/record-words.ts'
-import { partitionHappenings, stateAfter } from './from-partition-change.ts'
+import { partitionReports, stateAfter } from './from-partition-change.ts'
 import type { ChangedPartition, PartitionState } from './from-partition-change.ts'
 import { newEvent } from './reported-event.ts'
 import type { EventEnd, ReportedEvent, NewEvent } from './reported-event.ts'
@@ -29,7 +29,7 @@ interface KnownBroker {
   shuttingDown: boolean
 }
 
-/** Turns the records of a metadata log into happenings. It remembers the state before the next record, to say what changed. */
+/** Turns the records of a metadata log into reported events. It remembers the state before the next record, to say what changed. */
 export class MetadataReader {
   readonly #topics = new Map<string, KnownTopic>()
   readonly #brokers = new Map<number, KnownBroker>()
@@ -69,7 +69,7 @@ export class MetadataReader {
     for (const { name, partitions } of this.#topics.values())
       for (const [partition, after] of partitions.entries()) {
         const before = { ...after, leader: after.leader < 0 ? after.lastLeader : after.leader, isr: after.replicas }
-        found.push(...partitionHappenings({ ...this.#about(name, partition, atMs), before, after, isUnclean: false }))
+        found.push(...partitionReports({ ...this.#about(name, partition, atMs), before, after, isUnclean: false }))
       }
     return found
   }
@@ -108,7 +108,7 @@ export class MetadataReader {
     const after = stateAfter(before, record)
     topic.partitions[record.partitionId] = after
     const isUnclean = record.leaderRecoveryState === 1
-    return partitionHappenings({ ...this.#about(topic.name, record.partitionId, atMs), before, after, isUnclean })
+    return partitionReports({ ...this.#about(topic.name, record.partitionId, atMs), before, after, isUnclean })
   }
 
   #about(topic: string, partition: number, atMs: number): Pick<ChangedPartition, 'atMs' | 'topic' | 'partition' | 'absenceOf'> {

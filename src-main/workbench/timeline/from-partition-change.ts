@@ -39,7 +39,7 @@ export function stateAfter(before: PartitionState, change: PartitionChangeRecord
 }
 
 /** A new leader, replicas that fell out of sync or caught up, and moves to other brokers, each with its reason. */
-export function partitionHappenings(change: ChangedPartition): ReportedEvent[] {
+export function partitionReports(change: ChangedPartition): ReportedEvent[] {
   const { before, after } = change
   const elections = before.leader === after.leader ? [] : [election(change)]
   // An unclean election makes the new leader the only replica in sync.
@@ -52,7 +52,7 @@ export function partitionHappenings(change: ChangedPartition): ReportedEvent[] {
 
 const list = (ids: readonly number[]): string => ids.join(', ')
 
-function happening(
+function report(
   { atMs, topic, partition }: ChangedPartition,
   kind: NewEvent['kind'],
   text: string,
@@ -75,24 +75,24 @@ function election(change: ChangedPartition): ReportedEvent {
       brokerId: from,
       reason: `${absenceText(change, from)}, and no other replica is in sync`,
     } as const
-    return happening(change, 'election', 'no leader', about, count => `${partitions(count)} without a leader`)
+    return report(change, 'election', 'no leader', about, count => `${partitions(count)} without a leader`)
   }
   if (isUnclean) return uncleanElection(change)
   if (from < 0) {
     const about = { brokerId: to, reason: `broker ${to} is back` }
-    return happening(change, 'election', `leader none → ${to}`, about, count => `${partitions(count)} with a leader again`)
+    return report(change, 'election', `leader none → ${to}`, about, count => `${partitions(count)} with a leader again`)
   }
   const text = `leader ${from} → ${to}`
   const reason = reasonForElection(change)
   if (change.absenceOf(from) !== undefined)
-    return happening(
+    return report(
       change,
       'election',
       text,
       { brokerId: from, reason },
       n => `${partitions(n)} of broker ${from} with a new leader`,
     )
-  return happening(
+  return report(
     change,
     'election',
     text,
@@ -111,7 +111,7 @@ function uncleanElection(change: ChangedPartition): ReportedEvent {
     ? `its last leader ${to} leads again, and may lack records that were not on its disk yet`
     : `leader ${before.leader < 0 ? 'none' : before.leader} → ${to}, which was not in sync: records may be lost`
   const many = isLast ? 'with their last leader again, which may lack the newest records' : 'with a leader that may lack records'
-  const { isUndone: _, ...happened } = happening(change, 'election', text, about, count => `${partitions(count)} ${many}`)
+  const { isUndone: _, ...happened } = report(change, 'election', text, about, count => `${partitions(count)} ${many}`)
   return happened
 }
 
@@ -135,13 +135,13 @@ function outOfSync(change: ChangedPartition, brokerId: number): ReportedEvent {
   const reason = absence === undefined ? 'it fell behind the leader' : absence === 'gone' ? 'it was gone' : 'it was shutting down'
   const text = `broker ${brokerId} fell out of sync (${inSyncCount(change)})`
   const about = { level: absence === undefined ? 'warning' : 'info', brokerId, reason } as const
-  return happening(change, 'in-sync', text, about, count => `Broker ${brokerId} fell out of sync for ${partitions(count)}`)
+  return report(change, 'in-sync', text, about, count => `Broker ${brokerId} fell out of sync for ${partitions(count)}`)
 }
 
 function inSync(change: ChangedPartition, brokerId: number): ReportedEvent {
   const text = `broker ${brokerId} is in sync again (${inSyncCount(change)})`
   const about = { brokerId, reason: 'it caught up with the leader' }
-  return happening(change, 'in-sync', text, about, count => `Broker ${brokerId} is in sync again for ${partitions(count)}`)
+  return report(change, 'in-sync', text, about, count => `Broker ${brokerId} is in sync again for ${partitions(count)}`)
 }
 
 function moves(change: ChangedPartition): ReportedEvent[] {
@@ -150,7 +150,7 @@ function moves(change: ChangedPartition): ReportedEvent[] {
     if (before.adding.length > 0) return []
     const text = `copying to broker ${list(after.adding)}`
     return [
-      happening(change, 'replicas', text, { reason: 'a reassignment began' }, n => `Copying ${partitions(n)} to other brokers`),
+      report(change, 'replicas', text, { reason: 'a reassignment began' }, n => `Copying ${partitions(n)} to other brokers`),
     ]
   }
   const was = before.replicas.filter(id => !before.adding.includes(id))
@@ -158,5 +158,5 @@ function moves(change: ChangedPartition): ReportedEvent[] {
   const isBack = before.adding.length > 0 && after.replicas.every(id => was.includes(id))
   const reason = isBack ? 'the reassignment was cancelled' : 'a reassignment ended'
   const text = isBack ? `replicas stay on broker ${list(after.replicas)}` : `replicas ${list(was)} → ${list(after.replicas)}`
-  return [happening(change, 'replicas', text, { reason }, n => `${partitions(n)} with replicas on other brokers`)]
+  return [report(change, 'replicas', text, { reason }, n => `${partitions(n)} with replicas on other brokers`)]
 }

@@ -17,15 +17,7 @@ interface EndedRebalance {
   readonly times?: number
 }
 
-export function rebalanceHappening({
-  group,
-  endMs,
-  tookMs,
-  reason,
-  sinceMs,
-  times = 1,
-  ...members
-}: EndedRebalance): ReportedEvent {
+export function rebalanceReport({ group, endMs, tookMs, reason, sinceMs, times = 1, ...members }: EndedRebalance): ReportedEvent {
   const { membersBefore: before, membersAfter: after } = members
   const change = before === after ? counted(after, 'member') : `${before} → ${counted(after, 'member')}`
   const time =
@@ -54,5 +46,5 @@ export function fromRebalance(noticed: NoticedRebalance): ReportedEvent {
   // Each one raises the epoch of the group. Classic groups do not report theirs.
   const times = epoch === null || epochBefore === null ? 1 : Math.max(1, epoch - epochBefore)
   const members = { membersBefore, membersAfter }
-  return rebalanceHappening({ group, endMs: atMs, tookMs: unsettledMs, reason: cause, sinceMs, times, ...members })
+  return rebalanceReport({ group, endMs: atMs, tookMs: unsettledMs, reason: cause, sinceMs, times, ...members })
 }

@@ -17,8 +17,8 @@ interface LogEnd {
   readonly bytes: number
 }
 
-export interface LoggedHappenings {
-  readonly happenings: readonly (ReportedEvent | EventEnd)[]
+export interface LoggedReports {
+  readonly reports: readonly (ReportedEvent | EventEnd)[]
   /** Where the next read begins. */
   readonly offset: number
 }
@@ -48,7 +48,7 @@ export function metadataTail(directories: readonly string[], fromOffset: number)
 
   return {
     /** Returns undefined if nothing has changed. Throws if the log cannot be read. */
-    read(): LoggedHappenings | undefined {
+    read(): LoggedReports | undefined {
       const directory = chosen()
       if (directory === undefined) return undefined
       if (directory !== reading?.directory) {
@@ -64,7 +64,7 @@ export function metadataTail(directories: readonly string[], fromOffset: number)
       }
       const added = history.records.slice(firstAt(history.records, offset))
       offset = history.endOffset
-      return added.length === 0 ? undefined : { happenings: reader.read(added), offset }
+      return added.length === 0 ? undefined : { reports: reader.read(added), offset }
     },
     /** Partitions that have no leader or replicas out of sync, as if that had just happened. Undefined before the first read. */
     lacking: (atMs: number): readonly ReportedEvent[] | undefined => reader?.lacking(atMs),

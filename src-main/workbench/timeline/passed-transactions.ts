@@ -19,7 +19,7 @@ export function passedTransaction(before: SeenTransaction, after: SeenTransactio
     const topics = [...new Set(partitions.map(it => it.topic))]
     const about = { atMs: startTimestampMs, transactionalId, topic: topics.length === 1 ? (topics[0] ?? null) : null }
     const many = (count: number) => `${transactionalId} ${end} at least ${counted(count, 'transaction')}`
-    return [happening(`Transaction of ${transactionalId} ${end}`, about, `${end} ${transactionalId}`, many)]
+    return [report(`Transaction of ${transactionalId} ${end}`, about, `${end} ${transactionalId}`, many)]
   }
   if (after.producerId === before.producerId && after.producerEpoch <= before.producerEpoch) return []
   if (state !== 'Empty') return []
@@ -29,10 +29,10 @@ export function passedTransaction(before: SeenTransaction, after: SeenTransactio
       : `the producer id changed from ${before.producerId} to ${after.producerId}`
   const about = { atMs: after.seenMs, sinceMs: before.seenMs, transactionalId, reason }
   const many = (count: number) => `New producers of ${transactionalId}, seen ${counted(count, 'time')}`
-  return [happening(`A new producer of ${transactionalId} started`, about, `producer ${transactionalId}`, many)]
+  return [report(`A new producer of ${transactionalId} started`, about, `producer ${transactionalId}`, many)]
 }
 
-const happening = (
+const report = (
   text: string,
   about: Pick<NewEvent, 'atMs'> & Partial<NewEvent>,
   key: string,

@@ -14,7 +14,7 @@ export interface Similar {
 export interface ReportedEvent {
   readonly event: NewEvent
   /**
-   * Happenings with the same key become one event when there are many of them in a short time. `text` is then its sentence, for
+   * Reported events with the same key become one event when there are many of them in a short time. `text` is then its sentence, for
    * example `1,200 partitions have a new leader`.
    */
   readonly similar: Similar

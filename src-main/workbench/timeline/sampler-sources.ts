@@ -105,11 +105,11 @@ function fromClusterChange(change: ClusterEvent): (ReportedEvent | EventEnd)[] {
   // The event stays after its end.
   const text = sentence(change.text).replace('cannot be reached', 'could not be reached')
   const event = newEvent(kind, text, { atMs, sinceMs, level, reason, topic, partition, brokerId, count })
-  const happening = { event, similar: { key: `${change.kind} ${brokerId} ${reason}`, text: textOfMany(change) } }
-  if (change.kind === 'unreachable') return [{ ...happening, span: unreachableSpan }]
-  if (change.kind === 'broker-gone') return [{ ...happening, span: goneSpan(change) }]
-  if (change.kind !== 'broker-came') return [happening]
-  return [{ finished: goneSpan(change), atMs, ending: ' and came back', otherwise: happening }]
+  const report = { event, similar: { key: `${change.kind} ${brokerId} ${reason}`, text: textOfMany(change) } }
+  if (change.kind === 'unreachable') return [{ ...report, span: unreachableSpan }]
+  if (change.kind === 'broker-gone') return [{ ...report, span: goneSpan(change) }]
+  if (change.kind !== 'broker-came') return [report]
+  return [{ finished: goneSpan(change), atMs, ending: ' and came back', otherwise: report }]
 }
 
 /** A sentence begins with a capital letter, unless it begins with the name of a partition. */
@@ -254,7 +254,7 @@ function transactionPoll(client: KafkaClient): (atMs: number, signal: AbortSigna
     open = new Map(listed.filter(it => it.state === 'Ongoing').map(it => [it.transactionalId, String(it.producerId)]))
     const lasting = [...open].filter(([id, producer]) => before.get(id) === producer && !reported.has(id)).slice(0, describedMax)
     const gone = [...reported].filter(id => !open.has(id))
-    const happenings: (ReportedEvent | EventEnd)[][] = await Promise.all([
+    const reports: (ReportedEvent | EventEnd)[][] = await Promise.all([
       ...lasting.map(([id]) => begun(id, atMs, signal).catch(() => [])),
       ...gone.map(async id => [await ended(id, atMs, signal)]),
     ])
@@ -262,9 +262,9 @@ function transactionPoll(client: KafkaClient): (atMs: number, signal: AbortSigna
     await inTurns(nextToSee(new Set(listed.map(it => it.transactionalId))), describedAtOnce, async id => {
       const found = await passed(id, atMs, signal).catch(() => [])
       // That a long one ended is already said.
-      if (!reportedEnds.has(id)) happenings.push(found)
+      if (!reportedEnds.has(id)) reports.push(found)
     })
-    return happenings.flat()
+    return reports.flat()
   }
 }
 

@@ -28,7 +28,7 @@ type Numbered = (event: NewEvent) => TimelineEvent
 /** Combines events, so that a storm of them takes little room. Nothing is left out: a combined event has their number. */
 export interface SimilarEvents {
   /** Returns new events, and combined ones that have grown. `isTight`: there is room only for combined events. */
-  take(happenings: readonly ReportedEvent[], isTight: boolean): TimelineEvent[]
+  take(reports: readonly ReportedEvent[], isTight: boolean): TimelineEvent[]
 }
 
 export function similarEvents(numbered: Numbered): SimilarEvents {
@@ -44,31 +44,31 @@ export function similarEvents(numbered: Numbered): SimilarEvents {
     return found
   }
 
-  /** Returns the happenings that stay separate, and adds the combined event of the others to `changed`. */
+  /** Returns the reported events that stay separate, and adds the combined event of the others to `changed`. */
   function combine(group: Group, max: number, changed: TimelineEvent[]): readonly ReportedEvent[] {
-    const { similar, happenings } = group
+    const { similar, reports } = group
     const { key, text } = similar
-    const times = happenings.map(it => it.event.atMs)
+    const times = reports.map(it => it.event.atMs)
     const [firstMs, lastMs] = [times.reduce((a, b) => Math.min(a, b)), times.reduce((a, b) => Math.max(a, b))]
     const state = recall(key, firstMs)
     if (firstMs - state.sinceMs > quietMs) Object.assign(state, { sinceMs: firstMs, separate: 0 })
     state.lastMs = Math.max(state.lastMs, lastMs)
-    if (state.combined === undefined && state.separate + happenings.length <= max) {
-      state.separate += happenings.length
-      return happenings
+    if (state.combined === undefined && state.separate + reports.length <= max) {
+      state.separate += reports.length
+      return reports
     }
     const isFull = state.combined !== undefined && firstMs - state.combined.atMs > combinedMs
     const before = isFull ? undefined : state.combined
-    const events = happenings.map(it => it.event)
+    const events = reports.map(it => it.event)
     const sum = sumOf(before === undefined ? events : [before, ...events], text)
     state.combined = before === undefined ? numbered(sum) : { ...sum, id: before.id }
     changed.push(state.combined)
     return []
   }
 
-  function takeMoment(happenings: readonly ReportedEvent[], isTight: boolean): TimelineEvent[] {
+  function takeMoment(reports: readonly ReportedEvent[], isTight: boolean): TimelineEvent[] {
     const changed: TimelineEvent[] = []
-    const separate = groupsOf(happenings, it => it.similar).flatMap(group =>
+    const separate = groupsOf(reports, it => it.similar).flatMap(group =>
       combine(group, group.similar.always === true ? 0 : similarMax, changed),
     )
     const left = groupsOf(separate, it => ofKind(it.event)).flatMap(group => combine(group, isTight ? 0 : ofKindMax, changed))
@@ -76,42 +76,42 @@ export function similarEvents(numbered: Numbered): SimilarEvents {
   }
 
   return {
-    take(happenings, isTight) {
+    take(reports, isTight) {
       // An event that grows is in several of them.
       const newest = new Map<number, TimelineEvent>()
-      for (const moment of momentsIn(happenings)) for (const event of takeMoment(moment, isTight)) newest.set(event.id, event)
+      for (const moment of momentsIn(reports)) for (const event of takeMoment(moment, isTight)) newest.set(event.id, event)
       return [...newest.values()]
     },
   }
 }
 
 /** Splits what was reported together, for example after a restart, into what happened at about the same time. */
-function momentsIn(happenings: readonly ReportedEvent[]): ReportedEvent[][] {
+function momentsIn(reports: readonly ReportedEvent[]): ReportedEvent[][] {
   const moments: ReportedEvent[][] = []
   let sinceMs = Number.NEGATIVE_INFINITY
-  for (const happening of happenings.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
-    const { atMs } = happening.event
+  for (const report of reports.toSorted((a, b) => a.event.atMs - b.event.atMs)) {
+    const { atMs } = report.event
     if (atMs - sinceMs > momentMs) {
       moments.push([])
       sinceMs = atMs
     }
-    moments.at(-1)?.push(happening)
+    moments.at(-1)?.push(report)
   }
   return moments
 }
 
 interface Group {
   readonly similar: Similar
-  readonly happenings: ReportedEvent[]
+  readonly reports: ReportedEvent[]
 }
 
-function groupsOf(happenings: readonly ReportedEvent[], similarOf: (happening: ReportedEvent) => Similar): Group[] {
+function groupsOf(reports: readonly ReportedEvent[], similarOf: (report: ReportedEvent) => Similar): Group[] {
   const groups = new Map<string, Group>()
-  for (const happening of happenings) {
-    const similar = similarOf(happening)
+  for (const report of reports) {
+    const similar = similarOf(report)
     const known = groups.get(similar.key)
-    if (known === undefined) groups.set(similar.key, { similar, happenings: [happening] })
-    else known.happenings.push(happening)
+    if (known === undefined) groups.set(similar.key, { similar, reports: [report] })
+    else known.reports.push(report)
   }
   return [...groups.values()]
 }

@@ -8,7 +8,7 @@ import type { EventStore } from './event-store.ts'
 import type { EventEnd, ReportedEvent } from './reported-event.ts'
 import { similarEvents } from './similar-events.ts'
 
-/** Happenings wait this long, so that those of the same moment can be combined. */
+/** Reported events wait this long, so that those of the same moment can be combined. */
 const gatherMs = 300
 /** If more are waiting, they are taken at once. */
 const waitingMax = 5_000

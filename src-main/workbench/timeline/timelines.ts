@@ -86,8 +86,8 @@ function directoryTimeline(metadataLog: string, nowMs: () => number): TimelineVi
   return {
     window(request) {
       // A directory shows no heartbeats, so a broker that was cut off is a moment.
-      const happenings = (tail.read()?.happenings ?? []).flatMap(it => ('event' in it ? it : []))
-      const moments = happenings.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
+      const reports = (tail.read()?.reports ?? []).flatMap(it => ('event' in it ? it : []))
+      const moments = reports.map(it => ({ ...it, event: { ...it.event, isOpen: false } }))
       for (const event of similar.take(moments, false)) events.set(event.id, event)
       const oldestMs = Math.min(...[...events.values()].map(it => it.atMs))
       const found = eventsInWindow(events.values(), request)
@@ -125,10 +125,10 @@ function localSources(timeline: Timeline, host: ClusterHost, stopped: AbortSigna
       const hasSettled = settling.hasSettled()
       const logged = tail.read()
       if (logged !== undefined) {
-        const happenings = logged.happenings.filter(
+        const reports = logged.reports.filter(
           it => !isExplained(it, host) && (hasSettled || !('event' in it && it.isUndone === true)),
         )
-        timeline.addLogged(happenings, { cluster, offset: logged.offset })
+        timeline.addLogged(reports, { cluster, offset: logged.offset })
       }
       const { lacking } = tail
       timeline.add(...settling.check(nowMs(), () => lacking(nowMs())))
@@ -191,10 +191,10 @@ const voterLogs = ({ shape }: ClusterHost): string[] =>
   shape.ports.map((_, index) => join(brokerDirectory(shape.dataDirectory, index + 1), '__cluster_metadata-0'))
 
 /** A broker that does not run is fenced too. That it went down is already known, with the reason. */
-function isExplained(happening: ReportedEvent | EventEnd, host: ClusterHost): boolean {
-  if (!('event' in happening) || happening.span === undefined) return false
-  const { brokerId, atMs } = happening.event
-  if (brokerId === null || happening.span !== fencedSpan(brokerId)) return false
+function isExplained(report: ReportedEvent | EventEnd, host: ClusterHost): boolean {
+  if (!('event' in report) || report.span === undefined) return false
+  const { brokerId, atMs } = report.event
+  if (brokerId === null || report.span !== fencedSpan(brokerId)) return false
   const broker = host.view.value.brokers.find(it => it.brokerId === brokerId)
   return broker?.state !== 'running' || (broker.startedAtMs ?? 0) > atMs
 }

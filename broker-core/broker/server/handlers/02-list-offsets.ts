@@ -43,12 +43,12 @@ const nothing: Found = { offset: -1, timestamp: -1, leaderEpoch: -1 }
 export function listOffsetsHandler(deps: PartitionDirectory): Handler<typeof listOffsets> {
   return handler(listOffsets, (request, context) => {
     const { replicaId, isolationLevel } = request
-    const asker = { replicaId, readCommitted: isolationLevel === 1, version: context.apiVersion }
+    const caller = { replicaId, readCommitted: isolationLevel === 1, version: context.apiVersion }
     const twice = duplicatePartitions(request)
     const topics = request.topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(wanted =>
-        twice.has(`${name}:${wanted.partitionIndex}`) ? failed(wanted, 'INVALID_REQUEST') : answer(deps, asker, name, wanted),
+        twice.has(`${name}:${wanted.partitionIndex}`) ? failed(wanted, 'INVALID_REQUEST') : answer(deps, caller, name, wanted),
       ),
     }))
     return { throttleTimeMs: 0, topics }

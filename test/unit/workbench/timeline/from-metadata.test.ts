@@ -227,7 +227,7 @@ describe('following a metadata log', () => {
   const name = `${'0'.repeat(20)}.log`
   const whole = readFileSync(join(source, name))
   const textsOf = (read: ReturnType<ReturnType<typeof metadataTail>['read']>) =>
-    read?.happenings.flatMap(it => ('event' in it ? it.event.text : [])) ?? []
+    read?.reports.flatMap(it => ('event' in it ? it.event.text : [])) ?? []
 
   it('reports only what a majority has, each record once, also after a restart', () => {
     const copies = ['1', '2', '3'].map(id => join(folder, id))

@@ -10,8 +10,8 @@ function collector() {
   const similar = similarEvents(event => ({ id: ++id, ...event }))
   return {
     events,
-    take(happenings: Parameters<typeof similar.take>[0], isTight = false) {
-      const changed = similar.take(happenings, isTight)
+    take(reports: Parameters<typeof similar.take>[0], isTight = false) {
+      const changed = similar.take(reports, isTight)
       for (const event of changed) events.set(event.id, event)
       return changed
     },

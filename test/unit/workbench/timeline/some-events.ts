@@ -24,7 +24,7 @@ export const eventAt = (atMs: number, part: Partial<TimelineEvent> = {}): Timeli
   ...part,
 })
 
-/** A happening in the partition `orders-N`. */
+/** A reported event in the partition `orders-N`. */
 export const happeningAt = (atMs: number, partition: number, key = 'elections', topic = 'orders'): ReportedEvent => ({
   event: newEvent('election', `${topic}-${partition}: leader 1 → 2`, { atMs, topic, partition, reason: 'broker 1 was gone' }),
   similar: { key, text: count => `${count} elections` },
