@@ -154,8 +154,13 @@ async function measureHandshakes({ bootstrap, processIds }) {
   const secureContext = createSecureContext({ ca: loginIn(join(folder, 'clients')).ca })
   const once = port =>
     new Promise((resolve, reject) => {
-      const socket = connect({ host: '127.0.0.1', port, secureContext }, () => socket.end())
-      socket.on('close', resolve).on('error', reject).resume()
+      const socket = connect({ host: '127.0.0.1', port, secureContext }, () => socket.off('error', reject).end())
+      // What Kafka sends while it closes may not be readable, and does not matter.
+      socket
+        .on('close', resolve)
+        .on('error', reject)
+        .on('error', () => {})
+        .resume()
     })
   const lane = async (_, index) => {
     for (let done = 0; done < each; done += 1) await once(ports[index % ports.length])
