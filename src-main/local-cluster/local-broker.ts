@@ -67,10 +67,6 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     view = { ...view, ...more, state }
     options.onChange()
   }
-  const refuseUnless = (allowed: boolean, verb: string) => {
-    if (!allowed)
-      throw new FailureError({ code: 'REFUSED', message: `broker ${brokerId} is ${view.state} and cannot be ${verb}` })
-  }
   const end = async (how: (running: BrokerHandle) => Promise<void>) => {
     const running = handle
     if (running === undefined) return
@@ -100,7 +96,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       return view
     },
     async start() {
-      refuseUnless(view.state === 'stopped' || view.state === 'failed', 'started')
+      refuseUnless(view.state === 'stopped' || view.state === 'failed', view, 'started')
       move('starting', { failure: null, startedAtMs: options.nowMs(), uncleanable: [] })
       const { onEvent, onRecovery } = startCallbacks(options, () => view, patch)
       startedWith = options.properties()
@@ -113,7 +109,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     },
     stop: (withinMs, how = { handsOver: true }) => end(running => running.stop(withinMs, how)),
     async kill() {
-      refuseUnless(handle !== undefined, 'killed')
+      refuseUnless(handle !== undefined, view, 'killed')
       await end(running => running.kill())
     },
     needsRestart: () => handle !== undefined && textOf(startedWith) !== textOf(options.properties()),
@@ -128,6 +124,10 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     releaseLostClients: async () => (view.state === 'running' ? ((await handle?.releaseLostClients()) ?? []) : []),
     maintain: request => maintainReplica(view.state === 'running' ? handle : undefined, view, request),
   }
+}
+
+function refuseUnless(allowed: boolean, { brokerId, state }: LocalBrokerView, verb: string): void {
+  if (!allowed) throw new FailureError({ code: 'REFUSED', message: `broker ${brokerId} is ${state} and cannot be ${verb}` })
 }
 
 /** False if the broker does not run, or has ended meanwhile. */

@@ -200,9 +200,13 @@ async function measureRules(cluster, secured) {
   const { LITERAL, PREFIXED, ANY } = kafkajs.ResourcePatternTypes
   const acl = Array.from({ length: 10_000 }, (_, at) => ruleOf('many', `bench-${at}`, at % 2 === 0 ? LITERAL : PREFIXED))
   const single = { ...secured, settings: [...secured.settings, 'linger.ms=0', 'batch.num.messages=1'] }
-  const cost = () => measureProduce(load, single, 'bench', records / 10).cpuSecondsPerMillion
+  const cost = () => {
+    // Applying the ACLs is not a part of a produce.
+    measureProduce(load, single, 'bench', records / 100)
+    return measureProduce(load, single, 'bench', records / 10).cpuSecondsPerMillion
+  }
   const [few, many] = [[cost()], []]
-  for (let round = 0; round < 5; round += 1) {
+  for (let round = 0; round < 4; round += 1) {
     await withAdmin(cluster, admin => admin.createAcls({ acl }))
     await wait(500)
     many.push(cost())
