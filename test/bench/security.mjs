@@ -154,8 +154,13 @@ async function measureHandshakes({ bootstrap, processIds }) {
   const secureContext = createSecureContext({ ca: loginIn(join(folder, 'clients')).ca })
   const once = port =>
     new Promise((resolve, reject) => {
-      const socket = connect({ host: '127.0.0.1', port, secureContext }, () => socket.end())
-      socket.on('close', resolve).on('error', reject).resume()
+      const socket = connect({ host: '127.0.0.1', port, secureContext }, () => socket.off('error', reject).end())
+      // What Kafka sends while it closes may not be readable, and does not matter.
+      socket
+        .on('close', resolve)
+        .on('error', reject)
+        .on('error', () => {})
+        .resume()
     })
   const lane = async (_, index) => {
     for (let done = 0; done < each; done += 1) await once(ports[index % ports.length])
@@ -195,9 +200,13 @@ async function measureRules(cluster, secured) {
   const { LITERAL, PREFIXED, ANY } = kafkajs.ResourcePatternTypes
   const acl = Array.from({ length: 10_000 }, (_, at) => ruleOf('many', `bench-${at}`, at % 2 === 0 ? LITERAL : PREFIXED))
   const single = { ...secured, settings: [...secured.settings, 'linger.ms=0', 'batch.num.messages=1'] }
-  const cost = () => measureProduce(load, single, 'bench', records / 10).cpuSecondsPerMillion
+  const cost = () => {
+    // Applying the ACLs is not a part of a produce.
+    measureProduce(load, single, 'bench', records / 100)
+    return measureProduce(load, single, 'bench', records / 10).cpuSecondsPerMillion
+  }
   const [few, many] = [[cost()], []]
-  for (let round = 0; round < 5; round += 1) {
+  for (let round = 0; round < 4; round += 1) {
     await withAdmin(cluster, admin => admin.createAcls({ acl }))
     await wait(500)
     many.push(cost())
