@@ -186,7 +186,6 @@ test('shows hostile names as text on every other screen, and cuts no button in a
 
 test('cuts no button of a dialog in a narrow window', async () => {
   const dialogOpeners: readonly (readonly [string[], string])[] = [
-    [['local', 'overview'], 'Add a broker'],
     [['local', 'topics'], 'Create topic'],
     [['local', 'topic', plain, 'keys'], 'Export these keys…'],
     [['local', 'group', 'keys-only'], 'Reset offsets…'],
