@@ -161,6 +161,21 @@ describe('excluding records by their bytes', () => {
     )
   })
 
+  it.each([
+    ['an escaped slash', 'shop/s', { value: utf8(String.raw`{"the first one":"shop\/s"}`) }],
+    ['an escaped letter of ASCII', 'sh=s', { value: utf8(String.raw`{"the first one":"sh\u003ds"}`) }],
+    [
+      'a number that looks like text',
+      '49',
+      { value: utf8('b'), headers: [{ key: '__value_schema_id', value: Uint8Array.of(0, 0, 0, 0, 1) }] },
+    ],
+  ])('keeps %s', async (_name, text, written) => {
+    const schemas = { get: () => ({ ...avro, schema: '"int"' }), load: () => Promise.resolve() }
+    const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto', schemas })
+    const filter = recordFilter({ kind: 'text', text, in: 'value', caseSensitive: true }, decoding)
+    expect((await searched([written], filter, decoding)).offsets).toEqual([0])
+  })
+
   it.each(decodings)('leaves only the record with the text to the filter, also beside a registry', async decoding => {
     const values = [String.raw`{"id":"A-1004","city":"M\u00fcnchen \"Ost\""}`, '{"note":"a rare Needle"}', 'other text']
     const records = values.map(value => ({ value: utf8(value), headers: [{ key: 'h', value: utf8('text') }] }))
