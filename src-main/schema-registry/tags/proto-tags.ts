@@ -1,11 +1,6 @@
 import { documentText } from '../../formats/compatibility/protobuf/document-text.ts'
 import { parseDocument } from '../../formats/decoders/protobuf/parse-document.ts'
-import type {
-  DocumentField,
-  DocumentMessage,
-  OptionValue,
-  ProtoOption,
-} from '../../formats/decoders/protobuf/proto-document.ts'
+import type { DocumentField, DocumentMessage, OptionValue, ProtoOption } from '../../formats/decoders/protobuf/proto-document.ts'
 import { fieldAt, recordAt, type Retag } from './tagged-part.ts'
 
 /** Paths leave out the package: `Order.Line.price`. Tags are in the options `confluent.message_meta` and `confluent.field_meta`. */
