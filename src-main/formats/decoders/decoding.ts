@@ -39,8 +39,6 @@ export interface Decoding {
   spans(part: Part, bytes: Uint8Array, around?: Around): PartSpans | string
   /** The whole text in compact form; JSON stays as it was written. Throws DecodeError. */
   compact(part: Part, bytes: Uint8Array, around?: Around): string
-  /** Whether text without escapes (see `plainParts`) is always shown as it is, whatever else the record has. */
-  showsPlainText(part: Part): boolean
   /** True when the decoded text differs from the bytes read as UTF-8. */
   isBinary(part: Part, bytes: Uint8Array, around?: Around): boolean
   /** True when the bytes can only be shown in hex. */
@@ -88,7 +86,6 @@ export function newDecoding(choice: DecodingChoice): Decoding {
     text: (part, bytes, around) => readers[part].text(bytes, around),
     spans: (part, bytes, around) => readers[part].spans(bytes, around),
     compact: (part, bytes, around) => readers[part].compact(bytes, around),
-    showsPlainText: part => readers[part].showsPlainText(),
     isBinary: (part, bytes, around) => readers[part].isBinary(bytes, around),
     isUnreadable: (part, bytes, around) => readers[part].isUnreadable(bytes, around),
   }
@@ -101,7 +98,6 @@ interface PartReader {
   text(bytes: Uint8Array, around: Around | undefined): string
   spans(bytes: Uint8Array, around: Around | undefined): PartSpans | string
   compact(bytes: Uint8Array, around: Around | undefined): string
-  showsPlainText(): boolean
   isBinary(bytes: Uint8Array, around: Around | undefined): boolean
   isUnreadable(bytes: Uint8Array, around: Around | undefined): boolean
 }
@@ -127,10 +123,6 @@ function plainReader(choice: DecodingChoice, part: Part, chosen: Exclude<ChosenD
     text: (bytes, around) => decodedText(bytes, of(), extra(bytes, around)),
     spans: (bytes, around) => partSpans(bytes, of(), extra(bytes, around)),
     compact: (bytes, around) => (isText(bytes, around) ? utf8.decode(bytes) : compactText(bytes, of(), extra(bytes, around))),
-    // Without a registry, no header names a schema.
-    showsPlainText: () =>
-      !isInternal &&
-      (chosen === 'auto' ? !hasOwnSchema() && (part === 'header' || choice.schemas === undefined) : ofCharacters.has(of())),
     isBinary: (bytes, around) => !isText(bytes, around),
     isUnreadable(bytes, around) {
       if (isText(bytes, around)) return false
@@ -182,7 +174,6 @@ function chainedReader(inner: PartReader, steps: readonly string[]): PartReader 
       return typeof spans === 'string' ? spans : { ...spans, skipped: bytes.length - inside.length }
     },
     compact: (bytes, around) => inner.compact(unfold(bytes, steps), around),
-    showsPlainText: () => false,
     isBinary: () => true,
     isUnreadable: (bytes, around) => ifUnfolded(bytes, steps, undefined, inside => inner.isUnreadable(inside, around)) ?? true,
   }

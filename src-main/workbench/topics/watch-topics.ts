@@ -16,15 +16,24 @@ export async function* watchTopics(monitor: ConnectionMonitor, signal: AbortSign
   const sent = new Map<string, TopicSummary>()
   for await (const sample of monitor.sampler.now.read(signal)) {
     const { asOfMs, failure } = sample
-    if (asOfMs === 0 && failure === null) continue
     const topics = [...sample.cluster.topics.values()]
+    const isLong = topics.length > topicsPerPart
+    // A long list begins with what is known, because all the numbers of thousands of topics take seconds.
+    if (isLong && sent.size === 0) {
+      const first = topics
+        .toSorted(byName)
+        .slice(0, topicsPerPart)
+        .map(topic => topicSummary(topic, numbersOf(monitor)))
+      for (const part of listParts(sent, first, { asOfMs, failure, missing: [] })) yield { ...part, isWhole: false }
+    }
+    if (asOfMs === 0 && failure === null) continue
     const changedParts = () => {
       const round = { asOfMs, failure, missing: monitor.facts.missing }
       return listParts(sent, topics.map(topic => topicSummary(topic, numbersOf(monitor))).sort(byName), round)
     }
     // Known values are shown immediately, however old they are. Changes follow.
     const isNew = topics.some(topic => monitor.facts.config(topic.name, 'cleanup.policy') === undefined)
-    if (failure === null && isNew) await monitor.facts.refresh(topics, factsMaxAgeMs, factsFirstMs)
+    if (failure === null && isNew && !isLong) await monitor.facts.refresh(topics, factsMaxAgeMs, factsFirstMs)
     yield* changedParts()
     if (failure !== null || signal.aborted) continue
     await monitor.facts.refresh(topics, factsMaxAgeMs, factsWithinMs)
@@ -37,7 +46,7 @@ const numbersOf = (monitor: ConnectionMonitor) => ({
   end: monitor.sampler.end,
   topicRate: monitor.sampler.topicRate,
 })
-const byName = (a: TopicSummary, b: TopicSummary): number => (a.name < b.name ? -1 : 1)
+const byName = (a: Pick<TopicSummary, 'name'>, b: Pick<TopicSummary, 'name'>): number => (a.name < b.name ? -1 : 1)
 
 /**
  * Returns the changes since the last round and adds them to `sent`. If nothing has changed, it returns one empty part, which

@@ -40,7 +40,7 @@ export function MessagesFoot({ context, session, rows, loaded, isReading, column
         {words.loaded(rows.length, loaded)}
       </span>
       {isReading && opened !== null && (
-        <span title={words.keptHint(rowsHeldMax)}>{words.of(recordsText(countOf(context, session.recordsAtMost, topic)))}</span>
+        <span title={words.keptHint(rowsHeldMax)}>{words.of(recordsText(countOf(context, session, loaded, topic)))}</span>
       )}
       {isReading && <Reach start={window.atStart ? startText(session, zone) : null} atEnd={window.atEnd && hasNewest(session)} />}
       {isReading && onMore !== null && <MoreButtons session={session} onMore={onMore} />}
@@ -52,7 +52,18 @@ export function MessagesFoot({ context, session, rows, loaded, isReading, column
 }
 
 /** A part of the topic is counted by its offsets. The whole topic has the same count as everywhere else. */
-function countOf({ partitions, untilMs }: ReadContext, records: number, topic: RecordCount | undefined): RecordCount {
+function countOf(
+  { partitions, untilMs }: ReadContext,
+  session: MessagesFootProps['session'],
+  loaded: number,
+  topic: RecordCount | undefined,
+): RecordCount {
+  const { window, recordsAtMost: records } = session
+  // A time range is read beyond its end, and may have records of other times within it.
+  if (untilMs !== null) {
+    const about = Math.max(loaded, session.session?.recordsAtMost ?? 0)
+    return window.atStart && window.atEnd ? { records: loaded, hasGaps: false } : { records: about, hasGaps: true }
+  }
   const isWhole = partitions === null && untilMs === null
   return isWhole && topic !== undefined ? topic : { records, hasGaps: topic?.hasGaps ?? false }
 }

@@ -28,6 +28,11 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
       <div role="status">{statusText(run)}</div>
       <Figures run={run} />
       {run.progress?.damaged !== undefined && <LeftOut damaged={run.progress.damaged} />}
+      {run.progress?.notes?.map(note => (
+        <p key={note} className={styles.note}>
+          {words.note(note)}
+        </p>
+      ))}
       {run.phase === 'done' && run.progress !== null && <FinalPath run={run} path={run.progress.path} />}
     </div>
   )

@@ -1,7 +1,12 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { noMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
-import { listParts, topicsPerPart } from '../../../../src-main/workbench/topics/watch-topics.ts'
+import type { ConnectionMonitor } from '../../../../src-main/workbench/connections/connection-monitor.ts'
+import { startSampler } from '../../../../src-main/workbench/sampling/cluster-sampler.ts'
+import type { Probe } from '../../../../src-main/workbench/sampling/probe.ts'
+import { topicFacts } from '../../../../src-main/workbench/sampling/topic-facts.ts'
+import { listParts, topicsPerPart, watchTopics } from '../../../../src-main/workbench/topics/watch-topics.ts'
 import { topicListBuilder } from '../../../../src-renderer/bridge/topic-list.ts'
 
 const topic = (name: string, records: number | null): TopicSummary => ({
@@ -10,6 +15,23 @@ const topic = (name: string, records: number | null): TopicSummary => ({
 })
 const round = { asOfMs: 1, missing: [], failure: null }
 const byName = (a: TopicSummary, b: TopicSummary) => (a.name < b.name ? -1 : 1)
+
+it('a long list begins before the offsets of its topics are known', async () => {
+  const names = Array.from({ length: topicsPerPart + 1 }, (_, index) => `t${9_999 - index}`)
+  const topics = new Map(
+    names.map(name => [name, { name, topicId: name, isInternal: false, error: 'NONE', partitions: [] } as const]),
+  )
+  const never = () => new Promise<never>(() => undefined)
+  const probe: Probe = {
+    ...{ ends: never, starts: never, timeOfNext: never, controllerId: never, describeGroup: never, groups: never },
+    metadata: () => Promise.resolve({ ...noMetadata, topics }),
+  }
+  const sampler = startSampler({ probe, nowMs: Date.now })
+  const monitor = { sampler, facts: topicFacts(() => expect.unreachable(), Date.now) } as ConnectionMonitor
+  const { value } = await watchTopics(monitor, sampler.stopped).next()
+  sampler.stop()
+  expect([value?.changed.map(({ name }) => name), value?.isWhole]).toEqual([names.toSorted().slice(0, topicsPerPart), false])
+})
 
 describe('the changes of the topic list', () => {
   it('add up to the current topics', () => {
