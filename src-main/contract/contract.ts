@@ -133,6 +133,8 @@ export const contract = {
   'app.info': call<AppInfo>()(nothing),
   /** The notices since the app was started (at most 200), then new ones. */
   'app.notices': stream<Notice>()(nothing),
+  /** Opens the system's dialog. Null if it was cancelled. Only the desktop program has one. */
+  'app.chooseFolder': call<string | null>()(nothing),
   'settings.read': call<Preferences>()(nothing),
   'settings.write': call<Preferences>()(app.preferencesPatch),
   /** The schema folder: its current content, then every change. */

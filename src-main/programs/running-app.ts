@@ -38,6 +38,8 @@ export interface AppOptions extends Pick<ServeOptions, 'brokers' | 'port' | 'dat
   readonly secrets: SecretStore
   /** Default: worker processes run on the same Node as this program. */
   readonly startWorker?: StartWorker
+  /** Opens the system's dialog, where there is one. */
+  readonly chooseFolder?: () => Promise<string | null>
   /** Of the whole program. Default: of this process. */
   readonly memoryBytes?: () => number
   /** Broker threads, which may already be loading their code. Undefined: they are created here. */
@@ -95,6 +97,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       startedAtMs,
       mainFolder,
       startWorker,
+      chooseFolder: options.chooseFolder,
       memoryBytes: options.memoryBytes,
     })
   })

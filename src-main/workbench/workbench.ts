@@ -78,6 +78,7 @@ export interface WorkbenchOptions {
   /** The folder of the built entries. */
   readonly mainFolder: string
   readonly startWorker: StartWorker
+  readonly chooseFolder?: (() => Promise<string | null>) | undefined
   readonly memoryBytes?: (() => number) | undefined
 }
 
@@ -125,7 +126,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const handlers: Handlers = {
     ...passedCalls(worker),
     ...appHandlers({
-      ...{ notices, settings, connections, clusters, audit, folder, host: cluster },
+      ...{ notices, settings, connections, clusters, audit, folder, host: cluster, chooseFolder: options.chooseFolder },
       info: appInfo(options, firstConnection(connections)),
       onWindow: () => store.prepare(),
     }),

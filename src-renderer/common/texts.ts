@@ -2,6 +2,11 @@ import { plural } from '../widgets/format.ts'
 
 /** Texts that several features share: titles of pages, and descriptions of property values. */
 export const texts = {
+  file: {
+    choose: 'Choose a file…',
+    drop: 'or drop one here',
+    taking: (share: number) => `Reading… ${Math.floor(share * 100)}%`,
+  },
   favouriteNotSaved: 'The favourite could not be saved',
   produce: (topic: string) => `Produce · ${topic}`,
   noGroupId: '(empty group ID)',

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path'
-import { app, safeStorage, utilityProcess } from 'electron'
+import { app, dialog, safeStorage, utilityProcess } from 'electron'
 import { z } from 'zod'
 import { complain } from '../../base/process-end.ts'
 import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
@@ -20,6 +20,7 @@ export const openDesktop = (options: Omit<AppOptions, 'door' | 'runtime' | 'secr
     registryPorts: registryPorts(join(dataDirectoryOf(options), 'settings.json')),
     secrets: keychainSecrets(join(app.getPath('userData'), 'secrets.json'), complain),
     startWorker: startUtilityWorker,
+    chooseFolder: async () => (await dialog.showOpenDialog({ properties: ['openDirectory'] })).filePaths[0] ?? null,
     memoryBytes: usedMemory(() => app.getAppMetrics(), Date.now),
   })
 

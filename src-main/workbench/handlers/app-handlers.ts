@@ -28,6 +28,7 @@ export type AppHandlers = Pick<
   Handlers,
   | 'app.info'
   | 'app.notices'
+  | 'app.chooseFolder'
   | 'settings.read'
   | 'settings.write'
   | 'schemas.watch'
@@ -37,6 +38,7 @@ export type AppHandlers = Pick<
 export interface AppSources {
   /** A window has opened, which will soon ask for records. */
   readonly onWindow: () => void
+  readonly chooseFolder?: (() => Promise<string | null>) | undefined
   readonly info: AppInfo
   readonly notices: Notices
   readonly settings: Settings
@@ -61,6 +63,8 @@ export function appHandlers(sources: AppSources): AppHandlers {
       return Promise.resolve(info)
     },
     'app.notices': (_input, { signal }) => readNotices(notices, signal),
+    'app.chooseFolder': () =>
+      sources.chooseFolder?.() ?? Promise.reject(refused('a browser cannot choose a folder on this computer', 'Type its path.')),
     'settings.read': () => Promise.resolve(settings.preferences()),
     async 'settings.write'(patch) {
       const next = changeSettings(settings, patch)

@@ -21,7 +21,7 @@ import { useConnectorActions } from './connector-actions.tsx'
 import type { ConnectorActions } from './connector-actions.tsx'
 import { configText } from './connector-config.ts'
 import { connectorSentence, pluginName, stateText, stateTone } from './connector-state.ts'
-import { OffsetsView, keepEnter } from './offsets-view.tsx'
+import { OffsetsView } from './offsets-view.tsx'
 import { Situation } from './trouble.tsx'
 import { useKafkaSide } from './use-kafka-side.ts'
 import type { KafkaSide } from './use-kafka-side.ts'
@@ -165,7 +165,6 @@ const taskColumns = (connector: string, actions: ConnectorActions): readonly Col
         {...{ tone: 'quiet', className: styles.inRow, disabledReason: actions.readOnly }}
         aria-label={texts.actions.restartTask(task)}
         onClick={() => actions.restartTask(connector, task)}
-        onKeyDown={keepEnter}
       >
         {texts.actions.restartShort}
       </Button>

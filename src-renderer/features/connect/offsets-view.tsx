@@ -1,4 +1,4 @@
-import { useState, type KeyboardEvent } from 'react'
+import { useState } from 'react'
 import type { ConnectorDetail, ConnectorOffset } from '../../../src-main/contract/views/connect.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -95,9 +95,6 @@ export function OffsetsView({ connection, detail, kafka, actions }: OffsetsViewP
   )
 }
 
-/** For a button in a row. The list would take Enter for its active row. */
-export const keepEnter = (event: KeyboardEvent): void => void (event.key === 'Enter' && event.stopPropagation())
-
 interface ColumnTools {
   /** The connection in which the records can be opened. */
   readonly linked: string | null
@@ -136,7 +133,6 @@ const columnsOf = ({ linked, isSink, disabledReason, ask }: ColumnTools): readon
         {...{ tone: 'quiet', className: styles.inRow, disabledReason }}
         aria-label={words.changeOf(offsetText(row, isSink).partition)}
         onClick={() => ask(row)}
-        onKeyDown={keepEnter}
       >
         {words.change}
       </Button>

@@ -362,9 +362,6 @@ export const texts = {
   },
 
   import: {
-    choose: 'Choose a file…',
-    drop: 'or drop one here',
-    taking: (share: number) => `Reading… ${Math.floor(share * 100)}%`,
     title: (topic: string) => `Import into ${topic}`,
     start: 'Import',
     startCount: (records: number) => `Import ${plural(records, 'record')}`,

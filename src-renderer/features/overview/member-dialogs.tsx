@@ -1,13 +1,14 @@
 import { useEffect, useRef, useState } from 'react'
 import type { BrokerView } from '../../../src-main/contract/views/cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
+import { throttleBytes } from '../../common/throttle.ts'
 import { Button } from '../../widgets/button.tsx'
 import { ConfirmDialog } from '../../widgets/confirm.tsx'
 import { Dialog } from '../../widgets/dialog.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
-import { retireFraction, retireSteps, retireText, throttleOf } from './retirement.ts'
+import { retireFraction, retireSteps, retireText } from './retirement.ts'
 import { retire, useRetirements } from './retirements.ts'
 import type { Retirement } from './retirements.ts'
 import styles from './overview.module.css'
@@ -54,7 +55,7 @@ export function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
     if (isRunning) hasRun.current = true
     else if (hasRun.current && retirement === undefined) onClose()
   }, [isRunning, retirement, onClose])
-  const throttle = throttleOf(throttleText)
+  const throttle = throttleBytes(throttleText)
   const start = () => {
     if (throttle !== undefined && !isRunning) void retire(brokerId, throttle)
   }
@@ -94,7 +95,6 @@ export function RetireDialog({ brokerId, broker, onClose }: MemberDialogProps) {
           </ol>
           <TextField
             label={words.throttle}
-            inputMode="decimal"
             value={throttleText}
             onChange={setThrottle}
             placeholder={words.throttlePlaceholder}

@@ -32,11 +32,3 @@ export function retireSteps(
   const moves = broker.replicaCount === 0 ? words.nothingToMove : words.moves(broker.replicaCount, size, broker.leaderCount)
   return [moves, words.thenStops, words.untilThen]
 }
-
-/** The throttle in bytes per second, typed in megabytes. Null means no limit, undefined an invalid number. */
-export function throttleOf(text: string): number | null | undefined {
-  if (text.trim() === '') return null
-  const megabytes = Number(text.replace(',', '.'))
-  const bytes = Math.round(megabytes * 1_000_000)
-  return Number.isSafeInteger(bytes) && bytes >= 1_024 ? bytes : undefined
-}

@@ -239,7 +239,7 @@ export const texts = {
     throttle: 'Throttle in MB/s',
     throttlePlaceholder: 'no limit',
     throttleHint: 'Limits how fast each broker copies.',
-    throttleError: 'Enter a number of at least 0.002, or leave it empty.',
+    throttleError: 'Enter megabytes per second or a size such as 500 kB, or leave it empty.',
     retired: 'Retired',
     emptyTitle: (brokerId: number) => `Empty the disk of broker ${brokerId}?`,
     emptyAction: (brokerId: number) => `Empty the disk of broker ${brokerId}`,

@@ -1,6 +1,7 @@
 import { useState } from 'react'
 import type { LocalSchema, SchemaFolderView } from '../../../src-main/contract/views/app.ts'
 import { bridge } from '../../bridge/bridge.ts'
+import { useCall } from '../../bridge/use-call.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
 import { usePreferences } from '../../preferences/preferences.ts'
 import { Button } from '../../widgets/button.tsx'
@@ -36,6 +37,11 @@ function FolderField({ folder }: { readonly folder: string | null }) {
   const { run: save, failure } = useAction(async (schemaFolder: string | null) => {
     usePreferences.setState({ preferences: await bridge.call('settings.write', { schemaFolder }) })
   })
+  const { data: info } = useCall('app.info', undefined)
+  const { run: choose } = useAction(async () => {
+    const chosen = await bridge.call('app.chooseFolder', undefined)
+    if (chosen !== null) await save(chosen)
+  })
   return (
     <form
       className={styles.folder}
@@ -53,6 +59,7 @@ function FolderField({ folder }: { readonly folder: string | null }) {
         placeholder={words.placeholder}
         error={failure?.message}
       />
+      {info?.door === 'desktop' && <Button onClick={() => void choose()}>{words.choose}</Button>}
       <Button submits disabledReason={wanted === folder ? words.inUse : undefined}>
         {words.use}
       </Button>

@@ -23,6 +23,7 @@ export const texts = {
     note: '.avsc, .proto and .json files; changes are picked up at once',
     folder: 'Folder',
     placeholder: 'Full path of a folder',
+    choose: 'Choose a folder…',
     use: 'Use this folder',
     inUse: 'This folder is already in use.',
     stopUsing: 'Stop using it',

@@ -1,4 +1,3 @@
-import { typedSize } from '../../../src-main/contract/text/amounts.ts'
 import type { ReassignmentMove, ReassignmentPlan, ReassignmentView } from '../../../src-main/contract/views/reassignments.ts'
 import type { PartitionView } from '../../../src-main/contract/views/topics.ts'
 import { texts } from './texts.ts'
@@ -65,13 +64,6 @@ export const bytesOf = (lines: readonly MoveLine[]): number | null =>
 
 export const movesOf = (topic: string, lines: readonly MoveLine[]) =>
   lines.filter(line => line.isChanged).map(({ partition, to }) => ({ topic, partition, replicas: [...to] }))
-
-/** Reads `500 kB/s`, or a plain number of megabytes, as bytes. Null means no limit, undefined an invalid number. */
-export function throttleBytes(text: string): number | null | undefined {
-  if (text.trim() === '') return null
-  const bytes = typedSize(text.trim().replace(/\/s$/, '')) ?? Math.round(Number(text) * 1_000_000)
-  return bytes >= 1_024 && Number.isSafeInteger(bytes) ? bytes : undefined
-}
 
 /** A move that was started in this window. */
 export type Move = Pick<ReassignmentMove, 'partition' | 'from' | 'to'>

@@ -146,6 +146,8 @@ function useActiveRow<Row>(props: TableRowsProps<Row>, around: Surroundings) {
   const onKeyDown = (event: KeyboardEvent) => {
     // React also passes on the keys of the row's menu, which is elsewhere in the document.
     if (!event.currentTarget.contains(event.target as Node)) return
+    // Enter on a button or a link in a row belongs to that.
+    if (event.key === 'Enter' && (event.target as Element).closest('button, a') !== null) return
     const activeAt = rows.findIndex(row => rowKey(row) === selectedKey)
     const row = rows[activeAt]
     const target = keyTarget(event.key, activeAt, around.pageRows(), rows.length)

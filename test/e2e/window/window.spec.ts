@@ -264,6 +264,17 @@ test.describe('as a program', () => {
     )
   })
 
+  test('takes the schema folder from the dialog of the system', async () => {
+    const folder = join(projectFolder, 'assets')
+    await desktop.app.evaluate(({ dialog }, chosen) => {
+      dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [chosen] })
+    }, folder)
+    await clickMenu('Settings')
+    await desktop.page.getByRole('button', { name: 'Choose a folder…' }).click()
+    await expect(desktop.page.getByRole('textbox', { name: 'Folder' })).toHaveValue(folder)
+    await desktop.page.getByRole('button', { name: 'Stop using it' }).click()
+  })
+
   test('is not dark before the page knows that its theme is light', async () => {
     const colours = await desktop.page.evaluate(() => {
       const root = document.documentElement

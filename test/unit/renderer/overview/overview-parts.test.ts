@@ -3,7 +3,8 @@ import type { FeatureView, RetireProgress } from '../../../../src-main/contract/
 import { brokerActions, whyNot } from '../../../../src-renderer/features/overview/broker-actions.ts'
 import { featureNote, levelText, rangeText } from '../../../../src-renderer/features/overview/feature-texts.ts'
 import { quorumRows } from '../../../../src-renderer/features/overview/quorum-rows.ts'
-import { retireFraction, retireSteps, retireText, throttleOf } from '../../../../src-renderer/features/overview/retirement.ts'
+import { throttleBytes } from '../../../../src-renderer/common/throttle.ts'
+import { retireFraction, retireSteps, retireText } from '../../../../src-renderer/features/overview/retirement.ts'
 import { rateAt, rateStep, shopRates } from '../../../../src-renderer/features/overview/shop-rate.ts'
 import { ratesNow } from '../../../../src-renderer/features/overview/use-rates.ts'
 
@@ -87,12 +88,13 @@ describe('retiring a broker', () => {
     [' ', null],
     ['10', 10_000_000],
     ['0,5', 500_000],
+    ['500 kB/s', 500_000],
     ['0.001', undefined],
     ['-1', undefined],
     ['fast', undefined],
     ['1e300', undefined],
   ])('reads a throttle of “%s” MB/s as %s', (text, bytes) => {
-    expect(throttleOf(text)).toBe(bytes)
+    expect(throttleBytes(text)).toBe(bytes)
   })
 })
 

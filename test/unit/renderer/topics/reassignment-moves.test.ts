@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { throttleBytes } from '../../../../src-renderer/common/throttle.ts'
 import type { PartitionView } from '../../../../src-main/contract/views/topics.ts'
 import {
   bytesOf,
@@ -7,7 +8,6 @@ import {
   moveProgress,
   movesOf,
   parseReplicas,
-  throttleBytes,
 } from '../../../../src-renderer/features/topics/reassignment-moves.ts'
 
 const partition = (id: number, replicas: readonly number[], sizeBytes: number | null = 100): PartitionView => ({

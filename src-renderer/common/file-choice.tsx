@@ -1,15 +1,15 @@
 import { useRef, useState } from 'react'
 import type { ReactNode } from 'react'
 import { FolderOpen } from 'lucide-react'
-import { failureOf } from '../../../bridge/bridge.ts'
-import type { Failure } from '../../../../src-main/contract/failure.ts'
-import { Button } from '../../../widgets/button.tsx'
-import { FailureText } from '../../../widgets/states.tsx'
+import { failureOf } from '../bridge/bridge.ts'
+import type { Failure } from '../../src-main/contract/failure.ts'
+import { Button } from '../widgets/button.tsx'
+import { FailureText } from '../widgets/states.tsx'
 import { uploaded } from './carried-file.ts'
-import { texts } from '../texts.ts'
-import styles from './transfer.module.css'
+import { texts } from './texts.ts'
+import styles from './file-choice.module.css'
 
-const words = texts.import
+const words = texts.file
 
 interface FileChoiceProps {
   readonly onPath: (path: string) => void

@@ -1,4 +1,4 @@
-import { bridge } from '../../../bridge/bridge.ts'
+import { bridge } from '../bridge/bridge.ts'
 
 const pieceBytes = 1_048_576
 
