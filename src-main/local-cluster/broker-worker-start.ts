@@ -1,8 +1,10 @@
 import { join } from 'node:path'
+import { getEnvironmentData } from 'node:worker_threads'
 import { runWithCompiledCode } from './compiled-code.ts'
 
 /** Entry of one broker's thread: runs `broker-worker.ts`, which the build puts into one file together with all that it imports. */
-const { save } = runWithCompiledCode(join(import.meta.dirname, 'broker-code.cjs'), join(import.meta.dirname, '..', 'compiled'))
+const folder = (getEnvironmentData('compiledFolder') as string | undefined) ?? join(import.meta.dirname, '..', 'compiled')
+const { save } = runWithCompiledCode(join(import.meta.dirname, 'broker-code.cjs'), folder)
 if (save !== undefined) {
   // By the end, V8 has compiled all that a broker uses. But a broker that is killed, as those of tests are, never gets there.
   process.once('exit', save)

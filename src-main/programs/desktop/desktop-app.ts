@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setEnvironmentData } from 'node:worker_threads'
 import { BrowserWindow, Menu, app, dialog } from 'electron'
 import { deferred } from '../../base/deferred.ts'
 import { packageFacts, type PackageFacts } from '../../base/package-version.ts'
@@ -98,6 +99,8 @@ async function start(mainFolder: string, request: WindowRequest, { isEnding, qui
     complain('it runs already; its window has been asked to come to the front')
     return app.exit(0)
   }
+  // The folder of an installed program cannot be written.
+  setEnvironmentData('compiledFolder', join(app.getPath('userData'), 'compiled'))
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   // Load the brokers' code on other cores while Electron starts.
   if (options.open === undefined) threads.prepare(options.brokers ?? defaultBrokers)

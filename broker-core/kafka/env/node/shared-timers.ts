@@ -35,7 +35,7 @@ export const sharedTimers: Timers = {
 function setAlarm(dueMs: number): void {
   clearTimeout(alarm)
   alarmMs = dueMs
-  alarm = setTimeout(runDue, Math.min(Math.ceil(dueMs - performance.now()), delayMsMax))
+  alarm = setTimeout(runDue, Math.min(Math.max(1, Math.ceil(dueMs - performance.now())), delayMsMax))
 }
 
 /** As in Node, the promises of one timer run before the next timer, and a timer that is set meanwhile waits for the next turn. */
