@@ -112,7 +112,7 @@ function Content({ connection, detail, tab, choices, wordWrap, showHex, onEditor
       {tab === 'headers' && <HeadersView {...shared} headers={detail.headers} />}
       {tab === 'location' && <LocationView key={`${partition} ${offset}`} record={record} />}
       {tab === 'batch' && (
-        <div className={styles.batch}>
+        <div className={styles.batch} tabIndex={0} role="group" aria-label="Batch">
           <FactsList facts={batchFactList(detail.batch, timeZone)} />
         </div>
       )}
