@@ -225,12 +225,16 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
   await call('sampleShop.start', { connection, ordersPerSecond: 100 })
   const abort = new AbortController()
   const lags: number[] = []
-  let paused: Promise<null> | undefined
+  // Its consumers keep up at first. A group has lag only where it has committed.
+  const hasCommitted = async () => {
+    const detail = await call('groups.detail', { connection, group: 'fulfilment' }).catch(() => undefined)
+    return detail?.partitions.some(it => it.committed !== null)
+  }
+  await expect.poll(hasCommitted, { interval: 100 }).toBe(true)
+  await call('sampleShop.read', { connection, isReading: false })
   for await (const item of stream('groups.lag', { connection, group: 'fulfilment' }, abort.signal)) {
     if (item.kind === 'history') lags.push(...item.history.samples.map(sample => sample.totalLag))
     else if (item.kind === 'sample') lags.push(item.sample.totalLag)
-    // Its consumers keep up at first.
-    if (lags.length > 0) await (paused ??= call('sampleShop.read', { connection, isReading: false }))
     if (lags.some(lag => lag > 100)) abort.abort()
   }
   expect(Math.max(...lags)).toBeGreaterThan(100)

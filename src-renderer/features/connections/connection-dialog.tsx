@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { type ComponentProps, useState } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -98,13 +98,7 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
           storePasswords={storePasswords}
         />
       )}
-      {hasServices && (
-        <>
-          <ServiceFields service="registry" {...{ draft, change, problems }} kept={view?.secretsKept} />
-          <CloudFields draft={draft} change={change} kept={view?.secretsKept} />
-          <ServiceFields service="connect" {...{ draft, change, problems }} kept={view?.secretsKept} />
-        </>
-      )}
+      {hasServices && <Services {...{ draft, change, problems }} kept={view?.secretsKept} />}
       <p className="muted">{secretStorageText(useSecretStorage())}</p>
       <TestResult test={test} />
     </Dialog>
@@ -166,3 +160,11 @@ const useSaving = (view: ConnectionView | undefined, onSaved: () => void) =>
     } else await bridge.call('connections.update', changeOf(draft, view))
     onSaved()
   })
+
+const Services = (props: Omit<ComponentProps<typeof ServiceFields>, 'service'>) => (
+  <>
+    <ServiceFields service="registry" {...props} />
+    <CloudFields {...props} />
+    <ServiceFields service="connect" {...props} />
+  </>
+)

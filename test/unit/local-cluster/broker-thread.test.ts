@@ -14,10 +14,10 @@ it('a broker that reports progress in closing its logs gets more time, and is en
     const event = { level: 'info', event: 'broker.closing-logs', fields: {} }
     parentPort.on('message', ({ kind }) => parentPort.postMessage(kind === 'start' ? { kind: 'ready' } : { kind: 'event', event }))`,
   )
-  let reports = 0
+  let reported = () => {}
   const broker = brokersInThreads(entry).run(
     new Map(),
-    () => reports++,
+    () => reported(),
     () => {},
   )
   await broker.ready
@@ -25,7 +25,7 @@ it('a broker that reports progress in closing its logs gets more time, and is en
   onTestFinished(() => void vi.useRealTimers())
   const stopped = broker.stop(1_000, { handsOver: false })
   for (let round = 1; round <= 3; round++) {
-    while (reports < round) await new Promise(resolve => setImmediate(resolve))
+    await new Promise<void>(resolve => (reported = resolve))
     vi.advanceTimersByTime(900)
     expect(vi.getTimerCount()).toBeGreaterThan(0)
     if (round < 3) void broker.releaseLostClients().catch(() => undefined)
