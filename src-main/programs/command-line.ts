@@ -12,6 +12,8 @@ export interface ServeOptions {
   readonly ui: boolean
   /** The port of the schema registry; undefined if there is none. */
   readonly registryPort: number | undefined
+  /** Without `registryPort`: starts a schema registry like the desktop app, at the port of the settings or a free usual one. */
+  readonly hasRegistry: boolean
   /** Kafka's server properties. If one is given twice, the last value counts. */
   readonly overrides: Readonly<Record<string, string>>
   /** `host:port,host:port` of another cluster to show instead of starting one. */
@@ -39,7 +41,7 @@ const toggle = { type: 'boolean' } as const
 const serveFlags: Flags = {
   ...{ brokers: value, port: value, data: value, 'ui-port': value, 'registry-port': value, override: value, open: value },
   ...{ 'secure-name': value, secure: toggle },
-  ...{ 'no-ui': toggle, ephemeral: toggle, 'ready-json': toggle },
+  ...{ 'no-ui': toggle, ephemeral: toggle, 'ready-json': toggle, registry: toggle },
 }
 const brokerFlags: Flags = { config: value, override: value }
 const formatFlags: Flags = {
@@ -68,6 +70,7 @@ export function parseServeOptions(args: readonly string[]): ServeOptions {
     uiPort: wholeNumber(values, '--ui-port', 0, 65_535),
     ui: !flags.has('--no-ui'),
     registryPort: wholeNumber(values, '--registry-port', 0, 65_535),
+    hasRegistry: flags.has('--registry'),
     overrides: parseOverrides(values.get('--override') ?? []),
     security:
       flags.has('--secure') || values.has('--secure-name') ? { names: hostNames(values.get('--secure-name') ?? []) } : undefined,

@@ -4,6 +4,7 @@ import { securedBootstrapOf } from '../local-cluster/cluster-shape.ts'
 import { CommandLineError, type ServeOptions } from './command-line.ts'
 import { versionOf } from '../base/package-version.ts'
 import { complain, endWith, messageOf } from '../base/process-end.ts'
+import { dataDirectoryOf } from './data-directory.ts'
 import { openApp, type RunningApp } from './running-app.ts'
 import { sessionSecrets } from '../settings/secret-store.ts'
 import { removeForgottenData, temporaryData, type TemporaryData } from '../local-cluster/temporary-data.ts'
@@ -38,7 +39,8 @@ export async function serveWorkbench(mainFolder: string, parse: () => WorkbenchO
     const options = temporary === undefined ? asked : withTemporary(asked, temporary.folder)
     const runtime = `Node ${process.versions.node}`
     const version = versionOf(mainFolder)
-    app = await openApp({ ...options, door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads })
+    const program = { door: 'browser', version, runtime, mainFolder, secrets: sessionSecrets(), threads } as const
+    app = await openApp({ ...options, ...program, registryPorts: await registryPortsOf(options) })
     const opening = options.ui ? openServer(options.uiPort, mainFolder, app) : undefined
     // Both start at the same time. If one fails, both are ended.
     const starting = app.startCluster()
@@ -67,6 +69,13 @@ const withTemporary = (options: WorkbenchOptions, dataDirectory: string): Workbe
   port: options.port ?? 0,
   uiPort: options.uiPort ?? 0,
 })
+
+async function registryPortsOf(options: WorkbenchOptions): Promise<readonly number[]> {
+  if (!options.hasRegistry) return []
+  if (options.isEphemeral) return [0]
+  const { registryPorts } = await import('../settings/registry-ports.ts')
+  return registryPorts(join(dataDirectoryOf(options), 'settings.json'))
+}
 
 /** The content of the `ready` line as JSON, for programs. */
 function readyJson(app: RunningApp, door: WebServer | undefined, dataDirectory: string | undefined): string {

@@ -15,6 +15,7 @@ const usage = `usage: brokerbench <command> [options]
     --ephemeral                   use a temporary directory, and stop with the program that started this
     --ui-port P                   port of the workbench (default: 9080)
     --no-ui                       start the cluster only
+    --registry                    also start a schema registry, on port 8081 or the next free one
     --registry-port P             also start a schema registry on this port, such as 8081
     --override name=value         set a server property on every broker; can be repeated
     --ready-json                  print the addresses as JSON once the cluster is ready

@@ -1,5 +1,5 @@
 // `npm start`: installs and builds if necessary, then opens the window on a running cluster. Without a display or Electron, it serves the
-// workbench for a browser.
+// workbench for a browser. Both have a schema registry.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -53,7 +53,10 @@ function openWindow(electronPath) {
 
 function serveForBrowser(reason) {
   const entry = join(projectFolder, 'out', 'main', 'serve.js')
-  const child = spawn(process.execPath, [entry, ...passedOn], { cwd: projectFolder, stdio: ['ignore', 'pipe', 'inherit'] })
+  const child = spawn(process.execPath, [entry, '--registry', ...passedOn], {
+    cwd: projectFolder,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
   createInterface({ input: child.stdout }).on('line', line => {
     process.stdout.write(`${line}\n`)
     const address = /^ready .*workbench=(http\S+)/.exec(line)?.[1]

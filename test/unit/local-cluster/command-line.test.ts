@@ -30,6 +30,7 @@ describe('serve', () => {
       open: undefined,
       isEphemeral: false,
       readyJson: false,
+      hasRegistry: false,
     })
     expect(parseServeOptions(['--no-ui']).ui).toBe(false)
     expect(parseServeOptions(['--registry-port', '8081']).registryPort).toBe(8_081)
