@@ -1,15 +1,19 @@
 import type { ConnectorSummary } from '../../src-main/contract/views/connect.ts'
 import { bridge, failureOf } from '../bridge/bridge.ts'
+import { isDesktop } from '../bridge/port.ts'
 import { setFavourite } from '../common/topic-marks.ts'
 import { showClientCode } from '../features/overview/use-first-steps.ts'
 import { addConnection, editConnection, openToDo } from '../navigation/page-actions.ts'
 import type { PageAction } from '../navigation/page-actions.ts'
 import type { Route } from '../navigation/pages.ts'
-import { openPage } from '../navigation/tabs.ts'
+import { pageTitle } from '../navigation/route.ts'
+import { openPage, useTabs } from '../navigation/tabs.ts'
 import { topicViews } from '../navigation/topic-address.ts'
 import { setPreferences } from '../preferences/preferences.ts'
+import { copyText } from '../widgets/clipboard.ts'
 import { toast } from '../widgets/toasts.ts'
 import { openShortcutHelp } from './overlays.ts'
+import { linkTo, type LinkedPage } from './page-links.ts'
 import { texts } from './texts.ts'
 
 const words = texts.palette
@@ -47,7 +51,18 @@ const calling = (label: string, route: Route, call: () => Promise<unknown>): Act
   },
 })
 
+function copyLink(): void {
+  const { tabs, activeId } = useTabs.getState()
+  const route = tabs.find(tab => tab.id === activeId)?.route
+  if (route === undefined) toast({ level: 'info', title: texts.noTab, detail: texts.noTabDetail })
+  else void copyText(linkTo(route, isDesktop() ? '' : `${location.origin}${location.pathname}`), words.linkCopied)
+}
+
+export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPage): Action =>
+  to(words.openLink(pageTitle(route)), isElsewhere ? words.linkElsewhere(connectionName) : connectionName, route)
+
 export const windowActions: readonly Action[] = [
+  { label: words.copyLink, hint: words.copyLinkHint, run: copyLink },
   { label: words.addConnection, hint: words.addConnectionHint, run: addConnection },
   { label: texts.tools.lightTheme, hint: '', run: () => setPreferences({ theme: 'light' }) },
   { label: texts.tools.darkTheme, hint: '', run: () => setPreferences({ theme: 'dark' }) },

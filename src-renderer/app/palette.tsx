@@ -19,12 +19,14 @@ import {
   clusterActions,
   connectorActions,
   groupActions,
+  linkAction,
   pageButtons,
   to,
   topicActions,
   windowActions,
 } from './palette-actions.ts'
 import type { Action } from './palette-actions.ts'
+import { linkedPage } from './page-links.ts'
 import { texts } from './texts.ts'
 import { matchRank } from './word-match.ts'
 import styles from './app.module.css'
@@ -55,16 +57,21 @@ function PaletteList() {
   const [text, setText] = useState('')
   const recent = useRecentActions()
   const groups = usePaletteGroups(text !== '')
+  const connections = useConnections(state => state.connections)
+  const link = linkedPage(text, connections, useCurrentConnection())
   // Recent pages are hidden while somebody types, because the groups list them too.
-  const shown: readonly ActionGroup[] = text === '' ? [[words.recent, recent], ...groups] : groups
+  const all: readonly ActionGroup[] = text === '' ? [[words.recent, recent], ...groups] : groups
+  const shown: readonly ActionGroup[] =
+    link === undefined
+      ? all.map(([heading, actions]) => [heading, matching(actions, text).slice(0, shownMax)])
+      : [[words.link, [linkAction(link)]]]
   return (
     <Command shouldFilter={false} label={words.label}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
       <Command.List>
         <Command.Empty>{words.nothing}</Command.Empty>
-        {shown.map(([heading, actions]) => {
-          const found = matching(actions, text).slice(0, shownMax)
-          return found.length === 0 ? null : (
+        {shown.map(([heading, found]) =>
+          found.length === 0 ? null : (
             <Command.Group key={heading} heading={heading}>
               {found.map(action => (
                 <Command.Item
@@ -82,8 +89,8 @@ function PaletteList() {
                 </Command.Item>
               ))}
             </Command.Group>
-          )
-        })}
+          ),
+        )}
       </Command.List>
     </Command>
   )

@@ -35,6 +35,22 @@ test('creates a topic, produces, seeks by time and shows the record in Electron'
   await expect(desktop.page.getByRole('region', { name: 'Inspector' })).toContainText('9007199254740993')
 })
 
+test('copies the link to a page, and opens a link that is pasted into the palette', async () => {
+  const { app, page } = desktop
+  const choose = async (text: string, option: RegExp) => {
+    await page.getByRole('button', { name: 'Go to or do' }).click()
+    await page.getByRole('dialog', { name: 'Command palette' }).getByRole('combobox').fill(text)
+    await page.getByRole('option', { name: option }).click()
+  }
+  const copied = () => app.evaluate(({ clipboard }) => clipboard.readText())
+  await choose('copy link', /^Copy link to this page/)
+  await expect.poll(copied).toMatch(/^#\/local\/topic\/window-orders\/messages.*15m/)
+  await page.getByRole('button', { name: 'Close window-orders' }).click()
+  await expect(page.getByRole('grid', { name: 'Messages' })).toBeHidden()
+  await choose(await copied(), /^Open window-orders/)
+  await expect(page.getByRole('textbox', { name: 'Time', exact: true })).toHaveValue('-15m')
+})
+
 test('has no access to Node, and neither navigates away nor opens a window', async () => {
   const { app, page } = desktop
   const globals = await page.evaluate(() =>

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest'
+import { linkedPage, linkTo } from '../../../../src-renderer/app/page-links.ts'
+
+const connections = [
+  { id: 'local', name: 'Local' },
+  { id: 'c1', name: 'Staging' },
+]
+const route = { kind: 'group', connection: 'c1', group: 'a #/b ü', rebalanceMs: 17 } as const
+
+it.each(['', 'http://127.0.0.1:9080/'])('opens the link that it made at “%s”', workbench => {
+  const pasted = ` ${linkTo(route, workbench)}\n`
+  expect(linkedPage(pasted, connections, 'local')).toEqual({ route, connectionName: 'Staging', isElsewhere: false })
+})
+
+it('offers the page of an unknown connection in the current one', () => {
+  const link = linkTo({ ...route, connection: 'theirs' })
+  expect(linkedPage(link, connections, 'c1')).toEqual({ route, connectionName: 'Staging', isElsewhere: true })
+  expect(linkedPage(link, [], null)).toBeUndefined()
+})
+
+it.each(['orders', '#/', '#/local/nothing', '#/local/group/%'])('takes %s for no link', text => {
+  expect(linkedPage(text, connections, 'local')).toBeUndefined()
+})
