@@ -2,7 +2,7 @@ import type { ReactNode } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { TextField } from '../../widgets/fields.tsx'
-import { Card } from '../../widgets/layout.tsx'
+import { Section } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { formatTime } from '../../widgets/time.ts'
 import type { Acks, Compression, ProduceForm } from './produce-form.ts'
@@ -39,7 +39,7 @@ export function DeliveryFields({ connection, topic, form, onChange, hasTimestamp
   const numbers = [...new Set([...Array.from({ length: count }, (_, index) => index), ...chosen])]
   const partitions = numbers.map(index => ({ value: String(index), label: words.partitionNumber(index) }))
   return (
-    <Card title={words.title}>
+    <Section title={words.title}>
       <div className={styles.delivery}>
         <Labelled label={words.partition}>
           <Select
@@ -67,7 +67,7 @@ export function DeliveryFields({ connection, topic, form, onChange, hasTimestamp
           />
         </Labelled>
       </div>
-    </Card>
+    </Section>
   )
 }
 

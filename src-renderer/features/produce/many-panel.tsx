@@ -2,7 +2,7 @@ import { useState, useDeferredValue } from 'react'
 import { placeholders } from '../../../src-main/contract/placeholders.ts'
 import { Button } from '../../widgets/button.tsx'
 import { TextField } from '../../widgets/fields.tsx'
-import { Card } from '../../widgets/layout.tsx'
+import { Section } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { Labelled } from './delivery-fields.tsx'
 import { firstOptions, manyInput, optionProblems, type ManyOptions, type TransactionChoice } from './many-options.ts'
@@ -39,7 +39,7 @@ export function ManyPanel({ connection, topic, form, readOnlyReason }: ManyPanel
   const start = () => void run.start({ connection, topic, ...recordInput(form), ...manyInput(options) })
   return (
     <>
-      <Card
+      <Section
         title={words.title}
         aside={
           <>
@@ -55,10 +55,10 @@ export function ManyPanel({ connection, topic, form, readOnlyReason }: ManyPanel
         }
       >
         <ManyFields options={options} onChange={setOptions} />
-      </Card>
+      </Section>
       <RunProgress connection={connection} topic={topic} run={run} />
       <TemplatePreview form={form} seed={manyInput(options).seed ?? null} />
-      <Card title={words.placeholders}>
+      <Section title={words.placeholders}>
         <dl className={styles.placeholders}>
           {placeholders.map(({ name, usage, help }) => [
             <dt key={name} className="mono">{`{{${usage}}}`}</dt>,
@@ -67,7 +67,7 @@ export function ManyPanel({ connection, topic, form, readOnlyReason }: ManyPanel
             </dd>,
           ])}
         </dl>
-      </Card>
+      </Section>
     </>
   )
 }
@@ -128,7 +128,7 @@ function TemplatePreview({ form, seed }: { readonly form: ProduceForm; readonly 
   const failure = keys.failure ?? values.failure
   if (key === '' && value === '') return null
   return (
-    <Card title={texts.run.preview} aside={<span className="muted">{texts.run.previewNote}</span>}>
+    <Section title={texts.run.preview} aside={<span className="muted">{texts.run.previewNote}</span>}>
       {failure !== undefined && (
         <div className={styles.run}>
           <FailureText failure={failure} />
@@ -142,6 +142,6 @@ function TemplatePreview({ form, seed }: { readonly form: ProduceForm; readonly 
           </li>
         ))}
       </ol>
-    </Card>
+    </Section>
   )
 }

@@ -52,7 +52,7 @@ export function KeyInput(props: PartInputProps) {
 const isBoolean = (value: unknown): value is boolean => typeof value === 'boolean'
 
 /** The value of a record, in a plain text field or a code editor. */
-export function ValueInput(props: PartInputProps & { readonly warning: string | undefined }) {
+export function ValueInput(props: PartInputProps) {
   const { part, label, onChange } = props
   const [editor, setEditor] = useState<CodeEditor | undefined>(undefined)
   const isJson = takesJson(part.encoding)
@@ -104,11 +104,6 @@ export function ValueInput(props: PartInputProps & { readonly warning: string | 
       {props.problem !== undefined && part.text !== '' && (
         <div role="alert" className="bad">
           {props.problem}
-        </div>
-      )}
-      {props.warning !== undefined && (
-        <div role="status" className={styles.warning}>
-          {props.warning}
         </div>
       )}
     </PartFrame>

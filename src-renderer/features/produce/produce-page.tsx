@@ -1,11 +1,11 @@
 import { useState, type Dispatch, type SetStateAction } from 'react'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { PageHead } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { useScreenKeys } from '../../widgets/keys.ts'
-import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
-import { Chip } from '../../widgets/marks.tsx'
+import { Bar, Page, Title } from '../../widgets/layout.tsx'
 import { Banner } from '../../widgets/states.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
 import { DeliveryFields } from './delivery-fields.tsx'
@@ -27,13 +27,13 @@ import { SendList } from './send-list.tsx'
 import { useSends } from './use-sends.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
-import { Plus, X } from 'lucide-react'
+import { ChevronLeft, Plus, X } from 'lucide-react'
 import { Checkbox, TextArea } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { encodingOptions } from './encodings.ts'
 import { preventLineBreak } from './prevent-line-break.ts'
 import { useProduceForm } from './use-produce-form.ts'
-import { valueWarning } from './value-warning.ts'
+import { manySentence, recordSentence } from './produce-sentence.ts'
 import { useCall } from '../../bridge/use-call.ts'
 
 type Mode = 'one' | 'many'
@@ -51,39 +51,27 @@ export function ProducePage({ connection, topic }: { readonly connection: string
   const problems = mode === 'one' ? problemsOf(form, timeZone) : {}
   const reason = readOnlyReason ?? Object.values(problems)[0]
   const usual = useCall('records.usualTypes', { connection, topic, records: usualRecords }).data
-  const warning = mode === 'one' ? valueWarning(form.value, usual) : undefined
+  const sentence = mode === 'one' ? recordSentence(form, reason, usual) : manySentence
   const submit = () => {
     if (mode === 'one' && reason === undefined) void send(produceInput(connection, topic, form, timeZone), form)
   }
   useScreenKeys([{ key: 'Enter', mod: true, label: texts.sendKey, run: submit, inFields: true }])
   return (
     <Page label={texts.page(topic)}>
-      <Bar>
-        <Title>{topic}</Title>
-        <Chip>{texts.produce}</Chip>
-        <SubTabs
-          label={texts.mode}
-          value={mode}
-          onChange={setMode}
-          tabs={[
-            { value: 'one', label: texts.one },
-            { value: 'many', label: texts.many },
-          ]}
-        />
-        <Grow />
+      <ProduceBar {...{ connection, topic, mode }} onMode={setMode} />
+      <PageHead {...sentence} isOneLine>
         <Button tone="quiet" onClick={() => setForm(emptyForm)}>
           {texts.clear}
         </Button>
-        <Button onClick={() => openPage({ kind: 'topic', connection, topic, view: 'messages' })}>{texts.messages}</Button>
         {mode === 'one' && (
           <Button tone="primary" disabledReason={reason} title="Ctrl+Enter" onClick={submit}>
             {texts.send}
           </Button>
         )}
-      </Bar>
-      {readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
+      </PageHead>
+      {mode === 'many' && readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
       <div className={styles.body}>
-        <RecordFields {...{ connection, topic, warning }} form={form} onChange={setForm} problems={problems} onSubmit={submit} />
+        <RecordFields {...{ connection, topic }} form={form} onChange={setForm} problems={problems} onSubmit={submit} />
         <div className={styles.beside}>
           <DeliveryFields
             {...{ connection, topic, form }}
@@ -99,6 +87,37 @@ export function ProducePage({ connection, topic }: { readonly connection: string
   )
 }
 
+interface ProduceBarProps {
+  readonly connection: string
+  readonly topic: string
+  readonly mode: Mode
+  readonly onMode: (mode: Mode) => void
+}
+
+const modes = [
+  { value: 'one', label: texts.one },
+  { value: 'many', label: texts.many },
+] as const
+
+const ProduceBar = ({ connection, topic, mode, onMode }: ProduceBarProps) => (
+  <Bar isOpen>
+    <Button
+      tone="quiet"
+      className={styles.back}
+      aria-label={texts.messages(topic)}
+      title={texts.messages(topic)}
+      onClick={() => openPage({ kind: 'topic', connection, topic, view: 'messages' })}
+    >
+      <ChevronLeft aria-hidden />
+      <span className="cut">{topic}</span>
+    </Button>
+    <Title>{texts.produce}</Title>
+    <div className={styles.modes}>
+      <SubTabs<Mode> label={texts.mode} value={mode} onChange={onMode} tabs={modes} />
+    </div>
+  </Bar>
+)
+
 interface RecordFieldsProps {
   readonly connection: string
   readonly topic: string
@@ -106,22 +125,24 @@ interface RecordFieldsProps {
   /** Takes a function, because samples for key and value can arrive at the same time. */
   readonly onChange: Dispatch<SetStateAction<ProduceForm>>
   readonly problems: ReturnType<typeof problemsOf>
-  readonly warning: string | undefined
   readonly onSubmit: () => void
 }
 
-function RecordFields({ connection, topic, form, onChange, problems, warning, onSubmit }: RecordFieldsProps) {
+function RecordFields({ connection, topic, form, onChange, problems, onSubmit }: RecordFieldsProps) {
   return (
     <div className={styles.record}>
-      <KeyInput
-        {...{ connection, topic }}
-        label={texts.record.key}
-        nullLabel={texts.record.nullKey}
-        part={form.key}
-        onChange={key => onChange(before => ({ ...before, key }))}
-        problem={problems.key}
-        onSubmit={onSubmit}
-      />
+      <div className={styles.top}>
+        <KeyInput
+          {...{ connection, topic }}
+          label={texts.record.key}
+          nullLabel={texts.record.nullKey}
+          part={form.key}
+          onChange={key => onChange(before => ({ ...before, key }))}
+          problem={problems.key}
+          onSubmit={onSubmit}
+        />
+        <HeaderFields form={form} onChange={onChange} />
+      </div>
       <ValueInput
         {...{ connection, topic }}
         label={texts.record.value}
@@ -129,10 +150,8 @@ function RecordFields({ connection, topic, form, onChange, problems, warning, on
         part={form.value}
         onChange={value => onChange(before => ({ ...before, value }))}
         problem={problems.value}
-        warning={warning}
         onSubmit={onSubmit}
       />
-      <HeaderFields form={form} onChange={onChange} />
     </div>
   )
 }
@@ -158,6 +177,7 @@ function HeaderFields({ form, onChange }: HeaderFieldsProps) {
         </Button>
       </div>
       <div className={styles.headers}>
+        {form.headers.length === 0 && <div className={styles.noHeaders}>{words.none}</div>}
         {form.headers.map((header, index) => (
           <HeaderLine
             key={header.id}

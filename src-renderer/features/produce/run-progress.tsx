@@ -1,7 +1,7 @@
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { formatBytes, formatDuration, formatRate } from '../../widgets/format.ts'
-import { Card, Facts } from '../../widgets/layout.tsx'
+import { Facts, Section } from '../../widgets/layout.tsx'
 import { Status } from '../../widgets/marks.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import type { ProduceProgress } from '../../../src-main/contract/views/records.ts'
@@ -23,7 +23,7 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
   const { progress, failure, isRunning } = run
   if (progress === undefined && failure === undefined && !isRunning) return null
   return (
-    <Card title={words.title} aside={progress !== undefined && <StateMark progress={progress} isRunning={isRunning} />}>
+    <Section title={words.title} aside={progress !== undefined && <StateMark progress={progress} isRunning={isRunning} />}>
       <div className={styles.run}>
         {failure !== undefined && <FailureText failure={failure} />}
         {progress === undefined && isRunning && <progress aria-label={words.title} />}
@@ -58,7 +58,7 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
           </Button>
         )}
       </div>
-    </Card>
+    </Section>
   )
 }
 

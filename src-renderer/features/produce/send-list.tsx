@@ -1,9 +1,9 @@
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
-import { Card } from '../../widgets/layout.tsx'
-import { Status } from '../../widgets/marks.tsx'
-import { EmptyState, FailureText } from '../../widgets/states.tsx'
+import { Section } from '../../widgets/layout.tsx'
+import { PartitionBadge, Status } from '../../widgets/marks.tsx'
+import { FailureText } from '../../widgets/states.tsx'
 import { formatTime } from '../../widgets/time.ts'
 import { ackText } from './ack-text.ts'
 import type { PartField, ProduceForm } from './produce-form.ts'
@@ -23,9 +23,9 @@ export interface SendListProps {
 /** The latest records, with their offsets or errors. */
 export function SendList({ connection, topic, sends, onTake }: SendListProps) {
   return (
-    <Card title={words.title} aside={sends.length > 0 && <span className="muted">{words.count(sends.length)}</span>}>
+    <Section title={words.title} aside={sends.length > 0 && <span className="muted">{words.count(sends.length)}</span>}>
       {sends.length === 0 ? (
-        <EmptyState title={words.none}>{words.noneHint}</EmptyState>
+        <p className="muted">{words.none}</p>
       ) : (
         <ul className={styles.sends} aria-label={words.title}>
           {sends.map(send => (
@@ -33,7 +33,7 @@ export function SendList({ connection, topic, sends, onTake }: SendListProps) {
           ))}
         </ul>
       )}
-    </Card>
+    </Section>
   )
 }
 
@@ -48,18 +48,20 @@ function SendLine({ connection, topic, send, onTake }: SendLineProps) {
         {send.state === 'sending' && <Status tone="info">{words.sending}</Status>}
         {failure !== undefined && <Status tone="bad">{words.failed}</Status>}
         {ack !== undefined && (
-          <Status tone="good">
+          <>
+            <span aria-hidden>
+              <PartitionBadge partition={ack.partition} />
+            </span>
             <span className="mono">{ackText(ack)}</span>
-          </Status>
+          </>
         )}
-        <span className="grow" />
-        <span className="faint">{formatTime(send.sentAtMs, timeZone, 'time')}</span>
       </div>
       {failure !== undefined && <FailureText failure={failure} />}
+      <div className="mono muted cut">
+        {partText(form.key)} → {partText(form.value)}
+      </div>
       <div className={styles.sendFoot}>
-        <span className="mono muted cut">
-          {partText(form.key)} → {partText(form.value)}
-        </span>
+        <span className="muted">{formatTime(send.sentAtMs, timeZone, 'time')}</span>
         <span className="grow" />
         {ack !== undefined && ack.offset >= 0 && (
           <Button

@@ -17,9 +17,24 @@ export const texts = {
   one: 'One record',
   many: 'Many records',
   clear: 'Clear',
-  messages: 'Messages',
+  messages: (topic: string) => `Messages of ${topic}`,
   send: 'Send record',
   sendKey: 'Send the record',
+
+  sentence: {
+    fresh: 'A new record.',
+    tombstone: 'A tombstone.',
+    notReady: 'This record cannot be sent yet.',
+    toPartition: (partition: string) => `It goes to partition ${partition}.`,
+    byKey: 'Its key decides the partition.',
+    toAnyPartition: 'It goes to any partition.',
+    howToSend: 'Ctrl+Enter sends it from any field.',
+    many: {
+      main: 'A template for many records.',
+      rest: '',
+      note: 'Placeholders such as {{counter}} are filled in for each record.',
+    },
+  },
 
   record: {
     key: 'Key',
@@ -74,6 +89,7 @@ export const texts = {
     title: 'Headers',
     group: 'Headers of the record',
     add: 'Add header',
+    none: 'No headers',
     one: (number: number) => `Header ${number}`,
     name: (number: number) => `Header ${number} name`,
     value: (number: number) => `Header ${number} value`,
@@ -94,9 +110,12 @@ export const texts = {
   },
 
   warnings: {
-    brokenJson: (problem: string) => `This begins like JSON, and would be sent as it is. ${problem}`,
-    otherType: ({ path, type, usualType, records }: TypedField & { usualType: TypedField['type']; records: number }) =>
-      `${path} is ${typeNames[type]} here. In the newest ${plural(records, 'record')} it is ${typeNames[usualType]}.`,
+    brokenJson: (problem: string) => ({ main: 'This begins like JSON.', rest: 'It would be sent as it is.', note: problem }),
+    otherType: ({ path, type, usualType, records }: TypedField & { usualType: TypedField['type']; records: number }) => ({
+      main: `${path} is ${typeNames[type]} here.`,
+      rest: `It is usually ${typeNames[usualType]}.`,
+      note: `In the newest ${plural(records, 'record')} it is ${typeNames[usualType]}, so consumers may fail.`,
+    }),
   },
 
   delivery: {
@@ -117,8 +136,7 @@ export const texts = {
   sent: {
     title: 'Sent records',
     count: (records: number) => plural(records, 'record'),
-    none: 'Nothing sent yet',
-    noneHint: 'Each record you send appears here with its partition and offset.',
+    none: 'Nothing yet. Each record you send appears here with its partition and offset.',
     sending: 'Sending…',
     failed: 'Not sent',
     show: 'Show record',
@@ -145,7 +163,7 @@ export const texts = {
     fileEmpty: 'optional',
     fileHint: 'Sends one record per line. {{line}} stands for the line.',
     seed: 'Seed',
-    seedEmpty: 'different random values each time',
+    seedEmpty: 'different each time',
     badCount: 'Enter a whole number from 1 to 1,000,000,000. With a file, leave it empty to send every line.',
     badRate: 'Enter a number from 0.01 to 1,000,000, or leave it empty to send as fast as possible.',
     badSeed: 'Enter a whole number below 4,294,967,296, or leave it empty.',

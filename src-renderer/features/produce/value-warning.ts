@@ -8,8 +8,14 @@ const beginsLikeJson = /^\s*(\{|\[\s*[{["])/
 /** The check runs at every keystroke. */
 const charsMax = 262_144
 
+interface ValueWarning {
+  readonly main: string
+  readonly rest: string
+  readonly note: string
+}
+
 /** What is odd about a value that can be sent. A schema checks its values itself. */
-export function valueWarning({ encoding, text, isNull }: PartField, usual: UsualTypes | undefined): string | undefined {
+export function valueWarning({ encoding, text, isNull }: PartField, usual: UsualTypes | undefined): ValueWarning | undefined {
   const isChecked = ['text', 'json', 'msgpack', 'cbor'].includes(encoding)
   if (isNull || !isChecked || text.length > charsMax || !beginsLikeJson.test(text)) return undefined
   const problem = jsonProblem(text)

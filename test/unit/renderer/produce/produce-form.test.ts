@@ -13,6 +13,7 @@ import {
   withText,
 } from '../../../../src-renderer/features/produce/produce-form.ts'
 import { timestampOf } from '../../../../src-renderer/features/produce/timestamp-text.ts'
+import { recordSentence } from '../../../../src-renderer/features/produce/produce-sentence.ts'
 import { valueWarning } from '../../../../src-renderer/features/produce/value-warning.ts'
 import { usualTypes } from '../../../../src-main/workbench/registry/inferred/usual-types.ts'
 
@@ -143,11 +144,27 @@ describe('a warning about a value', () => {
   const usual = usualTypes([...Array.from({ length: 12 }, (_, index) => record(index)), 'no JSON'])
 
   it.each([
-    ['{"lines":[{"price":2},{"price":"2,50"}]}', 'lines.price is a text here. In the newest 12 records it is a number.'],
+    [
+      '{"lines":[{"price":2},{"price":"2,50"}]}',
+      expect.stringMatching(/^lines.price is a text here. It is usually a number. In the newest 12 records/),
+    ],
     ['{"id":true,"lines":null,"new":1}', undefined],
     ['{"id":1,}', expect.stringMatching(/^This begins like JSON.* Not JSON: /)],
     ['[INFO] started', undefined],
   ])('%s', (text, warning) => {
-    expect(valueWarning(part(text), usual)).toEqual(warning)
+    const found = valueWarning(part(text), usual)
+    expect(found && `${found.main} ${found.rest} ${found.note}`).toEqual(warning)
+  })
+
+  it('comes after what prevents sending, and before where the record goes', () => {
+    const odd = { ...emptyForm, value: part('{"id":1,}') }
+    expect(recordSentence(odd, 'Not hex', usual).note).toBe('Not hex')
+    expect(recordSentence(odd, undefined, usual).main).toBe('This begins like JSON.')
+    const forms = [emptyForm, { ...emptyForm, key: part('A-1') }, { ...emptyForm, partition: '2' }]
+    expect(forms.map(form => recordSentence(form, undefined, usual).rest)).toEqual([
+      'It goes to any partition.',
+      'Its key decides the partition.',
+      'It goes to partition 2.',
+    ])
   })
 })

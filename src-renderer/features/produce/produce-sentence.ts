@@ -1,0 +1,29 @@
+import type { UsualTypes } from '../../../src-main/contract/views/records.ts'
+import type { ProduceForm } from './produce-form.ts'
+import { texts } from './texts.ts'
+import { valueWarning } from './value-warning.ts'
+
+const words = texts.sentence
+
+/** What the top of the page says. There is always a note, so that the fields stay where they are while somebody types. */
+interface ProduceSentence {
+  readonly tone: 'good' | 'warn'
+  readonly main: string
+  readonly rest: string
+  readonly note: string
+}
+
+export const manySentence: ProduceSentence = { tone: 'good', ...words.many }
+
+/** What keeps the record from being sent, else what is odd about it, else where it goes. */
+export function recordSentence(form: ProduceForm, problem: string | undefined, usual: UsualTypes | undefined): ProduceSentence {
+  if (problem !== undefined) return { tone: 'warn', main: words.notReady, rest: '', note: problem }
+  const warning = valueWarning(form.value, usual)
+  if (warning !== undefined) return { tone: 'warn', ...warning }
+  return { tone: 'good', main: form.value.isNull ? words.tombstone : words.fresh, rest: destination(form), note: words.howToSend }
+}
+
+function destination({ partition, key }: ProduceForm): string {
+  if (partition !== 'auto') return words.toPartition(partition)
+  return key.isNull ? words.toAnyPartition : words.byKey
+}
