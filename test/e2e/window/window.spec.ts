@@ -44,11 +44,12 @@ test('copies the link to a page, and opens a link that is pasted into the palett
   }
   const copied = () => app.evaluate(({ clipboard }) => clipboard.readText())
   await choose('copy link', /^Copy link to this page/)
-  await expect.poll(copied).toMatch(/^#\/local\/topic\/window-orders\/messages.*15m/)
+  await expect.poll(copied).toMatch(/^#\/local\/topic\/window-orders\/messages\/start\/time\/from\/\d+$/)
   await page.getByRole('button', { name: 'Close window-orders' }).click()
   await expect(page.getByRole('grid', { name: 'Messages' })).toBeHidden()
   await choose(await copied(), /^Open window-orders/)
-  await expect(page.getByRole('textbox', { name: 'Time', exact: true })).toHaveValue('-15m')
+  await expect(page.getByRole('combobox', { name: 'Start at' })).toHaveText('At time')
+  expect(await page.evaluate(() => location.hash)).toBe(await copied())
 })
 
 test('has no access to Node, and neither navigates away nor opens a window', async () => {
