@@ -1,5 +1,6 @@
 import { useState, useDeferredValue } from 'react'
 import { placeholders } from '../../../src-main/contract/placeholders.ts'
+import { FileChoice } from '../../common/file-choice.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { Section } from '../../widgets/layout.tsx'
@@ -98,13 +99,15 @@ function ManyFields({ options, onChange }: ManyFieldsProps) {
           onChange={transaction => set({ transaction })}
         />
       </Labelled>
-      <TextField
-        label={words.file}
-        value={options.file}
-        onChange={file => set({ file })}
-        placeholder={words.fileEmpty}
-        hint={options.file === '' ? undefined : words.fileHint}
-      />
+      <FileChoice onPath={file => set({ file })}>
+        <TextField
+          label={words.file}
+          value={options.file}
+          onChange={file => set({ file })}
+          placeholder={words.fileEmpty}
+          hint={options.file === '' ? undefined : words.fileHint}
+        />
+      </FileChoice>
       <TextField
         label={words.seed}
         value={options.seed}
