@@ -79,7 +79,8 @@ async function batches(cluster) {
   ]
 }
 
-async function transactions(cluster, count = 500) {
+/** Fewer on Apache Kafka, where kafkajs takes about 200 ms for each. */
+async function transactions(cluster, count = cluster.name === 'brokerbench' ? 500 : 50) {
   await createTopic(cluster, 'transactions', 4)
   const client = new Kafka({ brokers: cluster.bootstrap.split(','), logLevel: logLevel.NOTHING })
   await measureTransactions(client, 'transactions', count)
