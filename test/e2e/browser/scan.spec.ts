@@ -16,10 +16,11 @@ const hostile = '<img src=x onerror=alert(1)>'
 let server: ServeProcess
 
 test.beforeAll(async ({ serve }) => {
-  await forgetSettings(serve)
   server = serve
   await fill(serve.bootstrap)
 })
+// A restored tab has the search of the test before, if its window had the time to save it.
+test.beforeEach(({ serve }) => forgetSettings(serve))
 
 const sales = Array.from({ length: orderCount }, (_, index) => ({
   key: `K-${index}`,
