@@ -290,6 +290,7 @@ test.describe('as a program', () => {
     await desktop.page.getByRole('button', { name: 'Choose a folder…' }).click()
     await expect(desktop.page.getByRole('textbox', { name: 'Folder' })).toHaveValue(folder)
     await desktop.page.getByRole('button', { name: 'Stop using it' }).click()
+    await desktop.page.getByRole('tree').getByText('Overview', { exact: true }).click()
   })
 
   test('is not dark before the page knows that its theme is light', async () => {
