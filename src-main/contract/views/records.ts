@@ -327,6 +327,8 @@ export interface ProduceProgress {
   readonly ratePerSecond: number
   /** From sending to acknowledgement; null while nothing was acknowledged. */
   readonly latencyMs: { readonly median: number; readonly p99: number } | null
+  /** The same for the records that were acknowledged since the item before; null if there were none. */
+  readonly recentLatencyMs?: ProduceProgress['latencyMs']
   /** The last acknowledged record. */
   readonly last: { readonly partition: number; readonly offset: number } | null
   readonly outcome: 'committed' | 'aborted' | null

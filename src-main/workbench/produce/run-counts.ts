@@ -18,6 +18,7 @@ export function runCounts(monotonicMs: () => number): RunCounts {
   let bytes = 0
   let last: ProduceProgress['last'] = null
   let lastAckMs = startMs
+  let reported = 0
   return {
     async sent(delivery, size) {
       const sentMs = monotonicMs()
@@ -33,7 +34,13 @@ export function runCounts(monotonicMs: () => number): RunCounts {
     progress(about) {
       const seconds = Math.max(lastAckMs - startMs, 1) / 1_000
       const tookMs = monotonicMs() - startMs
-      return { ...about, sent, acked, bytes, ratePerSecond: acked / seconds, latencyMs: percentiles(latencies), last, tookMs }
+      const recent = Array.from(
+        { length: Math.min(latenciesMax, acked - reported) },
+        (_, back) => latencies[(acked - 1 - back) % latenciesMax] ?? 0,
+      )
+      reported = acked
+      const latency = { latencyMs: percentiles(latencies), recentLatencyMs: percentiles(recent) }
+      return { ...about, sent, acked, bytes, ratePerSecond: acked / seconds, ...latency, last, tookMs }
     },
   }
 }

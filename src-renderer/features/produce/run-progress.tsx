@@ -1,3 +1,6 @@
+import { useState } from 'react'
+import { ChartLegend, noChoice } from '../../charts/chart-legend.tsx'
+import { TimeChart } from '../../charts/time-chart.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { formatBytes, formatDuration, formatRate } from '../../widgets/format.ts'
@@ -6,7 +9,7 @@ import { Status } from '../../widgets/marks.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import type { ProduceProgress } from '../../../src-main/contract/views/records.ts'
 import { latencyText } from './ack-text.ts'
-import type { ProduceRun } from './use-produce-run.ts'
+import type { LatencySample, ProduceRun } from './use-produce-run.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
 
@@ -33,6 +36,7 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
             {progress.total !== null && (
               <progress aria-label={words.title} value={progress.acked} max={Math.max(1, progress.total)} />
             )}
+            <LatencyChart samples={run.latencies} />
             <Facts facts={factsOf(progress)} />
           </>
         )}
@@ -59,6 +63,34 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
         )}
       </div>
     </Section>
+  )
+}
+
+const latencyLines = [
+  { id: 'median', name: words.median, colour: 'var(--written)', isArea: true },
+  { id: 'p99', name: words.p99, colour: 'var(--others)' },
+] as const
+
+const formatLatency = (ms: number): string => (Number.isInteger(ms) ? formatDuration(ms) : latencyText(ms))
+
+/** How long records took from sending to acknowledgement. A run that is over at once has nothing to draw. */
+function LatencyChart({ samples }: { readonly samples: readonly LatencySample[] }) {
+  const [choice, onChoice] = useState(noChoice)
+  const [fromMs = 0, toMs = 0] = [samples[0]?.atMs, samples.at(-1)?.atMs]
+  if (toMs <= fromMs) return null
+  const listed = latencyLines.map(line => ({ ...line, points: samples.map(it => ({ atMs: it.atMs, value: it[line.id] })) }))
+  return (
+    <div>
+      <ChartLegend {...{ listed, choice, onChoice }} noun="line" all={() => listed} allCount={listed.length} />
+      <TimeChart
+        label={words.latencyChart}
+        series={listed.filter(({ id }) => !choice.hidden.has(id))}
+        range={{ fromMs, toMs }}
+        unit="milliseconds"
+        formatValue={formatLatency}
+        heightPx={140}
+      />
+    </div>
   )
 }
 

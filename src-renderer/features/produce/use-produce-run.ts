@@ -6,7 +6,18 @@ import type { ProduceProgress } from '../../../src-main/contract/views/records.t
 import { startTask } from '../../tasks/tasks.ts'
 import { texts } from './texts.ts'
 
+/** The latency of the records that were acknowledged shortly before a time. */
+export interface LatencySample {
+  readonly atMs: number
+  readonly median: number
+  readonly p99: number
+}
+
+/** Five minutes. Older ones are dropped. */
+const latenciesMax = 1_200
+
 export interface ProduceRun {
+  readonly latencies: readonly LatencySample[]
   readonly progress: ProduceProgress | undefined
   readonly failure: Failure | undefined
   readonly isRunning: boolean
@@ -19,6 +30,7 @@ export interface ProduceRun {
 /** Produces many records. This continues in another tab, and the status bar shows it. */
 export function useProduceRun(): ProduceRun {
   const [progress, setProgress] = useState<ProduceProgress | undefined>(undefined)
+  const [latencies, setLatencies] = useState<readonly LatencySample[]>([])
   const [failure, setFailure] = useState<Failure | undefined>(undefined)
   const [isRunning, setRunning] = useState(false)
   const abort = useRef<AbortController | undefined>(undefined)
@@ -28,11 +40,13 @@ export function useProduceRun(): ProduceRun {
     abort.current = own
     const task = startTask(texts.progress.task(input.topic), () => own.abort())
     setProgress(undefined)
+    setLatencies([])
     setFailure(undefined)
     setRunning(true)
     try {
       for await (const item of bridge.stream('records.produceMany', input, own.signal)) {
         setProgress(item)
+        setLatencies(withLatency(item, Date.now()))
         task.update(item.total === null || item.total === 0 ? null : item.acked / item.total, taskDetail(item))
       }
     } catch (error) {
@@ -54,8 +68,13 @@ export function useProduceRun(): ProduceRun {
     },
     [progress],
   )
-  return { progress, failure, isRunning, start, cancel, endTransaction }
+  return { progress, latencies, failure, isRunning, start, cancel, endTransaction }
 }
+
+const withLatency =
+  ({ recentLatencyMs: latency = null }: ProduceProgress, atMs: number) =>
+  (before: readonly LatencySample[]): readonly LatencySample[] =>
+    latency === null ? before : [...before.slice(1 - latenciesMax), { atMs, ...latency }]
 
 const taskDetail = ({ acked, state }: ProduceProgress): string =>
   state === 'waiting' ? texts.progress.open : texts.progress.taskDetail(acked)

@@ -61,3 +61,21 @@ it('sends the lines of a file in any encoding, and refuses an unclear one before
   expect(await linesSent(Buffer.from(text, 'latin1'))).toEqual(['Zoë', 'plain words'])
   await expect(linesSent(Buffer.concat([Buffer.from('Zoë\nM'), Buffer.of(0xfc)]))).rejects.toThrow('line 2')
 })
+
+it('reports the latency of the records since the last report, for the chart', async () => {
+  let nowMs = 0
+  const counts = runCounts(() => nowMs)
+  const report = () => counts.progress({ run: 'r', state: 'sending', total: null, outcome: null })
+  const send = async (records: number, tookMs: number) => {
+    const sent = Array.from({ length: records }, () =>
+      counts.sent(Promise.resolve({ topic: 't', partition: 0, offset: 0, timestamp: 0 }), 1),
+    )
+    nowMs += tookMs
+    await Promise.all(sent)
+  }
+  await send(1_999, 2)
+  report()
+  await send(3, 80)
+  expect(report()).toMatchObject({ latencyMs: { median: 2 }, recentLatencyMs: { median: 80, p99: 80 } })
+  expect(report().recentLatencyMs).toBeNull()
+})
