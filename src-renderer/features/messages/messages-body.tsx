@@ -54,7 +54,7 @@ export function MessagesBody(props: MessagesBodyProps) {
   const { context, fields, filter, scan, live, session, loaded, highlight } = props
   const isReading = scan === null && live === null
   const timeZone = useTimeZone()
-  const isInWhole = useWholeMatches(context, live === null ? loaded : noRows, filter)
+  const { isInWhole, isSearching } = useWholeMatches(context, live === null ? loaded : noRows, filter)
   const rows = useMemo(() => rowsMatching(loaded, filter, timeZone, isInWhole), [loaded, filter, timeZone, isInWhole])
   const columns = useMessageColumns({
     ...{ topic: context.topic, rows: loaded, formats: props.formats, fields, highlight },
@@ -64,7 +64,7 @@ export function MessagesBody(props: MessagesBodyProps) {
     <>
       {isReading && <MissingBanner missing={session.missing} onRetry={props.onReadAgain} />}
       {isReading && <NoteLine session={session} />}
-      <Rows {...props} rows={rows} columns={columns} isReading={isReading} />
+      <Rows {...props} rows={rows} columns={columns} isReading={isReading} isSearching={isSearching} />
       <MessagesFoot
         {...{ context, session, rows, isReading, columns }}
         loaded={loaded.length}
@@ -79,6 +79,7 @@ interface RowsProps extends MessagesBodyProps {
   readonly rows: readonly RecordRow[]
   readonly columns: ReturnType<typeof useMessageColumns>
   readonly isReading: boolean
+  readonly isSearching: boolean
 }
 
 function Rows(props: RowsProps) {

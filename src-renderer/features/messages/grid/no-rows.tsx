@@ -19,6 +19,8 @@ export interface NoRowsProps {
   readonly isReading: boolean
   /** The number of rows before filtering. */
   readonly loaded: number
+  /** The filter is still looking into long values. */
+  readonly isSearching: boolean
   readonly scan: ScanResult | null
   readonly live: Live | null
   readonly onStart: (kind: StartKind) => void
@@ -28,7 +30,7 @@ export interface NoRowsProps {
 /** Explains why there are no rows, and offers the next step. */
 export function NoRows(props: NoRowsProps) {
   const { session, live, scan, loaded } = props
-  if (loaded > 0) return <NoneMatches {...props} />
+  if (loaded > 0) return props.isSearching ? <EmptyState title={words.searchingLong} /> : <NoneMatches {...props} />
   if (live !== null)
     return <EmptyState title={live.buffer.isReady ? words.live : words.liveStarting}>{words.liveHint}</EmptyState>
   if (scan !== null)

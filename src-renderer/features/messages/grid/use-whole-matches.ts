@@ -1,4 +1,4 @@
-import { useEffect, useMemo, useState } from 'react'
+import { useCallback, useEffect, useMemo, useState } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import type { ReadContext } from '../reading/read-context.ts'
@@ -27,9 +27,21 @@ function cutRanges(rows: readonly RecordRow[]) {
   return all.reduce((sum, it) => sum + it.toOffset - it.fromOffset, 0) > offsetsMax ? [] : all
 }
 
+export interface WholeMatches {
+  readonly isInWhole: IsInWhole
+  /** More rows may still turn out to match. */
+  readonly isSearching: boolean
+}
+
+interface Found {
+  readonly filter: string
+  /** The positions of the records with each word. */
+  readonly byWord: ReadonlyMap<string, ReadonlySet<string>>
+}
+
 /** Rows have only the beginning of long values, so the filter searches these records as a whole. */
-export function useWholeMatches(context: ReadContext, rows: readonly RecordRow[], filter: string): IsInWhole {
-  const [found, setFound] = useState<ReadonlyMap<string, ReadonlySet<string>>>(new Map())
+export function useWholeMatches(context: ReadContext, rows: readonly RecordRow[], filter: string): WholeMatches {
+  const [found, setFound] = useState<Found>({ filter: '', byWord: new Map() })
   const ranges = useMemo(() => (filter.trim() === '' ? [] : cutRanges(rows)), [rows, filter])
   useEffect(() => {
     if (ranges.length === 0) return undefined
@@ -37,16 +49,17 @@ export function useWholeMatches(context: ReadContext, rows: readonly RecordRow[]
     const timer = setTimeout(() => {
       const words = filter.toLowerCase().split(/\s+/).filter(Boolean).slice(0, wordsMax)
       void Promise.all(words.map(async word => [word, await positionsWith(context, word, ranges, abort.signal)] as const))
-        .then(all => abort.signal.aborted || setFound(new Map(all)))
         // The rows are still filtered by what they show.
-        .catch(() => undefined)
+        .catch(() => [])
+        .then(all => abort.signal.aborted || setFound({ filter, byWord: new Map(all) }))
     }, settledMs)
     return () => {
       clearTimeout(timer)
       abort.abort()
     }
   }, [context, ranges, filter])
-  return useMemo(() => (row, word) => found.get(word)?.has(positionOf(row)) === true, [found])
+  const isInWhole = useCallback<IsInWhole>((row, word) => found.byWord.get(word)?.has(positionOf(row)) === true, [found])
+  return { isInWhole, isSearching: ranges.length > 0 && found.filter !== filter }
 }
 
 async function positionsWith(
