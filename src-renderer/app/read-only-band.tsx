@@ -23,7 +23,9 @@ export function ReadOnlyBand() {
   return (
     <div className={styles.band} style={{ '--band': connectionColour(connection) } as CSSProperties}>
       <strong>{name}</strong>
-      <span className="muted cut">{kind === 'directory' ? texts.filesOnly : bootstrap.join(', ')}</span>
+      <span className="muted cut">
+        {kind === 'directory' ? texts.filesOnly : name !== bootstrap.join(', ') && bootstrap.join(', ')}
+      </span>
       <span className="grow" />
       <span>{readOnly ? words.readOnly : words.writable}</span>
       {kind === 'foreign' && readOnly && <Button onClick={() => setAsking(true)}>{words.allow}</Button>}

@@ -50,12 +50,6 @@ export function greatestValue(points: readonly ChartPoint[], { fromMs, toMs }: T
   return greatest
 }
 
-/** Sorts series by their greatest value, highest first. */
-export function ranked(series: readonly ChartSeries[], range: TimeRange): readonly ChartSeries[] {
-  const keyed = series.map(one => ({ one, greatest: greatestValue(one.points, range) }))
-  return keyed.sort((a, b) => b.greatest - a.greatest).map(({ one }) => one)
-}
-
 /** Where the lines are, in pixels of the chart. */
 export interface PlotBox {
   readonly x: number

@@ -22,21 +22,22 @@ export interface ClusterFacts {
 
 /** Every cause, the most urgent first. */
 const clusterCauses = {
-  'does not run': ({ local }) =>
-    local === undefined || local.state === 'running'
-      ? undefined
-      : { tone: local.state === 'failed' ? 'bad' : 'muted', ...words.resting[local.state] },
-  'no leader': ({ overview, rows }) =>
-    ifAny(overview?.health.offline, count => ({ tone: troubleTones.offline, ...words.offline(count, namesOf(down(rows))) })),
-  'too few in sync': ({ overview, rows }) =>
-    ifAny(overview?.health.underMinIsr, count => ({
-      tone: troubleTones.underMinIsr,
-      ...words.underMinIsr(count, namesOf(down(rows))),
+  'does not run': doesNotRun,
+  'no leader': facts =>
+    ifAny(facts.overview?.health.offline, count => ({
+      tone: troubleTones.offline,
+      ...words.offline(count, namesOf(down(facts))),
     })),
-  'broker down': ({ overview, rows }) =>
-    overview === undefined
-      ? undefined
-      : ifAny(down(rows).length, () => ({ tone: troubleTones.down, ...words.down(namesOf(down(rows))) })),
+  'too few in sync': facts =>
+    ifAny(facts.overview?.health.underMinIsr, count => ({
+      tone: troubleTones.underMinIsr,
+      ...words.underMinIsr(count, namesOf(down(facts))),
+    })),
+  'broker down': brokerDown,
+  'disk failed': ({ overview }) => {
+    const brokers = withFailedDisk(overview)
+    return ifAny(brokers.length, () => ({ tone: 'bad', ...words.diskFailed(namesOf(brokers)) }))
+  },
   'replica out of sync': ({ overview }) =>
     ifAny(overview?.health.underReplicated, count => ({ tone: troubleTones.underReplicated, ...words.underReplicated(count) })),
   'a group is late': ({ overview, groups = [] }) => {
@@ -53,24 +54,50 @@ const clusterCauses = {
 /** What is going on in a cluster: the worst that its brokers report. */
 export const clusterSentence = (facts: ClusterFacts): Sentence | undefined => firstCause<ClusterFacts>(clusterCauses, facts)
 
+/** The state of the local cluster is that of any broker that starts or stops, also while the others run. */
+function doesNotRun({ local }: ClusterFacts): Sentence | undefined {
+  if (local === undefined || local.state === 'running') return undefined
+  if (!local.brokers.some(it => it.state === 'running'))
+    return { tone: local.state === 'failed' ? 'bad' : 'muted', ...words.resting[local.state] }
+  return { tone: 'muted', ...words.changing(namesOf(local.brokers.filter(it => it.state === local.state)), local.state) }
+}
+
+/** A broker that has crashed stays the leader of its partitions until the controller misses its heartbeats. */
+function brokerDown(facts: ClusterFacts): Sentence | undefined {
+  const brokers = down(facts)
+  if (facts.overview === undefined || brokers.length === 0) return undefined
+  const stillLed = facts.overview.brokers
+    .filter(it => brokers.some(({ brokerId }) => brokerId === it.brokerId))
+    .reduce((sum, it) => sum + it.leaderCount, 0)
+  return { tone: troubleTones.down, ...words.down(namesOf(brokers), stillLed) }
+}
+
 /** Most clients commit every 5 s, so younger records may well have been read. */
 const keepsUpMs = 10_000
 
 /** Nothing if there are no groups, or if it is unknown how old their unread records are. */
 function readersText(groups: readonly GroupSummary[]): string {
-  const known = groups.filter(group => group.totalLag !== null)
+  const known = groups.filter(group => group.totalLag !== null && (group.pastEnd ?? null) === null)
   const behind = known.filter(group => group.totalLag !== 0)
   if (known.length === 0 || behind.some(group => group.lagMs === null)) return ''
   const [worst] = behind.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
   const lagMs = worst?.lagMs ?? 0
-  return worst === undefined || lagMs < keepsUpMs ? words.keepUp(known.length) : words.littleBehind(worst.group, lagMs)
+  return worst === undefined || lagMs < keepsUpMs
+    ? words.keepUp(known.length, groups.length)
+    : words.littleBehind(worst.group, lagMs)
 }
 
 const ifAny = (count: number | undefined, say: (count: number) => Sentence): Sentence | undefined =>
   count === undefined || count === 0 ? undefined : say(count)
 
-const down = (rows: readonly BrokerState[]): readonly BrokerState[] =>
-  rows.filter(row => row.state.tone === 'bad' || row.state.tone === 'info')
+const withFailedDisk = (overview: ClusterOverview | undefined): ClusterOverview['brokers'] =>
+  overview?.brokers.filter(it => it.up && it.failedDirectories.length > 0) ?? []
 
-const namesOf = (rows: readonly BrokerState[]): string =>
+/** A broker with a failed disk is red too, but it runs. */
+function down({ rows, overview }: ClusterFacts): readonly BrokerState[] {
+  const running = new Set(withFailedDisk(overview).map(it => it.brokerId))
+  return rows.filter(row => (row.state.tone === 'bad' || row.state.tone === 'info') && !running.has(row.brokerId))
+}
+
+const namesOf = (rows: readonly Pick<BrokerState, 'brokerId'>[]): string =>
   rows.length === 0 ? '' : rows.length === 1 ? words.broker(rows[0]?.brokerId ?? 0) : words.brokers(rows.map(row => row.brokerId))

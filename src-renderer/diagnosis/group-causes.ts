@@ -2,7 +2,7 @@ import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../src-main
 import type { HeldPartition } from '../../src-main/contract/views/transactions.ts'
 import { partitionName } from '../common/partition-name.ts'
 import { texts } from './group-texts.ts'
-import { memberName } from './member-name.ts'
+import { isShareGroup, memberName, readersOf } from './member-name.ts'
 import { firstCause } from './sentence.ts'
 import type { Cause, Sentence } from './sentence.ts'
 
@@ -32,7 +32,9 @@ const retentionShare = 0.9
 /** Every cause, the most urgent first. */
 export const groupCauses = {
   'no offsets': ({ detail }) =>
-    detail.partitions.some(it => it.committed !== null) ? undefined : texts.noOffsets(detail.members.length),
+    detail.partitions.some(it => it.committed !== null)
+      ? undefined
+      : (isShareGroup(detail.summary) ? texts.noShareOffsets : texts.noOffsets)(detail.members.length),
   'ends unknown': ({ detail }) => (detail.summary.totalLag === null ? texts.unknown : undefined),
   'past the end': ({ detail: { summary } }) =>
     summary.pastEnd === null || summary.pastEnd === undefined
@@ -54,8 +56,8 @@ export const groupCauses = {
     /Rebalance|Assigning|Reconciling/.test(summary.state) ? texts.rebalancing(summary.totalLag ?? 0) : undefined,
   'reads without members': ({ detail: { members, summary } }) =>
     members.length === 0 ? texts.noMembers(summary.committedPerSecond ?? 0) : undefined,
-  'partition without reader': ({ detail: { partitions } }) => {
-    const unread = partitions.filter(it => it.memberId === null && behind(it) > 0)
+  'partition without reader': ({ detail }) => {
+    const unread = detail.partitions.filter(it => behind(it) > 0 && readersOf(detail, it).length === 0)
     return unread.length === 0 ? undefined : texts.noReader(unread.map(partitionName), sumOf(unread))
   },
   'member stands still': standsStill,
@@ -74,7 +76,8 @@ export const groupCauses = {
   'too slow': ({ detail }) => {
     const { read, written } = ratesOf(detail)
     const lag = detail.summary.totalLag ?? 0
-    return read === null || written === null ? texts.measuring(lag) : texts.tooSlow(lag, read, written)
+    if (read === null || written === null) return texts.measuring(lag)
+    return read === written ? texts.staysBehind(lag, read) : texts.tooSlow(lag, read, written)
   },
 } as const satisfies Readonly<Record<string, Cause<GroupFacts>>>
 
@@ -124,7 +127,10 @@ function keepsUp({ detail }: GroupFacts): Sentence | undefined {
   const { read, written } = ratesOf(detail)
   const lag = summary.totalLag ?? 0
   if (lag > Math.max(10, (written ?? 0) * normalLagSeconds)) return undefined
-  return lag > 0 && stalled(detail).some(it => it.lagMs !== null) ? undefined : texts.keepsUp(lag, read, partitions.length)
+  if (lag > 0 && stalled(detail).some(it => it.lagMs !== null)) return undefined
+  const unknown = partitions.filter(it => it.lag === null && (it.endOffset === null || it.endOffset !== it.startOffset)).length
+  const sentence = texts.keepsUp(lag, read, partitions.length - unknown)
+  return unknown === 0 ? sentence : { ...sentence, rest: `${sentence.rest} ${texts.partlyUnknown(unknown)}` }
 }
 
 /** Partitions in which records wait although nothing was committed for a while. */
@@ -136,11 +142,19 @@ function standsStill({ detail }: GroupFacts): Sentence | undefined {
   const standing = stalled(detail)
   if (standing.length === 0) return undefined
   const worst = mostBehind(standing)
-  const sinceMs = detail.asOfMs - (worst.stoodSinceMs ?? detail.asOfMs)
+  const shortestMs = (some: readonly GroupPartition[]) =>
+    detail.asOfMs - some.reduce((latest, it) => Math.max(latest, it.stoodSinceMs ?? 0), 0)
+  const at = { partition: partitionName(worst), offset: worst.committed ?? 0, waiting: behind(worst) }
+  if (isShareGroup(detail.summary)) return texts.notAcknowledged(shortestMs([worst]), at)
   const owners = new Set(standing.map(it => it.memberId))
-  if (owners.size > 1 && standing.length === detail.partitions.length) return texts.noCommits(sinceMs, sumOf(standing))
-  const at = { partition: partitionName(worst), offset: worst.committed ?? 0 }
-  return texts.standsStill(memberName(detail.members, worst.memberId), sinceMs, { ...at, waiting: behind(worst) })
+  if (owners.size > 1 && standing.length === detail.partitions.length)
+    return texts.noCommits(shortestMs(standing), sumOf(standing))
+  const name = memberName(detail.members, worst.memberId)
+  const own = detail.partitions.filter(it => it.memberId === worst.memberId)
+  // In its other partitions, the member may well commit.
+  return own.every(it => standing.includes(it))
+    ? texts.standsStill(name, shortestMs(own), at)
+    : texts.standsInPartition(name, shortestMs([worst]), at)
 }
 
 /** At least half of the lag, and twice the average share. */
@@ -163,10 +177,9 @@ function slowMember({ detail }: GroupFacts): Sentence | undefined {
   return texts.slowMember(memberName(members, worst.memberId), share, worst.own.length)
 }
 
-function hotPartition({ detail: { partitions, members, summary } }: GroupFacts): Sentence | undefined {
+function hotPartition({ detail }: GroupFacts): Sentence | undefined {
+  const { partitions, summary } = detail
   const worst = mostBehind(partitions)
   const share = behind(worst) / Math.max(1, summary.totalLag ?? 0)
-  return isMost(share, partitions.length)
-    ? texts.hotPartition(partitionName(worst), share, memberName(members, worst.memberId))
-    : undefined
+  return isMost(share, partitions.length) ? texts.hotPartition(partitionName(worst), share, readersOf(detail, worst)) : undefined
 }

@@ -4,6 +4,7 @@ import type { Sentence } from './sentence.ts'
 
 const says = (tone: Tone, main: string, rest: string): Sentence => ({ tone, main, rest })
 const wait = (records: number): string => `${plural(records, 'record')} ${records === 1 ? 'waits' : 'wait'}`
+const perSecond = (rate: number): string => formatRate(rate).replace('/s', rate === 1 ? ' record/s' : ' records/s')
 const percent = (share: number): string => `${Math.round(share * 100)}%`
 const several = (names: readonly string[]): string =>
   names.length === 1 ? (names[0] ?? '') : `${names[0]} and ${plural(names.length - 1, 'more partition')}`
@@ -17,6 +18,12 @@ export const texts = {
       members === 0
         ? ''
         : `${plural(members, 'member')} ${members === 1 ? 'is' : 'are'} connected; how far they have read is unknown.`,
+    ),
+  noShareOffsets: (members: number) =>
+    says(
+      'muted',
+      'The share group has no offsets yet.',
+      members === 0 ? '' : `${plural(members, 'member')} ${members === 1 ? 'is' : 'are'} connected.`,
     ),
   unknown: says('warn', 'The lag is unknown.', 'The ends of the partitions could not be read.'),
   pastEnd: (partition: string, records: number) =>
@@ -45,18 +52,17 @@ export const texts = {
     says(
       'good',
       'It keeps up.',
-      lag === 0 && (read ?? 0) === 0
-        ? `All records of ${plural(partitions, 'partition')} are read.`
-        : `${formatRate(read)} ${read === 1 ? 'is' : 'are'} read, and ${wait(lag)}.`.replace('/s', ' records/s'),
+      read !== null && read > 0
+        ? `${perSecond(read)} ${read === 1 ? 'is' : 'are'} read, and ${wait(lag)}.`
+        : lag === 0
+          ? `All records of ${plural(partitions, 'partition')} are read.`
+          : `Only ${wait(lag)}.`,
     ),
+  partlyUnknown: (partitions: number) => `The lag of ${plural(partitions, 'partition')} is unknown.`,
   rebalancing: (lag: number) =>
-    says('warn', 'The group rebalances.', `Reading pauses until partitions are assigned. ${wait(lag)}.`),
+    says('warn', 'The group rebalances.', `Partitions that change their member are not read meanwhile. ${wait(lag)}.`),
   noMembers: (read: number) =>
-    says(
-      'warn',
-      'The group has no members, but its offsets move.',
-      `A program commits ${formatRate(read).replace('/s', ' records/s')} without joining.`,
-    ),
+    says('warn', 'The group has no members, but its offsets move.', `A program commits ${perSecond(read)} without joining.`),
   noReader: (partitions: readonly string[], lag: number) =>
     says(
       'bad',
@@ -75,6 +81,22 @@ export const texts = {
       `${member} has not committed for ${formatDuration(sinceMs)}.`,
       `It stands at ${at.partition} @ ${formatCount(at.offset)}, where ${wait(at.waiting)}.`,
     ),
+  standsInPartition: (
+    member: string,
+    sinceMs: number,
+    at: { readonly partition: string; readonly offset: number; readonly waiting: number },
+  ) =>
+    says(
+      'bad',
+      `${member} has not committed in ${at.partition} for ${formatDuration(sinceMs)}.`,
+      `It stands at offset ${formatCount(at.offset)}, where ${wait(at.waiting)}.`,
+    ),
+  notAcknowledged: (sinceMs: number, at: { readonly partition: string; readonly offset: number; readonly waiting: number }) =>
+    says(
+      'bad',
+      `${at.partition} @ ${formatCount(at.offset)} has not been accepted for ${formatDuration(sinceMs)}.`,
+      `${wait(at.waiting)} in this partition. Brokers do not tell which member has which.`,
+    ),
   idle: (lag: number) => says('muted', 'Nothing is read, and nothing is written.', `${wait(lag)}.`),
   catchingUp: (lag: number, seconds: number | null) =>
     says(
@@ -84,10 +106,21 @@ export const texts = {
     ),
   slowMember: (member: string, share: number, partitions: number) =>
     says('bad', `${member} is behind.`, `It has ${percent(share)} of the lag, on ${plural(partitions, 'partition')}.`),
-  hotPartition: (partition: string, share: number, member: string) =>
-    says('bad', `${partition} is behind.`, `It has ${percent(share)} of the lag, and ${member} reads it.`),
+  hotPartition: (partition: string, share: number, members: readonly string[]) =>
+    says(
+      'bad',
+      `${partition} is behind.`,
+      `It has ${percent(share)} of the lag, and ${members.length === 1 ? `${members[0]} reads` : `${plural(members.length, 'member')} read`} it.`,
+    ),
   measuring: (lag: number) => says('warn', `${wait(lag)}.`, 'How fast they are read is being measured.'),
   tooSlow: (lag: number, read: number, written: number) =>
-    says('warn', 'It reads too slowly.', `${formatCount(read)} of ${formatCount(written)} records/s are read, and ${wait(lag)}.`),
-  removed: (records: number) => `Retention has deleted ${plural(records, 'unread record')}.`,
+    says(
+      'warn',
+      'It reads too slowly.',
+      `${formatRate(read).replace('/s', '')} of ${perSecond(written)} are read, and ${wait(lag)}.`,
+    ),
+  staysBehind: (lag: number, read: number) =>
+    says('warn', 'It does not catch up.', `It reads as fast as is written, ${perSecond(read)}, and ${wait(lag)}.`),
+  /** By retention, or by somebody who emptied the topic. */
+  removed: (records: number) => `${plural(records, 'record')} ${records === 1 ? 'was' : 'were'} deleted unread.`,
 } as const

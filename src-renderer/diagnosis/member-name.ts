@@ -1,4 +1,4 @@
-import type { GroupMember } from '../../src-main/contract/views/groups.ts'
+import type { GroupDetail, GroupMember, GroupPartition, GroupSummary } from '../../src-main/contract/views/groups.ts'
 
 /** The client id or the static member name. If several members share it, the start of the member id is added. */
 export function memberName(members: readonly GroupMember[], memberId: string | null): string {
@@ -9,6 +9,17 @@ export function memberName(members: readonly GroupMember[], memberId: string | n
   if (name === '') return memberId
   const isShared = members.some(it => it !== member && (it.instanceId ?? it.clientId) === name)
   return isShared ? `${name} (${shortId(member)})` : name
+}
+
+/** Its members share single records (KIP-932), so a partition has no owner, and its lag belongs to no member. */
+export const isShareGroup = ({ type }: Pick<GroupSummary, 'type'>): boolean => type === 'share'
+
+/** The names of the members that read a partition: one at most, except in a share group. */
+export function readersOf({ summary, members }: GroupDetail, { topic, partition, memberId }: GroupPartition): readonly string[] {
+  if (!isShareGroup(summary)) return memberId === null ? [] : [memberName(members, memberId)]
+  return members
+    .filter(({ assigned }) => assigned.some(it => it.topic === topic && it.partitions.includes(partition)))
+    .map(it => memberName(members, it.memberId))
 }
 
 /** Most member ids begin with the client id, which is left out. */

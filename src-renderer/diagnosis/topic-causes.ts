@@ -16,9 +16,14 @@ export interface TopicFacts {
 const says = (tone: Tone, main: string, rest: string): Sentence => ({ tone, main, rest })
 const have = (count: number): string => `${plural(count, 'partition')} ${count === 1 ? 'has' : 'have'}`
 
-/** Says that groups are close behind only if that is known of each. */
-const readBy = (groups: readonly TopicConsumer[]): string =>
-  `${plural(groups.length, 'group')} ${groups.length === 1 ? 'reads' : 'read'} it${groups.every(it => it.lagMs !== null) ? ', less than a minute behind' : ''}.`
+/** Says that groups read only if they have members, and that they are close behind only if that is known of each. */
+function readBy(groups: readonly TopicConsumer[]): string {
+  const reading = groups.filter(it => it.state !== 'Empty')
+  if (reading.length === 0)
+    return `${plural(groups.length, 'group')} ${groups.length === 1 ? 'has' : 'have'} offsets here, but no members.`
+  const close = reading.every(it => it.lagMs !== null) ? ', less than a minute behind' : ''
+  return `${plural(reading.length, 'group')} ${reading.length === 1 ? 'reads' : 'read'} it${close}.`
+}
 
 /** Every cause, the most urgent first. */
 const topicCauses = {
@@ -27,7 +32,8 @@ const topicCauses = {
     return count === 0 ? undefined : says('bad', `${have(count)} no leader.`, 'Nobody can write there or read from there.')
   },
   'too few in sync': ({ detail, minInSync }) => {
-    const count = detail.partitions.filter(it => it.inSync.length < (minInSync ?? 0)).length
+    // Brokers never ask for more replicas than a partition has (PROD-08).
+    const count = detail.partitions.filter(it => it.inSync.length < Math.min(minInSync ?? 0, it.replicas.length)).length
     return count === 0
       ? undefined
       : says(
@@ -52,7 +58,9 @@ const topicCauses = {
   empty: ({ detail }) =>
     detail.partitions.every(it => it.endOffset === 0) ? says('muted', 'Nothing has been written yet.', '') : undefined,
   'nobody reads': ({ consumers }) =>
-    consumers?.length === 0 ? says('muted', 'No group reads this topic.', 'Consumers without a group are not seen.') : undefined,
+    consumers?.length === 0
+      ? says('muted', 'No group reads this topic.', 'Consumers that commit no offsets are not seen.')
+      : undefined,
   'all good': ({ detail, consumers }) =>
     consumers === undefined
       ? undefined

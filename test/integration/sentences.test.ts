@@ -1,120 +1,293 @@
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, it } from 'vitest'
 import { alterGroupOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { groupSentence } from '../../src-renderer/diagnosis/group-causes.ts'
-import { topicSentence } from '../../src-renderer/diagnosis/topic-causes.ts'
-import { retentionOf } from '../../src-renderer/features/groups/use-group-sentence.ts'
+import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
 import { text } from '../helpers/broker-conversation.ts'
-import { startConsuming } from '../helpers/consuming-program.ts'
+import { type ConsumingProgram, startConsuming } from '../helpers/consuming-program.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
+import { calmly, type GroupLook, saidOfGroup, saidOfTopic } from '../helpers/sentences.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
 
 let cluster: InProcessCluster
+let bootstrap: string
 let client: KafkaClient
 let workbench: WorkbenchInProcess
 let producer: KafkaProducer
-const topic = 'orders'
-const [group, recordCount] = ['readers', 40]
+const members: ConsumingProgram[] = []
+const hourMs = 3_600_000
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1 })
-  await cluster.broker(1)?.ready
-  const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
+  cluster = await startCluster({
+    brokers: 1,
+    properties: { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
+  })
+  bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
   client = createClient({ bootstrap, clientId: 'reader' }, nodeEnv())
   workbench = openWorkbenchOn(bootstrap)
   await workbench.call('connections.update', { connection: workbench.connection, readOnly: false })
+  // Of groups that exist at the first sample, the first member is not noticed as a rebalance.
+  await workbench.call('groups.list', { connection: workbench.connection })
   producer = new KafkaProducer({ 'linger.ms': 0 }, client)
 })
 afterAll(async () => {
+  for (const member of members) member.crash()
   await producer?.close()
   await client?.close()
   await workbench?.close()
   await cluster?.close()
 })
 
-const create = (name: string, configs: Record<string, string> = {}) =>
-  workbench.call('topics.create', { connection: workbench.connection, topic: name, partitions: 1, replicationFactor: 1, configs })
-const write = (name: string, count: number, timestampMs = Date.now()) =>
-  Promise.all(
-    Array.from({ length: count }, () =>
-      producer.send({ topic: name, partition: 0, key: null, value: text('v'), timestamp: timestampMs }),
-    ),
-  )
-const commit = (groupId: string, name: string, offset: number) =>
-  alterGroupOffsets(client, groupId, [{ topic: name, partition: 0, offset }])
+/** A topic with so many records in each partition, and a group of the same name. */
+async function scene(name: string, records: readonly number[], configs: Record<string, string> = {}) {
+  const { connection } = workbench
+  await workbench.call('topics.create', { connection, topic: name, partitions: records.length, configs })
+  const send = (partition: number, timestamp: number) =>
+    producer.send({ topic: name, partition, key: null, value: text('v'), timestamp })
+  const write = (counts: readonly number[], atMs = Date.now()) =>
+    Promise.all(counts.flatMap((count, partition) => Array.from({ length: count }, () => send(partition, atMs))))
+  const places = (offsets: readonly number[]) => offsets.map((offset, partition) => ({ topic: name, partition, offset }))
+  await write(records)
+  return {
+    ...{ name, write, places },
+    /** As a program that is no member. */
+    commit: (offsets: readonly number[]) => alterGroupOffsets(client, name, places(offsets)),
+    join: (member: string, more: MoreProperties = {}) => join(name, member, more),
+    said: (look: GroupLook = {}) => saidOfGroup(workbench, name, { laterMs: -hourMs, ...look }),
+  }
+}
+type Scene = Awaited<ReturnType<typeof scene>>
+type MoreProperties = Partial<Parameters<typeof startConsuming>[1]>
 
-/** What the window says about a group, from the same calls. */
-async function said(about: string, laterMs = 0): Promise<string> {
-  const { call, connection } = workbench
-  const detail = await call('groups.detail', { connection, group: about })
-  const { held } = await call('transactions.list', { connection })
-  const name = detail.partitions[0]?.topic ?? topic
-  const limitMs = retentionOf(await call('topics.config', { connection, topic: name }))
-  const retentionMs = new Map(limitMs === null ? [] : [[name, limitMs]])
-  const sentence = groupSentence({ detail: { ...detail, asOfMs: detail.asOfMs + laterMs }, held, retentionMs })
-  return `${sentence?.main} ${sentence?.rest}`
+/** A member that commits only when the test says so. */
+function join(name: string, member: string, more: MoreProperties): ConsumingProgram {
+  const own = { 'group.instance.id': member, 'enable.auto.commit': false, 'heartbeat.interval.ms': 200 }
+  const program = startConsuming(client, { ...own, ...more, 'group.id': name }, [name])
+  members.push(program)
+  return program
 }
 
-it('says what is going on in a group while it goes through the main causes', async () => {
-  await create(topic)
-  await write(topic, recordCount)
-  await commit(group, topic, 0)
-  await expect.poll(() => said(group)).toMatch(/^Nobody reads\. 40 records wait, the oldest for /)
+const noAssignment = 'no assignment yet'
 
-  const member = startConsuming(client, { 'group.id': group, 'auto.commit.interval.ms': 100 }, [topic])
-  await expect.poll(() => said(group)).toMatch(/^It keeps up\./)
-  await member.leave()
-  await expect.poll(() => said(group)).toBe('Nobody reads. No record is waiting.')
-
-  // A member that reads, but never commits.
-  await write(topic, 25)
-  const stuck = startConsuming(client, { 'group.id': group, 'enable.auto.commit': false }, [topic])
-  await expect
-    .poll(() => said(group, 20_000))
-    .toMatch(/^reader has not committed for 2\d s\. It stands at orders-0 @ 40, where 25 records wait\.$/)
-  stuck.crash()
-
-  await commit('beyond', topic, 1_000)
-  await expect.poll(() => said('beyond')).toBe('The offset of orders-0 is past its end. By 935 records.')
-}, 60_000)
-
-it('names the open transaction that holds back a group', async () => {
-  await create('payments')
-  const writer = new KafkaProducer({ 'transactional.id': 'billing', 'linger.ms': 0 }, client)
-  writer.beginTransaction()
-  await writer.send({ topic: 'payments', partition: 0, key: null, value: text('open') })
-  await commit('bookers', 'payments', 0)
-  await expect.poll(() => said('bookers')).toMatch(/^An open transaction holds back payments-0\. billing last wrote /)
-  await writer.commitTransaction()
-  await expect.poll(() => said('bookers')).toMatch(/^Nobody reads\. /)
-  await writer.close()
-}, 60_000)
-
-it('warns before retention deletes unread records', async () => {
-  const hourMs = 3_600_000
-  await create('short-lived', { 'retention.ms': String(hourMs) })
-  await write('short-lived', 3, Date.now() - 0.95 * hourMs)
-  await commit('slow', 'short-lived', 0)
-  await expect
-    .poll(() => said('slow'))
-    .toMatch(
-      /^Unread records of short-lived-0 are about to be deleted\. The oldest is 5\d min.* old, and the topic keeps records for 1 h\.$/,
-    )
-}, 60_000)
-
-it('says what is going on in a topic', async () => {
-  const { call, connection } = workbench
-  const about = async (name: string) => {
-    const detail = await call('topics.detail', { connection, topic: name })
-    const { groups } = await call('topics.consumers', { connection, topic: name })
-    return topicSentence({ detail, consumers: groups, minInSync: 1 })?.main
+/**
+ * Each look at the group first writes and reads so many records in each partition. However slow the machine is, the proportion
+ * of the two rates stays the same.
+ */
+function flowing(at: Scene, readers: readonly ConsumingProgram[], step: { readonly written: number; readonly read: number }) {
+  let offset = 0
+  return async () => {
+    const owned = readers.map(reader => reader.status().assignment)
+    if (owned.every(some => some.length === 0)) return noAssignment
+    offset += step.read
+    await at.write(owned.flat().map(() => step.written))
+    await Promise.all(readers.map((reader, index) => reader.consumer.commitSync(owned[index]?.map(it => ({ ...it, offset })))))
+    return at.said()
   }
-  await create('unused')
-  await expect.poll(() => about('unused')).toBe('Nothing has been written yet.')
-  await write('unused', 1)
-  await expect.poll(() => about('unused')).toBe('No group reads this topic.')
-  await expect.poll(() => about('short-lived')).toBe('slow is 3 records behind.')
-}, 60_000)
+}
+
+const stood = { laterMs: 20_000 }
+
+describe.concurrent('a group that reads', () => {
+  it('rebalances again and again', async ({ expect, signal }) => {
+    const restless = await scene('restless', [50])
+    await restless.commit([0])
+    const rebalances: RebalanceEvent[] = []
+    const events = workbench.stream('groups.rebalances', { connection: workbench.connection, group: restless.name }, signal)
+    restless.join('first')
+    for await (const some of events) {
+      rebalances.push(...some)
+      if (rebalances.filter(it => it.membersBefore !== 0).length >= 4) break
+      if (some.length > 0) restless.join(`member-${rebalances.length}`)
+    }
+    expect(await restless.said({ rebalances, laterMs: 0 })).toMatch(
+      /^The group rebalances again and again\. 4 times within 5 min\. The last time: reader joined \(\d → \d members\)\.$/,
+    )
+  })
+
+  it('reads too slowly', async ({ expect }) => {
+    const slow = await scene('slow', [2_000])
+    await expect
+      .poll(flowing(slow, [slow.join('a')], { written: 10, read: 2 }), calmly)
+      .toMatch(/^It reads too slowly\. [\d.]+ of [\d.]+ records\/s are read, and 2,\d{3} records wait\.$/)
+  })
+
+  it('catches up', async ({ expect }) => {
+    const eager = await scene('eager', [2_000])
+    await expect
+      .poll(flowing(eager, [eager.join('a')], { written: 1, read: 5 }), calmly)
+      .toMatch(/^It catches up\. 1,\d{3} records wait, for about \d/)
+  })
+
+  it('reads just as fast as is written', async ({ expect }) => {
+    const level = await scene('level', [2_000])
+    await level.commit([0])
+    const step = flowing(level, [level.join('a')], { written: 20, read: 20 })
+    await expect.poll(() => level.said(), calmly).toMatch(/^Nothing is read, and nothing is written/)
+    await expect.poll(step).not.toBe(noAssignment)
+    await expect
+      .poll(() => level.said(), calmly)
+      .toMatch(/^It does not catch up\. It reads as fast as is written, [\d.]+ records?\/s, and 2,000 records wait\.$/)
+  })
+
+  it('keeps up', async ({ expect }) => {
+    const quick = await scene('quick', [3])
+    await expect
+      .poll(flowing(quick, [quick.join('a')], { written: 5, read: 5 }), calmly)
+      .toMatch(/^It keeps up\. [\d.]+ records\/s are read, and \d+ records wait\.$/)
+    await expect
+      .poll(() => saidOfTopic(workbench, quick.name), calmly)
+      .toBe('All good. 1 group reads it, less than a minute behind. All replicas of 1 partition are in sync.')
+  })
+
+  it('is behind in one partition', async ({ expect }) => {
+    const hot = await scene('hot', [0, 5_000, 0])
+    await expect
+      .poll(flowing(hot, [hot.join('a')], { written: 3, read: 1 }), calmly)
+      .toMatch(/^hot-1 is behind\. It has \d+% of the lag, and a reads it\.$/)
+  })
+
+  it('has one member that is behind', async ({ expect }) => {
+    const uneven = await scene('uneven', [0, 0, 3_000, 3_000])
+    const readers = ['a', 'b'].map(name => uneven.join(name, { 'partition.assignment.strategy': 'range' }))
+    await expect.poll(() => readers.map(it => it.status().assignment.length)).toEqual([2, 2])
+    await expect
+      .poll(flowing(uneven, readers, { written: 3, read: 1 }), calmly)
+      .toMatch(/^b is behind\. It has \d+% of the lag, on 2 partitions\.$/)
+  })
+
+  it('has no members', async ({ expect }) => {
+    const loner = await scene('loner', [2_000])
+    let offset = 0
+    await expect
+      .poll(() => loner.commit([(offset += 5)]).then(() => loner.said()), calmly)
+      .toMatch(/^The group has no members, but its offsets move\. A program commits [\d.]+ records\/s without joining\.$/)
+  })
+
+  it('has read everything, as far as is known', async ({ expect }) => {
+    const done = await scene('done', [4, 4])
+    await done.commit([4])
+    done.join('a')
+    await expect
+      .poll(() => done.said(), calmly)
+      .toBe('It keeps up. All records of 1 partition are read. The lag of 1 partition is unknown.')
+    await done.write([2])
+    await expect.poll(() => done.said(), calmly).toMatch(/^It keeps up\. Only 2 records wait\./)
+  })
+})
+
+describe.concurrent('a group that does not read', () => {
+  it('has no offsets', async ({ expect }) => {
+    const fresh = await scene('fresh', [5])
+    fresh.join('a')
+    await expect
+      .poll(() => fresh.said(), calmly)
+      .toBe('No offset is committed yet. 1 member is connected; how far they have read is unknown.')
+    expect(await saidOfTopic(workbench, fresh.name)).toBe(
+      'No group reads this topic. Consumers that commit no offsets are not seen.',
+    )
+  })
+
+  it('has no members, and then loses its records', async ({ expect }) => {
+    const left = await scene('left', [40])
+    await left.commit([0])
+    await expect.poll(() => left.said(), calmly).toMatch(/^Nobody reads\. 40 records wait, the oldest for /)
+    await expect
+      .poll(() => saidOfTopic(workbench, left.name), calmly)
+      .toMatch(/^All good\. 1 group has offsets here, but no members\./)
+    await workbench.call('topics.empty', { connection: workbench.connection, topic: left.name })
+    await expect.poll(() => left.said(), calmly).toBe('Nobody reads. No record is waiting. 40 records were deleted unread.')
+  })
+
+  it('has a member that does not commit', async ({ expect }) => {
+    const stuck = await scene('stuck', [65])
+    await stuck.commit([40])
+    stuck.join('a')
+    await expect.poll(() => stuck.said(), calmly).toBe('Nothing is read, and nothing is written. 25 records wait.')
+    await expect
+      .poll(() => stuck.said(stood), calmly)
+      .toMatch(/^a has not committed for \d+ s\. It stands at stuck-0 @ 40, where 25 records wait\.$/)
+    // A workbench that has just been opened has no rates.
+    const atFirst = async () => {
+      const other = openWorkbenchOn(bootstrap)
+      return await saidOfGroup(other, stuck.name).finally(() => other.close())
+    }
+    await expect.poll(atFirst, calmly).toBe('25 records wait. How fast they are read is being measured.')
+  })
+
+  it('has a member that stands in one of its partitions', async ({ expect }) => {
+    const half = await scene('half', [30, 30])
+    await half.commit([30, 5])
+    half.join('a')
+    await expect
+      .poll(() => half.said(stood), calmly)
+      .toMatch(/^a has not committed in half-1 for \d+ s\. It stands at offset 5, where 25 records wait\.$/)
+  })
+
+  it('has no member that commits', async ({ expect }) => {
+    const frozen = await scene('frozen', [30, 30])
+    await frozen.commit([0, 0])
+    for (const name of ['a', 'b']) frozen.join(name)
+    await expect.poll(() => frozen.said(stood), calmly).toMatch(/^No member has committed for \d+ s\. 60 records wait\.$/)
+  })
+
+  it('has offsets in a topic to which no member subscribes', async ({ expect }) => {
+    const [narrow, dropped] = await Promise.all([scene('narrow', [0]), scene('dropped', [30])])
+    await alterGroupOffsets(client, narrow.name, dropped.places([0]))
+    narrow.join('a')
+    await expect.poll(() => narrow.said(), calmly).toBe('Nobody reads dropped-0. No member has it, and 30 records wait.')
+  })
+
+  it('waits for a member that has not noticed the rebalance', async ({ expect }) => {
+    const waiting = await scene('waiting', [30])
+    await waiting.commit([0])
+    const deaf = waiting.join('a', { 'session.timeout.ms': 300_000 })
+    await expect.poll(() => deaf.status().state).toBe('stable')
+    deaf.crash()
+    waiting.join('b')
+    await expect
+      .poll(() => waiting.said(), calmly)
+      .toBe('The group rebalances. Partitions that change their member are not read meanwhile. 30 records wait.')
+  })
+
+  it('stands past the end', async ({ expect }) => {
+    const beyond = await scene('beyond', [65])
+    await beyond.commit([1_000])
+    await expect.poll(() => beyond.said(), calmly).toBe('The offset of beyond-0 is past its end. By 935 records.')
+  })
+
+  it('is held back by an open transaction', async ({ expect }) => {
+    const payments = await scene('payments', [0])
+    const writer = new KafkaProducer({ 'transactional.id': 'billing', 'linger.ms': 0 }, client)
+    writer.beginTransaction()
+    await writer.send({ topic: payments.name, partition: 0, key: null, value: text('open') })
+    await payments.commit([0])
+    const said = () => payments.said({ isThorough: true })
+    await expect.poll(said, calmly).toMatch(/^An open transaction holds back payments-0\. billing last wrote /)
+    await writer.commitTransaction()
+    await expect.poll(said, calmly).toMatch(/^Nobody reads\. /)
+    await writer.close()
+  })
+})
+
+it('warns before retention deletes unread records', async ({ expect }) => {
+  const brief = await scene('brief', [0], { 'retention.ms': String(hourMs) })
+  expect(await saidOfTopic(workbench, brief.name)).toBe('Nothing has been written yet.')
+  await brief.write([3], Date.now() - 0.95 * hourMs)
+  await brief.commit([0])
+  // Records that a workbench has seen arrive are as old as their arrival, whatever their timestamp.
+  const later = openWorkbenchOn(bootstrap)
+  try {
+    await expect
+      .poll(() => saidOfGroup(later, brief.name, { isThorough: true }), calmly)
+      .toMatch(
+        /^Unread records of brief-0 are about to be deleted\. The oldest is 5\d min.* old, and the topic keeps records for 1 h\.$/,
+      )
+    expect(await saidOfTopic(later, brief.name)).toMatch(
+      /^brief is 3 records behind\. Its oldest unread record is 5\d min.* old\.$/,
+    )
+  } finally {
+    await later.close()
+  }
+})

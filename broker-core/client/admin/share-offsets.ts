@@ -3,7 +3,8 @@ import { describeShareGroupOffsets } from '../../kafka/protocol/messages/90-desc
 import { alterShareGroupOffsets } from '../../kafka/protocol/messages/91-alter-share-group-offsets.ts'
 import { deleteShareGroupOffsets } from '../../kafka/protocol/messages/92-delete-share-group-offsets.ts'
 import { type Outcome, outcomeOf, throwOnError } from '../client-error.ts'
-import type { KafkaClient } from '../kafka-client.ts'
+import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
+import { signalOf } from './controller-call.ts'
 import { groupByTopic } from './group-by-topic.ts'
 
 /** Where a share group stands in a partition. Each number is -1 if the broker does not know it. */
@@ -16,9 +17,10 @@ export interface ShareOffset extends TopicPartition {
 
 const coordinatorOf = (groupId: string) => ({ to: 'coordinator', of: 'group', key: groupId }) as const
 
-export function shareOffsets(client: KafkaClient, groupId: string): Promise<readonly ShareOffset[]> {
+export function shareOffsets(client: KafkaClient, groupId: string, options: RetryOptions = {}): Promise<readonly ShareOffset[]> {
   return client.retry(async () => {
-    const reply = await client.send(describeShareGroupOffsets, { groups: [{ groupId, topics: null }] }, coordinatorOf(groupId))
+    const body = { groups: [{ groupId, topics: null }] }
+    const reply = await client.send(describeShareGroupOffsets, body, coordinatorOf(groupId), signalOf(options))
     const [group] = reply.groups
     throwOnError(group?.errorCode ?? -1, { group: groupId }, group?.errorMessage)
     return (group?.topics ?? []).flatMap(({ topicName: topic, partitions }) =>
@@ -32,7 +34,7 @@ export function shareOffsets(client: KafkaClient, groupId: string): Promise<read
           lag,
         })),
     )
-  })
+  }, options)
 }
 
 /** Sets the start offsets of a share group without members. Throws the first error. */

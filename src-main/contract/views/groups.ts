@@ -67,7 +67,7 @@ export interface GroupMember {
 export interface GroupPartition {
   readonly topic: string
   readonly partition: number
-  /** Null if nothing is committed. */
+  /** Null if nothing is committed. For a share group, the first record that is not finished. */
   readonly committed: number | null
   readonly startOffset: number | null
   readonly endOffset: number | null
@@ -75,6 +75,7 @@ export interface GroupPartition {
   readonly lag: number | null
   /** The age of the next record to read; null if there is none or it is unknown. */
   readonly lagMs: number | null
+  /** Null in a share group, where several members read a partition. */
   readonly memberId: string | null
   readonly metadata: string | null
   /** Since when records wait here while the committed offset does not move; null if it moves, or if nothing waits. */

@@ -2,14 +2,15 @@ import { describeGroup } from '../../../broker-core/client/admin/describe-group.
 import type { GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
-import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stand } from '../../contract/views/groups.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { pastEndOf } from '../sampling/group-lag.ts'
 import type { GroupLagTracker } from '../sampling/group-lag.ts'
+import { sharePositions } from '../sampling/kafka-probe.ts'
 import { keyOf } from '../sampling/probe.ts'
-import type { SampledGroup } from '../sampling/probe.ts'
+import type { Committed, SampledGroup } from '../sampling/probe.ts'
 
 /** The group as lists show it, from the sampler's last round. */
 export function groupSummary(
@@ -52,10 +53,8 @@ export interface GroupSources {
  */
 export async function groupDetail(group: string, sources: GroupSources): Promise<GroupDetail> {
   const { client, signal } = sources
-  const [description, committed] = await Promise.all([
-    describeGroup(client, group, { signal, timeoutMs: 10_000 }),
-    committedOffsets(client, group, { signal, timeoutMs: 10_000 }),
-  ])
+  const options = { signal, timeoutMs: 10_000 }
+  const { description, committed } = await describedWithOffsets(client, group, options)
   const missing: string[] = []
   const partitionsOfGroup = groupPartitions(description, committed)
   const offsetsAt = async (at: 'earliest' | 'latest') => {
@@ -79,7 +78,8 @@ export async function groupDetail(group: string, sources: GroupSources): Promise
     // The end offsets were read after the committed ones, so a negative lag is real.
     const startOffset = starts.get(key) ?? null
     const stand = sources.standing.get(key)
-    const lag = position === null || endOffset === null ? null : endOffset - nextOffset({ committed: position, startOffset })
+    const unread = position === null || endOffset === null ? null : endOffset - nextOffset({ committed: position, startOffset })
+    const lag = unread === null ? null : Math.min(unread, found?.shareLag ?? unread)
     return {
       topic,
       partition,
@@ -102,6 +102,18 @@ export async function groupDetail(group: string, sources: GroupSources): Promise
     partitions,
     missing,
   }
+}
+
+/** Only the description tells that a group is a share group, whose offsets need another request. */
+async function describedWithOffsets(
+  client: KafkaClient,
+  group: string,
+  options: RetryOptions,
+): Promise<{ readonly description: GroupDescription; readonly committed: readonly Committed[] }> {
+  const committed = committedOffsets(client, group, options)
+  committed.catch(() => undefined)
+  const description = await describeGroup(client, group, options)
+  return { description, committed: await (description.type === 'share' ? sharePositions(client, group, options) : committed) }
 }
 
 /** The group as lists show it, but with the values that were just read. */
@@ -142,8 +154,13 @@ function groupPartitions(description: GroupDescription, committed: readonly Topi
   return [...distinct.values()].sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
 }
 
+/** The members of a share group own no partitions. */
 const ownersOf = (description: GroupDescription): Map<string, string> =>
-  new Map(description.members.flatMap(member => member.assignment.map(it => [keyOf(it.topic, it.partition), member.memberId])))
+  new Map(
+    (description.type === 'share' ? [] : description.members).flatMap(member =>
+      member.assignment.map(it => [keyOf(it.topic, it.partition), member.memberId]),
+    ),
+  )
 
 function memberView(member: GroupDescription['members'][number]): GroupMember {
   const byTopic = new Map<string, number[]>()

@@ -101,7 +101,8 @@ function placeOf(key: string): Place {
 /** Returns why the offsets cannot be changed: Kafka accepts changes only for a group without members. */
 async function blockedBy(client: KafkaClient, group: string, signal: AbortSignal): Promise<string | null> {
   try {
-    const { members, state } = await describeGroup(client, group, { signal })
+    const { members, state, type } = await describeGroup(client, group, { signal })
+    if (type === 'share') throw refused(`${group} is a share group: change its offsets with the command brokerbench share-groups`)
     return members.length === 0
       ? null
       : `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`

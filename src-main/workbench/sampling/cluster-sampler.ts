@@ -162,14 +162,15 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
 }
 
 async function repeatRounds(state: SamplerState, options: SamplerOptions, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
+  // The first round also opens the connections, and there are no rates before the second.
+  for (let factor = 1; !signal.aborted; factor = pauseFactor) {
     state.sampleNow = new AbortController()
     const startMs = performance.now()
     await sampleOnce(state, options, signal)
     for (const wake of [...state.waiting]) wake()
     const tookMs = performance.now() - startMs
     await pause(
-      Math.min(pauseMaxMs, Math.max(everyMs - tookMs, tookMs * pauseFactor)),
+      Math.min(pauseMaxMs, Math.max(everyMs - tookMs, tookMs * factor)),
       AbortSignal.any([signal, state.sampleNow.signal]),
     )
   }

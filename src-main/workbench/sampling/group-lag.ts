@@ -77,7 +77,7 @@ export function groupLagTracker(group: string, samplesMax: number): GroupLagTrac
       const known = lags.filter(it => it.endOffset !== null).length
       if (isChanged || known !== knownEnds) rates = newRates()
       knownEnds = known
-      rates.committed.add(atMs, sum(lags.map(it => it.offset)))
+      rates.committed.add(atMs, sum(lags.map(readUpTo)))
       rates.appended.add(atMs, sum(lags.map(it => it.endOffset ?? it.offset)))
       now = lagNow(lags, rates)
       const sample = sampleOf(atMs, now)
@@ -106,11 +106,15 @@ interface Rates {
 }
 const newRates = (): Rates => ({ committed: trend(rateWindowMs), appended: trend(rateWindowMs) })
 
+/** A share group reads on behind a record that is not finished. */
+const readUpTo = ({ offset, shareLag, endOffset }: PartitionLag): number =>
+  shareLag === undefined || endOffset === null ? offset : Math.max(offset, endOffset - shareLag)
+
 function partitionLag(atMs: number, committed: Committed, ends: Ends): PartitionLag {
   const endOffset = ends.end(committed) ?? null
   const behind = endOffset === null ? null : endOffset - committed.offset
   const next = Math.max(committed.offset, ends.unread?.startOffset(committed) ?? 0)
-  const lag = endOffset === null ? null : Math.max(0, endOffset - next)
+  const lag = endOffset === null ? null : Math.max(0, Math.min(endOffset - next, committed.shareLag ?? Number.POSITIVE_INFINITY))
   const isBehind = lag !== null && lag > 0
   const writtenAtMs = isBehind ? ends.unread?.timestampMs(committed, next) : undefined
   const appendedAtMs = isBehind ? (ends.history(committed)?.appendedAtMs(next) ?? writtenAtMs) : undefined

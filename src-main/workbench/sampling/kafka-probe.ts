@@ -5,12 +5,13 @@ import type { CommittedOffset } from '../../../broker-core/client/admin/group-of
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import type { ListedGroup } from '../../../broker-core/client/admin/groups.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
-import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
+import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { inTurns } from '../../base/in-turns.ts'
 import { nextRecordTime } from '../reading/next-record-time.ts'
 import { keyOf } from './probe.ts'
-import type { DescribedGroup, PartitionKey, Probe, SampledGroup } from './probe.ts'
+import type { Committed, DescribedGroup, PartitionKey, Probe, SampledGroup } from './probe.ts'
 
 /** How many groups are requested at the same time. */
 const groupsAtOnce = 16
@@ -84,7 +85,7 @@ async function batchedOffsets(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
   const byCoordinator = new Map<number, string[]>()
-  for (const { coordinatorId, groupId } of groups) {
+  for (const { coordinatorId, groupId } of groups.filter(it => it.type !== 'share')) {
     const ids = byCoordinator.get(coordinatorId)
     if (ids === undefined) byCoordinator.set(coordinatorId, [groupId])
     else ids.push(groupId)
@@ -104,6 +105,20 @@ async function batchedOffsets(
   return found
 }
 
+/** Where a share group stands, in the form of committed offsets. Partitions without an acknowledged record are left out. */
+export async function sharePositions(client: KafkaClient, group: string, options: RetryOptions): Promise<readonly Committed[]> {
+  const offsets = await shareOffsets(client, group, options)
+  return offsets
+    .filter(it => it.startOffset >= 0)
+    .map(({ topic, partition, startOffset: offset, lag }) => ({
+      topic,
+      partition,
+      offset,
+      metadata: null,
+      ...(lag < 0 ? {} : { shareLag: lag }),
+    }))
+}
+
 async function sampledGroup(
   client: KafkaClient,
   group: ListedGroup,
@@ -112,6 +127,8 @@ async function sampledGroup(
   const { groupId, state, type, protocolType, coordinatorId } = group
   const facts = { group: groupId, state, type, protocolType, coordinatorId }
   try {
+    if (type === 'share')
+      return { ...facts, committed: await sharePositions(client, groupId, { signal, timeoutMs: 3_000 }), error: null }
     const offsets = known ?? (await committedOffsets(client, groupId, { signal, timeoutMs: 3_000 }))
     const committed = offsets
       .filter(it => it.error === 'NONE' && it.offset >= 0)

@@ -64,4 +64,9 @@ export interface DescribedMember {
 export interface Committed extends PartitionKey {
   readonly offset: number
   readonly metadata: string | null
+  /**
+   * Only for share groups, whose `offset` is the first record that is not finished. Later ones may be, so only the broker knows
+   * the lag. Older brokers do not tell it.
+   */
+  readonly shareLag?: number
 }

@@ -3,6 +3,7 @@ import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { isShareGroup } from '../../diagnosis/member-name.ts'
 import { routeId } from '../../navigation/route.ts'
 import { closeTab } from '../../navigation/tabs.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
@@ -48,6 +49,7 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
   const feed = useLagFeed(connection, group)
   const rebalances = useRebalances(connection, group)
   const committedTopics = topicsWithOffsets(state.data)
+  const notForShare = state.data !== undefined && isShareGroup(state.data.summary) ? words.notForShare : undefined
   const close = () => setDialog(null)
   usePageAction({ kind: 'group', connection, group }, 'reset-offsets', () => setDialog('reset'))
   return (
@@ -57,10 +59,12 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
         {state.data !== undefined && <HeadFacts detail={state.data} />}
         <Grow />
         <SubTabs label={words.views} tabs={tabsOf(state.data, rebalances.events.length)} value={view} onChange={setView} />
-        <Button onClick={() => setDialog('reset')}>{texts.groups.reset}</Button>
+        <Button disabledReason={notForShare} onClick={() => setDialog('reset')}>
+          {texts.groups.reset}
+        </Button>
         <MoreMenu
           connection={connection}
-          hasOffsets={committedTopics.length > 0}
+          noOffsets={notForShare ?? (committedTopics.length > 0 ? undefined : words.noOffsets)}
           onReload={() => void state.reload()}
           onDelete={() => setDialog('delete')}
           onDeleteOffsets={() => setDialog('delete-offsets')}
@@ -136,18 +140,18 @@ function HeadFacts({ detail }: { readonly detail: GroupDetail }) {
 
 function MoreMenu(props: {
   readonly connection: string
-  readonly hasOffsets: boolean
+  /** Why no offsets can be deleted. */
+  readonly noOffsets: string | undefined
   readonly onReload: () => void
   readonly onDelete: () => void
   readonly onDeleteOffsets: () => void
 }) {
   const readOnly = useReadOnlyReason(props.connection)
-  const noOffsets = props.hasOffsets ? undefined : words.noOffsets
   const entries: readonly MenuEntry[] = [
     {
       label: words.deleteOffsets,
       tone: 'danger',
-      disabledReason: readOnly ?? noOffsets,
+      disabledReason: readOnly ?? props.noOffsets,
       run: props.onDeleteOffsets,
     },
     { label: words.deleteGroup, tone: 'danger', disabledReason: readOnly, run: props.onDelete },

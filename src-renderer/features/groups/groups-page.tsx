@@ -3,6 +3,7 @@ import { RefreshCw } from 'lucide-react'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { isShareGroup } from '../../diagnosis/member-name.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { Page } from '../../widgets/layout.tsx'
@@ -94,10 +95,14 @@ const groupKey = ({ group }: GroupSummary) => group
 
 const groupMenu =
   (connection: string, readOnly: string | undefined, start: (dialog: OpenDialog) => void) =>
-  ({ group }: GroupSummary): readonly MenuEntry[] => [
+  ({ group, type }: GroupSummary): readonly MenuEntry[] => [
     { label: words.open, hint: 'Enter', run: () => openPage({ kind: 'group', connection, group }) },
     { label: words.copyId, run: () => void copyText(group, words.copiedId) },
     { kind: 'separator' },
-    { label: words.reset, run: () => start({ kind: 'reset', group }) },
+    {
+      label: words.reset,
+      disabledReason: isShareGroup({ type }) ? texts.group.notForShare : undefined,
+      run: () => start({ kind: 'reset', group }),
+    },
     { label: words.delete, tone: 'danger', disabledReason: readOnly, run: () => start({ kind: 'delete', group }) },
   ]

@@ -3,7 +3,7 @@ import { Download } from 'lucide-react'
 import { useCall } from '../../bridge/use-call.ts'
 import { ChartLegend, linesMax, noChoice, type SeriesChoice } from '../../charts/chart-legend.tsx'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
-import { ranked, type ChartSeries, type TimeRange, type ChartPoint } from '../../charts/series.ts'
+import { type ChartSeries, type TimeRange, type ChartPoint } from '../../charts/series.ts'
 import { useShownRange } from '../../charts/shown-range.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
 import { useWindowHeight } from '../../charts/use-width.ts'
@@ -21,7 +21,7 @@ import { LagOverview } from './lag/lag-overview.tsx'
 import { StoryPanel } from './lag/story-panel.tsx'
 import { useRebalanceMarks } from './lag/use-rebalance-marks.ts'
 import { lagAsCsv, lagAsJson } from './lag-export.ts'
-import { mergedLag, type LagFeed, type MergedLag } from './lag-feed.ts'
+import { mergedLag, worstPartitions, type LagFeed, type MergedLag } from './lag-feed.ts'
 import { formatAge } from './lag-text.ts'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
@@ -55,7 +55,7 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
   const nowMs = merged.moments.at(-1)?.atMs ?? 0
   const range = useMemo(() => zoom ?? { fromMs: nowMs - spanMs, toMs: nowMs }, [zoom, nowMs, spanMs])
   const [choice, setChoice] = useState(noChoice)
-  const { listed, drawn, all } = useSeries(merged, { unit, range, choice })
+  const { listed, drawn, worstFirst, allCount } = useSeries(merged, { unit, range, choice })
   const marks = useRebalanceMarks(connection, group, range)
   const heightPx = Math.min(480, Math.max(220, useWindowHeight() - otherPartsPx))
   const chart = useRef<HTMLDivElement>(null)
@@ -70,10 +70,7 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
         <RangeTools />
       </div>
       <div className={styles.tools}>
-        <ChartLegend
-          {...{ listed, choice, onChoice: setChoice, all: () => ranked(all, range), allCount: all.length }}
-          noun={texts.partitions.rowNoun}
-        />
+        <ChartLegend {...{ listed, choice, onChoice: setChoice, all: worstFirst, allCount }} noun={texts.partitions.rowNoun} />
         <Grow />
         <SubTabs label={words.unit} tabs={words.units} value={unit} onChange={setUnit} />
         <PictureButton box={chart} title={words.pictureTitle(group)} lines={drawn} />
@@ -111,10 +108,11 @@ interface SeriesOptions {
 function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
   return useMemo(() => {
     const all = unit === 'count' ? countSeries(merged) : []
+    const worstFirst = () => worstPartitions(merged, range).flatMap(at => all[at] ?? [])
     const { chosen, hidden } = choice
     const worst = new Set(
       chosen ??
-        ranked(all, range)
+        worstFirst()
           .slice(0, linesMax)
           .map(({ id }) => id),
     )
@@ -123,7 +121,7 @@ function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
         ? all.map(one => ({ ...one, isArea: true }))
         : [totalSeries(merged), ...all.filter(({ id }) => worst.has(id))]
     const listed: readonly ChartSeries[] = unit === 'count' ? total : ageSeries(merged)
-    return { all, listed, drawn: listed.filter(({ id }) => !hidden.has(id)) }
+    return { worstFirst, allCount: all.length, listed, drawn: listed.filter(({ id }) => !hidden.has(id)) }
   }, [merged, unit, range, choice])
 }
 
@@ -167,15 +165,20 @@ type Moment = MergedLag['moments'][number]
 const pointsOf = (moments: readonly Moment[], valueOf: (sample: Exclude<Moment, { readonly isGap: true }>) => number | null) =>
   moments.map((moment): ChartPoint => ({ atMs: moment.atMs, value: 'isGap' in moment ? null : valueOf(moment) }))
 
-/** One line per partition, in records. */
+/** One line per partition, in records. Its points are made when it is drawn: there can be a thousand lines of a thousand points. */
 function countSeries({ partitions, moments }: MergedLag): readonly ChartSeries[] {
   const hasOneTopic = new Set(partitions.map(it => it.topic)).size === 1
-  return partitions.map((at, index) => ({
-    id: partitionName(at),
-    name: hasOneTopic ? texts.lag.partition(at.partition) : partitionName(at),
-    colour: partitionColour(at.partition),
-    points: pointsOf(moments, ({ lags }) => lags[index] ?? null),
-  }))
+  return partitions.map((at, index) => {
+    let points: readonly ChartPoint[] | undefined
+    return {
+      id: partitionName(at),
+      name: hasOneTopic ? texts.lag.partition(at.partition) : partitionName(at),
+      colour: partitionColour(at.partition),
+      get points() {
+        return (points ??= pointsOf(moments, ({ lags }) => lags[index] ?? null))
+      },
+    }
+  })
 }
 
 /** The lag of all partitions together, as a filled line. */

@@ -1,4 +1,5 @@
 import type { LagHistory, LagItem, LagSample } from '../../../src-main/contract/views/groups.ts'
+import type { TimeRange } from '../../charts/series.ts'
 
 /** When there are more live samples, the oldest are dropped. */
 export const liveSamplesMax = 900
@@ -37,7 +38,7 @@ const gapSteps = 6
 const stepsMin = 8
 
 /**
- * Joins the samples on disk with the live ones, which take precedence. Samples that are unusually far apart have a gap fillGap them, unless
+ * Joins the samples on disk with the live ones, which take precedence. Samples that are unusually far apart have a gap between them, unless
  * the earlier one had no lag and the app kept running: the sampler writes nothing while a group has caught up.
  */
 export function mergedLag(stored: LagHistory | null, live: LagHistory | null): MergedLag {
@@ -63,7 +64,7 @@ function fillGap(before: LagSample, after: LagSample, restartsAtMs: readonly num
   return [{ atMs: before.atMs + 1, isGap: true }]
 }
 
-/** The usual interval fillGap samples. It is longer where old samples were thinned out, and 0 if there are too few. */
+/** The usual interval between samples. It is longer where old samples were thinned out, and 0 if there are too few. */
 function usualStepMs(samples: readonly LagSample[]): number {
   const steps = samples.slice(1).map((sample, at) => sample.atMs - (samples[at] as LagSample).atMs)
   return steps.length < stepsMin ? 0 : (steps.sort((a, b) => a - b)[steps.length >> 2] ?? 0)
@@ -94,4 +95,14 @@ export function partitionGrowth(history: LagHistory | null, windowMs = 30_000): 
       return [`${topic}/${partition}`, seconds < 2 || from === null || to === null ? null : (to - from) / seconds]
     }),
   )
+}
+
+/** The positions in `partitions`, by their greatest lag within the range, highest first. */
+export function worstPartitions({ partitions, moments }: MergedLag, { fromMs, toMs }: TimeRange): readonly number[] {
+  const greatest = new Float64Array(partitions.length)
+  for (const moment of moments) {
+    if ('isGap' in moment || moment.atMs < fromMs || moment.atMs > toMs) continue
+    for (let at = 0; at < greatest.length; at += 1) greatest[at] = Math.max(greatest[at] ?? 0, moment.lags[at] ?? 0)
+  }
+  return [...partitions.keys()].sort((a, b) => (greatest[b] ?? 0) - (greatest[a] ?? 0))
 }

@@ -14,7 +14,7 @@ export interface LagTrend {
 }
 
 /** Most clients commit every 5 s. A lag that is younger than this is normal. */
-const normalLagMs = 5_500
+export const normalLagMs = 5_500
 
 /** A lag is steady if it changes by less than this many records per second, or by less than this share of itself. */
 const steadyPerSecond = 0.5

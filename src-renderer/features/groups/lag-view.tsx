@@ -11,9 +11,10 @@ import { partitionGrowth } from './lag-feed.ts'
 import type { LagFeed } from './lag-feed.ts'
 import { lagTone, movingLag } from './lag-text.ts'
 import { MemberCards } from './members-view.tsx'
-import { partitionColumns, partitionRows } from './partition-columns.tsx'
+import { partitionColumns, partitionRows, sharePartitionColumns } from './partition-columns.tsx'
 import { useGroupSentence } from './use-group-sentence.ts'
 import type { GroupFacts } from '../../diagnosis/group-causes.ts'
+import { isShareGroup } from '../../diagnosis/member-name.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
@@ -21,6 +22,9 @@ import { texts } from './texts.ts'
 import styles from './groups.module.css'
 
 const words = texts.lag
+
+/** More partitions get a list that scrolls, has a filter, and draws only what is on screen. */
+const fittedRowsMax = 16
 
 interface LagViewProps {
   readonly connection: string
@@ -33,6 +37,7 @@ export function LagView({ connection, detail, feed, rebalances }: LagViewProps) 
   const { sentence, isHeld } = useGroupSentence(connection, detail, rebalances)
   const growth = useMemo(() => partitionGrowth(feed.history), [feed.history])
   const rows = useMemo(() => partitionRows(detail, growth, feed.history), [detail, growth, feed.history])
+  const isLong = rows.length > fittedRowsMax
   return (
     <Scroll>
       {sentence !== undefined && (
@@ -53,16 +58,18 @@ export function LagView({ connection, detail, feed, rebalances }: LagViewProps) 
           topic={detail.summary.worstLag?.topic ?? detail.summary.topics[0]}
         />
         <div className={styles.below}>
-          <DataTable
-            name={texts.partitions.name}
-            rowNoun={texts.partitions.rowNoun}
-            rows={rows}
-            columns={partitionColumns}
-            rowKey={partitionName}
-            storageKey="group-partitions"
-            isFitted
-            empty={<EmptyState title={texts.partitions.none}>{texts.partitions.noneHint}</EmptyState>}
-          />
+          <div className={isLong ? styles.longList : undefined}>
+            <DataTable
+              name={texts.partitions.name}
+              rowNoun={texts.partitions.rowNoun}
+              rows={rows}
+              columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionColumns}
+              rowKey={partitionName}
+              storageKey="group-partitions"
+              isFitted={!isLong}
+              empty={<EmptyState title={texts.partitions.none}>{texts.partitions.noneHint}</EmptyState>}
+            />
+          </div>
           <MemberCards detail={detail} />
         </div>
       </div>
@@ -103,7 +110,7 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
         swatch={{ colour: 'behind', isArea: true }}
         value={formatCount(totalLag)}
         tone={lagTone(totalLag, lagMs)}
-        note={<Trend totalLag={movingLag(summary)} growthPerSecond={growth} lagMs={lagMs} />}
+        note={growth !== null && <Trend totalLag={movingLag(summary)} growthPerSecond={growth} lagMs={lagMs} />}
       />
       <Figure
         label={words.oldest}
@@ -122,7 +129,7 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
 
 function oldestNote(totalLag: number | null, lagMs: number | null, oldest: GroupDetail['partitions'][number] | undefined) {
   if (totalLag === 0) return words.allRead
-  if (lagMs === null) return words.beforeWatching
+  if (lagMs === null) return words.unknownAge
   return oldest === undefined ? unknownText : partitionName(oldest)
 }
 

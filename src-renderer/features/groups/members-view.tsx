@@ -1,7 +1,7 @@
 import { partitionName } from '../../common/partition-name.ts'
 import type { GroupDetail, GroupMember } from '../../../src-main/contract/views/groups.ts'
 import { stalled } from '../../diagnosis/group-causes.ts'
-import { memberName } from '../../diagnosis/member-name.ts'
+import { isShareGroup, memberName } from '../../diagnosis/member-name.ts'
 import { formatDuration } from '../../widgets/format.ts'
 import { PartitionBadge, Status } from '../../widgets/marks.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
@@ -95,10 +95,12 @@ export function MemberCards({ detail }: { readonly detail: GroupDetail }) {
               <b>{name}</b>
             </Status>
             <Assigned assigned={member.assigned} />
-            <p className="muted">
-              {sinceMs !== null && <span className="bad">{words.standsFor(formatDuration(asOfMs - sinceMs))} </span>}
-              {words.behind(lag)}
-            </p>
+            {!isShareGroup(detail.summary) && (
+              <p className="muted">
+                {sinceMs !== null && <span className="bad">{words.standsFor(formatDuration(asOfMs - sinceMs))} </span>}
+                {words.behind(lag)}
+              </p>
+            )}
           </li>
         ))}
       {members.length > cardsMax && <li className="muted">{words.more(members.length - cardsMax)}</li>}

@@ -2,6 +2,7 @@ import { useMemo } from 'react'
 import { Download } from 'lucide-react'
 import { partitionName } from '../../common/partition-name.ts'
 import type { GroupDetail, GroupPartition } from '../../../src-main/contract/views/groups.ts'
+import { isShareGroup } from '../../diagnosis/member-name.ts'
 import { IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { formatCount } from '../../widgets/format.ts'
@@ -50,6 +51,10 @@ const columns: readonly Column<GroupPartition>[] = [
   },
 ]
 
+const shareColumns = columns
+  .filter(({ id }) => id !== 'metadata')
+  .map(column => (column.id === 'committed' ? { ...column, title: texts.partitions.firstOpen } : column))
+
 /** The committed offsets, as the coordinator reports them. */
 export function OffsetsView({ detail }: { readonly detail: GroupDetail }) {
   const { group } = detail.summary
@@ -60,7 +65,7 @@ export function OffsetsView({ detail }: { readonly detail: GroupDetail }) {
       name={words.name}
       rowNoun={texts.partitions.rowNoun}
       rows={committed}
-      columns={columns}
+      columns={isShareGroup(detail.summary) ? shareColumns : columns}
       rowKey={partitionName}
       storageKey="group-offsets"
       tools={

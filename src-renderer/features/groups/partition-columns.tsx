@@ -5,8 +5,9 @@ import { formatCount, formatDuration } from '../../widgets/format.ts'
 import { PartitionBadge, partitionColour } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { LagCount } from './lag-count.tsx'
-import { catchUpText, hasReaders, lagTone } from './lag-text.ts'
-import { memberName } from '../../diagnosis/member-name.ts'
+import { catchUpText, hasReaders, lagTone, normalLagMs } from './lag-text.ts'
+import { partitionName } from '../../common/partition-name.ts'
+import { readersOf } from '../../diagnosis/member-name.ts'
 import { texts } from './texts.ts'
 
 const words = texts.partitions
@@ -17,8 +18,8 @@ export interface PartitionRow extends GroupPartition {
   readonly secondsToCatchUp: number | null
   readonly hasReader: boolean
   readonly committedPerSecond: number | null
-  /** The lag of the last five minutes. */
-  readonly recent: readonly ChartPoint[]
+  /** The lag of the last five minutes. A function, since only the rows on screen need it. */
+  readonly recent: () => readonly ChartPoint[]
   /** The highest lag of all partitions in that time. */
   readonly recentMost: number
 }
@@ -28,39 +29,48 @@ const recentMs = 300_000
 /** A lag that shrinks more slowly than this is not catching up. */
 const catchingUpPerSecond = 0.01
 
+/** Those that are behind come first, the worst on top. The others keep their order, so that a group at ease stands still. */
 export const partitionRows = (
-  { partitions, members, summary }: GroupDetail,
+  detail: GroupDetail,
   growth: ReadonlyMap<string, number | null>,
   history: LagHistory | null,
 ): readonly PartitionRow[] => {
-  const recent = recentLags(history)
-  const recentMost = [...recent.values()].flat().reduce((most, { value }) => Math.max(most, value ?? 0), 10)
-  return partitions.map(it => {
-    const growthPerSecond = growth.get(`${it.topic}/${it.partition}`) ?? null
-    const isCatchingUp = it.lag !== null && growthPerSecond !== null && growthPerSecond < -catchingUpPerSecond
-    return {
-      ...it,
-      member: it.memberId === null ? null : memberName(members, it.memberId),
-      growthPerSecond,
-      // If the whole group reads nothing, neither does it here.
-      committedPerSecond: summary.committedPerSecond === 0 ? 0 : null,
-      // A group without members may still have programs that read and commit.
-      hasReader: it.memberId !== null || (members.length === 0 && hasReaders(summary)),
-      secondsToCatchUp: isCatchingUp ? (it.lag ?? 0) / -growthPerSecond : null,
-      recent: recent.get(`${it.topic}/${it.partition}`) ?? [],
-      recentMost,
-    }
-  })
+  const { partitions, members, summary } = detail
+  const { recentOf, recentMost } = recentLags(history)
+  return partitions
+    .toSorted((a, b) => trouble(b) - trouble(a))
+    .map(it => {
+      const readers = readersOf(detail, it)
+      const growthPerSecond = growth.get(`${it.topic}/${it.partition}`) ?? null
+      const isCatchingUp = it.lag !== null && growthPerSecond !== null && growthPerSecond < -catchingUpPerSecond
+      return {
+        ...it,
+        member: readers.length === 0 ? null : readers.join(', '),
+        growthPerSecond,
+        // If the whole group reads nothing, neither does it here.
+        committedPerSecond: summary.committedPerSecond === 0 ? 0 : null,
+        // A group without members may still have programs that read and commit.
+        hasReader: readers.length > 0 || (members.length === 0 && hasReaders(summary)),
+        secondsToCatchUp: isCatchingUp ? (it.lag ?? 0) / -growthPerSecond : null,
+        recent: () => recentOf(it),
+        recentMost,
+      }
+    })
 }
 
-function recentLags(history: LagHistory | null): ReadonlyMap<string, readonly ChartPoint[]> {
+/** 0 for a lag that only waits for the next commit. An offset past the end counts like a lag. */
+const trouble = ({ lag, lagMs }: GroupPartition): number => (lagMs !== null && lagMs < normalLagMs ? 0 : Math.abs(lag ?? 0))
+
+function recentLags(history: LagHistory | null) {
   const samples = history?.samples.slice(-recentMs / 1_000) ?? []
-  return new Map(
-    (history?.partitions ?? []).map(({ topic, partition }, at) => [
-      `${topic}/${partition}`,
-      samples.map(({ atMs, lags }) => ({ atMs, value: lags[at] ?? null })),
-    ]),
-  )
+  const places = new Map(history?.partitions.map((it, at) => [partitionName(it), at]))
+  return {
+    recentMost: samples.reduce((most, { lags }) => lags.reduce<number>((high, lag) => Math.max(high, lag ?? 0), most), 10),
+    recentOf(partition: GroupPartition): readonly ChartPoint[] {
+      const at = places.get(partitionName(partition))
+      return at === undefined ? [] : samples.map(({ atMs, lags }) => ({ atMs, value: lags[at] ?? null }))
+    },
+  }
 }
 
 const offsetColumn = (id: 'committed' | 'endOffset' | 'startOffset', title: string): Column<PartitionRow> => ({
@@ -126,11 +136,21 @@ export const partitionColumns: readonly Column<PartitionRow>[] = [
   },
 ]
 
+/** A share group commits nothing, and any of several members may have a record. */
+export const sharePartitionColumns = partitionColumns.map(column =>
+  column.id === 'committed'
+    ? { ...column, title: words.firstOpen, hint: words.firstOpenHint }
+    : column.id === 'member'
+      ? { ...column, title: words.members }
+      : column,
+)
+
 function RecentLag({ partition, recent, recentMost }: PartitionRow) {
-  const toMs = recent.at(-1)?.atMs
+  const points = recent()
+  const toMs = points.at(-1)?.atMs
   if (toMs === undefined) return null
   const range = { fromMs: toMs - recentMs, toMs }
   return (
-    <SmallLine points={recent} range={range} colour={partitionColour(partition)} widthPx={140} heightPx={18} top={recentMost} />
+    <SmallLine points={points} range={range} colour={partitionColour(partition)} widthPx={140} heightPx={18} top={recentMost} />
   )
 }

@@ -1,7 +1,6 @@
 import { array, assert, integer, option, property } from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chartRows } from '../../../../src-renderer/charts/chart-rows.ts'
-import { ranked } from '../../../../src-renderer/charts/series.ts'
 import type { ChartSeries } from '../../../../src-renderer/charts/series.ts'
 
 const range = { fromMs: 0, toMs: 10_000 }
@@ -56,9 +55,4 @@ describe('chartRows', () => {
       [3_000, 1.5],
     ])
   })
-})
-
-it('ranks series by their greatest value within the range', () => {
-  const late = line('late', [99], 1, 20_000)
-  expect(ranked([late, line('b', [2]), line('a', [1, 5])], range).map(({ id }) => id)).toEqual(['a', 'b', 'late'])
 })

@@ -6,7 +6,8 @@ import { flowOf } from '../../../../src-renderer/features/overview/flow.ts'
 import { clusterSentence } from '../../../../src-renderer/diagnosis/cluster-causes.ts'
 
 const well: ClusterHealth = { underReplicated: 0, underMinIsr: 0, offline: 0, notPreferred: 0 }
-const overview = (health: Partial<ClusterHealth>) => ({ health: { ...well, ...health } }) as ClusterOverview
+const overview = (health: Partial<ClusterHealth>) =>
+  ({ health: { ...well, ...health }, brokers: [] }) as unknown as ClusterOverview
 const broker = (brokerId: number, tone: 'good' | 'bad' = 'good') =>
   ({ brokerId, state: { word: '', tone, reason: null } }) as BrokerRow
 const group = (name: string, totalLag: number, lagMs: number | null) => ({ group: name, totalLag, lagMs }) as GroupSummary

@@ -85,7 +85,7 @@ const cases: Readonly<Record<keyof typeof groupCauses, readonly [GroupFacts, str
   ],
   rebalancing: [
     { detail: detailOf([[500, 'a']], { state: 'PreparingRebalance' }) },
-    'The group rebalances. Reading pauses until partitions are assigned. 500 records wait.',
+    'The group rebalances. Partitions that change their member are not read meanwhile. 500 records wait.',
   ],
   'reads without members': [
     { detail: detailOf([[500, null]], rates(7, 20)) },
@@ -182,10 +182,20 @@ describe('the sentence about a group', () => {
     expect(groupSentence({ detail, held: [others], rebalances: few, retentionMs: kept })?.main).toBe('It reads too slowly.')
   })
 
+  it('blames no member of a share group, since they share the records of a partition', () => {
+    const members = ['a', 'b'].map(id => ({ ...member(id), assigned: [{ topic: 't', partitions: [0, 1] }] }))
+    const said = (first: Given) => {
+      const detail = { ...detailOf([first, [3, null]], { type: 'share', state: 'Stable', ...rates(10, 20) }), members }
+      return Object.values(groupSentence({ detail }) ?? {}).join(' ')
+    }
+    expect(said([900, null])).toBe('bad t-0 is behind. It has 100% of the lag, and 2 members read it.')
+    expect(said([900, null, stood(20_000)])).toMatch(/^bad t-0 @ 100 has not been accepted for 20 s\./)
+  })
+
   it('adds that unread records are gone, whatever the cause', () => {
     const sentence = groupSentence({ detail: detailOf([[0, 'a']], { ...rates(0, 0), removed: 1_200 }) })
     expect(sentence).toMatchObject({ tone: 'bad', main: 'It keeps up.' })
-    expect(sentence?.rest).toContain('Retention has deleted 1,200 unread records.')
+    expect(sentence?.rest).toContain('1,200 records were deleted unread.')
   })
 })
 

@@ -29,7 +29,7 @@ it.each([
     'All good. 1 group reads it. All replicas of 1 partition are in sync.',
   ],
   [detail(partition({ endOffset: 0 })), [], 'Nothing has been written yet. '],
-  [detail(partition()), [], 'No group reads this topic. Consumers without a group are not seen.'],
+  [detail(partition()), [], 'No group reads this topic. Consumers that commit no offsets are not seen.'],
 ] as const)('says the worst about a topic first: %#', (topic, consumers, text) => {
   const sentence = topicSentence({ detail: topic, consumers, minInSync: 2 })
   expect(`${sentence?.main} ${sentence?.rest}`).toBe(text)

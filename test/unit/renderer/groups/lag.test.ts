@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { LagHistory, LagSample } from '../../../../src-main/contract/views/groups.ts'
+import type { GroupDetail, LagHistory, LagSample } from '../../../../src-main/contract/views/groups.ts'
 import { lagAsCsv } from '../../../../src-renderer/features/groups/lag-export.ts'
 import {
   liveSamplesMax,
@@ -7,7 +7,9 @@ import {
   noFeed,
   partitionGrowth,
   withLagItem,
+  worstPartitions,
 } from '../../../../src-renderer/features/groups/lag-feed.ts'
+import { partitionRows } from '../../../../src-renderer/features/groups/partition-columns.tsx'
 import { catchUpText, lagTrend, stateText } from '../../../../src-renderer/features/groups/lag-text.ts'
 
 const sample = (atMs: number, ...lags: (number | null)[]): LagSample => ({
@@ -122,4 +124,25 @@ it('exports one line per sample, without gaps, and empty cells for unknown value
       '',
     ].join('\r\n'),
   )
+})
+
+describe('the worst partitions come first', () => {
+  it('in the chart, by their greatest lag within the range', () => {
+    const partitions = [0, 1, 2].map(partition => ({ topic: 't', partition }))
+    const at = (atMs: number, lags: readonly (number | null)[]) => ({ atMs, lags }) as LagSample
+    const moments = [at(1, [null, 2, 5]), { atMs: 2, isGap: true as const }, at(3, [1, 3, 0]), at(20, [99, 0, 0])]
+    expect(worstPartitions({ partitions, moments, restartsAtMs: [] }, { fromMs: 0, toMs: 10 })).toEqual([2, 1, 0])
+  })
+
+  it('in the table, where those that only wait for the next commit keep their order', () => {
+    const lags = [
+      [3, 200],
+      [40, 900],
+      [7, 60_000],
+      [500, null],
+    ] as const
+    const partitions = lags.map(([lag, lagMs], partition) => ({ topic: 't', partition, lag, lagMs, memberId: null }))
+    const detail = { partitions, members: [], summary: { type: 'classic' } } as unknown as GroupDetail
+    expect(partitionRows(detail, new Map(), null).map(it => it.partition)).toEqual([3, 2, 0, 1])
+  })
 })

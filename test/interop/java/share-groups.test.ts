@@ -1,0 +1,57 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { createClient } from '../../../broker-core/client/connect-cluster.ts'
+import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { ShareConsumer } from '../../../broker-core/client/share/share-consumer.ts'
+import { Canceller } from '../../../broker-core/client/canceller.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
+import { text } from '../../helpers/broker-conversation.ts'
+import { calmly, saidOfGroup, saidOfTopic } from '../../helpers/sentences.ts'
+import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
+
+const missing = apacheKafkaMissing()
+if (missing !== undefined) process.stdout.write(`share-groups: ${missing}; no share group is looked at\n`)
+
+const [group, topic] = ['printers', 'labels']
+const fetching = { waitMs: 100, bytesMin: 1, bytesMax: 1_000_000, recordsMax: 500, isStrict: false, acknowledged: () => {} }
+
+it.skipIf(missing !== undefined)('says what is going on in a share group of Apache Kafka', async () => {
+  const kafka = await startApacheKafka(1)
+  onTestFinished(() => kafka.close())
+  const client = createClient({ bootstrap: kafka.bootstrap, clientId: 'printer' }, nodeEnv())
+  const producer = new KafkaProducer({}, client)
+  const bench = openWorkbenchOn(kafka.bootstrap)
+  onTestFinished(() => Promise.all([bench.close(), producer.close()]).then(() => client.close()))
+  const { call, connection } = bench
+  await call('connections.update', { connection, readOnly: false })
+  await call('topics.create', { connection, topic, partitions: 1 })
+  const write = (count: number) =>
+    Promise.all(Array.from({ length: count }, () => producer.send({ topic, key: null, value: text('v') })))
+  const member = new ShareConsumer(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
+  const said = (laterMs = 0) => saidOfGroup(bench, group, { laterMs })
+  await expect.poll(said, calmly).toBe('The share group has no offsets yet. 1 member is connected.')
+
+  const acceptAllBut = (kept: number) => async () => {
+    for (const some of await member.poll(200, new Canceller().signal))
+      for (const record of some.records) if (record.offset !== kept) some.acknowledge(record, 'accept')
+    await member.commit()
+    return said(kept < 0 ? 0 : 20_000)
+  }
+  // The group starts at the end of the topic, at a moment that only the broker knows.
+  await expect.poll(() => write(1).then(acceptAllBut(-1)), calmly).toMatch(/^It keeps up\./)
+  const kept = (await write(50))[7]?.offset ?? 0
+  // The records after it are finished, so the lag is less than the distance to the end.
+  await expect
+    .poll(acceptAllBut(kept), calmly)
+    .toMatch(
+      /^labels-0 @ \d+ has not been accepted for \d+ s\. 1 record waits in this partition\. Brokers do not tell which member has which\.$/,
+    )
+  const listed = async () => (await call('groups.list', { connection })).groups
+  await expect.poll(listed, calmly).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
+  expect(await saidOfTopic(bench, topic)).toMatch(/^All good\. 1 group reads it/)
+
+  await member.close()
+  await write(20)
+  await expect.poll(said, calmly).toMatch(/^Nobody reads\. 21 records wait/)
+  await expect(call('groups.planReset', { connection, group, target: { kind: 'earliest' } })).rejects.toThrow('is a share group')
+})
