@@ -26,6 +26,11 @@ const rebalancesOf = ({ stream }: LocalWorkbench): Promise<readonly RebalanceEve
 const topicNamed = async ({ call }: LocalWorkbench, name: string) =>
   (await call('topics.list', { connection, includeInternal: true })).topics.find(topic => topic.name === name)
 
+async function hasCommitted({ call }: LocalWorkbench, group: string): Promise<boolean> {
+  const { partitions } = await call('groups.detail', { connection, group })
+  return partitions.some(({ committed }) => committed !== null)
+}
+
 async function hasOtherClients({ host }: LocalWorkbench): Promise<boolean> {
   // Also refreshes the view.
   await host.measureDelays()
@@ -48,6 +53,8 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   const period = { fromMs: 0, toMs: Date.now() * 2, kinds: ['rebalance' as const], group: 'billing' }
   const storedOf = async () => (await app.call('timeline.window', { connection, ...period })).events
   await expect.poll(async () => (await storedOf()).length, patience).toBeGreaterThan(0)
+  // A group outlasts the restart only once it has committed.
+  for (const group of ['billing', 'fulfilment']) await expect.poll(() => hasCommitted(app, group), patience).toBe(true)
   expect(await hasOtherClients(app)).toBe(false)
   const admin = new Kafka({ brokers: app.host.bootstrap.split(','), logLevel: 0 }).admin()
   await admin.connect()

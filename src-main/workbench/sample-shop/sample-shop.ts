@@ -1,6 +1,5 @@
-import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
+import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
 import { createTopics, deleteTopics } from '../../../broker-core/client/admin/topics.ts'
-import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Failure } from '../../contract/failure.ts'
@@ -8,22 +7,13 @@ import type { SampleShopView } from '../../contract/views/cluster.ts'
 import { brokerRefusal, refused, toFailure } from '../../base/failures.ts'
 import { watched } from '../../base/watch.ts'
 import type { Watched } from '../../base/watch.ts'
-import { foreignGroups } from './foreign-groups.ts'
+import { groupOwners } from './group-owners.ts'
 import { paymentSchemas } from './payment-avro.ts'
-import { shopPayments } from './shop-payments.ts'
-import type { ShopPayments } from './shop-payments.ts'
-import { shopReaders } from './shop-readers.ts'
-import type { ShopReaders } from './shop-readers.ts'
-import { seededRandom } from '../../base/random.ts'
-import { shopEvents } from './shop-records.ts'
-import { isShopGroup, isShopTopic, shopNames } from './shop-names.ts'
+import { isShopTopic, shopNames } from './shop-names.ts'
 import type { ShopNames } from './shop-names.ts'
 import { shopGroups, shopTopicNames, shopTopics } from './shop-topics.ts'
-
-const stepMs = 100
-const publishEveryMs = 500
-/** The number of records in flight. Beyond it, the shop waits for the cluster instead of filling the memory. */
-const inFlightMax = 20_000
+import { openTraffic } from './shop-traffic.ts'
+import type { Traffic } from './shop-traffic.ts'
 
 /** Remembers which topics belong to the shop. Only these are deleted with it, not others with the same names. */
 export interface ShopMemory {
@@ -158,10 +148,10 @@ export function sampleShop(sources: ShopSources): SampleShop {
 async function createShopTopics(client: KafkaClient, memory: ShopMemory): Promise<ShopNames> {
   const { topics, brokers } = await client.refresh(null, { timeoutMs: 10_000 })
   const ours = memory.read()
-  const others = await foreignGroups(client, ownTopics(topics, ours))
+  const { foreign } = await groupOwners(client, ownTopics(topics, ours))
   const names = shopNames({
     topic: name => topics.has(name) && topics.get(name)?.topicId !== ours[name],
-    group: name => others.includes(name),
+    group: name => foreign.includes(name),
   })
   const absent = shopTopics.map(topic => ({ ...topic, name: names.topic(topic.name) })).filter(topic => !topics.has(topic.name))
   const replicationFactor = Math.min(3, brokers.size)
@@ -192,10 +182,7 @@ async function shopContent(client: KafkaClient, memory: ShopMemory): Promise<Sho
   const { topics: existing } = await client.refresh(null, { timeoutMs: 10_000 })
   const topics = ownTopics(existing, ours)
   if (topics.size === 0) return nothing
-  const others = await foreignGroups(client, topics)
-  const { groups } = await listGroups(client, { timeoutMs: 10_000 })
-  const names = groups.map(({ groupId }) => groupId)
-  return { topics: [...topics], groups: names.filter(name => isShopGroup(name) && !others.includes(name)) }
+  return { topics: [...topics], groups: (await groupOwners(client, topics)).ours }
 }
 
 async function removeShop({ client: clientOf, memory, schemas }: ShopSources): Promise<void> {
@@ -216,104 +203,3 @@ const subjectOf = (topic: string): string => `${topic}-value`
 /** Undefined if there is no registry, or if it does not answer: demo data must not depend on it. */
 const registeredId = async (schemas: ShopSchemas | undefined, names: ShopNames): Promise<number | undefined> =>
   await schemas?.register(subjectOf(names.topic('payments')), paymentSchemas).catch(() => undefined)
-
-interface Traffic {
-  read(isReading: boolean): Promise<void>
-  stop(): Promise<void>
-}
-
-interface TrafficControl {
-  readonly rate: () => number
-  readonly change: (patch: Partial<SampleShopView>) => void
-}
-
-function openTraffic(
-  client: KafkaClient,
-  sources: ShopSources & { readonly names: ShopNames; readonly schemaId: Promise<number | undefined> },
-  control: TrafficControl,
-): Traffic {
-  const { nowMs, memberClient, names, schemaId } = sources
-  const producer = new KafkaProducer({ 'linger.ms': 50 }, client)
-  const counts = { produced: 0, inFlight: 0, failure: undefined as unknown }
-  const payments = shopPayments({
-    client,
-    topic: names.topic('payments'),
-    schemaId,
-    onProduced: count => {
-      counts.produced += count
-    },
-    failed: error => {
-      counts.failure = error
-    },
-  })
-  const orders = orderMaker({ producer, payments, nowMs, names }, counts)
-  const timers = [
-    setInterval(() => orders.make(control.rate()), stepMs),
-    setInterval(() => {
-      const failure = counts.failure === undefined ? null : toFailure(counts.failure)
-      control.change({ recordsProduced: counts.produced, failure })
-    }, publishEveryMs),
-  ]
-  const failed = (error: unknown) => {
-    counts.failure = error
-  }
-  const join = () => shopReaders({ memberClient, names, ordersPerSecond: control.rate, failed })
-  let readers: ShopReaders | undefined = join()
-  return {
-    async read(isReading) {
-      const leaving = isReading ? undefined : readers
-      if (isReading) readers ??= join()
-      else readers = undefined
-      await leaving?.stop('in order')
-    },
-    async stop() {
-      for (const timer of timers) clearInterval(timer)
-      await Promise.all([readers?.stop('at once'), payments.stop()])
-      await producer.close().catch(() => undefined)
-    },
-  }
-}
-
-interface OrderTools {
-  readonly producer: KafkaProducer
-  readonly payments: ShopPayments
-  readonly nowMs: () => number
-  readonly names: ShopNames
-}
-
-/** Creates as many orders as are due since the last call. */
-function orderMaker(
-  { producer, payments, nowMs, names }: OrderTools,
-  counts: { produced: number; inFlight: number; failure: unknown },
-) {
-  const fraction = seededRandom(nowMs())
-  let number = Math.floor(nowMs() / 1_000) % 1_000_000
-  let due = 0
-  let lastMs = performance.now()
-  return {
-    make(ordersPerSecond: number) {
-      const atMs = performance.now()
-      due = Math.min(due + ((atMs - lastMs) / 1_000) * ordersPerSecond, ordersPerSecond)
-      lastMs = atMs
-      for (; due >= 1 && counts.inFlight < inFlightMax; due -= 1) {
-        number += 1
-        const { records, payment } = shopEvents(number, nowMs(), fraction)
-        payments.add(payment)
-        for (const record of records) {
-          counts.inFlight += 1
-          producer.send({ ...record, topic: names.topic(record.topic) }).then(
-            () => {
-              counts.produced += 1
-              counts.inFlight -= 1
-              counts.failure = undefined
-            },
-            (error: unknown) => {
-              counts.failure = error
-              counts.inFlight -= 1
-            },
-          )
-        }
-      }
-    },
-  }
-}

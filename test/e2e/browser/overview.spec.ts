@@ -91,14 +91,13 @@ async function copiesCells(page: Page): Promise<void> {
   expect((await copied(host, /^Copy all as CSV$/)).split('\r\n')).toHaveLength(4)
 }
 
-/** Answers the first calls of this name with failures instead of passing them on. */
-async function failFirstCalls(page: Page, name: string, failures: readonly object[]): Promise<void> {
-  const left = [...failures]
+/** Answers a call with the failure that `failureNow` returns, if any, instead of passing it on. */
+async function failCalls(page: Page, name: string, failureNow: () => object | undefined): Promise<void> {
   await page.routeWebSocket('**/bridge', window => {
     const server = window.connectToServer()
     window.onMessage(message => {
       const asked = JSON.parse(String(message)) as { kind: string; id: number; name?: string }
-      const failure = asked.name === name ? left.shift() : undefined
+      const failure = asked.name === name ? failureNow() : undefined
       if (failure === undefined) server.send(message)
       else window.send(JSON.stringify({ kind: 'fail', id: asked.id, failure }))
     })
@@ -109,14 +108,16 @@ test('retries after a transient failure, and shows a lasting one', async ({ page
   // While the clock stands still, no retry is the last.
   await page.clock.setFixedTime(Date.now())
   const passing = { code: 'BROKER', message: 'the connection broke', kafkaError: 'NETWORK_EXCEPTION', retriable: true }
-  const lasting = { code: 'BROKER', message: 'the brokers refuse it', retriable: false }
-  await failFirstCalls(page, 'cluster.overview', [passing, passing])
+  const transient = [passing, passing]
+  let lasting: object | undefined
+  await failCalls(page, 'cluster.overview', () => transient.shift() ?? lasting)
   await page.reload()
   await expect(brokerRows(page)).toHaveCount(3)
-  await failFirstCalls(page, 'cluster.overview', [lasting])
+  lasting = { code: 'BROKER', message: 'the brokers refuse it', retriable: false }
   await page.reload()
   const overview = page.getByRole('region', { name: 'Overview' })
   await expect(overview.getByRole('alert')).toContainText('the brokers refuse it')
+  lasting = undefined
   // It asks again by itself.
   await expect(page.getByRole('heading', { name: /^All good/ })).toBeVisible()
 })

@@ -4,7 +4,7 @@ import { offsetFetch } from '../../../../broker-core/kafka/protocol/messages/09-
 import { listGroups } from '../../../../broker-core/kafka/protocol/messages/16-list-groups.ts'
 import { deleteTopics } from '../../../../broker-core/kafka/protocol/messages/20-delete-topics.ts'
 import { deleteGroups } from '../../../../broker-core/kafka/protocol/messages/42-delete-groups.ts'
-import { isForeign } from '../../../../src-main/workbench/sample-shop/foreign-groups.ts'
+import { isForeign } from '../../../../src-main/workbench/sample-shop/group-owners.ts'
 import { isShopGroup, shopNames } from '../../../../src-main/workbench/sample-shop/shop-names.ts'
 import { sampleShop, type ShopSources } from '../../../../src-main/workbench/sample-shop/sample-shop.ts'
 import { scriptedCluster, type ScriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
@@ -36,7 +36,7 @@ function haveGroups(groups: Readonly<Record<string, string>>): void {
     groups: body.groups.map(({ groupId }) => ({
       groupId,
       errorCode: 0,
-      topics: [{ name: groups[groupId] ?? '', topicId: zeroTopicId, partitions: [partition] }],
+      topics: groupId in groups ? [{ name: groups[groupId] ?? '', topicId: zeroTopicId, partitions: [partition] }] : [],
     })),
   }))
 }
@@ -84,6 +84,15 @@ it('finds what an earlier run has left on a read-only cluster, and nothing on on
   const gone = shopOf({ orders: ordersId }, { client: refuse, reader: refuse })
   await gone.findRest()
   expect(gone.view.value).toMatchObject({ state: 'absent', topics: [], groups: [] })
+})
+
+it('finds its groups while their coordinators move, when no broker lists them', async () => {
+  cluster.topics.set('orders', { leaderId: 1, leaderEpoch: 0, topicId: ordersId })
+  haveGroups({ billing: 'orders' })
+  cluster.answer(listGroups, () => listGroups.response.zero)
+  const shop = shopOf({ orders: ordersId })
+  await shop.findRest()
+  expect(shop.view.value.groups).toEqual(['billing'])
 })
 
 it('an empty group without offsets can be used, one with members or other topics cannot', () => {

@@ -1,0 +1,121 @@
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { toFailure } from '../../base/failures.ts'
+import type { SampleShopView } from '../../contract/views/cluster.ts'
+import type { ShopNames } from './shop-names.ts'
+import { shopPayments } from './shop-payments.ts'
+import type { ShopPayments } from './shop-payments.ts'
+import { shopReaders } from './shop-readers.ts'
+import type { ShopReaders } from './shop-readers.ts'
+import { seededRandom } from '../../base/random.ts'
+import { shopEvents } from './shop-records.ts'
+
+const stepMs = 100
+const publishEveryMs = 500
+/** The number of records in flight. Beyond it, the shop waits for the cluster instead of filling the memory. */
+const inFlightMax = 20_000
+
+export interface Traffic {
+  read(isReading: boolean): Promise<void>
+  stop(): Promise<void>
+}
+
+interface TrafficSources {
+  readonly memberClient: (clientId: string) => KafkaClient
+  readonly names: ShopNames
+  readonly schemaId: Promise<number | undefined>
+  readonly nowMs: () => number
+}
+
+interface TrafficControl {
+  readonly rate: () => number
+  readonly change: (patch: Partial<SampleShopView>) => void
+}
+
+/** Starts the shop's producers and consumers. */
+export function openTraffic(client: KafkaClient, sources: TrafficSources, control: TrafficControl): Traffic {
+  const { nowMs, memberClient, names, schemaId } = sources
+  const producer = new KafkaProducer({ 'linger.ms': 50 }, client)
+  const counts = { produced: 0, inFlight: 0, failure: undefined as unknown }
+  const payments = shopPayments({
+    client,
+    topic: names.topic('payments'),
+    schemaId,
+    onProduced: count => {
+      counts.produced += count
+    },
+    failed: error => {
+      counts.failure = error
+    },
+  })
+  const orders = orderMaker({ producer, payments, nowMs, names }, counts)
+  const timers = [
+    setInterval(() => orders.make(control.rate()), stepMs),
+    setInterval(() => {
+      const failure = counts.failure === undefined ? null : toFailure(counts.failure)
+      control.change({ recordsProduced: counts.produced, failure })
+    }, publishEveryMs),
+  ]
+  const failed = (error: unknown) => {
+    counts.failure = error
+  }
+  const join = () => shopReaders({ memberClient, names, ordersPerSecond: control.rate, failed })
+  let readers: ShopReaders | undefined = join()
+  return {
+    async read(isReading) {
+      const leaving = isReading ? undefined : readers
+      if (isReading) readers ??= join()
+      else readers = undefined
+      await leaving?.stop('in order')
+    },
+    async stop() {
+      for (const timer of timers) clearInterval(timer)
+      await Promise.all([readers?.stop('at once'), payments.stop()])
+      await producer.close().catch(() => undefined)
+    },
+  }
+}
+
+interface OrderTools {
+  readonly producer: KafkaProducer
+  readonly payments: ShopPayments
+  readonly nowMs: () => number
+  readonly names: ShopNames
+}
+
+/** Creates as many orders as are due since the last call. */
+function orderMaker(
+  { producer, payments, nowMs, names }: OrderTools,
+  counts: { produced: number; inFlight: number; failure: unknown },
+) {
+  const fraction = seededRandom(nowMs())
+  let number = Math.floor(nowMs() / 1_000) % 1_000_000
+  let due = 0
+  let lastMs = performance.now()
+  return {
+    make(ordersPerSecond: number) {
+      const atMs = performance.now()
+      due = Math.min(due + ((atMs - lastMs) / 1_000) * ordersPerSecond, ordersPerSecond)
+      lastMs = atMs
+      for (; due >= 1 && counts.inFlight < inFlightMax; due -= 1) {
+        number += 1
+        const { records, payment } = shopEvents(number, nowMs(), fraction)
+        payments.add(payment)
+        for (const record of records) {
+          counts.inFlight += 1
+          producer.send({ ...record, topic: names.topic(record.topic) }).then(
+            () => {
+              counts.produced += 1
+              counts.inFlight -= 1
+              counts.failure = undefined
+            },
+            (error: unknown) => {
+              counts.failure = error
+              counts.inFlight -= 1
+            },
+          )
+        }
+      }
+    },
+  }
+}
