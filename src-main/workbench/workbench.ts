@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises'
+import { rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
@@ -210,8 +210,9 @@ function recordSources(parts: SourceParts): (connection: string) => RecordSource
 /** After a reset, the local cluster is a new one: drops the client, rates, lag history and timeline of the old one. */
 async function forgetCluster(clusters: Clusters, monitors: ConnectionMonitors, dataDirectory: string): Promise<void> {
   await clusters.forget(localConnection)
+  // In one step: a window may start a new monitor at any moment, whose files would make the removal fail.
   for (const kind of ['lag-history', 'timeline'])
-    await rm(join(dataDirectory, kind, localConnection), { recursive: true, force: true })
+    rmSync(join(dataDirectory, kind, localConnection), { recursive: true, force: true })
   monitors.of(localConnection)
 }
 

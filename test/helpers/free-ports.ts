@@ -11,11 +11,11 @@ export async function freePorts(count: number): Promise<number[]> {
 
 /**
  * The first of `count` consecutive free ports. They are below those that systems give to outgoing connections, which could otherwise
- * take one before it is used.
+ * take one before it is used, and below those that starting clusters take for their controllers.
  */
 export async function freePortRun(count: number): Promise<number> {
   for (let attempt = 0; attempt < 50; attempt++) {
-    const first = randomInt(20_000, 32_000 - count)
+    const first = randomInt(20_000, 29_000 - count)
     if (await areFree(first, count)) return first
   }
   throw new Error(`no ${count} consecutive free ports`)

@@ -32,8 +32,10 @@ export async function connectWorkbench(address: string): Promise<WorkbenchCalls>
   return {
     call: (name, input) => ask(number => ({ kind: 'call', id: number, name, input })),
     async first(name, input) {
-      const item = await ask(number => ({ kind: 'open', id: number, name, input, credits: 1 }))
-      socket.send(JSON.stringify({ kind: 'cancel', id } satisfies ToMain))
+      const asked = ask(number => ({ kind: 'open', id: number, name, input, credits: 1 }))
+      const opened = id
+      const item = await asked
+      socket.send(JSON.stringify({ kind: 'cancel', id: opened } satisfies ToMain))
       return item
     },
     close: () => socket.close(),

@@ -44,7 +44,9 @@ test('lists what a reset deletes, asks for the name of the directory, and starts
   await confirmField(page).fill(basename(serve.dataFolder))
   const messages = await messagesInCorner(page)
   await resetButton(page).click()
-  await expect.poll(messages).toContain('A new cluster is running')
+  // If the reset fails, its dialog says why.
+  const said = async () => [await messages(), ...(await dialog(page).allTextContents())].join('\n')
+  await expect.poll(said).toContain('A new cluster is running')
   await expect(dialog(page)).toBeHidden()
   await expect(card(page)).toContainText('running')
   // The window connects to the new cluster by itself.
