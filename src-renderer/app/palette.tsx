@@ -29,7 +29,7 @@ import type { Action } from './palette-actions.ts'
 import { linkedPage } from './page-links.ts'
 import { texts } from './texts.ts'
 import { matchRank } from './word-match.ts'
-import styles from './app.module.css'
+import styles from './palette.module.css'
 
 const words = texts.palette
 

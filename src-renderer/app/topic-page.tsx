@@ -19,7 +19,7 @@ import { recordsText, sizeText } from '../common/topic-amounts.ts'
 import { useTopicMarks } from '../common/topic-marks.ts'
 import { routeId } from '../navigation/route.ts'
 import { topicViews } from '../navigation/topic-address.ts'
-import type { Route } from '../navigation/pages.ts'
+import type { Route, RouteOf } from '../navigation/pages.ts'
 import type { TopicView } from '../navigation/topic-address.ts'
 import { changeTopicPage, closeTab, openPage } from '../navigation/tabs.ts'
 import { RecentStrip } from '../timeline/recent-strip.tsx'
@@ -30,11 +30,14 @@ import { Banner } from '../widgets/states.tsx'
 import { SubTabs } from '../widgets/tabs.tsx'
 import { TopicKeys } from './topic-keys.tsx'
 import { TopicSchemas } from './topic-schemas.tsx'
-import { TopicTransfer } from './topic-transfer.tsx'
-import { useRecreated } from './use-recreated.ts'
 import { SplitBelow } from './split-below.tsx'
 import { texts } from './texts.ts'
 import styles from './app.module.css'
+import type { TopicDetail } from '../../src-main/contract/views/topics.ts'
+import { clearScan, scanKey } from '../features/messages/scan/scan-runs.ts'
+import { FileExport } from '../features/messages/transfer/file-export.tsx'
+import { ImportDialog } from '../features/messages/transfer/import-dialog.tsx'
+import { usePageAction } from '../navigation/page-actions.ts'
 
 type TopicRoute = Extract<Route, { kind: 'topic' }>
 
@@ -187,5 +190,42 @@ function Messages({ route, isRecreated }: MessagesProps) {
         )
       }
     />
+  )
+}
+
+/** How often the topic was deleted and created again while its tab was open. Records of the old topic must not be shown for the new one. */
+function useRecreated(connection: string, topic: string, detail: TopicDetail | undefined): number {
+  const [seen, setSeen] = useState({ detail, times: 0 })
+  if (detail !== undefined && detail !== seen.detail)
+    setSeen({ detail, times: seen.times + (seen.detail !== undefined && isRecreated(seen.detail, detail) ? 1 : 0) })
+  const { times } = seen
+  useEffect(() => {
+    if (times > 0) clearScan(scanKey(connection, topic))
+  }, [times, connection, topic])
+  return times
+}
+
+/** Compares topic ids. Clusters without ids are recognised by an end offset that went down, which never happens within one topic. */
+function isRecreated(before: TopicDetail, now: TopicDetail): boolean {
+  if (before.topicId !== null && now.topicId !== null) return before.topicId !== now.topicId
+  const ends = new Map(before.partitions.map(({ partition, endOffset }) => [partition, endOffset ?? 0]))
+  return (
+    now.partitionCount < before.partitionCount ||
+    now.partitions.some(({ partition, endOffset }) => endOffset !== null && endOffset < (ends.get(partition) ?? 0))
+  )
+}
+
+/** Export and import of a whole topic, when the palette asks for them. The menu of the messages also exports parts. */
+function TopicTransfer({ route }: { readonly route: RouteOf<'topic'> }) {
+  const { connection, topic } = route
+  const [asked, ask] = useState<'export' | 'import' | null>(null)
+  usePageAction(route, 'export-topic', () => ask('export'))
+  usePageAction(route, 'import-records', () => ask('import'))
+  const onClose = () => ask(null)
+  if (asked === 'import') return <ImportDialog {...{ connection, topic, onClose }} />
+  return asked === null ? null : (
+    <FileExport request={{ connection, topic }} onClose={onClose}>
+      <p className="muted">{texts.topic.wholeExport}</p>
+    </FileExport>
   )
 }

@@ -1,5 +1,5 @@
 import { useId } from 'react'
-import styles from './controls.module.css'
+import styles from './segmented.module.css'
 
 interface SegmentedProps<T extends string> {
   /** The accessible name, which is not shown. */

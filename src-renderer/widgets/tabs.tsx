@@ -1,6 +1,6 @@
 import { useRef } from 'react'
 import type { KeyboardEvent } from 'react'
-import styles from './controls.module.css'
+import styles from './tabs.module.css'
 
 export interface TabItem<T extends string> {
   readonly value: T

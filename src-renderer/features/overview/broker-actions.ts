@@ -1,6 +1,6 @@
 import type { CallName } from '../../../src-main/contract/contract.ts'
 import type { LocalBrokerState } from '../../../src-main/contract/views/cluster.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 export type BrokerVerb = 'Start' | 'Stop' | 'Restart' | 'Kill'
 

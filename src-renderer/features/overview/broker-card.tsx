@@ -7,7 +7,7 @@ import { Chip, Status } from '../../widgets/marks.tsx'
 import { delayText } from './broker-rows.ts'
 import type { BrokerRow } from './broker-rows.ts'
 import styles from './overview.module.css'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.brokers
 

@@ -10,7 +10,7 @@ import type {
 import { formatDuration } from '../../widgets/format.ts'
 import { recoveryPercent, recoveryText } from '../../widgets/storage-problems.ts'
 import type { Tone } from '../../widgets/tone.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.brokers
 

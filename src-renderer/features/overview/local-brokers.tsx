@@ -5,7 +5,7 @@ import type { BrokerRow } from './broker-rows.ts'
 import { Brokers } from './brokers.tsx'
 import { AddBroker, EmptyDialog, RetireDialog } from './member-dialogs.tsx'
 import { useRetirements } from './retirements.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.members
 

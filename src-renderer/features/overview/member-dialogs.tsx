@@ -12,7 +12,7 @@ import { retireFraction, retireSteps, retireText } from './retirement.ts'
 import { retire, useRetirements } from './retirements.ts'
 import type { Retirement } from './retirements.ts'
 import styles from './overview.module.css'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.members
 

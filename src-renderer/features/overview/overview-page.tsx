@@ -26,6 +26,7 @@ import { SampleShop } from './sample-shop.tsx'
 import { ratesNow, useRates } from './use-rates.ts'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
+import { texts as brokerTexts } from './broker-texts.ts'
 import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import { FeaturesCard } from './features-card.tsx'
 import { QuorumCard } from './quorum-card.tsx'
@@ -204,7 +205,7 @@ function ClusterMenu({ view, overview, local, reload }: ClusterMenuProps) {
           {
             label: texts.cluster.stop,
             ...(local.readyAfterMs === null ? {} : { hint: texts.cluster.readyIn(formatDuration(local.readyAfterMs)) }),
-            disabledReason: isMoving ? texts.members.clusterIs(local.state) : undefined,
+            disabledReason: isMoving ? brokerTexts.members.clusterIs(local.state) : undefined,
             run: () => setAsking(true),
           },
         ]),

@@ -1,6 +1,6 @@
 import type { BrokerView, RetireProgress } from '../../../src-main/contract/views/cluster.ts'
 import { formatBytes } from '../../widgets/format.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.retirement
 

@@ -5,7 +5,7 @@ import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { startTask } from '../../tasks/tasks.ts'
 import { toast } from '../../widgets/toasts.ts'
 import { retireFraction, retireText } from './retirement.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.retirement
 

@@ -9,10 +9,12 @@ import { Button } from '../../widgets/button.tsx'
 import { formatCount } from '../../widgets/format.ts'
 import { Status } from '../../widgets/marks.tsx'
 import { FailureText } from '../../widgets/states.tsx'
-import { RemoveShopDialog } from './remove-shop.tsx'
 import { rateAt, rateStep, shopRates } from './shop-rate.ts'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
+import { useTopicSummaries } from '../../bridge/use-topics.ts'
+import { recordsText, recordsTogether } from '../../common/topic-amounts.ts'
+import { ConfirmDialog } from '../../widgets/confirm.tsx'
 
 const words = texts.shop
 
@@ -137,5 +139,32 @@ function Rate(props: { readonly ordersPerSecond: number; readonly onChange: (ord
       />
       <span className="muted">{text}</span>
     </div>
+  )
+}
+
+interface RemoveShopProps {
+  readonly connection: string
+  readonly shop: SampleShopView
+  readonly onClose: () => void
+}
+
+/** Names the topics and groups that will be deleted. */
+function RemoveShopDialog({ connection, shop, onClose }: RemoveShopProps) {
+  const topics = useTopicSummaries(connection)?.filter(({ name }) => shop.topics.includes(name)) ?? []
+  return (
+    <ConfirmDialog
+      title={words.removeTitle}
+      isOpen
+      onClose={onClose}
+      action={words.removeAction}
+      run={() => bridge.call('sampleShop.stop', { connection })}
+    >
+      <div className={styles.paragraphs}>
+        <p>
+          {words.removes(shop.topics.join(', '), recordsText(recordsTogether(topics)))} {words.removesGroups(shop.groups)}
+        </p>
+        <p className="muted">{words.removesNothingElse}</p>
+      </div>
+    </ConfirmDialog>
   )
 }

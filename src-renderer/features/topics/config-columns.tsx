@@ -5,7 +5,7 @@ import type { Column } from '../../widgets/table/column.ts'
 import { hiddenValue, rawValue, readableValue } from '../../common/config-value-text.ts'
 import { EditableValue } from '../../widgets/editable-value.tsx'
 import styles from './topics.module.css'
-import { texts } from './texts.ts'
+import { texts } from './config-texts.ts'
 
 const words = texts.config
 

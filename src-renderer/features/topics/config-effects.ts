@@ -3,7 +3,7 @@ import type { ConfigEntry, PartitionView } from '../../../src-main/contract/view
 import { readableDuration } from '../../common/config-value-text.ts'
 import { formatBytes, formatCount, formatCountShort } from '../../widgets/format.ts'
 import type { ChangeLine } from './config-changes.ts'
-import { texts } from './texts.ts'
+import { texts } from './config-texts.ts'
 
 const words = texts.effects
 

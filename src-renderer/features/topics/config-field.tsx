@@ -5,7 +5,7 @@ import { readableValue, valueMeaning } from '../../common/config-value-text.ts'
 import { plainSetting } from '../../common/typed-setting.ts'
 import type { ConfigRule } from '../../common/config-rules.ts'
 import styles from './topics.module.css'
-import { texts } from './texts.ts'
+import { texts } from './config-texts.ts'
 
 export interface ConfigFieldProps {
   readonly rule: ConfigRule

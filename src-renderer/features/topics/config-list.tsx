@@ -7,7 +7,7 @@ import { Checkbox, TextField } from '../../widgets/fields.tsx'
 import { ConfigField } from './config-field.tsx'
 import { boundsText } from '../../common/config-rules.ts'
 import styles from './topics.module.css'
-import { texts } from './texts.ts'
+import { texts } from './config-texts.ts'
 
 const words = texts.config
 

@@ -19,8 +19,9 @@ import { ruleOf } from '../../common/config-rules.ts'
 import { EditConfigDialog } from './edit-config.tsx'
 import { ReviewConfigDialog } from './review-config.tsx'
 import { texts } from './texts.ts'
+import { texts as configTexts } from './config-texts.ts'
 
-const words = texts.config
+const words = configTexts.config
 
 const refreshMs = 5_000
 

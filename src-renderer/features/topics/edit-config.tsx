@@ -9,7 +9,7 @@ import { boundsText, configError } from '../../common/config-rules.ts'
 import { plainSetting } from '../../common/typed-setting.ts'
 import type { ConfigRule } from '../../common/config-rules.ts'
 import styles from './topics.module.css'
-import { texts } from './texts.ts'
+import { texts } from './config-texts.ts'
 
 const words = texts.config
 

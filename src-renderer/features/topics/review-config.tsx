@@ -11,7 +11,7 @@ import { toast } from '../../widgets/toasts.ts'
 import { alterInput, notApplied, type ChangeLine } from './config-changes.ts'
 import { type Effect, ageEffect, counting, deletionChange, deletionEffect, effectOf, retentionChange } from './config-effects.ts'
 import styles from './topics.module.css'
-import { texts } from './texts.ts'
+import { texts } from './config-texts.ts'
 import type { TopicForecast } from '../../../src-main/contract/views/forecast.ts'
 import { useCall } from '../../bridge/use-call.ts'
 

@@ -1,7 +1,6 @@
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { plural } from '../../widgets/format.ts'
 import { CreateTopicDialog } from './create-topic.tsx'
-import { EmptyTopicsDialog } from './empty-topics.tsx'
 import { texts } from './texts.ts'
 import type { TopicRow } from './topic-rows.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -9,6 +8,7 @@ import { ConfirmTopicsDialog, type TopicsDialogProps } from './confirm-topics.ts
 import { setFavourite } from '../../common/topic-marks.ts'
 import { NoteDialog } from './topic-note.tsx'
 import { eachTopic } from './each-topic.ts'
+import styles from './topics.module.css'
 
 const words = texts.list
 
@@ -89,4 +89,26 @@ function DeleteTopicsDialog(props: TopicsDialogProps) {
   const run = (title: string, names: readonly string[]) =>
     eachTopic(title, names, (topics, signal) => bridge.call('topics.delete', { connection, topics: [...topics] }, signal))
   return <ConfirmTopicsDialog {...props} words={texts.deletion} run={run} />
+}
+
+const emptyingWords = texts.emptying
+
+function EmptyTopicsDialog(props: TopicsDialogProps) {
+  const { connection, rows } = props
+  const compacted = rows
+    .filter(({ topic }) => topic.cleanupPolicy !== null && !topic.cleanupPolicy.includes('delete'))
+    .slice(0, 20)
+    .map(row => row.topic.name)
+  const empty = async ([topic = '']: readonly string[], signal: AbortSignal) => {
+    await bridge.call('topics.empty', { connection, topic }, signal)
+    return [{ name: topic, error: null, message: null }]
+  }
+  return (
+    <ConfirmTopicsDialog
+      {...props}
+      words={emptyingWords}
+      run={(title, names) => eachTopic(title, names, empty, 1)}
+      warning={compacted.length > 0 && <p className={styles.warning}>{emptyingWords.compacted(compacted.join(', '))}</p>}
+    />
+  )
 }

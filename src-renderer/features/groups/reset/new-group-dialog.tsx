@@ -2,7 +2,7 @@ import { useState } from 'react'
 import { Button } from '../../../widgets/button.tsx'
 import { Dialog } from '../../../widgets/dialog.tsx'
 import { TextField } from '../../../widgets/fields.tsx'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 
 const words = texts.newGroup
 

@@ -2,7 +2,7 @@ import { FailureError } from '../../../../src-main/contract/failure.ts'
 import { CsvParser } from '../../../../src-main/contract/text/csv-parser.ts'
 import type { CsvRow } from '../../../../src-main/contract/text/csv-parser.ts'
 import { findLayout, isTotalName, namesOf } from '../../../../src-main/contract/text/table.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 
 const words = texts.reset
 

@@ -8,9 +8,10 @@ import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { recordTime } from '../../../widgets/time.ts'
 import { movesOf, partitionKey, recordsMoved } from './reset-form.ts'
 import { texts } from '../texts.ts'
+import { texts as resetTexts } from './texts.ts'
 import styles from './reset.module.css'
 
-const words = texts.reset
+const words = resetTexts.reset
 
 const numberColumn = (id: 'from' | 'to' | 'lagAfter', title: string): Column<ResetRow> => ({
   id,

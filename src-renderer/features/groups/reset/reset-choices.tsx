@@ -10,7 +10,7 @@ import type { ResetForm, ScopeKind } from './reset-form.ts'
 import { partitionKey } from './reset-form.ts'
 import type { TargetKind, TargetText } from './target-text.ts'
 import { TopicChoice } from './topic-choice.tsx'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './reset.module.css'
 
 const words = texts.reset

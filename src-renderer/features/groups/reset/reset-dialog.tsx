@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'react'
-import type { GroupDetail, GroupPartition } from '../../../../src-main/contract/views/groups.ts'
+import type { GroupDetail, GroupPartition, GroupMember } from '../../../../src-main/contract/views/groups.ts'
 import type { ResetPlan, ResetResult } from '../../../../src-main/contract/views/resets.ts'
 import { bridge } from '../../../bridge/bridge.ts'
 import { useCall } from '../../../bridge/use-call.ts'
@@ -8,20 +8,21 @@ import { useReadOnlyReason } from '../../../common/connections.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { Dialog } from '../../../widgets/dialog.tsx'
-import { FailureText, useNow } from '../../../widgets/states.tsx'
+import { FailureText, useNow, Banner } from '../../../widgets/states.tsx'
 import { useSettled } from '../../../widgets/use-settled.ts'
-import { BlockedBanner } from './blocked-banner.tsx'
 import { firstForm, formFor, movesOf, planInput } from './reset-form.ts'
 import { PlanGrid } from './plan-grid.tsx'
 import { ResetChoices } from './reset-choices.tsx'
 import { ResetOutcome } from './reset-outcome.tsx'
 import { parseTarget } from './target-text.ts'
 import { texts } from '../texts.ts'
+import { texts as resetTexts } from './texts.ts'
 import { useAction } from '../../../widgets/use-action.ts'
 import type { RunnableAction } from '../../../widgets/use-action.ts'
 import styles from './reset.module.css'
+import { ShopSwitch, useShopReaders } from '../shop-readers.tsx'
 
-const words = texts.reset
+const words = resetTexts.reset
 
 const widthPx = 940
 /** How long nobody must have typed before a plan is requested. */
@@ -165,4 +166,32 @@ function PlanArea({ plan, isComplete }: { readonly plan: CallState<ResetPlan>; r
       <FailureText failure={plan.failure} />
     )
   return <PlanGrid plan={plan.data} />
+}
+
+const namedMax = 8
+
+/** Explains why the offsets of an active group cannot be changed, who its members are, and what to do. */
+function BlockedBanner(props: {
+  readonly connection: string
+  readonly group: string
+  readonly plan: ResetPlan | undefined
+  readonly members: readonly GroupMember[]
+}) {
+  const { plan, members } = props
+  const shop = useShopReaders(props.connection, props.group)
+  if (plan === undefined || plan.blocked === null) return null
+  const named = members.slice(0, namedMax)
+  return (
+    <Banner tone="warn" actions={shop.isReading === true && <ShopSwitch shop={shop} />}>
+      <b>{words.blocked}</b> {words.blockedWhy} {words.stop(members.length)}
+      {named.map((member, at) => (
+        <span key={member.memberId}>
+          {at > 0 && ', '}
+          <b className="mono">{member.instanceId ?? member.clientId}</b>
+          {words.onHost(member.host)}
+        </span>
+      ))}
+      {members.length > named.length && words.moreMembers(members.length - named.length)}. {words.unblocked}
+    </Banner>
+  )
 }

@@ -7,9 +7,10 @@ import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { partitionKey } from './reset-form.ts'
 import { signed } from './plan-grid.tsx'
 import { texts } from '../texts.ts'
+import { texts as resetTexts } from './texts.ts'
 import styles from './reset.module.css'
 
-const words = texts.reset
+const words = resetTexts.reset
 
 type OutcomeRow = ResetResult['rows'][number]
 

@@ -2,7 +2,7 @@ import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { typedDuration } from '../../../../src-main/contract/text/amounts.ts'
 import { parseTime } from '../../../../src-main/contract/text/typed-time.ts'
 import { formatTime } from '../../../widgets/time.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import { parseOffsetsCsv } from './offsets-csv.ts'
 
 const words = texts.reset

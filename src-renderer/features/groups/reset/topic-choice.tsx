@@ -3,7 +3,7 @@ import { useCall } from '../../../bridge/use-call.ts'
 import { Checkbox, TextField } from '../../../widgets/fields.tsx'
 import { FailureText } from '../../../widgets/states.tsx'
 import { topicsShown } from './reset-form.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './reset.module.css'
 
 const words = texts.reset

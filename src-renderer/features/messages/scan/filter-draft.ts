@@ -1,5 +1,5 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 
 const words = texts.filterText
 

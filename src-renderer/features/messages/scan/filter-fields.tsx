@@ -8,7 +8,7 @@ import { Select } from '../../../widgets/select.tsx'
 import { pathOperators, searchScopes } from './filter-draft.ts'
 import type { FilterDraft } from './filter-draft.ts'
 import { fieldsAfter, pathsOf, sampleOf } from './sample-fields.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
 const words = texts.scan

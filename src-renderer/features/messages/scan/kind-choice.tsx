@@ -1,7 +1,7 @@
 import { Select } from '../../../widgets/select.tsx'
 import { filterKinds } from './filter-draft.ts'
 import type { FilterDraft } from './filter-draft.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
 const words = texts.scan

@@ -5,9 +5,10 @@ import { partitionColour, PartitionBadge } from '../../../widgets/marks.tsx'
 import { partitionRanges } from './scan-state.ts'
 import type { PartitionRange, ScanState } from './scan-state.ts'
 import { texts } from '../texts.ts'
+import { texts as scanTexts } from './texts.ts'
 import styles from './scan.module.css'
 
-const words = texts.scanState
+const words = scanTexts.scanState
 
 /** Shows which parts of each partition were searched, drawn to scale. */
 export const RangesPopover = ({ state }: { readonly state: ScanState }) => (

@@ -9,7 +9,7 @@ import type { MenuEntry } from '../../../widgets/menu.tsx'
 import type { FilterDraft } from './filter-draft.ts'
 import { draftText, isSavedFilters, noFilters, pinnedOf, recentOf, withPin, withSaved, withoutSaved } from './saved-filters.ts'
 import type { SavedFilters } from './saved-filters.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
 const words = texts.savedFilters

@@ -25,7 +25,7 @@ import { foundOf } from './scan-state.ts'
 import { ScanStrip } from './scan-strip.tsx'
 import { useFilterTest } from './use-filter-test.ts'
 import type { FilterTest } from './use-filter-test.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
 const words = texts.scan

@@ -1,6 +1,6 @@
 import type { ReadContext } from '../reading/read-context.ts'
 import type { MenuEntry } from '../../../widgets/menu.tsx'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import type { ScanFilter } from './filter-draft.ts'
 import type { ScanRange } from './scan-range.ts'
 import type { ScanRequest } from './scan-runs.ts'

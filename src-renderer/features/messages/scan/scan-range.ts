@@ -1,7 +1,8 @@
 import { texts } from '../texts.ts'
+import { texts as scanTexts } from './texts.ts'
 import type { ScanRequest } from './scan-runs.ts'
 
-const words = texts.scanRange
+const words = scanTexts.scanRange
 
 export type ScanRange = Pick<ScanRequest, 'partitions' | 'start' | 'untilMs'>
 

@@ -13,7 +13,7 @@ import { clearScan, resumeScan, startScan } from './scan-runs.ts'
 import type { ScanRun } from './scan-runs.ts'
 import { canContinueScan, foundOf, progressOf, rateOf, rowsKeptMax, totals } from './scan-state.ts'
 import type { ScanState } from './scan-state.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
 const words = texts.scanState

@@ -14,7 +14,7 @@ import type { FileFormat } from './file-names.ts'
 import { TransferActions } from './transfer-actions.tsx'
 import { TransferState } from './transfer-progress.tsx'
 import { startTransfer, useTransferRuns } from './transfer-runs.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 
 const words = texts.transfer

@@ -1,5 +1,5 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 
 export type FileFormat = InputOf<'transfer.export'>['format']
 /** Imported files can also be plain text, with one record per line. */

@@ -4,7 +4,7 @@ import { Checkbox } from '../../../widgets/fields.tsx'
 import { Select } from '../../../widgets/select.tsx'
 import type { SelectOption } from '../../../widgets/select.tsx'
 import type { ImportFormat } from './file-names.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 
 const words = texts.import

@@ -4,9 +4,10 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { PartitionBadge } from '../../../widgets/marks.tsx'
 import { formatTime } from '../../../widgets/time.ts'
 import { texts } from '../texts.ts'
+import { texts as transferTexts } from './texts.ts'
 import styles from './transfer.module.css'
 
-const words = texts.import
+const words = transferTexts.import
 
 /** Previews an import: the number of records, warnings, and the first records. */
 export function ImportPreviewView({ preview }: { readonly preview: ImportPreview }) {

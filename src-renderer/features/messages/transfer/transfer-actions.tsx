@@ -6,7 +6,7 @@ import { download } from '../../../common/carried-file.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { canContinue, cancelTransfer, dismissTransfer } from './transfer-runs.ts'
 import type { TransferRun } from './transfer-runs.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 
 const words = texts.transferState
 

@@ -7,7 +7,7 @@ import { ProgressBar } from '../../../widgets/progress-bar.tsx'
 import { FailureState } from '../../../widgets/states.tsx'
 import { canContinue, fractionOf, rateText } from './transfer-runs.ts'
 import type { TransferRun } from './transfer-runs.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 
 const words = texts.transferState

@@ -6,7 +6,7 @@ import { bridge, failureOf } from '../../../bridge/bridge.ts'
 import { startTask } from '../../../tasks/tasks.ts'
 import { formatBytes, formatRate } from '../../../widgets/format.ts'
 import { toast } from '../../../widgets/toasts.ts'
-import { texts } from '../texts.ts'
+import { texts } from './texts.ts'
 
 const words = texts.transferState
 
