@@ -7,6 +7,7 @@ import { useConnection, useConnections, connectionColour } from '../common/conne
 import { openPage, activateTab, closeTab, keepTab, useTabs, type Tab } from '../navigation/tabs.ts'
 import { IconButton, Button } from '../widgets/button.tsx'
 import { Menu, type MenuEntry } from '../widgets/menu.tsx'
+import { useWidth } from '../widgets/use-width.ts'
 import { setPaletteOpen, setTreeOpen } from './overlays.ts'
 import { useCurrentConnection } from './current-connection.ts'
 import { useIsNarrow } from './use-narrow.ts'
@@ -91,11 +92,12 @@ function OpenTabs() {
   const isNarrow = useIsNarrow()
   const several = new Set(tabs.flatMap(tab => ('connection' in tab.route ? [tab.route.connection] : []))).size > 1
   const shown = isNarrow ? tabs.filter(tab => tab.id === activeId) : tabs
+  const [bar, barPx] = useWidth()
   return (
-    <div className={styles.tabs}>
+    <div ref={bar} className={styles.tabs}>
       <nav className={styles.tabList} aria-label={texts.tabs.open}>
         {shown.map(tab => (
-          <OneTab key={tab.id} tab={tab} isActive={tab.id === activeId} showConnection={several} />
+          <OneTab key={tab.id} tab={tab} isActive={tab.id === activeId} showConnection={several} barPx={barPx} />
         ))}
       </nav>
       {(isNarrow ? tabs.length > 1 : tabs.length > besideMax) && (
@@ -128,16 +130,18 @@ interface OneTabProps {
   readonly tab: Tab
   readonly isActive: boolean
   readonly showConnection: boolean
+  /** The active tab stays in sight when the bar gets narrower. */
+  readonly barPx: number
 }
 
-function OneTab({ tab, isActive, showConnection }: OneTabProps) {
+function OneTab({ tab, isActive, showConnection, barPx }: OneTabProps) {
   const connection = useConnection('connection' in tab.route ? tab.route.connection : '')
   const title = pageTitle(tab.route)
   const Icon = pageOf(tab.route.kind).icon
   const element = useRef<HTMLDivElement>(null)
   useEffect(() => {
     if (isActive) element.current?.scrollIntoView({ block: 'nearest', inline: 'nearest' })
-  }, [isActive])
+  }, [isActive, barPx])
   return (
     <div
       ref={element}

@@ -2,7 +2,7 @@ import type { PlotBox, TimeRange } from './series.ts'
 import { tickText, ticksThatFit, timeTicks, valueTicks } from './ticks.ts'
 import type { ValueUnit } from './ticks.ts'
 import { useTimeZone } from '../preferences/use-appearance.ts'
-import { useWidth } from './use-width.ts'
+import { useWidth } from '../widgets/use-width.ts'
 import styles from './charts.module.css'
 
 const tickSpacePx = 95

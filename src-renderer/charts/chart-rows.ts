@@ -13,11 +13,11 @@ export const valueKey = (index: number) => `s${index}` as const
 
 /**
  * The rows of a chart, at most `rowsMax` within the range: one for each equal step of time that has a point. Each line keeps its greatest value
- * of the step, so that no peak is lost. One row on each side of the range leads the lines to the edge.
+ * of the step, so that no peak is lost. The nearest point on each side of the range leads its line to the edge.
  */
 export function chartRows(series: readonly ChartSeries[], range: TimeRange, rowsMax: number): readonly ChartRow[] {
   const stepMs = Math.max(1, (range.toMs - range.fromMs) / Math.max(1, rowsMax))
-  const stepOf = (atMs: number) => Math.min(rowsMax, Math.max(-1, Math.floor((atMs - range.fromMs) / stepMs)))
+  const stepOf = (atMs: number) => Math.floor((atMs - range.fromMs) / stepMs)
   const times = new Map<number, number>()
   const lines = series.map(({ points }) => {
     const values = new Map<number, number | null>()

@@ -3,7 +3,7 @@ import { Area, Brush, ComposedChart } from 'recharts'
 import { chartRows, valueKey } from './chart-rows.ts'
 import { firstAtOrAfter, type ChartSeries, type TimeRange } from './series.ts'
 import { axisPx } from './time-chart.tsx'
-import { useWidth } from './use-width.ts'
+import { useWidth } from '../widgets/use-width.ts'
 import styles from './charts.module.css'
 
 interface ZoomOverviewProps {

@@ -154,6 +154,13 @@ export interface TopicLags {
     readonly worstLag: number | null
     readonly worstGroup: string | null
   }[]
+  readonly rates?: TopicRates
+}
+
+/** Records per second in the last five minutes, one number for each of `atMs`. Only of topics that were written, 500 at most. */
+export interface TopicRates {
+  readonly atMs: readonly number[]
+  readonly topics: readonly { readonly topic: string; readonly perSecond: readonly number[] }[]
 }
 
 export interface TopicLayout {

@@ -78,7 +78,7 @@ export function clusterHandlers(sources: ClusterSources): ClusterHandlers {
     'topics.watch': ({ connection }, { signal }) => untilClosed(monitors.of(connection), signal, watchTopics),
     async 'topics.lags'({ connection }) {
       const { asOfMs, sample } = await consumersSample(monitors.of(connection))
-      return { asOfMs, topics: topicLags(sample) }
+      return { asOfMs, topics: topicLags(sample), rates: monitors.of(connection).sampler.topicRates() }
     },
     async 'topics.consumers'({ connection, topic }) {
       const { asOfMs, sample } = await consumersSample(monitors.of(connection))

@@ -114,7 +114,8 @@ async function* progressOf(
   { run, request, producer, counts, send }: Producing,
   decide: (wish: Outcome | 'ask') => Promise<Outcome>,
 ): AsyncGenerator<ProduceProgress, void> {
-  const total = request.count ?? (request.file === null ? 1 : null)
+  // A file may have fewer lines than were asked for.
+  const total = request.file === null ? (request.count ?? 1) : null
   const progressOf = (state: ProduceProgress['state'], outcome: ProduceProgress['outcome'] = null) =>
     counts.progress({ run, state, total, outcome })
   if (request.transaction !== null) producer.beginTransaction()

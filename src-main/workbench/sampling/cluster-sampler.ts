@@ -72,6 +72,7 @@ export interface ClusterSampler {
   memberCount(group: string): number | null
   end(topic: string, partition: number): number | undefined
   topicRate(topic: string): number | null
+  readonly topicRates: EndOffsets['topicRates']
   group(group: string): GroupLagTracker | undefined
   /** Yields the history first, then every new sample. */
   lag(group: string, signal: AbortSignal): AsyncGenerator<LagItem, void>
@@ -141,6 +142,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     memberCount: group => state.rebalances.memberCount(group),
     end: (topic, partition) => ends.end({ topic, partition }),
     topicRate: topic => ends.topicRate(topic),
+    topicRates: () => ends.topicRates(),
     group: group => trackers.get(group),
     lag: (group, signal) =>
       lagItems({ signal: AbortSignal.any([signal, abort.signal]), tracker: () => trackers.get(group), now }),

@@ -1,10 +1,12 @@
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { RateSample } from '../../contract/views/cluster.ts'
+import type { TopicRates } from '../../contract/views/topics.ts'
 import type { Ends } from './group-lag.ts'
 import { offsetHistory } from './offset-history.ts'
 import type { OffsetHistory } from './offset-history.ts'
 import { keyOf } from './probe.ts'
 import type { SampledGroup } from './probe.ts'
+import { rateHistories } from './topic-rates.ts'
 import { trend } from './trend.ts'
 import type { Trend } from './trend.ts'
 
@@ -15,6 +17,7 @@ export interface EndOffsets extends Ends {
   add(atMs: number, cluster: ClusterMetadata, answered: ReadonlyMap<string, number>, groups: readonly SampledGroup[]): void
   byBroker(): RateSample['brokers']
   topicRate(topic: string): number | null
+  topicRates(): TopicRates
   total(): number | null
 }
 
@@ -37,6 +40,7 @@ export function endOffsets(): EndOffsets {
   const topicTrends = new Map<string, Growth>()
   const brokerTrends = new Map<number, Growth>()
   const total = newGrowth()
+  const topicRates = rateHistories()
   /** Ids of the topics in the previous round; undefined in the first round. */
   let topicIds: ReadonlySet<string> | undefined
   const removeDeleted = (cluster: ClusterMetadata) => {
@@ -76,11 +80,13 @@ export function endOffsets(): EndOffsets {
       topicIds = new Set([...cluster.topics.values()].map(topic => topic.topicId))
       for (const broker of brokerTrends.values()) broker.trend.add(atMs, broker.appended)
       total.trend.add(atMs, total.appended)
+      topicRates.add(atMs, topicTrends)
     },
     isCurrent: at => lastAnswered.has(keyOf(at.topic, at.partition)),
     end: at => now.get(keyOf(at.topic, at.partition)),
     history: at => histories.get(keyOf(at.topic, at.partition)),
     topicRate: topic => topicTrends.get(topic)?.trend.perSecond() ?? null,
+    topicRates: topicRates.now,
     total: () => total.trend.perSecond(),
     byBroker: () =>
       [...brokerTrends].flatMap(([brokerId, broker]) => {

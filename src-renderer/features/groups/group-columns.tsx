@@ -1,4 +1,5 @@
-import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
+import type { GroupLagLine, GroupSummary } from '../../../src-main/contract/views/groups.ts'
+import { SmallLine } from '../../charts/small-line.tsx'
 import { formatCount, formatDuration, unknownText } from '../../widgets/format.ts'
 import { Status } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
@@ -18,7 +19,28 @@ import { texts } from './texts.ts'
 
 const words = texts.groups.columns
 
-export const groupColumns: readonly Column<GroupSummary>[] = [
+const recentMs = 900_000
+
+/** The columns of the list, with a small line for each of the groups in `lines`. */
+export function groupColumns(lines: readonly GroupLagLine[]): readonly Column<GroupSummary>[] {
+  const byGroup = new Map(lines.map(line => [line.group, line]))
+  const toMs = Math.max(0, ...lines.map(line => line.atMs.at(-1) ?? 0))
+  const recent: Column<GroupSummary> = {
+    ...{ id: 'recent', title: words.recent, hint: words.lagHint, widthPx: 100, grows: true, spare: 1, value: () => null },
+    render({ group }) {
+      const line = byGroup.get(group)
+      const points = line?.atMs.map((atMs, at) => ({ atMs, value: line.lags[at] ?? null }))
+      return (
+        points && (
+          <SmallLine points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--behind)" heightPx={18} isArea />
+        )
+      )
+    },
+  }
+  return columns.toSpliced(1, 0, recent)
+}
+
+const columns: readonly Column<GroupSummary>[] = [
   {
     id: 'group',
     title: words.group,
@@ -39,6 +61,7 @@ export const groupColumns: readonly Column<GroupSummary>[] = [
     id: 'type',
     title: words.type,
     widthPx: 78,
+    spare: 3,
     value: ({ type }) => type,
     hint: words.typeHint,
   },
@@ -60,7 +83,14 @@ export const groupColumns: readonly Column<GroupSummary>[] = [
     value: ({ coordinatorId }) => coordinatorId,
     hiddenAtFirst: true,
   },
-  { id: 'topics', title: words.topics, widthPx: 110, value: ({ topics }) => (topics.length === 0 ? null : topics.join(', ')) },
+  {
+    id: 'topics',
+    title: words.topics,
+    widthPx: 110,
+    grows: true,
+    spare: 4,
+    value: ({ topics }) => (topics.length === 0 ? null : topics.join(', ')),
+  },
   {
     id: 'totalLag',
     title: words.lag,
@@ -74,6 +104,7 @@ export const groupColumns: readonly Column<GroupSummary>[] = [
   {
     id: 'worst',
     title: words.worst,
+    spare: 2,
     widthPx: 118,
     value: ({ worstLag, pastEnd }) => {
       if (pastEnd !== null && pastEnd !== undefined) return worstText({ ...pastEnd, lag: -pastEnd.records })

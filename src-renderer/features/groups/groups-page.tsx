@@ -33,10 +33,13 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   const hasMany = (state.data?.groups.length ?? 0) > manyGroups
   if (hasMany !== isLong) setLong(hasMany)
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
+  const lines = useCall('groups.lagLines', { connection, max: 120 }, { refreshMs: refreshManyMs }).data
+  const columns = useMemo(() => groupColumns(lines ?? []), [lines])
   const readOnly = useReadOnlyReason(connection)
   const rowMenu = useMemo(() => groupMenu(connection, readOnly, setDialog), [connection, readOnly])
   return (
     <Page label={words.page}>
+      <h1 className="visually-hidden">{words.page}</h1>
       <Loaded state={state}>
         {list => (
           <>
@@ -45,7 +48,7 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
               name={words.page}
               rowNoun={words.rowNoun}
               rows={list.groups}
-              columns={groupColumns}
+              columns={columns}
               rowKey={groupKey}
               storageKey="groups"
               initialSorting={{ column: 'totalLag', descending: true }}

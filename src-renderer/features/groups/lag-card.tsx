@@ -6,7 +6,7 @@ import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
 import { type ChartSeries, type TimeRange, type ChartPoint } from '../../charts/series.ts'
 import { useShownRange } from '../../charts/shown-range.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
-import { useWindowHeight } from '../../charts/use-width.ts'
+import { useWindowHeight } from '../../widgets/use-width.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useRemembered } from '../../preferences/use-remembered.ts'
 import { IconButton } from '../../widgets/button.tsx'
@@ -15,7 +15,7 @@ import { formatCountShort } from '../../widgets/format.ts'
 import { Grow } from '../../widgets/layout.tsx'
 import { Menu, type MenuEntry } from '../../widgets/menu.tsx'
 import { Banner, EmptyState, Skeleton } from '../../widgets/states.tsx'
-import { SubTabs } from '../../widgets/tabs.tsx'
+import { Segmented } from '../../widgets/segmented.tsx'
 import { downloadText, fileNameOf } from './download.ts'
 import { LagOverview } from './lag/lag-overview.tsx'
 import { StoryPanel } from './lag/story-panel.tsx'
@@ -72,7 +72,7 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
       <div className={styles.tools}>
         <ChartLegend {...{ listed, choice, onChoice: setChoice, all: worstFirst, allCount }} noun={texts.partitions.rowNoun} />
         <Grow />
-        <SubTabs label={words.unit} tabs={words.units} value={unit} onChange={setUnit} />
+        <Segmented label={words.unit} options={words.units} value={unit} onChange={setUnit} />
         <PictureButton box={chart} title={words.pictureTitle(group)} lines={drawn} />
         <ExportMenu group={group} merged={merged} />
       </div>

@@ -1,7 +1,7 @@
 import { useMemo } from 'react'
 import { partitionName } from '../../common/partition-name.ts'
 import type { GroupDetail } from '../../../src-main/contract/views/groups.ts'
-import { formatCount, formatDuration, formatRate, unknownText } from '../../widgets/format.ts'
+import { formatCount, formatDuration, formatRate } from '../../widgets/format.ts'
 import { Figure, Figures, Scroll } from '../../widgets/layout.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
@@ -116,7 +116,7 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
         label={words.oldest}
         value={totalLag === 0 ? words.nothingUnread : formatDuration(lagMs)}
         tone={lagMs === null ? undefined : lagTone(totalLag, lagMs)}
-        note={movingLag(summary) === null ? unknownText : oldestNote(totalLag, lagMs, oldest)}
+        note={movingLag(summary) !== null && oldestNote(totalLag, lagMs, oldest)}
       />
       <Figure
         label={words.rates}
@@ -130,7 +130,7 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
 function oldestNote(totalLag: number | null, lagMs: number | null, oldest: GroupDetail['partitions'][number] | undefined) {
   if (totalLag === 0) return words.allRead
   if (lagMs === null) return words.unknownAge
-  return oldest === undefined ? unknownText : partitionName(oldest)
+  return oldest === undefined ? '' : partitionName(oldest)
 }
 
 const perSecond = (rate: number | null | undefined): string => formatRate(rate ?? null).replace('/s', '')

@@ -103,7 +103,7 @@ export const partitionColumns: readonly Column<PartitionRow>[] = [
   { id: 'member', title: words.member, widthPx: 110, grows: true, mono: true, value: ({ member }) => member },
   offsetColumn('committed', words.committed),
   { ...offsetColumn('startOffset', words.start), hiddenAtFirst: true },
-  offsetColumn('endOffset', words.end),
+  { ...offsetColumn('endOffset', words.end), spare: 1 },
   {
     id: 'lag',
     title: words.lag,
@@ -127,6 +127,7 @@ export const partitionColumns: readonly Column<PartitionRow>[] = [
   {
     id: 'catchUp',
     title: words.catchUp,
+    spare: 2,
     widthPx: 110,
     align: 'end',
     value: ({ lag, secondsToCatchUp, growthPerSecond }) =>

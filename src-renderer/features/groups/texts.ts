@@ -19,6 +19,7 @@ export const texts = {
     delete: 'Delete…',
     columns: {
       group: 'Group',
+      recent: 'Last 15 min',
       state: 'State',
       type: 'Type',
       typeHint: 'classic: a member assigns the partitions; consumer: the broker does; share: members share single records',
@@ -83,6 +84,7 @@ export const texts = {
     chart: 'Lag of the chosen groups',
     chartOf: (group: string) => `Lag of ${group}`,
     total: 'Chosen groups together',
+    dragHint: 'Drag over a peak to read what happened. The marks under the axis are rebalances.',
     overview: 'The shown part of the whole period',
     groups: 'Groups in the chart',
     group: 'Group',

@@ -9,6 +9,7 @@ import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
+import { classes } from '../../widgets/classes.ts'
 import styles from './first-steps.module.css'
 import type { StepName } from './first-steps.ts'
 import { texts } from './texts.ts'
@@ -30,8 +31,8 @@ export function FirstStepsCard({ connection }: { readonly connection: string }) 
     <section className={styles.card} aria-label={words.title}>
       <div className={styles.head}>
         <h2>{words.title}</h2>
-        <span className="muted grow">{words.intro}</span>
-        <span className="muted">{words.ownCluster}</span>
+        <span className="muted grow cut">{words.intro}</span>
+        <span className={classes('muted', styles.question)}>{words.ownCluster}</span>
         <Button onClick={addConnection}>{words.connectOwn}</Button>
         <IconButton label={words.dismiss} onClick={steps.hide}>
           <X aria-hidden />

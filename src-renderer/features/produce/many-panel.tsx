@@ -7,9 +7,8 @@ import { Section } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { Labelled } from './delivery-fields.tsx'
 import { firstOptions, manyInput, optionProblems, type ManyOptions, type TransactionChoice } from './many-options.ts'
-import { recordInput, type ProduceForm } from './produce-form.ts'
-import { RunProgress } from './run-progress.tsx'
-import { useProduceRun } from './use-produce-run.ts'
+import { recordInput, usingLines, type ProduceForm } from './produce-form.ts'
+import type { ProduceRun } from './use-produce-run.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
 import { useCall } from '../../bridge/use-call.ts'
@@ -22,6 +21,8 @@ export interface ManyPanelProps {
   readonly topic: string
   /** The record that serves as a template. */
   readonly form: ProduceForm
+  readonly onForm: (form: ProduceForm) => void
+  readonly run: ProduceRun
   readonly readOnlyReason: string | undefined
 }
 
@@ -33,9 +34,14 @@ const transactionOptions: readonly { readonly value: TransactionChoice; readonly
 ]
 
 /** Produces many records from the template. The options are their number, rate, transaction and a file with values. */
-export function ManyPanel({ connection, topic, form, readOnlyReason }: ManyPanelProps) {
+export function ManyPanel({ connection, topic, form, onForm, run, readOnlyReason }: ManyPanelProps) {
   const [options, setOptions] = useState<ManyOptions>(firstOptions)
-  const run = useProduceRun()
+  const change = (next: ManyOptions) => {
+    const isNewFile = options.file === '' && next.file !== ''
+    // Otherwise a file would be cut off, and the record in the form would be sent once for each of its lines.
+    setOptions(isNewFile && next.count === firstOptions.count ? { ...next, count: '' } : next)
+    if (isNewFile) onForm(usingLines(form))
+  }
   const reason = readOnlyReason ?? Object.values(optionProblems(options))[0]
   const start = () => void run.start({ connection, topic, ...recordInput(form), ...manyInput(options) })
   return (
@@ -55,9 +61,8 @@ export function ManyPanel({ connection, topic, form, readOnlyReason }: ManyPanel
           </>
         }
       >
-        <ManyFields options={options} onChange={setOptions} />
+        <ManyFields options={options} onChange={change} />
       </Section>
-      <RunProgress connection={connection} topic={topic} run={run} />
       <TemplatePreview form={form} seed={manyInput(options).seed ?? null} />
       <Section title={words.placeholders}>
         <dl className={styles.placeholders}>
@@ -82,40 +87,51 @@ function ManyFields({ options, onChange }: ManyFieldsProps) {
   const problems = optionProblems(options)
   const set = (change: Partial<ManyOptions>) => onChange({ ...options, ...change })
   return (
-    <div className={styles.delivery}>
-      <TextField label={words.records} value={options.count} onChange={count => set({ count })} error={problems.count} />
-      <TextField
-        label={words.rate}
-        value={options.rate}
-        onChange={rate => set({ rate })}
-        placeholder={words.rateEmpty}
-        error={problems.rate}
-      />
-      <Labelled label={words.transaction}>
-        <Select
-          label={words.transaction}
-          value={options.transaction}
-          options={transactionOptions}
-          onChange={transaction => set({ transaction })}
-        />
-      </Labelled>
-      <FileChoice onPath={file => set({ file })}>
+    <>
+      <div className={styles.delivery}>
         <TextField
-          label={words.file}
-          value={options.file}
-          onChange={file => set({ file })}
-          placeholder={words.fileEmpty}
-          hint={options.file === '' ? undefined : words.fileHint}
+          label={words.records}
+          value={options.count}
+          onChange={count => set({ count })}
+          error={problems.count}
+          placeholder={options.file === '' ? '' : words.allLines}
         />
-      </FileChoice>
-      <TextField
-        label={words.seed}
-        value={options.seed}
-        onChange={seed => set({ seed })}
-        placeholder={words.seedEmpty}
-        error={problems.seed}
-      />
-    </div>
+        <TextField
+          label={words.rate}
+          value={options.rate}
+          onChange={rate => set({ rate })}
+          placeholder={words.rateEmpty}
+          error={problems.rate}
+        />
+        <Labelled label={words.transaction}>
+          <Select
+            label={words.transaction}
+            value={options.transaction}
+            options={transactionOptions}
+            onChange={transaction => set({ transaction })}
+          />
+        </Labelled>
+        <TextField
+          label={words.seed}
+          value={options.seed}
+          onChange={seed => set({ seed })}
+          placeholder={words.seedEmpty}
+          error={problems.seed}
+        />
+      </div>
+      <div className={styles.file}>
+        {' '}
+        <FileChoice onPath={file => set({ file })}>
+          <TextField
+            label={words.file}
+            value={options.file}
+            onChange={file => set({ file })}
+            placeholder={words.fileEmpty}
+            hint={options.file === '' ? undefined : words.fileHint}
+          />
+        </FileChoice>
+      </div>
+    </>
   )
 }
 

@@ -67,6 +67,13 @@ export const emptyForm: ProduceForm = {
 /** Typing into a null field makes it a value. */
 export const withText = (part: PartField, text: string): PartField => ({ ...part, text, isNull: part.isNull && text === '' })
 
+/** With a file, the value becomes its line, unless the template already uses the line somewhere. */
+export function usingLines(form: ProduceForm): ProduceForm {
+  const parts = [form.key, form.value, ...form.headers.map(header => header.value)]
+  const isUsed = parts.some(part => !part.isNull && /\{\{\s*line\b/.test(part.text))
+  return isUsed ? form : { ...form, value: withText(form.value, '{{line}}') }
+}
+
 /** Selects a subject of the registry. */
 const withSubject = (part: PartField, subject: string): PartField => ({
   ...part,

@@ -1,4 +1,4 @@
-import { useState, type Dispatch, type SetStateAction } from 'react'
+import { useState, type Dispatch, type ReactNode, type SetStateAction } from 'react'
 import { useReadOnlyReason } from '../../common/connections.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
@@ -23,6 +23,7 @@ import {
   type Encoding,
   type HeaderField,
 } from './produce-form.ts'
+import { RunProgress } from './run-progress.tsx'
 import { SendList } from './send-list.tsx'
 import { useSends } from './use-sends.ts'
 import { texts } from './texts.ts'
@@ -33,6 +34,7 @@ import { Select } from '../../widgets/select.tsx'
 import { encodingOptions } from './encodings.ts'
 import { preventLineBreak } from './prevent-line-break.ts'
 import { useProduceForm } from './use-produce-form.ts'
+import { useProduceRun } from './use-produce-run.ts'
 import { manySentence, recordSentence } from './produce-sentence.ts'
 import { useCall } from '../../bridge/use-call.ts'
 
@@ -48,6 +50,7 @@ export function ProducePage({ connection, topic }: { readonly connection: string
   const readOnlyReason = useReadOnlyReason(connection)
   const timeZone = useTimeZone()
   const { sends, send } = useSends()
+  const run = useProduceRun()
   const problems = mode === 'one' ? problemsOf(form, timeZone) : {}
   const reason = readOnlyReason ?? Object.values(problems)[0]
   const usual = useCall('records.usualTypes', { connection, topic, records: usualRecords }).data
@@ -71,7 +74,9 @@ export function ProducePage({ connection, topic }: { readonly connection: string
       </PageHead>
       {mode === 'many' && readOnlyReason !== undefined && <Banner tone="warn">{readOnlyReason}</Banner>}
       <div className={styles.body}>
-        <RecordFields {...{ connection, topic }} form={form} onChange={setForm} problems={problems} onSubmit={submit} />
+        <RecordFields {...{ connection, topic }} form={form} onChange={setForm} problems={problems} onSubmit={submit}>
+          {mode === 'many' && <RunProgress {...{ connection, topic, run }} />}
+        </RecordFields>
         <div className={styles.beside}>
           <DeliveryFields
             {...{ connection, topic, form }}
@@ -80,7 +85,7 @@ export function ProducePage({ connection, topic }: { readonly connection: string
             problem={problems.timestamp}
           />
           {mode === 'one' && <SendList {...{ connection, topic, sends }} onTake={setForm} />}
-          {mode === 'many' && <ManyPanel {...{ connection, topic, form, readOnlyReason }} />}
+          {mode === 'many' && <ManyPanel {...{ connection, topic, form, run, readOnlyReason }} onForm={setForm} />}
         </div>
       </div>
     </Page>
@@ -126,9 +131,11 @@ interface RecordFieldsProps {
   readonly onChange: Dispatch<SetStateAction<ProduceForm>>
   readonly problems: ReturnType<typeof problemsOf>
   readonly onSubmit: () => void
+  /** Below the value. */
+  readonly children: ReactNode
 }
 
-function RecordFields({ connection, topic, form, onChange, problems, onSubmit }: RecordFieldsProps) {
+function RecordFields({ connection, topic, form, onChange, problems, onSubmit, children }: RecordFieldsProps) {
   return (
     <div className={styles.record}>
       <div className={styles.top}>
@@ -152,6 +159,7 @@ function RecordFields({ connection, topic, form, onChange, problems, onSubmit }:
         problem={problems.value}
         onSubmit={onSubmit}
       />
+      {children}
     </div>
   )
 }

@@ -36,8 +36,10 @@ export function RunProgress({ connection, topic, run }: RunProgressProps) {
             {progress.total !== null && (
               <progress aria-label={words.title} value={progress.acked} max={Math.max(1, progress.total)} />
             )}
-            <LatencyChart samples={run.latencies} />
-            <Facts facts={factsOf(progress)} />
+            <div className={styles.measured}>
+              <Facts facts={factsOf(progress)} />
+              <LatencyChart samples={run.latencies} />
+            </div>
           </>
         )}
         {progress?.state === 'waiting' && (

@@ -151,6 +151,7 @@ export const texts = {
     stop: 'Stop',
     start: 'Send records',
     records: 'Records',
+    allLines: 'all lines',
     rate: 'Per second',
     rateEmpty: 'as fast as possible',
     transaction: 'Transaction',

@@ -1,7 +1,7 @@
 import { useEffect, useLayoutEffect, useMemo, useRef, useState, type KeyboardEvent, type MouseEvent, type RefObject } from 'react'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { pointIn, useWheel } from '../../charts/axis-pointer.ts'
-import { useWidth } from '../../charts/use-width.ts'
+import { useWidth } from '../../widgets/use-width.ts'
 import { useTheme } from '../../preferences/use-appearance.ts'
 import { formatBytes, plural } from '../../widgets/format.ts'
 import { MapTip, type Tip } from './map-tip.tsx'

@@ -1,7 +1,7 @@
 import { useMemo, useRef } from 'react'
 import type { PointerEvent } from 'react'
 import type { TimeRange } from '../../charts/series.ts'
-import { useWidth } from '../../charts/use-width.ts'
+import { useWidth } from '../../widgets/use-width.ts'
 import type { AxisView } from '../../timeline/axis-view.ts'
 import type { Brush } from '../../timeline/brush.ts'
 import type { AxisItem } from '../../timeline/track-marks.ts'

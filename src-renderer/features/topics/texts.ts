@@ -45,6 +45,7 @@ export const texts = {
     isInternal: 'The brokers need their internal topics for groups and transactions.',
     columns: {
       name: 'Name',
+      recent: 'Last 5 min',
       partitions: 'Partitions',
       replication: 'Replication',
       records: 'Records',

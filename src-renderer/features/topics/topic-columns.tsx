@@ -1,5 +1,6 @@
 import type { CSSProperties } from 'react'
-import type { TopicSummary } from '../../../src-main/contract/views/topics.ts'
+import type { TopicRates, TopicSummary } from '../../../src-main/contract/views/topics.ts'
+import { SmallLine } from '../../charts/small-line.tsx'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { readableDuration } from '../../common/config-value-text.ts'
@@ -46,11 +47,32 @@ function Copies({ topic }: { readonly topic: TopicSummary }) {
   )
 }
 
+/** More than is written in a minute. A smaller lag is normal and stays silent. */
+const isFarBehind = ({ worstLag, topic }: TopicRow): boolean => (worstLag ?? 0) > 60 * (topic.recordsInPerSecond ?? 0)
+
+const recentMs = 300_000
+
+function recentColumn(rates: TopicRates | undefined): Column<TopicRow> {
+  const lines = new Map(rates?.topics.map(it => [it.topic, it.perSecond]))
+  const toMs = rates?.atMs.at(-1) ?? 0
+  return {
+    ...{ id: 'recent', title: titles.recent, hint: words.rateHint, widthPx: 100, grows: true, spare: 1, value: () => null },
+    render({ topic }) {
+      const points = lines.get(topic.name)?.map((value, at) => ({ atMs: rates?.atMs[at] ?? 0, value }))
+      return (
+        points && (
+          <SmallLine points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--written)" heightPx={18} isArea />
+        )
+      )
+    },
+  }
+}
+
 const lagColumn = (connection: string): Column<TopicRow> => ({
   ...number('lag', titles.lag, 78, row => row.worstLag, formatCount),
   hint: words.lagHint,
   render: row => (
-    <span className={classes((row.worstLag ?? 0) > 0 && 'warn')}>
+    <span className={classes(isFarBehind(row) && 'warn')}>
       {row.worstGroup === null ? (
         formatCount(row.worstLag)
       ) : (
@@ -87,11 +109,12 @@ export const topicColumns = (
   connection: string,
   largestBytes: number,
   { favourites, notes }: Marks,
+  rates: TopicRates | undefined,
 ): readonly Column<TopicRow>[] => [
   {
     id: 'name',
     title: titles.name,
-    widthPx: 180,
+    widthPx: 160,
     grows: true,
     mono: true,
     value: row => row.topic.name,
@@ -103,13 +126,16 @@ export const topicColumns = (
     ),
   },
   ...(notes.size === 0 ? [] : [noteColumn(notes)]),
+  recentColumn(rates),
   number('partitions', titles.partitions, 76, row => row.topic.partitionCount, formatCount),
   {
     ...number('replication', titles.replication, 84, row => row.topic.replicationFactor, formatCount),
+    spare: 4,
     render: row => <Copies topic={row.topic} />,
   },
   {
     ...number('records', titles.records, 92, row => row.topic.records, formatCount),
+    spare: 5,
     hint: words.recordsHint,
     render: row => recordsCell(row.topic),
   },
@@ -118,11 +144,11 @@ export const topicColumns = (
     ...number('rate', titles.rate, 72, row => row.topic.recordsInPerSecond, formatRate),
     hint: words.rateHint,
   },
-  { id: 'cleanup', title: titles.cleanup, widthPx: 104, value: row => row.topic.cleanupPolicy },
+  { id: 'cleanup', title: titles.cleanup, widthPx: 104, spare: 2, value: row => row.topic.cleanupPolicy },
   {
     id: 'retention',
     title: titles.retention,
-    widthPx: 82,
+    widthPx: 90,
     align: 'end',
     value: row => row.topic.retentionMs,
     render: row => retentionText(row.topic),
@@ -143,6 +169,7 @@ export const topicColumns = (
   },
   {
     ...number('groups', titles.groups, 62, row => row.groupCount, formatCount),
+    spare: 3,
     hint: words.groupsHint,
   },
   lagColumn(connection),

@@ -19,6 +19,7 @@ import { texts } from './texts.ts'
 import { topicColumns } from './topic-columns.tsx'
 import { ActionDialogs, markActions, topicActions, multipleTopicActions } from './topic-actions.tsx'
 import type { TopicAction } from './topic-actions.tsx'
+import { TopicSpace } from './topic-space.tsx'
 import { topicRows } from './topic-rows.ts'
 import type { TopicRow } from './topic-rows.ts'
 
@@ -81,7 +82,10 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
   const chosen = useMemo(() => rows.filter(row => marked.has(row.topic.name)), [rows, marked])
   // With two digits, so that new records do not draw every row again.
   const largestBytes = Number(Math.max(0, ...rows.map(row => row.topic.sizeBytes ?? 0)).toPrecision(2))
-  const columns = useMemo(() => topicColumns(connection, largestBytes, marks), [connection, largestBytes, marks])
+  const columns = useMemo(
+    () => topicColumns(connection, largestBytes, marks, lags?.rates),
+    [connection, largestBytes, marks, lags],
+  )
   const internalCount = useMemo(() => topics.filter(topic => topic.internal).length, [topics])
   const create = (
     <Button tone="primary" disabledReason={readOnly} onClick={() => onAction({ kind: 'create', like: null })}>
@@ -98,34 +102,37 @@ function TopicsTable({ connection, topics, lags, onAction }: TopicsTableProps) {
           ...topicActions(row, readOnly, onAction),
         ]
   return (
-    <DataTable
-      {...words.table}
-      rows={rows}
-      columns={columns}
-      rowKey={nameOf}
-      storageKey="topics"
-      initialSorting={byName}
-      onOpen={({ topic }) => openPage({ kind: 'topic', connection, topic: topic.name, view: 'messages' })}
-      rowMenu={menu}
-      marks={{ keys: marked, onChange: setMarked }}
-      empty={
-        <EmptyState title={words.none} actions={create}>
-          {words.noneDetail}
-        </EmptyState>
-      }
-      tools={
-        <>
-          <MarkedTools chosen={chosen} readOnly={readOnly} onAction={onAction} onClear={() => setMarked(new Set())} />
-          {favourites.length > 0 && (
-            <Checkbox label={texts.marks.only(favourites.length)} checked={onlyFavourites} onChange={setOnlyFavourites} />
-          )}
-          {internalCount > 0 && (
-            <Checkbox label={words.internal(internalCount)} checked={showInternal} onChange={setShowInternal} />
-          )}
-          {create}
-        </>
-      }
-    />
+    <>
+      {rows.length > 0 && <TopicSpace connection={connection} topics={rows.map(row => row.topic)} />}
+      <DataTable
+        {...words.table}
+        rows={rows}
+        columns={columns}
+        rowKey={nameOf}
+        storageKey="topics"
+        initialSorting={byName}
+        onOpen={({ topic }) => openPage({ kind: 'topic', connection, topic: topic.name, view: 'messages' })}
+        rowMenu={menu}
+        marks={{ keys: marked, onChange: setMarked }}
+        empty={
+          <EmptyState title={words.none} actions={create}>
+            {words.noneDetail}
+          </EmptyState>
+        }
+        tools={
+          <>
+            <MarkedTools chosen={chosen} readOnly={readOnly} onAction={onAction} onClear={() => setMarked(new Set())} />
+            {favourites.length > 0 && (
+              <Checkbox label={texts.marks.only(favourites.length)} checked={onlyFavourites} onChange={setOnlyFavourites} />
+            )}
+            {internalCount > 0 && (
+              <Checkbox label={words.internal(internalCount)} checked={showInternal} onChange={setShowInternal} />
+            )}
+            {create}
+          </>
+        }
+      />
+    </>
   )
 }
 

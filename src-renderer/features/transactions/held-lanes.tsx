@@ -2,7 +2,7 @@ import type { HeldPartition } from '../../../src-main/contract/views/transaction
 import { useCall } from '../../bridge/use-call.ts'
 import type { TimeRange } from '../../charts/series.ts'
 import { SmallLine } from '../../charts/small-line.tsx'
-import { useWindowHeight } from '../../charts/use-width.ts'
+import { useWindowHeight } from '../../widgets/use-width.ts'
 import { partitionName } from '../../common/partition-name.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { useLast } from '../../widgets/use-settled.ts'

@@ -1,5 +1,5 @@
 import type { KeyboardEvent, ReactNode } from 'react'
-import { useWidth } from '../../charts/use-width.ts'
+import { useWidth } from '../../widgets/use-width.ts'
 import { formatDuration } from '../../widgets/format.ts'
 import { laneBars } from './lane-bars.ts'
 import type { Lane, LaneBar, TimeRange } from './lane-bars.ts'

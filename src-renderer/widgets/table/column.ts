@@ -13,6 +13,8 @@ export interface Column<Row> {
   readonly render?: (row: Row) => ReactNode
   /** Hidden until somebody chooses it. */
   readonly hiddenAtFirst?: boolean
+  /** In a narrow list such columns are left out, the lowest number first, unless somebody has chosen them. */
+  readonly spare?: number
   /** The filter ignores it, because its values are known only for rows that have been on screen. */
   readonly isUnfiltered?: boolean
   /** The tooltip of the title. */
@@ -24,6 +26,8 @@ export interface Column<Row> {
 export interface ColumnLayout {
   readonly widths: Readonly<Record<string, number>>
   readonly hidden: readonly string[]
+  /** Ticked by hand, and therefore never spare. */
+  readonly chosen?: readonly string[]
 }
 
 export const isColumnLayout = (value: unknown): value is ColumnLayout =>
@@ -33,6 +37,21 @@ export const firstLayout = <Row>(columns: readonly Column<Row>[]): ColumnLayout 
   widths: {},
   hidden: columns.filter(column => column.hiddenAtFirst === true).map(column => column.id),
 })
+
+/** The columns that are not hidden, without those spare ones that do not fit. A width of 0 is not known yet. */
+export function fittingColumns<Row>(
+  columns: readonly Column<Row>[],
+  layout: ColumnLayout,
+  widthPx: number,
+): readonly Column<Row>[] {
+  let shown = columns.filter(column => !layout.hidden.includes(column.id))
+  const spare = shown.filter(column => column.spare !== undefined && layout.chosen?.includes(column.id) !== true)
+  for (const next of spare.sort((a, b) => (a.spare ?? 0) - (b.spare ?? 0))) {
+    const neededPx = shown.reduce((sum, column) => sum + (layout.widths[column.id] ?? column.widthPx), 0)
+    if (widthPx > 0 && neededPx > widthPx) shown = shown.filter(column => column !== next)
+  }
+  return shown
+}
 
 /** For CSS `grid-template-columns`. */
 export const columnTemplate = <Row>(columns: readonly Column<Row>[], layout: ColumnLayout): string =>

@@ -4,18 +4,20 @@ import { TextField } from '../fields.tsx'
 import { formatCount, plural } from '../format.ts'
 import { useScreenKeys } from '../keys.ts'
 import type { MenuEntry } from '../menu.tsx'
+import { useWidth } from '../use-width.ts'
 import type { Column } from './column.ts'
 import { filtered, sorted } from './sort-and-filter.ts'
 import type { Sorting } from './sort-and-filter.ts'
 import type { RowMarks } from './row-marks.ts'
 import { TableMenus } from './table-menus.tsx'
-import { TableRows } from './table-rows.tsx'
+import { markTrackPx, TableRows } from './table-rows.tsx'
 import { useColumnLayout } from './use-column-layout.ts'
 import type { ColumnChoice } from './use-column-layout.ts'
 import styles from './table.module.css'
 import { texts } from '../texts.ts'
 
 const words = texts.table
+const scrollBarPx = 10
 
 export interface DataTableProps<Row> {
   /** The accessible name, such as `Topics`. */
@@ -52,7 +54,8 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
   const { rows, columns } = props
   const [text, setText] = useState('')
   const [sorting, setSorting] = useState<Sorting | null>(props.initialSorting ?? null)
-  const choice = useColumnLayout(props.storageKey, columns)
+  const [frame, widthPx] = useWidth()
+  const choice = useColumnLayout(props.storageKey, columns, widthPx - (props.marks === undefined ? 0 : markTrackPx) - scrollBarPx)
   const found = useMemo(() => filtered(rows, columns, text), [rows, columns, text])
   const ordered = useMemo(() => sorted(found, columns, sorting), [found, columns, sorting])
   const sort = (column: string) => {
@@ -60,7 +63,7 @@ export function DataTable<Row>(props: DataTableProps<Row>) {
     props.onSort?.(column)
   }
   return (
-    <div className={styles.frame} style={props.isFitted === true ? { flex: 'none' } : undefined}>
+    <div ref={frame} className={styles.frame} style={props.isFitted === true ? { flex: 'none' } : undefined}>
       {props.isFitted !== true && <Tools {...props} text={text} onText={setText} choice={choice} shown={ordered} />}
       {rows.length === 0 ? (
         props.empty

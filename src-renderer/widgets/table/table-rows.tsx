@@ -26,7 +26,7 @@ export interface TableRowsProps<Row> extends DataTableProps<Row> {
   readonly nothing: string
 }
 
-const markTrack = '30px'
+export const markTrackPx = 30
 
 /** Renders only the rows on screen. The arrow keys, Home, End and the page keys move the active row, Enter opens it. */
 export function TableRows<Row>(props: TableRowsProps<Row>) {
@@ -46,7 +46,7 @@ export function TableRows<Row>(props: TableRowsProps<Row>) {
   })
   const isGrid = props.onOpen !== undefined || props.onSelect !== undefined
   const lead = useMemo(() => (props.marks === undefined ? undefined : <AllMark {...props} marks={props.marks} />), [props])
-  const template = marks === undefined ? choice.template : `${markTrack} ${choice.template}`
+  const template = marks === undefined ? choice.template : `${markTrackPx}px ${choice.template}`
   return (
     <div
       ref={viewport}

@@ -1,6 +1,6 @@
 import { useCallback, useMemo } from 'react'
 import { useRemembered } from '../../preferences/use-remembered.ts'
-import { columnTemplate, firstLayout, isColumnLayout } from './column.ts'
+import { columnTemplate, firstLayout, fittingColumns, isColumnLayout } from './column.ts'
 import type { Column, ColumnLayout } from './column.ts'
 
 export interface ColumnChoice<Row> {
@@ -13,10 +13,10 @@ export interface ColumnChoice<Row> {
 }
 
 /** The visible columns of a list and their widths, which survive a restart. */
-export function useColumnLayout<Row>(storageKey: string, columns: readonly Column<Row>[]): ColumnChoice<Row> {
+export function useColumnLayout<Row>(storageKey: string, columns: readonly Column<Row>[], roomPx = 0): ColumnChoice<Row> {
   const first = useMemo(() => firstLayout(columns), [columns])
   const [layout, keep] = useRemembered<ColumnLayout>(`columns.${storageKey}`, first, isColumnLayout)
-  const shown = useMemo(() => columns.filter(column => !layout.hidden.includes(column.id)), [columns, layout])
+  const shown = useMemo(() => fittingColumns(columns, layout, roomPx), [columns, layout, roomPx])
   const template = useMemo(() => columnTemplate(shown, layout), [shown, layout])
   const resize = useCallback(
     (column: string, widthPx: number) => keep({ ...layout, widths: { ...layout.widths, [column]: widthPx } }),
@@ -25,7 +25,8 @@ export function useColumnLayout<Row>(storageKey: string, columns: readonly Colum
   const show = useCallback(
     (column: string, isShown: boolean) => {
       const others = layout.hidden.filter(id => id !== column)
-      keep({ ...layout, hidden: isShown ? others : [...others, column] })
+      const chosen = [...new Set([...(layout.chosen ?? []), column])]
+      keep({ ...layout, chosen, hidden: isShown ? others : [...others, column] })
     },
     [keep, layout],
   )

@@ -41,7 +41,10 @@ const hostile = '<img src=x onerror="window.hacked=1">'
 const message = (number: number) => ({
   partition: number % 3,
   key: `K-${number}`,
-  value: JSON.stringify({ number, note: number === 3_010 ? hostile : 'hay' }),
+  value: JSON.stringify({
+    number,
+    note: number === 3_010 ? hostile : number === 3_040 ? `${'hay '.repeat(5_000)}thimble` : 'hay',
+  }),
   headers: { trace: `t-${number}` },
   timestamp: String(firstMs + number * stepMs),
 })
@@ -148,6 +151,17 @@ test('filters the loaded rows at once, and highlights the matches', async () => 
   await page.getByRole('searchbox', { name: 'Filter loaded rows' }).fill('K-3003')
   await expect(recordRows(page).filter({ hasText: 'K-3003' })).toHaveCount(1)
   await expect(messagesTable(page).locator('mark').first()).toHaveText('K-3003')
+
+  // Until long values are searched to their end, it must not say that nothing matches.
+  const seen = await page.evaluateHandle(() => {
+    const said = { noMatch: false }
+    const look = () => (said.noMatch ||= document.body.textContent.includes('No match in'))
+    new MutationObserver(look).observe(document.body, { childList: true, subtree: true, characterData: true })
+    return said
+  })
+  await page.getByRole('searchbox', { name: 'Filter loaded rows' }).fill('thimble')
+  await expect(keyOf(3_040)).toBeVisible()
+  expect(await seen.jsonValue()).toEqual({ noMatch: false })
   await page.getByRole('searchbox', { name: 'Filter loaded rows' }).fill('')
 })
 

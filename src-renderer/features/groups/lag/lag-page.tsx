@@ -4,12 +4,12 @@ import { useCall } from '../../../bridge/use-call.ts'
 import { PictureButton, RangeTools } from '../../../charts/chart-tools.tsx'
 import { greatestValue, type ChartSeries, type TimeRange } from '../../../charts/series.ts'
 import { useShownRange } from '../../../charts/shown-range.ts'
-import { useWindowHeight } from '../../../charts/use-width.ts'
+import { useWindowHeight } from '../../../widgets/use-width.ts'
 import { openPage } from '../../../navigation/tabs.ts'
 import { useRemembered } from '../../../preferences/use-remembered.ts'
 import { Bar, Grow, Page, Scroll, Title } from '../../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../../widgets/states.tsx'
-import { SubTabs } from '../../../widgets/tabs.tsx'
+import { Segmented } from '../../../widgets/segmented.tsx'
 import { texts } from '../texts.ts'
 import { GroupTicks } from './group-ticks.tsx'
 import { groupSeries, worstGroups, type LagUnit, withTotal } from './lag-lines.ts'
@@ -43,8 +43,8 @@ export function LagPage({ connection }: { readonly connection: string }) {
       <Bar>
         <Title>{words.title}</Title>
         <Grow />
-        <SubTabs label={words.layout} tabs={words.layouts} value={layout} onChange={setLayout} />
-        <SubTabs label={texts.lag.unit} tabs={words.units} value={unit} onChange={setUnit} />
+        <Segmented label={words.layout} options={words.layouts} value={layout} onChange={setLayout} />
+        <Segmented label={texts.lag.unit} options={words.units} value={unit} onChange={setUnit} />
         <RangeTools />
         <PictureButton box={charts} title={words.title} lines={series} />
       </Bar>
@@ -60,6 +60,7 @@ export function LagPage({ connection }: { readonly connection: string }) {
                     {...{ connection, series, range, unit, nowMs, isApart: layout === 'apart' }}
                     onOpen={atMs => openMessages(connection, { series, groups, atMs })}
                   />
+                  {zoom === null && <p className="muted">{words.dragHint}</p>}
                 </div>
                 <GroupTicks {...{ connection, lines, range, shown, groups, onShown: setChosen }} />
               </div>
@@ -109,9 +110,9 @@ function openMessages(connection: string, { series, groups, atMs }: Moment): voi
 }
 
 /** The story below a part of the chart needs room too. */
-const zoomedPx = 340
+const storyPx = 260
 /** Bars above and below the chart. */
-const otherPartsPx = 170
+const otherPartsPx = 180
 
 interface LagChartsProps {
   readonly connection: string
@@ -127,7 +128,7 @@ interface LagChartsProps {
 function LagCharts({ connection, series, range, nowMs, unit, isApart, onOpen }: LagChartsProps) {
   const { zoom, setZoom } = useShownRange()
   const windowPx = useWindowHeight()
-  const heightPx = zoom === null ? Math.min(620, Math.max(300, windowPx - otherPartsPx)) : zoomedPx
+  const heightPx = Math.min(720, Math.max(240, windowPx - otherPartsPx - (zoom === null ? 0 : storyPx)))
   const marks = useRebalanceMarks(connection, null, range)
   const together = useMemo(() => (unit === 'count' ? withTotal(series, range) : series), [unit, series, range])
   const formatValue = unit === 'count' ? formatCountShort : formatAge

@@ -9,7 +9,7 @@ import { formatCount } from '../../../widgets/format.ts'
 import { Status } from '../../../widgets/marks.tsx'
 import { formatTime } from '../../../widgets/time.ts'
 import { texts } from '../texts.ts'
-import { storyOf } from './story.ts'
+import { fromTheRise, storyOf } from './story.ts'
 import styles from './lag.module.css'
 
 const words = texts.story
@@ -22,9 +22,11 @@ interface StoryPanelProps {
 }
 
 /** What happened in the chosen period: who left, how long partitions waited, and at which record the group stood. */
-export function StoryPanel({ connection, group, range, records }: StoryPanelProps) {
+export function StoryPanel({ connection, group, range: chosen, records }: StoryPanelProps) {
+  const range = useMemo(() => fromTheRise(records, chosen), [records, chosen])
   const timeZone = useTimeZone()
-  const period = { connection, group, fromMs: Math.floor(range.fromMs), toMs: Math.ceil(range.toMs) }
+  // In steps, because the samples of a live line shift a little, which must not repeat the calls.
+  const period = { connection, group, fromMs: Math.floor(range.fromMs / 5_000) * 5_000, toMs: Math.ceil(range.toMs) }
   const stands = useCall('groups.stands', period).data
   const events = useCall('timeline.window', { ...period, max: 100, steps: 1 }).data?.events
   const story = useMemo(

@@ -1,6 +1,6 @@
 import type { Stand } from '../../../../src-main/contract/views/groups.ts'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
-import { firstAtOrAfter } from '../../../charts/series.ts'
+import { firstAtOrAfter, greatestValue } from '../../../charts/series.ts'
 import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
 import { partitionName } from '../../../common/partition-name.ts'
 import { formatCount, formatDuration, plural } from '../../../widgets/format.ts'
@@ -33,6 +33,22 @@ export interface StoryFacts {
 const eventsMax = 5
 /** The group has caught up once less than this share of the peak is left. */
 const caughtUpShare = 0.05
+
+/** A lag below this share of its peak has not begun to rise. */
+const riseShare = 0.15
+/** The cause comes a moment before the first sample that shows it. */
+const [causeBeforeMs, riseMaxMs] = [5_000, 300_000]
+
+/** Begins earlier if somebody began to drag on the slope, since the cause of a peak lies at its foot. */
+export function fromTheRise(records: readonly ChartPoint[], range: TimeRange): TimeRange {
+  const peak = greatestValue(records, range)
+  const first = firstAtOrAfter(records, range.fromMs)
+  const isLow = (point: ChartPoint | undefined) => (point?.value ?? 0) <= peak * riseShare
+  if (isLow(records[first])) return range
+  const before = records.slice(firstAtOrAfter(records, range.fromMs - riseMaxMs), first)
+  const foot = before.findLast(it => isLow(it) || (it.value ?? 0) > peak)
+  return foot !== undefined && isLow(foot) ? { ...range, fromMs: foot.atMs - causeBeforeMs } : range
+}
 
 export function storyOf({ group, range, records, stands, events }: StoryFacts): Story {
   const inside = records.slice(firstAtOrAfter(records, range.fromMs)).filter(({ atMs }) => atMs <= range.toMs)

@@ -1,7 +1,7 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'react'
 import type { KeyboardEvent, MouseEvent } from 'react'
 import type { DirectoryEntry } from '../../../../src-main/contract/views/directories.ts'
-import { useWidth } from '../../../charts/use-width.ts'
+import { useWidth } from '../../../widgets/use-width.ts'
 import { useTheme } from '../../../preferences/use-appearance.ts'
 import { formatBytes } from '../../../widgets/format.ts'
 import { MapTip } from '../map-tip.tsx'

@@ -1,6 +1,6 @@
 import type { ReplicaForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { tickText, ticksThatFit, timeTicks } from '../../../charts/ticks.ts'
-import { useWidth } from '../../../charts/use-width.ts'
+import { useWidth } from '../../../widgets/use-width.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { formatCount, formatDuration } from '../../../widgets/format.ts'
 import { goingTimes, rollMs } from './going-times.ts'

@@ -56,3 +56,12 @@ describe('chartRows', () => {
     ])
   })
 })
+
+it('does not move a line that begins after the range to the time of another line', () => {
+  const rows = chartRows([line('a', [1, 2], 6_000, 5_000), line('late', [3_000], 1, 600_000)], range, 10)
+  expect(rows.map(row => [row.atMs, row.s0, row.s1])).toEqual([
+    [5_000, 1, null],
+    [11_000, 2, null],
+    [600_000, null, 3_000],
+  ])
+})

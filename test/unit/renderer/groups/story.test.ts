@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
 import { joinedLines } from '../../../../src-renderer/features/groups/lag/use-lag-lines.ts'
-import { storyOf } from '../../../../src-renderer/features/groups/lag/story.ts'
+import { fromTheRise, storyOf } from '../../../../src-renderer/features/groups/lag/story.ts'
 
 const second = 1_000
 const stand = (partition: number, fromMs: number, untilMs: number) => ({
@@ -52,4 +52,10 @@ it('joins what is stored with what is in memory, which has more detail', () => {
     ],
     ['old', [[1, 3]]],
   ])
+})
+
+it('begins at the foot of a peak if somebody began to drag on its slope', () => {
+  const records = [10, 12, 200, 400, 300, 20, 9].map((value, at) => ({ atMs: 100_000 + at * 10_000, value }))
+  const startFor = (fromMs: number) => fromTheRise(records, { fromMs, toMs: 160_000 }).fromMs
+  expect([startFor(125_000), startFor(108_000), startFor(135_000)]).toEqual([105_000, 108_000, 135_000])
 })

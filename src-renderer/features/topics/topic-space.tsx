@@ -1,0 +1,56 @@
+import type { CSSProperties } from 'react'
+import type { TopicSummary } from '../../../src-main/contract/views/topics.ts'
+import { Headline } from '../../diagnosis/headline.tsx'
+import { openPage } from '../../navigation/tabs.ts'
+import { formatBytes, formatCount } from '../../widgets/format.ts'
+import styles from './topic-space.module.css'
+
+type Sized = Pick<TopicSummary, 'name' | 'sizeBytes'>
+
+/** Smaller topics are one part together. */
+const [partsMax, shareMin] = [8, 0.01]
+
+const bytesOf = (topics: readonly Sized[]): number => topics.reduce((sum, it) => sum + (it.sizeBytes ?? 0), 0)
+
+/** Who takes the space: a sentence, and the largest topics with their share. */
+export function spaceOf(topics: readonly Sized[]) {
+  const known = topics.filter(it => it.sizeBytes !== null).sort((a, b) => (b.sizeBytes ?? 0) - (a.sizeBytes ?? 0))
+  const bytes = bytesOf(known)
+  const shares = known.slice(0, partsMax).map(it => ({ ...it, share: (it.sizeBytes ?? 0) / bytes }))
+  const [largest] = shares
+  if (largest === undefined || bytes === 0) {
+    const main = known.length === topics.length ? 'Nothing is stored yet.' : 'The sizes are not known.'
+    return { main, rest: '', parts: [] }
+  }
+  const parts = shares.filter(it => it.share >= shareMin)
+  if (known.length === 1) return { main: `${largest.name} takes ${formatBytes(bytes)}.`, rest: 'Copies are not counted.', parts }
+  const all = known.length === topics.length ? 'All in the list' : `The ${formatCount(known.length)} with a known size`
+  return {
+    main: `${largest.name} takes ${largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)}% of the space.`,
+    rest: `${all} hold ${formatBytes(bytes)}, without copies.`,
+    parts,
+  }
+}
+
+/** Always of the same height, so that no row moves under the pointer. The bar is for the eyes: the list has the same sizes and links. */
+export function TopicSpace({ connection, topics }: { readonly connection: string; readonly topics: readonly Sized[] }) {
+  const { main, rest, parts } = spaceOf(topics)
+  return (
+    <div className={styles.space}>
+      <Headline {...{ main, rest }} tone="good" isTitle isOneLine isLive={false} />
+      <div className={styles.bar} aria-hidden>
+        {parts.map(({ name: topic, sizeBytes, share }, rank) => (
+          <div
+            key={topic}
+            className={styles.part}
+            style={{ '--share': share, '--rank': rank } as CSSProperties}
+            title={`${topic}: ${formatBytes(sizeBytes)}`}
+            onClick={() => openPage({ kind: 'topic', connection, topic, view: 'messages' })}
+          >
+            <i data-name={topic} data-size={formatBytes(sizeBytes)} />
+          </div>
+        ))}
+      </div>
+    </div>
+  )
+}
