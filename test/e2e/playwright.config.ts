@@ -19,6 +19,8 @@ export default defineConfig({
       use: {
         browserName: 'chromium',
         viewport: { width: 1440, height: 900 },
+        // Every transition is drawn without a graphics card, and a click waits for its end.
+        reducedMotion: 'reduce',
         screenshot: 'only-on-failure',
         actionTimeout: 60_000,
         launchOptions: {

@@ -6,7 +6,8 @@ import type { Decoder } from '../../src-main/formats/decoders/decoder.ts'
  */
 const ways: Readonly<Record<number, () => void>> = {
   0x01() {
-    for (;;);
+    // Like an endless loop, but it leaves the processor to the other tests.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
   },
   0x02() {
     const all: unknown[] = []

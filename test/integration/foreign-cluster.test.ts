@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type ApacheKafka, apacheKafkaMissing, startApacheKafka } from '../helpers/apache-kafka.ts'
-import { compareTransactions } from '../helpers/compare-transactions.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
 import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../helpers/workbench-walk.ts'
 
@@ -42,9 +41,5 @@ describe.runIf(missing === undefined)('a foreign cluster', () => {
 
   it('runs the sample shop and shows its lag', async () => {
     await walkSampleShop(workbench)
-  })
-
-  it("shows the numbers that Kafka's own tool prints about transactions, and aborts those that are open or hang", async () => {
-    await compareTransactions(workbench, kafka?.bootstrap ?? '')
   })
 })

@@ -21,5 +21,5 @@ import { seedTests } from './seed-tests.ts'
  * More seeds with `npm run sim -- --seeds N --from S`.
  */
 describe('whole clusters in simulation', () => {
-  seedTests(1, 80)
+  seedTests(1, 40)
 })

@@ -1,5 +1,4 @@
 import { spawn } from 'node:child_process'
-import { availableParallelism } from 'node:os'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -15,34 +14,30 @@ const batchSize = 8
 /** A quarter of the duration in `npm run sim`, to run more seeds in the same time. */
 const faultsSeconds = '8'
 
-/** The number of processes that share the seeds. Few, because compiled code runs more than twice as fast. */
-const processes = Math.min(2, availableParallelism())
-
-/** Defines tests for `count` seeds, several per test, so that a failure names few. */
+/**
+ * Defines tests for `count` seeds, several per test, so that a failure names few. One process runs them all, because code that V8 has
+ * compiled is more than twice as fast.
+ */
 export function seedTests(from: number, count: number): void {
   const lines = new Map<number, SeedLine>()
   let arrived: () => void = () => {}
-  let runs: readonly SeedRun[] = []
+  let run: SeedRun | undefined
   const take = (line: SeedLine): void => {
     lines.set(line.seed, line)
     arrived()
   }
   beforeAll(() => {
-    const each = Math.ceil(count / processes)
-    const starts = Array.from({ length: processes }, (_, index) => from + index * each)
-    runs = starts.map(start => startSeeds(start, Math.min(each, from + count - start), take))
+    run = startSeeds(from, count, take)
   })
-  afterAll(() => {
-    for (const run of runs) run.stop()
-  })
+  afterAll(() => run?.stop())
 
   async function lineOf(seed: number): Promise<SeedLine> {
     for (;;) {
       const line = lines.get(seed)
       if (line !== undefined) return line
       const more = new Promise<void>(resolve => (arrived = resolve))
-      const ended = await Promise.race([more, Promise.all(runs.map(run => run.ended))])
-      if (ended !== undefined && !lines.has(seed)) throw new Error(`no result of seed ${seed}: ${ended.join('\n')}`)
+      const ended = await Promise.race([more, run?.ended])
+      if (ended !== undefined && !lines.has(seed)) throw new Error(`no result of seed ${seed}: ${ended}`)
     }
   }
 

@@ -40,6 +40,11 @@ describe('text', () => {
     expect(linesMatching(files, /\b(it|test|describe)\.(only|todo)\b|\bx(it|describe)\(/)).toEqual([])
   })
 
+  it('no merge has left its marks', () => {
+    const files = sourceFiles([...everything, 'docs', 'README.md', 'CONTRIBUTING.md', 'CHANGELOG.md'], /\.(ts|tsx|mjs|css|md)$/)
+    expect(linesMatching(files, /^(<{7}|>{7}) /)).toEqual([])
+  })
+
   it('a check that is switched off has its reason beside it', () => {
     const pattern = /@ts-(ignore|nocheck|expect-error)|oxlint-disable|eslint-disable|: any\b(?! [a-z])|as any\b|<any>/
     const hasReason = (line: string, previous: string) =>

@@ -4,17 +4,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import { encodeTransactionMarker } from '../../broker-core/kafka/records/control-records.ts'
-import { encodeBatch, type BatchToWrite } from '../../broker-core/kafka/records/batch-writer.ts'
-import { openLogDirectory } from '../../broker-core/broker/storage/log-directory.ts'
-import type { PartitionLog } from '../../broker-core/broker/storage/partition-log.ts'
-import { openDirectoryCalls } from '../helpers/directory-calls.ts'
-import { dumpedFiles, dumpWithKafka, valuesIn } from '../helpers/kafka-dump.ts'
-import { comparableLine, storageAsDumped } from '../helpers/storage-as-dumped.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { encodeTransactionMarker } from '../../../broker-core/kafka/records/control-records.ts'
+import { encodeBatch, type BatchToWrite } from '../../../broker-core/kafka/records/batch-writer.ts'
+import { openLogDirectory } from '../../../broker-core/broker/storage/log-directory.ts'
+import type { PartitionLog } from '../../../broker-core/broker/storage/partition-log.ts'
+import { openDirectoryCalls } from '../../helpers/directory-calls.ts'
+import { dumpedFiles, dumpWithKafka, valuesIn } from '../../helpers/kafka-dump.ts'
+import { comparableLine, storageAsDumped } from '../../helpers/storage-as-dumped.ts'
 
 /** Apache Kafka's own tool for log files, if the machine has it and a JVM. */
-const tool = join(import.meta.dirname, '../../../shared/peers/kafka/tool')
+const tool = join(import.meta.dirname, '../../../../shared/peers/kafka/tool')
 const hasKafka = fs.existsSync(tool) && spawnSync('java', ['-version']).status === 0
 if (!hasKafka)
   process.stdout.write('kafka-log-files: no JVM or no Apache Kafka here; our segments are not shown to its dump-log\n')

@@ -2,10 +2,10 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
-import { parseMetaProperties } from '../../broker-core/broker/storage/meta-properties.ts'
-import { apacheKafkaMissing, startApacheKafka } from '../helpers/apache-kafka.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { currentState, observeAt, unpackRecording } from '../helpers/recorded-directories.ts'
+import { parseMetaProperties } from '../../../broker-core/broker/storage/meta-properties.ts'
+import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
+import { freePortRun } from '../../helpers/free-ports.ts'
+import { currentState, observeAt, unpackRecording } from '../../helpers/recorded-directories.ts'
 
 const missing = apacheKafkaMissing()
 if (missing !== undefined) process.stdout.write(`recorded-directories: ${missing}; our recorded directory is not served by it\n`)
