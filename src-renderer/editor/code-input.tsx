@@ -2,12 +2,9 @@ import { useEffect, useRef } from 'react'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
 import { classes } from '../widgets/classes.ts'
 import { TextArea } from '../widgets/fields.tsx'
-import { monacoLanguage, useMonaco } from './monaco.ts'
-import type { CodeEditor } from './monaco.ts'
-import { useEditor } from './use-editor.ts'
-import { useProblems } from './use-problems.ts'
-import type { TextProblem } from './use-problems.ts'
 import styles from './editor.module.css'
+import { monacoLanguage, useMonaco, type CodeEditor, type Monaco } from './monaco.ts'
+import { useEditor } from './use-editor.ts'
 
 export interface CodeInputProps {
   /** Accessible name. */
@@ -83,4 +80,37 @@ export function CodeInput(props: CodeInputProps) {
       <div ref={host} />
     </div>
   )
+}
+
+/** A part of a text that is wrong, in characters, and why. */
+interface TextProblem {
+  readonly from: number
+  readonly to: number
+  readonly message: string
+}
+
+const owner = 'problems'
+
+/** Underlines problems, colours the line that each begins on, and says why under the pointer. */
+function useProblems(monaco: Monaco | undefined, editor: CodeEditor | undefined, problems: readonly TextProblem[]): void {
+  useEffect(() => {
+    const model = editor?.getModel()
+    if (monaco === undefined || editor === undefined || model === null || model === undefined) return undefined
+    const ranges = problems.map(({ from, to }) => monaco.Range.fromPositions(model.getPositionAt(from), model.getPositionAt(to)))
+    const markers = ranges.map((range, index) => ({
+      ...range,
+      message: problems[index]?.message ?? '',
+      severity: monaco.MarkerSeverity.Error,
+    }))
+    monaco.editor.setModelMarkers(model, owner, markers)
+    const lines = [...new Set(ranges.map(range => range.startLineNumber))].map(line => ({
+      range: new monaco.Range(line, 1, line, 1),
+      options: { isWholeLine: true, className: styles.problemLine ?? '' },
+    }))
+    const collection = editor.createDecorationsCollection(lines)
+    return () => {
+      collection.clear()
+      if (!model.isDisposed()) monaco.editor.setModelMarkers(model, owner, [])
+    }
+  }, [monaco, editor, problems])
 }

@@ -1,13 +1,12 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
-import { KafkaClientError } from '../client-error.ts'
 import { Canceller } from '../canceller.ts'
-import { ClassicMembership } from './classic-membership.ts'
-import type { MemberSettings } from './member-settings.ts'
-import { ConsumerMembership } from './consumer-membership.ts'
-import type { MemberIdentity, Membership } from './membership.ts'
+import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
+import { ClassicMembership } from './classic-membership.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
-import { PollSteps } from './poll-steps.ts'
+import { ConsumerMembership } from './consumer-membership.ts'
+import type { MemberSettings } from './member-settings.ts'
+import type { MemberIdentity, Membership } from './membership.ts'
 
 /** What the consumer does when its partitions change. Called during `poll`. */
 export interface PartitionOwner {
@@ -107,5 +106,50 @@ export class GroupMember {
     // A waiting JoinGroup would delay the request to leave.
     this.#client.closeConnections(this.#connectionName)
     return present
+  }
+}
+
+interface Step {
+  readonly act: () => Promise<void>
+  resolve(): void
+  reject(reason: unknown): void
+}
+
+/**
+ * The steps of a rebalance, which run during `poll`. Only then has the program processed its previous records, so that their
+ * offsets can be committed.
+ */
+class PollSteps {
+  readonly #wake: () => void
+  #steps: Step[] = []
+
+  constructor(wake: () => void) {
+    this.#wake = wake
+  }
+
+  /** Adds a step. Resolves after a poll has run it. */
+  add(act: () => Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#steps.push({ act, resolve, reject })
+      this.#wake()
+    })
+  }
+
+  async run(): Promise<void> {
+    for (let step = this.#steps.shift(); step !== undefined; step = this.#steps.shift()) {
+      try {
+        await step.act()
+        step.resolve()
+      } catch (error) {
+        // The rebalance continues, and the caller of `poll` gets the listener's error.
+        step.resolve()
+        throw error
+      }
+    }
+  }
+
+  /** Removes all steps, because the membership has ended. */
+  drop(): void {
+    this.#steps = []
   }
 }

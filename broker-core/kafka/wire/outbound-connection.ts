@@ -1,14 +1,14 @@
+import type { CancelTimer } from '../env/clock.ts'
 import type { Env } from '../env/env.ts'
 import type { ConnectOptions, Endpoint, NetworkError, Socket, TlsOptions } from '../env/network.ts'
 import type { Api, RequestOf, ResponseOf } from '../protocol/api.ts'
 import { decodeResponse, encodeRequest } from '../protocol/frames.ts'
-import { apiRangesOf, type ApiRanges, newestFirstVersion } from './api-ranges.ts'
-import { ConnectionLost } from './connection-errors.ts'
+import { apiRangesOf, newestFirstVersion, type ApiRanges } from './api-ranges.ts'
 import { createBorrowingSplitter } from './borrowing-splitter.ts'
+import { ConnectionLost } from './connection-errors.ts'
 import { createFrameSplitter, frameBytesMaxDefault } from './frame-splitter.ts'
 import { createRequestQueue, type RequestQueue } from './request-queue.ts'
-import type { SaslCredentials } from './sasl-client.ts'
-import { openSession } from './sasl-session.ts'
+import { authenticate, exchangeOf, type SaslCredentials } from './sasl-client.ts'
 
 export interface ConnectionOptions {
   readonly clientId: string
@@ -153,4 +153,38 @@ function createLink(socket: Socket, endpoint: Endpoint, options: ConnectionOptio
     },
     closed,
   }
+}
+
+/**
+ * A session is renewed after this part of its lifetime, as in Kafka's clients: early enough for a slow network, and not all at
+ * the same time.
+ */
+const renewAfter = 0.85
+const spread = 0.1
+/** Brokers refuse a second authentication within a second. */
+const pauseMsMin = 1_050
+
+/** Signs in, and again whenever the session is about to end (KIP-368). Requests wait meanwhile, and none is lost. */
+async function openSession(
+  connection: Parameters<typeof authenticate>[0] & Pick<Link, 'endpoint' | 'closed' | 'giveUp'>,
+  credentials: SaslCredentials,
+  env: Pick<Env, 'random' | 'digest' | 'timers'>,
+): Promise<void> {
+  let cancel: CancelTimer | undefined
+  const renewIn = (lifetimeMs: number): void => {
+    const delayMs = Math.max(lifetimeMs * (renewAfter + spread * env.random.fraction()), pauseMsMin)
+    if (lifetimeMs > 0) cancel = env.timers.after(delayMs, () => void renew())
+  }
+  async function renew(): Promise<void> {
+    // Without a new token the session continues to its end. The next connection reports why there is none.
+    const exchange = await exchangeOf(credentials, connection.endpoint, env).catch(() => undefined)
+    if (exchange === undefined) return
+    try {
+      renewIn(await authenticate(connection, credentials.mechanism, exchange))
+    } catch (error) {
+      connection.giveUp(error as Error)
+    }
+  }
+  void connection.closed.then(() => cancel?.())
+  renewIn(await authenticate(connection, credentials.mechanism, await exchangeOf(credentials, connection.endpoint, env)))
 }

@@ -1,12 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import type { ConsumerRecord } from '../../../broker-core/client/consumer/consumer-types.ts'
+import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
+import { KafkaClientError, type ConsumerEvent } from '../../../broker-core/client/node/index.ts'
 import type { ConsumerProperties } from '../../../broker-core/client/properties/consumer-properties.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { KafkaClientError } from '../../../broker-core/client/node/index.ts'
-import type { ConsumerEvent } from '../../../broker-core/client/node/index.ts'
 import type { labCommits } from '../../contract/lab-choices.ts'
-import { Gate } from './gate.ts'
 import { killableEnv } from './killable-env.ts'
 
 export interface ProgramEvents {
@@ -132,3 +130,24 @@ export class GroupProgram {
 
 const numbersOf = (partitions: readonly { readonly partition: number }[]): readonly number[] =>
   partitions.map(({ partition }) => partition).sort((a, b) => a - b)
+
+/** Lets callers pass while it is open, and makes them wait while it is closed. */
+class Gate {
+  #isOpen = true
+  #waiting: (() => void)[] = []
+
+  close(): void {
+    this.#isOpen = false
+  }
+
+  open(): void {
+    this.#isOpen = true
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const goOn of waiting) goOn()
+  }
+
+  async pass(): Promise<void> {
+    while (!this.#isOpen) await new Promise<void>(resolve => this.#waiting.push(resolve))
+  }
+}

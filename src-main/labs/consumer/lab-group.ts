@@ -1,14 +1,14 @@
 import type { z } from 'zod'
+import type { AssignorName } from '../../../broker-core/client/consumer/assignors.ts'
+import { deserializers } from '../../../broker-core/client/node/index.ts'
+import type { ConsumerProperties } from '../../../broker-core/client/properties/consumer-properties.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { labMembersMax } from '../../contract/lab-choices.ts'
 import type { consumerLab, consumerLabAction } from '../../contract/inputs/lab-consumer.ts'
+import { labMembersMax } from '../../contract/lab-choices.ts'
 import type { ConsumerLabEvent, ConsumerLabItem, ConsumerLabNews } from '../../contract/views/lab-consumer.ts'
-import { GroupProgram } from './group-program.ts'
-import type { ProgramEvents } from './group-program.ts'
-import { LabMember } from './lab-member.ts'
-import type { GroupLimits } from './lab-member.ts'
+import { GroupProgram, type ProgramEvents } from './group-program.ts'
+import { LabMember, type GroupLimits } from './lab-member.ts'
 import { nextNumber } from './member-numbers.ts'
-import { memberProperties } from './member-properties.ts'
 import { PartitionReaders } from './partition-readers.ts'
 import { ProcessedRecords } from './processed-records.ts'
 import { StillCount } from './still-count.ts'
@@ -27,7 +27,7 @@ interface Ghost {
   readonly sinceMs: number
 }
 
-export interface LabGroupOptions {
+interface LabGroupOptions {
   readonly settings: ConsumerLabSettings
   readonly limits: GroupLimits
   readonly bootstrap: string
@@ -245,5 +245,31 @@ export class LabGroup {
   /** Kills every member, so that nothing keeps running. */
   end(): void {
     for (const { program } of this.#members.values()) program.kill()
+  }
+}
+
+/** Few, so that a slow member polls again in time to stay in its group. */
+const recordsPerPoll = 10
+
+/** Kafka's defaults, except where they would keep the user waiting. */
+function memberProperties(number: number, options: LabGroupOptions): ConsumerProperties<string, string> {
+  const { settings, limits, groupId, bootstrap } = options
+  const isClassic = settings.protocol === 'classic'
+  return {
+    'bootstrap.servers': bootstrap,
+    'client.id': `m${number}`,
+    'group.id': groupId,
+    'group.protocol': settings.protocol,
+    'group.instance.id': settings.isStatic ? `m${number}` : null,
+    'key.deserializer': deserializers.string,
+    'value.deserializer': deserializers.string,
+    'auto.offset.reset': 'earliest',
+    'max.poll.records': recordsPerPoll,
+    'max.poll.interval.ms': limits.pollMs,
+    'session.timeout.ms': limits.sessionMs,
+    'heartbeat.interval.ms': 500,
+    ...(isClassic
+      ? { 'partition.assignment.strategy': settings.assignor as AssignorName }
+      : { 'group.remote.assignor': settings.assignor }),
   }
 }

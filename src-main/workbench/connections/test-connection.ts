@@ -4,15 +4,14 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
-import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { NetworkError, type Endpoint, type NetworkErrorKind, type TlsOptions } from '../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import type { ConnectionTestStep } from '../../contract/views/app.ts'
+import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
+import { openConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 import { closeQuietly } from '../../base/close-quietly.ts'
-import { answersKafka, connects, diagnosisOf, probeTimeoutMs } from './connection-probes.ts'
 import { badInput } from '../../base/failures.ts'
-import { securityOptions } from './sign-in/credentials.ts'
-import type { ClientSecurity } from './sign-in/credentials.ts'
+import type { ConnectionTestStep } from '../../contract/views/app.ts'
+import { securityOptions, type ClientSecurity } from './sign-in/credentials.ts'
 
 type StepName = ConnectionTestStep['step']
 
@@ -153,4 +152,80 @@ async function advertisedAnswer(client: KafkaClient): Promise<string> {
   if (silent.length === 0) return brokers.map(({ host, port }) => `${host}:${port}`).join(', ')
   const names = silent.map(({ nodeId, host, port }) => `broker ${nodeId} at ${host}:${port}`).join(', ')
   throw new Error(`this computer cannot reach ${names}: advertised.listeners may name an address of another network`)
+}
+
+const probeTimeoutMs = 5_000
+const anyCertificate: TlsOptions = { rejectUnauthorized: false }
+
+const sentences: Readonly<Partial<Record<NetworkErrorKind, string>>> = {
+  refused: 'refuses connections: nothing is listening there, or a firewall rejects them',
+  timeout: `did not answer within ${probeTimeoutMs / 1_000} s: a firewall may be blocking it`,
+  unreachable: 'cannot be reached from this network',
+  'not-found': 'cannot be found: check the host name',
+  reset: 'closed the connection immediately',
+}
+
+/** Opens a TCP connection. Rejects with a sentence that contains the address. */
+async function connects({ host, port }: Endpoint): Promise<void> {
+  try {
+    const socket = await nodeEnv().network.connect({ host, port }, { timeoutMs: probeTimeoutMs })
+    socket.destroy()
+  } catch (error) {
+    const sentence = error instanceof NetworkError ? sentences[error.kind] : undefined
+    throw sentence === undefined ? error : new Error(`${host}:${port} ${sentence}`, { cause: error })
+  }
+}
+
+/** The real cause of a failure, which the failed step of the test cannot know. */
+interface Diagnosis {
+  readonly step: ConnectionTestStep['step']
+  readonly detail: string
+}
+
+/** Tries other security protocols to find out what the broker expects. Undefined if none of them works either. */
+async function diagnosisOf(endpoint: Endpoint, { tls, sasl }: ClientSecurity): Promise<Diagnosis | undefined> {
+  const withSasl = sasl === undefined ? '' : 'SASL over '
+  if (tls === undefined && (await shakesHands(endpoint)))
+    return { step: 'tls', detail: `this port uses TLS: choose ${withSasl}TLS as the security protocol` }
+  if (tls !== undefined && (await answersKafka(endpoint, undefined)) !== undefined)
+    return {
+      step: 'tls',
+      detail: `this port does not use TLS: choose ${sasl === undefined ? 'PLAINTEXT' : 'SASL'} as the security protocol`,
+    }
+  const offered = sasl === undefined ? await answersKafka(endpoint, tls) : undefined
+  if (offered === undefined || offered.length === 0) return undefined
+  const protocol = tls === undefined ? 'SASL' : 'SASL over TLS'
+  const isKerberos = offered.every(mechanism => mechanism === 'GSSAPI')
+  const advice = isKerberos ? 'Kerberos is not supported' : `choose ${protocol} as the security protocol`
+  return { step: 'sasl', detail: `the broker requires authentication with ${offered.join(', ')}: ${advice}` }
+}
+
+async function shakesHands(endpoint: Endpoint): Promise<boolean> {
+  try {
+    const socket = await nodeEnv().network.connect(endpoint, { timeoutMs: probeTimeoutMs, tls: anyCertificate })
+    socket.destroy()
+    return true
+  } catch {
+    return false
+  }
+}
+
+/**
+ * Returns the SASL mechanisms that a broker offers, or undefined if it is not a Kafka broker. An empty list means that no
+ * authentication is needed. Some brokers offer mechanisms without requiring them.
+ */
+async function answersKafka(endpoint: Endpoint, tls: TlsOptions | undefined): Promise<readonly string[] | undefined> {
+  const options = { clientId: 'brokerbench', requestTimeoutMs: probeTimeoutMs, ...(tls === undefined ? {} : { tls }) }
+  try {
+    const connection = await openConnection(endpoint, options, nodeEnv())
+    try {
+      return (await connection.call(saslHandshake, 1, { mechanism: 'NONE' })).mechanisms
+    } catch {
+      return []
+    } finally {
+      connection.close()
+    }
+  } catch {
+    return undefined
+  }
 }

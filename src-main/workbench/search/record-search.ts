@@ -1,20 +1,18 @@
-import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
-import type { AnswerBatch, FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { isDamaged, type AnswerBatch, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
+import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
+import { CorruptRecords, VarintReader } from '../../../broker-core/kafka/records/record-varint.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { plainParts } from '../../formats/decoders/plain-text.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { recordsOfBatch } from '../reading/batch-records.ts'
-import type { BatchReading } from '../reading/batch-records.ts'
+import { recordsOfBatch, type BatchReading } from '../reading/batch-records.ts'
 import { damageCount } from '../reading/damage-count.ts'
 import type { Isolation } from '../reading/partition-source.ts'
-import { timesOf } from '../reading/time-range.ts'
-import type { TimeRange } from '../reading/time-range.ts'
-import { newEventLoopPause } from './event-loop-pause.ts'
-import { needleCheck } from './needle-check.ts'
-import type { NeedleCheck } from './needle-check.ts'
-import type { RecordFilter } from './record-filter.ts'
+import { timesOf, type TimeRange } from '../reading/time-range.ts'
+import { needleSearch } from './needle-search.ts'
+import type { Needle, RecordFilter } from './record-filter.ts'
 
 export interface Searched {
   /** Undefined: every record matches. */
@@ -142,3 +140,122 @@ function problemText(error: unknown): string {
     return 'the filter threw an error without a message'
   }
 }
+
+const pauseEveryMs = 50
+/** The time is not checked for every record, because that takes longer than a fast filter. */
+const countBetween = 32
+
+interface EventLoopPause {
+  /** Call it once per record. */
+  isDue(): boolean
+  /** Lets the event loop run, so that pings are answered and messages are sent. */
+  take(): Promise<void>
+}
+
+/** Keeps a process responsive during a long loop over records, even if a filter is slow. */
+function newEventLoopPause(): EventLoopPause {
+  let count = 0
+  let atMs = performance.now()
+  return {
+    isDue() {
+      count += 1
+      // The time is checked for each of the first records after a pause, to notice a slow filter early.
+      if (count % countBetween !== 0 && count > countBetween) return false
+      return performance.now() - atMs >= pauseEveryMs
+    },
+    async take() {
+      await new Promise(resolve => setImmediate(resolve))
+      count = 0
+      atMs = performance.now()
+    },
+  }
+}
+
+/** Prepares the check of a batch. The function that it returns says whether the record at the cursor may match. */
+type NeedleCheck = (cursor: RecordCursor) => () => boolean
+
+type IsPlain = (from: number, to: number) => boolean
+
+const someText = new TextEncoder().encode('text')
+
+/**
+ * Excludes records by the bytes of their batch, which is much faster than creating and decoding them. Only plain text can be excluded in this
+ * way. Undefined if nothing can.
+ */
+function needleCheck(needle: Needle | undefined, decoding: Pick<Decoding, 'isBinary' | 'needsSchemas'>): NeedleCheck | undefined {
+  if (needle === undefined || needle.decodedParts.some(part => decoding.isBinary(part, someText))) return undefined
+  const searchIn = needleSearch(needle)
+  const plainIn = plainRecords(needle, decoding.needsSchemas)
+  return cursor => {
+    const [search, isPlain] = [searchIn(cursor.bytes), plainIn(cursor)]
+    let foundAt = -1
+    return () => {
+      if (foundAt < cursor.start) foundAt = search(cursor.start)
+      return foundAt < cursor.end || !isPlain()
+    }
+  }
+}
+
+/** Digits and the like could come from a binary format or from a hex dump, and letters beyond ASCII from another encoding. */
+const mayBeBinary = /^[\da-f+-]*$|[^!-~]|\./i
+
+/** Whether the decoded parts of the record at the cursor are plain text. */
+function plainRecords({ bytes, decodedParts }: Needle, needsSchemas: boolean): (cursor: RecordCursor) => () => boolean {
+  if (decodedParts.length === 0) return () => () => true
+  const [hasKey, hasValue] = [decodedParts.includes('key'), decodedParts.includes('value')]
+  // A header that names the schema of a key or value is never text.
+  const hasHeaders = needsSchemas || decodedParts.includes('header')
+  const text = Buffer.from(bytes).toString('latin1')
+  const isWord = !mayBeBinary.test(text)
+  return cursor => {
+    const isPlain = plainParts(cursor.bytes)
+    const isValuePlain = isWord ? plainJson(cursor.bytes, isPlain, text.includes('/')) : isPlain
+    const numbers = new VarintReader(cursor.bytes, 0, cursor.bytes.length)
+    return () => {
+      const { keyAt, keyLength, valueAt, valueLength } = cursor
+      if (hasKey && keyLength > 0 && !isPlain(keyAt, keyAt + keyLength)) return false
+      if (hasValue && valueLength > 0 && !isValuePlain(valueAt, valueAt + valueLength)) return false
+      return !hasHeaders || cursor.headerCount === 0 || areHeadersPlain(cursor, numbers, isPlain)
+    }
+  }
+}
+
+function areHeadersPlain({ headersAt, headerCount, end }: RecordCursor, numbers: VarintReader, isPlain: IsPlain): boolean {
+  numbers.at = headersAt
+  for (let index = 0; index < headerCount * 2; index += 1) {
+    const length = Math.max(0, numbers.next())
+    if (numbers.at + length > end) throw new CorruptRecords('header exceeds its record')
+    if (!isPlain(numbers.at, numbers.at + length)) return false
+    numbers.at += length
+  }
+  return true
+}
+
+const [openBrace, openBracket, backslash, slash, letterU] = [0x7b, 0x5b, 0x5c, 0x2f, 0x75]
+/** No binary format that is recognised has a bracket and so many characters at its start. */
+const startBytes = 16
+
+/** Faster for JSON: what starts like it is shown as text or in hex, so only its start matters, and escapes that may be part of a word. */
+function plainJson(bytes: Uint8Array, isPlain: IsPlain, hasSlash: boolean): IsPlain {
+  // Much faster than the same method of the Uint8Array.
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  const escapeFrom = (from: number) => {
+    const next = buffer.indexOf(backslash, from)
+    return next === -1 ? bytes.length : next
+  }
+  let escapeAt = -1
+  return (from, to) => {
+    const first = bytes[from]
+    if ((first !== openBrace && first !== openBracket) || to - from < startBytes) return isPlain(from, to)
+    if (escapeAt < from) escapeAt = escapeFrom(from)
+    for (; escapeAt < to; escapeAt = escapeFrom(escapeAt + 1)) {
+      const kind = bytes[escapeAt + 1]
+      if (kind === slash ? hasSlash : kind === letterU && mayBeAscii.test(buffer.toString('latin1', escapeAt + 2, escapeAt + 6)))
+        return false
+    }
+    return isPlain(from, from + startBytes)
+  }
+}
+
+/** ASCII, and the letters that equal one of its own if case is ignored. */
+const mayBeAscii = /^(?:00[0-7].|0130|017f|212a)/i

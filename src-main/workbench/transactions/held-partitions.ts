@@ -1,14 +1,15 @@
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
-import { describeProducersOn } from '../../../broker-core/client/admin/transactions.ts'
-import type { ActiveProducer } from '../../../broker-core/client/admin/transactions.ts'
+import { describeProducersOn, type ActiveProducer } from '../../../broker-core/client/admin/transactions.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
-import type { HeldPartition, TransactionRow } from '../../contract/views/transactions.ts'
+import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { inTurns } from '../../base/in-turns.ts'
+import type { HeldPartition, TransactionRow } from '../../contract/views/transactions.ts'
 import type { SampledGroup } from '../sampling/probe.ts'
 import { rowsOfProducers } from './transaction-rows.ts'
-import { waitingGroups } from './waiting-groups.ts'
 
 /** Kafka's default of `transaction.max.timeout.ms`. By then, a coordinator has ended every transaction that it knows. */
 export const longestTransactionMs = 900_000
@@ -25,7 +26,7 @@ interface HeldSources {
   readonly signal: AbortSignal
 }
 
-export interface Ends {
+interface Ends {
   readonly topic: string
   readonly partition: number
   readonly lastStableOffset: number
@@ -131,4 +132,38 @@ export function heldBy(
     idOfProducer: transactions.find(it => it.producerId === producerId)?.transactionalId ?? null,
     isHanging: owner === undefined && isQuiet,
   }
+}
+
+/** A group that is further behind has more to read than markers. */
+const gapMax = 50
+const bytesMax = 65_536
+
+/**
+ * The groups that have read everything before an open transaction. Some clients commit the offset after their last record, and
+ * leave out the markers and aborted records that follow it.
+ */
+async function waitingGroups(
+  client: KafkaClient,
+  ends: Ends,
+  groups: readonly SampledGroup[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const { topic, partition, lastStableOffset } = ends
+  const near = groups.flatMap(({ group, committed }) => {
+    const offset = committed.find(it => it.topic === topic && it.partition === partition)?.offset
+    return offset !== undefined && offset >= lastStableOffset - gapMax && offset <= lastStableOffset ? [{ group, offset }] : []
+  })
+  const first = Math.min(...near.map(it => it.offset))
+  const allReadFrom = first < lastStableOffset ? await afterLastRecord(client, ends, first, signal) : lastStableOffset
+  return near.filter(it => it.offset >= allReadFrom).map(it => it.group)
+}
+
+/** The offset from which on read_committed consumers get no more records, or `from` if that is earlier. */
+async function afterLastRecord(client: KafkaClient, ends: Ends, from: number, signal: AbortSignal): Promise<number> {
+  const { topic, partition, lastStableOffset } = ends
+  const request = { topic, partition, offset: from, isolation: 'read_committed', bytesMax, signal } as const
+  const { batches, nextOffset } = await readPartition(client, request)
+  if (nextOffset < lastStableOffset) return lastStableOffset
+  const last = batches.findLast(batch => isDamaged(batch) || (!batchIsControl(batch.bytes, 0) && batch.outcome !== 'aborted'))
+  return last === undefined ? from : last.lastOffset + 1
 }

@@ -1,10 +1,9 @@
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ImportPreview, ImportReading } from '../../contract/views/transfer.ts'
-import { openTextFile } from '../files/text-file.ts'
-import type { TextFile } from '../files/text-file.ts'
-import type { ImportedRecord } from './imported-record.ts'
+import { openTextFile, type TextFile } from '../files/text-file.ts'
+import { textLines } from '../files/text-lines.ts'
+import { utf8, type ImportedRecord } from './imported-record.ts'
 import { openJsonRecords } from './json-file.ts'
-import { openLineRecords } from './line-file.ts'
 import { openTableRecords } from './table-file.ts'
 
 export interface ReadRecord {
@@ -64,4 +63,23 @@ export async function openRecordFile(request: RecordFileRequest): Promise<Record
   const known = { ...said, encoding: file.encoding }
   if (format === 'text') return openLineRecords(file, known)
   return await (format === 'csv' ? openTableRecords : openJsonRecords)(file, known, request)
+}
+
+/** Reads each line that is not empty as the value of a record without a key. */
+function openLineRecords(file: TextFile, reading: ImportReading): RecordFile {
+  const fields = { key: null, value: 'whole', headers: null, partition: null, timestamp: null } as const
+  return {
+    file,
+    reading: { ...reading, fields },
+    names: [],
+    async *records() {
+      for await (const { text, number, bytes } of textLines(file)) {
+        if (text.trim() === '') continue
+        const record = { key: null, value: utf8(text), headers: [], partition: undefined, timestampMs: undefined }
+        yield { record, line: number, bytes }
+      }
+    },
+    unclear: () => null,
+    findings: () => ({ warnings: [], totalRowLine: null, apostropheLine: null }),
+  }
 }

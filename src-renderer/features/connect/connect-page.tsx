@@ -1,26 +1,25 @@
-import { useMemo, useState } from 'react'
 import { Plus, Settings2 } from 'lucide-react'
+import { useMemo, useState } from 'react'
 import type { ConnectorPlugin, ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
+import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useConnection } from '../../common/connections.ts'
 import { editConnection, usePageAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
+import { TextField } from '../../widgets/fields.tsx'
 import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
 import { Banner, EmptyState, Loaded } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
-import { connectorColumns, pluginColumns, workerColumns } from './connect-columns.tsx'
-import type { ConnectorRow } from './connect-columns.tsx'
-import { useConnectorActions } from './connector-actions.tsx'
-import type { ConnectorActions } from './connector-actions.tsx'
-import { connectSentence, failedConnector, workersOf } from './connector-state.ts'
-import { NoAddress } from './no-address.tsx'
-import { Situation } from './trouble.tsx'
-import { useKafkaSide } from './use-kafka-side.ts'
-import type { KafkaSide } from './use-kafka-side.ts'
+import { useAction } from '../../widgets/use-action.ts'
+import { connectorColumns, pluginColumns, workerColumns, type ConnectorRow } from './connect-columns.tsx'
 import styles from './connect.module.css'
+import { useConnectorActions, type ConnectorActions } from './connector-actions.tsx'
+import { connectSentence, failedConnector, workersOf } from './connector-state.ts'
 import { texts } from './texts.ts'
+import { Situation } from './trouble.tsx'
+import { useKafkaSide, type KafkaSide } from './use-kafka-side.ts'
 
 const refreshMs = 3_000
 const views = (['connectors', 'workers', 'plugins'] as const).map(value => ({ value, label: texts.views[value] }))
@@ -160,5 +159,43 @@ function Plugins({ connection, actions }: { readonly connection: string; readonl
         />
       )}
     </Loaded>
+  )
+}
+
+const words = texts.address
+
+/** Most workers need nothing but their address, so it can be entered here. */
+function NoAddress({ connection }: { readonly connection: string }) {
+  const [typed, setTyped] = useState('')
+  const saving = useAction(() => {
+    const address = typed.trim() || words.placeholder
+    return bridge.call('connections.update', {
+      connection,
+      connect: { url: address.includes('://') ? address : `http://${address}` },
+    })
+  })
+  if (useConnection(connection)?.kind === 'directory') return <EmptyState title={words.directory} />
+  const form = (
+    <form
+      className={styles.address}
+      onSubmit={event => {
+        event.preventDefault()
+        void saving.run()
+      }}
+    >
+      <TextField
+        {...{ label: words.label, hideLabel: true, mono: true, placeholder: words.placeholder, value: typed, onChange: setTyped }}
+        error={saving.failure?.message.replace('connect.url:', 'The address')}
+      />
+      <Button tone="primary" submits>
+        {words.use}
+      </Button>
+      <Button onClick={() => editConnection(connection)}>{words.more}</Button>
+    </form>
+  )
+  return (
+    <EmptyState title={words.title} actions={form}>
+      {words.detail}
+    </EmptyState>
   )
 }

@@ -1,5 +1,8 @@
-import { useEffect, useState } from 'react'
-import { bridge } from '../../bridge/bridge.ts'
+import { useEffect, useRef, useState } from 'react'
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import type { Failure } from '../../../src-main/contract/failure.ts'
+import type { ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { openPage } from '../../navigation/tabs.ts'
@@ -11,10 +14,8 @@ import { SubTabs } from '../../widgets/tabs.tsx'
 import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { ConfigForm } from './config-form.tsx'
-import { changedNames, configText, plainConfig, readConfig } from './connector-config.ts'
-import type { Config } from './connector-config.ts'
-import { useConfigCheck } from './use-config-check.ts'
 import styles from './connect.module.css'
+import { changedNames, configText, plainConfig, readConfig, type Config } from './connector-config.ts'
 import { texts } from './texts.ts'
 
 const words = texts.editor
@@ -165,4 +166,41 @@ function Verdict({ wasAsked, problem, checker, isChecked, saving, changed }: Edi
   if (objections > 0) return wasAsked ? say('bad', words.problems(objections)) : null
   if (changed.length > 0) return say('muted', `${isChecked ? `${words.fine} ` : ''}${words.changed(changed)}`)
   return isChecked && problem === undefined ? say('good', words.fine) : null
+}
+
+interface CheckState {
+  /** Of the last check that succeeded. */
+  readonly fields: readonly ConnectorField[]
+  /** The request that `fields` answer, as JSON. */
+  readonly checked: string
+  readonly isRunning: boolean
+  readonly failure: Failure | undefined
+}
+
+interface ConfigChecker extends CheckState {
+  /** Replaces a check that is still running. Resolves with whether the worker has no objections. */
+  readonly run: (request: InputOf<'connect.validate'>) => Promise<boolean>
+}
+
+/** Never call it for each key that is typed: a connector's checks sign in to its database, which locks accounts after wrong passwords. */
+function useConfigCheck(): ConfigChecker {
+  const [state, setState] = useState<CheckState>({ fields: [], checked: '', isRunning: false, failure: undefined })
+  const running = useRef<AbortController | undefined>(undefined)
+  useEffect(() => () => running.current?.abort(), [])
+  const run = async (request: InputOf<'connect.validate'>) => {
+    running.current?.abort()
+    const abort = new AbortController()
+    running.current = abort
+    setState(before => ({ ...before, isRunning: true }))
+    try {
+      const { fields } = await bridge.call('connect.validate', request, abort.signal)
+      if (abort.signal.aborted) return false
+      setState({ fields, checked: JSON.stringify(request), isRunning: false, failure: undefined })
+      return fields.every(({ errors }) => errors.length === 0)
+    } catch (error) {
+      if (!abort.signal.aborted) setState(before => ({ ...before, isRunning: false, failure: failureOf(error) }))
+      return false
+    }
+  }
+  return { ...state, run }
 }

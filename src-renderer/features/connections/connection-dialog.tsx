@@ -1,30 +1,28 @@
-import { type ComponentProps, useState } from 'react'
-import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { useEffect, useId, useRef, useState, type ComponentProps } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useConnections } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Dialog } from '../../widgets/dialog.tsx'
-import { TextField } from '../../widgets/fields.tsx'
+import { Checkbox, TextField } from '../../widgets/fields.tsx'
+import { formatDuration } from '../../widgets/format.ts'
+import { Status } from '../../widgets/marks.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { texts as common } from '../../widgets/texts.ts'
-import { ColourChoice } from './colour-choice.tsx'
+import { useAction } from '../../widgets/use-action.ts'
 import { secretStorageText } from './connection-text.ts'
-import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf } from './draft.ts'
-import type { Draft, DraftProblems } from './draft.ts'
-import { CloudFields } from './cloud-fields.tsx'
+import styles from './connections.module.css'
+import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf, type Draft, type DraftProblems } from './draft.ts'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
+import { SecurityFields, type FieldsProps } from './security-fields.tsx'
 import { serviceProblems } from './service-draft.ts'
 import { ServiceFields } from './service-fields.tsx'
-import { SecurityFields } from './security-fields.tsx'
-import { useTest } from './use-test.ts'
-import { TestResult } from './test-result.tsx'
-import { Checkbox } from '../../widgets/fields.tsx'
-import { useAction } from '../../widgets/use-action.ts'
-import styles from './connections.module.css'
+import { testSummary, type TestStep } from './test-steps.ts'
 import { texts } from './texts.ts'
+import { useTest, type ConnectionTest } from './use-test.ts'
 
 const words = texts.dialog
 
@@ -166,5 +164,115 @@ const Services = (props: Omit<ComponentProps<typeof ServiceFields>, 'service'>) 
     <ServiceFields service="registry" {...props} />
     <CloudFields {...props} />
     <ServiceFields service="connect" {...props} />
+  </>
+)
+
+/** Confluent Cloud accepts a token only with the ids of the registry and of an identity pool. */
+function CloudFields({ draft, change, kept }: Pick<FieldsProps, 'draft' | 'change' | 'kept'>) {
+  const { logicalCluster, identityPool } = draft
+  const hasToken = draft.registryToken.text !== '' || kept?.registryToken === true
+  if (draft.registryUrl === '' || (!hasToken && logicalCluster === '' && identityPool === '')) return null
+  return (
+    <fieldset className={styles.group}>
+      <legend>{texts.cloud.title}</legend>
+      <div className={styles.pair}>
+        <TextField
+          label={texts.cloud.logicalCluster}
+          mono
+          value={logicalCluster}
+          onChange={text => change({ logicalCluster: text.trim() })}
+          placeholder={texts.cloud.logicalClusterPlaceholder}
+        />
+        <TextField
+          label={texts.cloud.identityPool}
+          mono
+          value={identityPool}
+          onChange={text => change({ identityPool: text.trim() })}
+          placeholder={texts.cloud.identityPoolPlaceholder}
+        />
+      </div>
+    </fieldset>
+  )
+}
+
+const names = words.colours
+
+/** Colour tokens that a connection can have. */
+const colours: readonly (readonly [string | null, string])[] = [
+  [null, names.automatic],
+  ['accent', names.teal],
+  ['info', names.blue],
+  ['good', names.green],
+  ['warn', names.amber],
+  ['p4', names.orange],
+  ['bad', names.red],
+  ['number', names.violet],
+]
+
+function ColourChoice(props: { readonly value: string | null; readonly onChange: (value: string | null) => void }) {
+  const name = useId()
+  return (
+    <fieldset className={styles.colours}>
+      <legend className="muted">{words.colour}</legend>
+      {colours.map(([token, word]) => (
+        <label key={word} title={word}>
+          <input
+            type="radio"
+            name={name}
+            className="visually-hidden"
+            checked={props.value === token}
+            onChange={() => props.onChange(token)}
+          />
+          <span
+            className={styles.colour}
+            style={{ '--swatch': `var(--${token ?? 'line-strong'})` } as React.CSSProperties}
+            aria-hidden
+          />
+          <span className="visually-hidden">{word}</span>
+        </label>
+      ))}
+    </fieldset>
+  )
+}
+
+/** Lists the steps of the connection test, and shows which one failed. */
+function TestResult({ test }: { readonly test: ConnectionTest }) {
+  const box = useRef<HTMLDivElement>(null)
+  const { isRunning, steps, failure } = test
+  useEffect(() => {
+    if (isRunning || steps !== undefined || failure !== undefined) box.current?.scrollIntoView({ block: 'nearest' })
+  }, [isRunning, steps, failure])
+  if (!isRunning && steps === undefined && failure === undefined) return null
+  return (
+    <div ref={box} className={styles.walk} role="region" aria-label={texts.test.title} aria-live="polite">
+      {isRunning && (
+        <div className={styles.walkHead}>
+          <span className="grow">{texts.test.running}</span>
+          <Button onClick={test.cancel}>{texts.test.cancel}</Button>
+        </div>
+      )}
+      {failure !== undefined && <FailureText failure={failure} />}
+      {steps !== undefined && <Steps steps={steps} />}
+    </div>
+  )
+}
+
+const tones = { ok: 'good', failed: 'bad', skipped: 'muted', 'not-reached': 'muted' } as const
+
+const Steps = ({ steps }: { readonly steps: readonly TestStep[] }) => (
+  <>
+    <strong className={steps.some(step => step.state === 'failed') ? 'bad' : 'good'}>{testSummary(steps)}</strong>
+    <ol className={styles.steps}>
+      {steps.map(step => (
+        <li key={step.step} data-state={step.state}>
+          <span>{step.title}</span>
+          <Status tone={tones[step.state]}>{texts.test.states[step.state]}</Status>
+          <span className={step.state === 'failed' ? 'bad' : 'muted'}>{step.state === 'skipped' ? '' : step.detail}</span>
+          <span className="faint number">
+            {step.state === 'ok' || step.state === 'failed' ? formatDuration(step.durationMs) : ''}
+          </span>
+        </li>
+      ))}
+    </ol>
   </>
 )

@@ -1,27 +1,29 @@
+import { Lock, Pencil, Plus, Trash2 } from 'lucide-react'
 import { useMemo, useState, type CSSProperties } from 'react'
-import { Plus } from 'lucide-react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { ConnectionHealth } from '../../../src-main/contract/views/cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useStream } from '../../bridge/use-stream.ts'
-import { useConnections } from '../../common/connections.ts'
+import { SmallLine } from '../../charts/small-line.tsx'
+import { connectionColour, useConnections } from '../../common/connections.ts'
 import { useLocalCluster } from '../../common/local-cluster.ts'
 import { Headline } from '../../diagnosis/headline.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
-import { closeTabsOf } from '../../navigation/tabs.ts'
-import { Button } from '../../widgets/button.tsx'
+import { closeTabsOf, openPage } from '../../navigation/tabs.ts'
+import { Button, IconButton } from '../../widgets/button.tsx'
 import { ConfirmDialog } from '../../widgets/confirm.tsx'
+import { formatCount, formatRate } from '../../widgets/format.ts'
 import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
+import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { AuditCard } from './audit-card.tsx'
-import { clusterColumns, openCluster, unremovable } from './cluster-columns.tsx'
-import { clusterRow, healthSentence, worstOf } from './cluster-health.ts'
-import type { ClusterRow } from './cluster-health.ts'
+import { clusterRow, healthSentence, worstOf, type ClusterRow } from './cluster-health.ts'
 import { ConnectionDialog } from './connection-dialog.tsx'
-import { FailingStep } from './failing-step.tsx'
+import { kindText, secretsText, securityText } from './connection-text.ts'
 import styles from './connections.module.css'
+import { FailingStep } from './failing-step.tsx'
 import { texts } from './texts.ts'
 
 /** `paste` begins a new connection with the settings of another client. */
@@ -152,5 +154,112 @@ function RemoveDialog({ view, onClose }: { readonly view: ConnectionView; readon
     <ConfirmDialog title={texts.removeTitle(view.name)} isOpen onClose={onClose} action={texts.remove(view.name)} run={remove}>
       {texts.removeWhat(view.bootstrap.join(', '))}
     </ConfirmDialog>
+  )
+}
+
+const titles = texts.columns
+const lineMs = 900_000
+
+const openCluster = (view: ConnectionView): void => openPage({ kind: 'overview', connection: view.id })
+const unremovable = (view: ConnectionView): string | undefined => (view.kind === 'local' ? texts.localStays : undefined)
+
+interface ColumnTools {
+  readonly edit: (view: ConnectionView) => void
+  readonly remove: (view: ConnectionView) => void
+}
+
+const accessText = ({ view }: ClusterRow): string => (view.readOnly ? texts.readOnly : texts.writable)
+const figure = { align: 'end', mono: true } as const
+const hiddenAtFirst = true
+
+const clusterColumns = (tools: ColumnTools): readonly Column<ClusterRow>[] => [
+  {
+    id: 'name',
+    title: titles.name,
+    widthPx: 104,
+    grows: true,
+    value: row => row.view.name,
+    render: row => <Name view={row.view} />,
+  },
+  {
+    ...{ id: 'health', title: titles.health, widthPx: 160, grows: true },
+    value: row => row.text,
+    render: ({ tone, text }) => <span className={tone === 'good' ? 'muted' : tone}>{text}</span>,
+  },
+  {
+    ...{ id: 'rate', title: titles.rate, widthPx: 104, grows: true, hint: texts.health.rateHint, ...figure },
+    value: row => row.figures?.sampled?.recordsInPerSecond ?? null,
+    render: row => <Rate {...row} />,
+  },
+  { id: 'brokers', title: titles.brokers, widthPx: 66, ...figure, value: row => row.figures?.brokersUp ?? null },
+  {
+    ...{ id: 'topics', title: titles.topics, widthPx: 68, hiddenAtFirst, ...figure },
+    value: row => row.figures?.topicCount ?? null,
+    render: row => formatCount(row.figures?.topicCount),
+  },
+  { id: 'address', title: titles.address, widthPx: 84, grows: true, mono: true, value: row => row.view.bootstrap.join(', ') },
+  { id: 'kind', title: titles.kind, widthPx: 90, hiddenAtFirst, value: row => kindText(row.view) },
+  { id: 'security', title: titles.security, widthPx: 160, hiddenAtFirst, value: row => securityText(row.view.security) },
+  {
+    id: 'registry',
+    title: titles.registry,
+    widthPx: 160,
+    hiddenAtFirst,
+    mono: true,
+    value: row => row.view.registry?.url ?? null,
+  },
+  { id: 'connect', title: titles.connect, widthPx: 160, hiddenAtFirst, mono: true, value: row => row.view.connect?.url ?? null },
+  { id: 'secrets', title: titles.secrets, widthPx: 150, hiddenAtFirst, value: row => secretsText(row.view.secretsKept) },
+  {
+    ...{ id: 'access', title: titles.access, widthPx: 108, value: accessText },
+    render: row => (
+      <span className={styles.inLine}>
+        {row.view.readOnly && <Lock size={12} aria-hidden />}
+        {accessText(row)}
+      </span>
+    ),
+  },
+  {
+    id: 'actions',
+    title: titles.actions,
+    widthPx: 72,
+    value: () => null,
+    render: row => <RowActions view={row.view} {...tools} />,
+  },
+]
+
+const Name = ({ view }: { readonly view: ConnectionView }) => (
+  <button type="button" className={styles.name} onClick={() => openCluster(view)}>
+    <span className={styles.swatch} style={{ '--swatch': connectionColour(view) } as CSSProperties} aria-hidden />
+    <span className="cut">{view.name}</span>
+  </button>
+)
+
+function Rate({ figures }: ClusterRow) {
+  const rates = figures?.sampled?.rates ?? []
+  const toMs = rates.at(-1)?.atMs ?? 0
+  const points = rates.map(({ atMs, perSecond }) => ({ atMs, value: perSecond }))
+  return (
+    <span className={styles.rate}>
+      <span>
+        {points.length > 1 && (
+          <SmallLine points={points} range={{ fromMs: toMs - lineMs, toMs }} colour="var(--written)" heightPx={16} isArea />
+        )}
+      </span>
+      {formatRate(figures?.sampled?.recordsInPerSecond)}
+    </span>
+  )
+}
+
+function RowActions({ view, edit, remove }: ColumnTools & { readonly view: ConnectionView }) {
+  return (
+    <span className={styles.rowActions}>
+      <IconButton label={texts.edit(view.name)} onClick={() => edit(view)}>
+        <Pencil aria-hidden />
+      </IconButton>
+      <IconButton label={texts.remove(view.name)} disabledReason={unremovable(view)} onClick={() => remove(view)}>
+        <Trash2 aria-hidden />
+      </IconButton>
+    </span>
   )
 }

@@ -1,11 +1,13 @@
+import { useState } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { TextArea, TextField } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
-import { usesSasl, usesTls } from './draft.ts'
-import type { Draft, DraftProblems, Mechanism, Protocol } from './draft.ts'
-import { SignInFields } from './sign-in-fields.tsx'
-import { TlsFields } from './tls-fields.tsx'
 import styles from './connections.module.css'
+import { credentialWords, usesSasl, usesTls, type Draft, type DraftProblems, type Mechanism, type Protocol } from './draft.ts'
+import { SecretField } from './secret-field.tsx'
+import { needsPassword, type SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
+import { TlsFields } from './tls-fields.tsx'
 
 const words = texts.security
 
@@ -61,5 +63,163 @@ export function SecurityFields(props: FieldsProps) {
       {usesSasl(draft) && <SignInFields {...props} />}
       {usesTls(draft) && <TlsFields {...props} />}
     </fieldset>
+  )
+}
+
+const tokenSources: readonly { readonly value: SignInDraft['tokenFrom']; readonly label: string; readonly hint: string }[] = [
+  { value: 'endpoint', label: texts.signIn.fromEndpoint, hint: texts.signIn.fromEndpointHint },
+  { value: 'command', label: texts.signIn.fromCommand, hint: texts.signIn.fromCommandHint },
+]
+const keySources: readonly { readonly value: SignInDraft['awsCredentials']; readonly label: string; readonly hint: string }[] = [
+  { value: 'profile', label: texts.signIn.fromProfile, hint: texts.signIn.fromProfileHint },
+  { value: 'environment', label: texts.signIn.fromEnvironment, hint: texts.signIn.fromEnvironmentHint },
+  { value: 'keys', label: texts.signIn.fromHere, hint: texts.signIn.fromHereHint },
+]
+
+/** The fields for signing in with the chosen mechanism. */
+function SignInFields(props: FieldsProps) {
+  const { draft } = props
+  return (
+    <>
+      {draft.mechanism === 'OAUTHBEARER' && <OauthFields {...props} />}
+      {draft.mechanism === 'AWS_MSK_IAM' && <AwsFields {...props} />}
+      {needsPassword(draft) && <UserFields {...props} />}
+    </>
+  )
+}
+
+function UserFields({ draft, change, problems, kept }: FieldsProps) {
+  const fields = credentialWords(draft.mechanism)
+  return (
+    <div className={styles.pair}>
+      <TextField
+        label={fields.user}
+        value={draft.username}
+        onChange={username => change({ username })}
+        error={problems.username}
+      />
+      <SecretField
+        label={fields.password}
+        value={draft.password}
+        isKept={kept?.password === true}
+        onChange={password => change({ password })}
+        error={problems.password}
+      />
+      {draft.mechanism === 'AWS_MSK_IAM' && (
+        <SecretField
+          label={texts.signIn.sessionToken}
+          value={draft.sessionToken}
+          isKept={kept?.sessionToken === true}
+          onChange={sessionToken => change({ sessionToken })}
+        />
+      )}
+    </div>
+  )
+}
+
+function OauthFields({ draft, change, problems }: FieldsProps) {
+  return (
+    <>
+      <div className={styles.choices}>
+        <Select
+          label={texts.signIn.tokenFrom}
+          value={draft.tokenFrom}
+          options={tokenSources}
+          onChange={tokenFrom => change({ tokenFrom })}
+        />
+      </div>
+      {draft.tokenFrom === 'command' ? (
+        <TextArea
+          label={texts.signIn.command}
+          rows={2}
+          value={draft.command}
+          onChange={command => change({ command })}
+          placeholder="gcloud auth print-access-token"
+          hint={texts.signIn.commandHint}
+          error={problems.command}
+        />
+      ) : (
+        <div className={styles.pair}>
+          <TextField
+            label={texts.signIn.endpoint}
+            mono
+            value={draft.tokenUrl}
+            onChange={tokenUrl => change({ tokenUrl })}
+            placeholder="https://login.example.com/oauth2/token"
+            error={problems.tokenUrl}
+          />
+          <TextField
+            label={texts.signIn.scope}
+            value={draft.scope}
+            onChange={scope => change({ scope })}
+            placeholder={texts.signIn.none}
+          />
+        </div>
+      )}
+      <MoreOfOauth draft={draft} change={change} problems={problems} />
+    </>
+  )
+}
+
+/** Rarely needed, so it is folded. */
+function MoreOfOauth({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
+  const isSet = draft.extensions !== '' || draft.tokenCaPem !== ''
+  const [isOpen, setOpen] = useState(isSet)
+  return (
+    <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
+      <summary>{draft.tokenFrom === 'endpoint' ? texts.signIn.moreEndpoint : texts.signIn.more}</summary>
+      <div className={styles.pair}>
+        <TextField
+          label={texts.signIn.extensions}
+          mono
+          value={draft.extensions}
+          onChange={extensions => change({ extensions })}
+          placeholder={texts.signIn.none}
+          hint={texts.signIn.extensionsHint}
+          error={problems.extensions}
+        />
+        {draft.tokenFrom === 'endpoint' && (
+          <TextArea
+            label={texts.signIn.endpointCertificates}
+            rows={2}
+            value={draft.tokenCaPem}
+            onChange={tokenCaPem => change({ tokenCaPem })}
+            placeholder={texts.tls.systemCertificates}
+          />
+        )}
+      </div>
+    </details>
+  )
+}
+
+function AwsFields({ draft, change, problems }: FieldsProps) {
+  return (
+    <div className={styles.pair}>
+      <div className={styles.beside}>
+        <Select
+          label={texts.signIn.keysFrom}
+          value={draft.awsCredentials}
+          options={keySources}
+          onChange={awsCredentials => change({ awsCredentials })}
+        />
+        {draft.awsCredentials === 'profile' && (
+          <TextField
+            label={texts.signIn.profile}
+            hideLabel
+            value={draft.awsProfile}
+            onChange={awsProfile => change({ awsProfile })}
+            placeholder="default"
+          />
+        )}
+      </div>
+      <TextField
+        label={texts.signIn.region}
+        hideLabel
+        value={draft.awsRegion}
+        onChange={awsRegion => change({ awsRegion })}
+        placeholder={texts.signIn.regionPlaceholder}
+        error={problems.awsRegion}
+      />
+    </div>
   )
 }

@@ -1,16 +1,21 @@
-import { useState } from 'react'
+import { Check } from 'lucide-react'
+import { useState, type CSSProperties } from 'react'
+import type { ExperimentArea, ExperimentView } from '../../../src-main/contract/views/labs.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
+import { Headline } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
-import { Page } from '../../widgets/layout.tsx'
+import { Page, Stack } from '../../widgets/layout.tsx'
 import { Banner, EmptyState, Loaded } from '../../widgets/states.tsx'
 import { consumerLab } from './consumer/consumer-lab.tsx'
 import { ExperimentPage } from './experiments/experiment-page.tsx'
+import { Prediction } from './experiments/prediction.tsx'
 import type { LabWithPage } from './lab-entry.ts'
-import { ListOfLabs } from './list-of-labs.tsx'
+import styles from './list-of-labs.module.css'
 import { producerLab } from './producer/producer-lab.tsx'
 import { texts } from './texts.ts'
+import { useAnswered } from './use-answered.ts'
 
 /** Labs with their own page. Add new ones here. Experiments are not listed here, because they come from the main process. */
 const labs: readonly LabWithPage[] = [producerLab, consumerLab]
@@ -65,5 +70,117 @@ export function LabsPage({ lab }: { readonly lab?: string }) {
         <entry.content />
       )}
     </Page>
+  )
+}
+
+interface ListProps {
+  readonly labs: readonly LabWithPage[]
+  readonly experiments: readonly ExperimentView[]
+  readonly clusterText: string
+  /** With a choice, the experiment runs at once. */
+  readonly onOpen: (lab: string, choice?: string) => void
+}
+
+/** The next question, then all of them by chapter, and the labs to play with. */
+function ListOfLabs({ labs, experiments, clusterText, onOpen }: ListProps) {
+  const [answered] = useAnswered()
+  const next = experiments.find(({ name }) => !answered.includes(name))
+  const chapters = [...new Set(experiments.map(({ area }) => area))]
+  return (
+    <Stack>
+      {next === undefined ? (
+        <div className={styles.next}>
+          <Headline tone="good" {...texts.allDone} isTitle />
+        </div>
+      ) : (
+        <NextQuestion
+          experiment={next}
+          place={answered.length === 0 ? texts.start : texts.next(texts.areas[next.area])}
+          onOpen={onOpen}
+        />
+      )}
+      <div className={styles.chapters}>
+        {chapters.map(area => (
+          <Chapter
+            key={area}
+            {...{ area, answered, onOpen }}
+            experiments={experiments.filter(it => it.area === area)}
+            next={next?.name}
+          />
+        ))}
+      </div>
+      <section className={styles.labs} aria-label={texts.explore}>
+        {labs.map(lab => (
+          <button key={lab.name} type="button" className={styles.lab} onClick={() => onOpen(lab.name)}>
+            <svg viewBox="0 0 64 36" aria-hidden>
+              {lab.drawing}
+            </svg>
+            <b>{lab.title}</b>
+            <span className="muted">{lab.answers}</span>
+          </button>
+        ))}
+        <p className="muted">
+          {texts.what} <span className="faint">{clusterText}.</span>
+        </p>
+      </section>
+    </Stack>
+  )
+}
+
+const NextQuestion = ({
+  experiment,
+  place,
+  onOpen,
+}: Pick<ListProps, 'onOpen'> & { readonly experiment: ExperimentView; readonly place: string }) => (
+  <section className={styles.next} aria-label={place}>
+    <div className={styles.question}>
+      <p className="muted">{place}</p>
+      <Headline tone="muted" main={experiment.question} rest="" isTitle />
+      <p className={styles.setting}>{experiment.variants[0]?.setting}</p>
+      <Prediction choices={experiment.choices} onPredict={choice => onOpen(experiment.name, choice)} />
+    </div>
+    <ul className={styles.cast} aria-hidden>
+      {experiment.actors.map(actor => (
+        <li key={actor}>{actor}</li>
+      ))}
+    </ul>
+  </section>
+)
+
+interface ChapterProps extends Pick<ListProps, 'experiments' | 'onOpen'> {
+  readonly area: ExperimentArea
+  readonly answered: readonly string[]
+  readonly next: string | undefined
+}
+
+function Chapter({ area, experiments, answered, next, onOpen }: ChapterProps) {
+  const done = experiments.filter(({ name }) => answered.includes(name)).length / experiments.length
+  return (
+    <section aria-label={texts.areas[area]}>
+      <div
+        className={styles.path}
+        data-begun={done > 0}
+        data-next={experiments.some(({ name }) => name === next)}
+        style={{ '--done': `${done * 100}%` } as CSSProperties}
+      />
+      <h2 className={styles.chapter}>{texts.areas[area]}</h2>
+      <ul>
+        {experiments.map(({ name, title, question }) => (
+          <li key={name}>
+            <button
+              type="button"
+              className={styles.entry}
+              data-done={answered.includes(name)}
+              aria-current={name === next ? 'step' : undefined}
+              title={question}
+              onClick={() => onOpen(name)}
+            >
+              {answered.includes(name) ? <Check size={14} aria-label={texts.done} /> : <i aria-hidden />}
+              <span>{title}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
+    </section>
   )
 }

@@ -1,25 +1,26 @@
-import { isDesktop } from '../../bridge/port.ts'
-import { useMemo, useState, useEffect } from 'react'
 import { Plus, RefreshCw } from 'lucide-react'
+import { useEffect, useMemo, useState } from 'react'
 import type { SchemaType, SubjectList } from '../../../src-main/contract/views/registry.ts'
+import { useIsActiveTab } from '../../bridge/active.ts'
+import { isDesktop } from '../../bridge/port.ts'
 import { useCall } from '../../bridge/use-call.ts'
+import { useTopics, useTopicSummaries } from '../../bridge/use-topics.ts'
 import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
-import { Checkbox } from '../../widgets/fields.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { Checkbox, TextField } from '../../widgets/fields.tsx'
 import { Bar, Page, Title } from '../../widgets/layout.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { LevelSelect } from './level-select.tsx'
-import { NewSchemaDialog } from './new-schema-dialog.tsx'
+import styles from './schemas.module.css'
 import { isFact, subjectColumns } from './subject-columns.tsx'
-import { type SubjectRow, rowsWithFacts, subjectRows } from './subject-rows.ts'
+import { rowsWithFacts, subjectRows, type SubjectRow } from './subject-rows.ts'
 import { texts } from './texts.ts'
-import { useIsActiveTab } from '../../bridge/active.ts'
-import { useTopics } from '../../bridge/use-topics.ts'
 import { useFacts, type KnownFacts } from './use-facts.ts'
 
 const words = texts.list
@@ -207,5 +208,50 @@ function NoRegistry({ connection }: { readonly connection: string }) {
     >
       {kind === 'local' ? noRegistry.served : noRegistry.detail}
     </EmptyState>
+  )
+}
+
+/** Asks only for the subject name. The schema itself is written on the subject page. */
+function NewSchemaDialog({ connection, onClose }: { readonly connection: string; readonly onClose: () => void }) {
+  const [subject, setSubject] = useState('')
+  const topics = useTopicSummaries(connection)?.filter(topic => !topic.internal) ?? []
+  const open = () => {
+    if (subject.trim() === '') return
+    onClose()
+    openPage({ kind: 'subject', connection, subject: subject.trim() })
+  }
+  return (
+    <Dialog
+      title={texts.newSchema.title}
+      isOpen
+      onClose={onClose}
+      onSubmit={open}
+      actions={
+        <>
+          <Button onClick={onClose}>{texts.newSchema.cancel}</Button>
+          <Button tone="primary" submits disabled={subject.trim() === ''}>
+            {texts.newSchema.next}
+          </Button>
+        </>
+      }
+    >
+      <div className={styles.form}>
+        <TextField
+          label={texts.newSchema.subject}
+          hint={texts.newSchema.hint}
+          value={subject}
+          onChange={setSubject}
+          mono
+          list="new-schema-subjects"
+        />
+        <datalist id="new-schema-subjects">
+          {topics
+            .flatMap(({ name }) => [`${name}-value`, `${name}-key`])
+            .map(name => (
+              <option key={name} value={name} />
+            ))}
+        </datalist>
+      </div>
+    </Dialog>
   )
 }

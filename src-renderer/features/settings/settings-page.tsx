@@ -1,23 +1,4 @@
-import type { DataDirectorySize } from '../../../src-main/contract/views/cluster.ts'
-import { isDesktop } from '../../bridge/port.ts'
-import { useCall } from '../../bridge/use-call.ts'
-import { useLatest } from '../../bridge/use-stream.ts'
-import { useConnections } from '../../common/connections.ts'
-import { setPreferences, usePreferences } from '../../preferences/preferences.ts'
-import { copyText } from '../../widgets/clipboard.ts'
-import { Button } from '../../widgets/button.tsx'
-import { formatAgo, formatBytes, formatCount } from '../../widgets/format.ts'
-import { Bar, Card, Facts, Page, Scroll, Title } from '../../widgets/layout.tsx'
-import { FailureState, Loaded, Skeleton, useNow } from '../../widgets/states.tsx'
-import { SubTabs } from '../../widgets/tabs.tsx'
-import { TimeZoneSelect } from '../../widgets/time-zone-select.tsx'
-import { NoticesCard } from './notices-card.tsx'
-import { RegistryPort } from './registry-port.tsx'
-import { ResetCluster } from './reset-cluster.tsx'
-import { SchemaFolderCard } from './schema-folder-card.tsx'
-import { ServerPropertiesCard } from './server-properties-card.tsx'
-import styles from './settings.module.css'
-import { texts } from './texts.ts'
+import { useState } from 'react'
 import {
   auditMax,
   detailCharsMax,
@@ -27,6 +8,32 @@ import {
   noticesMax,
   previewCharsMax,
 } from '../../../src-main/contract/limits.ts'
+import type { Preferences } from '../../../src-main/contract/views/app.ts'
+import type { DataDirectorySize, LocalClusterView } from '../../../src-main/contract/views/cluster.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { isDesktop } from '../../bridge/port.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useLatest } from '../../bridge/use-stream.ts'
+import { useTopicSummaries } from '../../bridge/use-topics.ts'
+import { useConnections } from '../../common/connections.ts'
+import { recordsText, recordsTogether } from '../../common/topic-amounts.ts'
+import { setPreferences, usePreferences } from '../../preferences/preferences.ts'
+import { Button } from '../../widgets/button.tsx'
+import { copyText } from '../../widgets/clipboard.ts'
+import { ConfirmDialog } from '../../widgets/confirm.tsx'
+import { TextField } from '../../widgets/fields.tsx'
+import { formatAgo, formatBytes, formatCount } from '../../widgets/format.ts'
+import { Bar, Card, Facts, Page, Scroll, Title } from '../../widgets/layout.tsx'
+import { FailureState, Loaded, Skeleton, useNow } from '../../widgets/states.tsx'
+import { SubTabs } from '../../widgets/tabs.tsx'
+import { TimeZoneSelect } from '../../widgets/time-zone-select.tsx'
+import { toast } from '../../widgets/toasts.ts'
+import { NoticesCard } from './notices-card.tsx'
+import { portOf, portText } from './registry-port-text.ts'
+import { SchemaFolderCard } from './schema-folder-card.tsx'
+import { ServerPropertiesCard } from './server-properties-card.tsx'
+import styles from './settings.module.css'
+import { texts } from './texts.ts'
 
 export function SettingsPage() {
   return (
@@ -180,3 +187,100 @@ const LimitsCard = () => (
     </div>
   </Card>
 )
+
+/** Where the schema registry beside the local cluster listens from the next start on. */
+function RegistryPort({ url }: { readonly url: string | null }) {
+  const saved = usePreferences(state => state.preferences.registryPort) ?? null
+  return <PortForm key={portText(saved)} saved={saved} url={url} />
+}
+
+function PortForm({
+  saved,
+  url,
+}: {
+  readonly saved: NonNullable<Preferences['registryPort']> | null
+  readonly url: string | null
+}) {
+  const [text, setText] = useState(portText(saved))
+  const port = portOf(text)
+  const isSame = portText(saved) === text.trim()
+  return (
+    <form
+      className={styles.port}
+      onSubmit={event => {
+        event.preventDefault()
+        if (port !== undefined) setPreferences({ registryPort: port })
+      }}
+    >
+      <TextField
+        label={texts.registry.port}
+        mono
+        value={text}
+        onChange={setText}
+        placeholder={texts.registry.automatic}
+        hint={url === null ? texts.registry.hintOff : texts.registry.hint(url)}
+        error={port === undefined ? texts.registry.wrong : undefined}
+      />
+      <Button submits disabledReason={isSame ? texts.registry.saved : port === undefined ? texts.registry.wrong : undefined}>
+        {texts.registry.save}
+      </Button>
+    </form>
+  )
+}
+
+interface ResetClusterProps {
+  readonly local: LocalClusterView
+  readonly size: DataDirectorySize | null
+}
+
+/** Deletes the data of the local cluster. Files that do not belong to a broker stay in the directory. */
+function ResetCluster({ local, size }: ResetClusterProps) {
+  const [isOpen, setOpen] = useState(false)
+  const name = folderName(local.dataDirectory)
+  const run = async () => {
+    await bridge.call('local.reset', { confirm: local.dataDirectory })
+    toast({ level: 'info', title: texts.reset.done, detail: texts.reset.doneDetail(local.dataDirectory) })
+  }
+  const bytes = size?.brokers.reduce((sum, broker) => sum + broker.bytes, 0)
+  return (
+    <>
+      <Button tone="danger" onClick={() => setOpen(true)}>
+        {texts.reset.open}
+      </Button>
+      <ConfirmDialog
+        title={texts.reset.title}
+        isOpen={isOpen}
+        onClose={() => setOpen(false)}
+        action={texts.reset.action}
+        typeToConfirm={name}
+        run={run}
+      >
+        <div className={styles.paragraphs}>
+          <p>
+            {texts.reset.what(local.brokers.length, bytes === undefined ? '' : ` (${formatBytes(bytes)})`)}{' '}
+            <code>{local.dataDirectory}</code>. {texts.reset.afterwards}
+          </p>
+          <LostData local={local} />
+          <p>{texts.reset.kept}</p>
+        </div>
+      </ConfirmDialog>
+    </>
+  )
+}
+
+const folderName = (path: string): string => path.split(/[\\/]/).findLast(part => part !== '') ?? path
+
+/** Says how much will be lost. */
+function LostData({ local }: Pick<ResetClusterProps, 'local'>) {
+  const topics = useTopicSummaries(localConnection)?.filter(topic => !topic.internal) ?? []
+  const added = local.brokers.filter(broker => !broker.isVoter).map(broker => broker.brokerId)
+  return (
+    <p>
+      {texts.reset.lost}
+      {texts.reset.lostTopics(topics.length, recordsText(recordsTogether(topics)))}
+      {added.length === 0 ? '' : texts.reset.lostBrokers(added)}.
+    </p>
+  )
+}
+
+const localConnection = 'local'

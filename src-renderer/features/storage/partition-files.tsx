@@ -1,25 +1,30 @@
-import { useEffect, useState } from 'react'
-import type { PartitionCheckpoints, PartitionStorage, SeekExplanation } from '../../../src-main/contract/views/storage.ts'
+import { useEffect, useMemo, useState } from 'react'
+import type {
+  BatchWindow,
+  PartitionCheckpoints,
+  PartitionStorage,
+  SeekExplanation,
+  SegmentStorage,
+} from '../../../src-main/contract/views/storage.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
-import { formatCount } from '../../widgets/format.ts'
 import { Button } from '../../widgets/button.tsx'
+import { formatCount } from '../../widgets/format.ts'
 import { Shelf } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
+import { useLast } from '../../widgets/use-settled.ts'
 import { BatchView } from './batch-view.tsx'
 import { ForecastView } from './forecast/forecast-view.tsx'
 import { OtherFiles } from './other-files.tsx'
-import { PartitionMap } from './partition-map.tsx'
-import type { PartitionMapProps } from './partition-map.tsx'
+import { PartitionMap, type PartitionMapProps } from './partition-map.tsx'
 import type { Replica } from './replica.ts'
 import { SeekLadder } from './seek-ladder.tsx'
 import type { SeekTarget } from './seek-steps.ts'
-import type { StorageTab } from './storage-bar.tsx'
 import { StateLegend } from './state-legend.tsx'
-import { texts } from './texts.ts'
-import { useSegment } from './use-segment.ts'
+import type { StorageTab } from './storage-bar.tsx'
 import styles from './storage.module.css'
+import { texts } from './texts.ts'
 
 const words = texts.view
 
@@ -177,4 +182,33 @@ function Legend({ storage: { segments } }: { readonly storage: PartitionStorage 
   const counts = new Map<string, number>()
   for (const { state } of segments) counts.set(state, (counts.get(state) ?? 0) + 1)
   return <StateLegend counts={counts} />
+}
+
+/** Sealed segments can change too, since compaction replaces them. */
+const refreshMs = 5_000
+const batchesShown = 500
+
+interface ShownSegment {
+  readonly segment: SegmentStorage
+  readonly window: BatchWindow
+}
+
+/** A segment and its batches from a position on. The previous ones stay on screen until both are loaded. */
+function useSegment(replica: Replica, baseOffset: number, at: number) {
+  const input = { ...replica, segment: baseOffset }
+  const segment = useCall('storage.segment', input, { refreshMs })
+  const window = useCall('storage.batches', { ...input, at, count: batchesShown }, { refreshMs })
+  const ready = useMemo(
+    () => (segment.data === undefined || window.data === undefined ? undefined : { segment: segment.data, window: window.data }),
+    [segment.data, window.data],
+  )
+  return {
+    data: useLast<ShownSegment>(ready),
+    failure: segment.failure ?? window.failure,
+    asOfMs: Math.min(segment.asOfMs, window.asOfMs),
+    reload: () => {
+      void segment.reload()
+      void window.reload()
+    },
+  }
 }

@@ -1,34 +1,38 @@
-import { useLayoutEffect, useMemo, useRef } from 'react'
-import type { KeyboardEvent, ReactNode } from 'react'
 import { Maximize2, ZoomIn, ZoomOut } from 'lucide-react'
+import {
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+  type KeyboardEvent,
+  type MouseEvent,
+  type ReactNode,
+  type RefObject,
+} from 'react'
 import type { PartitionStorage, SeekExplanation } from '../../../src-main/contract/views/storage.ts'
+import { pointIn, useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
 import { useWidth } from '../../charts/use-width.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { useTheme, useTimeZone } from '../../preferences/use-appearance.ts'
 import { IconButton } from '../../widgets/button.tsx'
 import { formatTime } from '../../widgets/time.ts'
 import { itemOfPart } from './follow-zoom.ts'
-import { drawMap } from './map-drawing.ts'
-import type { MapPicture } from './map-drawing.ts'
-import { itemsFrom } from './map-layers.ts'
-import type { Layer } from './map-layers.ts'
+import { drawMap, type MapPicture } from './map-drawing.ts'
+import { hitAt, type Drawn, type MapHit } from './map-hit.ts'
+import { itemsFrom, type Layer } from './map-layers.ts'
+import { isInRow, mapHeightPx, mapRows, type MapRow } from './map-rows.ts'
 import { innerPart, neighbour, outerPart, partsOutward } from './map-steps.ts'
-import { mapHeightPx, mapRows } from './map-rows.ts'
-import type { MapRow } from './map-rows.ts'
 import { MapTip } from './map-tip.tsx'
 import { paintOn } from './paint.ts'
 import type { Replica } from './replica.ts'
 import { seekPath } from './seek-path.ts'
 import { BatchLegend } from './state-legend.tsx'
-import { zoomed } from './strip-layout.ts'
-import type { StripItem, StripView } from './strip-layout.ts'
+import styles from './storage.module.css'
+import { panned, zoomed, type StripItem, type StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
 import { useMapLayers } from './use-map-layers.ts'
-import { useMapView } from './use-map-view.ts'
-import type { Entry } from './use-map-view.ts'
-import { usePointer } from './use-pointer.ts'
+import { useMapView, type Entry } from './use-map-view.ts'
 import { useStripView } from './use-strip-view.ts'
-import styles from './storage.module.css'
 
 const words = texts.map
 
@@ -190,3 +194,57 @@ const ZoomButtons = ({ isZoomed, onZoom }: { readonly isZoomed: boolean; readonl
     </IconButton>
   </span>
 )
+
+interface Pointed {
+  readonly drawn: Drawn
+  readonly whole: StripView
+  readonly map: ReturnType<typeof useMapView>
+  readonly onOut: () => void
+}
+
+/** A click on several items that are drawn as one shows a fifth of the visible part, which separates them. */
+const clickZoom = 0.2
+/** How far a tip is below its point. */
+const tipGapPx = 16
+
+/** What the pointer does on the map: describe, select, zoom and move. */
+function usePointer(box: RefObject<HTMLDivElement | null>, { drawn, whole, map, onOut }: Pointed) {
+  const { view, widthPx } = drawn
+  const [hovered, setHovered] = useState<(MapHit & Point) | null>(null)
+  const move = (next: StripView) => {
+    setHovered(null)
+    map.move(next)
+  }
+  const handlers = useAxisPointer(box, {
+    widthPx,
+    range: () => view,
+    pan: (from, bytes) => move(panned(from, whole, bytes)),
+    // When everything is visible, the wheel scrolls the page as usual, and only a pinch zooms out further.
+    zoom: (factor, around, isPinch) => {
+      const isAllAndOut = view.to - view.from >= whole.to - whole.from && factor > 1
+      if (!isAllAndOut) move(zoomed(view, whole, factor, around))
+      else if (isPinch) onOut()
+      return !isAllAndOut || isPinch
+    },
+    onHover: point => setHovered(point === null ? null : tipAt(drawn, point)),
+    onClick: point => {
+      const found = hitAt(drawn, point)
+      if (found?.part !== undefined) map.select(found.part)
+      else if (found !== undefined)
+        map.glide(zoomed(view, whole, clickZoom, view.from + (point.x * (view.to - view.from)) / widthPx))
+    },
+  })
+  const onDoubleClick = (event: MouseEvent) => {
+    const found = hitAt(drawn, pointIn(event))
+    if (found?.part !== undefined) map.zoomTo(found.part)
+  }
+  return { hovered, handlers: { ...handlers, onDoubleClick } }
+}
+
+function tipAt(drawn: Drawn, point: Point): (MapHit & Point) | null {
+  const found = hitAt(drawn, point)
+  if (found === undefined) return null
+  // The text about an index entry must not cover the batch that it leads to.
+  const isEntry = isInRow('offsets', point.y) || isInRow('times', point.y)
+  return { ...found, x: point.x, y: isEntry ? mapRows.records.y - tipGapPx : point.y }
+}

@@ -1,19 +1,21 @@
 import { useMemo, useState } from 'react'
 import type { TransactionRow } from '../../../src-main/contract/views/transactions.ts'
+import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
 import type { ChosenTransaction } from '../../navigation/addresses.ts'
 import { copyText } from '../../widgets/clipboard.ts'
+import { ConfirmDialog } from '../../widgets/confirm.tsx'
 import { Page } from '../../widgets/layout.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { EmptyState, Loaded, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { AbortDialog, AbortHangingDialog } from './abort-dialog.tsx'
-import { holdersOf } from './holders.ts'
-import type { Holder } from './holders.ts'
+import { toast } from '../../widgets/toasts.ts'
+import { holdersOf, offsetsTopic, type Holder } from './holders.ts'
 import { texts } from './texts.ts'
-import { transactionColumns } from './transaction-columns.tsx'
+import { partitionNames, transactionColumns } from './transaction-columns.tsx'
 import { TransactionsView, type TransactionChoice } from './transactions-view.tsx'
+import styles from './transactions.module.css'
 
 const words = texts.table
 const refreshMs = 2_000
@@ -92,4 +94,84 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
 function notAbortable({ state }: TransactionRow): string | undefined {
   if (state === 'Ongoing') return undefined
   return state.startsWith('Prepare') ? texts.held.notAbortable.ending : words.notOpen
+}
+
+interface DialogProps {
+  readonly connection: string
+  readonly onClose: () => void
+  readonly onDone: () => void
+}
+
+/** Explains what aborting means for the records, the committed offsets, the waiting consumers and the producer. */
+function AbortDialog({
+  connection,
+  row,
+  holder,
+  onClose,
+  onDone,
+}: DialogProps & { readonly row: TransactionRow; readonly holder: Holder | undefined }) {
+  const { transactionalId, partitions } = row
+  const written = partitions.filter(it => it.topic !== offsetsTopic)
+  const lost = [
+    ...(written.length === 0 ? [] : [texts.abort.lostRecords(partitionNames(written))]),
+    ...(written.length < partitions.length ? [texts.abort.lostOffsets] : []),
+  ]
+  return (
+    <ConfirmDialog
+      title={texts.abort.title(transactionalId)}
+      isOpen
+      onClose={onClose}
+      action={texts.abort.action}
+      run={async () => {
+        await bridge.call('transactions.abort', { connection, transactionalId })
+        toast({ level: 'info', title: texts.abort.done(transactionalId), detail: '' })
+        onDone()
+      }}
+    >
+      <Effects
+        lost={lost.length === 0 ? texts.abort.lostNothing : lost.join(' ')}
+        holder={holder}
+        producer={texts.abort.fenced}
+      />
+    </ConfirmDialog>
+  )
+}
+
+/** Ends a transaction that no coordinator knows, in each partition that it holds back. */
+function AbortHangingDialog({ connection, holder, onClose, onDone }: DialogProps & { readonly holder: Holder }) {
+  const { hanging } = holder
+  const names = partitionNames(hanging)
+  return (
+    <ConfirmDialog
+      title={texts.abort.hangingTitle}
+      isOpen
+      onClose={onClose}
+      action={texts.abort.action}
+      run={async () => {
+        for (const { topic, partition, lastStableOffset: startOffset } of hanging)
+          await bridge.call('transactions.abortHanging', { connection, topic, partition, startOffset })
+        toast({ level: 'info', title: texts.abort.hangingDone(names), detail: '' })
+        onDone()
+      }}
+    >
+      <Effects lost={texts.abort.lostRecords(names)} holder={holder} producer={texts.abort.noProducer} />
+    </ConfirmDialog>
+  )
+}
+
+function Effects(props: { readonly lost: string; readonly holder: Holder | undefined; readonly producer: string }) {
+  const waiting = props.holder?.waitingRecords ?? 0
+  return (
+    <>
+      <dl className={styles.effects}>
+        <dt>{texts.abort.consumers}</dt>
+        <dd>{waiting === 0 ? texts.abort.nobodyWaits : texts.abort.released(waiting)}</dd>
+        <dt>{texts.abort.lost}</dt>
+        <dd>{props.lost}</dd>
+        <dt>{texts.abort.producer}</dt>
+        <dd>{props.producer}</dd>
+      </dl>
+      <p className="muted">{texts.abort.final}</p>
+    </>
+  )
 }

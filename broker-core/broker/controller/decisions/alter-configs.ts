@@ -1,20 +1,18 @@
-import { itemsOf } from '../../../kafka/model/config-value.ts'
-import { topicConfig } from '../../../kafka/model/topic-configs.ts'
-import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { isPerBroker } from '../../../kafka/model/broker-config-table.ts'
+import { itemsOf } from '../../../kafka/model/config-value.ts'
+import { resourceTypes } from '../../../kafka/model/config-values.ts'
+import { topicConfig } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterConfigs } from '../../../kafka/protocol/messages/33-alter-configs.ts'
 import type { incrementalAlterConfigs } from '../../../kafka/protocol/messages/44-incremental-alter-configs.ts'
-import { illegalClientMatch } from '../client-match.ts'
 import { configListType, configNameProblem, configProblemError, configsProblem } from '../config-rules.ts'
 import type { ControllerState, Decision } from '../controller.ts'
 import { configKey, evolveImage } from '../image-draft.ts'
-import type { MetadataRecord } from '../metadata-records.ts'
-import { noLeader } from '../metadata-records.ts'
+import { noLeader, type MetadataRecord } from '../metadata-records.ts'
 import { partitionChangeRecord } from '../partition-change.ts'
 import { topicNameProblem } from '../topic-names.ts'
 import { clusterWideConfig, minInsyncReplicasConfig } from '../topic-settings.ts'
-import { changeContext, hasElrFeature, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
+import { changeContext, hasElrFeature, isRefusal, partitionsWhere, refusal, refusalFields, type Refusal } from './decision.ts'
 
 type Incremental = RequestOf<typeof incrementalAlterConfigs>
 type Legacy = RequestOf<typeof alterConfigs>
@@ -227,4 +225,38 @@ function electionsAfter(state: ControllerState, records: readonly MetadataRecord
     if (record !== undefined) elections.push(record)
   }
   return elections
+}
+
+const attributes = new Set([
+  'client_instance_id',
+  'client_id',
+  'client_software_name',
+  'client_software_version',
+  'client_source_address',
+  'client_source_port',
+])
+
+/** Syntax of Java's patterns that JavaScript does not have, so it cannot be checked here. */
+const javaOnly = /\(\?|[+*?}]\+/
+
+/** TEL-02: the first invalid part of `<attribute>=<pattern>,…`; undefined when all are valid. */
+function illegalClientMatch(match: string): string | undefined {
+  return match
+    .split(',')
+    .map(item => item.trim())
+    .find(item => item !== '' && !isLegal(item))
+}
+
+function isLegal(item: string): boolean {
+  const [attribute = '', pattern = '', ...more] = item.split('=')
+  if (!attributes.has(attribute.trim()) || pattern === '' || more.length > 0) return false
+  return javaOnly.test(pattern) || isPattern(pattern.trim())
+}
+
+function isPattern(text: string): boolean {
+  try {
+    return new RegExp(text) instanceof RegExp
+  } catch {
+    return false
+  }
 }

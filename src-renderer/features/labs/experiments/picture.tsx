@@ -1,12 +1,12 @@
-import { useRef } from 'react'
-import type { CSSProperties } from 'react'
 import { Popover } from 'radix-ui'
-import type { Picture, PictureTile } from '../../../../src-main/contract/views/labs.ts'
+import { useLayoutEffect, useRef, type CSSProperties, type RefObject } from 'react'
+import type { LabRecord, Picture, PictureTile } from '../../../../src-main/contract/views/labs.ts'
+import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { partitionColour } from '../../../widgets/marks.tsx'
+import { prefersReducedMotion } from '../../../widgets/reduced-motion.ts'
+import { formatTime } from '../../../widgets/time.ts'
 import styles from './picture.module.css'
-import { RecordFacts } from './record-facts.tsx'
 import { texts } from './texts.ts'
-import { useMovedTiles } from './use-moved-tiles.ts'
 
 /** Rows of tiles. New tiles fade in, and others move to their new position. */
 export function PictureView({ picture }: { readonly picture: Picture }) {
@@ -70,3 +70,63 @@ const colourOf = ({ colour, tone }: PictureTile): CSSProperties =>
     ...(colour === undefined ? {} : { '--tile': partitionColour(colour) }),
     ...(tone === undefined ? {} : { '--edge': `var(--${tone})` }),
   }) as CSSProperties
+
+const words = texts.record
+
+/** Where a record is in the log, and what its batch says about it: the numbers by which brokers decide. */
+function RecordFacts({ record }: { readonly record: LabRecord }) {
+  const { topic, partition, offset, timestampMs, leaderEpoch, producer, transaction } = record
+  const facts: readonly (readonly [string, string])[] = [
+    [words.written, formatTime(timestampMs, useTimeZone())],
+    [words.producer, producer === null ? words.noProducer : words.producerText(producer.id, producer.epoch)],
+    ...(producer === null || producer.sequence < 0 ? [] : [[words.sequence, String(producer.sequence)] as const]),
+    [words.leaderEpoch, String(leaderEpoch)],
+    ...(transaction === 'none' ? [] : [[words.transaction, words.states[transaction]] as const]),
+  ]
+  return (
+    <>
+      <p className="muted">{words.place(topic, partition, offset)}</p>
+      <dl className={styles.facts}>
+        {facts.map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+    </>
+  )
+}
+
+const moveMs = 450
+
+/** When `what` changes, tiles move from their old to their new position, and new tiles fade in. */
+function useMovedTiles(element: RefObject<HTMLElement | null>, what: unknown): void {
+  const before = useRef<ReadonlyMap<string, DOMRect> | undefined>(undefined)
+  useLayoutEffect(() => {
+    const tiles = [...(element.current?.querySelectorAll<HTMLElement>('[data-tile]') ?? [])]
+    const now = new Map<string, DOMRect>()
+    const isMotionReduced = prefersReducedMotion()
+    for (const tile of tiles) {
+      const name = tile.dataset['tile'] ?? ''
+      const rect = tile.getBoundingClientRect()
+      now.set(name, rect)
+      if (!isMotionReduced) move(tile, before.current?.get(name), rect)
+    }
+    before.current = now
+  }, [element, what])
+}
+
+function move(tile: HTMLElement, from: DOMRect | undefined, to: DOMRect): void {
+  const timing = { duration: moveMs, easing: 'ease-out' }
+  if (from === undefined)
+    tile.animate(
+      [
+        { opacity: 0, transform: 'scale(0.7)' },
+        { opacity: 1, transform: 'none' },
+      ],
+      timing,
+    )
+  else if (from.left !== to.left || from.top !== to.top)
+    tile.animate([{ transform: `translate(${from.left - to.left}px, ${from.top - to.top}px)` }, { transform: 'none' }], timing)
+}

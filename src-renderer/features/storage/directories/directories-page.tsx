@@ -1,19 +1,19 @@
-import { useMemo, useState, useEffect, useRef } from 'react'
+import { useEffect, useMemo, useRef, useState } from 'react'
+import type { Failure } from '../../../../src-main/contract/failure.ts'
+import type { DirectoriesItem, DirectoryEntry, LogDirectoryView } from '../../../../src-main/contract/views/directories.ts'
+import { useStream } from '../../../bridge/use-stream.ts'
 import { openPage } from '../../../navigation/tabs.ts'
+import { classes } from '../../../widgets/classes.ts'
+import { formatBytes, plural } from '../../../widgets/format.ts'
 import { Bar, Grow, Page, Title } from '../../../widgets/layout.tsx'
+import { Status } from '../../../widgets/marks.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../../widgets/states.tsx'
 import { answersIn, type Answers } from './answers.ts'
 import { ContentsCard, type Tab } from './contents-card.tsx'
-import { topicUses } from './directory-content.ts'
-import { DirectoryList } from './directory-list.tsx'
+import styles from './directories.module.css'
+import { sumOf, topicUses } from './directory-content.ts'
 import { SpaceMap } from './space-map.tsx'
 import { texts } from './texts.ts'
-import styles from './directories.module.css'
-import { classes } from '../../../widgets/classes.ts'
-import { formatBytes } from '../../../widgets/format.ts'
-import type { DirectoriesItem, DirectoryEntry, LogDirectoryView } from '../../../../src-main/contract/views/directories.ts'
-import type { Failure } from '../../../../src-main/contract/failure.ts'
-import { useStream } from '../../../bridge/use-stream.ts'
 
 /** The log directories of the brokers on this computer: what takes up their space, what is left over and what is damaged. */
 export function DirectoriesPage({ connection }: { readonly connection: string }) {
@@ -189,4 +189,68 @@ function useDirectories(connection: string): {
     },
   )
   return { data, failure }
+}
+
+interface DirectoryListProps {
+  readonly directories: readonly LogDirectoryView[]
+  readonly entries: readonly DirectoryEntry[]
+  /** The directory that everything below is limited to. */
+  readonly chosen: number | null
+  readonly onChoose: (directory: number | null) => void
+}
+
+/** The directories next to each other, with what they take up and the free space of their disks. */
+const DirectoryList = ({ directories, entries, chosen, onChoose }: DirectoryListProps) => (
+  <div className={styles.directories} role="group" aria-label={texts.directories.title}>
+    {directories.map((directory, index) => (
+      <button
+        key={directory.path}
+        type="button"
+        className={classes(styles.directory, chosen === index && styles.chosen)}
+        aria-pressed={chosen === index}
+        title={texts.directories.chooseHint}
+        onClick={() => onChoose(chosen === index ? null : index)}
+      >
+        <Directory directory={directory} entries={entries.filter(entry => entry.directory === index)} />
+      </button>
+    ))}
+  </div>
+)
+
+function Directory({
+  directory,
+  entries,
+}: {
+  readonly directory: LogDirectoryView
+  readonly entries: readonly DirectoryEntry[]
+}) {
+  const { path, brokerId, disk, problems } = directory
+  return (
+    <>
+      <span className={styles.line}>
+        <b>{texts.directories.broker(brokerId)}</b>
+        <span className="grow" />
+        <b>{formatBytes(sumOf(entries, 'sizeBytes'))}</b>
+      </span>
+      <span className="mono faint cut" title={path}>
+        {path}
+      </span>
+      {disk !== null && (
+        <>
+          <span className={styles.disk}>
+            <i style={{ width: `${(100 * (disk.totalBytes - disk.freeBytes)) / Math.max(1, disk.totalBytes)}%` }} />
+          </span>
+        </>
+      )}
+      <span className={styles.line}>
+        {disk !== null && (
+          <span className="muted" title={texts.directories.freeHint}>
+            {texts.directories.free(disk.freeBytes, disk.totalBytes)}
+          </span>
+        )}
+        <span className="grow" />
+        {problems.length > 0 && <Status tone="warn">{plural(problems.length, 'problem')}</Status>}
+      </span>
+    </>
+  )
 }

@@ -1,12 +1,13 @@
 import type { GroupLoss } from '../../../../src-main/contract/views/forecast.ts'
+import { Button } from '../../../widgets/button.tsx'
+import { formatBytes, formatDuration } from '../../../widgets/format.ts'
+import { ProgressBar } from '../../../widgets/progress-bar.tsx'
 import { FailureText } from '../../../widgets/states.tsx'
-import { comparedRows } from './compared-rows.ts'
-import type { Compared, ComparedRow } from './compared-rows.ts'
-import { PassProgress } from './pass-progress.tsx'
+import { comparedRows, type Compared, type ComparedRow } from './compared-rows.ts'
+import styles from './forecast.module.css'
 import { texts } from './texts.ts'
 import type { Forecasts } from './use-forecasts.ts'
 import type { Pass, PassResult } from './use-pass.ts'
-import styles from './forecast.module.css'
 
 const words = texts.comparison
 
@@ -72,4 +73,31 @@ const slower = (one: Pass, other: Pass): Pass => (leftBytes(other) > leftBytes(o
 function leftBytes({ result, progress }: Pass): number {
   if (result !== undefined) return 0
   return progress === undefined ? Infinity : progress.totalBytes - progress.readBytes
+}
+
+interface PassProgressProps {
+  readonly pass: Pass
+  readonly counting: NonNullable<Forecasts['counting']>
+}
+
+/** How far a long log is read. An estimate from its first part is there at once; counting all records has to be asked for. */
+function PassProgress({ pass: { result, progress }, counting: { isCounting, start, cancel } }: PassProgressProps) {
+  if (result !== undefined || (progress === undefined && !isCounting)) return null
+  const { readBytes, totalBytes, tookMs = 0 } = progress ?? { readBytes: 0, totalBytes: 0 }
+  const share = readBytes / Math.max(1, totalBytes)
+  const leftMs = readBytes === 0 ? null : (tookMs * (totalBytes - readBytes)) / readBytes
+  const left = leftMs === null ? '' : formatDuration(Math.ceil(leftMs / 1_000) * 1_000)
+  return (
+    <div className={styles.counting}>
+      <p className="muted" role="status">
+        {isCounting
+          ? texts.counting.running(share, left)
+          : texts.counting.estimated(formatBytes(readBytes), formatBytes(totalBytes))}
+      </p>
+      {isCounting && <ProgressBar name={texts.counting.name} share={share} className={styles.countingBar} />}
+      <Button onClick={isCounting ? cancel : start} title={isCounting ? undefined : texts.counting.startHint}>
+        {isCounting ? texts.counting.cancel : texts.counting.start(left)}
+      </Button>
+    </div>
+  )
 }

@@ -1,25 +1,27 @@
 import { useState } from 'react'
+import type { CompactionForecast, ReplicaForecast, StorageForecast } from '../../../../src-main/contract/views/forecast.ts'
+import { exactText } from '../../../common/bytes-text.ts'
 import { setConfigDraft } from '../../../common/config-draft.ts'
 import { useConnection, useReadOnlyReason } from '../../../common/connections.ts'
 import { openPage } from '../../../navigation/tabs.ts'
+import { formatBytes, formatCount, formatDuration } from '../../../widgets/format.ts'
 import { Section, Shelf } from '../../../widgets/layout.tsx'
 import { Loaded } from '../../../widgets/states.tsx'
 import type { Replica } from '../replica.ts'
-import { CompactionGauge } from './compaction-gauge.tsx'
 import { Comparison } from './comparison.tsx'
+import styles from './forecast.module.css'
+import { gaugeShares } from './gauge-shares.ts'
 import { Lanes } from './lanes.tsx'
 import { MaintenanceButtons, type FinishedTask } from './maintenance-buttons.tsx'
-import { Outcome } from './outcome.tsx'
-import { RemovedRecords } from './removed-records.tsx'
-import { TopicLanes } from './topic-lanes.tsx'
-import { texts } from './texts.ts'
-import type { TypedSettings } from './tried-settings.ts'
-import { useForecasts } from './use-forecasts.ts'
-import { WhatIf } from './what-if.tsx'
-import styles from './forecast.module.css'
-import type { ReplicaForecast, StorageForecast } from '../../../../src-main/contract/views/forecast.ts'
 import { nextPassText } from './next-pass.ts'
 import { keptText, nextSteps, rollText } from './next-steps.ts'
+import { Outcome } from './outcome.tsx'
+import { texts } from './texts.ts'
+import { TopicLanes } from './topic-lanes.tsx'
+import type { TypedSettings } from './tried-settings.ts'
+import { useForecasts } from './use-forecasts.ts'
+import type { PassResult } from './use-pass.ts'
+import { WhatIf } from './what-if.tsx'
 
 interface ForecastViewProps {
   readonly replica: Replica
@@ -115,4 +117,103 @@ function StepsList({ forecast, asOfMs, checks }: StepsListProps) {
       {forecast.compaction !== null && <p className={styles.roll}>{nextPassText(forecast, asOfMs, checks.cleanerMs)}</p>}
     </div>
   )
+}
+
+const words = texts.compaction
+
+/** Narrower parts have no room for text. */
+const labelledShare = 0.06
+
+const parts = ['clean', 'dirty', 'waiting'] as const
+
+interface CompactionGaugeProps {
+  readonly now: ReplicaForecast
+  readonly tried: ReplicaForecast | null
+}
+
+/** How much of a replica is dirty, to scale, with the limit above which a pass starts. Null if the topic is not compacted. */
+function CompactionGauge({ now, tried }: CompactionGaugeProps) {
+  if (now.compaction === null && (tried === null || tried.compaction === null)) return null
+  return (
+    <section className={styles.lanes} data-compares={tried !== null} aria-label={words.title}>
+      <div />
+      <div className={styles.gaugeLegend}>
+        {parts.map(part => (
+          <span key={part} title={words.partHints[part]}>
+            <i data-part={part} />
+            {words.parts[part]}
+          </span>
+        ))}
+        <span>
+          <u />
+          {words.limit}
+        </span>
+      </div>
+      <div className={styles.laneName}>{tried !== null && texts.lanes.now}</div>
+      <GaugeBar forecast={now} />
+      {tried !== null && (
+        <>
+          <div className={styles.laneName}>{texts.lanes.tried}</div>
+          <GaugeBar forecast={tried} />
+        </>
+      )}
+    </section>
+  )
+}
+
+function GaugeBar({ forecast: { compaction, segments } }: { readonly forecast: ReplicaForecast }) {
+  if (compaction === null) return <div className={styles.gaugeBar}>{texts.maintenance.notCompacted}</div>
+  const sizeBytes = segments.reduce((sum, it) => sum + it.sizeBytes, 0)
+  const shares = gaugeShares(compaction, sizeBytes)
+  const bytes = { clean: compaction.cleanBytes, dirty: compaction.dirtyBytes, waiting: shares.waiting * sizeBytes }
+  return (
+    <div className={styles.gaugeBar} role="img" aria-label={words.ratio(compaction.dirtyRatio, compaction.dirtyRatioMin)}>
+      {parts.map(
+        part =>
+          shares[part] > 0 && (
+            <span key={part} data-part={part} style={{ width: `${shares[part] * 100}%` }}>
+              {shares[part] >= labelledShare && formatBytes(Math.round(bytes[part]))}
+            </span>
+          ),
+      )}
+      <u style={{ left: `${shares.limit * 100}%` }} />
+    </div>
+  )
+}
+
+type Removed = CompactionForecast['examples'][number]
+
+/** The first records that a compaction pass removes, each with the newer record that replaces it. */
+function RemovedRecords({ pass }: { readonly pass: PassResult }) {
+  if (typeof pass !== 'object' || pass.examples.length === 0) return null
+  const { kept, firstDueMs } = pass.tombstones
+  const inMs = firstDueMs === null ? null : firstDueMs - pass.asOfMs
+  const reasons = (Object.keys(texts.removed.reasons) as Removed['why'][]).filter(why => pass.removed[why] > 0)
+  return (
+    <section aria-label={texts.removed.title}>
+      <h3>{texts.removed.title}</h3>
+      <p className="muted">{reasons.map(why => texts.removed.reasons[why](pass.removed[why])).join(' · ')}</p>
+      {kept > 0 && (
+        <p className="muted">{texts.removed.tombstones(kept, inMs === null || inMs <= 0 ? null : formatDuration(inMs))}</p>
+      )}
+      <ul className={styles.removed} tabIndex={0} aria-label={texts.removed.first(pass.examples.length)}>
+        {pass.examples.map(record => (
+          <li key={record.offset}>
+            <span className="number">{formatCount(record.offset)}</span>
+            <s>{keyText(record.key)}</s>
+            <span className="muted">
+              {record.replacedBy === null ? texts.removed.why[record.why] : texts.removed.replacedBy(record.replacedBy)}
+            </span>
+          </li>
+        ))}
+      </ul>
+    </section>
+  )
+}
+
+/** As text if it is one, otherwise in hex digits. */
+function keyText(hex: string | null): string {
+  if (hex === null) return texts.removed.noKey
+  const bytes = Uint8Array.from(hex.match(/../g) ?? [], digits => Number.parseInt(digits, 16))
+  return exactText(bytes) ?? `0x${hex}`
 }
