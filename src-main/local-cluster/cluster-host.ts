@@ -1,5 +1,5 @@
 import { FailureError } from '../contract/failure.ts'
-import type { LocalClusterView } from '../contract/views/cluster.ts'
+import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { watched } from '../base/watch.ts'
 import type { Watched } from '../base/watch.ts'
 import { clusterMembers } from './cluster-members.ts'

@@ -1,4 +1,4 @@
-import type { LocalBrokerView } from '../contract/views/cluster.ts'
+import type { LocalBrokerView } from '../contract/views/local-cluster.ts'
 import { FailureError } from '../contract/failure.ts'
 import type { BrokerFiles } from './broker-files.ts'
 import type { BrokerEvent, RunBroker } from './broker-runner.ts'

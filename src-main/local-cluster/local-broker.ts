@@ -3,7 +3,7 @@ import type { Pretence } from '../../broker-core/broker/security/broker-security
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
-import type { LocalBrokerState, LocalBrokerView, UncleanableView } from '../contract/views/cluster.ts'
+import type { LocalBrokerState, LocalBrokerView, UncleanableView } from '../contract/views/local-cluster.ts'
 import { FailureError } from '../contract/failure.ts'
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { trackRecovery } from './recovery-progress.ts'

@@ -1,6 +1,6 @@
 import type { RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
 import { bytesText } from '../contract/text/amounts.ts'
-import type { RecoveryView } from '../contract/views/cluster.ts'
+import type { RecoveryView } from '../contract/views/local-cluster.ts'
 
 /** Log directories are recovered one after the other. This adds up the progress of those seen so far. */
 function recoveryOf(directories: ReadonlyMap<string, RecoveryProgress>): RecoveryView | null {

@@ -1,6 +1,6 @@
 import { deferred } from '../base/deferred.ts'
 import type { Watched } from '../base/watch.ts'
-import type { LocalClusterView } from '../contract/views/cluster.ts'
+import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { messageOf } from '../base/process-end.ts'
 import { openSchemaRegistry } from '../schema-registry/schema-registry.ts'
 import type { RegistryOptions } from '../schema-registry/schema-registry.ts'

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { connectCluster } from '../contract/inputs/connect.ts'
+import { connectCluster } from '../contract/calls/connect.ts'
 import type { RegistrySettings } from '../contract/views/app.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
 import { sharedValue } from './shared-value.ts'

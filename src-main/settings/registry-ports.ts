@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { registryPort } from '../contract/inputs/registry.ts'
+import { registryPort } from '../contract/calls/registry.ts'
 import { newerSettingsPath } from './settings-files.ts'
 
 /** Most clients are configured for the first one. */

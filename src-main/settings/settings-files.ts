@@ -2,8 +2,8 @@ import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { security } from '../contract/inputs/app.ts'
-import { registry, registryPort } from '../contract/inputs/registry.ts'
+import { security } from '../contract/calls/app.ts'
+import { registry, registryPort } from '../contract/calls/registry.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
 
 const profile = z.object({

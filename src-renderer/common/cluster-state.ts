@@ -1,6 +1,7 @@
 import { create } from 'zustand'
 import { useEffect } from 'react'
-import type { ClusterHealth, ClusterStatus, LocalClusterView } from '../../src-main/contract/views/cluster.ts'
+import type { ClusterHealth, ClusterStatus } from '../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import { useStream } from '../bridge/use-stream.ts'
 import { useConnection } from './connections.ts'
 import { useLocalOf } from './local-cluster.ts'

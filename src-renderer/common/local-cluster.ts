@@ -1,5 +1,5 @@
 import { create } from 'zustand'
-import type { LocalClusterView } from '../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import { closeToast, useToasts } from '../widgets/toasts.ts'
 import { useConnection } from './connections.ts'
 

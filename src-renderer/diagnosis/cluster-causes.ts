@@ -1,4 +1,5 @@
-import type { ClusterOverview, LocalClusterView } from '../../src-main/contract/views/cluster.ts'
+import type { ClusterOverview } from '../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
 import { troubleTones } from '../common/cluster-state.ts'
 import { isLate } from '../common/late-group.ts'

@@ -1,4 +1,5 @@
-import type { ClusterOverview, LocalClusterView, RecoveryView } from '../../src-main/contract/views/cluster.ts'
+import type { ClusterOverview } from '../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView, RecoveryView } from '../../src-main/contract/views/local-cluster.ts'
 import { formatBytes, plural } from './format.ts'
 import { texts } from './texts.ts'
 

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { encodeRecordKey, encodeRecordValue } from '../../broker-core/kafka/protocol/persisted/coordinator-record.ts'
 import { shareSnapshotRecord } from '../../broker-core/kafka/protocol/persisted/share/share-state.ts'
-import { decoder } from '../../src-main/contract/inputs/records.ts'
+import { decoder } from '../../src-main/contract/calls/records.ts'
 import type { Around, Decoding, DecodingChoice, Part } from '../../src-main/formats/decoders/decoding.ts'
 import { newDecoding } from '../../src-main/formats/decoders/decoding.ts'
 import { readSchemas } from '../../src-main/formats/decoders/schemas/local-schemas.ts'

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { RetireProgress } from '../../src-main/contract/views/cluster.ts'
+import type { RetireProgress } from '../../src-main/contract/views/local-cluster.ts'
 import { eventually } from '../helpers/broker-conversation.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { keyChoice, moment } from '../inputs/keys.ts'
+import type { keyChoice, moment } from '../calls/keys.ts'
 import type { RecordRow } from './records.ts'
 import type { DamageSummary } from './search.ts'
 

@@ -1,4 +1,4 @@
-import type { LocalBrokerState } from './cluster.ts'
+import type { LocalBrokerState } from './local-cluster.ts'
 
 /** The cluster that labs run on. It is separate from others, and only runs while a lab is open. */
 export interface PracticeClusterView {

@@ -1,5 +1,6 @@
-import type { TypedField } from '../text/value-types.ts'
 import type { DecoderName } from '../decoders.ts'
+import type { TypedField } from '../text/value-types.ts'
+import type { SubjectVersion } from './registry.ts'
 
 /** Readable text for some bytes, shortened to fit into a row. */
 export interface Preview {
@@ -130,34 +131,11 @@ export interface RecordPage {
   readonly tookMs: number
 }
 
-/** A version of a subject that contains a schema. */
-export interface SubjectVersion {
-  /** Including the context, unless it is the default one. */
-  readonly subject: string
-  readonly version: number
-}
-
-/** The schemas of a topic's records. Null if there is none in the registry. */
-export interface TopicSchemas {
-  readonly key: SubjectVersion | null
-  readonly value: SubjectVersion | null
-}
-
 /** The fields that have the same type in all of the newest records that have them. */
 export interface UsualTypes {
   /** The number of records whose values could be read as JSON. */
   readonly records: number
   readonly fields: readonly TypedField[]
-}
-
-/** Schemas inferred from values, as formatted text. */
-export interface InferredSchemas {
-  readonly avro: string
-  readonly json: string
-  /** The number of values that the schemas are based on. */
-  readonly values: number
-  /** The number of other values, which were ignored because they are not JSON. */
-  readonly others: number
 }
 
 /** A value in the inspector. */
@@ -229,43 +207,6 @@ export interface BatchFacts {
   readonly isControl: boolean
   readonly firstTimestampMs: number
   readonly maxTimestampMs: number
-}
-
-export interface RecordLocation {
-  readonly offset: number
-  readonly partition: number
-  /** One per replica, with the leader first. */
-  readonly copies: readonly RecordCopy[]
-  /** Why the files are unknown: they are on machines that can only be reached with Kafka's protocol. Null if they are known. */
-  readonly reason: string | null
-}
-
-export interface RecordCopy {
-  readonly brokerId: number
-  readonly isLeader: boolean
-  /** The broker's log directory; null if it is not reported. */
-  readonly directory: string | null
-  readonly file: FilePosition | null
-  /** Why `file` is missing although other replicas have one. */
-  readonly missing: string | null
-}
-
-/** The position of a batch in its segment, and how the index leads to it. */
-export interface FilePosition {
-  /** The path in the log directory: `orders-3/00000000000000000000.log`. */
-  readonly segment: string
-  readonly segmentBytes: number
-  /** True if the segment is still being written. */
-  readonly isActive: boolean
-  readonly segmentCount: number
-  readonly position: number
-  readonly sizeBytes: number
-  readonly baseOffset: number
-  readonly lastOffset: number
-  /** `entry` starts at 1. 0 means that no entry is before the offset, so that reading starts with the segment. */
-  readonly index: { readonly entries: number; readonly entry: number; readonly offset: number; readonly position: number }
-  /** The number of batches from the index entry to this one, both included. */
-  readonly scannedBatches: number
 }
 
 export interface BytesChunk {

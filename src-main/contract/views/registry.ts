@@ -214,3 +214,26 @@ export interface RegisteredVersion {
   /** Null if the registry does not report it. */
   readonly version: number | null
 }
+
+/** A version of a subject that contains a schema. */
+export interface SubjectVersion {
+  /** Including the context, unless it is the default one. */
+  readonly subject: string
+  readonly version: number
+}
+
+/** The schemas of a topic's records. Null if there is none in the registry. */
+export interface TopicSchemas {
+  readonly key: SubjectVersion | null
+  readonly value: SubjectVersion | null
+}
+
+/** Schemas inferred from values, as formatted text. */
+export interface InferredSchemas {
+  readonly avro: string
+  readonly json: string
+  /** The number of values that the schemas are based on. */
+  readonly values: number
+  /** The number of other values, which were ignored because they are not JSON. */
+  readonly others: number
+}

@@ -191,3 +191,40 @@ interface IndexSearch {
   /** True if the entry that the search found is wrong, so that an earlier one or the start of the segment was used. */
   readonly isDamaged?: boolean
 }
+
+export interface RecordLocation {
+  readonly offset: number
+  readonly partition: number
+  /** One per replica, with the leader first. */
+  readonly copies: readonly RecordCopy[]
+  /** Why the files are unknown: they are on machines that can only be reached with Kafka's protocol. Null if they are known. */
+  readonly reason: string | null
+}
+
+export interface RecordCopy {
+  readonly brokerId: number
+  readonly isLeader: boolean
+  /** The broker's log directory; null if it is not reported. */
+  readonly directory: string | null
+  readonly file: FilePosition | null
+  /** Why `file` is missing although other replicas have one. */
+  readonly missing: string | null
+}
+
+/** The position of a batch in its segment, and how the index leads to it. */
+export interface FilePosition {
+  /** The path in the log directory: `orders-3/00000000000000000000.log`. */
+  readonly segment: string
+  readonly segmentBytes: number
+  /** True if the segment is still being written. */
+  readonly isActive: boolean
+  readonly segmentCount: number
+  readonly position: number
+  readonly sizeBytes: number
+  readonly baseOffset: number
+  readonly lastOffset: number
+  /** `entry` starts at 1. 0 means that no entry is before the offset, so that reading starts with the segment. */
+  readonly index: { readonly entries: number; readonly entry: number; readonly offset: number; readonly position: number }
+  /** The number of batches from the index entry to this one, both included. */
+  readonly scannedBatches: number
+}

@@ -1,5 +1,5 @@
 import type { z } from 'zod'
-import type { importPosition, importReading } from '../inputs/transfer.ts'
+import type { importPosition, importReading } from '../calls/transfer.ts'
 import type { HeaderPreview, Preview } from './records.ts'
 import type { DamageSummary } from './search.ts'
 

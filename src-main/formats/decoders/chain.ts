@@ -2,7 +2,7 @@ import { gunzipSync, inflateRawSync, inflateSync } from 'node:zlib'
 import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
 import type { ChainStep } from '../../contract/decoders.ts'
-import type { DecoderChain } from '../../contract/inputs/records.ts'
+import type { DecoderChain } from '../../contract/calls/records.ts'
 import { DecodeError } from './decoder.ts'
 
 /** Limits the output of one step, since a few bytes can expand to gigabytes. All steps together may produce twice as much. */

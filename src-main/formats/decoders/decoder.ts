@@ -1,5 +1,6 @@
 import type { DecoderName } from '../../contract/decoders.ts'
-import type { ProtobufMessage, SubjectVersion } from '../../contract/views/records.ts'
+import type { ProtobufMessage } from '../../contract/views/records.ts'
+import type { SubjectVersion } from '../../contract/views/registry.ts'
 import type { SpanTree } from './spans/span-tree.ts'
 
 /** Turns the bytes of a key, value or header into text. Has no side effects. On malformed bytes, it throws nothing but DecodeError. */

@@ -3,7 +3,7 @@ import type { AssignorName } from '../../../broker-core/client/consumer/assignor
 import { deserializers } from '../../../broker-core/client/node/index.ts'
 import type { ConsumerProperties } from '../../../broker-core/client/properties/consumer-properties.ts'
 import { FailureError } from '../../contract/failure.ts'
-import type { consumerLab, consumerLabAction } from '../../contract/inputs/lab-consumer.ts'
+import type { consumerLab, consumerLabAction } from '../../contract/calls/labs.ts'
 import { labMembersMax } from '../../contract/lab-choices.ts'
 import type { ConsumerLabEvent, ConsumerLabItem, ConsumerLabNews } from '../../contract/views/lab-consumer.ts'
 import { GroupProgram, type ProgramEvents } from './group-program.ts'

@@ -1,6 +1,6 @@
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { AppInfo, Notice } from '../../contract/views/app.ts'
-import type { LocalClusterView } from '../../contract/views/cluster.ts'
+import type { LocalClusterView } from '../../contract/views/local-cluster.ts'
 import type { Notices } from '../../base/notices.ts'
 import type { Settings } from '../../settings/settings.ts'
 import type { AuditLog } from '../audit/audit-log.ts'

@@ -1,5 +1,5 @@
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import type { RetireProgress } from '../../contract/views/cluster.ts'
+import type { RetireProgress } from '../../contract/views/local-cluster.ts'
 import type { Clusters } from '../connections/clusters.ts'
 import { localConnection, type Connections } from '../connections/connections.ts'
 import { badInput, refused } from '../../base/failures.ts'

@@ -1,6 +1,6 @@
 import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { DataDirectorySize } from '../../contract/views/cluster.ts'
+import type { DataDirectorySize } from '../../contract/views/local-cluster.ts'
 
 /** The directories of a cluster are only two levels deep. Deeper ones are not ours. */
 const depthMax = 4

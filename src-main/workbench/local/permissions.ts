@@ -2,7 +2,7 @@ import { implies, operationName, resourceTypeName } from '../../../broker-core/b
 import type { ClientActivity } from '../../../broker-core/broker/security/client-activity.ts'
 import type { PermissionReport, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
 import { operationNames, resourceNames } from '../../../broker-core/client/admin/acls.ts'
-import type { ClientView, LocalPermissions, MishapView, PermissionView } from '../../contract/views/cluster.ts'
+import type { ClientView, LocalPermissions, MishapView, PermissionView } from '../../contract/views/local-cluster.ts'
 import type { ClusterSecurity } from '../../local-cluster/security/cluster-security.ts'
 import type { Mishap, Rehearsal } from '../../local-cluster/security/host-security.ts'
 import { refusalReason } from '../../local-cluster/security/secured-properties.ts'

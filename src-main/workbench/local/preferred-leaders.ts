@@ -1,6 +1,6 @@
 import { isElsewhere } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import type { LocalClusterView } from '../../contract/views/cluster.ts'
+import type { LocalClusterView } from '../../contract/views/local-cluster.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../connections/connection-monitor.ts'
 import { electPreferred } from '../topics/reassignments.ts'

@@ -1,4 +1,4 @@
-import type { SubjectVersion } from '../../contract/views/records.ts'
+import type { SubjectVersion } from '../../contract/views/registry.ts'
 import { versionsPath } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import type { RegistryClient } from './client.ts'

@@ -1,4 +1,4 @@
-import type { SubjectVersion, TopicSchemas } from '../../contract/views/records.ts'
+import type { SubjectVersion, TopicSchemas } from '../../contract/views/registry.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { latestSchema } from './registry-schemas.ts'

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
-import { timelineKind } from '../../contract/inputs/timeline.ts'
+import { timelineKind } from '../../contract/calls/timeline.ts'
 
 /** An event with the name under which it can be finished, if it goes on. */
 export interface StoredEvent {

@@ -1,7 +1,7 @@
 import type { CallContext, Handlers } from '../../base/calls/handlers.ts'
 import { notFound } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
-import { pageOfRecords } from '../../contract/inputs/records.ts'
+import { pageOfRecords } from '../../contract/calls/records.ts'
 import type { RecordPage, RecordSession } from '../../contract/views/records.ts'
 import { damagedFile, withDamagedFiles } from '../messages/damaged-file.ts'
 import { recordDetails } from '../messages/record-detail.ts'

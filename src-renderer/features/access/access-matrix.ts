@@ -1,5 +1,5 @@
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
-import type { LocalPermissions } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { inShort, resourceName, type UserRules, userRules } from './user-rules.ts'
 
 /** One topic, or many that begin alike. */

@@ -1,4 +1,4 @@
-import type { ClientView, MishapView, PermissionView, RehearsalView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClientView, MishapView, PermissionView, RehearsalView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatAgo, plural } from '../../widgets/format.ts'
 import type { Tone } from '../../widgets/tone.ts'
 

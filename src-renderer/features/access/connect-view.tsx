@@ -1,6 +1,6 @@
 import { Copy } from 'lucide-react'
 import { useState } from 'react'
-import type { LocalSecurity } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalSecurity } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'

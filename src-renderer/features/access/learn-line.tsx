@@ -1,6 +1,6 @@
 import { useState } from 'react'
 import type { AccessRuleView, AccessUser } from '../../../src-main/contract/views/access.ts'
-import type { LocalPermissions } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { Button } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'

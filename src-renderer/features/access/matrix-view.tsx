@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react'
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
-import type { LocalPermissions } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { Button } from '../../widgets/button.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { TextField } from '../../widgets/fields.tsx'

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { ClientView, LocalPermissions, RefusalView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClientView, LocalPermissions, RefusalView } from '../../../src-main/contract/views/local-cluster.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
 import { FailureText, useNow } from '../../widgets/states.tsx'

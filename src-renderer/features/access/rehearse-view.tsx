@@ -5,7 +5,7 @@ import type {
   LocalSecurity,
   MishapView,
   RehearsalView,
-} from '../../../src-main/contract/views/cluster.ts'
+} from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { Button } from '../../widgets/button.tsx'
 import { classes } from '../../widgets/classes.ts'

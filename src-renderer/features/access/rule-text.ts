@@ -1,5 +1,5 @@
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
-import type { PermissionView } from '../../../src-main/contract/views/cluster.ts'
+import type { PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
 import { shellText } from '../../../src-main/contract/text/shell-text.ts'
 
 /** The rule that allows exactly this, from everywhere. */

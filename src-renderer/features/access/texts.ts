@@ -1,5 +1,5 @@
 import type { AccessRuleView, QuotaView } from '../../../src-main/contract/views/access.ts'
-import type { ClientView, PermissionView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClientView, PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatCount, plural } from '../../widgets/format.ts'
 
 const nameOf = (principal: string): string =>

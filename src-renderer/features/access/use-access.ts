@@ -1,5 +1,5 @@
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
-import type { LocalSecurity } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalSecurity } from '../../../src-main/contract/views/local-cluster.ts'
 import { shellText } from '../../../src-main/contract/text/shell-text.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useConnection, useReadOnlyReason } from '../../common/connections.ts'

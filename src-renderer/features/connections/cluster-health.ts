@@ -1,6 +1,7 @@
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
-import type { ClusterFigures, ConnectionHealth, LocalClusterView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClusterFigures, ConnectionHealth } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { clusterState } from '../../common/cluster-state.ts'
 import { isLate } from '../../common/late-group.ts'
 import { firstCause } from '../../diagnosis/sentence.ts'

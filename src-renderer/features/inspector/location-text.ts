@@ -1,4 +1,4 @@
-import type { FilePosition, RecordCopy } from '../../../src-main/contract/views/records.ts'
+import type { FilePosition, RecordCopy } from '../../../src-main/contract/views/storage.ts'
 import { texts } from './texts.ts'
 
 const words = texts.location

@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { CSSProperties } from 'react'
 import { useCall } from '../../bridge/use-call.ts'
-import type { FilePosition, RecordCopy, RecordLocation } from '../../../src-main/contract/views/records.ts'
+import type { FilePosition, RecordCopy, RecordLocation } from '../../../src-main/contract/views/storage.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'

@@ -1,5 +1,5 @@
 import type { CallName } from '../../../src-main/contract/contract.ts'
-import type { LocalBrokerState } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalBrokerState } from '../../../src-main/contract/views/local-cluster.ts'
 import { texts } from './texts.ts'
 
 export type BrokerVerb = 'Start' | 'Stop' | 'Restart' | 'Kill'

@@ -1,12 +1,5 @@
-import type {
-  BrokerRate,
-  BrokerView,
-  ClusterOverview,
-  LocalBrokerState,
-  LocalBrokerView,
-  LocalClusterView,
-  QuorumView,
-} from '../../../src-main/contract/views/cluster.ts'
+import type { BrokerRate, BrokerView, ClusterOverview, QuorumView } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalBrokerState, LocalBrokerView, LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatDuration } from '../../widgets/format.ts'
 import { recoveryPercent, recoveryText } from '../../widgets/storage-problems.ts'
 import type { Tone } from '../../widgets/tone.ts'

@@ -1,5 +1,6 @@
 import { useCallback, useState } from 'react'
-import type { ClusterOverview, LocalClusterView, RateSample } from '../../../src-main/contract/views/cluster.ts'
+import type { ClusterOverview, RateSample } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import type { BrokerRow } from './broker-rows.ts'
 import { Brokers } from './brokers.tsx'

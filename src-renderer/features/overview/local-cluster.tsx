@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { LocalClusterView, RecoveryView } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView, RecoveryView } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Banner } from '../../widgets/states.tsx'

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
-import type { ClusterOverview, LocalClusterView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClusterOverview } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useConnection, useReadOnlyReason } from '../../common/connections.ts'

@@ -1,4 +1,5 @@
-import type { BrokerView, RetireProgress } from '../../../src-main/contract/views/cluster.ts'
+import type { BrokerView } from '../../../src-main/contract/views/cluster.ts'
+import type { RetireProgress } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatBytes } from '../../widgets/format.ts'
 import { texts } from './texts.ts'
 

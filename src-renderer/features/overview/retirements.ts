@@ -1,5 +1,5 @@
 import { create } from 'zustand'
-import type { RetireProgress } from '../../../src-main/contract/views/cluster.ts'
+import type { RetireProgress } from '../../../src-main/contract/views/local-cluster.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { startTask } from '../../tasks/tasks.ts'

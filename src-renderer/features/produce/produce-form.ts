@@ -1,5 +1,6 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { ProtobufMessage, TopicSchemas } from '../../../src-main/contract/views/records.ts'
+import type { ProtobufMessage } from '../../../src-main/contract/views/records.ts'
+import type { TopicSchemas } from '../../../src-main/contract/views/registry.ts'
 import { otherEncodings } from '../../../src-main/contract/text/decode-text.ts'
 import { editableDraft, isJsonDocument } from '../../common/bytes-text.ts'
 import type { DraftText, EditedText, ProduceDraft } from '../../common/produce-draft.ts'

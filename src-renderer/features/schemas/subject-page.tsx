@@ -1,8 +1,13 @@
 import { Ellipsis } from 'lucide-react'
 import { useState } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { InferredSchemas } from '../../../src-main/contract/views/records.ts'
-import type { OutlinedVersion, SchemaType, SchemaVersion, SubjectDetail } from '../../../src-main/contract/views/registry.ts'
+import type {
+  InferredSchemas,
+  OutlinedVersion,
+  SchemaType,
+  SchemaVersion,
+  SubjectDetail,
+} from '../../../src-main/contract/views/registry.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
 import { Headline } from '../../diagnosis/headline.tsx'

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'react'
-import type { ServerPropertyView } from '../../../src-main/contract/views/cluster.ts'
+import type { ServerPropertyView } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { boundsText, configError } from '../../common/config-rules.ts'

@@ -9,7 +9,7 @@ import {
   previewCharsMax,
 } from '../../../src-main/contract/limits.ts'
 import type { Preferences } from '../../../src-main/contract/views/app.ts'
-import type { DataDirectorySize, LocalClusterView } from '../../../src-main/contract/views/cluster.ts'
+import type { DataDirectorySize, LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { isDesktop } from '../../bridge/port.ts'
 import { useCall } from '../../bridge/use-call.ts'

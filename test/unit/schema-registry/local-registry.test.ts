@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { watched } from '../../../src-main/base/watch.ts'
-import type { LocalClusterView } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { openLocalRegistryAt } from '../../../src-main/programs/local-registry.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
 

@@ -1,5 +1,6 @@
 import type { SchemaKey } from './schema-keys.ts'
-import type { ProtobufMessage, SubjectVersion } from '../../../contract/views/records.ts'
+import type { ProtobufMessage } from '../../../contract/views/records.ts'
+import type { SubjectVersion } from '../../../contract/views/registry.ts'
 import type { Decoder, SchemaCheck } from '../decoder.ts'
 import { decoderOf } from '../decode.ts'
 import type { Framing } from './framings.ts'

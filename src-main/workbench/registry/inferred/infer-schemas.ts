@@ -1,4 +1,4 @@
-import type { InferredSchemas } from '../../../contract/views/records.ts'
+import type { InferredSchemas } from '../../../contract/views/registry.ts'
 import { parseAvroJson, type AvroJson, LongNumber } from '../../../formats/decoders/avro/avro-json.ts'
 
 /** Creates schemas that match all of the JSON texts. Undefined if none of them is JSON. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ClientView, RehearsalView } from '../../../../src-main/contract/views/cluster.ts'
+import type { ClientView, RehearsalView } from '../../../../src-main/contract/views/local-cluster.ts'
 import { storyOf } from '../../../../src-renderer/features/access/client-story.ts'
 
 const running: RehearsalView = { mishap: { kind: 'wrong-host-name' }, sinceMs: 10_000, untilMs: null }

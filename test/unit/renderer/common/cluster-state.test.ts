@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import type { ClusterOverview, ClusterStatus, LocalClusterView } from '../../../../src-main/contract/views/cluster.ts'
+import type { ClusterOverview, ClusterStatus } from '../../../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../../../src-main/contract/views/local-cluster.ts'
 import { clusterState } from '../../../../src-renderer/common/cluster-state.ts'
 import type { BrokerRow } from '../../../../src-renderer/features/overview/broker-rows.ts'
 import { clusterSentence } from '../../../../src-renderer/diagnosis/cluster-causes.ts'

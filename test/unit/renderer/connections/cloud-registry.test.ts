@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { addConnection } from '../../../../src-main/contract/inputs/app.ts'
+import { addConnection } from '../../../../src-main/contract/calls/app.ts'
 import { readConnection } from '../../../../src-main/workbench/connections/pasted/read-connection.ts'
 import { additionOf, blankDraft } from '../../../../src-renderer/features/connections/draft.ts'
 import { fieldsOf } from '../../../../src-renderer/features/connections/pasted-draft.ts'

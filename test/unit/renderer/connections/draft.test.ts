@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ConnectionTestStep, ConnectionView } from '../../../../src-main/contract/views/app.ts'
-import { addConnection, testConnection, updateConnection } from '../../../../src-main/contract/inputs/app.ts'
+import { addConnection, testConnection, updateConnection } from '../../../../src-main/contract/calls/app.ts'
 import { secretsText, securityText } from '../../../../src-renderer/features/connections/connection-text.ts'
 import {
   additionOf,

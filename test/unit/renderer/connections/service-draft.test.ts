@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { addConnection, testConnection } from '../../../../src-main/contract/inputs/app.ts'
+import { addConnection, testConnection } from '../../../../src-main/contract/calls/app.ts'
 import {
   additionOf,
   blankDraft,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { FilePosition } from '../../../../src-main/contract/views/records.ts'
+import type { FilePosition } from '../../../../src-main/contract/views/storage.ts'
 import { batchSteps, filePath, segmentStrip } from '../../../../src-renderer/features/inspector/location-text.ts'
 
 const file: FilePosition = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { filter as filterParser } from '../../../../src-main/contract/inputs/search.ts'
+import { filter as filterParser } from '../../../../src-main/contract/calls/search.ts'
 import {
   draftOf,
   draftProblem,

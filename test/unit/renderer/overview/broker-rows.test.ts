@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type {
-  BrokerView,
-  ClusterOverview,
-  LocalBrokerView,
-  LocalClusterView,
-} from '../../../../src-main/contract/views/cluster.ts'
+import type { BrokerView, ClusterOverview } from '../../../../src-main/contract/views/cluster.ts'
+import type { LocalBrokerView, LocalClusterView } from '../../../../src-main/contract/views/local-cluster.ts'
 import { addressOf, brokerRows, delayText, rememberAddresses } from '../../../../src-renderer/features/overview/broker-rows.ts'
 
 const reported = (brokerId: number, patch: Partial<BrokerView> = {}): BrokerView => ({

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { FeatureView, RetireProgress } from '../../../../src-main/contract/views/cluster.ts'
+import type { FeatureView } from '../../../../src-main/contract/views/cluster.ts'
+import type { RetireProgress } from '../../../../src-main/contract/views/local-cluster.ts'
 import { brokerActions, whyNot } from '../../../../src-renderer/features/overview/broker-actions.ts'
 import { featureNote, levelText, rangeText } from '../../../../src-renderer/features/overview/feature-texts.ts'
 import { quorumRows } from '../../../../src-renderer/features/overview/quorum-rows.ts'

@@ -8,7 +8,7 @@ import {
   compactionForecast,
   storageForecast as forecastInput,
   topicForecast as topicInput,
-} from '../../../../src-main/contract/inputs/forecast.ts'
+} from '../../../../src-main/contract/calls/storage.ts'
 import type { CompactionForecastItem } from '../../../../src-main/contract/views/forecast.ts'
 import { directoryNetwork } from '../../../../src-main/log-files/directory-network.ts'
 import { openDirectoryFiles } from '../../../../src-main/log-files/opened-directory.ts'

@@ -1,5 +1,7 @@
 import { z } from 'zod'
-import { offset, onTopic, partition, timestampMs } from './common.ts'
+import type { Histogram, ScanItem, TailItem } from '../views/search.ts'
+import type { TraceItem } from '../views/trace.ts'
+import { call, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { decoder, fields, start } from './records.ts'
 
 const reading = {
@@ -53,7 +55,7 @@ export const filter = z.discriminatedUnion('kind', [
 ])
 
 /** Reads all records of a range, until the range is finished, `hitsMax` are found, or it is cancelled. */
-export const scanRecords = onTopic.extend({
+const scanRecords = onTopic.extend({
   ...reading,
   filter,
   /** Where to start in each partition. `newest` scans backwards from the end in slices, so that the newest hits come first. */
@@ -72,7 +74,7 @@ export const scanRecords = onTopic.extend({
   hitsMax: z.number().int().min(1).max(100_000).default(1_000),
 })
 
-export const testFilter = z.object({
+const testFilter = z.object({
   filter,
   connection: z.string().min(1).max(64),
   topic: onTopic.shape.topic,
@@ -82,7 +84,7 @@ export const testFilter = z.object({
   valueDecoder: decoder.default('auto'),
 })
 
-export const tailRecords = onTopic.extend({
+const tailRecords = onTopic.extend({
   ...reading,
   /**
    * The maximum number of rows per second. If there are more, only some are sent, and the item contains the number of the others.
@@ -93,10 +95,37 @@ export const tailRecords = onTopic.extend({
   from: z.array(offset).min(1).max(10_000).readonly().nullable().default(null),
 })
 
-export const histogram = onTopic.extend({
+const histogram = onTopic.extend({
   partitions: reading.partitions,
   /** Null means the whole topic. */
   fromMs: timestampMs.nullable().default(null),
   toMs: timestampMs.nullable().default(null),
   buckets: z.number().int().min(1).max(500).default(120),
 })
+
+/** Searches all topics for a text. */
+const followTrace = onConnection.extend({
+  text: z.string().min(1).max(10_000),
+  /** `key` finds keys that are equal to the text. The others find texts that contain it. */
+  in: z.enum(['headers', 'key', 'any']),
+  /** Null means from the start. */
+  fromMs: timestampMs.nullable().default(null),
+  /** Null means up to the current end. */
+  untilMs: timestampMs.nullable().default(null),
+  /** Null means all except internal topics. */
+  topics: z.array(topicName).max(100_000).readonly().nullable().default(null),
+  recordsMax: z.number().int().min(1).max(10_000).default(500),
+})
+
+export const searchCalls = {
+  /** Reads all records of a range and returns those that match. Ends after the range, or with its signal. */
+  'records.scan': stream<ScanItem>()(scanRecords),
+  /** Tests a filter with one record. Throws BAD_INPUT for an invalid filter. */
+  'records.testFilter': call<boolean>()(testFilter),
+  /** New records as they arrive. */
+  'records.tail': stream<TailItem>()(tailRecords),
+  'records.histogram': call<Histogram>()(histogram),
+
+  /** All records of all topics that have one text: a trace id, a correlation id, a key. Ends by itself, or with its signal. */
+  'trace.follow': stream<TraceItem>()(followTrace),
+} as const

@@ -1,7 +1,8 @@
 import { z } from 'zod'
-import { offset, onConnection } from './common.ts'
+import type { MetadataRecords, MetadataState } from '../views/metadata.ts'
+import { call, offset, onConnection } from './common.ts'
 
-export const metadataState = onConnection.extend({
+const metadataState = onConnection.extend({
   /** Returns the state before this offset. Null means now. */
   before: offset.nullable().default(null),
   /** Returns only items whose name contains this text. */
@@ -9,10 +10,16 @@ export const metadataState = onConnection.extend({
 })
 
 /** Returns the records of the metadata log, newest first. */
-export const metadataRecords = onConnection.extend({
+const metadataRecords = onConnection.extend({
   before: offset.nullable().default(null),
   subject: z.string().max(1_000).nullable().default(null),
   /** Returns only records about something whose name contains this text. */
   find: z.string().max(249).default(''),
   count: z.number().int().min(1).max(500).default(100),
 })
+
+export const metadataCalls = {
+  /** What the quorum knows, or knew, from the metadata log on this machine. */
+  'metadata.state': call<MetadataState>()(metadataState),
+  'metadata.records': call<MetadataRecords>()(metadataRecords),
+} as const

@@ -1,7 +1,20 @@
 import { z } from 'zod'
 import { decodersInMenu, isValidChain } from '../decoders.ts'
 import { otherEncodings } from '../text/decode-text.ts'
-import { connection, offset, onTopic, partition, timestampMs, topicName } from './common.ts'
+import type {
+  BytesChunk,
+  FieldAnswer,
+  Produced,
+  ProduceProgress,
+  RecordDetail,
+  RecordPage,
+  RecordSession,
+  TextChunk,
+  UsualTypes,
+} from '../views/records.ts'
+import type { InferredSchemas, TopicSchemas } from '../views/registry.ts'
+import type { RecordLocation } from '../views/storage.ts'
+import { call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 
 const decoderName = z.enum(['auto', ...decodersInMenu])
 
@@ -41,7 +54,7 @@ export const start = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('time'), timestampMs }),
 ])
 
-export const openRecords = onTopic.extend({
+const openRecords = onTopic.extend({
   /** Null means all partitions. */
   partitions: z.array(partition).min(1).max(10_000).nullable(),
   start,
@@ -58,7 +71,7 @@ export const openRecords = onTopic.extend({
   firstRows: z.number().int().min(1).max(1_000).nullable().default(null),
 })
 
-export const session = z.string().min(1).max(64)
+const session = z.string().min(1).max(64)
 
 export const pageOfRecords = z.object({
   session,
@@ -71,24 +84,24 @@ export const pageOfRecords = z.object({
 
 const oneRecord = { connection, topic: topicName, partition, offset }
 
-export const recordLocation = z.object(oneRecord)
+const recordLocation = z.object(oneRecord)
 
-export const recordDetail = z.object({ ...oneRecord, keyDecoder: decoder.default('auto'), valueDecoder: decoder.default('auto') })
+const recordDetail = z.object({ ...oneRecord, keyDecoder: decoder.default('auto'), valueDecoder: decoder.default('auto') })
 
 const part = z.union([z.enum(['key', 'value']), z.object({ header: z.number().int().min(0).max(100_000) })])
 
 /** At most 1 MiB per answer. */
-export const recordBytes = z.object({
+const recordBytes = z.object({
   ...oneRecord,
   part,
   from: z.number().int().min(0).max(2_147_483_647),
   length: z.number().int().min(1).max(1_048_576),
 })
 
-export const recordText = recordBytes.extend({ decoder: decoder.default('auto') })
+const recordText = recordBytes.extend({ decoder: decoder.default('auto') })
 
 /** Either a position in the text that the inspector shows, or a range of bytes, both ends included. */
-export const recordField = z.object({
+const recordField = z.object({
   ...oneRecord,
   part,
   decoder: decoder.default('auto'),
@@ -134,7 +147,7 @@ const typed = z
   })
   .nullable()
 
-export const produceOne = onTopic.extend({
+const produceOne = onTopic.extend({
   /** Null uses the default partitioner (murmur2 of the key, otherwise the least recently used partition). */
   partition: partition.nullable().default(null),
   key: typed.default(null),
@@ -153,7 +166,7 @@ export const produceOne = onTopic.extend({
  * Key, value and header values may contain placeholders such as `{{counter}}` and `{{random 1 100}}`. They are listed in
  * `contract/placeholders.ts`.
  */
-export const produceMany = produceOne.omit({ timestampMs: true }).extend({
+const produceMany = produceOne.omit({ timestampMs: true }).extend({
   /** The number of records, or of lines with a file. Null means one record, or all lines. */
   count: z.number().int().min(1).max(1_000_000_000).nullable().default(null),
   /** Null means as fast as possible. */
@@ -172,19 +185,50 @@ export const produceMany = produceOne.omit({ timestampMs: true }).extend({
     .default(null),
 })
 
-export const endProduce = z.object({ run: z.string().min(1).max(64), outcome: z.enum(['commit', 'abort']) })
+const endProduce = z.object({ run: z.string().min(1).max(64), outcome: z.enum(['commit', 'abort']) })
 
-export const sample = z.object({ connection, subject: z.string().min(1).max(10_000), message: message.optional() })
+const sample = z.object({ connection, subject: z.string().min(1).max(10_000), message: message.optional() })
 
-export const inferSchemas = onTopic.extend({
+const inferSchemas = onTopic.extend({
   part: z.enum(['key', 'value']).default('value'),
   /** The number of records to use, which are the newest. */
   records: z.number().int().min(1).max(1_000).default(200),
 })
 
 /** Renders a template without sending anything. */
-export const previewTemplate = z.object({
+const previewTemplate = z.object({
   text: z.string().max(1_048_576),
   count: z.number().int().min(1).max(100).default(3),
   seed: z.number().int().min(0).max(4_294_967_295).nullable().default(null),
 })
+
+export const recordsCalls = {
+  /**
+   * Opens a session, which keeps readers and buffers. It ends with `records.close`. Of the others, the newest 1,024 can be used; an older
+   * one fails with NOT_FOUND, and has to be opened again at a cut.
+   */
+  'records.open': call<RecordSession>()(openRecords),
+  'records.page': call<RecordPage>()(pageOfRecords),
+  'records.close': call<null>()(z.object({ session: session })),
+  'records.detail': call<RecordDetail>()(recordDetail),
+  'records.bytes': call<BytesChunk>()(recordBytes),
+  /** The position of the record in the files of its replicas. */
+  'records.location': call<RecordLocation>()(recordLocation),
+  'records.text': call<TextChunk>()(recordText),
+  /** The innermost field at a position of the text, or around some bytes. */
+  'records.field': call<FieldAnswer>()(recordField),
+  'records.produce': call<Produced>()(produceOne),
+  /** Subjects that records of the topic use, after its name or as its newest records say; null: the connection has no registry. */
+  'records.topicSchemas': call<TopicSchemas | null>()(onTopic),
+  /** JSON that fits the newest schema of a subject, to be changed and sent. */
+  'records.sample': call<string>()(sample),
+  /** Schemas that the newest JSON records of a topic fit; null: there are none. */
+  'records.inferSchemas': call<InferredSchemas | null>()(inferSchemas),
+  'records.usualTypes': call<UsualTypes>()(inferSchemas),
+  /** Sends many records from a template or a file. Ends after the last one, or with its signal. */
+  'records.produceMany': stream<ProduceProgress>()(produceMany),
+  /** Commits or aborts the transaction of a run in the state `waiting`. */
+  'records.endProduce': call<null>()(endProduce),
+  /** The result of a template: one text per record. */
+  'records.previewTemplate': call<readonly string[]>()(previewTemplate),
+} as const

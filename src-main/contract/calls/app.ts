@@ -1,11 +1,23 @@
 import { z } from 'zod'
 import { noteCharsMax } from '../limits.ts'
-import { brokerId, connection, onTopic, throttle } from './common.ts'
+import type {
+  AppInfo,
+  AuditEntry,
+  ConnectionTestStep,
+  ConnectionView,
+  Notice,
+  Preferences,
+  SchemaFolderView,
+} from '../views/app.ts'
+import type { ConnectionHealth } from '../views/cluster.ts'
+import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
+import type { TopicMarks } from '../views/topics.ts'
+import { call, connection, nothing, onConnection, onTopic, stream } from './common.ts'
 import { connectCluster } from './connect.ts'
 import { registry, registryPort } from './registry.ts'
 import { aws, mechanism, oauth, pem } from './sign-in.ts'
 
-export const preferencesPatch = z.object({
+const preferencesPatch = z.object({
   theme: z.enum(['system', 'light', 'dark']).optional(),
   density: z.enum(['compact', 'comfortable']).optional(),
   timeZone: z.string().min(1).max(64).optional(),
@@ -98,68 +110,66 @@ export const testConnection = z.object({
   connect: connectCluster.nullable().optional(),
 })
 
-export const watchHealth = z.object({
+const watchHealth = z.object({
   connections: z.array(connection).max(1_000),
 })
 
 /** Changes only what is given. An empty note deletes it. */
-export const setMarks = onTopic.extend({ isFavourite: z.boolean().optional(), note: z.string().max(noteCharsMax).optional() })
+const setMarks = onTopic.extend({ isFavourite: z.boolean().optional(), note: z.string().max(noteCharsMax).optional() })
 
-export const readSettings = z.object({
+const readSettings = z.object({
   text: z.string().max(200_000),
   /** One of the `clusters` that an earlier answer named. */
   cluster: z.string().max(10_000).optional(),
 })
 
-export const readKeyStore = z.object({
+const readKeyStore = z.object({
   /** In base64. */
   content: z.string().max(6_000_000),
   /** Passwords to try. */
   passwords: z.array(z.string().max(10_000)).max(10).default([]),
 })
 
-export const audit = z.object({
+const audit = z.object({
   /** Null means all other clusters. */
   connection: connection.nullable().default(null),
 })
 
-export const onBroker = z.object({ brokerId })
+export const propertyName = z.string().min(1).max(200)
 
-export const addBroker = z.object({
-  /** Null chooses the smallest free id. */
-  brokerId: brokerId.min(1).nullable().default(null),
-})
+export const appCalls = {
+  'app.info': call<AppInfo>()(nothing),
+  /** The notices since the app was started (at most 200), then new ones. */
+  'app.notices': stream<Notice>()(nothing),
+  /** Opens the system's dialog. Null if it was cancelled. Only the desktop program has one. */
+  'app.chooseFolder': call<string | null>()(nothing),
+  'settings.read': call<Preferences>()(nothing),
+  'settings.write': call<Preferences>()(preferencesPatch),
+  /** The schema folder: its current content, then every change. */
+  'schemas.watch': stream<SchemaFolderView>()(nothing),
 
-export const secureLocal = z.object({
-  /** Names and addresses by which clients reach the brokers, besides localhost. */
-  names: z.array(z.string().min(1).max(253)).max(50).default([]),
-})
+  /** The whole list, initially and after every change. */
+  'connections.watch': stream<readonly ConnectionView[]>()(nothing),
+  'connections.add': call<ConnectionView>()(addConnection),
+  'connections.update': call<ConnectionView>()(updateConnection),
+  'connections.remove': call<null>()(onConnection),
+  /**
+   * Changes to other clusters, and resets of the local one: first the stored entries (at most 1,000, also from earlier runs),
+   * then new ones.
+   */
+  'connections.audit': stream<AuditEntry>()(audit),
+  'connections.test': call<readonly ConnectionTestStep[]>()(testConnection),
+  /**
+   * Client settings in any common format: properties, YAML, JSON, command-line arguments, source code. Files that they refer to
+   * are read.
+   */
+  'connections.readSettings': call<PastedConnection>()(readSettings),
+  /** PKCS12, JKS or PEM. */
+  'connections.readKeyStore': call<KeyStoreContents>()(readKeyStore),
 
-export const clientSettings = z.object({
-  user: z.enum(['application', 'administrator']).default('application'),
-  /** `java` and `librdkafka` are files of properties; the others are examples in that language, as `cluster.snippets` has them. */
-  client: z.enum(['java', 'librdkafka', 'kcat', 'spring', 'kafkajs', 'python', 'go', 'dotnet']),
-})
-
-export const learnPermissions = z.object({
-  /** Such as `User:app`. */
-  principals: z.array(z.string().min(1).max(1_000)).max(100),
-})
-
-const propertyName = z.string().min(1).max(200)
-export const setLocalProperties = z.object({
-  set: z.record(propertyName, z.string().max(10_000)).default({}),
-  /** Properties that are removed from the settings. */
-  reset: z.array(propertyName).max(500).default([]),
-})
-
-/** `confirm` is the path of the data directory, as the window shows it. */
-export const resetLocal = z.object({ confirm: z.string().max(4_096) })
-
-export const retireBroker = z.object({
-  brokerId,
-  /** The limit for copying, in bytes per second and broker; null for no limit. */
-  throttleBytesPerSecond: throttle.nullable().default(null),
-})
-
-export const shopRate = z.object({ ordersPerSecond: z.number().min(0.1).max(5_000) })
+  /** Each cluster as soon as it answers or fails, then every five seconds. One that refuses the sign-in is not asked again. */
+  'health.watch': stream<readonly ConnectionHealth[]>()(watchHealth),
+  /** Favourites and notes of topics, initially and after every change. */
+  'marks.watch': stream<TopicMarks>()(onConnection),
+  'marks.set': call<null>()(setMarks),
+} as const

@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { offset, onTopic, partition, timestampMs } from './common.ts'
+import type { KeyPage, KeysProgress } from '../views/keys.ts'
+import { call, offset, onTopic, partition, stream, timestampMs } from './common.ts'
 import { decoder, fields } from './records.ts'
 import { filter } from './search.ts'
 
@@ -15,7 +16,7 @@ export const moment = z.discriminatedUnion('kind', [
 ])
 
 /** Reads a topic as a table that has each key once, with its newest record. */
-export const readKeys = onTopic.extend({
+const readKeys = onTopic.extend({
   /** Null means all partitions. */
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
@@ -40,7 +41,7 @@ export const keyChoice = z.object({
   states: z.array(keyState).min(1).max(5).readonly().default(['present']),
 })
 
-export const pageOfKeys = keyChoice.extend({
+const pageOfKeys = keyChoice.extend({
   table: z.string().min(1).max(64),
   sort: z.enum(['key', 'time', 'versions', 'partition', 'offset', 'state']).default('key'),
   descending: z.boolean().default(false),
@@ -48,3 +49,13 @@ export const pageOfKeys = keyChoice.extend({
   count: z.number().int().min(1).max(200),
   fields,
 })
+
+export const keysCalls = {
+  /**
+   * Reads a topic as a table with the newest record of each key. Stays open as long as the table is needed; `keys.page` reads from it.
+   * At most four are open: the one that was not used for the longest time is then closed with REFUSED.
+   */
+  'keys.read': stream<KeysProgress>()(readKeys),
+  /** Throws NOT_FOUND when the table is closed. */
+  'keys.page': call<KeyPage>()(pageOfKeys),
+} as const

@@ -1,20 +1,22 @@
 import { z } from 'zod'
-import { offset, onConnection, onGroup, partition, timestampMs, topicName } from './common.ts'
+import type { GroupDetail, GroupLagLine, GroupList, LagHistory, LagItem, RebalanceEvent, Stand } from '../views/groups.ts'
+import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
+import { call, offset, onConnection, onGroup, partition, stream, timestampMs, topicName } from './common.ts'
 
 /** Without times, the last 15 minutes. Otherwise the history on disk, reduced to 2,000 samples. */
-export const lagHistory = onGroup.extend({
+const lagHistory = onGroup.extend({
   fromMs: timestampMs.nullable().default(null),
   toMs: timestampMs.nullable().default(null),
 })
 
 /** Without times, the last 15 minutes, in steps of a second. Otherwise the history on disk. */
-export const lagLines = onConnection.extend({
+const lagLines = onConnection.extend({
   fromMs: timestampMs.nullable().default(null),
   toMs: timestampMs.nullable().default(null),
   max: z.number().int().min(2).max(2_000).default(500),
 })
 
-export const stands = onConnection.extend({
+const stands = onConnection.extend({
   group: z.string().max(10_000).nullable().default(null),
   fromMs: timestampMs,
   toMs: timestampMs,
@@ -48,18 +50,36 @@ const scope = z
   .nullable()
   .default(null)
 
-export const planReset = onGroup.extend({ target, scope })
+const planReset = onGroup.extend({ target, scope })
 
 /** Deletes the committed offsets for a topic or some of its partitions. */
-export const deleteOffsets = onGroup.extend({
+const deleteOffsets = onGroup.extend({
   topic: topicName,
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
 })
 
 /** The moves of a plan. The current committed offsets must still equal `from`. */
-export const applyReset = onGroup.extend({
+const applyReset = onGroup.extend({
   moves: z
     .array(z.object({ topic: topicName, partition, from: offset.nullable(), to: offset }))
     .min(1)
     .max(100_000),
 })
+
+export const groupsCalls = {
+  'groups.list': call<GroupList>()(onConnection),
+  'groups.detail': call<GroupDetail>()(onGroup),
+  'groups.lagHistory': call<LagHistory>()(lagHistory),
+  /** The lag of the 50 groups with the highest. */
+  'groups.lagLines': call<readonly GroupLagLine[]>()(lagLines),
+  /** Where groups stood still. */
+  'groups.stands': call<readonly Stand[]>()(stands),
+  'groups.planReset': call<ResetPlan>()(planReset),
+  'groups.applyReset': call<ResetResult>()(applyReset),
+  'groups.delete': call<null>()(onGroup),
+  /** Refused while members are subscribed to the topic. */
+  'groups.deleteOffsets': call<DeletedOffsets>()(deleteOffsets),
+  'groups.lag': stream<LagItem>()(onGroup),
+  /** First one item with the last rebalances of the group, then each new one. */
+  'groups.rebalances': stream<readonly RebalanceEvent[]>()(onGroup),
+} as const

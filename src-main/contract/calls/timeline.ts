@@ -1,5 +1,6 @@
 import { z } from 'zod'
-import { brokerId, onConnection, partition, timestampMs, topicName } from './common.ts'
+import type { TimelineEvent, TimelineLag, TimelineWindow } from '../views/timeline.ts'
+import { brokerId, call, onConnection, partition, stream, timestampMs, topicName } from './common.ts'
 
 export const timelineKind = z.enum([
   'cluster',
@@ -33,7 +34,7 @@ const filter = {
 }
 
 /** Events that happened in this period, also those that began before it or end after it. */
-export const timelineWindow = onConnection.extend({
+const timelineWindow = onConnection.extend({
   fromMs: timestampMs,
   toMs: timestampMs,
   ...filter,
@@ -42,12 +43,20 @@ export const timelineWindow = onConnection.extend({
   steps: z.number().int().min(1).max(1_000).default(100),
 })
 
-export const followTimeline = onConnection.extend(filter)
+const followTimeline = onConnection.extend(filter)
 
-export const timelineLag = onConnection.extend({
+const timelineLag = onConnection.extend({
   fromMs: timestampMs,
   toMs: timestampMs,
   /** Null means all groups together. */
   group: groupId.nullable().default(null),
   max: z.number().int().min(2).max(5_000).default(500),
 })
+
+export const timelineCalls = {
+  /** What happened in a cluster: of the last 14 days, as far as the app was running. */
+  'timeline.window': call<TimelineWindow>()(timelineWindow),
+  /** New events as they happen, and those that have ended or grown since they were sent. */
+  'timeline.follow': stream<readonly TimelineEvent[]>()(followTimeline),
+  'timeline.lag': call<TimelineLag>()(timelineLag),
+} as const

@@ -1,5 +1,18 @@
 import { z } from 'zod'
-import { onConnection, topicName } from './common.ts'
+import type {
+  OutlinedVersion,
+  RecordsFit,
+  RegisteredVersion,
+  SchemaOutline,
+  SchemaReferrer,
+  SchemaUses,
+  SchemaVerdict,
+  SchemaVersion,
+  SubjectAnswer,
+  SubjectDetail,
+  SubjectList,
+} from '../views/registry.ts'
+import { call, onConnection, topicName } from './common.ts'
 import { pem } from './sign-in.ts'
 
 const cloudId = z.string().regex(/^[!-~]{1,1000}$/, 'must be an id such as lsrc-1 or pool-2, without spaces')
@@ -40,10 +53,10 @@ export const registryPort = z.union([z.literal('off'), z.number().int().min(1).m
 const subject = z.string().min(1).max(10_000)
 const version = z.number().int().min(1).max(2_147_483_647)
 
-export const listSubjects = onConnection.extend({ withDeleted: z.boolean().default(false) })
-export const subjectFacts = onConnection.extend({ subjects: z.array(subject).min(1).max(50) })
-export const onSubject = onConnection.extend({ subject })
-export const onVersion = onSubject.extend({ version })
+const listSubjects = onConnection.extend({ withDeleted: z.boolean().default(false) })
+const subjectFacts = onConnection.extend({ subjects: z.array(subject).min(1).max(50) })
+const onSubject = onConnection.extend({ subject })
+const onVersion = onSubject.extend({ version })
 
 /** Larger than any registry accepts, because Confluent’s API defines no limit. */
 const schemaText = z.string().min(1).max(2_000_000)
@@ -56,43 +69,72 @@ const given = onSubject.extend({
     .default([]),
 })
 
-export const onVersions = onSubject.extend({ versions: z.array(version).min(1).max(10) })
-export const outlineSchema = onConnection.extend({
+const onVersions = onSubject.extend({ versions: z.array(version).min(1).max(10) })
+const outlineSchema = onConnection.extend({
   ...typedText,
   /** True formats the text for reading first. */
   isFormatted: z.boolean().default(false),
 })
-export const addField = onConnection.extend({
+const addField = onConnection.extend({
   ...typedText,
   field: z.object({
     name: z.string().regex(/^[A-Za-z_]\w{0,199}$/, 'must be letters, digits and underscores, and not begin with a digit'),
     type: z.enum(['text', 'integer', 'number', 'boolean']),
   }),
 })
-export const judgeSchema = given
-export const registerSchema = given
-export const fitRecords = given.extend({
+const judgeSchema = given
+const registerSchema = given
+const fitRecords = given.extend({
   topic: topicName,
   /** Null checks the keys and values that were written with a schema of the subject. */
   part: z.enum(['key', 'value']).nullable().default(null),
   count: z.number().int().min(1).max(10_000).default(100),
 })
-export const findUses = onSubject.extend({
+const findUses = onSubject.extend({
   /** Null means any version. */
   version: version.nullable().default(null),
   topics: z.array(topicName).max(200),
 })
 /** A null level resets a subject to the level of the registry, and the registry to its default. */
-export const setLevel = onConnection.extend({
+const setLevel = onConnection.extend({
   subject: subject.nullable(),
   level: z
     .string()
     .regex(/^[A-Z_]{1,50}$/, 'must be a level such as BACKWARD')
     .nullable(),
 })
-export const deleteSchemas = onSubject.extend({
+const deleteSchemas = onSubject.extend({
   /** Null means the whole subject. */
   version: version.nullable(),
   /** True deletes permanently. The schema can then no longer be read by its id. */
   isPermanent: z.boolean(),
 })
+
+export const registryCalls = {
+  /** The subjects of the connection's schema registry, sorted; null if it has none. */
+  'registry.subjects': call<readonly string[] | null>()(onConnection),
+  /** All subjects by name. Null: the connection names no registry. */
+  'registry.list': call<SubjectList | null>()(listSubjects),
+  /** What the list does not tell, of the subjects that somebody looks at. */
+  'registry.facts': call<readonly SubjectAnswer[]>()(subjectFacts),
+  /** The full names of the messages that the newest schema of a subject defines. Empty for schemas other than Protobuf. */
+  'registry.messages': call<readonly string[]>()(onSubject),
+  'registry.subject': call<SubjectDetail>()(onSubject),
+  'registry.version': call<SchemaVersion>()(onVersion),
+  'registry.outlines': call<readonly OutlinedVersion[]>()(onVersions),
+  /** The fields of a draft. */
+  'registry.outline': call<SchemaOutline>()(outlineSchema),
+  /** The text of a draft with one more optional field. Registers nothing. */
+  'registry.addField': call<string>()(addField),
+  /** Schemas that refer to a version, at most 100. */
+  'registry.referrers': call<readonly SchemaReferrer[]>()(onVersion),
+  /** Whether a schema could be registered now, and what keeps it from that. */
+  'registry.judge': call<SchemaVerdict>()(judgeSchema),
+  /** Whether the newest records of a topic can be read with a schema. */
+  'registry.fit': call<RecordsFit>()(fitRecords),
+  /** Which topics have recent records with a schema of a subject. */
+  'registry.uses': call<SchemaUses>()(findUses),
+  'registry.register': call<RegisteredVersion>()(registerSchema),
+  'registry.setLevel': call<null>()(setLevel),
+  'registry.delete': call<null>()(deleteSchemas),
+} as const

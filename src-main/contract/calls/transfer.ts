@@ -1,6 +1,8 @@
 import { z } from 'zod'
 import { textEncodings } from '../text/decode-text.ts'
-import { onTopic, partition, timestampMs } from './common.ts'
+import type { BytesChunk } from '../views/records.ts'
+import type { ImportPreview, TransferProgress } from '../views/transfer.ts'
+import { call, onTopic, partition, stream, timestampMs } from './common.ts'
 import { keyChoice, moment } from './keys.ts'
 import { decoder, start } from './records.ts'
 import { filter } from './search.ts'
@@ -13,7 +15,7 @@ const format = z.enum(['jsonl', 'csv', 'raw'])
 
 const path = z.string().min(1).max(4_096)
 
-export const exportRecords = onTopic.extend({
+const exportRecords = onTopic.extend({
   partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
   isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
   keyDecoder: decoder.default('auto'),
@@ -33,7 +35,7 @@ export const exportRecords = onTopic.extend({
 })
 
 /** A piece of a file that somebody chose in the window. `from` 0 begins the file. */
-export const uploadFile = z.object({
+const uploadFile = z.object({
   name: z.string().min(1).max(255),
   from: z.number().int().min(0).max(1_073_741_824),
   /** Base64. */
@@ -41,7 +43,7 @@ export const uploadFile = z.object({
 })
 
 /** A piece of a file in the exports folder. */
-export const downloadFile = z.object({ path, from: z.number().int().min(0), length: z.number().int().min(1).max(1_048_576) })
+const downloadFile = z.object({ path, from: z.number().int().min(0), length: z.number().int().min(1).max(1_048_576) })
 
 /** A field of the JSON objects, or a column of the table. */
 const fieldName = z.string().max(1_000)
@@ -110,9 +112,23 @@ const importedFile = onTopic.extend({
   reading: importReading.optional(),
 })
 
-export const previewImport = importedFile
+const previewImport = importedFile
 
-export const importRecords = importedFile.extend({
+const importRecords = importedFile.extend({
   /** The position of an earlier import of the same file with the same choices that did not finish. */
   continueFrom: importPosition.optional(),
 })
+
+export const transferCalls = {
+  /** Writes a file on this machine. */
+  'transfer.export': stream<TransferProgress>()(exportRecords),
+  /** Takes a file from the window, piece by piece, so that it can be imported. Returns its path. */
+  'transfer.upload': call<string>()(uploadFile),
+  'transfer.download': call<BytesChunk>()(downloadFile),
+  /** How an import would interpret a file, with its first records. Nothing is written. */
+  'transfer.preview': call<ImportPreview>()(previewImport),
+  /**
+   * Checks the whole file first. If a line cannot be imported or is ambiguous, the file is refused before anything is written.
+   */
+  'transfer.import': stream<TransferProgress>()(importRecords),
+} as const

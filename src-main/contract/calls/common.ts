@@ -21,3 +21,21 @@ export const nothing = z.object({}).optional()
 export const onConnection = z.object({ connection })
 export const onTopic = z.object({ connection, topic: topicName })
 export const onGroup = z.object({ connection, group: groupId })
+
+/** A call returns one answer, a stream yields items until it is cancelled. */
+export interface Call<In extends z.ZodType, Out> {
+  readonly kind: 'call'
+  readonly input: In
+  readonly output?: Out
+}
+export interface Stream<In extends z.ZodType, Item> {
+  readonly kind: 'stream'
+  readonly input: In
+  readonly item?: Item
+}
+export const call =
+  <Out>() =>
+  <In extends z.ZodType>(input: In): Call<In, Out> => ({ kind: 'call', input })
+export const stream =
+  <Item>() =>
+  <In extends z.ZodType>(input: In): Stream<In, Item> => ({ kind: 'stream', input })

@@ -1,0 +1,76 @@
+import { z } from 'zod'
+import type { AccessView, QuotaView, TokenSecret, TokensView } from '../views/access.ts'
+import { call, onConnection } from './common.ts'
+
+export const userName = z.string().min(1).max(1_000)
+
+const principal = z
+  .string()
+  .max(1_100)
+  .regex(/^[^:]+:./, 'has to be like User:app')
+
+const rule = z.object({
+  /** `User:*` is everybody. */
+  principal,
+  host: z.string().min(1).max(253).default('*'),
+  permission: z.enum(['ALLOW', 'DENY']).default('ALLOW'),
+  operation: z.string().min(1).max(50),
+  resourceType: z.string().min(1).max(50),
+  resource: z.string().min(1).max(10_000),
+  pattern: z.enum(['LITERAL', 'PREFIXED']).default('LITERAL'),
+})
+
+const changeRules = onConnection.extend({
+  add: z.array(rule).max(1_000).default([]),
+  remove: z.array(rule).max(1_000).default([]),
+})
+
+const setPassword = onConnection.extend({ user: userName, password: z.string().min(1).max(10_000) })
+
+const onUser = onConnection.extend({ user: userName })
+
+const setQuota = onConnection.extend({
+  /** A user, a client id, both, or an address. The name null stands for all that have no quota of their own. */
+  entity: z
+    .array(z.object({ type: z.enum(['user', 'client-id', 'ip']), name: userName.nullable() }))
+    .min(1)
+    .max(2),
+  /** By Kafka's names, such as `producer_byte_rate`. Null removes a limit. */
+  limits: z.record(z.string().min(1).max(100), z.number().positive().nullable()),
+})
+
+/** Null leaves it to the brokers. */
+const periodMs = z.number().int().positive().nullable().default(null)
+
+const createToken = onConnection.extend({
+  /** Null is the user of the connection. */
+  owner: principal.nullable().default(null),
+  renewers: z.array(principal).max(100).default([]),
+  lifeMs: periodMs,
+})
+
+const onToken = onConnection.extend({ tokenId: z.string().min(1).max(1_000) })
+
+const renewToken = onToken.extend({ periodMs })
+
+export const permission = rule.pick({ principal: true, operation: true, resourceType: true, resource: true })
+
+export const accessCalls = {
+  /** Users, and rules about who may do what. */
+  'access.read': call<AccessView>()(onConnection),
+  /** Adds rules, then removes others. Those that exist already, or no longer, change nothing. */
+  'access.changeRules': call<null>()(changeRules),
+  /** Creates the user if there is none. The password leaves this machine only as a salted hash. */
+  'access.setPassword': call<null>()(setPassword),
+  'access.removeUser': call<null>()(onUser),
+  /** Null if the cluster does not tell. */
+  'access.quotas': call<readonly QuotaView[] | null>()(onConnection),
+  'access.setQuota': call<null>()(setQuota),
+  /** The delegation tokens that the user of the connection may see, without their secrets. */
+  'access.tokens': call<TokensView>()(onConnection),
+  'access.createToken': call<{ readonly tokenId: string }>()(createToken),
+  'access.renewToken': call<null>()(renewToken),
+  'access.expireToken': call<null>()(onToken),
+  /** For the clipboard, never for a log. */
+  'access.tokenSecret': call<TokenSecret>()(onToken),
+} as const

@@ -1,0 +1,72 @@
+import { z } from 'zod'
+import { labAssignors, labCommits, labMembersMax, labPartitionsMax } from '../lab-choices.ts'
+import type { ConsumerLabItem } from '../views/lab-consumer.ts'
+import type { FollowedRecord, ProducerLabItem } from '../views/lab-producer.ts'
+import type { ExperimentItem, ExperimentView, PracticeClusterView } from '../views/labs.ts'
+import { call, nothing, stream } from './common.ts'
+
+const runExperiment = z.object({
+  experiment: z.string().min(1).max(100),
+  /** The index in the experiment's `variants`. */
+  variant: z.number().int().min(0).max(100).default(0),
+})
+
+export const consumerLab = z
+  .object({
+    protocol: z.enum(['classic', 'consumer']),
+    assignor: z.enum(['range', 'roundrobin', 'sticky', 'cooperative-sticky', 'uniform']),
+    /** True for static members, which the group recognizes by their `group.instance.id`. */
+    isStatic: z.boolean(),
+    partitions: z.int().min(1).max(labPartitionsMax),
+    /** The number of members at the start. More can join later. */
+    members: z.int().min(0).max(labMembersMax),
+    commit: z.enum(labCommits),
+  })
+  .refine(({ protocol, assignor }) => (labAssignors[protocol] as readonly string[]).includes(assignor), {
+    message: 'The protocol does not know this assignor.',
+    path: ['assignor'],
+  })
+
+export const consumerLabAction = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('add') }),
+  z.object({
+    /** `stop` closes the consumer properly. `kill` cuts its connections without notice. `start` starts it again. */
+    kind: z.enum(['pause', 'resume', 'slow', 'fast', 'stop', 'kill', 'start']),
+    member: z.int().min(1).max(labMembersMax),
+  }),
+])
+
+/** The records that the producer lab sends, and the properties of its producer. */
+const producerLabSettings = z.object({
+  recordsPerSecond: z.number().min(1).max(20_000),
+  /** The size of a value as JSON. */
+  recordBytes: z.number().int().min(50).max(100_000),
+  keys: z.enum(['none', 'many', 'one']),
+  batchSize: z.number().int().min(0).max(1_000_000),
+  lingerMs: z.number().int().min(0).max(5_000),
+  compression: z.enum(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
+  acks: z.enum(['0', '1', 'all']),
+  inFlightMax: z.number().int().min(1).max(5),
+  /** Only used if `acks` is `all`. */
+  isIdempotent: z.boolean(),
+  partitioner: z.enum(['byKey', 'roundRobin']),
+  /** Delays every response of a broker, to simulate a long distance. */
+  answerDelayMs: z.number().int().min(0).max(2_000),
+})
+
+export const labsCalls = {
+  /** The brokers that labs run on. They start with this question, and end a while after the last one who asks has gone. */
+  'labs.cluster': stream<PracticeClusterView>()(nothing),
+  /** A consumer group to play with, until the stream is closed: what it does, about ten times a second. */
+  'labs.consumer': stream<ConsumerLabItem>()(consumerLab),
+  'labs.consumerAct': call<null>()(consumerLabAction),
+  /** The producer lab: a program that sends records until the stream is cancelled. */
+  'labs.produce': stream<ProducerLabItem>()(producerLabSettings),
+  /** At once, while the program goes on. */
+  'labs.changeProducer': call<null>()(producerLabSettings),
+  /** The program sends one more record; tells how far it is until it is acknowledged. */
+  'labs.followRecord': stream<FollowedRecord>()(nothing),
+  'labs.experiments': call<readonly ExperimentView[]>()(nothing),
+  /** Does it on the practice cluster. Ends with the outcome; an earlier run of any lab ends first. */
+  'labs.runExperiment': stream<ExperimentItem>()(runExperiment),
+} as const

@@ -1,0 +1,108 @@
+import { z } from 'zod'
+import type {
+  DataDirectorySize,
+  LocalBrokerView,
+  LocalClusterView,
+  LocalPermissions,
+  LocalProperties,
+  LocalSecurity,
+  RetireProgress,
+} from '../views/local-cluster.ts'
+import { permission, userName } from './access.ts'
+import { propertyName } from './app.ts'
+import { brokerId, call, nothing, stream, throttle } from './common.ts'
+
+const onBroker = z.object({ brokerId })
+
+const addBroker = z.object({
+  /** Null chooses the smallest free id. */
+  brokerId: brokerId.min(1).nullable().default(null),
+})
+
+const secureLocal = z.object({
+  /** Names and addresses by which clients reach the brokers, besides localhost. */
+  names: z.array(z.string().min(1).max(253)).max(50).default([]),
+})
+
+const clientSettings = z.object({
+  user: z.enum(['application', 'administrator']).default('application'),
+  /** `java` and `librdkafka` are files of properties; the others are examples in that language, as `cluster.snippets` has them. */
+  client: z.enum(['java', 'librdkafka', 'kcat', 'spring', 'kafkajs', 'python', 'go', 'dotnet']),
+})
+
+const learnPermissions = z.object({
+  /** Such as `User:app`. */
+  principals: z.array(z.string().min(1).max(1_000)).max(100),
+})
+const setLocalProperties = z.object({
+  set: z.record(propertyName, z.string().max(10_000)).default({}),
+  /** Properties that are removed from the settings. */
+  reset: z.array(propertyName).max(500).default([]),
+})
+
+/** `confirm` is the path of the data directory, as the window shows it. */
+const resetLocal = z.object({ confirm: z.string().max(4_096) })
+
+const retireBroker = z.object({
+  brokerId,
+  /** The limit for copying, in bytes per second and broker; null for no limit. */
+  throttleBytesPerSecond: throttle.nullable().default(null),
+})
+
+const closePlain = z.object({ isClosed: z.boolean() })
+
+const rehearse = z.object({
+  /** Null ends the rehearsal. */
+  mishap: z
+    .discriminatedUnion('kind', [
+      z.object({ kind: z.enum(['expired-certificate', 'wrong-host-name']) }),
+      z.object({ kind: z.literal('changed-password'), user: userName }),
+      z.object({ kind: z.literal('removed-permission'), permission }),
+    ])
+    .nullable(),
+})
+
+export const localCalls = {
+  /** The state of the local cluster, initially and after every change. */
+  'local.watch': stream<LocalClusterView>()(nothing),
+  /** The size of the data directory; null without a local cluster. */
+  'local.dataSize': call<DataDirectorySize | null>()(nothing),
+  /** Server properties of the local cluster; null if there is none. */
+  'local.properties': call<LocalProperties | null>()(nothing),
+  /**
+   * Saved permanently; each broker uses them after its next start. Throws BAD_INPUT for values with which no broker can start.
+   */
+  'local.setProperties': call<null>()(setLocalProperties),
+  /** The listener with TLS and sign-in; null while the local cluster has none. */
+  'local.security': call<LocalSecurity | null>()(nothing),
+  /** Opens that listener beside the plain one, which keeps working. Repeat it to add names to the certificate. */
+  'local.secure': call<LocalSecurity>()(secureLocal),
+  /** Closes the plain listener of a secured cluster to applications, or opens it again. */
+  'local.closePlain': call<LocalSecurity>()(closePlain),
+  /** Lets the brokers pretend a mishap, until the next call or the end of the program. */
+  'local.rehearse': call<null>()(rehearse),
+  /** The settings of a user for one kind of client, with the password: for the clipboard, never for a log. */
+  'local.clientSettings': call<{ readonly text: string }>()(clientSettings),
+  /** What users needed permission for since the brokers started, and the smallest set of permissions for that. */
+  'local.permissions': call<LocalPermissions>()(nothing),
+  /** Lets these users do everything from now on, so that one sees what they need. An empty list ends it; what was noted stays. */
+  'local.learnPermissions': call<LocalPermissions>()(learnPermissions),
+  'local.start': call<null>()(nothing),
+  'local.stop': call<null>()(nothing),
+  'local.startBroker': call<null>()(onBroker),
+  'local.stopBroker': call<null>()(onBroker),
+  /** Ends the broker's thread immediately, as a crash would. */
+  'local.killBroker': call<null>()(onBroker),
+  'local.restartBroker': call<null>()(onBroker),
+  /** Adds a broker to the running cluster. Returns when it accepts requests. */
+  'local.addBroker': call<LocalBrokerView>()(addBroker),
+  /**
+   * Moves the replicas to other brokers, then stops and removes the broker. Ends with `done`. Cancelling while replicas are
+   * moving cancels the moves.
+   */
+  'local.retireBroker': stream<RetireProgress>()(retireBroker),
+  /** Stops the broker, deletes its replicas and starts it again, so that it copies everything from the other brokers. */
+  'local.emptyBroker': call<null>()(onBroker),
+  /** Stops all brokers, deletes all their files and starts a new cluster. Returns when it accepts requests. */
+  'local.reset': call<null>()(resetLocal),
+} as const

@@ -1,0 +1,98 @@
+import { z } from 'zod'
+import type { DirectoriesItem } from '../views/directories.ts'
+import type { CompactionForecastItem, StorageForecast, TopicForecast } from '../views/forecast.ts'
+import type { MaintenanceRun } from '../views/maintenance.ts'
+import type {
+  BatchDetail,
+  BatchWindow,
+  PartitionStorage,
+  RecordBytes,
+  SeekExplanation,
+  SegmentStorage,
+} from '../views/storage.ts'
+import type { TopicStorageItem } from '../views/topic-storage.ts'
+import { brokerId, call, configValues, offset, onConnection, onTopic, partition, stream, timestampMs } from './common.ts'
+
+/** A position in a segment file. */
+const position = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
+
+const partitionStorage = onTopic.extend({
+  partition,
+  /** The broker whose replica to read. Null means the leader's, or another one on this machine. */
+  broker: brokerId.nullable().default(null),
+})
+
+const replica = onTopic.extend({ partition, broker: brokerId })
+
+/** `segment` is its base offset, which is also its file name. */
+const segmentStorage = replica.extend({ segment: offset })
+
+const segmentBatches = segmentStorage.extend({
+  /** Starts with the batch that contains this byte. */
+  at: position.default(0),
+  count: z.number().int().min(1).max(500).default(200),
+})
+
+const batchDetail = segmentStorage.extend({
+  position,
+  fromRecord: z.number().int().min(0).max(2_147_483_647).default(0),
+})
+
+const recordBytes = segmentStorage.extend({ position, record: z.number().int().min(0).max(2_147_483_647) })
+
+const explainSeek = replica.extend({
+  to: z.union([z.object({ offset }), z.object({ timestampMs })]),
+})
+
+/** `set` and `reset` are settings to try, as for `topics.alterConfig`. Without them, only the current settings are considered. */
+export const topicForecast = onTopic.extend({
+  set: configValues.default({}),
+  reset: z.array(z.string().min(1).max(249)).max(1_000).default([]),
+})
+
+export const storageForecast = topicForecast.extend({
+  partition,
+  /** The broker whose replica to read. Null means the leader's, or another one on this machine. */
+  broker: brokerId.nullable().default(null),
+})
+
+export const compactionForecast = storageForecast.extend({
+  /** Assumes that the active segment is rolled first, so that its records are compacted too. */
+  rollFirst: z.boolean().default(false),
+  /** Ends with an estimate after this many bytes. Null reads as much as the result needs. */
+  readBytesMax: z.number().int().min(1).nullable().default(null),
+})
+
+const maintainedPartition = onTopic.extend({
+  partition,
+  /** The broker whose replica is meant. Null means all replicas. */
+  broker: brokerId.nullable().default(null),
+})
+
+/** The files of partitions, if they are on this machine. Calls only read them, unless they say otherwise. */
+export const storageCalls = {
+  /** The segments of all partitions, as they are read, and then every change. */
+  'storage.topic': stream<TopicStorageItem>()(onTopic),
+  'storage.partition': call<PartitionStorage>()(partitionStorage),
+  'storage.segment': call<SegmentStorage>()(segmentStorage),
+  'storage.batches': call<BatchWindow>()(segmentBatches),
+  'storage.batch': call<BatchDetail>()(batchDetail),
+  'storage.record': call<RecordBytes>()(recordBytes),
+  'storage.seek': call<SeekExplanation>()(explainSeek),
+  /** What retention and compaction will do to a replica, under its settings and under others. */
+  'storage.forecast': call<StorageForecast>()(storageForecast),
+  /** What the next retention check deletes in a whole topic. Works for every cluster. */
+  'storage.topicForecast': call<TopicForecast>()(topicForecast),
+  /** Reads the records that a compaction pass would read. Ends with the result, or with its signal. */
+  'storage.compactionForecast': stream<CompactionForecastItem>()(compactionForecast),
+
+  /** These change the log files of the local brokers now, instead of when it is due. Refused for other clusters. */
+  'storage.roll': call<MaintenanceRun>()(maintainedPartition),
+  /** Deletes what the retention settings allow. */
+  'storage.applyRetention': call<MaintenanceRun>()(maintainedPartition),
+  /** One pass, whatever the dirty ratio. It can take minutes, and continues when the call is cancelled. */
+  'storage.compact': call<MaintenanceRun>()(maintainedPartition),
+
+  /** What is in the log directories on this machine, as it is read, and then every change. */
+  'directories.watch': stream<DirectoriesItem>()(onConnection),
+} as const

@@ -1,0 +1,160 @@
+import type { ConfigDefinition } from './topics.ts'
+
+export type LocalBrokerState = 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
+
+/** The state of the local cluster, known directly and not through the Kafka protocol. */
+export interface LocalClusterView {
+  readonly state: 'stopped' | 'starting' | 'running' | 'stopping' | 'failed'
+  readonly bootstrap: string
+  /** While the plain listener is closed to applications: the address that they use instead. */
+  readonly onlySecured?: string
+  readonly dataDirectory: string
+  readonly brokers: readonly LocalBrokerView[]
+  /** The time from the start until all brokers accepted requests; null until then. */
+  readonly readyAfterMs: number | null
+  readonly failure: string | null
+  /** Whether a client has connected since the app started that is not a part of Brokerbench. */
+  readonly hasOtherClients: boolean
+}
+
+/** The listener of the local cluster with TLS and sign-in. */
+export interface LocalSecurity {
+  readonly bootstrap: string
+  /** The folder with trust stores and settings for clients. */
+  readonly clientFolder: string
+  readonly application: string
+  readonly administrator: string
+  /** Names and addresses in the certificate of the brokers. */
+  readonly names: readonly string[]
+  readonly isPlainClosed: boolean
+}
+
+/** One permission, in the words of Kafka's tools: `WRITE` on the `TOPIC` orders. */
+export interface PermissionView {
+  readonly principal: string
+  readonly operation: string
+  readonly resourceType: string
+  readonly resource: string
+}
+
+/** Something that a user tried without permission, and may still not do. */
+export interface RefusalView extends PermissionView {
+  readonly clientId: string
+  /** The address of the client. */
+  readonly host: string
+  readonly count: number
+  readonly firstMs: number
+  readonly lastMs: number
+  /** A rule forbids it, so that it has to go first. */
+  readonly isDenied: boolean
+}
+
+export interface LocalPermissions {
+  /** Users who may do everything for now. */
+  readonly learning: readonly string[]
+  /** False if there was more than the brokers note. */
+  readonly isComplete: boolean
+  readonly used: readonly PermissionView[]
+  /** With these alone, the same requests succeed. */
+  readonly smallest: readonly PermissionView[]
+  /** The newest first. */
+  readonly refused: readonly RefusalView[]
+  /** Applications that have signed in or were refused, since the last rehearsal began. */
+  readonly clients: readonly ClientView[]
+  /** The one that runs, or the last one. */
+  readonly rehearsal: RehearsalView | null
+}
+
+/** The connections with the same address, client id and user. */
+export interface ClientView {
+  readonly host: string
+  /** Empty, like `user`, when the client was refused before it could say. */
+  readonly clientId: string
+  readonly user: string
+  readonly connections: number
+  readonly lastSignInMs: number | null
+  /** The last one, with the number of all. */
+  readonly refusal: {
+    readonly step: 'sign-in' | 'permission'
+    readonly reason: string
+    readonly count: number
+    readonly firstMs: number
+    readonly lastMs: number
+  } | null
+}
+
+/** Something that goes wrong in production. The resource `*` stands for all names. */
+export type MishapView =
+  | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
+  | { readonly kind: 'changed-password'; readonly user: string }
+  | { readonly kind: 'removed-permission'; readonly permission: PermissionView }
+
+export interface RehearsalView {
+  readonly mishap: MishapView
+  readonly sinceMs: number
+  /** Null while it runs. */
+  readonly untilMs: number | null
+}
+
+export interface LocalProperties {
+  readonly properties: readonly ServerPropertyView[]
+  /** Running brokers that were started with other values. They use the new ones after a restart. */
+  readonly runningWithOthers: readonly number[]
+}
+
+export interface ServerPropertyView extends ConfigDefinition {
+  /** The value that brokers start with; null if it is not set. */
+  readonly value: string | null
+  /** `app`: depends on the number of brokers. Values from the command line cannot be changed in the settings. */
+  readonly source: 'command-line' | 'settings' | 'app' | 'default'
+}
+
+export interface LocalBrokerView {
+  readonly brokerId: number
+  readonly host: string
+  readonly port: number
+  /** A voter of the metadata quorum: it can be stopped and emptied, but not retired. */
+  readonly isVoter: boolean
+  readonly state: LocalBrokerState
+  readonly startedAtMs: number | null
+  readonly failure: string | null
+  /** The average delay of its event loop in the last seconds. */
+  readonly eventLoopDelayMs: number | null
+  /** The progress of a recovery after an unclean shutdown, updated a few times a second. */
+  readonly recovery: RecoveryView | null
+  /** Partitions whose compaction failed. They are not compacted again until the broker restarts. At most 100 are listed. */
+  readonly uncleanable: readonly UncleanableView[]
+}
+
+export interface UncleanableView {
+  /** For example `orders-3`. */
+  readonly partition: string
+  readonly error: string
+}
+
+/** The progress of checking log data that was not flushed. */
+export interface RecoveryView {
+  readonly doneBytes: number
+  readonly totalBytes: number
+  /** The partition that is being checked, for example `orders-3`. */
+  readonly partition: string
+}
+
+/** The progress of retiring a broker. The phases come in this order, and only `moving` can be cancelled. */
+export interface RetireProgress {
+  readonly brokerId: number
+  readonly phase: 'planning' | 'moving' | 'stopping' | 'unregistering' | 'done'
+  /** The copied part of the data for the other brokers; null while sizes are unknown. */
+  readonly doneBytes: number | null
+  readonly totalBytes: number | null
+  /** The number of partitions that still have a replica on this broker. */
+  readonly partitionsLeft: number
+}
+
+export interface DataDirectorySize {
+  readonly brokers: readonly { readonly brokerId: number; readonly bytes: number }[]
+  /** Settings, lag history, exports. */
+  readonly otherBytes: number
+  /** The free space of the volume; null if unknown. */
+  readonly freeBytes: number | null
+}
