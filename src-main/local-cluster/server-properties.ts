@@ -1,5 +1,6 @@
 import { brokerConfigEntry, brokerConfigTable } from '../../broker-core/kafka/model/broker-config-table.ts'
-import { topicConfig, topicConfigsProblem } from '../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfigsProblem } from '../../broker-core/kafka/model/topic-config-checks.ts'
+import { topicConfig } from '../../broker-core/kafka/model/topic-configs.ts'
 import type { ConfigDefinition } from '../contract/views/topics.ts'
 import { ownProperties } from './cluster-shape.ts'
 import { serverPropertyDocs } from './server-property-docs.ts'

@@ -4,64 +4,58 @@ import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { ClientEnv } from '../../broker-core/client/client-options.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
-import type { ClusterHost } from '../local-cluster/cluster-host.ts'
-import type { AppInfo } from '../contract/views/app.ts'
-import { directoryNetwork } from '../log-files/directory-network.ts'
+import type { Handlers } from '../base/calls/handlers.ts'
 import type { Notices } from '../base/notices.ts'
+import type { AppInfo } from '../contract/views/app.ts'
+import { openSchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
+import { lazyLabs } from '../labs/lazy-labs.ts'
+import type { ClusterHost } from '../local-cluster/cluster-host.ts'
+import { ownSignIn } from '../local-cluster/security/secured-properties.ts'
+import { directoryNetwork } from '../log-files/directory-network.ts'
 import { readJsonFile, writeJsonFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
 import { openSettings } from '../settings/settings.ts'
-import type { Settings } from '../settings/settings.ts'
-import { ownSignIn } from '../local-cluster/security/secured-properties.ts'
-import { accessHandlers } from './handlers/access-handlers.ts'
-import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
+import { openTopicMarks } from '../settings/topic-marks.ts'
 import { openAuditLog } from './audit/audit-log.ts'
 import { auditedHandlers } from './audit/audited-handlers.ts'
+import { openClusters, type Clusters } from './connections/clusters.ts'
+import type { ConnectionMonitors } from './connections/connection-monitor.ts'
+import { clientSecurity } from './connections/connection-secrets.ts'
+import { localConnection, openConnections, openedConnection, type Connections } from './connections/connections.ts'
+import type { OpenTarget } from './connections/open-target.ts'
+import type { ClientSecurity } from './connections/sign-in/credentials.ts'
+import { accessHandlers } from './handlers/access-handlers.ts'
+import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
 import { clusterHandlers } from './handlers/cluster-handlers.ts'
 import { connectHandlers } from './handlers/connect-handlers.ts'
-import { openClusters } from './connections/clusters.ts'
-import type { Clusters } from './connections/clusters.ts'
-import { clientSecurity } from './connections/connection-secrets.ts'
-import type { ClientSecurity } from './connections/sign-in/credentials.ts'
-import type { ConnectionMonitors } from './connections/connection-monitor.ts'
-import { localConnection, openConnections, openedConnection } from './connections/connections.ts'
-import type { Connections } from './connections/connections.ts'
-import { cachedRegistries } from './registry/cached-registries.ts'
-import { demoSchemas } from './registry/demo-schemas.ts'
-import { registryAddress } from './registry/registry-settings.ts'
-import type { SchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
-import { openSchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
+import { fileHandlers } from './handlers/file-handlers.ts'
 import { groupHandlers } from './handlers/group-handlers.ts'
-import type { Handlers } from '../base/calls/handlers.ts'
-import { lazyLabs } from '../labs/lazy-labs.ts'
+import { healthHandlers } from './handlers/health-handlers.ts'
+import { keyHandlers } from './handlers/key-handlers.ts'
 import { localHandlers } from './handlers/local-handlers.ts'
-import type { OpenTarget } from './connections/open-target.ts'
-import { replicaFiles } from './messages/replica-files.ts'
+import { markHandlers } from './handlers/mark-handlers.ts'
 import { passedCalls } from './handlers/passed-calls.ts'
 import { produceHandlers } from './handlers/produce-handlers.ts'
 import { recordHandlers } from './handlers/record-handlers.ts'
 import { registryHandlers } from './handlers/registry-handlers.ts'
-import type { ShopMemory } from './sample-shop/sample-shop.ts'
 import { filePath, searchHandlers } from './handlers/search-handlers.ts'
-import { traceHandlers } from './handlers/trace-handlers.ts'
-import { keyHandlers } from './handlers/key-handlers.ts'
 import { shopHandlers } from './handlers/shop-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
+import { traceHandlers } from './handlers/trace-handlers.ts'
 import { transactionHandlers } from './handlers/transaction-handlers.ts'
-import { replicationThrottles } from './topics/replication-throttles.ts'
-import type { ThrottleMemory, ThrottledResources } from './topics/replication-throttles.ts'
+import { replicaFiles } from './messages/replica-files.ts'
+import { recordSources, registryAddresses, type SourceParts } from './record-sources.ts'
+import { cachedRegistries } from './registry/cached-registries.ts'
+import { demoSchemas } from './registry/demo-schemas.ts'
+import type { ShopMemory } from './sample-shop/sample-shop.ts'
+import { replicationThrottles, type ThrottledResources, type ThrottleMemory } from './topics/replication-throttles.ts'
+import { windowFiles } from './transfer/window-files.ts'
+import { historyName, watchClusters } from './watch-clusters.ts'
 import { crashingValues } from './workers/decode-guard.ts'
-import type { RecordSource } from './workers/messages.ts'
 import { ownWorkers } from './workers/own-worker.ts'
 import { sharedWorker } from './workers/shared-worker.ts'
 import type { StartWorker } from './workers/worker-process.ts'
 import { workerStore } from './workers/worker-store.ts'
-import { windowFiles } from './transfer/window-files.ts'
-import { fileHandlers } from './handlers/file-handlers.ts'
-import { healthHandlers } from './handlers/health-handlers.ts'
-import { markHandlers } from './handlers/mark-handlers.ts'
-import { openTopicMarks } from '../settings/topic-marks.ts'
-import { historyName, watchClusters } from './watch-clusters.ts'
 
 export interface WorkbenchOptions {
   readonly cluster: ClusterHost | undefined
@@ -179,34 +173,6 @@ function besideClusters({ connections, clusters, monitors, settings, dataDirecto
   }
 }
 
-interface SourceParts {
-  readonly clusters: Clusters
-  readonly connections: Connections
-  readonly securityOf: (connection: string) => ClientSecurity
-  readonly registryOf: ReturnType<typeof registryAddresses>
-  readonly settings: Settings
-  readonly folder: SchemaFolder
-  readonly opened: OpenTarget | undefined
-  readonly cluster: ClusterHost | undefined
-}
-
-/** Everything that a worker process needs to read the records of a connection by itself. */
-function recordSources(parts: SourceParts): (connection: string) => RecordSource {
-  const { clusters, connections, settings, folder, opened, cluster } = parts
-  const editionOf = connectionEditions(clusters)
-  return connection => ({
-    edition: editionOf(connection),
-    bootstrap: connections.get(connection).bootstrap.join(','),
-    security: parts.securityOf(connection),
-    directory: connection === openedConnection && opened?.kind === 'directory' ? opened.path : null,
-    localData: connection === localConnection ? (cluster?.shape.dataDirectory ?? null) : null,
-    registry: parts.registryOf(connection),
-    schemaFolder: settings.preferences().schemaFolder,
-    schemasEdition: folder.view.value.asOfMs,
-    timeZone: zoneOf(settings),
-  })
-}
-
 /** After a reset, the local cluster is a new one: drops the client, rates, lag history and timeline of the old one. */
 async function forgetCluster(clusters: Clusters, monitors: ConnectionMonitors, dataDirectory: string): Promise<void> {
   await clusters.forget(localConnection)
@@ -258,19 +224,6 @@ const localAddresses = ({ cluster, registryUrl }: WorkbenchOptions) => ({
   localRegistry: registryUrl,
 })
 
-const registryAddresses = (connections: Connections) => (id: string) => {
-  const { registry, security } = connections.get(id)
-  return registryAddress(registry, security, connections.secrets(id))
-}
-
-/** Counts how often the client of a connection was replaced, because its settings or its cluster changed. */
-function connectionEditions(clusters: Clusters): (connection: string) => number {
-  const editions = new Map<string, number>()
-  const editionOf = (connection: string) => editions.get(connection) ?? 0
-  clusters.onClosed(connection => void editions.set(connection, editionOf(connection) + 1))
-  return editionOf
-}
-
 const throttleFile = z.record(
   z.string().max(64),
   z.object({ topics: z.array(z.string().max(249)).max(10_000), brokers: z.array(z.number().int().min(0)).max(10_000) }),
@@ -302,9 +255,4 @@ function shopMemory(dataDirectory: string, connection: string, reportProblem: (p
       if (connection === localConnection) writeJsonFile(path, next)
     },
   }
-}
-
-const zoneOf = (settings: Settings): string => {
-  const { timeZone } = settings.preferences()
-  return timeZone === 'system' ? Intl.DateTimeFormat().resolvedOptions().timeZone : timeZone
 }

@@ -73,16 +73,16 @@ export const mutants = [
   {
     name: 'an empty epoch outlives truncation',
     why: 'the follower truncates to the same offset for ever',
-    file: 'broker-core/broker/storage/log.ts',
-    find: `this.epochs.truncateFromEnd(offset)\n      return`,
+    file: 'broker-core/broker/storage/log-removal.ts',
+    find: `log.epochs.truncateFromEnd(offset)\n    return`,
     put: `return`,
   },
   {
     name: 'an answer counts for the successor of a replaced partition',
     why: 'a follower that was refused in an old epoch never asks again in the new one (REPL-16)',
-    file: 'broker-core/broker/replication/follower-loop.ts',
-    find: `if (followed?.isRequested !== true || !this.#active.has(followed)) continue`,
-    put: `if (followed === undefined || !this.#active.has(followed)) continue`,
+    file: 'broker-core/broker/replication/follower-session.ts',
+    find: `return followed?.isRequested === true &&`,
+    put: `return followed !== undefined &&`,
   },
   {
     name: 'duplicates are appended',
@@ -94,9 +94,9 @@ export const mutants = [
   {
     name: 'sequences survive truncation',
     why: 'a batch that was truncated is acknowledged as a duplicate',
-    file: 'broker-core/broker/storage/log.ts',
-    find: `    this.#snapshots.reload(this.producerStates, this.segments, range)`,
-    put: `    void range`,
+    file: 'broker-core/broker/storage/log-removal.ts',
+    find: `log.snapshots.reload(log.producers, log.segments, range)`,
+    put: `void range`,
   },
   {
     name: 'joins the in-sync replicas without catching up',
@@ -122,7 +122,7 @@ export const mutants = [
   {
     name: 'leader changes without a new epoch',
     why: 'two leaders in one epoch of a partition (LEAD-01)',
-    file: 'broker-core/broker/controller/image-draft.ts',
+    file: 'broker-core/broker/controller/image-parts.ts',
     find: `leaderEpoch: partition.leaderEpoch + (record.leader === leaderUnchanged ? 0 : 1),`,
     put: `leaderEpoch: partition.leaderEpoch,`,
   },

@@ -1,5 +1,4 @@
-import { emptyImage } from '../controller/image-draft.ts'
-import type { MetadataView } from '../controller/image.ts'
+import { emptyImage, type MetadataView } from '../controller/image.ts'
 import { coordinatorTopics } from '../coordinator/coordinators.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { cordonedAmong, cordonedDirectoriesProperty } from '../../kafka/model/cordoned-directories.ts'

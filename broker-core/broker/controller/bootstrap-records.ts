@@ -2,7 +2,8 @@ import type { ControllerDefaults } from './controller.ts'
 import { hasElrFeature } from './decisions/decision.ts'
 import { elrConfigRecords } from './decisions/elr-configs.ts'
 import { featureRecords, newClusterLevels } from './feature-levels.ts'
-import { emptyImage, evolveImage } from './image-draft.ts'
+import { evolveImage } from './image-draft.ts'
+import { emptyImage } from './image.ts'
 import type { MetadataRecord } from './metadata-records.ts'
 
 /**

@@ -2,7 +2,8 @@ import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { brokerValueProblem, unsupportedProblem } from '../../kafka/model/broker-config-rules.ts'
 import { brokerConfigEntry, ofOneListener } from '../../kafka/model/broker-config-table.ts'
 import { valueProblem, type ValueRule } from '../../kafka/model/config-value.ts'
-import { topicConfig, topicConfigsProblem } from '../../kafka/model/topic-configs.ts'
+import { topicConfigsProblem } from '../../kafka/model/topic-config-checks.ts'
+import { topicConfig } from '../../kafka/model/topic-configs.ts'
 
 interface Rule extends ValueRule {
   /** Kafka's default. */

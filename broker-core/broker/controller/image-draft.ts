@@ -1,65 +1,30 @@
 import { assert } from '../../kafka/base/assert.ts'
 import { ShardedMap, type ShardedMapEdit } from '../../kafka/base/sharded-map.ts'
-import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { resourceTypes } from '../../kafka/model/config-values.ts'
-import type {
-  BrokerEndpoint,
-  BrokerRegistration,
-  ControllerRegistration,
-  FeatureRange,
-  MetadataDelta,
-  MetadataImage,
-  PartitionImage,
-  QuotaImage,
-  ScramCredential,
-  TopicImage,
-} from './image.ts'
 import {
-  type BrokerRegistrationChangeRecord,
-  type ClientQuotaRecord,
-  type ConfigRecord,
-  leaderUnchanged,
-  type MetadataRecord,
-  type PartitionChangeRecord,
-  type PartitionRecord,
-  type QuotaEntityPart,
-  type RecordEndpoint,
-  type RecordFeature,
-  type RecordOfType,
-  type RegisterBrokerRecord,
-} from './metadata-records.ts'
-
-export function emptyImage(clusterId: string): MetadataImage {
-  return {
-    offset: 0,
-    epoch: 0,
-    clusterId,
-    brokers: new Map(),
-    topicsByName: new ShardedMap(),
-    topicsById: new ShardedMap(),
-    configs: new ShardedMap(),
-    features: new Map(),
-    nextProducerId: 0,
-    quotas: new Map(),
-    controllers: new Map(),
-    scramCredentials: new Map(),
-    accessControlEntries: new Map(),
-    delegationTokens: new Map(),
-  }
-}
-
-/** Key of `MetadataImage.scramCredentials`. */
-export const scramKey = (name: string, mechanism: number): string => `${mechanism}:${name}`
-
-/** Key of `MetadataImage.configs`. */
-export const configKey = (resourceType: number, resourceName: string): string => `${resourceType}:${resourceName}`
-
-/** Key of `MetadataImage.quotas`: the parts sorted by type. A default has no `=`. */
-export const quotaEntityKey = (entity: readonly QuotaEntityPart[]): string =>
-  entity
-    .map(part => (part.entityName === null ? part.entityType : `${part.entityType}=${part.entityName}`))
-    .sort()
-    .join('\u0000')
+  changedPartition,
+  endpointOf,
+  featureRanges,
+  hasElr,
+  newPartition,
+  ownCredential,
+  registration,
+  registrationChange,
+} from './image-parts.ts'
+import {
+  configKey,
+  quotaEntityKey,
+  scramKey,
+  type BrokerRegistration,
+  type ControllerRegistration,
+  type MetadataDelta,
+  type MetadataImage,
+  type PartitionImage,
+  type QuotaImage,
+  type ScramCredential,
+  type TopicImage,
+} from './image.ts'
+import type { ClientQuotaRecord, ConfigRecord, MetadataRecord, PartitionChangeRecord, RecordOfType } from './metadata-records.ts'
 
 /**
  * Applies records in order and returns the next image and what changed. A record about something that does not exist is an
@@ -321,97 +286,9 @@ class Draft {
   }
 }
 
-/** Copied, because its bytes are views on the log. */
-const ownCredential = ({ name, mechanism, salt, storedKey, serverKey, iterations }: ScramCredential): ScramCredential => ({
-  name,
-  mechanism,
-  salt: new Uint8Array(salt),
-  storedKey: new Uint8Array(storedKey),
-  serverKey: new Uint8Array(serverKey),
-  iterations,
-})
-
-const hasElr = (partition: PartitionImage): boolean =>
-  partition.eligibleLeaderReplicas.length > 0 || partition.lastKnownElr.length > 0
-
 function editOf<K extends string | number, V>(map: ReadonlyMap<K, V>): ShardedMapEdit<K, V> {
   if (map instanceof ShardedMap) return map.edit()
   const edit = new ShardedMap<K, V>().edit()
   for (const [key, value] of map) edit.set(key, value)
   return edit
-}
-
-function registration(record: RegisterBrokerRecord): BrokerRegistration {
-  return {
-    brokerId: record.brokerId,
-    brokerEpoch: record.brokerEpoch,
-    incarnationId: record.incarnationId,
-    endpoints: record.endPoints.map(endpointOf),
-    rack: record.rack,
-    fenced: record.fenced,
-    inControlledShutdown: record.inControlledShutdown,
-    logDirectoryIds: record.logDirs,
-    cordonedLogDirectoryIds: record.cordonedLogDirs ?? [],
-    features: featureRanges(record.features),
-  }
-}
-
-function registrationChange(record: BrokerRegistrationChangeRecord): Partial<BrokerRegistration> {
-  return {
-    ...(record.fenced === 0 ? {} : { fenced: record.fenced === 1 }),
-    ...(record.inControlledShutdown === 0 ? {} : { inControlledShutdown: record.inControlledShutdown === 1 }),
-    ...(record.logDirs.length === 0 ? {} : { logDirectoryIds: record.logDirs }),
-    ...(record.cordonedLogDirs === null ? {} : { cordonedLogDirectoryIds: record.cordonedLogDirs }),
-  }
-}
-
-const endpointOf = (endpoint: RecordEndpoint): BrokerEndpoint => ({
-  listener: endpoint.name,
-  host: endpoint.host,
-  port: endpoint.port,
-  securityProtocol: endpoint.securityProtocol,
-})
-
-const featureRanges = (features: readonly RecordFeature[]): ReadonlyMap<string, FeatureRange> =>
-  new Map(features.map(feature => [feature.name, { min: feature.minSupportedVersion, max: feature.maxSupportedVersion }]))
-
-function newPartition(record: PartitionRecord): PartitionImage {
-  return {
-    partition: record.partitionId,
-    replicas: record.replicas,
-    directories: record.directories.length > 0 ? record.directories : record.replicas.map(() => zeroUuid),
-    isr: record.isr,
-    addingReplicas: record.addingReplicas,
-    removingReplicas: record.removingReplicas,
-    eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? [],
-    lastKnownElr: record.lastKnownElr ?? [],
-    leader: record.leader,
-    leaderRecoveryState: record.leaderRecoveryState === 1 ? 1 : 0,
-    leaderEpoch: record.leaderEpoch,
-    partitionEpoch: record.partitionEpoch,
-  }
-}
-
-/** REPL-10: every change increases the partition epoch; one that names a leader, or none, also increases the leader epoch. */
-export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
-  const replicas = record.replicas ?? partition.replicas
-  return {
-    partition: partition.partition,
-    replicas,
-    directories: record.directories ?? (record.replicas === null ? partition.directories : directoriesFor(partition, replicas)),
-    isr: record.isr ?? partition.isr,
-    addingReplicas: record.addingReplicas ?? partition.addingReplicas,
-    removingReplicas: record.removingReplicas ?? partition.removingReplicas,
-    eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? partition.eligibleLeaderReplicas,
-    lastKnownElr: record.lastKnownElr ?? partition.lastKnownElr,
-    leader: record.leader === leaderUnchanged ? partition.leader : record.leader,
-    leaderRecoveryState:
-      record.leaderRecoveryState < 0 ? partition.leaderRecoveryState : record.leaderRecoveryState === 1 ? 1 : 0,
-    leaderEpoch: partition.leaderEpoch + (record.leader === leaderUnchanged ? 0 : 1),
-    partitionEpoch: partition.partitionEpoch + 1,
-  }
-}
-
-function directoriesFor(partition: PartitionImage, replicas: readonly number[]): string[] {
-  return replicas.map(replica => partition.directories[partition.replicas.indexOf(replica)] ?? zeroUuid)
 }

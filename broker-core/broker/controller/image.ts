@@ -1,3 +1,4 @@
+import { ShardedMap } from '../../kafka/base/sharded-map.ts'
 import type { RecordOfType } from './metadata-records.ts'
 
 /**
@@ -131,3 +132,35 @@ export interface MetadataView {
   /** Resolves with true when the image has reached `offset`, with false at the deadline. */
   whenAtLeast(offset: number, timeoutMs: number): Promise<boolean>
 }
+
+export function emptyImage(clusterId: string): MetadataImage {
+  return {
+    offset: 0,
+    epoch: 0,
+    clusterId,
+    brokers: new Map(),
+    topicsByName: new ShardedMap(),
+    topicsById: new ShardedMap(),
+    configs: new ShardedMap(),
+    features: new Map(),
+    nextProducerId: 0,
+    quotas: new Map(),
+    controllers: new Map(),
+    scramCredentials: new Map(),
+    accessControlEntries: new Map(),
+    delegationTokens: new Map(),
+  }
+}
+
+/** Key of `MetadataImage.scramCredentials`. */
+export const scramKey = (name: string, mechanism: number): string => `${mechanism}:${name}`
+
+/** Key of `MetadataImage.configs`. */
+export const configKey = (resourceType: number, resourceName: string): string => `${resourceType}:${resourceName}`
+
+/** Key of `MetadataImage.quotas`: the parts sorted by type. A default has no `=`. */
+export const quotaEntityKey = (entity: readonly QuotaEntityPart[]): string =>
+  entity
+    .map(part => (part.entityName === null ? part.entityType : `${part.entityType}=${part.entityName}`))
+    .sort()
+    .join('\u0000')

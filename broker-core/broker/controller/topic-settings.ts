@@ -2,8 +2,7 @@ import { type ConfigLayer, layersOfTopicConfig } from '../../kafka/model/config-
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { topicConfig, type TopicConfigDefinition } from '../../kafka/model/topic-configs.ts'
 import type { ControllerDefaults } from './controller.ts'
-import { configKey } from './image-draft.ts'
-import type { MetadataImage } from './image.ts'
+import { configKey, type MetadataImage } from './image.ts'
 
 export const minInsyncReplicasConfig = 'min.insync.replicas'
 

@@ -1,6 +1,12 @@
-import { baseOffsetsIn, segmentFileName } from '../../kafka/model/file-names.ts'
 import { assert } from '../../kafka/base/assert.ts'
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
+import type { Clock } from '../../kafka/env/clock.ts'
+import type { Disk } from '../../kafka/env/disk.ts'
+import type { Logger } from '../../kafka/env/logger.ts'
+import { baseOffsetsIn, segmentFileName } from '../../kafka/model/file-names.ts'
+import { batchBaseOffset, batchCrcIsValid, batchLastOffset, batchLeaderEpoch } from '../../kafka/records/batch-header.ts'
+import { batchesIn } from '../../kafka/records/batch-iterator.ts'
+import { encodeBatch, type BatchCodecs } from '../../kafka/records/batch-writer.ts'
 import type {
   ControlRecord,
   MembershipRecord,
@@ -12,21 +18,8 @@ import type {
   SnapshotReceiver,
 } from '../consensus/ports.ts'
 import type { MembershipChange } from '../consensus/voter-history.ts'
-import type { Clock } from '../../kafka/env/clock.ts'
-import type { Disk, DiskFile } from '../../kafka/env/disk.ts'
-import type { Logger } from '../../kafka/env/logger.ts'
-import {
-  batchBaseOffset,
-  batchCrcIsValid,
-  batchIsControl,
-  batchLastOffset,
-  batchLeaderEpoch,
-  batchMaxTimestamp,
-} from '../../kafka/records/batch-header.ts'
-import { batchesIn } from '../../kafka/records/batch-iterator.ts'
-import { type BatchCodecs, encodeBatch } from '../../kafka/records/batch-writer.ts'
-import { recordsOf } from '../../kafka/records/record-reader.ts'
-import { decodeMembership, encodeControl } from './raft-control-records.ts'
+import { batchesFrom, firstWhere, membershipFrom, openBatch, type RaftSegment, type StoredBatch } from './raft-batches.ts'
+import { encodeControl } from './raft-control-records.ts'
 import { readRepaired, withOneTime } from './raft-log-repair.ts'
 import { snapshotFiles, type SnapshotFiles } from './raft-snapshot-files.ts'
 
@@ -41,22 +34,6 @@ interface RaftLogOptions {
 
 /** A segment ends when it exceeds this size. */
 const segmentBytesMax = 8 * 1024 * 1024
-
-interface StoredBatch {
-  readonly baseOffset: number
-  readonly lastOffset: number
-  readonly epoch: number
-  readonly bytes: Uint8Array
-  readonly segment: Segment
-  readonly position: number
-}
-
-interface Segment {
-  readonly baseOffset: number
-  readonly path: string
-  readonly file: DiskFile
-  sizeBytes: number
-}
 
 /**
  * The metadata log in Kafka's format: `<20 digits>.log` segments and snapshots. Everything above the latest snapshot also stays
@@ -73,7 +50,7 @@ export function openRaftLog(options: RaftLogOptions): RaftLog {
 class DiskRaftLog implements RaftLog {
   readonly #options: RaftLogOptions
   readonly #snapshots: SnapshotFiles
-  #segments: Segment[] = []
+  #segments: RaftSegment[] = []
   #batches: StoredBatch[] = []
   startOffset = 0
   endOffset = 0
@@ -128,16 +105,7 @@ class DiskRaftLog implements RaftLog {
   }
 
   readMembership(fromOffset: number): readonly MembershipRecord[] {
-    const found: MembershipRecord[] = []
-    for (let at = firstWhere(this.#batches, batch => batch.lastOffset >= fromOffset); at < this.#batches.length; at++) {
-      const { bytes } = this.#batches[at] as StoredBatch
-      if (!batchIsControl(bytes, 0)) continue
-      for (const record of recordsOf(bytes, this.#options.codecs.compression)) {
-        const change = decodeMembership(record)
-        if (change !== undefined && record.offset >= fromOffset) found.push({ offset: record.offset, change })
-      }
-    }
-    return found
+    return membershipFrom(this.#batches, fromOffset, this.#options.codecs)
   }
 
   appendRecords(records: RaftRecords): void {
@@ -152,12 +120,12 @@ class DiskRaftLog implements RaftLog {
   }
 
   readRecords(fromOffset: number, maxBytes: number): RaftRecords {
-    const found = this.#take(fromOffset, Number.POSITIVE_INFINITY, maxBytes)
+    const found = batchesFrom(this.#batches, fromOffset, Number.POSITIVE_INFINITY, maxBytes)
     return { chunks: found.map(batch => batch.bytes), sizeBytes: found.reduce((sum, batch) => sum + batch.bytes.length, 0) }
   }
 
   readBatches(fromOffset: number, belowOffset: number, maxBytes: number): readonly RaftBatch[] {
-    return this.#take(fromOffset, belowOffset, maxBytes).map(batch => opened(batch, this.#options.codecs))
+    return batchesFrom(this.#batches, fromOffset, belowOffset, maxBytes).map(batch => openBatch(batch, this.#options.codecs))
   }
 
   endOffsetOfEpoch(epoch: number): OffsetAndEpoch {
@@ -234,38 +202,25 @@ class DiskRaftLog implements RaftLog {
     for (const segment of this.#segments) segment.file.close()
   }
 
-  /** Batches from the one that contains `fromOffset`: about `maxBytes`, and at least one batch. */
-  #take(fromOffset: number, belowOffset: number, maxBytes: number): StoredBatch[] {
-    const found: StoredBatch[] = []
-    let sizeBytes = 0
-    for (let at = firstWhere(this.#batches, batch => batch.lastOffset >= fromOffset); at < this.#batches.length; at++) {
-      const batch = this.#batches[at] as StoredBatch
-      if (batch.baseOffset >= belowOffset || (found.length > 0 && sizeBytes + batch.bytes.length > maxBytes)) break
-      found.push(batch)
-      sizeBytes += batch.bytes.length
-    }
-    return found
-  }
-
   #pathOf(baseOffset: number): string {
     return `${this.#options.directory}/${segmentFileName(baseOffset, '.log')}`
   }
 
-  #active(): Segment {
+  #active(): RaftSegment {
     const segment = this.#segments.at(-1)
     assert(segment !== undefined, 'raft-log: an open log has a segment')
     return segment
   }
 
-  #openSegment(baseOffset: number): Segment {
+  #openSegment(baseOffset: number): RaftSegment {
     const path = this.#pathOf(baseOffset)
     const file = this.#options.disk.open(path, 'create')
-    const segment: Segment = { baseOffset, path, file, sizeBytes: file.size() }
+    const segment: RaftSegment = { baseOffset, path, file, sizeBytes: file.size() }
     this.#segments.push(segment)
     return segment
   }
 
-  #removeSegment(segment: Segment): void {
+  #removeSegment(segment: RaftSegment): void {
     segment.file.close()
     this.#options.disk.remove(segment.path)
     this.#segments = this.#segments.filter(other => other !== segment)
@@ -293,7 +248,7 @@ class DiskRaftLog implements RaftLog {
     segment.sizeBytes = position
   }
 
-  #remember(bytes: Uint8Array, segment: Segment, position: number): void {
+  #remember(bytes: Uint8Array, segment: RaftSegment, position: number): void {
     const stored = {
       baseOffset: batchBaseOffset(bytes, 0),
       lastOffset: batchLastOffset(bytes, 0),
@@ -330,30 +285,6 @@ class DiskRaftLog implements RaftLog {
     const isBelow = (index: number) => (segments[index + 1]?.baseOffset ?? Number.POSITIVE_INFINITY) <= offset
     for (const segment of segments.filter((_, index) => isBelow(index))) this.#removeSegment(segment)
   }
-}
-
-/**
- * Index of the first item for which `isBeyond` holds; the length if there is none. `isBeyond` must hold for all items after it,
- * too.
- */
-function firstWhere<T>(items: readonly T[], isBeyond: (item: T) => boolean): number {
-  let low = 0
-  let high = items.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if (isBeyond(items[middle] as T)) high = middle
-    else low = middle + 1
-  }
-  return low
-}
-
-function opened(batch: StoredBatch, codecs: BatchCodecs): RaftBatch {
-  const { bytes, baseOffset, lastOffset, epoch } = batch
-  const values: Uint8Array[] = []
-  if (!batchIsControl(bytes, 0)) {
-    for (const record of recordsOf(bytes, codecs.compression)) if (record.value !== null) values.push(record.value)
-  }
-  return { baseOffset, lastOffset, epoch, appendTimeMs: batchMaxTimestamp(bytes, 0), values }
 }
 
 function joined({ chunks }: RaftRecords): Uint8Array {

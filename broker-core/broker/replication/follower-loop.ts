@@ -1,41 +1,15 @@
-import type { Clock, Timers } from '../../kafka/env/clock.ts'
-import type { Logger } from '../../kafka/env/logger.ts'
-import { ByPartition } from '../../kafka/model/by-partition.ts'
 import { CorruptRecords } from '../../kafka/records/record-varint.ts'
 import { afterError, afterOutOfRange, truncationPoint } from './follower-rules.ts'
+import { FollowerSession, type Followed } from './follower-session.ts'
 import type { Partition } from './partition.ts'
-import type { CatchUpLimit, FollowerFetchAnswer, FollowerPartitionAnswer, FollowerPosition, LeaderEndpoint } from './ports.ts'
-
-interface FollowerLoopPorts {
-  readonly clock: Clock
-  readonly timers: Timers
-  readonly logger: Logger
-  /** LEAD-12: shared by all loops of this broker. */
-  readonly limit: CatchUpLimit
-  /** Connects to the leader that this loop follows; called again after a failure. */
-  connect(): Promise<LeaderEndpoint>
-  /** Receives an unexpected error: the broker must stop. */
-  bug(error: unknown): void
-}
-
-interface FollowerLoopOptions {
-  readonly leaderId: number
-  readonly maxWaitMs: number
-  readonly minBytes: number
-  /** Limits for each partition and for the whole response. */
-  readonly partitionMaxBytes: number
-  readonly responseMaxBytes: number
-  readonly backoffMs: number
-}
-
-interface Followed {
-  readonly partition: Partition
-  readonly leaderEpoch: number
-  /** The session has learned of it. A response counts only then, not for a partition that replaced the requested one meanwhile. */
-  isRequested: boolean
-  /** Failures in a row; the pauses between attempts grow. */
-  failures: number
-}
+import type {
+  FollowerFetchAnswer,
+  FollowerLoopOptions,
+  FollowerLoopPorts,
+  FollowerPartitionAnswer,
+  FollowerPosition,
+  LeaderEndpoint,
+} from './ports.ts'
 
 /**
  * A leader that has not applied the metadata yet refuses its followers for a moment. The first pauses are short, otherwise every
@@ -60,18 +34,11 @@ const interruptAfterMsPerPartition = 0.25
 export class FollowerLoop {
   readonly #ports: FollowerLoopPorts
   readonly #options: FollowerLoopOptions
-  readonly #followed = new ByPartition<Followed>()
-  readonly #forgotten = new Map<string, Partition>()
-  /** The partitions whose present position the fetch session does not know yet. */
-  readonly #moved = new Set<Followed>()
-  /** The partitions that are part of the next fetch. The others back off or wait for newer metadata. */
-  readonly #active = new Set<Followed>()
+  readonly #session = new FollowerSession()
   #endpoint: LeaderEndpoint | undefined
   /** Counts fetches; odd while one is in flight. */
   #turn = 0
   #isInterrupted = false
-  #sessionId = 0
-  #sessionEpoch = 0
   #isRunning = false
   #isStopped = false
   #wake: (() => void) | undefined
@@ -82,26 +49,21 @@ export class FollowerLoop {
   }
 
   get partitionCount(): number {
-    return this.#followed.size
+    return this.#session.partitionCount
   }
 
   follow(partition: Partition, leaderEpoch: number): void {
-    this.unfollow(partition)
-    const followed: Followed = { partition, leaderEpoch, isRequested: false, failures: 0 }
-    this.#followed.set(partition.topicId, partition.partition, followed)
-    this.#comesBack(followed)
+    this.#session.add(partition, leaderEpoch)
     this.#resume()
   }
 
-  unfollow({ topicId, partition }: Partition): void {
-    const followed = this.#followed.get(topicId, partition)
-    if (followed !== undefined) this.#leaveOut(followed)
-    this.#followed.delete(topicId, partition)
+  unfollow(partition: Partition): void {
+    this.#session.remove(partition)
   }
 
   stop(): void {
     this.#isStopped = true
-    for (const partitions of [this.#followed, this.#active, this.#moved]) partitions.clear()
+    this.#session.clear()
     this.#endpoint?.close()
     this.#wake?.()
   }
@@ -117,7 +79,7 @@ export class FollowerLoop {
     const turn = this.#turn
     if (turn % 2 === 0 || this.#isInterrupted) return
     this.#isInterrupted = true
-    this.#ports.timers.after(Math.max(interruptAfterMs, this.#followed.size * interruptAfterMsPerPartition), () => {
+    this.#ports.timers.after(Math.max(interruptAfterMs, this.#session.partitionCount * interruptAfterMsPerPartition), () => {
       if (this.#turn === turn) this.#endpoint?.close()
     })
   }
@@ -138,9 +100,9 @@ export class FollowerLoop {
 
   /** Ends when there is nothing left to follow. A rejection is a bug. */
   async #rounds(): Promise<void> {
-    while (!this.#isStopped && this.#followed.size > 0) {
+    while (!this.#isStopped && this.#session.partitionCount > 0) {
       if (this.#ports.limit.isOn) this.#holdBack()
-      if (this.#active.size === 0) {
+      if (this.#session.active.size === 0) {
         await this.#pause(this.#options.backoffMs)
         continue
       }
@@ -164,13 +126,13 @@ export class FollowerLoop {
         this.#endpoint.close()
         return undefined
       }
-      const request = this.#request()
+      const request = this.#session.request(this.#options, this.#positionOf)
       this.#turn += 1
       return await this.#endpoint.fetch(request)
     } catch (error) {
       this.#endpoint?.close()
       this.#endpoint = undefined
-      this.#resetSession()
+      this.#session.reset()
       this.#ports.logger.write('debug', 'follower.fetch-failed', { leader: this.#options.leaderId, error: String(error) })
       return undefined
     } finally {
@@ -181,11 +143,11 @@ export class FollowerLoop {
   /** LEAD-12: above the limit, partitions that are not in sync are left out; all others continue. */
   #holdBack(): void {
     if (this.#ports.limit.roomBytes() > 0) return
-    for (const followed of this.#active) {
+    for (const followed of this.#session.active) {
       if (!this.#isLimited(followed.partition)) continue
-      this.#leaveOut(followed)
+      this.#session.leaveOut(followed)
       this.#ports.timers.after(heldBackMs, () => {
-        if (this.#comesBack(followed)) this.#wake?.()
+        if (this.#session.comesBack(followed)) this.#wake?.()
       })
     }
   }
@@ -195,28 +157,7 @@ export class FollowerLoop {
     return limit.isOn && !partition.isInSync && limit.covers(partition.topic, partition.partition)
   }
 
-  #request() {
-    const isFull = this.#sessionId === 0
-    const positions: FollowerPosition[] = []
-    for (const followed of isFull ? this.#active : this.#moved) {
-      followed.isRequested = true
-      positions.push(this.#positionOf(followed))
-    }
-    this.#moved.clear()
-    const forgotten = isFull || this.#forgotten.size === 0 ? [] : [...this.#forgotten.values()].map(addressOf)
-    if (this.#forgotten.size > 0) this.#forgotten.clear()
-    return {
-      sessionId: this.#sessionId,
-      sessionEpoch: this.#sessionEpoch,
-      maxWaitMs: this.#options.maxWaitMs,
-      minBytes: this.#options.minBytes,
-      maxBytes: this.#options.responseMaxBytes,
-      positions,
-      forgotten,
-    }
-  }
-
-  #positionOf(followed: Followed): FollowerPosition {
+  readonly #positionOf = (followed: Followed): FollowerPosition => {
     const { log, topic, topicId, partition } = followed.partition
     const { partitionMaxBytes } = this.#options
     // Never 0, because then no data would ever arrive.
@@ -238,17 +179,16 @@ export class FollowerLoop {
   /** Returns a promise only if something has to be awaited before the next fetch. */
   #take(answer: FollowerFetchAnswer): Promise<unknown> | undefined {
     if (answer.error !== 'NONE') {
-      this.#resetSession()
+      this.#session.reset()
       const isSessionError = answer.error.includes('FETCH_SESSION')
       return isSessionError ? undefined : this.#pause(this.#options.backoffMs)
     }
-    this.#sessionId = answer.sessionId
-    this.#sessionEpoch = answer.sessionId === 0 ? 0 : this.#sessionEpoch >= 2147483647 ? 1 : this.#sessionEpoch + 1
+    this.#session.continuesAs(answer.sessionId)
     // The records are only lent until the next request to the leader, so all of them are stored first.
     const questions: Promise<void>[] = []
     for (const partitionAnswer of answer.partitions) {
-      const followed = this.#followed.get(partitionAnswer.topicId, partitionAnswer.partition)
-      if (followed?.isRequested !== true || !this.#active.has(followed)) continue
+      const followed = this.#session.requested(partitionAnswer.topicId, partitionAnswer.partition)
+      if (followed === undefined) continue
       const question = this.#takePartition(followed, partitionAnswer)
       if (question !== undefined) questions.push(question)
     }
@@ -261,7 +201,7 @@ export class FollowerLoop {
     if (partition.isOffline || partition.isLeader || partition.leaderEpoch !== followed.leaderEpoch) return undefined
     if (answer.error !== 'NONE') return this.#takeError(followed, answer.error)
     if (answer.divergingEpoch !== undefined) {
-      this.#moved.add(followed)
+      this.#session.noteMoved(followed)
       const own = partition.log.endOffsetOfEpoch(answer.divergingEpoch.epoch)
       const to = truncationPoint(answer.divergingEpoch, own, partition.log.logEndOffset)
       this.#ports.logger.write('info', 'follower.truncated', {
@@ -288,7 +228,7 @@ export class FollowerLoop {
     }
     this.#count(partition, answer.recordsSizeBytes)
     followed.failures = 0
-    if (hadRecords || partition.log.logStartOffset !== startBefore) this.#noteMoved(followed)
+    if (hadRecords || partition.log.logStartOffset !== startBefore) this.#session.noteMoved(followed)
     return undefined
   }
 
@@ -322,47 +262,19 @@ export class FollowerLoop {
     this.#ports.logger.write('warn', 'follower.out-of-range', { ...coordinates(partition), action: action.kind })
     if (action.kind === 'truncate') partition.truncateTo(action.to)
     if (action.kind === 'restart') partition.restartAt(action.at)
-    this.#noteMoved(followed)
+    this.#session.noteMoved(followed)
     return true
-  }
-
-  #noteMoved(followed: Followed): void {
-    if (this.#active.has(followed)) this.#moved.add(followed)
   }
 
   /** Leaves the partition out of the session, for a while or until newer metadata replaces it. */
   #suspend(followed: Followed, delayMs: number | undefined): void {
-    this.#leaveOut(followed)
+    this.#session.leaveOut(followed)
     if (delayMs === undefined) return
     this.#ports.timers.after(delayMs, () => {
-      if (!this.#comesBack(followed)) return
+      if (!this.#session.comesBack(followed)) return
       if (followed.failures <= eagerRetries) this.#resume()
       else this.#wake?.()
     })
-  }
-
-  #leaveOut(followed: Followed): void {
-    const { partition } = followed
-    this.#active.delete(followed)
-    this.#moved.delete(followed)
-    this.#forgotten.set(keyOf(partition.topicId, partition.partition), partition)
-  }
-
-  /** Returns false when it is no longer followed, or was replaced. */
-  #comesBack(followed: Followed): boolean {
-    const { topicId, partition } = followed.partition
-    if (this.#followed.get(topicId, partition) !== followed) return false
-    this.#active.add(followed)
-    this.#moved.add(followed)
-    this.#forgotten.delete(keyOf(topicId, partition))
-    return true
-  }
-
-  #resetSession(): void {
-    this.#sessionId = 0
-    this.#sessionEpoch = 0
-    this.#forgotten.clear()
-    for (const followed of this.#followed.values()) followed.isRequested = false
   }
 
   #pause(delayMs: number): Promise<void> {
@@ -378,6 +290,4 @@ export class FollowerLoop {
   }
 }
 
-const keyOf = (topicId: string, partition: number) => `${topicId}:${partition}`
-const addressOf = ({ topic, topicId, partition }: Partition) => ({ topic, topicId, partition })
 const coordinates = (partition: Partition) => ({ topic: partition.topic, partition: partition.partition })

@@ -1,3 +1,7 @@
+import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
+import { batchEnd } from '../../kafka/records/batch-iterator.ts'
+import type { PartitionLog } from '../storage/partition-log.ts'
+
 /** What a follower does with responses that are not simply records: REPL-13, 14 and 16 as functions. */
 
 /** REPL-13: the offset to truncate to when the leader reports where the histories diverge. Never above the follower's own end. */
@@ -36,4 +40,12 @@ export function afterError(error: string): 'out-of-range' | 'wait' | 'back-off' 
     default:
       return 'back-off'
   }
+}
+
+/** After DeleteRecords the leader's log may begin within a batch: a log that is still empty takes that batch whole. */
+export function startWithWhole(log: PartitionLog, records: Uint8Array): void {
+  const { logStartOffset, logEndOffset } = log
+  if (logStartOffset !== logEndOffset || batchEnd(records, 0) < 0) return
+  const baseOffset = batchBaseOffset(records, 0)
+  if (baseOffset < logEndOffset && batchLastOffset(records, 0) >= logEndOffset) log.truncateFullyAndStartAt(baseOffset)
 }

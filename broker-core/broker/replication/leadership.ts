@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { PartitionLog } from '../storage/partition-log.ts'
 import { commitIsr, maximalIsr, propose, settle, type IsrState } from './isr-change.ts'
-import type { PartitionAssignment } from './partition.ts'
+import type { PartitionAssignment } from './partition-types.ts'
 import type { IsrChange, IsrChannel } from './ports.ts'
 import {
   forgetCaughtUp,

@@ -1,59 +1,11 @@
 import { assert } from '../../kafka/base/assert.ts'
-import type { Clock } from '../../kafka/env/clock.ts'
-import type { Logger } from '../../kafka/env/logger.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
-import { batchBaseOffset, batchLastOffset } from '../../kafka/records/batch-header.ts'
-import { batchEnd } from '../../kafka/records/batch-iterator.ts'
-import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
 import { StorageFailure, type PartitionLog, type ReadQuery, type ReadResult } from '../storage/partition-log.ts'
-import { Leadership, type LeadershipPorts } from './leadership.ts'
 import { WatchList } from './delayed/watch-list.ts'
+import { startWithWhole } from './follower-rules.ts'
+import { Leadership } from './leadership.ts'
+import type { AppendOptions, AppendOutcome, PartitionAssignment, PartitionPorts } from './partition-types.ts'
 import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
-
-/** The metadata of this partition; the controller's PartitionImage has this form. */
-export interface PartitionAssignment {
-  readonly replicas: readonly number[]
-  readonly isr: readonly number[]
-  readonly leader: number
-  readonly leaderEpoch: number
-  readonly partitionEpoch: number
-  readonly leaderRecoveryState: 0 | 1
-}
-
-export interface PartitionPorts extends LeadershipPorts {
-  readonly clock: Clock
-  readonly logger: Logger
-  /** DISK-38: the disk under this partition failed. */
-  storageFailed(failure: StorageFailure): void
-}
-
-type AppendOutcome =
-  | {
-      readonly ok: true
-      readonly firstOffset: number
-      readonly lastOffset: number
-      readonly logAppendTimeMs: number
-      readonly logStartOffset: number
-    }
-  | ({ readonly ok: false } & BatchRejection)
-
-interface AppendOptions {
-  readonly origin: 'client' | 'coordinator'
-  /** PROD-08: true for acks=-1. */
-  readonly requiresIsr: boolean
-  readonly produceVersion?: number
-  /** Markers only. */
-  readonly transactionVersion?: number
-  /** Refuses unless this is still the leader epoch; used by coordinators. */
-  readonly expectedLeaderEpoch?: number
-}
-
-interface Snapshot {
-  readonly highWatermark: number
-  readonly lastStableOffset: number
-  readonly logStartOffset: number
-  readonly logEndOffset: number
-}
 
 /**
  * One replica of a partition on this broker: its log, its role, and the requests that wait for it. All calls are synchronous on
@@ -197,16 +149,6 @@ export class Partition {
     return this.isLeader || mayBeFollower ? undefined : 'NOT_LEADER_OR_FOLLOWER'
   }
 
-  snapshot(): Snapshot {
-    const log = this.#log
-    return {
-      highWatermark: log.highWatermark,
-      lastStableOffset: log.lastStableOffset,
-      logStartOffset: log.logStartOffset,
-      logEndOffset: log.logEndOffset,
-    }
-  }
-
   /** Whole batches as stored; undefined when the disk failed. The caller must have checked the offset (FETCH-02). */
   read(query: ReadQuery): ReadResult | undefined {
     return this.#guardDisk(() => this.#log.read(query))
@@ -283,20 +225,12 @@ export class Partition {
     assert(this.#leadership === undefined, 'a leader does not follow')
     this.#guardDisk(() => {
       const [first] = chunks
-      if (first !== undefined) this.#startWithWhole(first)
+      if (first !== undefined) startWithWhole(this.#log, first)
       for (const chunk of chunks) this.#log.appendAsFollower(chunk, { leaderEpochMax: leader.leaderEpoch })
       this.#log.advanceLogStartOffset(Math.min(leader.logStartOffset, this.#log.logEndOffset))
       if (this.#log.advanceHighWatermark(leader.highWatermark)) this.watermarkMoved.notify()
     })
     if (chunks.length > 0) this.logEndMoved.notify()
-  }
-
-  /** After DeleteRecords the leader's log may begin within a batch: a log that is still empty takes that batch whole. */
-  #startWithWhole(records: Uint8Array): void {
-    const { logStartOffset, logEndOffset } = this.#log
-    if (logStartOffset !== logEndOffset || batchEnd(records, 0) < 0) return
-    const baseOffset = batchBaseOffset(records, 0)
-    if (baseOffset < logEndOffset && batchLastOffset(records, 0) >= logEndOffset) this.#log.truncateFullyAndStartAt(baseOffset)
   }
 
   /** REPL-13; only for a follower's log. */
@@ -311,9 +245,7 @@ export class Partition {
     this.#guardDisk(() => this.#log.truncateFullyAndStartAt(offset))
   }
 
-  /**
-   * The disk failed (DISK-38), or the partition is being removed. Waiting requests get `error`, and nothing is served any more.
-   */
+  /** The disk failed (DISK-38), or the partition is being removed. Waiting requests get `error`, and nothing is served any more. */
   goOffline(error: KafkaErrorName = 'KAFKA_STORAGE_ERROR'): void {
     this.#offlineError = error
     this.#leadership?.end()

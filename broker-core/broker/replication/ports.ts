@@ -1,3 +1,6 @@
+import type { Clock, Timers } from '../../kafka/env/clock.ts'
+import type { Logger } from '../../kafka/env/logger.ts'
+
 /** What replication needs from other layers; `cluster/` connects them. */
 
 /** REPL-05: sends ISR changes to the controller. One change per partition is in flight at a time. */
@@ -93,4 +96,26 @@ export interface FollowerPartitionAnswer {
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number } | undefined
   readonly records: readonly Uint8Array[]
   readonly recordsSizeBytes: number
+}
+
+export interface FollowerLoopPorts {
+  readonly clock: Clock
+  readonly timers: Timers
+  readonly logger: Logger
+  /** LEAD-12: shared by all loops of this broker. */
+  readonly limit: CatchUpLimit
+  /** Connects to the leader that this loop follows; called again after a failure. */
+  connect(): Promise<LeaderEndpoint>
+  /** Receives an unexpected error: the broker must stop. */
+  bug(error: unknown): void
+}
+
+export interface FollowerLoopOptions {
+  readonly leaderId: number
+  readonly maxWaitMs: number
+  readonly minBytes: number
+  /** Limits for each partition and for the whole response. */
+  readonly partitionMaxBytes: number
+  readonly responseMaxBytes: number
+  readonly backoffMs: number
 }

@@ -1,19 +1,19 @@
+import { cleanedSuffix, deletedSuffix, parseSegmentFileName, segmentFileName, swapSuffix } from '../../kafka/model/file-names.ts'
 import { batchLastOffset } from '../../kafka/records/batch-header.ts'
 import { decodeEpochs } from './checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import { EpochCache } from './epoch-cache.ts'
-import { cleanedSuffix, deletedSuffix, parseSegmentFileName, segmentFileName, swapSuffix } from '../../kafka/model/file-names.ts'
-import { Log } from './log.ts'
-import { type LogConfig, parseLogConfig } from './log-config.ts'
+import { parseLogConfig, type LogConfig } from './log-config.ts'
 import type { LogContext } from './log-context.ts'
+import { Log } from './log.ts'
 import type { LogConfigInput } from './partition-log.ts'
 import { ProducerSnapshots } from './producer-snapshots.ts'
 import { ProducerStates } from './producer-state.ts'
 import { recoverSegment } from './recovery.ts'
-import type { Segment } from './segment.ts'
-import { deleteSegmentFiles, loadSegment, startSegment } from './segment-files.ts'
+import { deleteSegmentFiles, hasSoundIndexes, loadSegment, startSegment } from './segment-files.ts'
 import { SegmentList } from './segment-list.ts'
 import { scanBatchHeaders } from './segment-scan.ts'
+import type { Segment } from './segment.ts'
 
 interface LogToLoad {
   readonly topic: string
@@ -116,7 +116,7 @@ class LoadingLog {
   /** DISK-13, DISK-30 (g). */
   #rebuildBrokenIndexes(flushed: readonly Segment[]): void {
     for (const segment of flushed) {
-      if (segment.hasSoundIndexes(this.#context.files)) continue
+      if (hasSoundIndexes(segment, this.#context.files)) continue
       const { isWhole, nextOffset } = this.#recoverOne(segment, segment.baseOffset, undefined)
       if (!isWhole) this.#tellCut(nextOffset, 0)
     }

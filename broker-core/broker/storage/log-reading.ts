@@ -1,4 +1,5 @@
-import { type Compression, CompressionError } from '../../kafka/env/codec.ts'
+import { assert } from '../../kafka/base/assert.ts'
+import { CompressionError, type Compression } from '../../kafka/env/codec.ts'
 import {
   batchBaseOffset,
   batchBaseTimestamp,
@@ -9,10 +10,11 @@ import {
   batchMaxTimestamp,
   batchSizeBytes,
 } from '../../kafka/records/batch-header.ts'
+import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import { CorruptRecords, openRecords } from '../../kafka/records/record-reader.ts'
 import type { ReadQuery, ReadResult, TimedOffset } from './partition-log.ts'
-import { bytesBelow, type Segment } from './segment.ts'
 import type { SegmentList } from './segment-list.ts'
+import type { Segment } from './segment.ts'
 
 export const emptyRead = (fromOffset: number): ReadResult => ({
   chunks: [],
@@ -160,4 +162,18 @@ function newestFrom(segment: Segment, compression: Compression, fromOffset: numb
 export function readBatch(segment: Segment, position: number): Uint8Array {
   const header = segment.read(position, batchHeaderBytes)
   return segment.read(position, batchSizeBytes(header, 0))
+}
+
+/** Bytes of the whole batches at the front whose offsets are all below `belowOffset`. */
+export function bytesBelow(bytes: Uint8Array, belowOffset: number): { sizeBytes: number; nextOffset: number } {
+  let size = 0
+  let nextOffset = -1
+  for (let end = batchEnd(bytes, 0); end !== -1; end = batchEnd(bytes, size)) {
+    const lastOffset = batchLastOffset(bytes, size)
+    if (lastOffset >= belowOffset) break
+    nextOffset = lastOffset + 1
+    size = end
+  }
+  assert(size === 0 || size >= batchHeaderBytes, 'whole batches')
+  return { sizeBytes: size, nextOffset }
 }

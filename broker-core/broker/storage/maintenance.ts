@@ -1,12 +1,12 @@
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import type { Cleaner } from './compaction/cleaner.ts'
 import type { Pause } from './compaction/compaction-run.ts'
-import type { Log } from './log.ts'
 import type { MaintenanceIntervals, StorageEnv } from './log-directory-port.ts'
-import type { CheckpointWrite } from './offset-checkpoints.ts'
+import type { Log } from './log.ts'
+import { DirectoryCheckpoints } from './offset-checkpoints.ts'
 import { StorageFailure } from './partition-log.ts'
-import { continueWork, stepMs } from './work-in-steps.ts'
 import { deleteExpired } from './retention-run.ts'
+import { continueWork, stepMs } from './work-in-steps.ts'
 
 const defaults: MaintenanceIntervals = {
   highWatermarkCheckpointMs: 5_000,
@@ -22,9 +22,7 @@ const flushCheckMs = 1_000
 
 interface MaintainedDirectory {
   logs(): Iterable<Log>
-  writeRecoveryPoints(how: CheckpointWrite): void
-  writeLogStartOffsets(how: CheckpointWrite): void
-  writeHighWatermarks(how: CheckpointWrite): void
+  readonly checkpoints: DirectoryCheckpoints
 }
 
 /**
@@ -41,15 +39,15 @@ export function startMaintenance(
   const rounds = new Rounds(env)
   rounds.every(every.highWatermarkCheckpointMs, function* () {
     yield* eachLog(directory, writeCollected, hasCollected)()
-    directory.writeHighWatermarks('background')
+    directory.checkpoints.writeHighWatermarks('background')
   })
   rounds.every(
     every.recoveryPointCheckpointMs,
-    once(() => directory.writeRecoveryPoints('background')),
+    once(() => directory.checkpoints.writeRecoveryPoints('background')),
   )
   rounds.every(
     every.logStartCheckpointMs,
-    once(() => directory.writeLogStartOffsets('background')),
+    once(() => directory.checkpoints.writeLogStartOffsets('background')),
   )
   rounds.every(
     flushCheckMs,

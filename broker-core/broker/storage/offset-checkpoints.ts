@@ -1,5 +1,6 @@
 import { CorruptCheckpoint, decodePartitionOffsets, encodePartitionOffsets, type PartitionOffset } from './checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
+import type { Log } from './log.ts'
 import { StorageFailure } from './partition-log.ts'
 
 type OffsetCheckpointName =
@@ -11,8 +12,89 @@ type OffsetCheckpointName =
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
 export type CheckpointWrite = 'now' | 'background'
 
+/** The four checkpoints of a log directory. They store offsets of its logs, and of the copies that are being made there. */
+export class DirectoryCheckpoints {
+  readonly #logs: () => Iterable<Log>
+  readonly #recoveryPoints: OffsetCheckpoint
+  readonly #logStartOffsets: OffsetCheckpoint
+  readonly #highWatermarks: OffsetCheckpoint
+  readonly #cleanerOffsets: OffsetCheckpoint
+  readonly #all: readonly OffsetCheckpoint[]
+
+  constructor(files: DirectoryFiles, logs: () => Iterable<Log>) {
+    this.#logs = logs
+    this.#recoveryPoints = new OffsetCheckpoint(files, 'recovery-point-offset-checkpoint')
+    this.#logStartOffsets = new OffsetCheckpoint(files, 'log-start-offset-checkpoint')
+    this.#highWatermarks = new OffsetCheckpoint(files, 'replication-offset-checkpoint')
+    this.#cleanerOffsets = new OffsetCheckpoint(files, 'cleaner-offset-checkpoint')
+    this.#all = [this.#recoveryPoints, this.#logStartOffsets, this.#highWatermarks, this.#cleanerOffsets]
+  }
+
+  /** What the files said about `<topic>-<partition>` when the directory was opened. */
+  found(name: string) {
+    return {
+      recoveryPoint: this.#recoveryPoints.offsets.get(name),
+      logStartOffset: this.#logStartOffsets.offsets.get(name),
+      highWatermark: this.#highWatermarks.offsets.get(name),
+      firstDirtyOffset: this.#cleanerOffsets.offsets.get(name),
+    }
+  }
+
+  names(topic: string, partition: number): boolean {
+    return this.#all.some(checkpoint => checkpoint.names(topic, partition))
+  }
+
+  writeAll(): void {
+    this.writeRecoveryPoints()
+    this.writeCleanerOffsets()
+    this.writeLogStartOffsets()
+    this.writeHighWatermarks()
+  }
+
+  /** Below these offsets, segments, epochs and producers of everything appended so far are durable. */
+  writeRecoveryPoints(how: CheckpointWrite = 'now'): void {
+    this.#recoveryPoints.write(
+      this.#offsetsOf(log => log.recoveryPoint),
+      how,
+    )
+  }
+
+  writeLogStartOffsets(how: CheckpointWrite = 'now'): void {
+    const isInside = (log: Log) => log.logStartOffset > log.segments.first.baseOffset
+    this.#logStartOffsets.write(
+      this.#offsetsOf(log => (isInside(log) ? log.logStartOffset : undefined)),
+      how,
+    )
+  }
+
+  writeHighWatermarks(how: CheckpointWrite = 'now'): void {
+    this.#highWatermarks.write(
+      this.#offsetsOf(log => log.highWatermark),
+      how,
+    )
+  }
+
+  writeCleanerOffsets(): void {
+    this.#cleanerOffsets.write(
+      this.#offsetsOf(log => log.firstDirtyOffset),
+      'now',
+    )
+  }
+
+  stop(): void {
+    for (const checkpoint of this.#all) checkpoint.stop()
+  }
+
+  #offsetsOf(offsetOf: (log: Log) => number | undefined) {
+    return [...this.#logs()].flatMap(log => {
+      const offset = offsetOf(log)
+      return offset === undefined ? [] : [{ topic: log.topic, partition: log.partition, offset }]
+    })
+  }
+}
+
 /** One of the four checkpoints of a log directory, by `<topic>-<partition>`. Written only after a change. */
-export class OffsetCheckpoint {
+class OffsetCheckpoint {
   readonly #files: DirectoryFiles
   readonly #path: string
   #written: string | undefined

@@ -1,7 +1,10 @@
 import { deletedSuffix } from '../../kafka/model/file-names.ts'
+import type { DirectoryFiles } from './directory-files.ts'
 import type { LogConfig } from './log-config.ts'
 import type { LogContext, ReadContext } from './log-context.ts'
+import { offsetIndexEntryBytes } from './offset-index.ts'
 import { Segment } from './segment.ts'
+import { timeIndexEntryBytes } from './time-index.ts'
 
 const jitterOf = (context: ReadContext, config: LogConfig): number =>
   config.segmentJitterMs <= 0 ? 0 : Math.floor(context.env.random.fraction() * Math.min(config.segmentJitterMs, config.segmentMs))
@@ -50,4 +53,18 @@ export function deleteSegmentFiles(context: LogContext, segment: Segment, delayM
     context.files.rename(path, path + deletedSuffix)
     context.removeLater(path + deletedSuffix, delayMs)
   }
+}
+
+/** DISK-13: the index files exist with a whole number of entries, and their last entries are within the segment. */
+export function hasSoundIndexes(segment: Segment, files: DirectoryFiles): boolean {
+  if (segment.sizeBytes === 0) return segment.offsetIndex.file.count === 0 && segment.timeIndex.file.count === 0
+  const { offsetIndex, timeIndex } = segment
+  if (!files.exists(offsetIndex.file.path) || !files.exists(timeIndex.file.path)) return false
+  if (files.sizeOf(offsetIndex.file.path) % offsetIndexEntryBytes !== 0) return false
+  if (files.sizeOf(timeIndex.file.path) % timeIndexEntryBytes !== 0) return false
+  const isSoundEnd =
+    offsetIndex.file.count === 0 ||
+    (offsetIndex.lastOffset() > segment.baseOffset && offsetIndex.lastPosition() < segment.sizeBytes)
+  const isSoundTime = timeIndex.isAscending() && timeIndex.lastOffset() >= segment.baseOffset
+  return isSoundEnd && isSoundTime && segment.transactionIndex.isSound(segment.baseOffset)
 }

@@ -1,14 +1,7 @@
-import { assert } from '../../kafka/base/assert.ts'
-import {
-  batchBaseOffset,
-  batchHeaderBytes,
-  batchLastOffset,
-  batchMaxTimestamp,
-  batchSizeBytes,
-} from '../../kafka/records/batch-header.ts'
+import { segmentFileName, type SegmentFileKind } from '../../kafka/model/file-names.ts'
+import { batchBaseOffset, batchLastOffset, batchMaxTimestamp, batchSizeBytes } from '../../kafka/records/batch-header.ts'
 import { batchEnd } from '../../kafka/records/batch-iterator.ts'
 import type { DirectoryFiles } from './directory-files.ts'
-import { segmentFileName, type SegmentFileKind } from '../../kafka/model/file-names.ts'
 import { OffsetIndex, offsetIndexEntryBytes } from './offset-index.ts'
 import { scanBatchHeaders } from './segment-scan.ts'
 import { TimeIndex, timeIndexEntryBytes } from './time-index.ts'
@@ -207,16 +200,12 @@ export class Segment {
       firstDropped = batchBaseOffset(bytes, at)
       return false
     })
-    this.#cutTo(start.position, firstDropped)
+    this.cutTo(start.position, firstDropped)
     return firstDropped
   }
 
-  /** For recovery: there is no valid batch from `position` on. `nextOffset` is the offset after the last valid one. */
+  /** Removes everything from `position` on. `nextOffset` is the offset after the last batch that stays. */
   cutTo(position: number, nextOffset: number): void {
-    this.#cutTo(position, nextOffset)
-  }
-
-  #cutTo(position: number, nextOffset: number): void {
     this.offsetIndex.truncateTo(nextOffset)
     this.timeIndex.truncateTo(nextOffset)
     this.transactionIndex.truncateTo(nextOffset)
@@ -240,19 +229,6 @@ export class Segment {
       this.#maxTimestampMs = batchMaxTimestamp(bytes, at)
       this.#offsetOfMaxTimestamp = batchLastOffset(bytes, at)
     })
-  }
-
-  /** DISK-13: the index files exist with a whole number of entries, and their last entries are within the segment. */
-  hasSoundIndexes(files: DirectoryFiles): boolean {
-    if (this.#sizeBytes === 0) return this.offsetIndex.file.count === 0 && this.timeIndex.file.count === 0
-    const { offsetIndex, timeIndex } = this
-    if (!files.exists(offsetIndex.file.path) || !files.exists(timeIndex.file.path)) return false
-    if (files.sizeOf(offsetIndex.file.path) % offsetIndexEntryBytes !== 0) return false
-    if (files.sizeOf(timeIndex.file.path) % timeIndexEntryBytes !== 0) return false
-    const isSoundEnd =
-      offsetIndex.file.count === 0 || (offsetIndex.lastOffset() > this.baseOffset && offsetIndex.lastPosition() < this.#sizeBytes)
-    const isSoundTime = timeIndex.isAscending() && timeIndex.lastOffset() >= this.baseOffset
-    return isSoundEnd && isSoundTime && this.transactionIndex.isSound(this.baseOffset)
   }
 
   /** For recovery: forgets the content. `noteBatch` then adds the batches again, and `cutTo` removes the rest. */
@@ -314,18 +290,4 @@ export class Segment {
   close(): void {
     for (const path of this.filePaths) this.#files.close(path)
   }
-}
-
-/** Bytes of the whole batches at the front whose offsets are all below `belowOffset`. */
-export function bytesBelow(bytes: Uint8Array, belowOffset: number): { sizeBytes: number; nextOffset: number } {
-  let size = 0
-  let nextOffset = -1
-  for (let end = batchEnd(bytes, 0); end !== -1; end = batchEnd(bytes, size)) {
-    const lastOffset = batchLastOffset(bytes, size)
-    if (lastOffset >= belowOffset) break
-    nextOffset = lastOffset + 1
-    size = end
-  }
-  assert(size === 0 || size >= batchHeaderBytes, 'whole batches')
-  return { sizeBytes: size, nextOffset }
 }

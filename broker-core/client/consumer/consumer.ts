@@ -1,23 +1,22 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
-import { KafkaClientError } from '../client-error.ts'
-import { type ClientSource, clientFrom, type Shareable, type UsedClient } from '../client-source.ts'
-import { Canceller } from '../canceller.ts'
-import { WakeablePause } from './wakeable-pause.ts'
-import { committedOf } from './start-positions.ts'
-import type { KafkaClient } from '../kafka-client.ts'
 import type { PartitionOffset } from '../admin/admin-types.ts'
+import { KafkaClientError } from '../client-error.ts'
+import { clientFrom, type ClientSource, type Shareable, type UsedClient } from '../client-source.ts'
+import type { KafkaClient } from '../kafka-client.ts'
 import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/producer-types.ts'
 import { clientOptionsOf, type Security } from '../properties/client-properties.ts'
-import { type ConsumerProperties, type ConsumerValues, readConsumerProperties } from '../properties/consumer-properties.ts'
+import { readConsumerProperties, type ConsumerProperties, type ConsumerValues } from '../properties/consumer-properties.ts'
 import { ConsumerEvents } from './consumer-events.ts'
 import type { ConsumerEvent, ConsumerRecord, PolledBatches, RebalanceListener } from './consumer-types.ts'
-import { Fetcher } from './fetcher.ts'
+import { Fetcher, fetcherSettings } from './fetcher.ts'
 import { GroupReading } from './group-reading.ts'
 import { LoopProgress } from './loop-progress.ts'
 import { offsetsAt } from './offsets-at.ts'
 import type { RecordFormat } from './partition-records.ts'
+import { Polls } from './polls.ts'
 import { PositionFinder } from './position-finder.ts'
 import { Positions, type Reading } from './positions.ts'
+import { committedOf } from './start-positions.ts'
 import type { TopicPattern } from './subscription.ts'
 import { takeBatches, takeRecords } from './take-records.ts'
 
@@ -36,12 +35,8 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   readonly #fetcher: Fetcher
   readonly #finder: PositionFinder
   readonly #group: GroupReading<K, V> | undefined
-  readonly #nextEvent: WakeablePause
+  readonly #polls: Polls
   readonly #loop = new LoopProgress<ConsumerRecord<K, V>>()
-  #failure: KafkaClientError | undefined
-  #isPolling = false
-  #isWokenUp = false
-  #isClosed = false
 
   /** @internal */
   constructor(properties: Shareable<ConsumerProperties<K, V>>, source: ClientSource, security: Security = {}) {
@@ -55,15 +50,14 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     this.#closeClient = used.close
     this.#events = new ConsumerEvents(this.#client)
     const connectionName = `consumer ${++consumers}`
-    this.#nextEvent = new WakeablePause(this.#client.env.timers)
     const isolation = values['isolation.level']
     this.#format = {
       key: values['key.deserializer'],
       value: values['value.deserializer'],
       isReadCommitted: isolation === 'read_committed',
     }
-    const wake = (): void => this.#nextEvent.wake()
-    const onError = (error: KafkaClientError): void => this.#fail(error)
+    const wake = (): void => this.#polls.wake()
+    const onError = (error: KafkaClientError): void => this.#polls.fail(error)
     const groupId = values['group.id']
     this.#finder = new PositionFinder(
       this.#client,
@@ -73,31 +67,19 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
     )
     this.#fetcher = new Fetcher(
       this.#client,
-      {
-        isolation,
-        bytesMin: values['fetch.min.bytes'],
-        bytesMax: values['fetch.max.bytes'],
-        partitionBytesMax: values['max.partition.fetch.bytes'],
-        waitMs: values['fetch.max.wait.ms'],
-        connectionName: `${connectionName} fetch`,
-        rack: values['client.rack'],
-      },
+      fetcherSettings(values, `${connectionName} fetch`),
       this.#positions,
       { fetched: wake, outOfRange: reading => this.#finder.reset(reading), onError },
       this.#events,
     )
-    if (groupId === null) return
     const callbacks = {
       processed: () => this.#loop.processed(this.#positions.toCommit()),
       assigned: () => this.#readOn(),
       wake,
     }
-    this.#group = new GroupReading(this.#client, values, this.#positions, this.#events, callbacks, `${connectionName} group`)
-  }
-
-  #fail(error: KafkaClientError): void {
-    this.#failure ??= error
-    this.#nextEvent.wake()
+    if (groupId !== null)
+      this.#group = new GroupReading(this.#client, values, this.#positions, this.#events, callbacks, `${connectionName} group`)
+    this.#polls = new Polls(this.#client.env, this.#fetcher, this.#group, this.#events)
   }
 
   #readOn(): void {
@@ -131,7 +113,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    * `max.poll.interval.ms`.
    */
   async poll(timeoutMs: number = pollDefaultMs): Promise<ConsumerRecord<K, V>[]> {
-    return this.#pollFor(timeoutMs, () => {
+    return this.#polls.run(timeoutMs, () => {
       const records = takeRecords(this.#positions, this.#values['max.poll.records'], this.#format)
       return { given: records, records: records.length }
     })
@@ -143,51 +125,16 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    * @internal
    */
   pollBatches(timeoutMs: number = pollDefaultMs): Promise<PolledBatches | undefined> {
-    return this.#pollFor(timeoutMs, () => {
+    return this.#polls.run(timeoutMs, () => {
       const batches = takeBatches(this.#positions)
       const records = batches?.batches.reduce((sum, { header }) => sum + header.recordCount, 0)
       return { given: batches, records: records ?? 0 }
     })
   }
 
-  async #pollFor<T>(timeoutMs: number, take: () => { readonly given: T; readonly records: number }): Promise<T> {
-    if (this.#isPolling) throw new KafkaClientError('INVALID_REQUEST', {}, 'A poll is under way: await it before the next one.')
-    this.#isPolling = true
-    this.#group?.pollBegins()
-    const { clock } = this.#client.env
-    const untilMs = clock.monotonicMs() + timeoutMs
-    try {
-      for (;;) {
-        if (this.#isClosed) throw new KafkaClientError('CLOSED', {}, 'The consumer is closed.')
-        await this.#group?.advance()
-        this.#throwFailure()
-        const { given, records } = take()
-        this.#fetcher.fetch()
-        const leftMs = untilMs - clock.monotonicMs()
-        if (records > 0 || leftMs <= 0 || this.#isWokenUp) {
-          this.#events.emit?.({ type: 'polled', records })
-          return given
-        }
-        await this.#nextEvent.sleep(leftMs, never)
-      }
-    } finally {
-      this.#isPolling = false
-      this.#isWokenUp = false
-      if (!this.#isClosed) this.#group?.pollEnds()
-    }
-  }
-
-  /** Throws an error only once, because the program may have fixed the cause with `seek`. */
-  #throwFailure(): void {
-    const failure = this.#failure
-    this.#failure = undefined
-    if (failure !== undefined) throw failure
-  }
-
   /** Ends the current poll, or the next one, early. */
   wakeup(): void {
-    this.#isWokenUp = true
-    this.#nextEvent.wake()
+    this.#polls.endEarly()
   }
 
   /** Commits offsets and resolves when the group has them. Default: those after all records that `poll` has returned. */
@@ -199,18 +146,13 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** Commits without waiting. The callback receives the result. */
   commitAsync(offsets?: readonly OffsetToCommit[], callback: (error: KafkaClientError | undefined) => void = () => {}): void {
-    void this.#commitThen(offsets, callback)
-  }
-
-  async #commitThen(offsets: readonly OffsetToCommit[] | undefined, callback: (error: KafkaClientError | undefined) => void) {
-    let failure: KafkaClientError | undefined
-    try {
-      await this.commitSync(offsets)
-    } catch (error) {
-      if (!(error instanceof KafkaClientError)) throw error
-      failure = error
-    }
-    callback(failure)
+    void this.commitSync(offsets).then(
+      () => callback(undefined),
+      (error: unknown) => {
+        if (!(error instanceof KafkaClientError)) throw error
+        callback(error)
+      },
+    )
   }
 
   #grouped(): GroupReading<K, V> {
@@ -223,9 +165,9 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    * Records that the loop did not receive are returned by the next poll.
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord<K, V>, void, undefined> {
-    while (!this.#isClosed) {
+    while (!this.#polls.isClosed) {
       const records = await this.poll().catch((error: unknown) => {
-        if (this.#isClosed) return []
+        if (this.#polls.isClosed) return []
         throw error
       })
       try {
@@ -252,7 +194,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   /** The next poll continues at this offset. */
   seek(at: TopicPartition, offset: number): void {
     this.#positions.seek(this.#reading(at), offset)
-    this.#failure = undefined
+    this.#polls.forgetFailure()
     this.#fetcher.fetch()
   }
 
@@ -297,7 +239,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
   resume(partitions: readonly TopicPartition[]): void {
     for (const at of partitions) this.#reading(at).isPaused = false
     this.#fetcher.fetch()
-    this.#nextEvent.wake()
+    this.#polls.wake()
   }
 
   paused(): readonly TopicPartition[] {
@@ -324,15 +266,14 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** Commits processed records (unless `enable.auto.commit` is off), leaves the group and disconnects. */
   async close(): Promise<void> {
-    if (this.#isClosed) return
+    if (this.#polls.isClosed) return
     this.#stop()
     await this.#group?.leave()
     await this.#closeClient()
   }
 
   #stop(): void {
-    this.#isClosed = true
-    this.#nextEvent.wake()
+    this.#polls.close()
     this.#fetcher.stop()
     this.#finder.stop()
   }
@@ -343,13 +284,11 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
    * @internal
    */
   async abandon(): Promise<void> {
-    if (!this.#isClosed) this.#stop()
+    if (!this.#polls.isClosed) this.#stop()
     this.#group?.abandon()
     await this.#closeClient()
   }
 }
-
-const never = new Canceller().signal
 
 const mixed = (): KafkaClientError =>
   new KafkaClientError(

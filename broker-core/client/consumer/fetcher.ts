@@ -1,11 +1,12 @@
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import { CorruptRecords } from '../../kafka/records/record-reader.ts'
 import type { IsolationLevel } from '../admin/offsets.ts'
-import { KafkaClientError } from '../client-error.ts'
 import { Canceller } from '../canceller.ts'
+import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
+import type { ConsumerValues } from '../properties/consumer-properties.ts'
+import { fetchPartitions, type FetchedPartition } from '../reading/fetch-partitions.ts'
 import { batchesOf } from '../reading/fetched-batch.ts'
-import { type FetchedPartition, fetchPartitions } from '../reading/fetch-partitions.ts'
 import { TopicLeaders } from '../topic-leaders.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
 import { PartitionRecords } from './partition-records.ts'
@@ -21,6 +22,16 @@ export interface FetcherSettings {
   /** Leaders then name a replica in this rack, if there is one (KIP-392). */
   readonly rack: string
 }
+
+export const fetcherSettings = <K, V>(values: ConsumerValues<K, V>, connectionName: string): FetcherSettings => ({
+  isolation: values['isolation.level'],
+  bytesMin: values['fetch.min.bytes'],
+  bytesMax: values['fetch.max.bytes'],
+  partitionBytesMax: values['max.partition.fetch.bytes'],
+  waitMs: values['fetch.max.wait.ms'],
+  connectionName,
+  rack: values['client.rack'],
+})
 
 export interface FetcherCallbacks {
   /** New records have arrived. */

@@ -1,8 +1,8 @@
 import type { Clock } from '../../kafka/env/clock.ts'
-import { type Appended, type ProducerBatch } from './producer-batch.ts'
 import { BufferPool } from './buffer-pool.ts'
+import { PartitionBatches, type SendConditions } from './partition-batches.ts'
 import type { QueueLengths } from './partitioners.ts'
-import { PartitionBatches } from './partition-batches.ts'
+import type { Appended, ProducerBatch } from './producer-batch.ts'
 
 export interface AccumulatorLimits {
   readonly batchSize: number
@@ -25,6 +25,7 @@ export class Accumulator {
   readonly #pool = new BufferPool()
   #heldBytes = 0
   #batches = 0
+  #flushes: { readonly upTo: number; readonly done: () => void }[] = []
 
   constructor(limits: AccumulatorLimits) {
     this.#limits = limits
@@ -66,17 +67,46 @@ export class Accumulator {
     }
   }
 
+  oldestWaitingMs(): number {
+    let oldestMs = Number.POSITIVE_INFINITY
+    for (const partition of this.busy()) oldestMs = Math.min(oldestMs, partition.waitingSinceMs())
+    return oldestMs
+  }
+
+  hasWaiting(): boolean {
+    for (const partition of this.busy()) if (partition.waitingCount() > 0) return true
+    return false
+  }
+
+  dueAtMs(conditions: SendConditions): number {
+    let dueAtMs = Number.POSITIVE_INFINITY
+    for (const partition of this.busy()) dueAtMs = Math.min(dueAtMs, partition.dueAtMs(conditions))
+    return dueAtMs
+  }
+
   isIdle(): boolean {
     return this.busy().next().done === true
   }
 
-  /** The number of the newest batch. */
-  lastNumber(): number {
-    return this.#batches
+  /** Calls `done` from `endFlushes`, when all batches that exist now are settled. */
+  flush(done: () => void): void {
+    this.#flushes.push({ upTo: this.#batches, done })
+  }
+
+  isFlushing(): boolean {
+    return this.#flushes.length > 0
+  }
+
+  endFlushes(): void {
+    this.#flushes = this.#flushes.filter(({ upTo, done }) => {
+      const isOpen = !this.#isSettledUpTo(upTo)
+      if (!isOpen) done()
+      return isOpen
+    })
   }
 
   /** Whether all batches up to this number are settled. */
-  isSettledUpTo(number: number): boolean {
+  #isSettledUpTo(number: number): boolean {
     for (const partition of this.busy()) if (partition.oldestNumber() <= number) return false
     return true
   }

@@ -27,3 +27,6 @@ export function overdue({ topic, partition, lastError }: ProducerBatch, delivery
   const detail = `not acknowledged within ${deliveryTimeoutMs} ms (delivery.timeout.ms): ${reason}`
   return new KafkaClientError('REQUEST_TIMED_OUT', { topic, partition }, detail, lastError)
 }
+
+export const asKafkaError = (error: unknown): KafkaClientError =>
+  error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error)

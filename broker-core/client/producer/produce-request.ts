@@ -1,10 +1,10 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { partitionName } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
-import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { withContext, KafkaClientError } from '../client-error.ts'
+import { KafkaClientError, withContext } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 import type { TransactionVersion } from './producer-identity.ts'
 
@@ -164,3 +164,5 @@ function detailOf(result: PartitionReply | undefined): string | null {
   const which = first?.batchIndexErrorMessage ? `record ${first.batchIndex}: ${first.batchIndexErrorMessage}` : null
   return which ?? result?.errorMessage ?? null
 }
+
+export const notNumbered = { producerId: -1, producerEpoch: -1, baseSequence: -1 }

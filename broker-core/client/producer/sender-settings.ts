@@ -1,5 +1,6 @@
 import type { ProducerValues } from '../properties/producer-properties.ts'
-import type { SenderSettings } from './sender.ts'
+import type { Backoff } from '../retry.ts'
+import type { Packing } from './batch-builder.ts'
 
 const levelProperties = {
   none: undefined,
@@ -27,4 +28,16 @@ export function senderSettings<K, V>(values: ProducerValues<K, V>): SenderSettin
       transactional: values['transactional.id'] !== null,
     },
   }
+}
+
+export interface SenderSettings {
+  readonly acks: -1 | 0 | 1
+  readonly transactionalId: string | null
+  readonly lingerMs: number
+  readonly deliveryTimeoutMs: number
+  readonly retries: number
+  readonly inFlightMax: number
+  readonly requestBytesMax: number
+  readonly backoff: Backoff
+  readonly packing: Packing
 }

@@ -1,32 +1,20 @@
 import type { CancelTimer } from '../../kafka/env/clock.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import type { SendRules } from './send-rules.ts'
-import type { Identity, ProducerIdentity } from './producer-identity.ts'
-import { type BatchResult, sendProduceRequest } from './produce-request.ts'
-import type { TransactionSender } from './transactions.ts'
-import { type Backoff, backoffMs } from '../retry.ts'
 import type { Observers } from '../observers.ts'
-import type { Accumulator } from './accumulator.ts'
-import type { Packing } from './batch-builder.ts'
-import type { PartitionBatches, SendConditions } from './partition-batches.ts'
-import type { ProducerBatch } from './producer-batch.ts'
-import type { ProducerEvent } from './producer-types.ts'
-import { afterFailure, overdue } from './failure-rules.ts'
-import { about, batchClosed, requestSent } from './sender-events.ts'
+import { backoffMs } from '../retry.ts'
 import { retryAfterMs, TopicLeaders } from '../topic-leaders.ts'
-
-export interface SenderSettings {
-  readonly acks: -1 | 0 | 1
-  readonly transactionalId: string | null
-  readonly lingerMs: number
-  readonly deliveryTimeoutMs: number
-  readonly retries: number
-  readonly inFlightMax: number
-  readonly requestBytesMax: number
-  readonly backoff: Backoff
-  readonly packing: Packing
-}
+import type { Accumulator } from './accumulator.ts'
+import { afterFailure, asKafkaError, overdue } from './failure-rules.ts'
+import type { PartitionBatches, SendConditions } from './partition-batches.ts'
+import { notNumbered, sendProduceRequest, type BatchResult } from './produce-request.ts'
+import type { ProducerBatch } from './producer-batch.ts'
+import type { Identity, ProducerIdentity } from './producer-identity.ts'
+import type { ProducerEvent } from './producer-types.ts'
+import type { SendRules } from './send-rules.ts'
+import { about, batchClosed, requestSent } from './sender-events.ts'
+import type { SenderSettings } from './sender-settings.ts'
+import type { TransactionSender } from './transactions.ts'
 
 interface BatchesForBroker {
   readonly brokerId: number
@@ -36,10 +24,7 @@ interface BatchesForBroker {
   bytes: number
 }
 
-/**
- * Takes batches out of the accumulator when they are due, sends them to the leaders of their partitions and handles the
- * responses.
- */
+/** Takes batches out of the accumulator when they are due, sends them to their leaders and handles the responses. */
 export class Sender implements TransactionSender {
   readonly #client: KafkaClient
   readonly #settings: SenderSettings
@@ -53,7 +38,6 @@ export class Sender implements TransactionSender {
   #requests = 0
   #isRequestingIdentity = false
   #wakeUp: { readonly atMs: number; readonly cancel: CancelTimer } | undefined
-  #flushes: { readonly upTo: number; readonly done: () => void }[] = []
   /** Called when memory has been freed. */
   onRelease: () => void = () => {}
   /** Returns true while records wait for memory. Batches are then sent without waiting for more records. */
@@ -94,10 +78,9 @@ export class Sender implements TransactionSender {
 
   /** Waits for all records that were added before. */
   async flush(): Promise<void> {
-    const upTo = this.#accumulator.lastNumber()
-    if (this.#accumulator.isSettledUpTo(upTo)) return
+    if (this.#accumulator.isIdle()) return
     await new Promise<void>(done => {
-      this.#flushes.push({ upTo, done })
+      this.#accumulator.flush(done)
       this.wakeIn(0)
     })
   }
@@ -138,7 +121,7 @@ export class Sender implements TransactionSender {
   #run(): void {
     const nowMs = this.#client.env.clock.monotonicMs()
     const { deliveryTimeoutMs } = this.#settings
-    if (this.#oldestWaitingMs() <= nowMs - deliveryTimeoutMs) {
+    if (this.#accumulator.oldestWaitingMs() <= nowMs - deliveryTimeoutMs) {
       this.#failWaiting(
         batch => nowMs - batch.createdAtMs >= deliveryTimeoutMs,
         batch => overdue(batch, deliveryTimeoutMs),
@@ -148,19 +131,13 @@ export class Sender implements TransactionSender {
     if (refusal !== undefined) this.dropWaiting(refusal)
     const identity = this.#identity.ifKnown()
     if (identity === undefined) {
-      if (this.#hasWaiting()) void this.#requestIdentity()
+      if (this.#accumulator.hasWaiting()) void this.#requestIdentity()
     } else {
       while (this.#sendDue(identity, nowMs)) {
         // Each iteration takes one batch from every partition that has one.
       }
       this.#wakeWhenDue(nowMs)
     }
-  }
-
-  #oldestWaitingMs(): number {
-    let oldestMs = Number.POSITIVE_INFINITY
-    for (const partition of this.#accumulator.busy()) oldestMs = Math.min(oldestMs, partition.waitingSinceMs())
-    return oldestMs
   }
 
   async #requestIdentity(): Promise<void> {
@@ -178,29 +155,24 @@ export class Sender implements TransactionSender {
     this.wakeIn(0)
   }
 
-  #hasWaiting(): boolean {
-    for (const partition of this.#accumulator.busy()) if (partition.waitingCount() > 0) return true
-    return false
-  }
-
   #conditions(nowMs: number) {
-    return { nowMs, lingerMs: this.#settings.lingerMs, isUrgent: this.#flushes.length > 0 || this.needsRoom() }
+    return { nowMs, lingerMs: this.#settings.lingerMs, isUrgent: this.#accumulator.isFlushing() || this.needsRoom() }
   }
 
   /** Like Java's producer: once a batch is due, its request also takes the first batch of the broker's other partitions. */
   #sendDue(identity: Identity, nowMs: number): boolean {
-    const orders = new Map<number, BatchesForBroker>()
+    const byBroker = new Map<number, BatchesForBroker>()
     const conditions = this.#conditions(nowMs)
-    for (const partition of this.#accumulator.busy()) this.#addBatch(orders, partition, identity, conditions)
-    if (orders.size === 0) return false
+    for (const partition of this.#accumulator.busy()) this.#addBatch(byBroker, partition, identity, conditions)
+    if (byBroker.size === 0) return false
     const alongside = { ...conditions, isAlongside: true }
-    for (const partition of this.#accumulator.busy()) this.#addBatch(orders, partition, identity, alongside)
-    for (const order of orders.values()) void this.#send(order)
+    for (const partition of this.#accumulator.busy()) this.#addBatch(byBroker, partition, identity, alongside)
+    for (const chosen of byBroker.values()) void this.#send(chosen)
     return true
   }
 
   #addBatch(
-    orders: Map<number, BatchesForBroker>,
+    byBroker: Map<number, BatchesForBroker>,
     partition: PartitionBatches,
     identity: Identity,
     conditions: SendConditions,
@@ -208,29 +180,26 @@ export class Sender implements TransactionSender {
     if (partition.dueAtMs(conditions) > conditions.nowMs) return
     const brokerId = this.#leaders.leaderOf(partition.topic, partition.partition, conditions.nowMs)
     if (brokerId === undefined || (this.#inFlight.get(brokerId) ?? 0) >= this.#settings.inFlightMax) return
-    let order = orders.get(brokerId)
-    if (order === undefined ? conditions.isAlongside : order.partitions.has(partition)) return
-    if (order !== undefined && order.bytes + partition.nextBytes() > this.#settings.requestBytesMax) return
+    let chosen = byBroker.get(brokerId)
+    if (chosen === undefined ? conditions.isAlongside : chosen.partitions.has(partition)) return
+    if (chosen !== undefined && chosen.bytes + partition.nextBytes() > this.#settings.requestBytesMax) return
     const batch = partition.take(brokerId, identity, conditions)
     if (batch === undefined) return
     // Full batches were already reported when they were closed.
     if (batch.attempts === 0 && batch.closedFor !== 'full') this.#events.emit?.(batchClosed(batch))
-    if (order === undefined) orders.set(brokerId, (order = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }))
-    order.batches.set(batch, partition)
-    order.partitions.add(partition)
-    order.bytes += batch.builder.sizeBytes()
+    if (chosen === undefined) byBroker.set(brokerId, (chosen = { brokerId, batches: new Map(), partitions: new Set(), bytes: 0 }))
+    chosen.batches.set(batch, partition)
+    chosen.partitions.add(partition)
+    chosen.bytes += batch.builder.sizeBytes()
   }
 
   /** Running requests wake the sender when they are answered. */
   #wakeWhenDue(nowMs: number): void {
-    const conditions = this.#conditions(nowMs)
-    let dueAtMs = Number.POSITIVE_INFINITY
-    for (const partition of this.#accumulator.busy()) dueAtMs = Math.min(dueAtMs, partition.dueAtMs(conditions))
+    const dueAtMs = this.#accumulator.dueAtMs(this.#conditions(nowMs))
     if (dueAtMs !== Number.POSITIVE_INFINITY) this.wakeIn(dueAtMs > nowMs ? dueAtMs - nowMs : retryAfterMs)
   }
 
-  async #send(order: BatchesForBroker): Promise<void> {
-    const { brokerId, batches } = order
+  async #send({ brokerId, batches }: BatchesForBroker): Promise<void> {
     const request = ++this.#requests
     this.#inFlight.set(brokerId, (this.#inFlight.get(brokerId) ?? 0) + 1)
     const all = [...batches.keys()]
@@ -271,8 +240,14 @@ export class Sender implements TransactionSender {
       case 'renumber':
         return this.#renumber(partition, batch, error)
       case 'repeat':
-        if (result.hasNewLeader !== true) this.#leaders.markStale(batch.topic)
-        return this.#repeat(partition, batch, error, result.hasNewLeader === true ? 0 : this.#pauseMs(batch))
+        if (result.hasNewLeader === true) return this.#repeat(partition, batch, error, 0)
+        this.#leaders.markStale(batch.topic)
+        return this.#repeat(
+          partition,
+          batch,
+          error,
+          backoffMs(batch.attempts + 1, this.#client.env.random, this.#settings.backoff),
+        )
       case 'give up':
         return this.#giveUp(partition, batch, error)
     }
@@ -284,10 +259,6 @@ export class Sender implements TransactionSender {
       if (!partition.renumber()) this.#identity.renew()
     }
     this.#repeat(partition, batch, error, 0)
-  }
-
-  #pauseMs(batch: ProducerBatch): number {
-    return backoffMs(batch.attempts + 1, this.#client.env.random, this.#settings.backoff)
   }
 
   #repeat(partition: PartitionBatches, batch: ProducerBatch, error: KafkaClientError, pauseMs: number): void {
@@ -322,16 +293,7 @@ export class Sender implements TransactionSender {
 
   #afterSettling(): void {
     this.onRelease()
-    this.#flushes = this.#flushes.filter(({ upTo, done }) => {
-      const isOpen = !this.#accumulator.isSettledUpTo(upTo)
-      if (!isOpen) done()
-      return isOpen
-    })
+    this.#accumulator.endFlushes()
     if (!this.#accumulator.isIdle()) this.wakeIn(0)
   }
 }
-
-const notNumbered = { producerId: -1, producerEpoch: -1, baseSequence: -1 }
-
-const asKafkaError = (error: unknown): KafkaClientError =>
-  error instanceof KafkaClientError ? error : new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error)

@@ -1,6 +1,6 @@
 import { brokerConfigEntry, type BrokerConfigEntry } from './broker-config-table.ts'
 import { itemsOf, valueProblem } from './config-value.ts'
-import { topicConfigProblem } from './topic-configs.ts'
+import { topicConfigProblem } from './topic-config-checks.ts'
 
 /** The reason why no broker can have this value, in one sentence; undefined for a valid value or an unknown name. */
 export function brokerValueProblem(name: string, value: string): string | undefined {

@@ -1,4 +1,5 @@
-import { choiceProblem, itemsOf, valueProblem } from './config-value.ts'
+import { itemsOf } from './config-value.ts'
+import { localRetentionConfigs, remoteStorageConfigs } from './tiered-storage-configs.ts'
 
 /**
  * Every topic configuration: type, built-in default, limits, the broker property with the cluster's default, and a description
@@ -23,7 +24,6 @@ export interface TopicConfigDefinition {
 }
 
 const longMax = '9223372036854775807'
-const tieredOnly = 'Tiered storage only. '
 
 export const topicConfigs: readonly TopicConfigDefinition[] = [
   {
@@ -133,24 +133,7 @@ export const topicConfigs: readonly TopicConfigDefinition[] = [
     brokerProperty: null,
     doc: 'Replicas whose serving is limited by leader.replication.throttled.rate, as partition:broker, or * for all.',
   },
-  {
-    name: 'local.retention.bytes',
-    type: 'long',
-    defaultValue: '-2',
-    brokerProperty: 'log.local.retention.bytes',
-    min: -2,
-    doc: `${tieredOnly}Bytes kept locally before they may live in remote storage alone; -2 follows retention.bytes.`,
-    withoutEffect: true,
-  },
-  {
-    name: 'local.retention.ms',
-    type: 'long',
-    defaultValue: '-2',
-    brokerProperty: 'log.local.retention.ms',
-    min: -2,
-    doc: `${tieredOnly}Time kept locally before segments may live in remote storage alone; -2 follows retention.ms.`,
-    withoutEffect: true,
-  },
+  ...localRetentionConfigs,
   {
     name: 'max.compaction.lag.ms',
     type: 'long',
@@ -224,49 +207,7 @@ export const topicConfigs: readonly TopicConfigDefinition[] = [
     doc: 'Whether disk space for a whole segment is reserved when the segment is created.',
     withoutEffect: true,
   },
-  {
-    name: 'remote.copy.lag.bytes',
-    type: 'long',
-    defaultValue: '-1',
-    brokerProperty: 'log.remote.copy.lag.bytes',
-    doc: `${tieredOnly}Bytes by which copying to remote storage may lag.`,
-    withoutEffect: true,
-    isHidden: true,
-  },
-  {
-    name: 'remote.copy.lag.ms',
-    type: 'long',
-    defaultValue: '0',
-    brokerProperty: 'log.remote.copy.lag.ms',
-    doc: `${tieredOnly}Time by which copying to remote storage may lag.`,
-    withoutEffect: true,
-    isHidden: true,
-  },
-  {
-    name: 'remote.log.copy.disable',
-    type: 'boolean',
-    defaultValue: 'false',
-    brokerProperty: null,
-    doc: `${tieredOnly}Stops copying while remote data stays readable.`,
-    withoutEffect: true,
-  },
-  {
-    name: 'remote.log.delete.on.disable',
-    type: 'boolean',
-    defaultValue: 'false',
-    brokerProperty: null,
-    doc: `${tieredOnly}Whether turning remote storage off drops its data.`,
-    withoutEffect: true,
-  },
-  {
-    name: 'remote.storage.enable',
-    type: 'boolean',
-    defaultValue: 'false',
-    brokerProperty: null,
-    oneOf: ['false'],
-    doc: `${tieredOnly}Not offered: only false is accepted.`,
-    withoutEffect: true,
-  },
+  ...remoteStorageConfigs,
   {
     name: 'retention.bytes',
     type: 'long',
@@ -327,26 +268,6 @@ const byName = new Map(topicConfigs.map(definition => [definition.name, definiti
 
 export const topicConfig = (name: string): TopicConfigDefinition | undefined => byName.get(name)
 
-/** The reason why `value` is invalid for the topic configuration `name` (INVALID_CONFIG); undefined when it is valid. */
-export function topicConfigProblem(name: string, value: string): string | undefined {
-  const definition = byName.get(name)
-  if (definition === undefined) return `Unknown topic config name: ${name}`
-  const problem = typeProblem(definition, value.trim())
-  return problem === undefined ? undefined : `Invalid value ${value} for configuration ${name}: ${problem}`
-}
-
-/** Problems that only appear when all values are combined. */
-export function topicConfigsProblem(values: Readonly<Record<string, string>>): string | undefined {
-  for (const [name, value] of Object.entries(values)) {
-    const problem = topicConfigProblem(name, value)
-    if (problem !== undefined) return problem
-  }
-  const minimum = topicConfigNumber(values, 'min.compaction.lag.ms')
-  const maximum = topicConfigNumber(values, 'max.compaction.lag.ms')
-  if (minimum > maximum) return 'conflict topic config setting min.compaction.lag.ms > max.compaction.lag.ms'
-  return undefined
-}
-
 /** The value in `values`, otherwise the built-in default. Values were checked when they were set. */
 export const topicConfigText = (values: Readonly<Record<string, string>>, name: string): string =>
   (values[name] ?? byName.get(name)?.defaultValue ?? '').trim()
@@ -360,25 +281,3 @@ export const topicConfigBoolean = (values: Readonly<Record<string, string>>, nam
 
 export const topicConfigList = (values: Readonly<Record<string, string>>, name: string): readonly string[] =>
   itemsOf(topicConfigText(values, name))
-
-function typeProblem(definition: TopicConfigDefinition, value: string): string | undefined {
-  const { name, type } = definition
-  if (type === 'list') return listProblem(definition, value)
-  const problem = valueProblem(definition, value)
-  if (problem !== undefined) return problem
-  if (type === 'boolean') return choiceProblem(definition, value.toLowerCase())
-  return name === 'compression.gzip.level' && Number(value) === 0 ? 'Value must be between 1 and 9 or equal to -1' : undefined
-}
-
-const throttledReplicas = /^\d+:\d+$/
-
-function listProblem(definition: TopicConfigDefinition, value: string): string | undefined {
-  const items = value === '' ? [] : value.split(',').map(item => item.trim())
-  if (new Set(items).size !== items.length) return 'Configuration contains duplicate values'
-  if (definition.oneOf !== undefined)
-    return items.map(item => choiceProblem(definition, item)).find(problem => problem !== undefined)
-  if (items.length === 0 || (items.length === 1 && ['*', 'none'].includes(items[0]!))) return undefined
-  return items.every(item => throttledReplicas.test(item))
-    ? undefined
-    : 'Expected [partitionId:brokerId],[partitionId:brokerId],… or *'
-}

@@ -1,11 +1,7 @@
 import { topicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import {
-  topicConfigs as definitions,
-  topicConfig,
-  topicConfigsProblem,
-  topicConfigText,
-} from '../../../broker-core/kafka/model/topic-configs.ts'
+import { topicConfigsProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
+import { topicConfig, topicConfigs as definitions, topicConfigText } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { parseLogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import type { LogConfig } from '../../../broker-core/broker/storage/log-config.ts'
 import type { ForecastSetting } from '../../contract/views/forecast.ts'

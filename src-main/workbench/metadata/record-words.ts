@@ -1,7 +1,7 @@
 import { resourceTypes } from '../../../broker-core/kafka/model/config-values.ts'
 import type { MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
 import { leaderUnchanged } from '../../../broker-core/broker/controller/metadata-records.ts'
-import { quotaEntityKey } from '../../../broker-core/broker/controller/image-draft.ts'
+import { quotaEntityKey } from '../../../broker-core/broker/controller/image.ts'
 import type { MetadataSubject } from '../../contract/views/metadata.ts'
 
 /** Topic names by id, since most records have only the id. */

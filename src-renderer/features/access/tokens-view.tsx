@@ -1,4 +1,4 @@
-import { type ReactNode, useMemo, useState } from 'react'
+import { useMemo, useState, type ReactNode } from 'react'
 import { typedDuration } from '../../../src-main/contract/text/amounts.ts'
 import type { TokenView } from '../../../src-main/contract/views/access.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -18,9 +18,8 @@ import { useAction } from '../../widgets/use-action.ts'
 import { tokenCreation, tokenExpiry, tokenLogin, tokenRenewal } from './commands.ts'
 import { Preview } from './preview.tsx'
 import { texts } from './texts.ts'
-import { type AccessCluster, refreshMs, settling } from './use-access.ts'
-
-const words = texts.tokens
+import { tokenTexts as words } from './token-texts.ts'
+import { refreshMs, settling, type AccessCluster } from './use-access.ts'
 
 function columnsIn(timeZone: string): readonly Column<TokenView>[] {
   const time = (id: 'expiresMs' | 'endsMs', title: string): Column<TokenView> => ({

@@ -14,6 +14,7 @@ import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { secretStorageText } from './connection-text.ts'
 import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
 import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf, type Draft, type DraftProblems } from './draft.ts'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
@@ -21,10 +22,9 @@ import { SecurityFields, type FieldsProps } from './security-fields.tsx'
 import { serviceProblems } from './service-draft.ts'
 import { ServiceFields } from './service-fields.tsx'
 import { testSummary, type TestStep } from './test-steps.ts'
-import { texts } from './texts.ts'
 import { useTest, type ConnectionTest } from './use-test.ts'
 
-const words = texts.dialog
+const words = dialogTexts.dialog
 
 interface ConnectionDialogProps {
   /** Undefined adds one. */
@@ -174,21 +174,21 @@ function CloudFields({ draft, change, kept }: Pick<FieldsProps, 'draft' | 'chang
   if (draft.registryUrl === '' || (!hasToken && logicalCluster === '' && identityPool === '')) return null
   return (
     <fieldset className={styles.group}>
-      <legend>{texts.cloud.title}</legend>
+      <legend>{dialogTexts.cloud.title}</legend>
       <div className={styles.pair}>
         <TextField
-          label={texts.cloud.logicalCluster}
+          label={dialogTexts.cloud.logicalCluster}
           mono
           value={logicalCluster}
           onChange={text => change({ logicalCluster: text.trim() })}
-          placeholder={texts.cloud.logicalClusterPlaceholder}
+          placeholder={dialogTexts.cloud.logicalClusterPlaceholder}
         />
         <TextField
-          label={texts.cloud.identityPool}
+          label={dialogTexts.cloud.identityPool}
           mono
           value={identityPool}
           onChange={text => change({ identityPool: text.trim() })}
-          placeholder={texts.cloud.identityPoolPlaceholder}
+          placeholder={dialogTexts.cloud.identityPoolPlaceholder}
         />
       </div>
     </fieldset>
@@ -244,11 +244,11 @@ function TestResult({ test }: { readonly test: ConnectionTest }) {
   }, [isRunning, steps, failure])
   if (!isRunning && steps === undefined && failure === undefined) return null
   return (
-    <div ref={box} className={styles.walk} role="region" aria-label={texts.test.title} aria-live="polite">
+    <div ref={box} className={styles.walk} role="region" aria-label={dialogTexts.test.title} aria-live="polite">
       {isRunning && (
         <div className={styles.walkHead}>
-          <span className="grow">{texts.test.running}</span>
-          <Button onClick={test.cancel}>{texts.test.cancel}</Button>
+          <span className="grow">{dialogTexts.test.running}</span>
+          <Button onClick={test.cancel}>{dialogTexts.test.cancel}</Button>
         </div>
       )}
       {failure !== undefined && <FailureText failure={failure} />}
@@ -266,7 +266,7 @@ const Steps = ({ steps }: { readonly steps: readonly TestStep[] }) => (
       {steps.map(step => (
         <li key={step.step} data-state={step.state}>
           <span>{step.title}</span>
-          <Status tone={tones[step.state]}>{texts.test.states[step.state]}</Status>
+          <Status tone={tones[step.state]}>{dialogTexts.test.states[step.state]}</Status>
           <span className={step.state === 'failed' ? 'bad' : 'muted'}>{step.state === 'skipped' ? '' : step.detail}</span>
           <span className="faint number">
             {step.state === 'ok' || step.state === 'failed' ? formatDuration(step.durationMs) : ''}

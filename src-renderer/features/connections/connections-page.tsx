@@ -23,6 +23,7 @@ import { clusterRow, healthSentence, worstOf, type ClusterRow } from './cluster-
 import { ConnectionDialog } from './connection-dialog.tsx'
 import { kindText, secretsText, securityText } from './connection-text.ts'
 import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
 import { FailingStep } from './failing-step.tsx'
 import { texts } from './texts.ts'
 
@@ -42,7 +43,7 @@ export function ConnectionsPage() {
       <Bar>
         <Title>{texts.title}</Title>
         <Grow />
-        <Button onClick={() => setEdited('paste')}>{texts.paste.open}…</Button>
+        <Button onClick={() => setEdited('paste')}>{dialogTexts.paste.open}…</Button>
         <Button tone="primary" onClick={() => setEdited('new')}>
           <Plus aria-hidden />
           {texts.add}

@@ -1,12 +1,11 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectionSecurity, ConnectionView } from '../../../src-main/contract/views/app.ts'
-import { serviceDraftOf, serviceOf, serviceProblems, serviceSecrets, services } from './service-draft.ts'
-import type { ServiceDraft } from './service-draft.ts'
-import { blankSignIn, needsPassword, signInDraftOf, signInProblems, signInSettings } from './sign-in-draft.ts'
-import type { SignInDraft } from './sign-in-draft.ts'
+import { dialogTexts } from './dialog-texts.ts'
+import { serviceDraftOf, serviceOf, serviceProblems, services, serviceSecrets, type ServiceDraft } from './service-draft.ts'
+import { blankSignIn, needsPassword, signInDraftOf, signInProblems, signInSettings, type SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
 
-const { signIn, tls } = texts
+const { signIn, tls } = dialogTexts
 
 export type Protocol = ConnectionSecurity['protocol']
 export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>

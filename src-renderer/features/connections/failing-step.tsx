@@ -1,16 +1,16 @@
-import { useEffect } from 'react'
 import { Check, RefreshCw, X } from 'lucide-react'
+import { useEffect } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { Button } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { FailureText } from '../../widgets/states.tsx'
-import { draftOf, testOf, usesSasl, usesTls } from './draft.ts'
-import { testSummary } from './test-steps.ts'
-import type { TestStep } from './test-steps.ts'
-import { useTest } from './use-test.ts'
 import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
+import { draftOf, testOf, usesSasl, usesTls } from './draft.ts'
+import { testSummary, type TestStep } from './test-steps.ts'
 import { texts } from './texts.ts'
+import { useTest } from './use-test.ts'
 
 const words = texts.failing
 
@@ -72,7 +72,7 @@ const Path = ({ steps }: { readonly steps: readonly TestStep[] }) => (
       <li key={step} data-state={state}>
         <i aria-hidden>{state === 'ok' ? <Check size={13} /> : state === 'failed' && <X size={13} />}</i>
         {title}
-        <span className="visually-hidden">: {texts.test.states[state]}</span>
+        <span className="visually-hidden">: {dialogTexts.test.states[state]}</span>
       </li>
     ))}
   </ol>
@@ -81,5 +81,5 @@ const Path = ({ steps }: { readonly steps: readonly TestStep[] }) => (
 const ticketText = ({ name, bootstrap }: ConnectionView, steps: readonly TestStep[]): string =>
   [
     `${name} (${bootstrap.join(', ')})`,
-    ...steps.map(it => `${it.title}: ${texts.test.states[it.state]} ${it.detail}`.trim()),
+    ...steps.map(it => `${it.title}: ${dialogTexts.test.states[it.state]} ${it.detail}`.trim()),
   ].join('\n')

@@ -1,16 +1,16 @@
-import { useRef, useState } from 'react'
 import { FileKey } from 'lucide-react'
+import { useRef, useState } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { Button } from '../../widgets/button.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { FailureText } from '../../widgets/states.tsx'
+import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
 import type { Draft } from './draft.ts'
 import { fieldsOfStore } from './pasted-draft.ts'
-import styles from './connections.module.css'
-import { texts } from './texts.ts'
 
-const words = texts.tls
+const words = dialogTexts.tls
 
 const bytesMax = 2 * 1024 * 1024
 

@@ -1,5 +1,5 @@
-import { useRef, useState } from 'react'
 import { ClipboardPaste } from 'lucide-react'
+import { useRef, useState } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { decodeText } from '../../../src-main/contract/text/decode-text.ts'
 import type { PastedConnection } from '../../../src-main/contract/views/pasted.ts'
@@ -8,9 +8,9 @@ import { Button } from '../../widgets/button.tsx'
 import { TextArea } from '../../widgets/fields.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import styles from './connections.module.css'
-import { texts } from './texts.ts'
+import { dialogTexts } from './dialog-texts.ts'
 
-const words = texts.paste
+const words = dialogTexts.paste
 
 const charactersMax = 200_000
 const namesShownMax = 30

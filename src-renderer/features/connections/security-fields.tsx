@@ -3,13 +3,14 @@ import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { TextArea, TextField } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
 import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
 import { credentialWords, usesSasl, usesTls, type Draft, type DraftProblems, type Mechanism, type Protocol } from './draft.ts'
 import { SecretField } from './secret-field.tsx'
 import { needsPassword, type SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
 import { TlsFields } from './tls-fields.tsx'
 
-const words = texts.security
+const words = dialogTexts.security
 
 export interface FieldsProps {
   readonly draft: Draft
@@ -67,13 +68,13 @@ export function SecurityFields(props: FieldsProps) {
 }
 
 const tokenSources: readonly { readonly value: SignInDraft['tokenFrom']; readonly label: string; readonly hint: string }[] = [
-  { value: 'endpoint', label: texts.signIn.fromEndpoint, hint: texts.signIn.fromEndpointHint },
-  { value: 'command', label: texts.signIn.fromCommand, hint: texts.signIn.fromCommandHint },
+  { value: 'endpoint', label: dialogTexts.signIn.fromEndpoint, hint: dialogTexts.signIn.fromEndpointHint },
+  { value: 'command', label: dialogTexts.signIn.fromCommand, hint: dialogTexts.signIn.fromCommandHint },
 ]
 const keySources: readonly { readonly value: SignInDraft['awsCredentials']; readonly label: string; readonly hint: string }[] = [
-  { value: 'profile', label: texts.signIn.fromProfile, hint: texts.signIn.fromProfileHint },
-  { value: 'environment', label: texts.signIn.fromEnvironment, hint: texts.signIn.fromEnvironmentHint },
-  { value: 'keys', label: texts.signIn.fromHere, hint: texts.signIn.fromHereHint },
+  { value: 'profile', label: dialogTexts.signIn.fromProfile, hint: dialogTexts.signIn.fromProfileHint },
+  { value: 'environment', label: dialogTexts.signIn.fromEnvironment, hint: dialogTexts.signIn.fromEnvironmentHint },
+  { value: 'keys', label: dialogTexts.signIn.fromHere, hint: dialogTexts.signIn.fromHereHint },
 ]
 
 /** The fields for signing in with the chosen mechanism. */
@@ -107,7 +108,7 @@ function UserFields({ draft, change, problems, kept }: FieldsProps) {
       />
       {draft.mechanism === 'AWS_MSK_IAM' && (
         <SecretField
-          label={texts.signIn.sessionToken}
+          label={dialogTexts.signIn.sessionToken}
           value={draft.sessionToken}
           isKept={kept?.sessionToken === true}
           onChange={sessionToken => change({ sessionToken })}
@@ -122,7 +123,7 @@ function OauthFields({ draft, change, problems }: FieldsProps) {
     <>
       <div className={styles.choices}>
         <Select
-          label={texts.signIn.tokenFrom}
+          label={dialogTexts.signIn.tokenFrom}
           value={draft.tokenFrom}
           options={tokenSources}
           onChange={tokenFrom => change({ tokenFrom })}
@@ -130,18 +131,18 @@ function OauthFields({ draft, change, problems }: FieldsProps) {
       </div>
       {draft.tokenFrom === 'command' ? (
         <TextArea
-          label={texts.signIn.command}
+          label={dialogTexts.signIn.command}
           rows={2}
           value={draft.command}
           onChange={command => change({ command })}
           placeholder="gcloud auth print-access-token"
-          hint={texts.signIn.commandHint}
+          hint={dialogTexts.signIn.commandHint}
           error={problems.command}
         />
       ) : (
         <div className={styles.pair}>
           <TextField
-            label={texts.signIn.endpoint}
+            label={dialogTexts.signIn.endpoint}
             mono
             value={draft.tokenUrl}
             onChange={tokenUrl => change({ tokenUrl })}
@@ -149,10 +150,10 @@ function OauthFields({ draft, change, problems }: FieldsProps) {
             error={problems.tokenUrl}
           />
           <TextField
-            label={texts.signIn.scope}
+            label={dialogTexts.signIn.scope}
             value={draft.scope}
             onChange={scope => change({ scope })}
-            placeholder={texts.signIn.none}
+            placeholder={dialogTexts.signIn.none}
           />
         </div>
       )}
@@ -167,24 +168,24 @@ function MoreOfOauth({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'c
   const [isOpen, setOpen] = useState(isSet)
   return (
     <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>{draft.tokenFrom === 'endpoint' ? texts.signIn.moreEndpoint : texts.signIn.more}</summary>
+      <summary>{draft.tokenFrom === 'endpoint' ? dialogTexts.signIn.moreEndpoint : dialogTexts.signIn.more}</summary>
       <div className={styles.pair}>
         <TextField
-          label={texts.signIn.extensions}
+          label={dialogTexts.signIn.extensions}
           mono
           value={draft.extensions}
           onChange={extensions => change({ extensions })}
-          placeholder={texts.signIn.none}
-          hint={texts.signIn.extensionsHint}
+          placeholder={dialogTexts.signIn.none}
+          hint={dialogTexts.signIn.extensionsHint}
           error={problems.extensions}
         />
         {draft.tokenFrom === 'endpoint' && (
           <TextArea
-            label={texts.signIn.endpointCertificates}
+            label={dialogTexts.signIn.endpointCertificates}
             rows={2}
             value={draft.tokenCaPem}
             onChange={tokenCaPem => change({ tokenCaPem })}
-            placeholder={texts.tls.systemCertificates}
+            placeholder={dialogTexts.tls.systemCertificates}
           />
         )}
       </div>
@@ -197,14 +198,14 @@ function AwsFields({ draft, change, problems }: FieldsProps) {
     <div className={styles.pair}>
       <div className={styles.beside}>
         <Select
-          label={texts.signIn.keysFrom}
+          label={dialogTexts.signIn.keysFrom}
           value={draft.awsCredentials}
           options={keySources}
           onChange={awsCredentials => change({ awsCredentials })}
         />
         {draft.awsCredentials === 'profile' && (
           <TextField
-            label={texts.signIn.profile}
+            label={dialogTexts.signIn.profile}
             hideLabel
             value={draft.awsProfile}
             onChange={awsProfile => change({ awsProfile })}
@@ -213,11 +214,11 @@ function AwsFields({ draft, change, problems }: FieldsProps) {
         )}
       </div>
       <TextField
-        label={texts.signIn.region}
+        label={dialogTexts.signIn.region}
         hideLabel
         value={draft.awsRegion}
         onChange={awsRegion => change({ awsRegion })}
-        placeholder={texts.signIn.regionPlaceholder}
+        placeholder={dialogTexts.signIn.regionPlaceholder}
         error={problems.awsRegion}
       />
     </div>

@@ -1,7 +1,7 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectionView, RegistrySettings } from '../../../src-main/contract/views/app.ts'
+import { dialogTexts } from './dialog-texts.ts'
 import type { Draft, DraftProblems, SecretDraft } from './draft.ts'
-import { texts } from './texts.ts'
 
 /** The REST services beside a cluster. They have the same fields, whose names begin with that of the service. */
 export const services = ['registry', 'connect'] as const
@@ -68,16 +68,17 @@ function problemsOf(service: Service, draft: Draft, kept: Kept): DraftProblems {
   const problems: DraftProblems = {}
   const urls = urlsOf(draft[`${service}Url`])
   if (urls.length === 0) return problems
-  if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url))) problems[`${service}Url`] = texts.service.addressError
+  if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url)))
+    problems[`${service}Url`] = dialogTexts.service.addressError
   for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
-    if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = texts.tls.notPem
+    if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
   const key = draft[`${service}KeyPem`]
   const isKeyKept = isKept(kept, service, 'KeyPem') && !key.isForgotten
-  if (key.text !== '' && !pemStart.test(key.text)) problems[`${service}KeyPem`] = texts.tls.notPem
+  if (key.text !== '' && !pemStart.test(key.text)) problems[`${service}KeyPem`] = dialogTexts.tls.notPem
   else if (draft[`${service}CertificatePem`] !== '' && key.text === '' && !isKeyKept)
-    problems[`${service}KeyPem`] = texts.tls.keyMissing
+    problems[`${service}KeyPem`] = dialogTexts.tls.keyMissing
   const proxy = draft[`${service}ProxyUrl`].trim()
-  if (proxy !== '' && !/^https?:\/\/[^\s/?#@]+\/?$/.test(proxy)) problems[`${service}ProxyUrl`] = texts.service.proxyError
+  if (proxy !== '' && !/^https?:\/\/[^\s/?#@]+\/?$/.test(proxy)) problems[`${service}ProxyUrl`] = dialogTexts.service.proxyError
   return problems
 }
 

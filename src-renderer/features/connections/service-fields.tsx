@@ -1,27 +1,26 @@
 import { useState } from 'react'
 import { Checkbox, TextArea, TextField } from '../../widgets/fields.tsx'
+import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
 import { SecretField } from './secret-field.tsx'
 import type { FieldsProps } from './security-fields.tsx'
-import { isKept } from './service-draft.ts'
-import type { SecretPart, Service, TextPart } from './service-draft.ts'
-import styles from './connections.module.css'
-import { texts } from './texts.ts'
+import { isKept, type SecretPart, type Service, type TextPart } from './service-draft.ts'
 
-const shared = texts.service
+const shared = dialogTexts.service
 
 interface ServiceProps extends Omit<FieldsProps, 'storePasswords'> {
   readonly service: Service
 }
 
 const textField = ({ service, draft, change, problems }: ServiceProps, part: TextPart) => ({
-  label: texts[service].labels[part],
+  label: dialogTexts[service].labels[part],
   value: draft[`${service}${part}`],
   onChange: (text: string) => change({ [`${service}${part}`]: text }),
   error: problems[`${service}${part}`],
 })
 
 const secretField = ({ service, draft, change, problems, kept }: ServiceProps, part: SecretPart) => ({
-  label: texts[service].labels[part],
+  label: dialogTexts[service].labels[part],
   value: draft[`${service}${part}`],
   isKept: isKept(kept, service, part),
   onChange: (secret: object) => change({ [`${service}${part}`]: secret }),
@@ -35,7 +34,7 @@ export function ServiceFields(props: ServiceProps) {
   const [isOpen, setOpen] = useState(hasMore)
   return (
     <fieldset className={styles.group}>
-      <legend>{texts[service].title}</legend>
+      <legend>{dialogTexts[service].title}</legend>
       <div className={styles.triple}>
         <TextField {...textField(props, 'Url')} mono placeholder={shared.none} />
         <TextField {...textField(props, 'Username')} placeholder={shared.none} />
@@ -74,10 +73,14 @@ function SignIn(props: ServiceProps) {
       <SecretField {...secretField(props, 'Token')} error={hasBoth ? shared.userOrToken : undefined} />
       <div className={styles.stacked}>
         <TextArea {...textField(props, 'CaPem')} rows={2} placeholder={shared.trustedPlaceholder} />
-        <Checkbox label={texts[service].verify} checked={isVerified} onChange={isOn => change({ [`${service}Verify`]: isOn })} />
+        <Checkbox
+          label={dialogTexts[service].verify}
+          checked={isVerified}
+          onChange={isOn => change({ [`${service}Verify`]: isOn })}
+        />
         {!isVerified && (
           <span className="bad" role="alert">
-            {texts[service].unverified}
+            {dialogTexts[service].unverified}
           </span>
         )}
       </div>

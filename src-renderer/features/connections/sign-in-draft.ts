@@ -1,8 +1,8 @@
 import type { AwsSettings, ConnectionSecurity, OauthSettings } from '../../../src-main/contract/views/app.ts'
+import { dialogTexts } from './dialog-texts.ts'
 import type { Draft, DraftProblems } from './draft.ts'
-import { texts } from './texts.ts'
 
-const words = texts.signIn
+const words = dialogTexts.signIn
 
 /** The fields of OAUTHBEARER and AWS_MSK_IAM, as typed. */
 export interface SignInDraft {

@@ -1,8 +1,8 @@
 import type { ConnectionTestStep } from '../../../src-main/contract/views/app.ts'
+import { dialogTexts } from './dialog-texts.ts'
 import type { Service } from './service-draft.ts'
-import { texts } from './texts.ts'
 
-const words = texts.test
+const words = dialogTexts.test
 
 type StepState = ConnectionTestStep['state'] | 'not-reached'
 

@@ -1,14 +1,13 @@
 import { useState } from 'react'
 import { Checkbox, TextArea, TextField } from '../../widgets/fields.tsx'
-import { needsKeyPassword } from './draft.ts'
-import type { Draft } from './draft.ts'
+import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
+import { needsKeyPassword, type Draft } from './draft.ts'
 import { KeyStoreButton } from './key-store-button.tsx'
 import { SecretField } from './secret-field.tsx'
 import type { FieldsProps } from './security-fields.tsx'
-import styles from './connections.module.css'
-import { texts } from './texts.ts'
 
-const words = texts.tls
+const words = dialogTexts.tls
 
 /** Most clusters need trusted certificates at most. The other fields are folded until one of them is set. */
 export function TlsFields(props: FieldsProps) {

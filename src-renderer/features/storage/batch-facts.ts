@@ -1,8 +1,9 @@
 import type { BatchDetail, BatchView, BytesField } from '../../../src-main/contract/views/storage.ts'
 import { formatCount } from '../../widgets/format.ts'
+import { batchTexts } from './batch-texts.ts'
 import { texts } from './texts.ts'
 
-const words = texts.batch
+const words = batchTexts.batch
 
 export type BatchKind = keyof typeof texts.segment.kinds
 

@@ -1,9 +1,10 @@
-import { useEffect, useRef, useState, useMemo, type CSSProperties } from 'react'
+import { useEffect, useMemo, useRef, useState, type CSSProperties } from 'react'
 import type { BatchDetail, BytesField, StoredRecord } from '../../../src-main/contract/views/storage.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
+import { classes } from '../../widgets/classes.ts'
 import { formatBytes, formatCount, plural } from '../../widgets/format.ts'
 import { Section } from '../../widgets/layout.tsx'
 import { Status } from '../../widgets/marks.tsx'
@@ -11,16 +12,16 @@ import { Loaded } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { formatTime, recordTime } from '../../widgets/time.ts'
+import { useLast } from '../../widgets/use-settled.ts'
 import { crcText, headerValue, ratioText } from './batch-facts.ts'
+import { batchTexts } from './batch-texts.ts'
+import { byteRows } from './byte-rows.ts'
 import { headerMeanings, recordMeanings, type FieldMeanings } from './field-meanings.ts'
 import type { Replica } from './replica.ts'
-import { texts } from './texts.ts'
-import { useLast } from '../../widgets/use-settled.ts'
 import styles from './storage.module.css'
-import { classes } from '../../widgets/classes.ts'
-import { byteRows } from './byte-rows.ts'
+import byteStyles from './bytes.module.css'
 
-const words = texts.batch
+const words = batchTexts.batch
 const pageRecords = 200
 
 interface BatchViewProps {
@@ -79,7 +80,7 @@ function Header({ batch }: { readonly batch: BatchDetail }) {
   const timeZone = useTimeZone()
   return (
     <BytesView
-      name={texts.bytes.header}
+      name={batchTexts.bytes.header}
       hex={batch.header}
       fields={batch.fields}
       startAt={batch.position}
@@ -193,7 +194,7 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
             <Button onClick={() => openMessage(offset)}>{words.openMessage}</Button>
           </div>
           <BytesView
-            {...{ name: texts.bytes.record, hex: bytes, fields, startAt: 0, valueOf: recordValue }}
+            {...{ name: batchTexts.bytes.record, hex: bytes, fields, startAt: 0, valueOf: recordValue }}
             meanings={recordMeanings}
             hasText
           />
@@ -203,7 +204,8 @@ function RecordBytes({ replica, segment, position, record }: RecordBytesProps) {
   )
 }
 
-const recordValue = ({ value, length }: BytesField): string => (value === null ? texts.bytes.text(length) : formatCount(value))
+const recordValue = ({ value, length }: BytesField): string =>
+  value === null ? batchTexts.bytes.text(length) : formatCount(value)
 
 const colours = 6
 
@@ -224,7 +226,7 @@ const colourOf = (field: number): CSSProperties => ({ color: field < 0 ? undefin
 /** For example `crc, 4 bytes from byte 17 on: the checksum of everything after it`. */
 function fieldText({ name, at, length }: BytesField, meanings: FieldMeanings): string {
   const meaning = meanings[name]
-  return `${name}, ${texts.bytes.place(at, length)}${meaning === undefined ? '' : `: ${meaning}`}`
+  return `${name}, ${batchTexts.bytes.place(at, length)}${meaning === undefined ? '' : `: ${meaning}`}`
 }
 
 /** Bytes next to the list of their fields. Hovering over one of them, or focusing a field, highlights both. */
@@ -233,16 +235,16 @@ function BytesView({ name, hex, fields, startAt, meanings, valueOf, hasText = fa
   const rows = useMemo(() => byteRows(hex, fields), [hex, fields])
   const field = fields[marked]
   return (
-    <div className={styles.bytesView} role="group" aria-label={name} onPointerLeave={() => mark(-1)}>
-      <div className={styles.hex} aria-hidden>
+    <div className={byteStyles.bytesView} role="group" aria-label={name} onPointerLeave={() => mark(-1)}>
+      <div className={byteStyles.hex} aria-hidden>
         {rows.map(({ at, runs, characters }) => (
-          <div key={at} className={styles.hexRow}>
+          <div key={at} className={byteStyles.hexRow}>
             <span className="faint">{(startAt + at).toString(16).padStart(8, '0')}</span>
-            <span className={styles.hexBytes}>
+            <span className={byteStyles.hexBytes}>
               {runs.map(({ field, text }, index) => (
                 <span
                   key={`${index}`}
-                  className={classes(field === marked && field >= 0 && styles.marked)}
+                  className={classes(field === marked && field >= 0 && byteStyles.marked)}
                   style={colourOf(field)}
                   onPointerEnter={() => mark(field)}
                 >
@@ -253,14 +255,14 @@ function BytesView({ name, hex, fields, startAt, meanings, valueOf, hasText = fa
             {hasText && <span className="faint">{characters}</span>}
           </div>
         ))}
-        <p className={styles.fieldHint}>{field === undefined ? texts.bytes.pointAtOne : fieldText(field, meanings)}</p>
+        <p className={byteStyles.fieldHint}>{field === undefined ? batchTexts.bytes.pointAtOne : fieldText(field, meanings)}</p>
       </div>
-      <ul className={styles.fields} aria-label={texts.bytes.fields}>
+      <ul className={byteStyles.fields} aria-label={batchTexts.bytes.fields}>
         {fields.map((field, index) => (
           <li key={field.name}>
             <button
               type="button"
-              className={classes(styles.fieldButton, index === marked && styles.marked)}
+              className={classes(byteStyles.fieldButton, index === marked && byteStyles.marked)}
               title={fieldText(field, meanings)}
               onPointerEnter={() => mark(index)}
               onFocus={() => mark(index)}

@@ -8,6 +8,7 @@ import type {
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { formatBytes, formatCount, plural } from '../../widgets/format.ts'
 import { batchKind, codecText } from './batch-facts.ts'
+import { batchTexts } from './batch-texts.ts'
 import type { StripItem } from './strip-layout.ts'
 import { texts } from './texts.ts'
 import type { LoadedBatches } from './use-batches.ts'
@@ -138,7 +139,7 @@ export function recordLayer(batch: OpenBatch, partition: StoragePart): Layer {
     },
     textOf: index => {
       const record = detail.records[hasHeader ? index - 1 : index]
-      if (record === undefined) return { labels: [words.header], title: texts.bytes.header, lines: [`${headerBytes} bytes`] }
+      if (record === undefined) return { labels: [words.header], title: batchTexts.bytes.header, lines: [`${headerBytes} bytes`] }
       const { offset, keyBytes, valueBytes, sizeBytes } = record
       return {
         labels: [`${words.offset(offset)} · ${formatBytes(sizeBytes)}`, words.offset(offset), formatCount(offset)],
@@ -198,7 +199,7 @@ export function fieldLayer({ start, scale, hex, fields, part }: OpenBytes): Laye
       return {
         labels: [name],
         title: name,
-        lines: [...(value === null ? [] : [formatCount(value)]), texts.bytes.place(at, length)],
+        lines: [...(value === null ? [] : [formatCount(value)]), batchTexts.bytes.place(at, length)],
       }
     },
   }

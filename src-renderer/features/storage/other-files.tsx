@@ -7,8 +7,9 @@ import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
 import { recordTime } from '../../widgets/time.ts'
-import { texts } from './texts.ts'
+import { batchTexts } from './batch-texts.ts'
 import styles from './storage.module.css'
+import { texts } from './texts.ts'
 
 const words = texts.beside
 type OtherDataTab = keyof typeof words.tabs
@@ -120,7 +121,7 @@ function columnsOf({ onOffset, onBatch }: Pick<OtherFilesProps, 'onOffset' | 'on
       count('producerEpoch', words.epoch),
       count('lastSequence', words.sequence),
       offset('lastOffset', words.last),
-      text('time', texts.batch.columns.time),
+      text('time', batchTexts.batch.columns.time),
       offset('transactionFirstOffset', words.open),
     ],
     epochs: [count('epoch', words.epoch), offset('startOffset', words.start)],

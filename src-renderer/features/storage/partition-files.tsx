@@ -14,6 +14,7 @@ import { formatCount } from '../../widgets/format.ts'
 import { Shelf } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
 import { useLast } from '../../widgets/use-settled.ts'
+import { batchTexts } from './batch-texts.ts'
 import { BatchView } from './batch-view.tsx'
 import { ForecastView } from './forecast/forecast-view.tsx'
 import { OtherFiles } from './other-files.tsx'
@@ -137,7 +138,7 @@ function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { read
   return (
     <Shelf>
       {isDamaged ? (
-        <p className={styles.note}>{texts.batch.damaged}</p>
+        <p className={styles.note}>{batchTexts.batch.damaged}</p>
       ) : (
         <BatchView {...{ replica, segment, position, record }} onRecord={next => onPart({ ...part, record: next })} />
       )}

@@ -16,6 +16,7 @@ import type { StoragePart } from '../../navigation/storage-part.ts'
 import { useTheme, useTimeZone } from '../../preferences/use-appearance.ts'
 import { IconButton } from '../../widgets/button.tsx'
 import { formatTime } from '../../widgets/time.ts'
+import { batchTexts } from './batch-texts.ts'
 import { itemOfPart } from './follow-zoom.ts'
 import { drawMap, type MapPicture } from './map-drawing.ts'
 import { hitAt, type Drawn, type MapHit } from './map-hit.ts'
@@ -166,7 +167,7 @@ function onKey(event: KeyboardEvent, { layers, part, view, whole, map, onPart, o
 /** For example `Segment 88,000`. */
 export function partText({ partition, segment, batch, record }: StoragePart): string {
   if (record !== undefined) return words.recordIndex(record)
-  if (batch !== undefined) return texts.batch.title(batch)
+  if (batch !== undefined) return batchTexts.batch.title(batch)
   return segment === undefined ? texts.view.partitionShown(partition) : texts.segment.title(segment)
 }
 

@@ -9,7 +9,7 @@ import { useLast } from '../../widgets/use-settled.ts'
 import { heldOverTime, type Holder } from './holders.ts'
 import { LaneRow } from './lanes.tsx'
 import { texts } from './texts.ts'
-import styles from './transactions.module.css'
+import styles from './held.module.css'
 
 const words = texts.held
 const groupsMax = 3

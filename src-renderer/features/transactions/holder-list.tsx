@@ -10,7 +10,7 @@ import { Status } from '../../widgets/marks.tsx'
 import { ageText, futureText, holderName, holderSentence } from './holder-text.ts'
 import type { Holder } from './holders.ts'
 import { texts } from './texts.ts'
-import styles from './transactions.module.css'
+import styles from './held.module.css'
 
 const words = texts.held
 const shownMax = 4

@@ -2,7 +2,7 @@ import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-error
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterPartition } from '../../../kafka/protocol/messages/56-alter-partition.ts'
 import type { ControllerState, Decision } from '../controller.ts'
-import { changedPartition } from '../image-draft.ts'
+import { changedPartition } from '../image-parts.ts'
 import type { PartitionImage, TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { partitionChangeRecord } from '../partition-change.ts'

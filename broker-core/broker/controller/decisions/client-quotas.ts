@@ -1,7 +1,7 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterClientQuotas } from '../../../kafka/protocol/messages/49-alter-client-quotas.ts'
 import type { ControllerState, Decision } from '../controller.ts'
-import { quotaEntityKey } from '../image-draft.ts'
+import { quotaEntityKey } from '../image.ts'
 import type { ClientQuotaRecord, MetadataRecord } from '../metadata-records.ts'
 import { isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
 

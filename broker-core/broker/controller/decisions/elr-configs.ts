@@ -1,6 +1,6 @@
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import type { ControllerState } from '../controller.ts'
-import { configKey } from '../image-draft.ts'
+import { configKey } from '../image.ts'
 import { type MetadataRecord, partitionChange } from '../metadata-records.ts'
 import { minInsyncReplicasConfig } from '../topic-settings.ts'
 import { partitionsWhere } from './decision.ts'

@@ -2,7 +2,7 @@ import type { Digest, HashName } from '../../../kafka/env/digest.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterUserScramCredentials } from '../../../kafka/protocol/messages/51-alter-user-scram-credentials.ts'
 import type { ControllerState, Decision } from '../controller.ts'
-import { scramKey } from '../image-draft.ts'
+import { scramKey } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
 

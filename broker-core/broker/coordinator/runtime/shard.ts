@@ -7,8 +7,10 @@ import type { FactLog } from '../ports.ts'
 import { CommitQueue } from './commit-queue.ts'
 import { FactBatches } from './fact-batches.ts'
 import { factsIn } from './fact-reader.ts'
-import type { Decision, Machine, PersistedFact, PersistedMarker, Refusal, Reply, Ticket } from './machine.ts'
-import { type FiredTimer, ShardTimers } from './shard-timers.ts'
+import { asCoordinatorError, fencedBy } from './log-refusals.ts'
+import type { Decision, Machine, PersistedFact, Refusal, Reply, Ticket } from './machine.ts'
+import { ShardTimers, type FiredTimer } from './shard-timers.ts'
+import { Waiters } from './waiters.ts'
 
 export interface ShardPorts {
   readonly clock: Clock
@@ -32,11 +34,6 @@ export const defaultShardLimits: ShardLimits = { waitingMax: 20_000, commitTimeo
 type Status = 'loading' | 'active' | 'closed'
 /** How long a timer's command waits after the log refused it. */
 const refusedTimerRetryMs = 1_000
-
-interface Waiter {
-  resolve(value: unknown): void
-  refuse(error: KafkaErrorName): void
-}
 
 type Mail<Command> =
   | { readonly kind: 'command'; readonly ticket: number; readonly command: Command }
@@ -65,8 +62,7 @@ export class Shard<State, Command, Fact, Effect> {
   #status: Status = 'loading'
   #mailbox: Mail<Command>[] = []
   #drainScheduled = false
-  readonly #waiters = new Map<number, Waiter>()
-  #lastTicket = 0
+  readonly #waiters = new Waiters()
   #unknownRecords = 0
   #hasReportedUnknown = false
 
@@ -119,7 +115,7 @@ export class Shard<State, Command, Fact, Effect> {
     this.#timers.close()
     this.#commits.close()
     this.#mailbox = []
-    this.#refuseAll(error)
+    this.#waiters.refuseAll(error)
   }
 
   /** Check it after each use of the log, because a failed disk also ends the leadership. */
@@ -131,9 +127,8 @@ export class Shard<State, Command, Fact, Effect> {
     if (this.#status === 'closed') return Promise.resolve(refuse('NOT_COORDINATOR'))
     if (this.#status === 'loading') return Promise.resolve(refuse('COORDINATOR_LOAD_IN_PROGRESS'))
     if (this.#waiters.size >= this.#limits.waitingMax) return Promise.resolve(refuse('COORDINATOR_NOT_AVAILABLE'))
-    const ticket = ++this.#lastTicket
     return new Promise<Value>(resolve => {
-      this.#waiters.set(ticket, { resolve: value => resolve(value as Value), refuse: error => resolve(refuse(error)) })
+      const ticket = this.#waiters.add({ resolve: value => resolve(value as Value), refuse: error => resolve(refuse(error)) })
       this.#post(mail(ticket))
     })
   }
@@ -187,7 +182,7 @@ export class Shard<State, Command, Fact, Effect> {
     if (durable.length > 0 && appendRefusal !== undefined) return asCoordinatorError(appendRefusal)
     if (!durable.every(fact => this.#batches.fits(fact))) return 'UNKNOWN_SERVER_ERROR'
     for (const fact of durable) {
-      const fenced = this.#fencedBy(fact)
+      const fenced = fencedBy(fact, this.#batches, this.#log)
       if (fenced !== undefined) return fenced
     }
     for (const fact of durable) this.#batches.add(fact)
@@ -198,20 +193,11 @@ export class Shard<State, Command, Fact, Effect> {
     return undefined
   }
 
-  /** Whether the log would let this fact into a different transaction. */
-  #fencedBy(fact: PersistedFact): KafkaErrorName | undefined {
-    const ahead = fact.producer && this.#batches.markerOf(fact.producer.producerId)
-    const refusal = ahead && fencedByMarker(fact, ahead)
-    if (refusal !== undefined) return refusal
-    if (fact.kind === 'marker') return this.#log.markerRefusal({ ...fact.producer, ...fact })
-    return fact.producer !== undefined && this.#log.isZombie(fact.producer) ? 'INVALID_PRODUCER_EPOCH' : undefined
-  }
-
   #refused(mail: Mail<Command>, error: KafkaErrorName): void {
     if (mail.kind === 'timer') {
       this.#timers.apply({ key: mail.timer.key, delayMs: refusedTimerRetryMs, command: mail.timer.command })
     } else {
-      this.#refuse(mail.ticket, error)
+      this.#waiters.refuse(mail.ticket, error)
     }
   }
 
@@ -237,11 +223,11 @@ export class Shard<State, Command, Fact, Effect> {
     this.#commits.push({
       offset: this.#log.logEndOffset - 1,
       release: () => {
-        for (const { ticket, value } of replies) this.#release(ticket, value)
+        for (const { ticket, value } of replies) this.#waiters.release(ticket, value)
       },
       expire: () => {
         const error = this.#status === 'closed' ? 'NOT_COORDINATOR' : 'COORDINATOR_NOT_AVAILABLE'
-        for (const { ticket } of replies) this.#refuse(ticket, error)
+        for (const { ticket } of replies) this.#waiters.refuse(ticket, error)
       },
       perform: () => {
         if (this.#status === 'active') for (const effect of effects) this.#perform(effect)
@@ -259,24 +245,8 @@ export class Shard<State, Command, Fact, Effect> {
     this.#mailbox = []
     this.#state = this.#machine.initial()
     this.#unknownRecords = 0
-    this.#refuseAll(error)
+    this.#waiters.refuseAll(error)
     this.load()
-  }
-
-  #release(ticket: number, value: unknown): void {
-    const waiter = this.#waiters.get(ticket)
-    this.#waiters.delete(ticket)
-    waiter?.resolve(value)
-  }
-
-  #refuse(ticket: number, error: KafkaErrorName): void {
-    const waiter = this.#waiters.get(ticket)
-    this.#waiters.delete(ticket)
-    waiter?.refuse(error)
-  }
-
-  #refuseAll(error: KafkaErrorName): void {
-    for (const ticket of [...this.#waiters.keys()]) this.#refuse(ticket, error)
   }
 
   #loadStep(fromOffset: number, startedMs: number): void {
@@ -315,34 +285,5 @@ export class Shard<State, Command, Fact, Effect> {
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
     this.#apply(decision, undefined, replies, effects)
     this.#awaitCommit(replies, effects)
-  }
-}
-
-/** The log's answer after it has received `ahead`. */
-function fencedByMarker(fact: PersistedFact, ahead: PersistedMarker): KafkaErrorName | undefined {
-  const epoch = fact.producer?.producerEpoch ?? 0
-  if (epoch < ahead.producer.producerEpoch) return 'INVALID_PRODUCER_EPOCH'
-  const isSuperseded = fact.kind === 'marker' && fact.coordinatorEpoch < ahead.coordinatorEpoch
-  return isSuperseded ? 'TRANSACTION_COORDINATOR_FENCED' : undefined
-}
-
-/** The coordinator error for an error of its log, as in Kafka. */
-function asCoordinatorError(error: KafkaErrorName): KafkaErrorName {
-  switch (error) {
-    case 'UNKNOWN_TOPIC_OR_PARTITION':
-    case 'NOT_ENOUGH_REPLICAS':
-    case 'NOT_ENOUGH_REPLICAS_AFTER_APPEND':
-    case 'REQUEST_TIMED_OUT':
-      return 'COORDINATOR_NOT_AVAILABLE'
-    case 'NOT_LEADER_OR_FOLLOWER':
-    case 'FENCED_LEADER_EPOCH':
-    case 'KAFKA_STORAGE_ERROR':
-      return 'NOT_COORDINATOR'
-    case 'MESSAGE_TOO_LARGE':
-    case 'RECORD_LIST_TOO_LARGE':
-    case 'INVALID_FETCH_SIZE':
-      return 'UNKNOWN_SERVER_ERROR'
-    default:
-      return error
   }
 }

@@ -1,5 +1,4 @@
-import { quotaEntityKey } from '../../controller/image-draft.ts'
-import type { MetadataImage } from '../../controller/image.ts'
+import { quotaEntityKey, type MetadataImage } from '../../controller/image.ts'
 import { Rate, defaultWindow, type RateWindow } from './rate.ts'
 import { setNewest } from '../../../kafka/base/newest-entries.ts'
 

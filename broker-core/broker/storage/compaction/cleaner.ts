@@ -7,7 +7,6 @@ import type { CompactionResult, Pause } from './compaction-run.ts'
 
 interface CleanedDirectory {
   logs(): Iterable<Log>
-  writeCleanerOffsets(): void
 }
 
 /**
@@ -65,7 +64,7 @@ export class Cleaner {
       const result = yield* compactLog(log, this.#context, cleanable, this.#mapBytesMax, syncMode)
       if (result === undefined) return undefined
       log.compactedTo(result.firstDirtyOffset)
-      this.#directory.writeCleanerOffsets()
+      this.#context.writeCleanerOffsets()
       const tookMs = Math.round(clock.monotonicMs() - startedMs)
       logger.write('info', 'log.compacted', { partition, ...result, dirtyRatio: cleanable.dirtyRatio, tookMs })
       return result

@@ -1,5 +1,6 @@
 import type { ProtoMessage } from '../../decoders/protobuf/proto-source.ts'
-import { type FieldType, fieldTypeName, type MessageType, type ScalarType } from '../../decoders/protobuf/proto-types.ts'
+import type { ScalarType } from '../../decoders/protobuf/proto-scalars.ts'
+import { fieldTypeName, type FieldType, type MessageType } from '../../decoders/protobuf/proto-types.ts'
 import type { Problem } from '../problem.ts'
 import { nameInFile, type ProtoSchema } from './proto-schema.ts'
 

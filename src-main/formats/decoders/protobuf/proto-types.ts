@@ -1,36 +1,15 @@
 import { builtinProtos } from './proto-builtin.ts'
-import { parseProto } from './proto-source.ts'
 import { featureOf, fieldHasPresence, isPacked, jsonNameOf } from './proto-features.ts'
+import { scalars, scalarWireType, type ScalarType, type WireType } from './proto-scalars.ts'
+import {
+  parseProto,
+  type ProtoEnum,
+  type ProtoField,
+  type ProtoFile,
+  type ProtoMessage,
+  type ProtoScope,
+} from './proto-source.ts'
 import { defaultText } from './protobuf-defaults.ts'
-import type { ProtoEnum, ProtoField, ProtoFile, ProtoMessage, ProtoScope } from './proto-source.ts'
-
-export type ScalarType =
-  | 'double'
-  | 'float'
-  | 'int32'
-  | 'int64'
-  | 'uint32'
-  | 'uint64'
-  | 'sint32'
-  | 'sint64'
-  | 'fixed32'
-  | 'fixed64'
-  | 'sfixed32'
-  | 'sfixed64'
-  | 'bool'
-  | 'string'
-  | 'bytes'
-
-/** Protobuf's wire types: varint, eight bytes, length and bytes, group, end of group, four bytes. */
-export type WireType = 0 | 1 | 2 | 3 | 5
-
-const scalars: ReadonlyMap<string, WireType> = new Map<ScalarType, WireType>([
-  ...(['int32', 'int64', 'uint32', 'uint64', 'sint32', 'sint64', 'bool'] as const).map(type => [type, 0] as const),
-  ...(['double', 'fixed64', 'sfixed64'] as const).map(type => [type, 1] as const),
-  ...(['float', 'fixed32', 'sfixed32'] as const).map(type => [type, 5] as const),
-  ...(['string', 'bytes'] as const).map(type => [type, 2] as const),
-])
-export const scalarWireType = (type: ScalarType): WireType => scalars.get(type) as WireType
 
 export interface EnumType {
   readonly kind: 'enum'

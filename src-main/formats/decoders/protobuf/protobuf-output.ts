@@ -1,4 +1,4 @@
-import type { WireType } from './proto-types.ts'
+import type { WireType } from './proto-scalars.ts'
 
 /** Writes Protobuf's wire format. */
 export class ProtobufOutput {

@@ -5,8 +5,8 @@ import type { ProtobufTag } from './protobuf-bytes.ts'
 import { knownText } from './protobuf-known.ts'
 import { defaultText, enumText } from './protobuf-defaults.ts'
 import { scalarText } from './protobuf-scalars.ts'
-import { fieldTypeName } from './proto-types.ts'
-import type { FieldType, MessageType, ScalarType } from './proto-types.ts'
+import type { ScalarType } from './proto-scalars.ts'
+import { fieldTypeName, type FieldType, type MessageType } from './proto-types.ts'
 import { bytesJson, memberNameJson } from '../value-text.ts'
 
 /** The same limit as in Google's readers. */

@@ -1,6 +1,6 @@
 import { shortestFloat32 } from '../float32.ts'
 import type { ProtobufBytes } from './protobuf-bytes.ts'
-import type { ScalarType } from './proto-types.ts'
+import type { ScalarType } from './proto-scalars.ts'
 import { base64Text } from './protobuf-base64.ts'
 import { numberText } from '../value-text.ts'
 

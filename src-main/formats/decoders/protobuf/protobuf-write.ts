@@ -3,7 +3,8 @@ import { DecodeError } from '../decoder.ts'
 import { ordinaryForm } from './protobuf-known-write.ts'
 import { ProtobufOutput } from './protobuf-output.ts'
 import { nullValueName } from './protobuf-defaults.ts'
-import { scalarWireType, type FieldType, type MessageType, type ScalarType, type EnumType } from './proto-types.ts'
+import { scalarWireType, type ScalarType } from './proto-scalars.ts'
+import type { EnumType, FieldType, MessageType } from './proto-types.ts'
 import { base64Bytes } from './protobuf-base64.ts'
 
 const depthMax = 100

@@ -13,7 +13,8 @@ import {
   type AvroUnion,
 } from '../../../formats/decoders/avro/avro-type.ts'
 import { writeAvro } from '../../../formats/decoders/avro/avro-write.ts'
-import type { FieldType, MessageType, ScalarType } from '../../../formats/decoders/protobuf/proto-types.ts'
+import type { ScalarType } from '../../../formats/decoders/protobuf/proto-scalars.ts'
+import type { FieldType, MessageType } from '../../../formats/decoders/protobuf/proto-types.ts'
 import { readProtobuf } from '../../../formats/decoders/protobuf/protobuf-typed.ts'
 import { writeProtobuf } from '../../../formats/decoders/protobuf/protobuf-write.ts'
 

@@ -4,7 +4,7 @@ import { formatBytes, formatDuration } from '../../../widgets/format.ts'
 import { ProgressBar } from '../../../widgets/progress-bar.tsx'
 import { FailureText } from '../../../widgets/states.tsx'
 import { comparedRows, type Compared, type ComparedRow } from './compared-rows.ts'
-import styles from './forecast.module.css'
+import styles from './comparison.module.css'
 import { texts } from './texts.ts'
 import type { Forecasts } from './use-forecasts.ts'
 import type { Pass, PassResult } from './use-pass.ts'
@@ -21,7 +21,7 @@ export function Comparison({ forecasts }: { readonly forecasts: Forecasts }) {
   ]
   const failure = forecasts.failure ?? pass.failure ?? triedPass.failure
   return (
-    <div className={styles.comparisonBox}>
+    <div>
       <table className={styles.comparison} aria-label={words.title}>
         <thead>
           <tr>

@@ -7,7 +7,7 @@ import { Status } from '../../../widgets/marks.tsx'
 import { formatTime } from '../../../widgets/time.ts'
 import type { FinishedTask } from './maintenance-buttons.tsx'
 import { texts } from './texts.ts'
-import styles from './forecast.module.css'
+import styles from './comparison.module.css'
 
 const words = texts.outcome
 

@@ -5,7 +5,7 @@ import { TextField } from '../../../widgets/fields.tsx'
 import { Select } from '../../../widgets/select.tsx'
 import { texts } from './texts.ts'
 import type { ReadSettings, TypedSettings } from './tried-settings.ts'
-import styles from './forecast.module.css'
+import styles from './what-if.module.css'
 
 const words = texts.whatIf
 

@@ -10,8 +10,8 @@ import {
   newClusterLevels,
   registeredFeatures,
 } from '../../../../broker-core/broker/controller/feature-levels.ts'
-import { emptyImage, evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
-import type { MetadataImage, PartitionImage } from '../../../../broker-core/broker/controller/image.ts'
+import { evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
+import { emptyImage, type MetadataImage, type PartitionImage } from '../../../../broker-core/broker/controller/image.ts'
 import { decodeMetadataRecord, encodeMetadataRecords } from '../../../../broker-core/broker/controller/metadata-record-codec.ts'
 import type { MetadataRecord, RecordFeature } from '../../../../broker-core/broker/controller/metadata-records.ts'
 import { openSessions, type SessionBook } from '../../../../broker-core/broker/controller/sessions.ts'

@@ -7,8 +7,8 @@ import { decideDeleteTopics } from '../../../../broker-core/broker/controller/de
 import { balanceRecords, decideElectLeaders } from '../../../../broker-core/broker/controller/decisions/elect-leaders.ts'
 import { decideReassignments } from '../../../../broker-core/broker/controller/decisions/reassign.ts'
 import { decideUnregisterBroker } from '../../../../broker-core/broker/controller/decisions/unregister-broker.ts'
-import { emptyImage, evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
-import type { MetadataImage, PartitionImage } from '../../../../broker-core/broker/controller/image.ts'
+import { evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
+import { emptyImage, type MetadataImage, type PartitionImage } from '../../../../broker-core/broker/controller/image.ts'
 import { eachImageRecord } from '../../../../broker-core/broker/controller/image-records.ts'
 import { ControllerWorld } from './controller-world.ts'
 

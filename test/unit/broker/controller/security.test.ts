@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { decideScramCredentials } from '../../../../broker-core/broker/controller/decisions/scram.ts'
-import { emptyImage, evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
+import { evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
+import { emptyImage } from '../../../../broker-core/broker/controller/image.ts'
 import { eachImageRecord } from '../../../../broker-core/broker/controller/image-records.ts'
 import type { MetadataRecord } from '../../../../broker-core/broker/controller/metadata-records.ts'
 import { nodeDigest } from '../../../../broker-core/kafka/env/node/digest.ts'

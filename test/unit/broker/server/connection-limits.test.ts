@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { emptyImage, evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
+import { evolveImage } from '../../../../broker-core/broker/controller/image-draft.ts'
+import { emptyImage } from '../../../../broker-core/broker/controller/image.ts'
 import { encodeRequest } from '../../../../broker-core/kafka/protocol/frames.ts'
 import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { ConnectionLimits, parseOverrides } from '../../../../broker-core/broker/server/quotas/connection-limits.ts'

@@ -1,9 +1,9 @@
-import { emptyImage } from '../../../../broker-core/broker/controller/image-draft.ts'
-import type {
-  BrokerRegistration,
-  MetadataImage,
-  PartitionImage,
-  TopicImage,
+import {
+  emptyImage,
+  type BrokerRegistration,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicImage,
 } from '../../../../broker-core/broker/controller/image.ts'
 import type { RequestContext } from '../../../../broker-core/broker/server/handler.ts'
 

@@ -1,14 +1,13 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { topicConfigProblem, topicConfigsProblem } from '../../../../broker-core/kafka/model/topic-config-checks.ts'
 import {
   topicConfig,
   topicConfigBoolean,
   topicConfigList,
   topicConfigNumber,
-  topicConfigProblem,
   topicConfigs,
-  topicConfigsProblem,
 } from '../../../../broker-core/kafka/model/topic-configs.ts'
 import { projectFolder, sourceFiles } from '../../../tidy/source-files.ts'
 import { parseLogConfig } from '../../../../broker-core/broker/storage/log-config.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { quotaEntityKey } from '../../../../../broker-core/broker/controller/image-draft.ts'
+import { quotaEntityKey } from '../../../../../broker-core/broker/controller/image.ts'
 import { ConnectionQuotas, ipOf } from '../../../../../broker-core/broker/server/quotas/connection-quotas.ts'
 import { imageOf } from '../images.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { quotaEntityKey } from '../../../../../broker-core/broker/controller/image-draft.ts'
+import { quotaEntityKey } from '../../../../../broker-core/broker/controller/image.ts'
 import { errorName } from '../../../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../../../broker-core/kafka/protocol/api.ts'
 import { createTopics } from '../../../../../broker-core/kafka/protocol/messages/19-create-topics.ts'

@@ -1,7 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { QuotaImage } from '../../../../../broker-core/broker/controller/image.ts'
-import { quotaEntityKey } from '../../../../../broker-core/broker/controller/image-draft.ts'
+import { quotaEntityKey, type QuotaImage } from '../../../../../broker-core/broker/controller/image.ts'
 import type { ResponseOf } from '../../../../../broker-core/kafka/protocol/api.ts'
 import { produce } from '../../../../../broker-core/kafka/protocol/messages/00-produce.ts'
 import { fetch } from '../../../../../broker-core/kafka/protocol/messages/01-fetch.ts'

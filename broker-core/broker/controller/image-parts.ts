@@ -1,0 +1,100 @@
+/** The parts of the image, made from the records that describe them. */
+import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
+import type { BrokerEndpoint, BrokerRegistration, FeatureRange, PartitionImage, ScramCredential } from './image.ts'
+import {
+  leaderUnchanged,
+  type BrokerRegistrationChangeRecord,
+  type PartitionChangeRecord,
+  type PartitionRecord,
+  type RecordEndpoint,
+  type RecordFeature,
+  type RegisterBrokerRecord,
+} from './metadata-records.ts'
+
+/** Copied, because its bytes are views on the log. */
+export const ownCredential = ({ name, mechanism, salt, storedKey, serverKey, iterations }: ScramCredential): ScramCredential => ({
+  name,
+  mechanism,
+  salt: new Uint8Array(salt),
+  storedKey: new Uint8Array(storedKey),
+  serverKey: new Uint8Array(serverKey),
+  iterations,
+})
+
+export const hasElr = (partition: PartitionImage): boolean =>
+  partition.eligibleLeaderReplicas.length > 0 || partition.lastKnownElr.length > 0
+
+export function registration(record: RegisterBrokerRecord): BrokerRegistration {
+  return {
+    brokerId: record.brokerId,
+    brokerEpoch: record.brokerEpoch,
+    incarnationId: record.incarnationId,
+    endpoints: record.endPoints.map(endpointOf),
+    rack: record.rack,
+    fenced: record.fenced,
+    inControlledShutdown: record.inControlledShutdown,
+    logDirectoryIds: record.logDirs,
+    cordonedLogDirectoryIds: record.cordonedLogDirs ?? [],
+    features: featureRanges(record.features),
+  }
+}
+
+export function registrationChange(record: BrokerRegistrationChangeRecord): Partial<BrokerRegistration> {
+  return {
+    ...(record.fenced === 0 ? {} : { fenced: record.fenced === 1 }),
+    ...(record.inControlledShutdown === 0 ? {} : { inControlledShutdown: record.inControlledShutdown === 1 }),
+    ...(record.logDirs.length === 0 ? {} : { logDirectoryIds: record.logDirs }),
+    ...(record.cordonedLogDirs === null ? {} : { cordonedLogDirectoryIds: record.cordonedLogDirs }),
+  }
+}
+
+export const endpointOf = (endpoint: RecordEndpoint): BrokerEndpoint => ({
+  listener: endpoint.name,
+  host: endpoint.host,
+  port: endpoint.port,
+  securityProtocol: endpoint.securityProtocol,
+})
+
+export const featureRanges = (features: readonly RecordFeature[]): ReadonlyMap<string, FeatureRange> =>
+  new Map(features.map(feature => [feature.name, { min: feature.minSupportedVersion, max: feature.maxSupportedVersion }]))
+
+export function newPartition(record: PartitionRecord): PartitionImage {
+  return {
+    partition: record.partitionId,
+    replicas: record.replicas,
+    directories: record.directories.length > 0 ? record.directories : record.replicas.map(() => zeroUuid),
+    isr: record.isr,
+    addingReplicas: record.addingReplicas,
+    removingReplicas: record.removingReplicas,
+    eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? [],
+    lastKnownElr: record.lastKnownElr ?? [],
+    leader: record.leader,
+    leaderRecoveryState: record.leaderRecoveryState === 1 ? 1 : 0,
+    leaderEpoch: record.leaderEpoch,
+    partitionEpoch: record.partitionEpoch,
+  }
+}
+
+/** REPL-10: every change increases the partition epoch; one that names a leader, or none, also increases the leader epoch. */
+export function changedPartition(partition: PartitionImage, record: PartitionChangeRecord): PartitionImage {
+  const replicas = record.replicas ?? partition.replicas
+  return {
+    partition: partition.partition,
+    replicas,
+    directories: record.directories ?? (record.replicas === null ? partition.directories : directoriesFor(partition, replicas)),
+    isr: record.isr ?? partition.isr,
+    addingReplicas: record.addingReplicas ?? partition.addingReplicas,
+    removingReplicas: record.removingReplicas ?? partition.removingReplicas,
+    eligibleLeaderReplicas: record.eligibleLeaderReplicas ?? partition.eligibleLeaderReplicas,
+    lastKnownElr: record.lastKnownElr ?? partition.lastKnownElr,
+    leader: record.leader === leaderUnchanged ? partition.leader : record.leader,
+    leaderRecoveryState:
+      record.leaderRecoveryState < 0 ? partition.leaderRecoveryState : record.leaderRecoveryState === 1 ? 1 : 0,
+    leaderEpoch: partition.leaderEpoch + (record.leader === leaderUnchanged ? 0 : 1),
+    partitionEpoch: partition.partitionEpoch + 1,
+  }
+}
+
+function directoriesFor(partition: PartitionImage, replicas: readonly number[]): string[] {
+  return replicas.map(replica => partition.directories[partition.replicas.indexOf(replica)] ?? zeroUuid)
+}

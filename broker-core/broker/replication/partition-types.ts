@@ -1,0 +1,43 @@
+import type { Clock } from '../../kafka/env/clock.ts'
+import type { Logger } from '../../kafka/env/logger.ts'
+import type { BatchRejection } from '../../kafka/records/batch-validation.ts'
+import { StorageFailure } from '../storage/partition-log.ts'
+import type { LeadershipPorts } from './leadership.ts'
+
+/** The metadata of this partition; the controller's PartitionImage has this form. */
+export interface PartitionAssignment {
+  readonly replicas: readonly number[]
+  readonly isr: readonly number[]
+  readonly leader: number
+  readonly leaderEpoch: number
+  readonly partitionEpoch: number
+  readonly leaderRecoveryState: 0 | 1
+}
+
+export interface PartitionPorts extends LeadershipPorts {
+  readonly clock: Clock
+  readonly logger: Logger
+  /** DISK-38: the disk under this partition failed. */
+  storageFailed(failure: StorageFailure): void
+}
+
+export type AppendOutcome =
+  | {
+      readonly ok: true
+      readonly firstOffset: number
+      readonly lastOffset: number
+      readonly logAppendTimeMs: number
+      readonly logStartOffset: number
+    }
+  | ({ readonly ok: false } & BatchRejection)
+
+export interface AppendOptions {
+  readonly origin: 'client' | 'coordinator'
+  /** PROD-08: true for acks=-1. */
+  readonly requiresIsr: boolean
+  readonly produceVersion?: number
+  /** Markers only. */
+  readonly transactionVersion?: number
+  /** Refuses unless this is still the leader epoch; used by coordinators. */
+  readonly expectedLeaderEpoch?: number
+}

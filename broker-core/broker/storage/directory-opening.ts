@@ -1,0 +1,146 @@
+import { uuidFromRandom, zeroUuid } from '../../kafka/base/bytes/uuid.ts'
+import { DiskError, type DiskLock } from '../../kafka/env/disk.ts'
+import { parsePartitionDirectoryName, partitionDirectoryName } from '../../kafka/model/file-names.ts'
+import { CorruptCheckpoint } from './checkpoints.ts'
+import { DirectoryFiles } from './directory-files.ts'
+import type { LogContext } from './log-context.ts'
+import { LogDirectoryRefused, type LogDirectoryOptions, type StorageEnv } from './log-directory-port.ts'
+import { bytesToScan, loadLog } from './log-loading.ts'
+import type { Log } from './log.ts'
+import {
+  formatMetaProperties,
+  parseCleanShutdown,
+  parseMetaProperties,
+  parsePartitionMetadata,
+  partitionMetadataName,
+} from './meta-properties.ts'
+import { DirectoryCheckpoints } from './offset-checkpoints.ts'
+import { StorageFailure } from './partition-log.ts'
+import { RecoveryReport, type PartitionToScan } from './recovery-report.ts'
+
+export const metadataDirectoryName = '__cluster_metadata-0'
+export const cleanShutdownName = '.kafka_cleanshutdown'
+
+export function lockDirectory(path: string, env: StorageEnv): DiskLock {
+  let lock: DiskLock | undefined
+  try {
+    env.disk.makeDirectory(path)
+    lock = env.disk.lock(`${path}/.lock`)
+  } catch (error) {
+    if (error instanceof DiskError) throw new StorageFailure(path, error.message, { cause: error })
+    throw error
+  }
+  if (lock === undefined) throw new LogDirectoryRefused(`${path} is in use by another process`)
+  return lock
+}
+
+/** Reads or creates `meta.properties`; returns the directory id. */
+export function identifyDirectory(files: DirectoryFiles, options: LogDirectoryOptions, env: StorageEnv): string {
+  const path = `${options.path}/meta.properties`
+  const text = files.readText(path)
+  const found = text === undefined ? undefined : parseMetaProperties(text)
+  if (found?.clusterId !== undefined && found.clusterId !== options.clusterId) {
+    throw new LogDirectoryRefused(`${options.path} belongs to cluster ${found.clusterId}, not ${options.clusterId}`)
+  }
+  if (found?.nodeId !== undefined && found.nodeId !== options.nodeId) {
+    throw new LogDirectoryRefused(`${options.path} belongs to node ${found.nodeId}, not ${options.nodeId}`)
+  }
+  if (found?.directoryId !== undefined && found.clusterId !== undefined) return found.directoryId
+  const directoryId = found?.directoryId ?? uuidFromRandom(env.random.bytes(16))
+  const { clusterId, nodeId } = options
+  files.replaceText(path, formatMetaProperties({ clusterId, nodeId, directoryId }))
+  return directoryId
+}
+
+/** Returns the broker epoch of the last run; undefined if that did not stop cleanly. */
+export function takeCleanShutdownMarker(files: DirectoryFiles): number | undefined {
+  const path = `${files.root}/${cleanShutdownName}`
+  const text = files.readText(path)
+  if (text === undefined) return undefined
+  files.remove(path)
+  files.syncDirectory(files.root)
+  return parseCleanShutdown(text)
+}
+
+interface FoundPartition {
+  readonly name: string
+  readonly topic: string
+  readonly partition: number
+  readonly isFuture: boolean
+}
+
+/** A directory while it is opened. */
+interface Opening {
+  readonly options: LogDirectoryOptions
+  readonly context: LogContext
+  readonly checkpoints: DirectoryCheckpoints
+  readonly wasClean: boolean
+}
+
+/** Passes on each log as soon as it is loaded, because loading the next one may write the checkpoints of all. */
+export function loadLogs(opening: Opening, onLoaded: (log: Log, found: FoundPartition) => void): void {
+  const { options, context } = opening
+  const found = partitionsFound(context)
+  const toScan = found.map(one => ({ partition: one.name, bytes: bytesToRecover(opening, one) }))
+  const report = new RecoveryReport(options.path, toScan, context.env.clock, options.onRecoveryProgress)
+  for (const [index, one] of found.entries()) {
+    onLoaded(loadFound(opening, one, toScan[index]!, report), one)
+    report.finished(toScan[index]!)
+  }
+}
+
+/** Finds partition directories, and continues to remove deleted ones. */
+function partitionsFound(context: LogContext): FoundPartition[] {
+  const { files } = context
+  const found = files.list(files.root).flatMap(name => {
+    const parsed = name === metadataDirectoryName ? undefined : parsePartitionDirectoryName(name)
+    if (parsed === undefined || !files.isDirectory(`${files.root}/${name}`)) return []
+    if (parsed.suffix === '-delete') context.removeLater(`${files.root}/${name}`, 0)
+    const { topic, partition, suffix } = parsed
+    const isFuture = suffix === '-future'
+    return suffix === undefined || isFuture ? [{ name, topic, partition, isFuture }] : []
+  })
+  return found.filter(one => !one.isFuture || isFirstOfItsName(context, one, found))
+}
+
+/** A copy next to its own log, or next to another copy, was left by a repair or by hand. It is removed. */
+function isFirstOfItsName(context: LogContext, future: FoundPartition, found: readonly FoundPartition[]): boolean {
+  const isSame = (one: FoundPartition) => one.topic === future.topic && one.partition === future.partition
+  const isFirst = found.filter(isSame).every(one => one === future || (one.isFuture && one.name > future.name))
+  if (!isFirst) context.removeLater(`${context.files.root}/${future.name}`, 0)
+  return isFirst
+}
+
+function bytesToRecover(
+  { options, context, checkpoints, wasClean }: Opening,
+  { name, topic, partition }: FoundPartition,
+): number {
+  if (wasClean) return 0
+  const recoveryPoint = checkpoints.found(partitionDirectoryName(topic, partition)).recoveryPoint ?? 0
+  return bytesToScan(context.files, `${options.path}/${name}`, recoveryPoint)
+}
+
+function loadFound(opening: Opening, found: FoundPartition, toScan: PartitionToScan, report: RecoveryReport): Log {
+  const { options, context, checkpoints, wasClean } = opening
+  const { files, env } = context
+  const { topic, partition } = found
+  const directory = `${options.path}/${found.name}`
+  // In the checkpoints, a copy has its offsets under the name of the partition, whose log is in another directory.
+  const name = partitionDirectoryName(topic, partition)
+  const metadata = files.readText(`${directory}/${partitionMetadataName}`)
+  const topicId = (metadata === undefined ? undefined : parsePartitionMetadata(metadata)) ?? zeroUuid
+  const spec = { topic, partition, topicId, config: options.configOf(topic), directory, ...checkpoints.found(name) }
+  const startedMs = env.clock.monotonicMs()
+  const onProgress = (doneBytes: number, totalBytes: number) => {
+    report.scanned(toScan, doneBytes)
+    if (doneBytes < totalBytes) return
+    const tookMs = Math.round(env.clock.monotonicMs() - startedMs)
+    env.logger.write('info', 'log.recovered', { partition: name, bytes: totalBytes, tookMs })
+  }
+  try {
+    return loadLog({ ...spec, wasClean, isNew: false, onProgress }, context)
+  } catch (error) {
+    if (error instanceof CorruptCheckpoint) throw files.fail(`${name}: ${error.message}`)
+    throw error
+  }
+}

@@ -1,0 +1,115 @@
+import { advanceLogStartOffset, assertOpen, type LogState } from './log-state.ts'
+import { roll } from './log-writing.ts'
+import { countToDelete } from './retention.ts'
+import { deleteSegmentFiles, loadSegment, startSegment } from './segment-files.ts'
+import { replaceSegmentFiles } from './segment-replacement.ts'
+import type { Segment } from './segment.ts'
+
+export function truncateTo(log: LogState, offset: number): void {
+  assertOpen(log)
+  if (offset >= log.logEndOffset) {
+    // Otherwise an epoch without records at the log end, where the leader may have another one, would be named as the last
+    // epoch again and again, always with a truncation to this offset.
+    log.epochs.truncateFromEnd(offset)
+    return
+  }
+  if (offset <= log.segments.first.baseOffset) {
+    truncateFullyAndStartAt(log, offset)
+    return
+  }
+  log.generation++
+  // The newest first, so that a crash leaves no gap in the middle.
+  drop(log, log.segments.all.filter(segment => segment.baseOffset > offset).reverse())
+  log.segments.active.truncateTo(offset)
+  truncationIsDurable(log)
+  log.segments.active.activate(log.config.segmentIndexBytes)
+  log.tail.truncateTo(offset)
+  // Not `offset`, which may be within a gap: a restart also derives the end from the last batch.
+  log.logEndOffset = log.segments.active.nextOffset()
+  if (log.logEndOffset < log.logStartOffset && offset >= log.logStartOffset) {
+    truncateFullyAndStartAt(log, log.logStartOffset)
+    return
+  }
+  lowerTo(log, log.logEndOffset)
+  const range = { logStartOffset: log.logStartOffset, logEndOffset: log.logEndOffset, highWatermark: log.highWatermark }
+  log.snapshots.reload(log.producers, log.segments, range)
+}
+
+export function truncateFullyAndStartAt(log: LogState, offset: number): void {
+  assertOpen(log)
+  log.generation++
+  drop(log, [...log.segments.all].reverse())
+  log.tail.clear()
+  log.segments.add(startSegment(log.context, log.directory, offset, log.config))
+  truncationIsDurable(log)
+  log.epochs.clear()
+  lowerTo(log, offset)
+  log.logStartOffset = offset
+  log.logEndOffset = offset
+  log.highWatermark = offset
+  log.copying.truncated(0)
+  log.snapshots.removeAll()
+  log.producers.clear()
+}
+
+/** RET-01 to RET-06. A copy only removes records below its start (REPL-18). Returns the bytes deleted. */
+export function applyRetention(log: LogState, what: 'due' | 'below-start'): number {
+  const count = countToDelete(log.segments.summaries(log.logEndOffset), {
+    deletesByPolicy: what === 'due' && log.config.delete,
+    retentionMs: log.config.retentionMs,
+    retentionBytes: log.config.retentionBytes,
+    logStartOffset: log.logStartOffset,
+    highWatermark: log.highWatermark,
+    nowMs: log.context.env.clock.nowMs(),
+  })
+  if (count === 0) return 0
+  if (count === log.segments.count) roll(log)
+  const old = log.segments.all.slice(0, count)
+  const bytes = old.reduce((sum, segment) => sum + segment.sizeBytes, 0)
+  advanceLogStartOffset(log, Math.max(log.logStartOffset, log.segments.all[count]!.baseOffset))
+  drop(log, old)
+  log.snapshots.removeStray(log.segments.baseOffsets)
+  return bytes
+}
+
+/** DISK-37. `fresh` is complete under its `.cleaned` names, and gets the time of the last source (CLEAN-07). */
+export function replaceSegments(log: LogState, old: readonly Segment[], fresh: Segment): void {
+  // Recovery takes a gap between segments for a loss, so it must not check where compaction makes gaps.
+  const endOffset = log.segments.endOf(old[old.length - 1]!, log.logEndOffset)
+  if (log.durability.recoveryPoint < endOffset) log.durability.flush(log.logEndOffset)
+  log.context.writeRecoveryPoints()
+  for (const segment of [...old, fresh]) segment.close()
+  log.context.files.setModifiedMs(fresh.logPath, old[old.length - 1]!.lastModifiedMs)
+  replaceSegmentFiles(log.context, log.directory, old, fresh, log.config.fileDeleteDelayMs)
+  const placed = loadSegment(log.context, log.directory, fresh.baseOffset, log.config)
+  log.segments.replace(old, [placed])
+  log.tail.dropBelow(endOffset)
+  log.snapshots.removeStray(log.segments.baseOffsets)
+}
+
+/** Otherwise removed records could come back after a loss of power, behind or between newer ones. */
+function truncationIsDurable(log: LogState): void {
+  log.context.files.sync(log.segments.active.logPath)
+  log.context.files.syncDirectory(log.directory)
+}
+
+function lowerTo(log: LogState, offset: number): void {
+  log.copying.truncated(offset)
+  log.epochs.truncateFromEnd(offset)
+  log.highWatermark = Math.min(log.highWatermark, offset)
+  if (log.logStartOffset > offset) {
+    log.logStartOffset = offset
+    log.context.writeLogStartOffsets()
+  }
+  if (log.firstDirtyOffset !== undefined && log.firstDirtyOffset > offset) {
+    log.firstDirtyOffset = offset
+    log.context.writeCleanerOffsets()
+  }
+  if (log.durability.lowerTo(offset)) log.context.writeRecoveryPoints()
+}
+
+function drop(log: LogState, segments: readonly Segment[]): void {
+  log.generation++
+  log.segments.remove(segments)
+  for (const segment of segments) deleteSegmentFiles(log.context, segment, log.config.fileDeleteDelayMs)
+}

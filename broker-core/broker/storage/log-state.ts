@@ -1,0 +1,98 @@
+import { assert } from '../../kafka/base/assert.ts'
+import { CopyWatch } from './copy-watch.ts'
+import { Durability } from './durability.ts'
+import type { EpochCache } from './epoch-cache.ts'
+import { parseLogConfig, type LogConfig } from './log-config.ts'
+import type { LogContext } from './log-context.ts'
+import type { LogConfigInput } from './partition-log.ts'
+import type { ProducerSnapshots } from './producer-snapshots.ts'
+import type { ProducerStates } from './producer-state.ts'
+import type { SegmentList } from './segment-list.ts'
+import { TailCache } from './tail-cache.ts'
+
+/** A log after loading or creation. */
+export interface LoadedLog {
+  readonly topic: string
+  readonly partition: number
+  readonly topicId: string
+  readonly directory: string
+  readonly config: LogConfigInput
+  readonly segments: SegmentList
+  readonly epochs: EpochCache
+  readonly producers: ProducerStates
+  readonly snapshots: ProducerSnapshots
+  readonly logStartOffset: number
+  readonly logEndOffset: number
+  readonly highWatermark: number
+  readonly recoveryPoint: number
+  readonly firstDirtyOffset: number | undefined
+  /** The directory has no files whose names a loss of power could remove. */
+  readonly isDirectoryDurable: boolean
+  readonly isNew: boolean
+}
+
+/** What the parts of a log share. `Log` owns it, and lends it only to the functions of `log-writing.ts` and `log-removal.ts`. */
+export interface LogState {
+  readonly name: string
+  readonly directory: string
+  readonly context: LogContext
+  readonly segments: SegmentList
+  readonly epochs: EpochCache
+  readonly tail: TailCache
+  readonly snapshots: ProducerSnapshots
+  readonly durability: Durability
+  readonly copying: CopyWatch
+  producers: ProducerStates
+  config: LogConfig
+  logStartOffset: number
+  logEndOffset: number
+  highWatermark: number
+  /** Increases when segments are removed or truncated; work that reads the log in steps then starts again. */
+  generation: number
+  /** Of compaction; undefined when the log was never compacted. */
+  firstDirtyOffset: number | undefined
+  isClosed: boolean
+}
+
+export function logStateOf(loaded: LoadedLog, context: LogContext): LogState {
+  return {
+    name: `${loaded.topic}-${loaded.partition}`,
+    directory: loaded.directory,
+    context,
+    segments: loaded.segments,
+    epochs: loaded.epochs,
+    tail: new TailCache(context.tailBudget),
+    snapshots: loaded.snapshots,
+    durability: new Durability(loaded, context, loaded),
+    copying: new CopyWatch(),
+    producers: loaded.producers,
+    config: parseLogConfig(loaded.config),
+    logStartOffset: loaded.logStartOffset,
+    logEndOffset: loaded.logEndOffset,
+    highWatermark: loaded.highWatermark,
+    generation: 0,
+    firstDirtyOffset: loaded.firstDirtyOffset,
+    isClosed: false,
+  }
+}
+
+export function assertOpen(log: LogState): void {
+  assert(!log.isClosed, `${log.name} is closed`)
+}
+
+export function advanceHighWatermark(log: LogState, to: number): boolean {
+  const bounded = Math.max(Math.min(to, log.logEndOffset), log.logStartOffset)
+  if (bounded <= log.highWatermark) return false
+  log.highWatermark = bounded
+  log.producers.highWatermarkMoved(bounded)
+  return true
+}
+
+export function advanceLogStartOffset(log: LogState, to: number): boolean {
+  if (to <= log.logStartOffset) return false
+  assert(to <= log.logEndOffset, 'the log start stays within the log')
+  log.logStartOffset = to
+  if (log.highWatermark < to) advanceHighWatermark(log, to)
+  log.epochs.truncateFromStart(to)
+  return true
+}

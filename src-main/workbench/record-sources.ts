@@ -1,0 +1,55 @@
+import type { SchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
+import type { ClusterHost } from '../local-cluster/cluster-host.ts'
+import type { Settings } from '../settings/settings.ts'
+import type { Clusters } from './connections/clusters.ts'
+import { localConnection, openedConnection, type Connections } from './connections/connections.ts'
+import type { OpenTarget } from './connections/open-target.ts'
+import type { ClientSecurity } from './connections/sign-in/credentials.ts'
+import { registryAddress } from './registry/registry-settings.ts'
+import type { RecordSource } from './workers/messages.ts'
+
+export interface SourceParts {
+  readonly clusters: Clusters
+  readonly connections: Connections
+  readonly securityOf: (connection: string) => ClientSecurity
+  readonly registryOf: ReturnType<typeof registryAddresses>
+  readonly settings: Settings
+  readonly folder: SchemaFolder
+  readonly opened: OpenTarget | undefined
+  readonly cluster: ClusterHost | undefined
+}
+
+/** Everything that a worker process needs to read the records of a connection by itself. */
+export function recordSources(parts: SourceParts): (connection: string) => RecordSource {
+  const { clusters, connections, settings, folder, opened, cluster } = parts
+  const editionOf = connectionEditions(clusters)
+  return connection => ({
+    edition: editionOf(connection),
+    bootstrap: connections.get(connection).bootstrap.join(','),
+    security: parts.securityOf(connection),
+    directory: connection === openedConnection && opened?.kind === 'directory' ? opened.path : null,
+    localData: connection === localConnection ? (cluster?.shape.dataDirectory ?? null) : null,
+    registry: parts.registryOf(connection),
+    schemaFolder: settings.preferences().schemaFolder,
+    schemasEdition: folder.view.value.asOfMs,
+    timeZone: zoneOf(settings),
+  })
+}
+
+export const registryAddresses = (connections: Connections) => (id: string) => {
+  const { registry, security } = connections.get(id)
+  return registryAddress(registry, security, connections.secrets(id))
+}
+
+/** Counts how often the client of a connection was replaced, because its settings or its cluster changed. */
+function connectionEditions(clusters: Clusters): (connection: string) => number {
+  const editions = new Map<string, number>()
+  const editionOf = (connection: string) => editions.get(connection) ?? 0
+  clusters.onClosed(connection => void editions.set(connection, editionOf(connection) + 1))
+  return editionOf
+}
+
+const zoneOf = (settings: Settings): string => {
+  const { timeZone } = settings.preferences()
+  return timeZone === 'system' ? Intl.DateTimeFormat().resolvedOptions().timeZone : timeZone
+}

@@ -1,0 +1,41 @@
+import { nameOf } from './texts.ts'
+
+/** The texts about delegation tokens. */
+export const tokenTexts = {
+  noun: 'token',
+  table: 'Delegation tokens',
+  ...{
+    id: 'Token ID',
+    owner: 'Owner',
+    requester: 'Requested by',
+    renewers: 'Renewers',
+    expires: 'Expires',
+    ends: 'Renewable until',
+  },
+  missing: 'Delegation tokens are not available here',
+  why: {
+    disabled: 'The brokers need the property delegation.token.secret.key for them. A local cluster gets it when you secure it.',
+    'not-signed-in': 'Brokers only tell a user who signs in with a password or a certificate, and this connection does not.',
+  },
+  none: 'No delegation tokens',
+  noneHint: 'With a token, a job signs in as its owner for a while, without knowing the password.',
+  add: 'Add token',
+  addAction: 'Create token',
+  ownerHint: 'The user whose permissions it has. Empty: the user of this connection.',
+  renewersHint: 'Who may renew and delete it besides the owner, with commas between them.',
+  life: 'Renewable for',
+  period: 'Valid from now for',
+  periodHint: 'Such as 12 h or 7 d. Empty: as long as the brokers allow.',
+  periodWrong: 'Enter a time such as 12 h or 7 d.',
+  created: 'Token created',
+  copy: 'Copy sign-in for Java',
+  copied: 'Sign-in copied, with the secret of the token',
+  renew: 'Renew…',
+  renewTitle: 'Renew this token',
+  renewAction: 'Renew token',
+  renewed: 'Token renewed',
+  removeTitle: 'Delete this token?',
+  removeAction: 'Delete token',
+  removeHint: (tokenId: string, owner: string) => `Nobody can sign in as ${nameOf(owner)} with ${tokenId} any more.`,
+  removed: 'Token deleted',
+}

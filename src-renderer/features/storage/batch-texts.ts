@@ -1,0 +1,56 @@
+import { formatCount, plural } from '../../widgets/format.ts'
+
+/** The texts about one batch and its bytes. */
+export const batchTexts = {
+  bytes: {
+    fields: 'Fields',
+    pointAtOne: 'Point at a field or at its bytes to see what it means.',
+    place: (at: number, length: number) => `${plural(length, 'byte')} from byte ${at} on`,
+    header: 'Batch header',
+    record: 'Record',
+    text: (length: number) => plural(length, 'byte'),
+  },
+
+  batch: {
+    title: (position: number) => `Batch at byte ${formatCount(position)}`,
+    crcRight: (crc: string) => `CRC-32C ${crc} is valid`,
+    crcWrong: (stored: string, computed: string) => `Invalid CRC-32C: the header says ${stored}, but the bytes give ${computed}`,
+    damaged:
+      'These bytes are not a batch. When a broker finds them at its start, it truncates the log here, or copies it again from another replica.',
+    records: 'Records',
+    record: 'record',
+    ratio: (codec: string, ratio: string) => `${codec} ${ratio}×`,
+    notCompressed: 'not compressed',
+    producer: (id: number, epoch: number) => `producer ${id}, epoch ${epoch}`,
+    sequences: (first: number, last: number) => `sequence ${formatCount(first)} to ${formatCount(last)}`,
+    noProducer: 'no producer ID',
+    none: 'none',
+    flags: {
+      'log-append-time': 'log append time',
+      transactional: 'transactional',
+      control: 'control',
+      'delete-horizon': 'delete horizon',
+    },
+    problem: (reason: string) => `The records cannot be read: ${reason}.`,
+    noRecords: 'Compaction removed all records of this batch. It stays for the sequence numbers of its producer.',
+    more: (from: number, to: number, count: number) =>
+      `Records ${formatCount(from)} to ${formatCount(to)} of ${formatCount(count)}`,
+    previous: 'Previous records',
+    next: 'Next records',
+    columns: {
+      offset: 'Offset',
+      time: 'Time',
+      key: 'Key size',
+      value: 'Value size',
+      headers: 'Headers',
+      size: 'Size',
+      at: 'At byte',
+    },
+    bytesHint: 'Bytes',
+    atHint: 'In the batch; of a compressed batch, in the records after decompression',
+    isNull: 'null',
+    recordTitle: (offset: number) => `Record ${formatCount(offset)}`,
+    cut: (shown: number, all: number) => `The first ${formatCount(shown)} of ${formatCount(all)} bytes`,
+    openMessage: 'Show in Messages',
+  },
+} as const
