@@ -12,6 +12,7 @@ export function seededRandom(seed: number): Random {
 }
 
 /** A random whole number from `from` to `to`, both included. */
-export const wholeNumber = (random: Random, from: number, to: number): number => from + Math.floor(random() * (to - from + 1))
+export const randomWholeNumber = (random: Random, from: number, to: number): number =>
+  from + Math.floor(random() * (to - from + 1))
 
 export const oneOf = <T>(random: Random, items: readonly T[]): T => items[Math.floor(random() * items.length)] as T

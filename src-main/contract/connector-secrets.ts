@@ -1,5 +1,5 @@
 /** Stands for a secret in the settings of a connector, as in Kafka's own logs. */
-export const hidden = '[hidden]'
+export const hiddenSecret = '[hidden]'
 
 const secretWord = /passw(or)?d|passphrase|secret|credential|jaas|authorization|user\.?info|connection\.?string/i
 /** These words are common in other settings too, such as `key.converter` and `token.endpoint.url`. */

@@ -6,7 +6,7 @@ import {
   type Resource,
   type ResourceRules,
 } from '../../broker-core/client/admin/acls.ts'
-import { allowed, codeOf, denied, expectFitting, operationCode, patternType, resourceType } from './acl-words.ts'
+import { allowed, codeOfOption, denied, expectFitting, operationCode, patternType, resourceType } from './acl-words.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 
 /** What the options of `acls` say about resources and rules. */
@@ -32,7 +32,7 @@ const literal = patternType('LITERAL')
 const theCluster: Resource = { type: resourceType('CLUSTER'), name: 'kafka-cluster', pattern: literal }
 
 export const patternOf = (given: RuleChoice): number =>
-  codeOf(patternNames, given['resource-pattern-type'] ?? 'literal', 'resource-pattern-type')
+  codeOfOption(patternNames, given['resource-pattern-type'] ?? 'literal', 'resource-pattern-type')
 
 export function resourcesIn(given: RuleChoice): readonly Resource[] {
   const pattern = patternOf(given)
@@ -80,7 +80,7 @@ const ofConsumer: Readonly<Record<number, readonly OperationName[]>> = {
 
 function operationsFor({ type }: Resource, given: RuleChoice): readonly number[] {
   if (!given.producer && !given.consumer)
-    return (given.operation.length === 0 ? ['All'] : given.operation).map(name => codeOf(operationNames, name, 'operation'))
+    return (given.operation.length === 0 ? ['All'] : given.operation).map(name => codeOfOption(operationNames, name, 'operation'))
   const isIdempotentCluster = given.producer && given.idempotent && type === theCluster.type
   return [
     ...(given.producer ? (ofProducer[type] ?? []) : []),

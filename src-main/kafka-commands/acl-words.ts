@@ -16,7 +16,7 @@ export const operationCode = (name: OperationName): number => operationNames.ind
 export const [denied, allowed] = [permissionNames.indexOf('DENY'), permissionNames.indexOf('ALLOW')]
 
 /** `DescribeConfigs` and `describe_configs` mean the same. */
-export function codeOf(names: readonly string[], written: string, option: string): number {
+export function codeOfOption(names: readonly string[], written: string, option: string): number {
   const bare = (word: string) => word.replaceAll('_', '').trim().toLowerCase()
   const code = names.findIndex(name => bare(name) === bare(written))
   if (code < 1) throw new UsageFailure(`--${option} ${written}: it has to be one of ${names.slice(1).join(', ')}`)
@@ -41,7 +41,7 @@ export function expectFitting({ type }: Resource, operation: number): void {
     throw new UsageFailure(`ResourceType ${name} only supports operations [${fitting.join(', ')}]`)
 }
 
-export const resourceText = ({ type, name, pattern }: Resource): string =>
+export const resourcePatternText = ({ type, name, pattern }: Resource): string =>
   `ResourcePattern(resourceType=${resourceNames[type]}, name=${name}, patternType=${patternNames[pattern]})`
 
 export const ruleText = ({ principal, host, operation, permission }: AccessRule): string =>

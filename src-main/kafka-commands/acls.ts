@@ -11,7 +11,7 @@ import {
 } from '../../broker-core/client/admin/acls.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { patternOf, principalIn, resourcesIn, rulesIn } from './acl-rules.ts'
-import { resourceText, ruleText } from './acl-words.ts'
+import { resourcePatternText, ruleText } from './acl-words.ts'
 import { confirmations } from './ask.ts'
 import { command, type CommandContext } from './command.ts'
 import { UsageFailure } from './failure.ts'
@@ -99,7 +99,7 @@ const listed = (rules: readonly AccessRule[]): string => rules.map(it => `\t${ru
 
 async function add({ io }: Context, client: KafkaClient, { resource, rules }: ResourceRules): Promise<void> {
   const existing = new Set((await describeRules(client, resource)).flatMap(found => found.rules.map(ruleText)))
-  const name = resourceText(resource)
+  const name = resourcePatternText(resource)
   for (const rule of rules.filter(it => existing.has(ruleText(it))))
     await io.write(`Acl (pattern=${name}, entry=${ruleText(rule)}) already exists.\n`)
   const missing = rules.filter(it => !existing.has(ruleText(it)))
@@ -117,7 +117,7 @@ async function remove({ given, io }: Context, client: KafkaClient, chosen: reado
 }
 
 function removalQuestion(resource: Resource, rules: readonly AccessRule[]): string {
-  const from = `resource filter \`${resourceText(resource)}\`? (y/n)`
+  const from = `resource filter \`${resourcePatternText(resource)}\`? (y/n)`
   if (rules.length === 0) return `Are you sure you want to delete all ACLs for ${from}`
   return `Are you sure you want to remove ACLs: \n ${listed(rules)}\n from ${from}`
 }
@@ -128,7 +128,7 @@ async function list(context: Context): Promise<void> {
   const resources = resourcesIn(given)
   const found = new Map<string, ResourceRules>()
   for (const resource of resources.length === 0 ? [anyResource] : resources)
-    for (const one of await describeRules(client, resource)) found.set(resourceText(one.resource), one)
+    for (const one of await describeRules(client, resource)) found.set(resourcePatternText(one.resource), one)
   const principals = given.principal.filter(it => it !== '').map(principalIn)
   if (principals.length === 0) return show(context, [...found.values()])
   const shown = principals.map(principal => ({
@@ -151,5 +151,5 @@ async function list(context: Context): Promise<void> {
 async function show({ given, io }: Context, found: readonly ResourceRules[]): Promise<void> {
   if (given.json) return io.write(`${JSON.stringify(found, null, 2)}\n`)
   for (const { resource, rules } of found)
-    await io.write(`Current ACLs for resource \`${resourceText(resource)}\`:\n${listed(rules)}\n\n`)
+    await io.write(`Current ACLs for resource \`${resourcePatternText(resource)}\`:\n${listed(rules)}\n\n`)
 }

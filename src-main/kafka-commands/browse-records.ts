@@ -6,7 +6,7 @@ import type { LogRecord } from '../formats/log-record.ts'
 import { type Filter, recordFilter, type RecordFilter } from '../workbench/search/record-filter.ts'
 import { type Findings, RecordSearch } from '../workbench/search/record-search.ts'
 import { type RangeRequest, readRange, type ScanRanges, scanRanges } from '../workbench/search/scan-ranges.ts'
-import { type Position, SearchRounds } from '../workbench/search/search-rounds.ts'
+import { type SearchPosition, SearchRounds } from '../workbench/search/search-rounds.ts'
 import { type Browsed, printedPart } from './browse-format.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 
@@ -80,7 +80,7 @@ interface Reading extends BrowseRequest {
   readonly showsDamage: boolean
 }
 
-interface Found extends Position {
+interface Found extends SearchPosition {
   readonly browsed: Browsed
 }
 

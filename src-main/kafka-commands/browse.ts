@@ -30,7 +30,7 @@ export const browse = command({
     const { given, io, rest } = context
     const topic = given.topic ?? rest[0]
     if (topic === undefined) throw new UsageFailure('name a topic')
-    const decoding = decodingOf(topic, given.registry)
+    const decoding = commandDecodingOf(topic, given.registry)
     const client = await context.connect({ topics: [topic] })
     const newest = given.newest ?? (given.from === undefined ? newestDefault : undefined)
     const output = new OutputBuffer(io)
@@ -49,7 +49,7 @@ export const browse = command({
 })
 
 /** Decodes like the window does by default. `registry` is the address of a schema registry. */
-export function decodingOf(topic: string, registry: string | undefined) {
+export function commandDecodingOf(topic: string, registry: string | undefined) {
   const schemas = registry === undefined ? undefined : registrySchemas({ url: registry, username: null, password: null })
   return newDecoding({ topic, key: 'auto', value: 'auto', schemas })
 }

@@ -1,7 +1,7 @@
 import type { ClientOptions } from '../../broker-core/client/client-options.ts'
 import type { Shareable } from '../../broker-core/client/client-source.ts'
 import { partitioners } from '../../broker-core/client/producer/partitioners.ts'
-import { connectionOptionsOf, withoutEffect } from '../../broker-core/client/properties/client-properties.ts'
+import { connectionOptionsOf, propertiesWithoutEffect } from '../../broker-core/client/properties/client-properties.ts'
 import { closestName } from '../../broker-core/client/properties/closest-name.ts'
 import {
   type ConsumerProperties,
@@ -56,7 +56,7 @@ function knownProperties(given: Properties, names: readonly string[], io: Comman
   const forConnecting = connectionProperties(given)
   const known = new Map<string, string>()
   for (const [name, value] of given) {
-    if (name in forConnecting || ownChoice.test(name) || withoutEffect.has(name)) continue
+    if (name in forConnecting || ownChoice.test(name) || propertiesWithoutEffect.has(name)) continue
     if (name === 'interceptor.classes') {
       if (value.trim() !== '') throw new UsageFailure(`interceptor.classes: ${value} is Java, which does not run here`)
     } else if (names.includes(name)) known.set(name, value.trim())

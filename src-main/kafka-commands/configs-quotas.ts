@@ -9,7 +9,7 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { describeClientQuotas } from '../../broker-core/kafka/protocol/messages/48-describe-client-quotas.ts'
 import { alterClientQuotas } from '../../broker-core/kafka/protocol/messages/49-alter-client-quotas.ts'
 import type { Entity, EntityType } from './config-entities.ts'
-import type { ConfigChanges, ConfigsContext } from './configs.ts'
+import type { ConfigAlterations, ConfigsContext } from './configs.ts'
 import { UsageFailure } from './failure.ts'
 import { javaDouble } from './java-double.ts'
 import { expectDone } from './outcome.ts'
@@ -70,7 +70,11 @@ function quotaLine({ entity, values }: QuotaEntry): string {
   return `Quota configs for ${names.join(', ')} are ${values.map(it => `${it.key}=${javaDouble(it.value)}`).join(', ')}\n`
 }
 
-export async function alterQuotas(context: ConfigsContext, entities: readonly Entity[], changes: ConfigChanges): Promise<void> {
+export async function alterQuotas(
+  context: ConfigsContext,
+  entities: readonly Entity[],
+  changes: ConfigAlterations,
+): Promise<void> {
   const [first] = entities as [Entity, ...Entity[]]
   const names = [...changes.set.map(([name]) => name), ...changes.remove]
   const isAboutScram = names.some(isMechanism)
@@ -93,7 +97,7 @@ export async function alterQuotas(context: ConfigsContext, entities: readonly En
   else await alterEntry(client, entities, changes)
 }
 
-async function alterEntry(client: KafkaClient, entities: readonly Entity[], { set, remove }: ConfigChanges): Promise<void> {
+async function alterEntry(client: KafkaClient, entities: readonly Entity[], { set, remove }: ConfigAlterations): Promise<void> {
   const wrong = set.find(([, value]) => !Number.isFinite(Number(value)) || value === '')
   if (wrong !== undefined) throw new UsageFailure(`Cannot parse quota configuration value for ${wrong[0]}: ${wrong[1]}`)
   const entity = entities.map(({ type, name }) => ({ entityType: quotaTypes[type] ?? type, entityName: name ?? null }))
@@ -108,7 +112,7 @@ async function alterEntry(client: KafkaClient, entities: readonly Entity[], { se
 const iterationsDefault = 4096
 
 /** Parses values such as `SCRAM-SHA-256=[iterations=8192,password=secret]`. */
-async function alterPasswords(client: KafkaClient, user: string, { set, remove }: ConfigChanges): Promise<void> {
+async function alterPasswords(client: KafkaClient, user: string, { set, remove }: ConfigAlterations): Promise<void> {
   for (const [mechanism, value] of set) {
     const { iterations, password } = Object.fromEntries(value.split(',').map(part => part.trim().split(/=([^]*)/, 2))) as Record<
       string,

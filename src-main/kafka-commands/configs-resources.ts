@@ -1,7 +1,7 @@
 import {
   alterConfigs,
   type ConfigResource,
-  type ConfigSource,
+  type KafkaConfigSource,
   type ConfigValue,
   describeConfigs,
 } from '../../broker-core/client/admin/configs.ts'
@@ -9,7 +9,7 @@ import { throwOnError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { listConfigResources } from '../../broker-core/kafka/protocol/messages/74-list-config-resources.ts'
 import type { Entity, EntityType } from './config-entities.ts'
-import type { ConfigChanges, ConfigsContext } from './configs.ts'
+import type { ConfigAlterations, ConfigsContext } from './configs.ts'
 import { consumerGroupsOf } from './consumer-groups.ts'
 import { CommandFailure } from './failure.ts'
 import { expectDone } from './outcome.ts'
@@ -24,7 +24,7 @@ const resourceTypes: Readonly<Partial<Record<EntityType, ResourceType>>> = {
   'client-metrics': 'clientMetrics',
 }
 
-const sourceNames: Readonly<Record<ConfigSource, string>> = {
+const sourceNames: Readonly<Record<KafkaConfigSource, string>> = {
   topic: 'DYNAMIC_TOPIC_CONFIG',
   broker: 'DYNAMIC_BROKER_CONFIG',
   brokersDefault: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
@@ -37,7 +37,7 @@ const sourceNames: Readonly<Record<ConfigSource, string>> = {
 }
 
 /** Sources of settings that were made on the resource itself. */
-const ownSources: Readonly<Record<ResourceType, readonly ConfigSource[]>> = {
+const ownSources: Readonly<Record<ResourceType, readonly KafkaConfigSource[]>> = {
   topic: ['topic'],
   broker: ['broker'],
   brokerLogger: ['brokerLogger'],
@@ -123,7 +123,7 @@ async function namesWithConfigs(client: KafkaClient, resourceType: number): Prom
   return reply.configResources.map(it => it.resourceName).sort()
 }
 
-export async function alterResource(context: ConfigsContext, entity: Entity, { set, remove }: ConfigChanges): Promise<void> {
+export async function alterResource(context: ConfigsContext, entity: Entity, { set, remove }: ConfigAlterations): Promise<void> {
   const isTopic = entity.type === 'topics'
   const client = await context.connect({ writes: true, topics: isTopic ? [entity.name ?? ''] : [] })
   if (isTopic && client.cluster().topics.get(entity.name ?? '')?.error !== 'NONE')

@@ -2,7 +2,7 @@ import { command, type CommandContext } from './command.ts'
 import { configPairs, entitiesIn, type Entity } from './config-entities.ts'
 import { UsageFailure } from './failure.ts'
 import { flag, text, texts } from './options.ts'
-import { readProperties } from './properties.ts'
+import { commandProperties } from './properties.ts'
 
 const options = {
   describe: flag('show settings'),
@@ -33,7 +33,7 @@ const options = {
 
 export type ConfigsContext = CommandContext<typeof options>
 
-export interface ConfigChanges {
+export interface ConfigAlterations {
   readonly set: readonly (readonly [name: string, value: string])[]
   readonly remove: readonly string[]
 }
@@ -62,13 +62,13 @@ export const configs = command({
   },
 })
 
-function changesOf({ given, io }: ConfigsContext): ConfigChanges {
+function changesOf({ given, io }: ConfigsContext): ConfigAlterations {
   const { 'add-config': added, 'add-config-file': file, 'delete-config': removed } = given
   if ((added ?? file ?? removed) === undefined)
     throw new UsageFailure('At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter')
   if (added !== undefined && file !== undefined)
     throw new UsageFailure('Only one of --add-config or --add-config-file must be specified')
-  const set = file === undefined ? configPairs(added ?? '') : [...readProperties(io, file, [])]
+  const set = file === undefined ? configPairs(added ?? '') : [...commandProperties(io, file, [])]
   const remove = (removed ?? '')
     .split(',')
     .map(name => name.trim())

@@ -8,9 +8,9 @@ import { CommandFailure, UsageFailure } from './failure.ts'
 import { follow, type TakeRecords } from './follow-topics.ts'
 import { flag, text, texts, whole } from './options.ts'
 import { OutputBuffer } from './output-buffer.ts'
-import { connectionProperties, readProperties } from './properties.ts'
+import { connectionProperties, commandProperties } from './properties.ts'
 import { chosenFormat, formatOptions } from './record-formats.ts'
-import { topicPattern } from './topic-pattern.ts'
+import { topicMatcher } from './topic-pattern.ts'
 import { walkRecords } from './walk-records.ts'
 
 const options = {
@@ -97,7 +97,7 @@ async function prepare(context: Context) {
   const pattern = given.include ?? given.whitelist
   checkOptions(given, pattern)
   const file = given['command-config'] ?? given['consumer.config']
-  const properties = new Map(readProperties(io, file, [...given['consumer-property'], ...given['command-property']]))
+  const properties = new Map(commandProperties(io, file, [...given['consumer-property'], ...given['command-property']]))
   const isolation = isolationOf(given['isolation-level'] ?? properties.get('isolation.level') ?? 'read_uncommitted')
   const offsetReset = resetOf(properties.get('auto.offset.reset'), given['from-beginning'])
   const groupId = groupOf(given.group, properties.get('group.id'), '--consumer.config')
@@ -148,7 +148,7 @@ function resetOf(written: string | undefined, isFromBeginning: boolean): string 
 }
 
 function matching(client: KafkaClient, pattern: string): readonly string[] {
-  const isWanted = topicPattern(pattern)
+  const isWanted = topicMatcher(pattern)
   const found = [...client.cluster().topics.keys()].filter(isWanted).sort()
   if (found.length === 0) throw new CommandFailure(`no topic matches ${pattern}`)
   return found

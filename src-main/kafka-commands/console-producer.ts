@@ -5,7 +5,7 @@ import { CommandFailure, UsageFailure } from './failure.ts'
 import { inputLines } from './input-lines.ts'
 import { lineRecords } from './line-records.ts'
 import { flag, perhapsText, text, texts, whole } from './options.ts'
-import { connectionProperties, readProperties } from './properties.ts'
+import { connectionProperties, commandProperties } from './properties.ts'
 import { boundedSend, ensureTopic } from './sender.ts'
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
@@ -55,7 +55,7 @@ async function run(context: Context): Promise<void> {
     throw new UsageFailure(`--line-reader ${given['line-reader']} is Java: only LineMessageReader is known here`)
   const givenProperties = propertiesOf(context)
   const { properties, options: connecting } = producerProperties(givenProperties, io)
-  const recordOf = lineRecords(readProperties(io, given['reader-config'], [...given.property, ...given['reader-property']]))
+  const recordOf = lineRecords(commandProperties(io, given['reader-config'], [...given.property, ...given['reader-property']]))
   const client = await context.connect({
     ...{ topics: [topic], writes: true },
     properties: connectionProperties(givenProperties),
@@ -88,7 +88,7 @@ async function run(context: Context): Promise<void> {
 /** Options with their own names take precedence over properties. */
 function propertiesOf({ given, io }: Context): ReadonlyMap<string, string> {
   const file = given['command-config'] ?? given['producer.config']
-  const properties = new Map(readProperties(io, file, [...given['producer-property'], ...given['command-property']]))
+  const properties = new Map(commandProperties(io, file, [...given['producer-property'], ...given['command-property']]))
   const codec = given['compression-codec'] === '' ? 'gzip' : given['compression-codec']
   if (codec !== undefined) properties.set('compression.type', codec)
   if (given['request-required-acks'] !== undefined) properties.set('acks', given['request-required-acks'])

@@ -4,7 +4,7 @@ import { groupOf } from './client-properties.ts'
 import { UsageFailure } from './failure.ts'
 import { flag, text, texts, whole } from './options.ts'
 import { OutputBuffer } from './output-buffer.ts'
-import { readProperties } from './properties.ts'
+import { commandProperties } from './properties.ts'
 import type { PrintRecord } from './record-format.ts'
 import { chosenFormat, formatOptions } from './record-formats.ts'
 import { connectToShare } from './share-reading.ts'
@@ -35,7 +35,7 @@ export const consoleShareConsumer = command({
     if (given.topic === undefined) throw new UsageFailure('--topic is a required argument')
     if (given.reject && given.release) throw new UsageFailure('At most one of --reject and --release may be specified.')
     const file = given['command-config'] ?? given['consumer-config']
-    const properties = readProperties(io, file, [...given['consumer-property'], ...given['command-property']])
+    const properties = commandProperties(io, file, [...given['consumer-property'], ...given['command-property']])
     const groupId = groupOf(given.group, properties.get('group.id'), '--consumer-config') ?? 'console-share-consumer'
     const print = chosenFormat(given, io)
     const consumer = (await connectToShare(context, { topic: given.topic, groupId }, properties)).join()

@@ -40,10 +40,10 @@ export type GroupsContext = CommandContext<typeof options>
 
 const actions = {
   list,
-  describe: async (context: GroupsContext) => (await import('./groups-describe.ts')).describeGroups(context),
+  describe: async (context: GroupsContext) => (await import('./groups-describe.ts')).printGroups(context),
   delete: remove,
   'reset-offsets': async (context: GroupsContext) => (await import('./groups-reset.ts')).resetOffsets(context),
-  'delete-offsets': async (context: GroupsContext) => (await import('./groups-delete-offsets.ts')).deleteOffsets(context),
+  'delete-offsets': async (context: GroupsContext) => (await import('./groups-delete-offsets.ts')).runDeleteOffsets(context),
   'validate-regex': validate,
 }
 type Action = keyof typeof actions

@@ -20,7 +20,7 @@ export const meterOptions = {
 }
 
 /** What a consumer has read up to a time. */
-export interface Reading {
+export interface MeterReading {
   readonly atMs: number
   readonly count: number
   readonly bytes: number
@@ -52,9 +52,12 @@ export class ConsumerMeter {
   }
 
   /** Polls until there are enough records, or none for too long. Counts whole polls, as Kafka's tools do. */
-  async read(poll: () => Promise<readonly Measured[]>, progress: (before: Reading, now: Reading) => string): Promise<Reading> {
+  async read(
+    poll: () => Promise<readonly Measured[]>,
+    progress: (before: MeterReading, now: MeterReading) => string,
+  ): Promise<MeterReading> {
     const { given, io } = this.#context
-    let now: Reading = { atMs: Date.now(), count: 0, bytes: 0 }
+    let now: MeterReading = { atMs: Date.now(), count: 0, bytes: 0 }
     let reported = now
     while (this.#count < this.#wanted && !io.signal.aborted && Date.now() - now.atMs <= this.#idleMs) {
       const records = await poll()
@@ -80,7 +83,7 @@ export class ConsumerMeter {
 export const megabytes = (bytes: number): string => (bytes / 1_048_576).toFixed(4)
 
 /** Megabytes and records per second between two readings. */
-export function speeds(before: Reading, now: Reading): readonly [megabytes: string, records: string] {
+export function speeds(before: MeterReading, now: MeterReading): readonly [megabytes: string, records: string] {
   const seconds = Math.max(1, now.atMs - before.atMs) / 1_000
   return [megabytes((now.bytes - before.bytes) / seconds), ((now.count - before.count) / seconds).toFixed(4)]
 }

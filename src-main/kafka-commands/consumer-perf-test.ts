@@ -1,11 +1,11 @@
 import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
 import { consumerProperties } from './client-properties.ts'
 import { command, type CommandContext } from './command.ts'
-import { ConsumerMeter, megabytes, meterOptions, type Reading, speeds } from './consumer-meter.ts'
+import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { flag, text, whole } from './options.ts'
-import { connectionProperties, readProperties } from './properties.ts'
-import { topicPattern } from './topic-pattern.ts'
+import { connectionProperties, commandProperties } from './properties.ts'
+import { topicMatcher } from './topic-pattern.ts'
 
 const options = {
   ...meterOptions,
@@ -31,7 +31,8 @@ export const consumerPerfTest = command({
     const start = { atMs: Date.now(), count: 0, bytes: 0 }
     let joinedAtMs: number | undefined
     consumer.subscribe(topics, { onPartitionsAssigned: () => void (joinedAtMs ??= Date.now()) })
-    const progress = (before: Reading, now: Reading) => `${meter.date(now.atMs)}, 0, ${figures(before, now, joinedAtMs)}`
+    const progress = (before: MeterReading, now: MeterReading) =>
+      `${meter.date(now.atMs)}, 0, ${figures(before, now, joinedAtMs)}`
     const end = await meter.read(() => consumer.poll(100), progress).finally(() => consumer.close())
     if (!isDetailed) await io.write(`${meter.date(start.atMs)}, ${meter.date(end.atMs)}, ${figures(start, end, joinedAtMs)}\n`)
     meter.warnIfShort()
@@ -41,19 +42,19 @@ export const consumerPerfTest = command({
 async function prepare({ given, io, connect }: CommandContext<typeof options>) {
   if ((given.topic === undefined) === (given.include === undefined))
     throw new UsageFailure('Exactly one of --include/--topic is required.')
-  const all = new Map(readProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']))
+  const all = new Map(commandProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']))
   all.set('group.id', given.group ?? all.get('group.id') ?? `perf-consumer-${Math.floor(Math.random() * 100_000)}`)
   all.set('auto.offset.reset', given['from-latest'] ? 'latest' : 'earliest')
   if (given['fetch-size'] !== undefined) all.set('max.partition.fetch.bytes', String(given['fetch-size']))
   const { properties, options: connecting } = consumerProperties(all, io)
   const client = await connect({ topics: null, properties: connectionProperties(all), options: connecting })
-  const isWanted = given.include === undefined ? (name: string) => name === given.topic : topicPattern(given.include)
+  const isWanted = given.include === undefined ? (name: string) => name === given.topic : topicMatcher(given.include)
   const topics = [...client.cluster().topics.keys()].filter(isWanted)
   if (topics.length === 0) throw new CommandFailure(`no topic is called ${given.topic ?? given.include}`)
   return { consumer: new KafkaConsumer(properties, client), topics }
 }
 
-function figures(before: Reading, now: Reading, joinedAtMs = before.atMs): string {
+function figures(before: MeterReading, now: MeterReading, joinedAtMs = before.atMs): string {
   const fetching = { ...before, atMs: Math.max(before.atMs, joinedAtMs) }
   const [megabytesPerSecond, recordsPerSecond] = speeds(before, now)
   const times = [fetching.atMs - before.atMs, now.atMs - fetching.atMs]

@@ -3,7 +3,7 @@ import { basename } from 'node:path'
 import { crc32c } from '../../broker-core/kafka/env/node/checksum.ts'
 import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
 import { decodeGroupRecord } from '../../broker-core/kafka/protocol/persisted/group/group-record.ts'
-import { decodeMetadataRecord } from '../../broker-core/kafka/protocol/persisted/metadata/metadata-record.ts'
+import { decodeVersionedRecord } from '../../broker-core/kafka/protocol/persisted/metadata/metadata-record.ts'
 import { decodeControlValue } from '../../broker-core/kafka/protocol/persisted/raft/control-values.ts'
 import { leaderChange } from '../../broker-core/kafka/protocol/persisted/raft/leader-change.ts'
 import { snapshotFooterRecord, snapshotHeaderRecord } from '../../broker-core/kafka/protocol/persisted/raft/snapshot-ends.ts'
@@ -219,7 +219,7 @@ const ofCoordinator =
 /** Kafka prints `PartitionChangeRecord` as PARTITION_CHANGE_RECORD. */
 const ofMetadata: DecodeRecord = (_, value) => {
   if (value === null) return undefined
-  const { type, version, data } = decodeMetadataRecord(value)
+  const { type, version, data } = decodeVersionedRecord(value)
   const name = type.replace(/(?<!^)([A-Z])/g, '_$1').toUpperCase()
   return { key: null, value: `{"type":"${name}","version":${version},"data":${recordJson(data)}}` }
 }

@@ -5,7 +5,7 @@ import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { flag, text } from './options.ts'
 import { partitionPattern } from './partition-pattern.ts'
-import { internalTopics, topicPattern } from './topic-pattern.ts'
+import { internalTopics, topicMatcher } from './topic-pattern.ts'
 
 const options = {
   topic: text('TOPIC', 'a name, or a regular expression for names; all topics without it'),
@@ -84,7 +84,7 @@ function wantedPartitions(given: Context['given']): (place: TopicPartition) => b
     const tests = patterns.split(',').map(partitionPattern)
     return place => tests.some(isWanted => isWanted(place))
   }
-  const isTopic = topic === undefined ? () => true : topicPattern(topic)
+  const isTopic = topic === undefined ? () => true : topicMatcher(topic)
   const numbers = partitions?.split(',').map(it => it.trim())
   if (numbers?.some(it => !/^\d+$/.test(it)))
     throw new UsageFailure(`--partitions expects a comma separated list of numeric partition ids, but received: ${partitions}`)

@@ -47,9 +47,13 @@ export function describedPart(given: Context['given']): 'members' | 'state' | 'o
 }
 
 /** A column: its name, its width, and whether only `--verbose` shows it. */
-export type Column = readonly [name: string, width: number, shown?: 'verbose']
+export type TextColumn = readonly [name: string, width: number, shown?: 'verbose']
 
-export function table(columns: readonly Column[], rows: readonly (readonly (string | number)[])[], isVerbose: boolean): string {
+export function table(
+  columns: readonly TextColumn[],
+  rows: readonly (readonly (string | number)[])[],
+  isVerbose: boolean,
+): string {
   const shown = <T>(cells: readonly T[]) => cells.filter((_, at) => isVerbose || columns[at]?.[2] === undefined)
   const widths = shown(columns).map(([, width]) => width)
   return [columns.map(([name]) => name), ...rows].map(cells => row(shown(cells), widths)).join('')

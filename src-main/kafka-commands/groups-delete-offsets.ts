@@ -5,7 +5,7 @@ import { UsageFailure } from './failure.ts'
 import { placesOf } from './groups-reset.ts'
 
 /** `consumer-groups --delete-offsets`: prints the result for each partition. */
-export async function deleteOffsets(context: GroupsContext): Promise<void> {
+export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
   const { given, io } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
   const client = await context.connect({ topics: null, writes: true })

@@ -1,4 +1,4 @@
-import { describeGroup, type GroupDescription, type GroupMember } from '../../broker-core/client/admin/describe-group.ts'
+import { describeGroup, type GroupDescription, type DescribedGroupMember } from '../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -8,7 +8,7 @@ import { chosenGroups, type GroupsContext } from './consumer-groups.ts'
 import { UsageFailure } from './failure.ts'
 
 /** `consumer-groups --describe`: prints a table for each group. */
-export async function describeGroups(context: GroupsContext): Promise<void> {
+export async function printGroups(context: GroupsContext): Promise<void> {
   const { given, io } = context
   const views = [given.offsets, given.members, given.state !== undefined].filter(Boolean)
   if (views.length > 1)
@@ -39,7 +39,7 @@ export interface GroupOffset extends TopicPartition {
   readonly leaderEpoch: number | null
   readonly end: number | null
   readonly lag: number | null
-  readonly member: Pick<GroupMember, 'memberId' | 'host' | 'clientId'> | null
+  readonly member: Pick<DescribedGroupMember, 'memberId' | 'host' | 'clientId'> | null
 }
 
 /** Partitions with a member first, in the order of the members, then those that only have an offset. */
@@ -122,7 +122,7 @@ function membersTable({ groupId, members, type }: GroupDescription, isVerbose: b
     widthOf(members.map(it => it.clientId)),
     15,
   ]
-  const epoch = (member: GroupMember) => (type === 'classic' ? missing : String(member.memberEpoch))
+  const epoch = (member: DescribedGroupMember) => (type === 'classic' ? missing : String(member.memberEpoch))
   const more = isVerbose ? ['CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT'] : []
   const head = ['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS', ...more]
   const rows = members.map(it => [

@@ -38,14 +38,14 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
 
   /** Members would overwrite the new offsets with their own commits. */
   async function isIdle(client: KafkaClient, group: string): Promise<boolean> {
-    const state = await stateOf(client, group)
+    const state = await groupStateOf(client, group)
     if (state === 'Empty' || state === 'Dead') return true
     io.complain(`Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`)
     return false
   }
 }
 
-export async function stateOf(client: KafkaClient, group: string): Promise<string> {
+export async function groupStateOf(client: KafkaClient, group: string): Promise<string> {
   try {
     return (await describeGroup(client, group)).state
   } catch (error) {

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { decodingOf } from './browse.ts'
+import { commandDecodingOf } from './browse.ts'
 import { recordView } from './browse-format.ts'
 import { browseRecords, type Filtering } from './browse-records.ts'
 import { CommandFailure } from './failure.ts'
@@ -33,7 +33,7 @@ export const readRecords = tool({
     if (given.offset !== undefined && given.from !== undefined) throw new CommandFailure('give `from` or `offset`, not both')
     if (given.offset !== undefined && given.partition === undefined && partitions.length > 1)
       throw new CommandFailure('name the partition, too: each has offsets of its own')
-    const decoding = decodingOf(given.topic, context.registry)
+    const decoding = commandDecodingOf(given.topic, context.registry)
     const cut = (text: string | null) => cutText(text, whole ? wholeCharactersMax : undefined)
     const rows: unknown[] = []
     const newest = given.from === undefined && given.offset === undefined ? count : undefined

@@ -14,7 +14,7 @@ import { registryClient } from '../workbench/registry/client.ts'
 import { CommandFailure } from './failure.ts'
 import { lagReason, lagsOf } from './group-lag.ts'
 import { readRecords } from './mcp-records.ts'
-import { topicPattern } from './topic-pattern.ts'
+import { topicMatcher } from './topic-pattern.ts'
 
 export interface McpOptions {
   connect(choice: Partial<ConnectionChoice>): Promise<KafkaClient>
@@ -114,7 +114,7 @@ const listTopics = tool({
   async run({ pattern }, context) {
     const { topics } = await (await context.client()).refresh(null)
     const found = [...topics.values()]
-      .filter(it => pattern === undefined || topicPattern(pattern)(it.name))
+      .filter(it => pattern === undefined || topicMatcher(pattern)(it.name))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     const rows = found.map(it => ({
       name: it.name,

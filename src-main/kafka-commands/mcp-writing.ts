@@ -8,7 +8,7 @@ import { CommandFailure } from './failure.ts'
 import { newOffset } from './groups-reset.ts'
 import { tool, type Tool } from './mcp-tool.ts'
 import { expectDone } from './outcome.ts'
-import { timestampOf } from './reset-target.ts'
+import { resetTimestampOf } from './reset-target.ts'
 
 const produce = tool({
   name: 'produce',
@@ -74,7 +74,7 @@ const resetOffsets = tool({
     if (state !== 'Empty' && state !== 'Dead') throw new CommandFailure(`group ${group} has members (${state}): stop them first`)
     const { partitions } = await client.topic(topic)
     const places = partitions.map(it => ({ topic, partition: it.partition }))
-    const timestampMs = to === 'earliest' || to === 'latest' ? undefined : timestampOf(to)
+    const timestampMs = to === 'earliest' || to === 'latest' ? undefined : resetTimestampOf(to)
     const target = timestampMs === undefined ? { to: to as 'earliest' | 'latest' } : { to: 'time' as const, timestampMs }
     const [ranges, committed] = await Promise.all([
       offsetRanges(client, places),

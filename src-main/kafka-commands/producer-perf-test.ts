@@ -6,7 +6,7 @@ import { CommandFailure, UsageFailure } from './failure.ts'
 import { latencies, type Latencies } from './latencies.ts'
 import { flag, text, texts, whole } from './options.ts'
 import { pacer } from './pacer.ts'
-import { connectionProperties, readProperties } from './properties.ts'
+import { connectionProperties, commandProperties } from './properties.ts'
 import { boundedSend, ensureTopic } from './sender.ts'
 
 const options = {
@@ -40,7 +40,7 @@ export const producerPerfTest = command({
       throw new UsageFailure('arguments --topic, --num-records and --throughput are required')
     const valueOf = values(context)
     const file = given['command-config'] ?? given['producer.config']
-    const all = new Map(readProperties(io, file, [...given['producer-props'], ...given['command-property']]))
+    const all = new Map(commandProperties(io, file, [...given['producer-props'], ...given['command-property']]))
     const durationMs = transactionDurationMs(context, all)
     const { properties, options: connecting } = producerProperties(all, io)
     const connection = { properties: connectionProperties(all), options: connecting }

@@ -4,7 +4,11 @@ import { UsageFailure } from './failure.ts'
 import type { CommandIo } from './io.ts'
 
 /** Reads `name=value` pairs from a file and then from the command line. Like Kafka, it refuses a name without `=`. */
-export function readProperties(io: CommandIo, file: string | undefined, pairs: readonly string[]): ReadonlyMap<string, string> {
+export function commandProperties(
+  io: CommandIo,
+  file: string | undefined,
+  pairs: readonly string[],
+): ReadonlyMap<string, string> {
   const properties = file === undefined ? new Map<string, string>() : parseJavaProperties(decodeText(io.readFile(file)).text)
   for (const pair of pairs) {
     const end = pair.indexOf('=')

@@ -1,7 +1,7 @@
 import { UsageFailure } from './failure.ts'
 import type { CommandIo } from './io.ts'
 import { type ParsedWords, text, texts } from './options.ts'
-import { readProperties } from './properties.ts'
+import { commandProperties } from './properties.ts'
 import { defaultFormat, type PrintRecord } from './record-format.ts'
 import { decodeGroupRecord } from '../../broker-core/kafka/protocol/persisted/group/group-record.ts'
 import { decodeTransactionRecord } from '../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
@@ -21,16 +21,18 @@ export const formatOptions = {
 }
 
 export function chosenFormat(given: ParsedWords<typeof formatOptions>['given'], io: CommandIo): PrintRecord {
-  const properties = new Map(readProperties(io, given['formatter-config'], [...given.property, ...given['formatter-property']]))
+  const properties = new Map(
+    commandProperties(io, given['formatter-config'], [...given.property, ...given['formatter-property']]),
+  )
   for (const part of ['key', 'value'] as const) {
     const deserializer = given[`${part}-deserializer`]
     if (deserializer !== undefined) properties.set(`${part}.deserializer`, deserializer)
   }
-  return formatOf(given.formatter, properties)
+  return recordFormatOf(given.formatter, properties)
 }
 
 /** Finds a formatter by the name of Kafka's class, with or without its package. */
-export function formatOf(className: string | undefined, properties: ReadonlyMap<string, string>): PrintRecord {
+export function recordFormatOf(className: string | undefined, properties: ReadonlyMap<string, string>): PrintRecord {
   const name = className?.split(/[.$]/).at(-1) ?? 'DefaultMessageFormatter'
   if (name === 'DefaultMessageFormatter' || name === 'LoggingMessageFormatter') return defaultFormat(properties)
   if (name === 'NoOpMessageFormatter') return () => {}

@@ -8,7 +8,7 @@ export interface ReplicaAnswer {
   readonly records: Uint8Array
 }
 
-export interface Comparison {
+export interface ReplicaComparison {
   /** All replicas have been compared up to here. */
   readonly nextOffset: number
   /** In the words of Kafka's tool, without the name of the partition. */
@@ -18,7 +18,7 @@ export interface Comparison {
 }
 
 /** Compares the batches that all replicas have below their high watermarks, by their offsets and stored checksums. */
-export function compareReplicas(answers: readonly ReplicaAnswer[], fromOffset: number): Comparison {
+export function compareReplicas(answers: readonly ReplicaAnswer[], fromOffset: number): ReplicaComparison {
   const [first, ...others] = answers.map(({ brokerId, highWatermark, records }) => ({
     brokerId,
     batches: [...batchesIn(records)]

@@ -9,7 +9,7 @@ import { CommandFailure, UsageFailure } from './failure.ts'
 import { javaDate } from './java-date.ts'
 import { text, whole } from './options.ts'
 import { compareReplicas, type ReplicaAnswer } from './replica-comparison.ts'
-import { topicPattern } from './topic-pattern.ts'
+import { topicMatcher } from './topic-pattern.ts'
 
 const options = {
   'broker-list': text('HOST:PORT,…', 'the same as --bootstrap-server'),
@@ -65,7 +65,7 @@ export const replicaVerification = command({
 const lagOf = ({ offset, endOffset }: Checked): number => Math.max(0, endOffset - offset)
 
 async function startingPoints(client: KafkaClient, given: Context['given']): Promise<Checked[]> {
-  const isWanted = topicPattern(given['topics-include'] ?? '.*')
+  const isWanted = topicMatcher(given['topics-include'] ?? '.*')
   const partitions = [...client.cluster().topics.values()]
     .filter(it => isWanted(it.name))
     .flatMap(({ name: topic, partitions }) => partitions.map(({ partition, replicas }) => ({ topic, partition, replicas })))

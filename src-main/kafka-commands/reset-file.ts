@@ -1,6 +1,6 @@
 import { CommandFailure } from './failure.ts'
 
-export interface ResetRow {
+export interface ResetFileRow {
   readonly group: string
   readonly topic: string
   readonly partition: number
@@ -8,7 +8,7 @@ export interface ResetRow {
 }
 
 /** Reads lines with `topic,partition,offset`. For several groups, the group comes first. */
-export function readResetRows(text: string, path: string, groups: readonly string[]): readonly ResetRow[] {
+export function readResetRows(text: string, path: string, groups: readonly string[]): readonly ResetFileRow[] {
   const lines = text.split('\n').map(line => line.trim())
   return lines.flatMap((line, index) => {
     if (line === '') return []

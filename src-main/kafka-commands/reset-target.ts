@@ -25,7 +25,7 @@ const readers: { readonly [Name in keyof ResetOptions]: (value: NonNullable<Rese
     'to-offset': offset => ({ to: 'offset', offset }),
     'shift-by': by => ({ to: 'shift', by }),
     'by-duration': (text, nowMs) => ({ to: 'time', timestampMs: nowMs - durationMs(text) }),
-    'to-datetime': text => ({ to: 'time', timestampMs: timestampOf(text) }),
+    'to-datetime': text => ({ to: 'time', timestampMs: resetTimestampOf(text) }),
     'to-earliest': () => ({ to: 'earliest' }),
     'to-latest': () => ({ to: 'latest' }),
     'to-current': () => ({ to: 'current' }),
@@ -44,7 +44,7 @@ export function resetTarget(options: ResetOptions, nowMs: number): ResetTarget {
 }
 
 /** Parses an ISO 8601 date with a time. Without a time zone it is UTC, as in Kafka's tool. */
-export function timestampOf(text: string): number {
+export function resetTimestampOf(text: string): number {
   const written = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(text.trim())
   const [, time = '', zone = 'Z'] = written ?? []
   const minutes = zone === 'Z' ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).replace(':', '') || '00'}`

@@ -12,9 +12,9 @@ const waitingBytesMax = 16 * 1024 * 1024
 type BytesToSend = ProducerRecord<Uint8Array, Uint8Array>
 
 /** Sends a record in the background, in order. Returns a promise if the next record has to wait for it. */
-export type Send = (record: BytesToSend, done: DeliveryCallback) => Promise<void> | undefined
+export type SendRecord = (record: BytesToSend, done: DeliveryCallback) => Promise<void> | undefined
 
-export function boundedSend(producer: KafkaProducer): Send {
+export function boundedSend(producer: KafkaProducer): SendRecord {
   let waiting = 0
   let waitingBytes = 0
   let wake: (() => void) | undefined

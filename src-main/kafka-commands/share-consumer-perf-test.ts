@@ -1,9 +1,9 @@
 import type { ShareConsumer } from '../../broker-core/client/share/share-consumer.ts'
 import { command } from './command.ts'
-import { ConsumerMeter, megabytes, meterOptions, type Reading, speeds } from './consumer-meter.ts'
+import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
 import { UsageFailure } from './failure.ts'
 import { flag, text, whole } from './options.ts'
-import { readProperties } from './properties.ts'
+import { commandProperties } from './properties.ts'
 import { connectToShare } from './share-reading.ts'
 
 const membersMax = 1_000
@@ -24,13 +24,13 @@ export const shareConsumerPerfTest = command({
     if (topic === undefined) throw new UsageFailure('Missing required argument "[topic]"')
     if (threads < 1 || threads > membersMax) throw new UsageFailure(`--threads must be from 1 to ${membersMax}`)
     const meter = new ConsumerMeter(context)
-    const all = new Map(readProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']))
+    const all = new Map(commandProperties(io, given['command-config'] ?? given['consumer.config'], given['command-property']))
     all.set('fetch.max.bytes', String(given['fetch-size'] ?? 1_048_576))
     const clientId = all.get('client.id') ?? 'perf-share-consumer-client'
     const { join } = await connectToShare(context, { topic, groupId }, all.set('client.id', clientId))
     if (!given['hide-header'])
       await io.write('start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms\n')
-    const line = (before: Reading, now: Reading): string =>
+    const line = (before: MeterReading, now: MeterReading): string =>
       [
         meter.date(before.atMs),
         meter.date(now.atMs),

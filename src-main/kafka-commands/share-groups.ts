@@ -7,10 +7,10 @@ import { expectShareGroups } from '../../broker-core/client/share/share-membersh
 import { missing, widthOf } from './columns.ts'
 import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
-import { type Column, describedPart, groupOptions, groupsOfType, namedGroups, printGroups, table } from './group-tables.ts'
-import { inOrder, offsetsTable, placesOf, plannedOffsets, stateOf } from './groups-reset.ts'
+import { type TextColumn, describedPart, groupOptions, groupsOfType, namedGroups, printGroups, table } from './group-tables.ts'
+import { inOrder, offsetsTable, placesOf, plannedOffsets, groupStateOf } from './groups-reset.ts'
 import { flag, text, texts } from './options.ts'
-import { timestampOf } from './reset-target.ts'
+import { resetTimestampOf } from './reset-target.ts'
 
 const options = {
   ...groupOptions,
@@ -79,7 +79,7 @@ async function describe(context: Context): Promise<void> {
 async function offsetsText(client: KafkaClient, groupId: string, isVerbose: boolean): Promise<string> {
   const offsets = inOrder(await shareOffsets(client, groupId))
   if (offsets.length === 0) return `\nShare group '${groupId}' has no offset information.\n`
-  const columns: readonly Column[] = [
+  const columns: readonly TextColumn[] = [
     ['GROUP', widthOf([groupId])],
     ['TOPIC', widthOf(offsets.map(it => it.topic))],
     ['PARTITION', 10],
@@ -97,7 +97,7 @@ async function offsetsText(client: KafkaClient, groupId: string, isVerbose: bool
 function stateText(client: KafkaClient, group: GroupDescription, isVerbose: boolean): string {
   const node = client.cluster().brokers.get(group.coordinatorId)
   const coordinator = `${node?.host}:${node?.port}  (${group.coordinatorId})`
-  const columns: readonly Column[] = [
+  const columns: readonly TextColumn[] = [
     ['GROUP', widthOf([group.groupId])],
     ['COORDINATOR (ID)', widthOf([coordinator], 25)],
     ['STATE', 15],
@@ -110,7 +110,7 @@ function stateText(client: KafkaClient, group: GroupDescription, isVerbose: bool
 }
 
 function membersText({ groupId, members }: GroupDescription, isVerbose: boolean): string {
-  const columns: readonly Column[] = [
+  const columns: readonly TextColumn[] = [
     ['GROUP', widthOf([groupId])],
     ['CONSUMER-ID', widthOf(members.map(it => it.memberId))],
     ['HOST', widthOf(members.map(it => it.host))],
@@ -157,9 +157,10 @@ async function resetOffsets(context: Context): Promise<void> {
   if ([given['to-earliest'], given['to-latest'], time !== undefined].filter(Boolean).length !== 1)
     throw new UsageFailure('Option [reset-offsets] takes one of these options: [to-datetime], [to-earliest], [to-latest]')
   const edge = { to: given['to-earliest'] ? 'earliest' : 'latest' } as const
-  const target = time === undefined ? edge : ({ to: 'time', timestampMs: timestampOf(time) } as const)
+  const target = time === undefined ? edge : ({ to: 'time', timestampMs: resetTimestampOf(time) } as const)
   const client = await connected(context, given.execute)
-  if (!['Empty', 'Dead'].includes(await stateOf(client, group))) throw new CommandFailure(`Share group '${group}' is not empty.`)
+  if (!['Empty', 'Dead'].includes(await groupStateOf(client, group)))
+    throw new CommandFailure(`Share group '${group}' is not empty.`)
   const places = given.topic.length > 0 ? placesOf(client, given.topic) : await shareOffsets(client, group)
   const planned = await plannedOffsets(client, { group, places, target, committed: [] })
   if (given.execute) await alterShareOffsets(client, group, planned)

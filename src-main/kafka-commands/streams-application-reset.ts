@@ -156,14 +156,14 @@ function targetOf(given: Context['given']): ResetTarget {
 }
 
 /** The names that Kafka Streams gives to the topics that it creates. */
-export function isInternalTopic(name: string, applicationId: string): boolean {
+export function isTopicOfApplication(name: string, applicationId: string): boolean {
   const ends = /(-changelog|-repartition|-subscription-registration-topic|-subscription-response-topic)$/
   const foreignKeys = /.-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/
   return name.startsWith(`${applicationId}-`) && (ends.test(name) || foreignKeys.test(name))
 }
 
 async function deleteInternalTopics({ given, io }: Context, client: KafkaClient, id: string): Promise<void> {
-  const found = [...client.cluster().topics.keys()].filter(name => isInternalTopic(name, id)).sort()
+  const found = [...client.cluster().topics.keys()].filter(name => isTopicOfApplication(name, id)).sort()
   const named = listOf(given['internal-topics'])
   if (named.some(name => !found.includes(name)))
     throw new CommandFailure(

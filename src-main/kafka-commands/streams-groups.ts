@@ -11,7 +11,7 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { missing, widthOf } from './columns.ts'
 import { command } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
-import { type Column, describedPart, groupOptions, namedGroups, printGroups, table } from './group-tables.ts'
+import { type TextColumn, describedPart, groupOptions, namedGroups, printGroups, table } from './group-tables.ts'
 import { inOrder } from './groups-reset.ts'
 
 export const streamsGroups = command({
@@ -52,11 +52,11 @@ const tables = { offsets: offsetsTable, members: membersTable, state: stateTable
 async function offsetsTable(client: KafkaClient, group: StreamsGroup, isVerbose: boolean): Promise<string> {
   const ranges = await offsetRanges(client, inOrder(group.members.flatMap(it => partitionsOfTasks(group, it.assignment))))
   const committed = (await committedOffsets(client, group.groupId)).filter(it => it.offset >= 0)
-  const columns: readonly Column[] = [
+  const columns: readonly TextColumn[] = [
     ['GROUP', widthOf([group.groupId])],
     ['TOPIC', widthOf(ranges.map(it => it.topic))],
     ['PARTITION', 10],
-    ...['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'].map((name): Column => [name, 15, 'verbose']),
+    ...['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'].map((name): TextColumn => [name, 15, 'verbose']),
     ['OFFSET-LAG', 0],
   ]
   const rows = ranges.map(({ topic, partition, startOffset, endOffset }) => {
@@ -69,7 +69,7 @@ async function offsetsTable(client: KafkaClient, group: StreamsGroup, isVerbose:
 
 function membersTable(_: KafkaClient, group: StreamsGroup, isVerbose: boolean): string {
   const { groupId, members, assignmentEpoch, topology } = group
-  const columns: readonly Column[] = [
+  const columns: readonly TextColumn[] = [
     ['GROUP', widthOf([groupId])],
     ['TARGET-ASSIGNMENT-EPOCH', 25, 'verbose'],
     // Kafka's tool has no space behind this column.
@@ -99,7 +99,7 @@ async function stateTable(client: KafkaClient, group: StreamsGroup, isVerbose: b
   const { groupId, groupState, groupEpoch, assignmentEpoch, members } = group
   const node = client.cluster().brokers.get(await client.coordinator('group', groupId))
   const coordinator = `${node?.host}:${node?.port} (${node?.nodeId})`
-  const columns: readonly Column[] = [
+  const columns: readonly TextColumn[] = [
     ['GROUP', widthOf([groupId])],
     ['COORDINATOR (ID)', widthOf([coordinator], 25)],
     ['STATE', 25],

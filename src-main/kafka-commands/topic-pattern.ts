@@ -1,7 +1,7 @@
 import { UsageFailure } from './failure.ts'
 
 /** Parses `--topic` of Kafka's tools: a regular expression for the whole name, or several of them, separated by commas. */
-export function topicPattern(written: string): (name: string) => boolean {
+export function topicMatcher(written: string): (name: string) => boolean {
   const pattern = written
     .trim()
     .replaceAll(',', '|')

@@ -23,7 +23,7 @@ interface Described extends PartitionMetadata {
 }
 
 /** `topics --describe`: prints a line for each topic and one for each partition. */
-export async function describeTopics(context: TopicsContext): Promise<void> {
+export async function printTopics(context: TopicsContext): Promise<void> {
   const { given, io } = context
   const requested = filters.filter(name => given[name])
   if (requested.length > 1)

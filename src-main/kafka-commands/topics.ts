@@ -4,7 +4,7 @@ import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { flag, text, texts, whole } from './options.ts'
 import { expectDone } from './outcome.ts'
-import { internalTopics, topicPattern } from './topic-pattern.ts'
+import { internalTopics, topicMatcher } from './topic-pattern.ts'
 
 const options = {
   list: flag('list the topics'),
@@ -55,7 +55,7 @@ export const topics = command({
 
 /** The topics selected by `--topic` and `--exclude-internal`, sorted by name. */
 export function chosenTopics(all: Iterable<TopicMetadata>, { given }: TopicsContext): readonly TopicMetadata[] {
-  const isWanted = given.topic === undefined ? () => true : topicPattern(given.topic)
+  const isWanted = given.topic === undefined ? () => true : topicMatcher(given.topic)
   const isHidden = ({ name }: TopicMetadata) => given['exclude-internal'] && internalTopics.has(name)
   const found = [...all].filter(topic => isWanted(topic.name) && !isHidden(topic))
   return found.sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -83,8 +83,8 @@ async function list(context: TopicsContext): Promise<void> {
 }
 
 async function describe(context: TopicsContext): Promise<void> {
-  const { describeTopics } = await import('./topics-describe.ts')
-  await describeTopics(context)
+  const { printTopics } = await import('./topics-describe.ts')
+  await printTopics(context)
 }
 
 async function create(context: TopicsContext): Promise<void> {

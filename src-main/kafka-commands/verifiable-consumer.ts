@@ -5,7 +5,7 @@ import { command } from './command.ts'
 import { UsageFailure } from './failure.ts'
 import { follow } from './follow-topics.ts'
 import { flag, text, whole } from './options.ts'
-import { connectionProperties, readProperties } from './properties.ts'
+import { connectionProperties, commandProperties } from './properties.ts'
 import { walkRecords, type Walked } from './walk-records.ts'
 
 export const verifiableConsumer = command({
@@ -29,7 +29,7 @@ export const verifiableConsumer = command({
     const { given, io } = context
     const { topic, 'group-id': groupId, 'max-messages': wanted = -1 } = given
     if (topic === undefined || groupId === undefined) throw new UsageFailure('arguments --topic and --group-id are required')
-    const all = new Map(readProperties(io, given['command-config'] ?? given['consumer.config'], []))
+    const all = new Map(commandProperties(io, given['command-config'] ?? given['consumer.config'], []))
     const set = (name: string, value: string | number | undefined) => value !== undefined && all.set(name, String(value))
     set('group.id', groupId)
     set('group.protocol', given['group-protocol'])

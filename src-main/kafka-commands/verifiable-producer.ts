@@ -5,7 +5,7 @@ import { command } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { text, whole } from './options.ts'
 import { pacer } from './pacer.ts'
-import { connectionProperties, readProperties } from './properties.ts'
+import { connectionProperties, commandProperties } from './properties.ts'
 import { boundedSend, ensureTopic } from './sender.ts'
 
 export const verifiableProducer = command({
@@ -32,7 +32,7 @@ export const verifiableProducer = command({
     } = given
     if (topic === undefined) throw new UsageFailure('argument --topic is required')
     const file = given['command-config'] ?? given['producer.config']
-    const all = new Map(readProperties(io, file, []))
+    const all = new Map(commandProperties(io, file, []))
     all.set('acks', given.acks ?? '-1')
     const { properties, options } = producerProperties(all, io)
     const print = (name: string, more: object = {}) => io.write(`${JSON.stringify({ timestamp: Date.now(), name, ...more })}\n`)

@@ -6,7 +6,7 @@ import { command } from './command.ts'
 import { UsageFailure } from './failure.ts'
 import { flag, text, whole } from './options.ts'
 import { expectDone } from './outcome.ts'
-import { readProperties } from './properties.ts'
+import { commandProperties } from './properties.ts'
 import { connectToShare } from './share-reading.ts'
 
 const pollMs = 1_000
@@ -29,7 +29,7 @@ export const verifiableShareConsumer = command({
     const mode = given['acknowledgement-mode']?.toLowerCase() ?? 'auto'
     if (!['auto', 'sync', 'async'].includes(mode))
       throw new UsageFailure(`--acknowledgement-mode ${mode}: write auto, sync or async`)
-    const { client, join } = await connectToShare(context, { topic, groupId }, readProperties(io, given['command-config'], []))
+    const { client, join } = await connectToShare(context, { topic, groupId }, commandProperties(io, given['command-config'], []))
     // Results of acknowledgements arrive between polls, so all lines wait here to keep their order.
     const lines: string[] = []
     const tell = (name: string, more: object = {}) =>

@@ -8,7 +8,7 @@ import type { MaintenanceResult } from '../../broker-core/broker/storage/request
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { brokersMax } from './cluster-shape.ts'
 import { threadRequests } from './thread-requests.ts'
-import type { FromWorker, ToWorker } from './worker-messages.ts'
+import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
 const pingTimeoutMs = 1_000
 
@@ -42,7 +42,7 @@ export function brokersInThreads(entryPath: string): BrokerThreads {
     run(properties, onEvent, onRecovery) {
       const worker = takePrepared(prepared) ?? newThread()
       const handle = watchThread(worker, { onEvent, onRecovery })
-      worker.postMessage({ kind: 'start', properties: [...properties] } satisfies ToWorker)
+      worker.postMessage({ kind: 'start', properties: [...properties] } satisfies ToBrokerThread)
       return handle
     },
     prepare(count) {
@@ -76,7 +76,7 @@ interface Callbacks {
 }
 
 function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): BrokerHandle {
-  const send = (message: ToWorker) => worker.postMessage(message)
+  const send = (message: ToBrokerThread) => worker.postMessage(message)
   const pings = pinger(send)
   const maintenance = threadRequests<MaintenanceRequest, MaintenanceResult>((id, request) =>
     send({ kind: 'maintain', id, request }),
@@ -93,7 +93,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
   const ready = deferred<void>()
   // Avoids an unhandled rejection: `ended` reports the failure as well.
   ready.promise.catch(() => undefined)
-  worker.on('message', (message: FromWorker) => {
+  worker.on('message', (message: FromBrokerThread) => {
     if (message.kind === 'ready') ready.resolve()
     else if (message.kind === 'event') onEvent(message.event)
     else if (message.kind === 'recovering') onRecovery(message.progress)
@@ -123,7 +123,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
       isEndRequested = true
       send({ kind: 'stop', handsOver })
       const timer = setTimeout(() => void worker.terminate(), withinMs)
-      worker.on('message', (message: FromWorker) => {
+      worker.on('message', (message: FromBrokerThread) => {
         if (message.kind !== 'event' || message.event.event !== 'broker.closing-logs') return
         timer.refresh()
         postponeForcedExit()
@@ -156,7 +156,7 @@ function reportFailure(error: { message: string; stack: string }, onEvent: (even
 }
 
 /** Measures how long the thread's event loop takes to answer a ping. */
-function pinger(send: (message: ToWorker) => void) {
+function pinger(send: (message: ToBrokerThread) => void) {
   const waiting = new Map<number, (answered: boolean) => void>()
   let lastId = 0
   return {

@@ -9,7 +9,7 @@ import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { StorageFailure } from '../../broker-core/broker/storage/partition-log.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { MaintenanceRequest } from './broker-runner.ts'
-import type { FromWorker, ToWorker } from './worker-messages.ts'
+import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
 /**
  * Entry of one broker's thread. It starts the broker when the host sends its properties. It ends when the host says so, when the
@@ -17,7 +17,7 @@ import type { FromWorker, ToWorker } from './worker-messages.ts'
  */
 const port = parentPort
 if (port === null) throw new Error('this file runs as a worker thread of Brokerbench')
-const send = (message: FromWorker) => port.postMessage(message)
+const send = (message: FromBrokerThread) => port.postMessage(message)
 
 /** Errors caused by the environment, whose message is enough. Any other error is a bug, so its stack trace is sent as well. */
 const environmentErrors: ReadonlySet<string> = new Set(['ConfigError', 'DiskError', 'NetworkError'])
@@ -32,7 +32,7 @@ const logger: Logger = {
 let broker: RunningBroker | undefined
 let isStopping = false
 
-port.on('message', (message: ToWorker) => {
+port.on('message', (message: ToBrokerThread) => {
   if (message.kind === 'ping') send({ kind: 'pong', id: message.id })
   else if (message.kind === 'maintain') void maintain(message.id, message.request)
   else if (message.kind === 'release-lost-clients') void releaseLostClients(message.id)

@@ -162,7 +162,7 @@ const recorded = (options: HostOptions, log: HostEvents): HostOptions => ({
 function viewOf(members: ClusterMembers, log: HostEvents, readyAfterMs: number | null): LocalClusterView {
   const views = members.all().map(broker => broker.view)
   return {
-    state: stateOf(views.map(broker => broker.state)),
+    state: clusterStateOf(views.map(broker => broker.state)),
     bootstrap: bootstrapOf(members.shape),
     ...(members.shape.security?.isPlainClosed === true ? { onlySecured: securedBootstrapOf(members.shape) ?? '' } : {}),
     dataDirectory: members.shape.dataDirectory,
@@ -205,7 +205,7 @@ function resetFailure(error: unknown): FailureError {
 }
 
 /** The state of the whole cluster: the first of these states that any broker is in. */
-export function stateOf(states: readonly LocalClusterView['state'][]): LocalClusterView['state'] {
+export function clusterStateOf(states: readonly LocalClusterView['state'][]): LocalClusterView['state'] {
   for (const state of ['starting', 'stopping', 'running', 'failed'] as const) if (states.includes(state)) return state
   return 'stopped'
 }

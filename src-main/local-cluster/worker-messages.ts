@@ -5,7 +5,7 @@ import type { PermissionReport } from '../../broker-core/broker/security/usage.t
 import type { BrokerEvent, MaintenanceRequest } from './broker-runner.ts'
 
 /** Messages from the host to a broker's thread. */
-export type ToWorker =
+export type ToBrokerThread =
   /** Sent once, before any other message. */
   | { readonly kind: 'start'; readonly properties: readonly (readonly [name: string, value: string])[] }
   /** `handsOver: false` when all brokers end together. */
@@ -20,7 +20,7 @@ export type ToWorker =
   /** Answered with `released`. */
   | { readonly kind: 'release-lost-clients'; readonly id: number }
 
-export type FromWorker =
+export type FromBrokerThread =
   | { readonly kind: 'ready' }
   /** Sent before `ready`. A thread that is recovering its logs answers no pings. */
   | { readonly kind: 'recovering'; readonly progress: RecoveryProgress }

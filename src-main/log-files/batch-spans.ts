@@ -40,7 +40,7 @@ export interface SegmentFile {
 }
 
 /** 0 for a file that is missing or cannot be read. */
-export function sizeOf(path: string): number {
+export function fileSizeOf(path: string): number {
   try {
     return statSync(path, { throwIfNoEntry: false })?.size ?? 0
   } catch {

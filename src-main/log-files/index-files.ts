@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs'
 import { getInt32, getInt64 } from '../../broker-core/kafka/base/bytes/big-endian.ts'
 import type { OffsetEntry, TimeEntry } from '../contract/views/storage.ts'
-import { sizeOf } from './batch-spans.ts'
+import { fileSizeOf } from './batch-spans.ts'
 import type { SegmentFile } from './batch-spans.ts'
 
 /** The entries of an index file in order, each read when it is needed. */
@@ -61,7 +61,7 @@ const entriesPerPage = 4_096
  * or cannot be read has only zeros: brokers rebuild it when they start.
  */
 function openEntries(path: string, entryBytes: number): { readonly count: number; at(index: number): Uint8Array } {
-  const count = Math.floor(sizeOf(path) / entryBytes)
+  const count = Math.floor(fileSizeOf(path) / entryBytes)
   const pages = new Map<number, Uint8Array>()
   const pageOf = (index: number): Uint8Array => {
     const first = index - (index % entriesPerPage)

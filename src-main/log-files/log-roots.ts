@@ -53,7 +53,7 @@ function rootsBelow(path: string, names: readonly string[]): LogRoot[] {
 
 /** Checks the content, because other programs also create folders whose names end in a number. */
 const isRoot = (path: string, names: readonly string[]): boolean =>
-  textOf(join(path, 'meta.properties')) !== undefined ||
+  textOfFile(join(path, 'meta.properties')) !== undefined ||
   names.some(name => parsePartitionDirectoryName(name) !== undefined && isPartition(join(path, name)))
 
 function partitionAlone(path: string): LogRoot {
@@ -121,13 +121,13 @@ function refusalOf(path: string, { code }: NodeJS.ErrnoException): string {
 
 /** Why there is nothing to open in these log directories. */
 export function emptyReason(path: string, [first]: readonly LogRoot[]): string {
-  const properties = first && textOf(join(first.path, 'meta.properties'))
+  const properties = first && textOfFile(join(first.path, 'meta.properties'))
   if (properties === undefined) return `${path} contains no partitions: choose a broker’s log directory (log.dirs)`
   const { nodeId } = parseMetaProperties(properties)
   return `${path} is the log directory of ${nodeId === undefined ? 'a broker' : `broker ${nodeId}`}, but contains no partitions`
 }
 
-export function textOf(path: string): string | undefined {
+export function textOfFile(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8')
   } catch {

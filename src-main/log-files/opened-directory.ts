@@ -6,9 +6,9 @@ import {
   partitionMetadataName,
 } from '../../broker-core/broker/storage/meta-properties.ts'
 import { parsePartitionDirectoryName } from '../../broker-core/kafka/model/file-names.ts'
-import { LogDirectoryError, emptyReason, foldersIn, isPartition, namesIn, rootsOf, textOf } from './log-roots.ts'
+import { LogDirectoryError, emptyReason, foldersIn, isPartition, namesIn, rootsOf, textOfFile } from './log-roots.ts'
 import type { LogRoot } from './log-roots.ts'
-import { sizeOf } from './batch-spans.ts'
+import { fileSizeOf } from './batch-spans.ts'
 import { partitionFiles } from './partition-files.ts'
 import type { PartitionFiles } from './partition-files.ts'
 
@@ -33,7 +33,7 @@ export interface DirectoryTopic {
 /** Throws LogDirectoryError if the folder cannot be read or contains no partition. */
 export function openDirectoryFiles(path: string): OpenedDirectory {
   const roots = rootsOf(path)
-  const meta = parseMetaProperties(textOf(join(roots[0]?.path ?? path, 'meta.properties')) ?? '')
+  const meta = parseMetaProperties(textOfFile(join(roots[0]?.path ?? path, 'meta.properties')) ?? '')
   const known = new Map<string, Replica>()
   const topics = cached(() => topicsIn(roots, known), refreshAfterMs)
   if (topics().size === 0) throw new LogDirectoryError(emptyReason(path, roots))
@@ -54,13 +54,13 @@ const refreshAfterMs = 2_000
 const pauseFactor = 20
 
 function cached<T>(look: () => T, forMs: number): () => T {
-  let kept: { readonly value: T; readonly untilMs: number } | undefined
+  let cached: { readonly value: T; readonly untilMs: number } | undefined
   return () => {
     const startMs = performance.now()
-    if (kept !== undefined && startMs <= kept.untilMs) return kept.value
+    if (cached !== undefined && startMs <= cached.untilMs) return cached.value
     const value = look()
     const endMs = performance.now()
-    kept = { value, untilMs: endMs + Math.max(forMs, (endMs - startMs) * pauseFactor) }
+    cached = { value, untilMs: endMs + Math.max(forMs, (endMs - startMs) * pauseFactor) }
     return value
   }
 }
@@ -107,7 +107,7 @@ function replicaIn(directory: string, name: string, { starts, isAlone }: Replica
   if (parsed === undefined || (parsed.suffix !== undefined && !isAlone)) return undefined
   if (namesIn(directory) !== undefined && !isPartition(directory)) return undefined
   const { topic, partition } = parsed
-  const topicId = parsePartitionMetadata(textOf(join(directory, partitionMetadataName)) ?? '') ?? zeroUuid
+  const topicId = parsePartitionMetadata(textOfFile(join(directory, partitionMetadataName)) ?? '') ?? zeroUuid
   return { topic, partition, topicId, files: partitionFiles(directory, () => starts().get(`${topic} ${partition}`)) }
 }
 
@@ -132,11 +132,11 @@ function topicOf(name: string, replicas: Replica[]): DirectoryTopic {
 }
 
 const bytesIn = (directory: string): number =>
-  (namesIn(directory) ?? []).reduce((sum, name) => sum + (name.endsWith('.log') ? sizeOf(join(directory, name)) : 0), 0)
+  (namesIn(directory) ?? []).reduce((sum, name) => sum + (name.endsWith('.log') ? fileSizeOf(join(directory, name)) : 0), 0)
 
 /** Reads `log-start-offset-checkpoint`. Records before these offsets are deleted, even if their segment still exists. */
 function startOffsets(root: string): Map<string, number> {
-  const [, , ...lines] = (textOf(join(root, 'log-start-offset-checkpoint')) ?? '').split('\n')
+  const [, , ...lines] = (textOfFile(join(root, 'log-start-offset-checkpoint')) ?? '').split('\n')
   const entries = lines.map(line => /^(\S+) (\d+) (\d+)$/.exec(line.trim())).filter(match => match !== null)
   return new Map(entries.map(([, topic, partition, offset]) => [`${topic} ${partition}`, Number(offset)]))
 }

@@ -1,7 +1,7 @@
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs'
 import { batchLastOffset, batchMaxTimestamp } from '../../broker-core/kafka/records/batch-header.ts'
 import { decodeTransactionIndex } from '../../broker-core/broker/storage/transaction-index.ts'
-import { batchSpans, sizeOf } from './batch-spans.ts'
+import { batchSpans, fileSizeOf } from './batch-spans.ts'
 import type { BatchSpan, SegmentFile } from './batch-spans.ts'
 import { offsetEntries, searchEntries, timeEntries } from './index-files.ts'
 import type { TimeEntry } from '../contract/views/storage.ts'
@@ -83,7 +83,7 @@ export function partitionFiles(directory: string, logStartOffset: () => number |
     endOffset() {
       const last = segments().at(-1)
       if (last === undefined) return 0
-      const sizeNow = sizeOf(last.path)
+      const sizeNow = fileSizeOf(last.path)
       if (knownEnd?.path === last.path && knownEnd.size === sizeNow) return knownEnd.end
       let end = last.baseOffset
       for (const { lastOffset } of batchSpans(last, indexedPosition(last, Number.MAX_SAFE_INTEGER).position)) end = lastOffset + 1
@@ -172,7 +172,7 @@ function locate(segments: readonly SegmentFile[], offset: number): BatchPosition
     if (lastOffset < offset) continue
     return {
       segmentPath: segment.path,
-      segmentBytes: sizeOf(segment.path),
+      segmentBytes: fileSizeOf(segment.path),
       isLastSegment: at === segments.length - 1,
       segmentCount: segments.length,
       position,
@@ -209,7 +209,7 @@ function startByTime(segment: SegmentFile, timestampMs: number, isActive: boolea
 /** Reads the batch and what follows it in the same segment. */
 function readFrom({ segment, span }: FoundBatch, bytesMax: number): Uint8Array {
   const first = Math.min(span.sizeBytes, span.header === undefined ? damagedBytesMax : batchBytesMax)
-  const wanted = Math.min(Math.max(first, bytesMax), sizeOf(segment.path) - span.position)
+  const wanted = Math.min(Math.max(first, bytesMax), fileSizeOf(segment.path) - span.position)
   const bytes = new Uint8Array(wanted)
   const file = openSync(segment.path, 'r')
   try {

@@ -17,7 +17,7 @@ interface CachedListing extends ListedDirectory {
 const cached = new Map<string, CachedListing>()
 /** Together, the lists that are kept have at most so many names, about 30 MB. The oldest ones go first. */
 const cachedNamesMax = 200_000
-let keptNames = 0
+let cachedNames = 0
 /** A directory that changed just before it was listed may change again within the precision of its time. */
 const settledAfterMs = 1_000
 
@@ -36,15 +36,15 @@ export function listSegments(directory: string): ListedDirectory {
 
 function keep(directory: string, listed: CachedListing): void {
   for (const oldest of cached.keys()) {
-    if (keptNames + listed.names.length <= cachedNamesMax) break
+    if (cachedNames + listed.names.length <= cachedNamesMax) break
     forget(oldest)
   }
   cached.set(directory, listed)
-  keptNames += listed.names.length
+  cachedNames += listed.names.length
 }
 
 function forget(directory: string): void {
-  keptNames -= cached.get(directory)?.names.length ?? 0
+  cachedNames -= cached.get(directory)?.names.length ?? 0
   cached.delete(directory)
 }
 

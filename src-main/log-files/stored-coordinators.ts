@@ -119,14 +119,14 @@ function storedStates<State, Fact>(
   }: { readonly directory: OpenedDirectory; readonly topic: string; readonly compression: Compression },
   machine: StoredMachine<State, Fact>,
 ): () => Promise<readonly State[]> {
-  const kept = new Map<number, Cached<State>>()
+  const cached = new Map<number, Cached<State>>()
   const update = async (): Promise<readonly State[]> => {
     const partitions = directory.topic(topic)?.partitions ?? []
     for (const { partition, files } of partitions) {
-      const known = kept.get(partition) ?? { state: machine.initial(), endOffset: 0 }
-      kept.set(partition, { state: known.state, endOffset: await readOn(files, known, { machine, compression }) })
+      const known = cached.get(partition) ?? { state: machine.initial(), endOffset: 0 }
+      cached.set(partition, { state: known.state, endOffset: await readOn(files, known, { machine, compression }) })
     }
-    return partitions.flatMap(({ partition }) => kept.get(partition)?.state ?? [])
+    return partitions.flatMap(({ partition }) => cached.get(partition)?.state ?? [])
   }
   let last: Promise<unknown> = Promise.resolve()
   return () => {

@@ -15,13 +15,17 @@ import { fstatSync } from 'node:fs'
 /** The default port of the browser workbench. If it is in use, any free port is chosen. */
 const defaultUiPort = 9080
 
-export type WorkbenchOptions = Omit<ServeOptions, 'open'> & { readonly open: OpenTarget | undefined }
+export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & { readonly open: OpenTarget | undefined }
 
 /**
  * Serves the workbench until a signal ends it. Prints a `ready` line to stdout when every broker accepts requests. If the start
  * fails, it prints the reason to stderr and exits with status 1, or 2 for a mistake on the command line.
  */
-export async function serveWorkbench(mainFolder: string, parse: () => WorkbenchOptions, threads?: BrokerThreads): Promise<void> {
+export async function serveWorkbench(
+  mainFolder: string,
+  parse: () => ServedWorkbenchOptions,
+  threads?: BrokerThreads,
+): Promise<void> {
   let app: RunningApp | undefined
   let server: WebServer | undefined
   let temporary: TemporaryData | undefined
@@ -63,14 +67,14 @@ export async function serveWorkbench(mainFolder: string, parse: () => WorkbenchO
  */
 const isOwnNpmScript = process.env['npm_package_name'] === 'brokerbench' && process.env['npm_lifecycle_event'] === 'serve'
 
-const withTemporary = (options: WorkbenchOptions, dataDirectory: string): WorkbenchOptions => ({
+const withTemporary = (options: ServedWorkbenchOptions, dataDirectory: string): ServedWorkbenchOptions => ({
   ...options,
   dataDirectory,
   port: options.port ?? 0,
   uiPort: options.uiPort ?? 0,
 })
 
-async function registryPortsOf(options: WorkbenchOptions): Promise<readonly number[]> {
+async function registryPortsOf(options: ServedWorkbenchOptions): Promise<readonly number[]> {
   if (!options.hasRegistry) return []
   if (options.isEphemeral) return [0]
   const { registryPorts } = await import('../settings/registry-ports.ts')

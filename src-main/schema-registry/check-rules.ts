@@ -1,5 +1,5 @@
-import { type Rule, type RuleSet, rulePhases } from './metadata.ts'
-import { errorCode, Refusal } from './refusal.ts'
+import { type DataRule, type RuleSet, rulePhases } from './metadata.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
 
 const nameCharactersMax = 256
 const kinds = ['TRANSFORM', 'CONDITION']
@@ -14,13 +14,16 @@ export function checkRules(rules: RuleSet | undefined): void {
       const allowed = phase === 'migrationRules' ? migrating : exchanging
       const problem = names.has(rule.name) ? 'has the name of another rule' : problemOf(rule, allowed)
       if (problem !== undefined)
-        throw new Refusal(errorCode.invalidRules, `Invalid rule set: the rule ${JSON.stringify(rule.name ?? '')} ${problem}`)
+        throw new RegistryRefusal(
+          registryCodes.invalidRules,
+          `Invalid rule set: the rule ${JSON.stringify(rule.name ?? '')} ${problem}`,
+        )
       names.add(rule.name)
     }
 }
 
 function problemOf(
-  { name = '', kind, mode, type, onSuccess = '', onFailure = '' }: Rule,
+  { name = '', kind, mode, type, onSuccess = '', onFailure = '' }: DataRule,
   allowed: readonly string[],
 ): string | undefined {
   if (name === '') return 'has no name'

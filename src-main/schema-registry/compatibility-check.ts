@@ -3,7 +3,7 @@ import { type Incompatible, incompatibility } from './compatibility.ts'
 import { settingsFor } from './find.ts'
 import type { ParsedSchema } from './parse-given.ts'
 import type { ParsedVersions } from './parsed-versions.ts'
-import type { SchemaContent, SchemaVersion } from './storage/records.ts'
+import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
 import { isMembers } from '../formats/compatibility/json-schema/json-schema.ts'
 import type { ReadSchema } from './read-schema.ts'
@@ -14,7 +14,7 @@ export function findIncompatible(
   parsed: ParsedVersions,
   subject: string,
   { read, content }: ParsedSchema,
-  earlier: readonly SchemaVersion[],
+  earlier: readonly StoredVersion[],
 ): readonly string[] {
   const {
     compatibilityLevel: level,

@@ -1,20 +1,20 @@
 import { noActiveVersion, subjectIsAssociated } from './associations/association.ts'
 import { latestOf, modeFor, subjectNotFound, versionNumber } from './find.ts'
 import { referringTo } from './references.ts'
-import { errorCode, Refusal } from './refusal.ts'
-import type { Change, SchemaVersion } from './storage/records.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
+import type { RegistryChange, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import type { Decision } from './storage/schema-writer.ts'
-import { contextOf } from './subject-name.ts'
+import type { RegistryDecision } from './storage/schema-writer.ts'
+import { contextOfSubject } from './subject-name.ts'
 
 /** Deleted schemas can still be read by their id, permanently deleted ones cannot. */
-export function deleteSubject(state: RegistryView, subject: string, isPermanent: boolean): Decision<readonly number[]> {
+export function deleteSubject(state: RegistryView, subject: string, isPermanent: boolean): RegistryDecision<readonly number[]> {
   const all = state.versionsOf(subject)
   const left = all.filter(it => !it.isDeleted)
   if (all.length === 0) throw subjectNotFound(subject)
   if (!isPermanent && left.length === 0)
-    throw new Refusal(
-      errorCode.subjectSoftDeleted,
+    throw new RegistryRefusal(
+      registryCodes.subjectSoftDeleted,
       `Subject '${subject}' was soft deleted. Set permanent=true to delete permanently`,
     )
   checkWritable(state, subject)
@@ -22,8 +22,8 @@ export function deleteSubject(state: RegistryView, subject: string, isPermanent:
   if (isPermanent) {
     const changes = purged(state, subject)
     if (left.length > 0)
-      throw new Refusal(
-        errorCode.subjectNotSoftDeleted,
+      throw new RegistryRefusal(
+        registryCodes.subjectNotSoftDeleted,
         `Subject '${subject}' was not deleted first before being permanently deleted`,
       )
     return { changes, answer: all.map(it => it.version) }
@@ -34,7 +34,7 @@ export function deleteSubject(state: RegistryView, subject: string, isPermanent:
 }
 
 /** Removes a subject for good, with its settings. Its versions may refer to each other, but no other subject to them. */
-export function purged(state: RegistryView, subject: string): readonly Change[] {
+export function purged(state: RegistryView, subject: string): readonly RegistryChange[] {
   const all = state.versionsOf(subject)
   for (const version of all) checkUnused(state, version, true, it => it.subject !== subject)
   return [...removals(state, all), ...settingsRemoved(state, subject)]
@@ -42,11 +42,19 @@ export function purged(state: RegistryView, subject: string): readonly Change[] 
 
 const isAssociated = (state: RegistryView, subject: string): boolean => state.associations().some(it => it.subject === subject)
 
-export function deleteVersion(state: RegistryView, subject: string, requested: string, isPermanent: boolean): Decision<number> {
+export function deleteVersion(
+  state: RegistryView,
+  subject: string,
+  requested: string,
+  isPermanent: boolean,
+): RegistryDecision<number> {
   const version = versionToDelete(state, subject, requested)
   const name = `Subject '${subject}' Version ${version.version}`
   if (!isPermanent && version.isDeleted)
-    throw new Refusal(errorCode.versionSoftDeleted, `${name} was soft deleted. Set permanent=true to delete permanently`)
+    throw new RegistryRefusal(
+      registryCodes.versionSoftDeleted,
+      `${name} was soft deleted. Set permanent=true to delete permanently`,
+    )
   checkWritable(state, subject)
   checkUnused(state, version, isPermanent)
   if (isAssociated(state, subject)) {
@@ -55,31 +63,34 @@ export function deleteVersion(state: RegistryView, subject: string, requested: s
   }
   if (!isPermanent) return { changes: [{ kind: 'version', version: { ...version, isDeleted: true } }], answer: version.version }
   if (!version.isDeleted)
-    throw new Refusal(errorCode.versionNotSoftDeleted, `${name} was not deleted first before being permanently deleted`)
+    throw new RegistryRefusal(
+      registryCodes.versionNotSoftDeleted,
+      `${name} was not deleted first before being permanently deleted`,
+    )
   const isLast = state.versionsOf(subject).length === 1
   const changes = [...removals(state, [version]), ...(isLast ? settingsRemoved(state, subject) : [])]
   return { changes, answer: version.version }
 }
 
 /** `latest` is the newest version that is not deleted. */
-function versionToDelete(state: RegistryView, subject: string, requested: string): SchemaVersion {
+function versionToDelete(state: RegistryView, subject: string, requested: string): StoredVersion {
   const number = versionNumber(requested)
   const found = number === 'latest' ? latestOf(state, subject) : state.version(subject, number)
   if (found !== undefined) return found
   if (state.versionsOf(subject).length === 0) throw subjectNotFound(subject)
-  throw new Refusal(errorCode.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
+  throw new RegistryRefusal(registryCodes.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
 }
 
 /** Permanently deleted schemas leave nothing in the topic, so the highest ids have to be stored separately. */
-export function removals(state: RegistryView, versions: readonly SchemaVersion[]): readonly Change[] {
+export function removals(state: RegistryView, versions: readonly StoredVersion[]): readonly RegistryChange[] {
   const ids = Object.fromEntries(state.contexts().map(context => [context, state.highestId(context)]))
   return [
     { kind: 'highest ids', ids },
-    ...versions.map(({ subject, version }): Change => ({ kind: 'version removed', subject, version })),
+    ...versions.map(({ subject, version }): RegistryChange => ({ kind: 'version removed', subject, version })),
   ]
 }
 
-function settingsRemoved(state: RegistryView, subject: string): readonly Change[] {
+function settingsRemoved(state: RegistryView, subject: string): readonly RegistryChange[] {
   return [
     ...(state.modeOf(subject) === undefined ? [] : [{ kind: 'mode', subject, mode: null } as const]),
     ...(state.settingsOf(subject) === undefined ? [] : [{ kind: 'settings', subject, settings: null } as const]),
@@ -88,29 +99,32 @@ function settingsRemoved(state: RegistryView, subject: string): readonly Change[
 
 export function checkWritable(state: RegistryView, subject: string | null): void {
   if (modeFor(state, subject).startsWith('READONLY'))
-    throw new Refusal(errorCode.notPermitted, `Subject ${subject} in context ${contextOf(subject ?? '')} is in read-only mode`)
+    throw new RegistryRefusal(
+      registryCodes.notPermitted,
+      `Subject ${subject} in context ${contextOfSubject(subject ?? '')} is in read-only mode`,
+    )
 }
 
 /** A permanent deletion also needs that no deleted schema refers to this one, because it could no longer be read. */
 export function checkUnused(
   state: RegistryView,
-  version: SchemaVersion,
+  version: StoredVersion,
   isPermanent: boolean,
-  counts: (user: SchemaVersion) => boolean = () => true,
+  counts: (user: StoredVersion) => boolean = () => true,
 ): void {
   const user = referringTo(state, version, isPermanent).find(counts)
   if (user === undefined) return
   const { subject, version: number } = version
-  throw new Refusal(
-    errorCode.referenceExists,
+  throw new RegistryRefusal(
+    registryCodes.referenceExists,
     `One or more references exist to the schema {subject=${subject},version=${number}}, such as one in '${user.subject}' version ${user.version}.`,
   )
 }
 
 /** A context is listed until it is deleted, which it can be when it has no subjects. */
-export function deleteContext(state: RegistryView, context: string): Decision<undefined> {
-  const used = state.subjects().find(subject => contextOf(subject) === context)
+export function deleteContext(state: RegistryView, context: string): RegistryDecision<undefined> {
+  const used = state.subjects().find(subject => contextOfSubject(subject) === context)
   if (used !== undefined)
-    throw new Refusal(errorCode.contextNotEmpty, `The context '${context}' still has subjects, such as '${used}'.`)
+    throw new RegistryRefusal(registryCodes.contextNotEmpty, `The context '${context}' still has subjects, such as '${used}'.`)
   return { changes: state.isListed(context) ? [{ kind: 'context', context, isListed: false }] : [], answer: undefined }
 }

@@ -1,20 +1,20 @@
-import { errorCode, Refusal } from './refusal.ts'
-import type { SchemaVersion } from './storage/records.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
+import type { StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import { type CompatibilityLevel, defaultLevel, defaultMode, type Mode, type Settings } from './settings.ts'
-import { bareSubject, contextOf, contextScope, defaultContext, globalContext, inContext } from './subject-name.ts'
+import { type CompatibilityLevel, defaultLevel, defaultMode, type Mode, type RegistrySettings } from './settings.ts'
+import { bareSubject, contextOfSubject, contextScope, defaultContext, globalContext, inContext } from './subject-name.ts'
 
-export const subjectNotFound = (subject: string): Refusal =>
-  new Refusal(errorCode.subjectNotFound, `Subject '${subject}' not found.`)
+export const subjectNotFound = (subject: string): RegistryRefusal =>
+  new RegistryRefusal(registryCodes.subjectNotFound, `Subject '${subject}' not found.`)
 
 /** The versions of a subject, with deleted ones only on request. Refuses a subject without versions. */
-export function versionsIn(state: RegistryView, subject: string, withDeleted = false): readonly SchemaVersion[] {
+export function versionsIn(state: RegistryView, subject: string, withDeleted = false): readonly StoredVersion[] {
   const versions = state.versionsOf(subject).filter(it => withDeleted || !it.isDeleted)
   if (versions.length === 0) throw subjectNotFound(subject)
   return versions
 }
 
-export const latestOf = (state: RegistryView, subject: string): SchemaVersion | undefined =>
+export const latestOf = (state: RegistryView, subject: string): StoredVersion | undefined =>
   state.versionsOf(subject).findLast(it => !it.isDeleted)
 
 const versionMax = 2_147_483_647
@@ -24,8 +24,8 @@ export function versionNumber(requested: string): number | 'latest' {
   if (requested === 'latest' || requested === '-1') return 'latest'
   const number = /^\+?\d{1,10}$/.test(requested) ? Number(requested) : 0
   if (number >= 1 && number <= versionMax) return number
-  throw new Refusal(
-    errorCode.invalidVersion,
+  throw new RegistryRefusal(
+    registryCodes.invalidVersion,
     `The specified version '${requested}' is not a valid version id. Allowed values are between [1, 2^31-1] and the string "latest"`,
   )
 }
@@ -34,9 +34,9 @@ export function versionNumber(requested: string): number | 'latest' {
  * Finds a version, also in other contexts if the subject names none. `latest` is the newest version that is not deleted, even if
  * deleted ones are asked for.
  */
-export function versionIn(state: RegistryView, subject: string, requested: string, withDeleted = false): SchemaVersion {
+export function versionIn(state: RegistryView, subject: string, requested: string, withDeleted = false): StoredVersion {
   const number = versionNumber(requested)
-  const find = (name: string): SchemaVersion | undefined => {
+  const find = (name: string): StoredVersion | undefined => {
     if (number === 'latest') return latestOf(state, name)
     const found = state.version(name, number)
     return found?.isDeleted === true && !withDeleted ? undefined : found
@@ -46,12 +46,12 @@ export function versionIn(state: RegistryView, subject: string, requested: strin
     if (found !== undefined) return found
   }
   versionsIn(state, subject, withDeleted)
-  throw new Refusal(errorCode.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
+  throw new RegistryRefusal(registryCodes.versionNotFound, `Version ${number === 'latest' ? -1 : number} not found.`)
 }
 
 /** A subject without a context is also looked for in all others. */
 export const inAnyContext = (state: RegistryView, subject: string): readonly string[] =>
-  contextOf(subject) === defaultContext
+  contextOfSubject(subject) === defaultContext
     ? [subject, ...state.contexts().flatMap(it => (it === defaultContext ? [] : [inContext(subject, it)]))]
     : [subject]
 
@@ -59,16 +59,16 @@ export const inAnyContext = (state: RegistryView, subject: string): readonly str
  * Each context has its own ids. The subject determines the context. Without one, the default context is searched first, then all
  * others.
  */
-export function schemasWithId(state: RegistryView, id: number, subject: string): readonly SchemaVersion[] {
-  const context = contextOf(subject)
+export function schemasWithId(state: RegistryView, id: number, subject: string): readonly StoredVersion[] {
+  const context = contextOfSubject(subject)
   const bare = bareSubject(subject)
   const own = state.withId(context, id)
-  const has = (versions: readonly SchemaVersion[]) => versions.some(it => bareSubject(it.subject) === bare)
+  const has = (versions: readonly StoredVersion[]) => versions.some(it => bareSubject(it.subject) === bare)
   if (has(own)) return own
   if (context === defaultContext && bare !== '')
     for (const other of state.contexts()) if (has(state.withId(other, id))) return state.withId(other, id)
   if (own.length === 0 || (context !== defaultContext && bare !== ''))
-    throw new Refusal(errorCode.schemaNotFound, `Schema ${id} not found`)
+    throw new RegistryRefusal(registryCodes.schemaNotFound, `Schema ${id} not found`)
   return own
 }
 
@@ -76,7 +76,7 @@ export function schemasWithId(state: RegistryView, id: number, subject: string):
 export function settingsFor(
   state: RegistryView,
   subject: string | null,
-): Settings & { readonly compatibilityLevel: CompatibilityLevel } {
+): RegistrySettings & { readonly compatibilityLevel: CompatibilityLevel } {
   const found = scopesOf(subject)
     .map(it => state.settingsOf(it))
     .find(it => it !== undefined)

@@ -1,5 +1,5 @@
 import { createHash, type Hash } from 'node:crypto'
-import { metadataIn, type Rule, rulePhases, ruleSetIn } from './metadata.ts'
+import { metadataIn, type DataRule, rulePhases, ruleSetIn } from './metadata.ts'
 import type { SchemaContent } from './storage/records.ts'
 
 const known = new WeakMap<SchemaContent, string>()
@@ -46,7 +46,7 @@ function digestOf({ schema, references, metadata, ruleSet }: SchemaContent): Buf
 /** Tells empty metadata from none. */
 const present = Buffer.from([1])
 
-function addRule(hash: Hash, rule: Rule): void {
+function addRule(hash: Hash, rule: DataRule): void {
   const { name, doc, kind, mode, type, tags = [], params = {}, expr, onSuccess, onFailure } = rule
   addTexts(hash, [name, doc, kind, mode, type, ...tags, ...Object.entries(params).flat(), expr, onSuccess, onFailure])
   if (rule.disabled) hash.update(present)

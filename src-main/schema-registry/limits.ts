@@ -1,4 +1,4 @@
-import { errorCode, Refusal } from './refusal.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
 import type { RegistryView } from './storage/registry-view.ts'
 
 const schemaCharactersMax = 1_048_576
@@ -21,17 +21,20 @@ export function checkCapacity(state: RegistryView, subject: string, schema: stri
 
 export function checkAssociations(state: RegistryView): void {
   if (state.associations().length >= associationsMax)
-    throw new Refusal(errorCode.tooManyAssociations, `A maximum of ${associationsMax} associations already exist`)
+    throw new RegistryRefusal(registryCodes.tooManyAssociations, `A maximum of ${associationsMax} associations already exist`)
 }
 
 function refuse(problem: string): never {
-  throw new Refusal(errorCode.notPermitted, `${problem}, which is the limit of this registry: delete some permanently.`)
+  throw new RegistryRefusal(
+    registryCodes.notPermitted,
+    `${problem}, which is the limit of this registry: delete some permanently.`,
+  )
 }
 
 export function checkSize(schema: string): void {
   if (schema.length > schemaCharactersMax)
-    throw new Refusal(
-      errorCode.invalidSchema,
+    throw new RegistryRefusal(
+      registryCodes.invalidSchema,
       `The schema has ${schema.length} characters; ${schemaCharactersMax} are the limit.`,
     )
 }

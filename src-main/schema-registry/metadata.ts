@@ -8,7 +8,7 @@ export interface Metadata {
 }
 
 /** What clients do with data before they write and after they read it. The registry only stores it. */
-export interface Rule {
+export interface DataRule {
   readonly name?: string
   readonly doc?: string
   readonly kind: string
@@ -25,9 +25,9 @@ export interface Rule {
 export const rulePhases = ['migrationRules', 'domainRules', 'encodingRules'] as const
 
 export interface RuleSet {
-  readonly migrationRules?: readonly Rule[]
-  readonly domainRules?: readonly Rule[]
-  readonly encodingRules?: readonly Rule[]
+  readonly migrationRules?: readonly DataRule[]
+  readonly domainRules?: readonly DataRule[]
+  readonly encodingRules?: readonly DataRule[]
   readonly enableAt?: string
 }
 
@@ -73,7 +73,7 @@ export function ruleSetIn(given: unknown): RuleSet | undefined {
   return filled({ ...Object.fromEntries(phases), enableAt: text(members['enableAt']) }) as RuleSet
 }
 
-function ruleIn(given: unknown): Rule {
+function ruleIn(given: unknown): DataRule {
   const rule = membersIn(given) ?? {}
   return filled({
     name: text(rule['name']),
@@ -87,7 +87,7 @@ function ruleIn(given: unknown): Rule {
     onSuccess: text(rule['onSuccess']),
     onFailure: text(rule['onFailure']),
     disabled: rule['disabled'] === true,
-  }) as Rule
+  }) as DataRule
 }
 
 /** `next` wins where both have the same property or tag. */

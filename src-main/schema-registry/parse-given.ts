@@ -2,10 +2,10 @@ import { modeFor } from './find.ts'
 import { checkSize } from './limits.ts'
 import { type ReadingOptions, type ReadSchema, readSchema } from './read-schema.ts'
 import { referencedTexts, withVersions } from './references.ts'
-import { errorCode, Refusal } from './refusal.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
 import type { Reference, SchemaContent } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import { contextOf } from './subject-name.ts'
+import { contextOfSubject } from './subject-name.ts'
 
 /** A schema as sent by a client. */
 export interface GivenSchema extends SchemaContent {
@@ -28,8 +28,8 @@ export function parseGiven(
   { isNormalized = false, isNew = false }: ReadingOptions = {},
 ): ParsedSchema {
   checkSize(given.schema)
-  if (given.schema.trim() === '') throw new Refusal(errorCode.invalidSchema, 'Empty schema')
-  const context = contextOf(subject)
+  if (given.schema.trim() === '') throw new RegistryRefusal(registryCodes.invalidSchema, 'Empty schema')
+  const context = contextOfSubject(subject)
   const { type, metadata, ruleSet } = given
   const references = withVersions(state, given.references, context)
   const texts = referencedTexts(state, references, context, isNew)
@@ -39,7 +39,7 @@ export function parseGiven(
     const rest = { ...(metadata === undefined ? {} : { metadata }), ...(ruleSet === undefined ? {} : { ruleSet }) }
     return { read, content: { type, schema: read.text, references: isSorted ? sorted(references) : references, ...rest } }
   } catch (error) {
-    throw new Refusal(errorCode.invalidSchema, `Invalid schema of type ${type}, details: ${(error as Error).message}`)
+    throw new RegistryRefusal(registryCodes.invalidSchema, `Invalid schema of type ${type}, details: ${(error as Error).message}`)
   }
 }
 

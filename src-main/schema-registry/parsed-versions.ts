@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto'
 import { parseGiven } from './parse-given.ts'
 import type { ReadSchema, ReferencedText } from './read-schema.ts'
 import { referencedTexts } from './references.ts'
-import type { SchemaContent, SchemaVersion } from './storage/records.ts'
+import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import { contextOf } from './subject-name.ts'
+import { contextOfSubject } from './subject-name.ts'
 
 /** Parsed schemas need about ten times the memory of their text. */
 const charactersMax = 4_194_304
@@ -17,23 +17,23 @@ interface Entry {
 }
 
 /** A schema with the same hash means the same. */
-export const hashOf = (identity: string): string => createHash('md5').update(identity).digest('base64')
+export const md5Of = (identity: string): string => createHash('md5').update(identity).digest('base64')
 
 /** Keeps parsed versions, because a new schema may have to be compared with all of them. Forgets all when there are too many. */
 export class ParsedVersions {
-  readonly #kept = new Map<SchemaContent, Entry>()
+  readonly #cached = new Map<SchemaContent, Entry>()
   #characters = 0
 
   /** Throws a Refusal if the version cannot be parsed. */
-  read(state: RegistryView, version: SchemaVersion): ReadSchema {
+  read(state: RegistryView, version: StoredVersion): ReadSchema {
     return this.#entry(state, version).read
   }
 
   /** A hash of what the schema means. Undefined if the version cannot be parsed, for example because another registry accepts more. */
-  identityOf(state: RegistryView, version: SchemaVersion, isNormalized: boolean): string | undefined {
+  identityOf(state: RegistryView, version: StoredVersion, isNormalized: boolean): string | undefined {
     try {
       const { read, identities } = this.#entry(state, version)
-      const identity = identities.get(isNormalized) ?? hashOf(read.identity(isNormalized))
+      const identity = identities.get(isNormalized) ?? md5Of(read.identity(isNormalized))
       identities.set(isNormalized, identity)
       return identity
     } catch {
@@ -41,19 +41,20 @@ export class ParsedVersions {
     }
   }
 
-  #entry(state: RegistryView, { subject, content }: SchemaVersion): Entry {
-    const referenced = content.references.length === 0 ? [] : referencedTexts(state, content.references, contextOf(subject))
-    const known = this.#kept.get(content)
+  #entry(state: RegistryView, { subject, content }: StoredVersion): Entry {
+    const referenced =
+      content.references.length === 0 ? [] : referencedTexts(state, content.references, contextOfSubject(subject))
+    const known = this.#cached.get(content)
     if (known?.referenced.every((it, index) => it.schema === referenced[index]?.schema) === true) return known
     const entry = { read: parseGiven(state, subject, content).read, referenced, identities: new Map<boolean, string>() }
     if (this.#characters > charactersMax) this.#forgetAll()
     if (known === undefined) this.#characters += content.schema.length
-    this.#kept.set(content, entry)
+    this.#cached.set(content, entry)
     return entry
   }
 
   #forgetAll(): void {
-    this.#kept.clear()
+    this.#cached.clear()
     this.#characters = 0
   }
 }

@@ -13,7 +13,7 @@ import { documentText } from '../formats/compatibility/protobuf/document-text.ts
 import { normalizedDocument } from '../formats/compatibility/protobuf/normalize-document.ts'
 import { protoProblems } from '../formats/compatibility/protobuf/proto-compatibility.ts'
 import { type ProtoSchema, readProtoSchema, typeNamesIn } from '../formats/compatibility/protobuf/proto-schema.ts'
-import type { SchemaType } from './storage/records.ts'
+import type { SchemaType } from '../contract/views/registry.ts'
 
 /** A schema that another one refers to. The schemas that it refers to itself come before it. */
 export interface ReferencedText {

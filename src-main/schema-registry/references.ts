@@ -1,8 +1,8 @@
 import type { ReferencedText } from './read-schema.ts'
-import { errorCode, Refusal } from './refusal.ts'
-import type { Reference, SchemaVersion } from './storage/records.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
+import type { Reference, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import { contextOf, inContext } from './subject-name.ts'
+import { contextOfSubject, inContext } from './subject-name.ts'
 
 const referencesMax = 200
 const charactersMax = 8_388_608
@@ -22,7 +22,7 @@ export function referencedTexts(
   isNew = false,
 ): readonly ReferencedText[] {
   const found = new Map<string, ReferencedText>()
-  const seen = new Set<SchemaVersion>()
+  const seen = new Set<StoredVersion>()
   let characters = 0
   const visit = (list: readonly Reference[], from: string): void => {
     for (const reference of list) {
@@ -31,8 +31,8 @@ export function referencedTexts(
       seen.add(version)
       characters += version.content.schema.length
       if (seen.size > referencesMax || characters > charactersMax)
-        throw new Refusal(errorCode.invalidSchema, 'The schema refers to too many others.')
-      visit(version.content.references, contextOf(version.subject))
+        throw new RegistryRefusal(registryCodes.invalidSchema, 'The schema refers to too many others.')
+      visit(version.content.references, contextOfSubject(version.subject))
       found.set(`${version.subject}/${version.version}`, { name: reference.name, schema: version.content.schema })
     }
   }
@@ -40,21 +40,25 @@ export function referencedTexts(
   return [...found.values()]
 }
 
-function targetOf(state: RegistryView, { name, subject, version }: Reference, context: string, isNew = false): SchemaVersion {
+function targetOf(state: RegistryView, { name, subject, version }: Reference, context: string, isNew = false): StoredVersion {
   const full = inContext(subject, context)
   const found = version === -1 ? state.versionsOf(full).findLast(it => !it.isDeleted) : state.version(full, version)
   if (found !== undefined && !(isNew && found.isDeleted)) return found
   const which = version === -1 ? '' : ` with version ${version}`
-  throw new Refusal(errorCode.invalidSchema, `Reference '${name}' leads nowhere: there is no subject '${full}'${which}.`)
+  throw new RegistryRefusal(
+    registryCodes.invalidSchema,
+    `Reference '${name}' leads nowhere: there is no subject '${full}'${which}.`,
+  )
 }
 
 /** The versions that refer to this one, with deleted ones only on request. */
 export function referringTo(
   state: RegistryView,
-  { subject, version }: SchemaVersion,
+  { subject, version }: StoredVersion,
   withDeleted = false,
-): readonly SchemaVersion[] {
-  const isSame = (it: Reference, from: string) => it.version === version && inContext(it.subject, contextOf(from)) === subject
+): readonly StoredVersion[] {
+  const isSame = (it: Reference, from: string) =>
+    it.version === version && inContext(it.subject, contextOfSubject(from)) === subject
   return state
     .subjects()
     .flatMap(it => state.versionsOf(it))

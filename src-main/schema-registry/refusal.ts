@@ -1,5 +1,5 @@
 /** An error response of Confluent's API. The first three digits of the code are the HTTP status. */
-export class Refusal extends Error {
+export class RegistryRefusal extends Error {
   override readonly name = 'Refusal'
   readonly code: number
 
@@ -14,7 +14,7 @@ export class Refusal extends Error {
 }
 
 /** Error codes that clients and build plug-ins check. */
-export const errorCode = {
+export const registryCodes = {
   badRequest: 400,
   tooLarge: 413,
   subjectNotFound: 40401,

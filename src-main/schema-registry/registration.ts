@@ -5,12 +5,12 @@ import { checkCapacity } from './limits.ts'
 import { type GivenSchema, parseGiven } from './parse-given.ts'
 import type { ParsedVersions } from './parsed-versions.ts'
 import { referringTo } from './references.ts'
-import { errorCode, Refusal } from './refusal.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
 import { sameIn, withDefaults } from './same-schema.ts'
-import type { Change, SchemaContent, SchemaVersion } from './storage/records.ts'
+import type { RegistryChange, SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import type { Decision } from './storage/schema-writer.ts'
-import { contextOf, defaultContext } from './subject-name.ts'
+import type { RegistryDecision } from './storage/schema-writer.ts'
+import { contextOfSubject, defaultContext } from './subject-name.ts'
 
 /**
  * Registers a schema. If it already exists, it keeps its id and version. Refuses a schema that is incompatible with earlier
@@ -22,7 +22,7 @@ export function register(
   subject: string,
   given: GivenSchema,
   isNormalized: boolean,
-): Decision<SchemaVersion> {
+): RegistryDecision<StoredVersion> {
   const known = knownAs(state, parsed, subject, given, isNormalized)
   if (known !== undefined) return { changes: [], answer: known }
   const mode = modeFor(state, subject)
@@ -33,7 +33,7 @@ export function register(
   const full = isImport ? given : completed(state, subject, given, versions, next)
   const isNew = given.id === undefined && settingsFor(state, subject).validateNewSchemas !== false
   const own = parseGiven(state, subject, full, { isNormalized, isNew })
-  const context = contextOf(subject)
+  const context = contextOfSubject(subject)
   const sameId = state.idOf(context, own.content)
   if ((given.version ?? 0) === 0 && (given.id === undefined || given.id === sameId)) {
     const same = sameIn(state, parsed, subject, own, { isNormalized })
@@ -49,8 +49,8 @@ export function register(
       versions.filter(it => !it.isDeleted),
     )
     if (problems.length > 0)
-      throw new Refusal(
-        errorCode.incompatible,
+      throw new RegistryRefusal(
+        registryCodes.incompatible,
         `Schema being registered is incompatible with an earlier schema for subject "${subject}", details: [${problems.join(', ')}]`,
       )
   }
@@ -67,7 +67,7 @@ function knownAs(
   subject: string,
   given: GivenSchema,
   isNormalized: boolean,
-): SchemaVersion | undefined {
+): StoredVersion | undefined {
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = settingsFor(state, subject)
   const hasPrescribed = [defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet].some(it => it !== undefined)
   if (given.schema.trim() === '' || hasPrescribed) return undefined
@@ -85,7 +85,7 @@ function knownAs(
 
 function checkMode(subject: string, mode: string, { id }: GivenSchema): void {
   const refuse = (problem: string) => {
-    throw new Refusal(errorCode.notPermitted, `Subject ${subject} in context ${contextOf(subject)} ${problem}`)
+    throw new RegistryRefusal(registryCodes.notPermitted, `Subject ${subject} in context ${contextOfSubject(subject)} ${problem}`)
   }
   if (mode.startsWith('READONLY')) refuse('is in read-only mode')
   if (id !== undefined && mode !== 'IMPORT') refuse('is not in import mode')
@@ -97,7 +97,7 @@ function completed(
   state: RegistryView,
   subject: string,
   given: GivenSchema,
-  versions: readonly SchemaVersion[],
+  versions: readonly StoredVersion[],
   next: number,
 ): GivenSchema {
   const previous = versions.findLast(it => !it.isDeleted)?.content
@@ -108,7 +108,10 @@ function completed(
 
 function versionNumberFor({ version = 0 }: GivenSchema, next: number, isImport: boolean): number {
   if (version > 0 && version !== next && !isImport)
-    throw new Refusal(errorCode.invalidSchema, `Version is not one more than previous version: it is ${version}, not ${next}`)
+    throw new RegistryRefusal(
+      registryCodes.invalidSchema,
+      `Version is not one more than previous version: it is ${version}, not ${next}`,
+    )
   return version > 0 ? version : next
 }
 
@@ -116,17 +119,20 @@ function versionNumberFor({ version = 0 }: GivenSchema, next: number, isImport: 
 function checkId(state: RegistryView, context: string, id: number, content: SchemaContent): void {
   const [known] = state.withId(context, id)
   if (known !== undefined && guidOf(known.content) !== guidOf(content))
-    throw new Refusal(errorCode.notPermitted, `Overwrite new schema with id ${id} in context ${context} is not permitted.`)
+    throw new RegistryRefusal(
+      registryCodes.notPermitted,
+      `Overwrite new schema with id ${id} in context ${context} is not permitted.`,
+    )
 }
 
 /** Deleted versions with the same schema make room, unless something refers to them. */
-function added(state: RegistryView, version: SchemaVersion): Decision<SchemaVersion> {
+function added(state: RegistryView, version: StoredVersion): RegistryDecision<StoredVersion> {
   const { subject, id } = version
-  const context = contextOf(subject)
+  const context = contextOfSubject(subject)
   const replaced = state
     .versionsOf(subject)
     .filter(it => it.isDeleted && it.id === id && it.version < version.version && referringTo(state, it, true).length === 0)
-  const changes: Change[] = [
+  const changes: RegistryChange[] = [
     ...(context === defaultContext || state.isListed(context) ? [] : [{ kind: 'context', context, isListed: true } as const]),
     ...replaced.map(it => ({ kind: 'version removed', subject, version: it.version }) as const),
     { kind: 'version', version },

@@ -12,8 +12,8 @@ import {
   withoutNotedVersion,
 } from './metadata.ts'
 import { type GivenSchema, type ParsedSchema, parseGiven } from './parse-given.ts'
-import { hashOf, type ParsedVersions } from './parsed-versions.ts'
-import type { SchemaContent, SchemaVersion } from './storage/records.ts'
+import { md5Of, type ParsedVersions } from './parsed-versions.ts'
+import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
 
 interface Lookup {
@@ -31,7 +31,7 @@ export function lookedUp(
   subject: string,
   given: GivenSchema,
   options: Lookup,
-): SchemaVersion | undefined {
+): StoredVersion | undefined {
   const found = sameIn(state, parsed, subject, parseGiven(state, subject, given, options), options)
   const latest = latestOf(state, subject)
   if (found !== undefined || latest === undefined) return found
@@ -47,12 +47,12 @@ export function sameIn(
   subject: string,
   { read, content }: ParsedSchema,
   { isNormalized, withDeleted = false }: Lookup,
-): SchemaVersion | undefined {
+): StoredVersion | undefined {
   const versions = state.versionsOf(subject).filter(it => withDeleted || !it.isDeleted)
   const guid = guidOf(content)
   const exact = versions.findLast(it => guidOf(it.content) === guid)
   if (exact !== undefined) return exact
-  const identity = hashOf(read.identity(isNormalized))
+  const identity = md5Of(read.identity(isNormalized))
   return versions.findLast(
     it =>
       it.content.type === content.type &&
@@ -67,7 +67,7 @@ const haveSameReferences = (given: SchemaContent, known: SchemaContent): boolean
   (given.references.length === 0 && given.type === 'AVRO') || isDeepStrictEqual(given.references, known.references)
 
 /** The number of the version in the metadata may be missing on one side. */
-function haveSameNotes(given: SchemaContent, { content: known, version }: SchemaVersion): boolean {
+function haveSameNotes(given: SchemaContent, { content: known, version }: StoredVersion): boolean {
   if (!isDeepStrictEqual(ruleSetIn(given.ruleSet), ruleSetIn(known.ruleSet))) return false
   const [now, before] = [metadataIn(given.metadata), metadataIn(known.metadata)]
   const [noted, notedBefore] = [notedVersion(now), notedVersion(before)]

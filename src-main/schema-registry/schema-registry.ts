@@ -3,7 +3,7 @@ import { listenOnLoopback } from '../base/listen-on-loopback.ts'
 import { checkOrigin, hasBody, readBody, registryType, targetOf } from './http/request.ts'
 import { MultiStatus } from './http/router.ts'
 import type { Serving } from './http/serving.ts'
-import { errorCode, Refusal } from './refusal.ts'
+import { registryCodes, RegistryRefusal } from './refusal.ts'
 
 /** A schema registry with Confluent's API. It stores everything in the topic `_schemas` of a cluster. */
 export interface SchemaRegistry {
@@ -71,13 +71,13 @@ async function serveRegistry(requestedPort: number, now: () => Serving | undefin
 
 async function answerOf(request: IncomingMessage, port: number, now: Serving | undefined): Promise<unknown> {
   checkOrigin(request, port)
-  if (now === undefined) throw new Refusal(503, 'The schema registry waits for its cluster to start.')
+  if (now === undefined) throw new RegistryRefusal(503, 'The schema registry waits for its cluster to start.')
   const { pathname, query } = targetOf(request.url ?? '/')
   const method = request.method ?? 'GET'
   const { handler, path, context } = now.router.find(method, pathname)
   const given = hasBody(request) ? await readBody(request) : undefined
   if (given !== undefined && (typeof given !== 'object' || given === null || Array.isArray(given)))
-    throw new Refusal(errorCode.badRequest, 'The request must be a JSON object.')
+    throw new RegistryRefusal(registryCodes.badRequest, 'The request must be a JSON object.')
   const body = (given ?? {}) as Readonly<Record<string, unknown>>
   return await now.log.upToDate(() => handler({ method, path, query, body, context }))
 }
@@ -95,9 +95,9 @@ function send(request: IncomingMessage, response: ServerResponse, status: number
 
 function sendError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
   const refusal =
-    error instanceof Refusal
+    error instanceof RegistryRefusal
       ? error
-      : new Refusal(errorCode.storeFailed, `Error in the backend data store: ${(error as Error).message}`)
+      : new RegistryRefusal(registryCodes.storeFailed, `Error in the backend data store: ${(error as Error).message}`)
   // The rest of a body that is too large is not read.
   if (!request.complete) response.setHeader('Connection', 'close')
   send(request, response, refusal.status, { error_code: refusal.code, message: refusal.message })

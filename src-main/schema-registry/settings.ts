@@ -22,7 +22,7 @@ export const defaultLevel: CompatibilityLevel = 'BACKWARD'
 export const defaultMode: Mode = 'READWRITE'
 
 /** What can be set for a subject, a context or everything. */
-export interface Settings {
+export interface RegistrySettings {
   /** Another subject that answers instead of this one. */
   readonly alias?: string
   readonly aliasForDeks?: string
@@ -45,7 +45,7 @@ const oneOf =
   <T extends string>(names: readonly T[]) =>
   (given: unknown): T | undefined =>
     names.find(name => name === String(given).toUpperCase())
-export const levelOf = oneOf(compatibilityLevels)
+export const compatibilityLevelOf = oneOf(compatibilityLevels)
 export const modeOf = oneOf(modes)
 
 const text = (given: unknown): string | undefined => (typeof given === 'string' ? given : undefined)
@@ -53,14 +53,14 @@ const flag = (given: unknown): boolean | undefined =>
   given === true || given === 'true' ? true : given === false || given === 'false' ? false : undefined
 
 /** How each setting is read, in the order in which answers and records have them. */
-const readers: { readonly [Name in keyof Required<Settings>]: (given: unknown) => Settings[Name] | undefined } = {
+const readers: { readonly [Name in keyof Required<RegistrySettings>]: (given: unknown) => RegistrySettings[Name] | undefined } = {
   alias: text,
   aliasForDeks: text,
   normalize: flag,
   validateFields: flag,
   validateNewSchemas: flag,
   validateRules: flag,
-  compatibilityLevel: levelOf,
+  compatibilityLevel: compatibilityLevelOf,
   compatibilityPolicy: oneOf(policies),
   compatibilityGroup: text,
   defaultMetadata: metadataIn,
@@ -70,10 +70,10 @@ const readers: { readonly [Name in keyof Required<Settings>]: (given: unknown) =
 }
 
 /** The settings with those of `given` changed: null removes one, and what is not mentioned stays. */
-export function changedSettings(old: Settings, given: Readonly<Record<string, unknown>>): Settings {
+export function changedSettings(old: RegistrySettings, given: Readonly<Record<string, unknown>>): RegistrySettings {
   const members = Object.entries(readers).flatMap(([name, read]) => {
-    const value = given[name] === undefined ? old[name as keyof Settings] : read(given[name])
+    const value = given[name] === undefined ? old[name as keyof RegistrySettings] : read(given[name])
     return value === undefined ? [] : [[name, value]]
   })
-  return Object.fromEntries(members) as Settings
+  return Object.fromEntries(members) as RegistrySettings
 }

@@ -4,7 +4,7 @@ export const defaultContext = '.'
 const withContext = /^:(\.[^:]*):(.*)$/s
 
 /** For `:.shop:orders-value`, this is `.shop`. */
-export const contextOf = (subject: string): string => withContext.exec(subject)?.[1] ?? defaultContext
+export const contextOfSubject = (subject: string): string => withContext.exec(subject)?.[1] ?? defaultContext
 
 export const bareSubject = (subject: string): string => withContext.exec(subject)?.[2] ?? subject
 
@@ -19,12 +19,12 @@ export function inContext(subject: string, context: string): string {
 export const globalContext = ':.__GLOBAL:'
 
 /** Whether a subject is the one that is named, or in the context that is named. Null and the global context mean all. */
-export const isWithin = (scope: string | null, subject: string): boolean =>
+export const isInScope = (scope: string | null, subject: string): boolean =>
   scope === null ||
   scope === globalContext ||
   scope === subject ||
-  (bareSubject(scope) === '' && contextOf(scope) === contextOf(subject))
+  (bareSubject(scope) === '' && contextOfSubject(scope) === contextOfSubject(subject))
 
 /** The context for which settings are kept; null for the default one. */
 export const contextScope = (subject: string): string | null =>
-  contextOf(subject) === defaultContext ? null : inContext('', contextOf(subject))
+  contextOfSubject(subject) === defaultContext ? null : inContext('', contextOfSubject(subject))

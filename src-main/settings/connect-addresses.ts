@@ -1,7 +1,7 @@
 import { dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
-import { connectCluster } from '../contract/calls/connect.ts'
+import { connectSettings } from '../contract/calls/connect.ts'
 import type { RegistrySettings } from '../contract/views/app.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
 import { sharedValue } from './shared-value.ts'
@@ -24,7 +24,7 @@ export function openConnectAddresses(path: string, onProblem: (problem: string) 
     onUnsaved: error => onProblem(`the address of Kafka Connect could not be saved: ${error.message}`),
   })
   return {
-    read: connection => connectCluster.safeParse(shared.value.connections[connection]).data ?? null,
+    read: connection => connectSettings.safeParse(shared.value.connections[connection]).data ?? null,
     write(connection, address) {
       if (isDeepStrictEqual(shared.value.connections[connection] ?? null, address)) return
       shared.change(({ connections: { [connection]: _before, ...others }, ...rest }) => ({

@@ -10,7 +10,7 @@ import type { AppInfo } from '../contract/views/app.ts'
 import { openSchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
 import { lazyLabs } from '../labs/lazy-labs.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
-import { ownSignIn } from '../local-cluster/security/secured-properties.ts'
+import { localSignIn } from '../local-cluster/security/secured-properties.ts'
 import { directoryNetwork } from '../log-files/directory-network.ts'
 import { readJsonFile, writeJsonFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
@@ -211,7 +211,7 @@ function programName(opened: OpenTarget | undefined): string {
 const clientSecurities =
   (connections: Connections, cluster: ClusterHost | undefined) =>
   (id: string): ClientSecurity => {
-    const sasl = id === localConnection ? ownSignIn(cluster?.shape.security) : undefined
+    const sasl = id === localConnection ? localSignIn(cluster?.shape.security) : undefined
     return sasl === undefined ? clientSecurity(connections.get(id).security, connections.secrets(id)) : { sasl }
   }
 

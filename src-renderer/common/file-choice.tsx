@@ -1,13 +1,12 @@
-import { useRef, useState } from 'react'
-import type { ReactNode } from 'react'
 import { FolderOpen } from 'lucide-react'
-import { failureOf } from '../bridge/bridge.ts'
+import { useState, type ReactNode } from 'react'
 import type { Failure } from '../../src-main/contract/failure.ts'
-import { Button } from '../widgets/button.tsx'
+import { failureOf } from '../bridge/bridge.ts'
 import { FailureText } from '../widgets/states.tsx'
 import { uploaded } from './carried-file.ts'
-import { texts } from './texts.ts'
+import { FileButton } from './file-button.tsx'
 import styles from './file-choice.module.css'
+import { texts } from './texts.ts'
 
 const words = texts.file
 
@@ -19,7 +18,6 @@ interface FileChoiceProps {
 
 /** Takes a file from the dialog of the system, or one that is dropped here. */
 export function FileChoice({ onPath, children }: FileChoiceProps) {
-  const input = useRef<HTMLInputElement>(null)
   const [share, setShare] = useState<number | null>(null)
   const [isOver, setOver] = useState(false)
   const [failure, setFailure] = useState<Failure | undefined>()
@@ -50,24 +48,12 @@ export function FileChoice({ onPath, children }: FileChoiceProps) {
       }}
     >
       <div className={styles.dropRow}>
-        <Button disabled={share !== null} onClick={() => input.current?.click()}>
+        <FileButton label={words.choose} disabled={share !== null} onFile={file => void take(file)}>
           <FolderOpen aria-hidden />
           {share === null ? words.choose : words.taking(share)}
-        </Button>
+        </FileButton>
         <span className="muted">{words.drop}</span>
       </div>
-      <input
-        ref={input}
-        type="file"
-        aria-label={words.choose}
-        className="visually-hidden"
-        tabIndex={-1}
-        onChange={event => {
-          const [chosen] = event.target.files ?? []
-          event.target.value = ''
-          void take(chosen)
-        }}
-      />
       {failure !== undefined && <FailureText failure={failure} />}
       {children}
     </div>

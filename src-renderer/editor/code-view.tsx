@@ -4,7 +4,7 @@ import { monacoLanguage, useMonaco } from './monaco.ts'
 import type { CodeEditor, Monaco } from './monaco.ts'
 import { PlainText } from './plain-text.tsx'
 import { pieceChars, textChange } from './text-change.ts'
-import type { TextChange, TextPieces } from './text-change.ts'
+import type { TextChange, ShownPieces } from './text-change.ts'
 import { useEditor } from './use-editor.ts'
 import styles from './editor.module.css'
 
@@ -46,7 +46,7 @@ export function CodeView(props: CodeViewProps) {
     stopRenderingLineAfter: 10_000,
     cursorStyle: 'line-thin',
   })
-  const shown = useRef<TextPieces>(nothing)
+  const shown = useRef<ShownPieces>(nothing)
 
   useEffect(() => {
     if (monaco === undefined || editor === undefined) return undefined
@@ -124,7 +124,7 @@ function lighten(monaco: Monaco, editor: CodeEditor, chars: number): void {
 const viewLanguage = (language: string): string => (language === 'json' ? jsonTextLanguage : monacoLanguage(language))
 
 const none: readonly string[] = []
-const nothing: TextPieces = { text: '', more: none }
+const nothing: ShownPieces = { text: '', more: none }
 
 function show(monaco: Monaco, editor: CodeEditor, change: TextChange): void {
   const model = editor.getModel()

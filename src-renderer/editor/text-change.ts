@@ -1,5 +1,5 @@
 /** A text that is loaded in pieces. */
-export interface TextPieces {
+export interface ShownPieces {
   readonly text: string
   readonly more: readonly string[]
 }
@@ -10,7 +10,7 @@ export interface TextPieces {
  */
 export type TextChange = { readonly kind: 'none' } | { readonly kind: 'append' | 'replace'; readonly text: string }
 
-export function textChange(before: TextPieces, after: TextPieces): TextChange {
+export function textChange(before: ShownPieces, after: ShownPieces): TextChange {
   const goesOn =
     before.text === after.text &&
     before.more.length <= after.more.length &&
@@ -20,4 +20,4 @@ export function textChange(before: TextPieces, after: TextPieces): TextChange {
   return { kind: 'append', text: after.more.slice(before.more.length).join('') }
 }
 
-export const pieceChars = ({ text, more }: TextPieces): number => more.reduce((sum, piece) => sum + piece.length, text.length)
+export const pieceChars = ({ text, more }: ShownPieces): number => more.reduce((sum, piece) => sum + piece.length, text.length)

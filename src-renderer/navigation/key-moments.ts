@@ -1,6 +1,4 @@
-import type { InputOf } from '../../src-main/contract/contract.ts'
-
-export type Moment = NonNullable<InputOf<'keys.read'>['at']>
+import type { Moment } from '../../src-main/contract/views/keys.ts'
 
 /** The moments of a table of keys. */
 export interface KeyMoments {

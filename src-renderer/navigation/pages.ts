@@ -53,7 +53,7 @@ interface Page {
 }
 
 /**
- * Every page of the window. Routes, addresses, titles, tree and palette follow from this table, in this order; `app/page-component.tsx` has the
+ * Every page of the window. Routes, addresses, titles, tree and palette follow from this table, in this order; `app/app.tsx` has the
  * component of each. The names are part of addresses that people have saved.
  */
 export const pages = {

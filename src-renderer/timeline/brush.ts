@@ -1,12 +1,12 @@
 /** Draws with the colours and the font of the page. */
-export interface Brush {
+export interface TimelineBrush {
   readonly context: CanvasRenderingContext2D
   /** The value of a colour token such as `--text`. */
   readonly colour: (token: string) => string
 }
 
 /** Make a new one for each picture, because colours change with the theme. */
-export function brushOf(context: CanvasRenderingContext2D): Brush {
+export function brushOf(context: CanvasRenderingContext2D): TimelineBrush {
   const style = getComputedStyle(context.canvas)
   const known = new Map<string, string>()
   context.font = fontOf(style)
@@ -39,7 +39,7 @@ export function textMeter(): (context: CanvasRenderingContext2D, text: string) =
 }
 
 /** Shortens a text to a width, without measuring each letter. */
-export function cutText(text: string, textPx: number, widthPx: number): string {
+export function fittingText(text: string, textPx: number, widthPx: number): string {
   if (textPx <= widthPx) return text
   return `${text.slice(0, Math.max(1, Math.floor((text.length * widthPx) / textPx) - 1)).trimEnd()}…`
 }

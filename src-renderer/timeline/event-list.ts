@@ -13,12 +13,13 @@ export function withEvents(events: readonly TimelineEvent[], more: readonly Time
   return [...byId.values()].sort((a, b) => a.atMs - b.atMs || a.id - b.id).slice(-eventsMax)
 }
 
-export const endOf = ({ atMs, untilMs, isOpen }: TimelineEvent): number => (isOpen ? Number.POSITIVE_INFINITY : (untilMs ?? atMs))
+export const eventEndMs = ({ atMs, untilMs, isOpen }: TimelineEvent): number =>
+  isOpen ? Number.POSITIVE_INFINITY : (untilMs ?? atMs)
 
 export const itemOf = (event: TimelineEvent): AxisItem => ({
   kind: event.kind,
   atMs: event.atMs,
-  endMs: endOf(event),
+  endMs: eventEndMs(event),
   level: event.level,
   count: Math.max(1, event.count),
   event,

@@ -1,5 +1,5 @@
-import { cutText } from './brush.ts'
-import type { Brush } from './brush.ts'
+import { fittingText } from './brush.ts'
+import type { TimelineBrush } from './brush.ts'
 import { levelColours } from '../common/timeline-kinds.ts'
 import type { MarkBox, TrackMark } from './track-marks.ts'
 
@@ -23,7 +23,7 @@ function fillBox(context: CanvasRenderingContext2D, box: { x: number; y: number;
 }
 
 /** Draws bars behind moments, then the labels. */
-export function paintMarks(brush: Brush, boxes: readonly MarkBox[], band: Band, selected: ReadonlySet<number>): void {
+export function paintMarks(brush: TimelineBrush, boxes: readonly MarkBox[], band: Band, selected: ReadonlySet<number>): void {
   for (const box of boxes) if (box.mark.isBar) paintBar(brush, box, band)
   for (const box of boxes) if (!box.mark.isBar) paintMoment(brush, box, band)
   for (const box of boxes) if (box.label !== null) paintLabel(brush, box, band)
@@ -34,7 +34,7 @@ const markColour = ({ level }: TrackMark): string => levelColours[level]
 const hasEvent = ({ items }: TrackMark, ids: ReadonlySet<number>): boolean =>
   items.some(({ event }) => event !== null && ids.has(event.id))
 
-function paintBar({ context, colour }: Brush, { mark, x, widthPx }: MarkBox, band: Band): void {
+function paintBar({ context, colour }: TimelineBrush, { mark, x, widthPx }: MarkBox, band: Band): void {
   const y = band.y + (band.heightPx - barPx) / 2
   context.fillStyle = colour(markColour(mark))
   context.globalAlpha = 0.2
@@ -46,7 +46,7 @@ function paintBar({ context, colour }: Brush, { mark, x, widthPx }: MarkBox, ban
 /** A mark is higher the more events it joins. */
 const heightOf = ({ count }: TrackMark): number => Math.min(tallestPx, momentPx + Math.log2(count) * 1.5)
 
-function paintMoment({ context, colour }: Brush, { mark, x, widthPx, sinceX }: MarkBox, band: Band): void {
+function paintMoment({ context, colour }: TimelineBrush, { mark, x, widthPx, sinceX }: MarkBox, band: Band): void {
   const heightPx = heightOf(mark)
   context.fillStyle = colour(markColour(mark))
   if (sinceX !== null && x - sinceX > sinceMinPx) paintSince(context, { fromX: sinceX, toX: x }, band)
@@ -60,7 +60,7 @@ function paintSince(context: CanvasRenderingContext2D, { fromX, toX }: { fromX: 
   context.fillRect(Math.round(fromX), middle - 4, 1, 9)
 }
 
-function paintLabel({ context, colour }: Brush, { mark, label }: MarkBox, band: Band): void {
+function paintLabel({ context, colour }: TimelineBrush, { mark, label }: MarkBox, band: Band): void {
   if (label === null) return
   const middle = band.y + band.heightPx / 2
   if (!mark.isBar) {
@@ -69,10 +69,10 @@ function paintLabel({ context, colour }: Brush, { mark, label }: MarkBox, band: 
     context.fillRect(label.x - 2, middle - 7, label.widthPx + 4, 14)
   }
   context.fillStyle = colour(mark.isBar || mark.level === 'info' ? '--text' : markColour(mark))
-  context.fillText(cutText(label.text, label.textPx, label.widthPx), label.x, middle + 0.5)
+  context.fillText(fittingText(label.text, label.textPx, label.widthPx), label.x, middle + 0.5)
 }
 
-function paintOutline({ context, colour }: Brush, { mark, x, widthPx }: MarkBox, band: Band): void {
+function paintOutline({ context, colour }: TimelineBrush, { mark, x, widthPx }: MarkBox, band: Band): void {
   const heightPx = (mark.isBar ? barPx : heightOf(mark)) + 4
   context.strokeStyle = colour('--accent')
   context.lineWidth = 2

@@ -11,7 +11,7 @@ import { useTimeZone } from '../preferences/use-appearance.ts'
 import { classes } from '../widgets/classes.ts'
 import type { AxisState } from './axis-view.ts'
 import { textMeter } from './brush.ts'
-import type { Brush } from './brush.ts'
+import type { TimelineBrush } from './brush.ts'
 import { itemOf } from './event-list.ts'
 import { mainItem, markText } from './mark-text.ts'
 import { paintMarks } from './paint.ts'
@@ -91,7 +91,7 @@ function Picture({ items, onOpen }: PictureProps) {
   const boxes = useRef<readonly MarkBox[]>([])
   const widthOf = useMemo(() => textMeter(), [])
   const marks = useMemo(() => trackMarks(items, hourMs / widthPx), [items, widthPx])
-  const paint = (brush: Brush, { range }: AxisState) => {
+  const paint = (brush: TimelineBrush, { range }: AxisState) => {
     const scale = { range, widthPx, nowMs: Date.now() }
     paintTimes(brush, range, widthPx, timeZone)
     const labels = { textOf: markText, widthOf: (text: string) => widthOf(brush.context, text) }
@@ -122,7 +122,7 @@ function Picture({ items, onOpen }: PictureProps) {
   )
 }
 
-function paintTimes({ context, colour }: Brush, range: AxisState['range'], widthPx: number, timeZone: string): void {
+function paintTimes({ context, colour }: TimelineBrush, range: AxisState['range'], widthPx: number, timeZone: string): void {
   const scale = { range, widthPx }
   const textOf = (atMs: number) => tickText(atMs, range, timeZone)
   const xOf = (atMs: number) => xOfTime(atMs, scale)

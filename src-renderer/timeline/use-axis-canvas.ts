@@ -7,7 +7,7 @@ import { useTheme } from '../preferences/use-appearance.ts'
 import { AxisView } from './axis-view.ts'
 import type { AxisState } from './axis-view.ts'
 import { brushOf } from './brush.ts'
-import type { Brush } from './brush.ts'
+import type { TimelineBrush } from './brush.ts'
 
 const [tickMinMs, tickMaxMs] = [100, 1_000]
 
@@ -44,7 +44,7 @@ export interface CanvasSize {
 export function useAxisCanvas(
   view: AxisView,
   size: CanvasSize,
-  paint: (brush: Brush, state: AxisState) => void,
+  paint: (brush: TimelineBrush, state: AxisState) => void,
 ): RefObject<HTMLCanvasElement | null> {
   const { canvas, schedule } = useCanvas(size, brush => paint(brush, view.store.getState()))
   useEffect(() => view.store.subscribe(() => schedule.current()), [view, schedule])
@@ -52,7 +52,7 @@ export function useAxisCanvas(
 }
 
 /** A canvas that is painted again when the component renders. */
-export function useCanvas({ widthPx, heightPx }: CanvasSize, paint: (brush: Brush) => void) {
+export function useCanvas({ widthPx, heightPx }: CanvasSize, paint: (brush: TimelineBrush) => void) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const latest = useLatestValue(paint)
   // Renders again when the theme changes.
@@ -86,7 +86,7 @@ function fit(canvas: HTMLCanvasElement | null, widthPx: number, heightPx: number
   canvas.height = Math.round(heightPx * devicePixelRatio)
 }
 
-function draw(canvas: HTMLCanvasElement | null, paint: (brush: Brush) => void): void {
+function draw(canvas: HTMLCanvasElement | null, paint: (brush: TimelineBrush) => void): void {
   const context = canvas?.getContext('2d')
   if (context === null || context === undefined) return
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0)

@@ -29,7 +29,7 @@ export function useTimelineEvents(
   sizes: { readonly max: number; readonly steps: number },
 ): TimelineEvents {
   const [more, setMore] = useState<readonly TimelineEvent[]>([])
-  const [kept, setKept] = useState<LoadedPeriod | undefined>(undefined)
+  const [cached, setCached] = useState<LoadedPeriod | undefined>(undefined)
   const [starts, setStarts] = useState(0)
   // Opened before the call is made, so that no event is missed between the two.
   useStream(
@@ -47,9 +47,9 @@ export function useTimelineEvents(
   useEffect(() => {
     if (starts > 1) void reload()
   }, [starts, reload])
-  if (state.data !== undefined && state.data !== kept?.answer) setKept({ ...period, answer: state.data })
-  const loaded = kept?.answer.events
+  if (state.data !== undefined && state.data !== cached?.answer) setCached({ ...period, answer: state.data })
+  const loaded = cached?.answer.events
   const events = useMemo(() => withEvents(loaded ?? [], more), [loaded, more])
-  const total = (kept?.answer.total ?? 0) + events.length - (loaded?.length ?? 0)
-  return { period: kept, events, total, failure: state.failure, asOfMs: state.asOfMs, reload }
+  const total = (cached?.answer.total ?? 0) + events.length - (loaded?.length ?? 0)
+  return { period: cached, events, total, failure: state.failure, asOfMs: state.asOfMs, reload }
 }

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { alterConfigs, describeConfigs, topicConfigs } from '../../broker-core/client/admin/configs.ts'
+import { alterConfigs, describeConfigs, describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
 import { describeCluster, describeFeatures, describeQuorum } from '../../broker-core/client/admin/cluster.ts'
 import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
 import { describeGroup } from '../../broker-core/client/admin/describe-group.ts'
@@ -86,7 +86,7 @@ describe(`the client on ${foreign ?? 'our cluster'}`, () => {
     const change = { name: 'retention.ms', operation: 'set', value: '123456' } as const
     expect((await alterConfigs(client, { type: 'topic', name: topic }, [change])).error).toBe('NONE')
     const value = await eventually(async () => {
-      const found = (await topicConfigs(client, topic, { documentation: true })).find(it => it.name === 'retention.ms')
+      const found = (await describeTopicConfigs(client, topic, { documentation: true })).find(it => it.name === 'retention.ms')
       return found?.value === '123456' ? found : undefined
     }, 'the new value')
     expect(value).toMatchObject({ source: 'topic', type: 'long' })

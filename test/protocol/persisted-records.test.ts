@@ -13,8 +13,8 @@ import {
 } from '../../broker-core/kafka/protocol/persisted/coordinator-record.ts'
 import { groupRecordsByKey } from '../../broker-core/kafka/protocol/persisted/group/group-record.ts'
 import {
-  decodeMetadataRecord,
-  encodeMetadataRecord,
+  decodeVersionedRecord,
+  encodeVersionedRecord,
 } from '../../broker-core/kafka/protocol/persisted/metadata/metadata-record.ts'
 import { decodeControlValue, encodeControlValue } from '../../broker-core/kafka/protocol/persisted/raft/control-values.ts'
 import { leaderChange } from '../../broker-core/kafka/protocol/persisted/raft/leader-change.ts'
@@ -42,7 +42,7 @@ const tables: Readonly<Record<string, ReadonlyMap<number, unknown>>> = {
 const controls = [leaderChange, snapshotHeaderRecord, snapshotFooterRecord]
 
 function metadataAgain(value: string): string {
-  return hexOf(encodeMetadataRecord(decodeMetadataRecord(bytesOf(value))))
+  return hexOf(encodeVersionedRecord(decodeVersionedRecord(bytesOf(value))))
 }
 
 function checkCoordinatorRecord({ topic, key, value, type }: Recorded): void {
@@ -91,7 +91,7 @@ describe('damaged records', () => {
       for (const { at, to } of changes) if (value.length > 0) value[at % value.length] = to
       const damaged = value.subarray(0, Math.max(0, value.length - cut))
       try {
-        if (sample.topic === '__cluster_metadata' && sample.key === null) decodeMetadataRecord(damaged)
+        if (sample.topic === '__cluster_metadata' && sample.key === null) decodeVersionedRecord(damaged)
         else if (sample.topic !== '__cluster_metadata') readDamaged(sample, damaged)
       } catch (error) {
         if (!(error instanceof WireFormatError)) throw error

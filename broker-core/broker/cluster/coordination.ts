@@ -11,7 +11,7 @@ import { allocateProducerIds } from '../../kafka/protocol/messages/67-allocate-p
 import { brokerValue, effectiveTopicConfig, type BrokerLayers } from '../server/config-layers.ts'
 import { coordinatorOfTransactions } from '../server/transaction-claims.ts'
 import { type TransactionGate, transactionGate } from '../server/transaction-gate.ts'
-import { ConnectedClients, type GroupMember } from '../server/connected-clients.ts'
+import { ConnectedClients, type ConnectedMember } from '../server/connected-clients.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { brokerPeers } from '../peers/broker-peers.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
@@ -121,7 +121,7 @@ const leavingMember = {
 }
 
 /** Lets a member leave its group that can no longer do so itself. */
-async function leaveFor({ groupId, memberId, protocol }: GroupMember, groups: GroupCoordinator): Promise<void> {
+async function leaveFor({ groupId, memberId, protocol }: ConnectedMember, groups: GroupCoordinator): Promise<void> {
   if (protocol === 'classic') await groups.leaveGroup({ groupId, members: [{ memberId, groupInstanceId: null }] })
   else await groups.consumerHeartbeat({ ...leavingMember, groupId, memberId })
 }

@@ -1,9 +1,9 @@
 import type { CoordinatorSettings } from '../coordinator/coordinators.ts'
 import { defaultGroupSettings } from '../coordinator/groups/settings.ts'
 import { defaultTransactionSettings } from '../coordinator/transactions/settings.ts'
-import { type AssignorName, assignorNames } from '../coordinator/groups/consumer/assignors.ts'
+import { type ServerAssignorName, assignorNames } from '../coordinator/groups/consumer/assignors.ts'
 import { configNumber, configValue, type BrokerConfig } from '../config/broker-config.ts'
-import { itemsOf } from '../../kafka/model/config-value.ts'
+import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { type BrokerLayers, chosenValue } from '../server/config-layers.ts'
 import { wrongValue } from '../config/config-error.ts'
 
@@ -41,7 +41,7 @@ export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers)
         Number((layers === undefined ? config.given.get(assignmentInterval) : chosenValue(layers, assignmentInterval)) ?? 0),
       consumerAssignmentIntervalMsMin: number('group.consumer.min.assignment.interval.ms'),
       consumerAssignmentIntervalMsMax: number('group.consumer.max.assignment.interval.ms'),
-      hasConsumerProtocol: itemsOf(configValue(config, 'group.coordinator.rebalance.protocols')).includes('consumer'),
+      hasConsumerProtocol: listItemsOf(configValue(config, 'group.coordinator.rebalance.protocols')).includes('consumer'),
       commitTimeoutMs: number('offsets.commit.timeout.ms'),
     },
     transactions: {
@@ -72,7 +72,7 @@ function migrationPolicy(config: BrokerConfig): (typeof migrationPolicies)[numbe
 }
 
 /** Kafka's own assignors can also be given as class names. */
-function assignors(config: BrokerConfig): readonly AssignorName[] {
+function assignors(config: BrokerConfig): readonly ServerAssignorName[] {
   const names = (configValue(config, 'group.consumer.assignors') ?? '')
     .split(',')
     .map(name => name.trim())
@@ -87,4 +87,4 @@ function assignors(config: BrokerConfig): readonly AssignorName[] {
   })
 }
 
-const classNames: Readonly<Record<AssignorName, string>> = { uniform: 'UniformAssignor', range: 'RangeAssignor' }
+const classNames: Readonly<Record<ServerAssignorName, string>> = { uniform: 'UniformAssignor', range: 'RangeAssignor' }

@@ -63,7 +63,7 @@ import { configBoolean, configNumber, configValue, type BrokerConfig } from '../
 import type { LogDirectories } from '../replicas/log-directories.ts'
 import type { ReplicaMoves } from '../replicas/replica-moves.ts'
 import type { MetadataNode } from './metadata-node.ts'
-import type { TopicCreation } from './topic-creation.ts'
+import type { TopicCreators } from './topic-creation.ts'
 
 interface HandlerParts {
   readonly config: BrokerConfig
@@ -74,7 +74,7 @@ interface HandlerParts {
   readonly replicas: Replicas
   readonly directories: LogDirectories
   readonly layers: BrokerLayers
-  readonly topics: TopicCreation
+  readonly topics: TopicCreators
   readonly gate: TransactionGate
   readonly moves: ReplicaMoves
   /** The APIs of this listener's dispatch, which is made from these handlers. */

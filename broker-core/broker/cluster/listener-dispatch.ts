@@ -18,7 +18,7 @@ import type { Handler } from '../server/handler.ts'
 import { clientHandlers, controllerListenerHandlers, decidedByController } from './handlers-list.ts'
 import type { LogDirectories } from '../replicas/log-directories.ts'
 import type { MetadataNode } from './metadata-node.ts'
-import type { TopicCreation } from './topic-creation.ts'
+import type { TopicCreators } from './topic-creation.ts'
 import type { MetadataView } from '../controller/image.ts'
 import type { Replicas } from '../replication/replicas.ts'
 import { offsetCommitHandler } from '../server/handlers/08-offset-commit.ts'
@@ -54,7 +54,7 @@ interface DispatchParts {
   readonly data: DataPlane
   readonly layers: BrokerLayers
   readonly directories: LogDirectories
-  readonly topics: TopicCreation
+  readonly topics: TopicCreators
   readonly coordination: Coordination
   bug(error: unknown): void
 }

@@ -2,7 +2,7 @@ import type { Env } from '../../kafka/env/env.ts'
 import type { Endpoint, ServerIdentity, Socket } from '../../kafka/env/network.ts'
 import type { ListenerSecurity } from '../security/broker-security.ts'
 import type { Dispatch } from '../server/dispatch.ts'
-import type { ConnectionLimits, Verdict } from '../server/quotas/connection-limits.ts'
+import type { ConnectionLimits, ConnectionVerdict } from '../server/quotas/connection-limits.ts'
 import { serveSocket, type InboundConnection } from '../../kafka/wire/inbound-connection.ts'
 
 interface ListenerOptions {
@@ -93,7 +93,7 @@ class BoundListener {
 
   take(socket: Socket): void {
     if (this.#isClosed) return socket.destroy()
-    const verdict: Verdict = this.#limits?.verdict(socket.remoteAddress) ?? { kind: 'welcome' }
+    const verdict: ConnectionVerdict = this.#limits?.verdict(socket.remoteAddress) ?? { kind: 'welcome' }
     if (verdict.kind !== 'welcome' && this.#held.size >= heldMax) return socket.destroy()
     const { name, frameBytesMax, idleMs, security } = this.#options
     const connectionId = (lastConnectionIds.get(this.#env) ?? 0) + 1
@@ -159,7 +159,7 @@ class BoundListener {
   }
 
   /** Keeps reading, because brokers of this cluster are accepted beyond any limit. Other connections wait for `verdict`. */
-  #hold(connection: InboundConnection, verdict: Exclude<Verdict, { kind: 'welcome' }>): Held {
+  #hold(connection: InboundConnection, verdict: Exclude<ConnectionVerdict, { kind: 'welcome' }>): Held {
     let admitted: () => void = () => {}
     const admission = new Promise<void>(resolve => (admitted = resolve))
     const admit = () => {

@@ -1,7 +1,7 @@
 import { assert } from '../../kafka/base/assert.ts'
 import { createRaftNode } from '../consensus/node.ts'
 import type { RaftNode } from '../consensus/raft-node.ts'
-import type { Listener } from '../consensus/voter-set.ts'
+import type { VoterListener } from '../consensus/voter-set.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import { startController } from '../controller/controller-node.ts'
 import type { Controller } from '../controller/controller.ts'
@@ -10,7 +10,7 @@ import type { Env } from '../../kafka/env/env.ts'
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
 import { readBootstrapFile } from '../metadata-log/bootstrap-file.ts'
 import { configBoolean, configNumber, type BrokerConfig } from '../config/broker-config.ts'
-import { registerBroker, type BrokerRegistration } from '../registration/broker-registration.ts'
+import { registerBroker, type RunningRegistration } from '../registration/broker-registration.ts'
 import { brokerWatch } from '../peers/broker-watch.ts'
 import { controllerChannel } from '../peers/controller-channel.ts'
 import { registerController } from '../registration/controller-registration.ts'
@@ -49,7 +49,7 @@ export interface MetadataNode {
   /** Joins the quorum as a node that is not a broker. The controller listener must already serve. */
   join(): void
   /** Joins the quorum and registers as a broker. The controller listener must already serve. */
-  start(): BrokerRegistration
+  start(): RunningRegistration
   /** Tells the controller the listeners of this configuration, if they are not those that it knows. */
   announce(config: BrokerConfig): Promise<void>
   /** Leaves the quorum, and informs the others if this node leads it. */
@@ -84,7 +84,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
     requestTimeoutMs,
     security: options.security.toControllers,
   })
-  let registration: BrokerRegistration | undefined
+  let registration: RunningRegistration | undefined
   raft.subscribe({
     loadSnapshot() {},
     commit() {},
@@ -203,7 +203,7 @@ function votersOf({ config, listeners }: MetadataNodeOptions): Map<number, Endpo
 }
 
 /** The address of this node's controller listener, as other nodes learn it. */
-function controllerListeners({ config, listeners }: MetadataNodeOptions): Listener[] {
+function controllerListeners({ config, listeners }: MetadataNodeOptions): VoterListener[] {
   const { controllerListener: own } = config
   if (own === undefined || listeners.controller === undefined) return []
   return [{ name: own.name, host: own.host, port: own.advertisedPort ?? listeners.controller.port }]

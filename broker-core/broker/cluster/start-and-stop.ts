@@ -6,7 +6,7 @@ import type { LogDirectory } from '../storage/log-directory-port.ts'
 import type { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, type BrokerConfig } from '../config/broker-config.ts'
 import type { BrokerFailure } from './broker-failure.ts'
-import type { BrokerRegistration } from '../registration/broker-registration.ts'
+import type { RunningRegistration } from '../registration/broker-registration.ts'
 import type { RunningBroker } from './broker.ts'
 import type { Coordination } from './coordination.ts'
 import type { DataPlane } from './data-plane.ts'
@@ -107,7 +107,7 @@ export function runBroker(parts: BrokerParts): BrokerRun {
 }
 
 /** With a registration, other brokers take over first. */
-async function stop(parts: BrokerParts, registration: BrokerRegistration | undefined): Promise<void> {
+async function stop(parts: BrokerParts, registration: RunningRegistration | undefined): Promise<void> {
   const { config, data, env, listeners, node, storage } = parts
   if (registration?.state() === 'running' && configBoolean(config, 'controlled.shutdown.enable')) {
     const answer = await Promise.race([registration.controlledShutdown(controlledShutdownMs), whenAlone(node, config.nodeId)])
@@ -178,7 +178,7 @@ function whenAlone(node: MetadataNode, nodeId: number): Promise<'alone'> {
  * Resolves when this node's metadata contains the registration of this run. Everything before it is known then, so that no role
  * of an earlier run is taken up on the way.
  */
-function whenRegistered(node: MetadataNode, nodeId: number, registration: BrokerRegistration): Promise<void> {
+function whenRegistered(node: MetadataNode, nodeId: number, registration: RunningRegistration): Promise<void> {
   const isThere = () => {
     const epoch = registration.brokerEpoch()
     return epoch >= 0 && node.metadata.image().brokers.get(nodeId)?.brokerEpoch === epoch

@@ -25,13 +25,13 @@ export interface TopicDefaults {
 }
 
 /** Creates topics on behalf of a broker: topics that a client names (META-01) and topics that coordinators write to (INT-01). */
-export interface TopicCreation {
+export interface TopicCreators {
   readonly internalTopics: InternalTopics
   /** Uses the defaults of this broker; internal topics get the settings of their coordinator (INT-01). Never rejects. */
   createByName(names: readonly string[]): Promise<ReadonlyMap<string, KafkaErrorName>>
 }
 
-export function topicCreation(options: TopicCreationOptions): TopicCreation {
+export function topicCreation(options: TopicCreationOptions): TopicCreators {
   /** One request per name at a time. Everyone who asks meanwhile gets the same answer. */
   const underWay = new Map<string, Promise<KafkaErrorName>>()
   const create = (topic: CreatableTopic): Promise<KafkaErrorName> => {

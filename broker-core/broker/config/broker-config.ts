@@ -1,4 +1,4 @@
-import { itemsOf } from '../../kafka/model/config-value.ts'
+import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { cordonedDirectoriesProperty, cordonProblem } from '../../kafka/model/cordoned-directories.ts'
 import { brokerConfigEntry, type BrokerConfigEntry } from '../../kafka/model/broker-config-table.ts'
 import { type ConfigNotices, type ConfigProblem, wrongValue, ConfigError } from './config-error.ts'
@@ -192,7 +192,7 @@ function directoriesOf(given: ReadonlyMap<string, string>): string[] {
 
 function logDirectories(given: ReadonlyMap<string, string>): string[] {
   const text = given.get('log.dirs') ?? textOf(given, 'log.dir') ?? ''
-  const directories = itemsOf(text)
+  const directories = listItemsOf(text)
   if (directories.length === 0) throw wrongValue('log.dirs', 'log.dirs is empty')
   return directories
 }

@@ -1,4 +1,4 @@
-import { itemsOf } from '../../kafka/model/config-value.ts'
+import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { wrongValue, type ConfigNotices } from './config-error.ts'
 import { protocolMap } from './security-protocol.ts'
 
@@ -48,7 +48,7 @@ const isLoopback = (host: string): boolean => host === '' || host === 'localhost
 /** Addresses to listen on that no other machine can connect to. */
 const isEvery = (host: string): boolean => host === '0.0.0.0' || host === '::'
 
-const namesIn = (list: string): string[] => itemsOf(list.toUpperCase())
+const namesIn = (list: string): string[] => listItemsOf(list.toUpperCase())
 
 /** Parses `NAME://HOST:PORT,…`; names are upper case, as Kafka compares them. */
 function parseListeners(property: string, text: string): ListenerConfig[] {

@@ -7,7 +7,7 @@ import { Members } from './members.ts'
 import type { ElectionState, OffsetAndEpoch, QuorumStateStore, RaftLog, RaftPeers } from './ports.ts'
 import { electionStateOf, isSameElection, leaderIdOf, move, restoredRole, type Role, roleAfterHearing } from './quorum-state.ts'
 import type { RaftListener } from './raft-node.ts'
-import { keyText, type Listener, type ReplicaKey, type Voter } from './voter-set.ts'
+import { keyText, type VoterListener, type ReplicaKey, type Voter } from './voter-set.ts'
 
 export interface RaftOptions {
   readonly nodeId: number
@@ -22,7 +22,7 @@ export interface RaftOptions {
   /** `controller.quorum.bootstrap.servers`: the nodes to ask for the leader. */
   readonly bootstrapServers?: readonly Endpoint[]
   /** This node's controller listeners, the first one for the quorum; none for a node that can only observe. */
-  readonly listeners?: readonly Listener[]
+  readonly listeners?: readonly VoterListener[]
   /** `controller.quorum.auto.join.enable`: with kraft.version 1, a controller that is not a voter asks to become one. */
   readonly autoJoins?: boolean
   readonly log: RaftLog

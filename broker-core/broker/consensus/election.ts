@@ -8,7 +8,7 @@ import {
   clusterMismatch,
   isForAnother,
   isMeant,
-  keyOf,
+  replicaKeyOf,
   learnLeader,
   metadataPartition,
   onlyPartition,
@@ -140,7 +140,7 @@ export function answerVote(core: Core, request: RequestOf<typeof vote>): Respons
   core.observeEpoch(requested.replicaEpoch, undefined)
   if (!isMeant(core, request.voterId, requested.voterDirectoryId)) return answered('INVALID_VOTER_KEY')
   const question = {
-    candidate: keyOf(requested.replicaId, requested.replicaDirectoryId),
+    candidate: replicaKeyOf(requested.replicaId, requested.replicaDirectoryId),
     preVote: requested.preVote,
     lastOffset: { endOffset: requested.lastOffset, epoch: requested.lastOffsetEpoch },
   }

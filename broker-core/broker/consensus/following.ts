@@ -6,7 +6,14 @@ import type { Core } from './core.ts'
 import { becomeProspective } from './election.ts'
 import { restartFetchTimeout } from './fetch-timeout.ts'
 import { bootstrapId, failureKind } from './ports.ts'
-import { type FetchedPartition, fetchRequest, isForAnother, learnLeader, onlyPartition, directoryOnWire } from './replies.ts'
+import {
+  type FetchedQuorumPartition,
+  fetchRequest,
+  isForAnother,
+  learnLeader,
+  onlyPartition,
+  directoryOnWire,
+} from './replies.ts'
 import { receiveSnapshot } from './snapshots.ts'
 import { updateOwnVoter, ownVoter } from './voter-update.ts'
 import { addRaftVoter } from '../../kafka/protocol/messages/80-add-raft-voter.ts'
@@ -126,7 +133,7 @@ async function applyFetch(core: Core, nodeId: number, response: ResponseOf<typeo
  * Returns false when there were records but none could be appended, because they were damaged on the way or at the leader. They
  * are fetched again.
  */
-function appendFetched(core: Core, records: FetchedPartition['records']): boolean {
+function appendFetched(core: Core, records: FetchedQuorumPartition['records']): boolean {
   const { log, logger } = core.options
   if (records === null || records.sizeBytes === 0) return true
   const from = log.endOffset

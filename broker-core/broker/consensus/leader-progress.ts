@@ -1,4 +1,4 @@
-import type { ReplicaProgress } from './raft-node.ts'
+import type { QuorumReplicaProgress } from './raft-node.ts'
 import { isSameReplica, isVoterOf, majorityOf, type ReplicaKey, type Voter, type VoterSet } from './voter-set.ts'
 
 /** The positions of all replicas as the leader of one epoch knows them, and the high watermark that follows from them. */
@@ -26,7 +26,7 @@ export interface LeaderProgress {
   endOffsetOf(voter: ReplicaKey): number
   /** Whether the replica fetched everything there was at or after `sinceMs` (monotonic). */
   isCaughtUpSince(replica: ReplicaKey, sinceMs: number): boolean
-  describe(own: OwnNow): { voters: ReplicaProgress[]; observers: ReplicaProgress[] }
+  describe(own: OwnNow): { voters: QuorumReplicaProgress[]; observers: QuorumReplicaProgress[] }
 }
 
 interface FetchTime {
@@ -158,7 +158,7 @@ function noteFetch(entry: Entry, fetchOffset: number, at: FetchTime): void {
   entry.leaderEndAtLastFetch = at.leaderEndOffset
 }
 
-function ownProgress(self: ReplicaKey, own: OwnNow): ReplicaProgress {
+function ownProgress(self: ReplicaKey, own: OwnNow): QuorumReplicaProgress {
   return {
     replicaId: self.id,
     directoryId: self.directoryId,
@@ -168,7 +168,7 @@ function ownProgress(self: ReplicaKey, own: OwnNow): ReplicaProgress {
   }
 }
 
-function progressOf(entry: Entry): ReplicaProgress {
+function progressOf(entry: Entry): QuorumReplicaProgress {
   return {
     replicaId: entry.key.id,
     directoryId: entry.key.directoryId,

@@ -13,7 +13,7 @@ import {
   fetchFailure,
   fetchResponse,
   isForAnother,
-  keyOf,
+  replicaKeyOf,
   learnLeader,
   onlyPartition,
 } from './replies.ts'
@@ -195,7 +195,7 @@ export async function answerFetch(core: Core, request: RequestOf<typeof fetch>):
     requested.lastFetchedEpoch >= 0 &&
     requested.lastFetchedEpoch <= requested.currentLeaderEpoch
   if (!isPossible) return fetchResponse(core, 'INVALID_REQUEST', {})
-  const replica = keyOf(Math.max(request.replicaId, request.replicaState.replicaId), requested.replicaDirectoryId)
+  const replica = replicaKeyOf(Math.max(request.replicaId, request.replicaState.replicaId), requested.replicaDirectoryId)
   if (requested.currentLeaderEpoch < core.role.epoch) return fetchResponse(core, 'FENCED_LEADER_EPOCH', {})
   if (requested.currentLeaderEpoch > core.role.epoch) return fetchResponse(core, 'UNKNOWN_LEADER_EPOCH', {})
   const { leading } = core

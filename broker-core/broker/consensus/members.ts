@@ -1,7 +1,15 @@
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
 import type { OffsetAndEpoch, RaftLog } from './ports.ts'
 import { type Membership, VoterHistory } from './voter-history.ts'
-import { endpointOfVoter, isVoterOf, type Listener, type ReplicaKey, type Voter, voterSet, type VoterSet } from './voter-set.ts'
+import {
+  endpointOfVoter,
+  isVoterOf,
+  type VoterListener,
+  type ReplicaKey,
+  type Voter,
+  voterSet,
+  type VoterSet,
+} from './voter-set.ts'
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 
 interface MembersOptions {
@@ -134,7 +142,7 @@ const staticSet = ({ staticVoters, listenerName }: MembersOptions): VoterSet =>
     [...staticVoters].map(([id, { host, port }]) => ({
       id,
       directoryId: undefined,
-      listeners: [{ name: listenerName, host, port } satisfies Listener],
+      listeners: [{ name: listenerName, host, port } satisfies VoterListener],
       kraftVersions: { min: 0, max: 0 },
     })),
   )

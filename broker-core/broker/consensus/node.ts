@@ -8,7 +8,7 @@ import { enterFollower, enterObserver } from './following.ts'
 import { resign } from './resignation.ts'
 import { answerFetch, append, enterLeader, leaveLeader } from './leading.ts'
 import { electionStateOf } from './quorum-state.ts'
-import type { QuorumDescription, RaftNode } from './raft-node.ts'
+import type { QuorumReport, RaftNode } from './raft-node.ts'
 import { beginResponse, clusterMismatch, endResponse, isMeant, learnOwnAddress, metadataPartition } from './replies.ts'
 import { answerFetchSnapshot, writeSnapshot } from './snapshots.ts'
 import { addVoter, removeVoter, updateVoter, upgradeKRaftVersion } from './voter-change.ts'
@@ -139,7 +139,7 @@ async function stop(core: Core): Promise<void> {
   core.options.log.flush()
 }
 
-function describe(core: Core): QuorumDescription {
+function describe(core: Core): QuorumReport {
   const { clock, log } = core.options
   const own = { endOffset: log.endOffset, wallMs: clock.nowMs(), monotonicMs: clock.monotonicMs() }
   const progress = core.leading?.progress.describe(own)

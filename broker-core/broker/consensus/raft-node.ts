@@ -60,7 +60,7 @@ export interface RaftNode {
    * is not possible.
    */
   upgradeKRaftVersion(level: number, options: { readonly isTrial: boolean }): string | undefined
-  describe(): QuorumDescription
+  describe(): QuorumReport
 }
 
 export interface RaftListener {
@@ -83,15 +83,15 @@ export interface CommittedBatch {
   readonly appendTimeMs: number
 }
 
-export interface QuorumDescription {
+export interface QuorumReport {
   readonly leaderId: number
   readonly leaderEpoch: number
   readonly highWatermark: number
-  readonly voters: readonly ReplicaProgress[]
-  readonly observers: readonly ReplicaProgress[]
+  readonly voters: readonly QuorumReplicaProgress[]
+  readonly observers: readonly QuorumReplicaProgress[]
 }
 
-export interface ReplicaProgress {
+export interface QuorumReplicaProgress {
   readonly replicaId: number
   readonly directoryId: string | undefined
   readonly logEndOffset: number

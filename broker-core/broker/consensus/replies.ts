@@ -9,7 +9,7 @@ import { endQuorumEpoch } from '../../kafka/protocol/messages/54-end-quorum-epoc
 import { fetchSnapshot } from '../../kafka/protocol/messages/59-fetch-snapshot.ts'
 import type { Core } from './core.ts'
 import { metadataTopic, metadataTopicId, type OffsetAndEpoch } from './ports.ts'
-import { type Listener, listenerNamed, type ReplicaKey, type Voter } from './voter-set.ts'
+import { type VoterListener, listenerNamed, type ReplicaKey, type Voter } from './voter-set.ts'
 
 /** The messages of the quorum, each about the single metadata partition. */
 
@@ -35,7 +35,7 @@ export function clusterMismatch(core: Core, clusterId: string | null): boolean {
 
 /** On the wire a zero uuid means that there is no id. */
 export const directoryOnWire = (directoryId: string | undefined): string => directoryId ?? zeroUuid
-export const keyOf = (id: number, directoryId: string): ReplicaKey => ({
+export const replicaKeyOf = (id: number, directoryId: string): ReplicaKey => ({
   id,
   directoryId: directoryId === zeroUuid ? undefined : directoryId,
 })
@@ -55,7 +55,7 @@ export function learnLeader(core: Core, leaderId: number, endpoints: readonly (E
 }
 
 /** Remembers the address that a leader gave of itself. */
-export function learnOwnAddress(core: Core, leaderId: number, endpoints: readonly Listener[]): void {
+export function learnOwnAddress(core: Core, leaderId: number, endpoints: readonly VoterListener[]): void {
   const found = listenerNamed(endpoints, core.members.listenerName) ?? endpoints[0]
   if (found !== undefined) core.members.learn(leaderId, { host: found.host, port: found.port }, true)
 }
@@ -150,11 +150,11 @@ export function endResponse(
   return { ...endQuorumEpoch.response.zero, errorCode: errorCode(error), topics, nodeEndpoints: leaderEndpoints(core) }
 }
 
-const namedEndpoint = (core: Core): readonly Listener[] => core.options.listeners ?? []
+const namedEndpoint = (core: Core): readonly VoterListener[] => core.options.listeners ?? []
 
 type FetchTopic = RequestOf<typeof fetch>['topics'][number]
 type FetchedTopic = ResponseOf<typeof fetch>['responses'][number]
-export type FetchedPartition = FetchedTopic['partitions'][number]
+export type FetchedQuorumPartition = FetchedTopic['partitions'][number]
 
 export function fetchRequest(core: Core): RequestOf<typeof fetch> {
   const end = core.logEnd()
@@ -180,8 +180,12 @@ export function fetchRequest(core: Core): RequestOf<typeof fetch> {
 }
 
 /** `what` completes the empty response: with records, a divergence, or a snapshot to load first. */
-export function fetchResponse(core: Core, error: KafkaErrorName, what: Partial<FetchedPartition>): ResponseOf<typeof fetch> {
-  const partition: FetchedPartition = {
+export function fetchResponse(
+  core: Core,
+  error: KafkaErrorName,
+  what: Partial<FetchedQuorumPartition>,
+): ResponseOf<typeof fetch> {
+  const partition: FetchedQuorumPartition = {
     partitionIndex: 0,
     errorCode: errorCode(error),
     highWatermark: core.highWatermark,

@@ -4,7 +4,7 @@ import type { fetchSnapshot } from '../../kafka/protocol/messages/59-fetch-snaps
 import type { Core } from './core.ts'
 import { restartFetchTimeout } from './fetch-timeout.ts'
 import { metadataTopic, type OffsetAndEpoch } from './ports.ts'
-import { clusterMismatch, keyOf, onlyPartition, snapshotFailure, snapshotRequest, snapshotResponse } from './replies.ts'
+import { clusterMismatch, replicaKeyOf, onlyPartition, snapshotFailure, snapshotRequest, snapshotResponse } from './replies.ts'
 
 /** FetchSnapshot (59, KIP-630): sends a snapshot file piece by piece to a follower whose position is below the log's start. */
 export function answerFetchSnapshot(core: Core, request: RequestOf<typeof fetchSnapshot>): ResponseOf<typeof fetchSnapshot> {
@@ -21,7 +21,10 @@ export function answerFetchSnapshot(core: Core, request: RequestOf<typeof fetchS
   const piece = core.options.log.readSnapshotBytes(id, requested.position, Math.max(1, request.maxBytes))
   if (piece === undefined) return snapshotResponse(core, 'SNAPSHOT_NOT_FOUND', id)
   if (requested.position < 0 || requested.position >= piece.sizeBytes) return snapshotResponse(core, 'POSITION_OUT_OF_RANGE', id)
-  leading.progress.recordSnapshotFetch(keyOf(request.replicaId, requested.replicaDirectoryId), core.options.clock.monotonicMs())
+  leading.progress.recordSnapshotFetch(
+    replicaKeyOf(request.replicaId, requested.replicaDirectoryId),
+    core.options.clock.monotonicMs(),
+  )
   return snapshotResponse(core, 'NONE', id, { ...piece, position: requested.position })
 }
 

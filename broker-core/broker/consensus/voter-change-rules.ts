@@ -19,8 +19,8 @@ export interface ChangeOutcome {
   readonly message: string | null
 }
 
-export const changed: ChangeOutcome = { error: 'NONE', message: null }
-export const refused = (error: KafkaErrorName, message: string): ChangeOutcome => ({ error, message })
+export const acceptedChange: ChangeOutcome = { error: 'NONE', message: null }
+export const refusedChange = (error: KafkaErrorName, message: string): ChangeOutcome => ({ error, message })
 
 /** What the leader knows when a change is requested. */
 interface ChangeGround {
@@ -39,11 +39,11 @@ interface ChangeGround {
  */
 export function whyNotNow(ground: ChangeGround): ChangeOutcome | undefined {
   const { highWatermark, membership } = ground
-  if (ground.isBusy) return refused('REQUEST_TIMED_OUT', 'The leader is still busy with an earlier change of the voters.')
+  if (ground.isBusy) return refusedChange('REQUEST_TIMED_OUT', 'The leader is still busy with an earlier change of the voters.')
   if (highWatermark <= ground.epochStartOffset)
-    return refused('REQUEST_TIMED_OUT', 'The leader has not committed a record of its epoch yet.')
+    return refusedChange('REQUEST_TIMED_OUT', 'The leader has not committed a record of its epoch yet.')
   if (highWatermark <= membership.votersOffset)
-    return refused(
+    return refusedChange(
       'REQUEST_TIMED_OUT',
       `The voters at offset ${membership.votersOffset} are not committed yet: the high watermark is ${highWatermark}.`,
     )
@@ -54,7 +54,7 @@ export function whyNotNow(ground: ChangeGround): ChangeOutcome | undefined {
 export const whyNever = (membership: Membership, what: string): ChangeOutcome | undefined =>
   membership.kraftVersion > 0
     ? undefined
-    : refused(
+    : refusedChange(
         'UNSUPPORTED_VERSION',
         `The cluster cannot ${what} voters: its kraft.version is 0. Upgrade that feature to 1 first.`,
       )
@@ -65,9 +65,12 @@ export const isOutcome = (judgement: Judgement): judgement is ChangeOutcome => '
 export function judgeAdd({ voters, kraftVersion }: Membership, voter: Voter): Judgement {
   const next = withVoter(voters, voter)
   if (next === undefined)
-    return refused('DUPLICATE_VOTER', `${keyText(voter)} cannot be added: id ${voter.id} is a voter already, ${namesOf(voters)}.`)
+    return refusedChange(
+      'DUPLICATE_VOTER',
+      `${keyText(voter)} cannot be added: id ${voter.id} is a voter already, ${namesOf(voters)}.`,
+    )
   if (!supportsKRaftVersion(voter, kraftVersion))
-    return refused('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
+    return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
   return { voters: next }
 }
 
@@ -75,15 +78,15 @@ export function judgeRemove({ voters }: Membership, key: ReplicaKey): Judgement 
   const next = withoutVoter(voters, key)
   if (next !== undefined) return { voters: next }
   if (voters.size === 1 && isVoterOf(voters, key))
-    return refused('INVALID_REQUEST', `${keyText(key)} is the last voter and cannot be removed.`)
-  return refused('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${namesOf(voters)}.`)
+    return refusedChange('INVALID_REQUEST', `${keyText(key)} is the last voter and cannot be removed.`)
+  return refusedChange('VOTER_NOT_FOUND', `${keyText(key)} cannot be removed: the voters are ${namesOf(voters)}.`)
 }
 
 export function judgeUpdate({ voters, kraftVersion }: Membership, voter: Voter): Judgement {
   const next = withUpdatedVoter(voters, voter)
-  if (next === undefined) return refused('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${namesOf(voters)}.`)
+  if (next === undefined) return refusedChange('VOTER_NOT_FOUND', `${keyText(voter)} is not among the voters ${namesOf(voters)}.`)
   if (!supportsKRaftVersion(voter, kraftVersion))
-    return refused('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
+    return refusedChange('INVALID_REQUEST', `${keyText(voter)} does not support kraft.version ${kraftVersion}.`)
   return { voters: next }
 }
 

@@ -6,16 +6,16 @@ import { updateRaftVoter } from '../../kafka/protocol/messages/82-update-raft-vo
 import type { Core } from './core.ts'
 import { announceTo, appendToQuorum, type Leading } from './leading.ts'
 import type { ControlRecord } from './ports.ts'
-import { clusterMismatch, keyOf, leaderEndpoints } from './replies.ts'
+import { clusterMismatch, replicaKeyOf, leaderEndpoints } from './replies.ts'
 import {
   type ChangeOutcome,
-  changed,
+  acceptedChange,
   isOutcome,
   judgeAdd,
   judgeRemove,
   judgeUpdate,
   judgeUpgrade,
-  refused,
+  refusedChange,
   whyNever,
   whyNotNow,
 } from './voter-change-rules.ts'
@@ -43,10 +43,10 @@ type Change = (leading: Leading) => Promise<ChangeOutcome>
 
 /** Only the leader changes the voters, one change at a time. */
 async function asLeader(core: Core, clusterId: string | null, change: Change): Promise<ChangeOutcome> {
-  if (clusterMismatch(core, clusterId)) return refused('INCONSISTENT_CLUSTER_ID', 'The request is for another cluster.')
+  if (clusterMismatch(core, clusterId)) return refusedChange('INCONSISTENT_CLUSTER_ID', 'The request is for another cluster.')
   const { leading } = core
   // The same error as from the controller's own APIs: the broker that forwarded the request then asks the new leader.
-  if (leading === undefined) return refused('NOT_CONTROLLER', 'This node does not lead the quorum.')
+  if (leading === undefined) return refusedChange('NOT_CONTROLLER', 'This node does not lead the quorum.')
   return await change(leading)
 }
 
@@ -71,10 +71,10 @@ async function exclusively(core: Core, leading: Leading, change: () => Promise<C
 async function commitVoters(core: Core, leading: Leading, voters: VoterSet, timeoutMs: number): Promise<ChangeOutcome> {
   const offset = appendVoters(core, leading, voters)
   const isCommitted = await Promise.race([core.whenCommitted(offset, leading.epoch), core.pause(timeoutMs).then(() => undefined)])
-  if (isCommitted === true) return changed
+  if (isCommitted === true) return acceptedChange
   return isCommitted === undefined
-    ? refused('REQUEST_TIMED_OUT', `The voters at offset ${offset} are not committed yet.`)
-    : refused('NOT_CONTROLLER', 'The leader has lost its role; whether the voters were changed is not known.')
+    ? refusedChange('REQUEST_TIMED_OUT', `The voters at offset ${offset} are not committed yet.`)
+    : refusedChange('NOT_CONTROLLER', 'The leader has lost its role; whether the voters were changed is not known.')
 }
 
 function appendVoters(core: Core, leading: Leading, voters: VoterSet): number {
@@ -87,13 +87,13 @@ function appendVoters(core: Core, leading: Leading, voters: VoterSet): number {
 
 /** AddRaftVoter (80). */
 export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): Promise<ChangeOutcome> {
-  const key = keyOf(request.voterId, request.voterDirectoryId)
+  const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
   const timeoutMs = request.timeoutMs > 0 ? request.timeoutMs : timeoutMsDefault
   return asLeader(core, request.clusterId, async leading => {
     const { listenerName } = core.members
     const listener = listenerNamed(request.listeners, listenerName)
     if (!isKey(key) || listener === undefined)
-      return refused('INVALID_REQUEST', `A voter needs an id, a directory id and a listener ${listenerName}.`)
+      return refusedChange('INVALID_REQUEST', `A voter needs an id, a directory id and a listener ${listenerName}.`)
     const never = whyNever(core.members.inForce, 'add')
     if (never !== undefined) return never
     const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min: 0, max: 0 } }
@@ -101,20 +101,21 @@ export function addVoter(core: Core, request: RequestOf<typeof addRaftVoter>): P
       const known = judgeAdd(core.members.inForce, { ...voter, kraftVersions: { min: 0, max: 99 } })
       if (isOutcome(known)) return known
       const kraftVersions = await core.options.peers.kraftVersionsAt(listener).catch(() => undefined)
-      if (core.leading !== leading) return refused('NOT_CONTROLLER', 'The leader has lost its role.')
+      if (core.leading !== leading) return refusedChange('NOT_CONTROLLER', 'The leader has lost its role.')
       if (kraftVersions === undefined)
-        return refused(
+        return refusedChange(
           'REQUEST_TIMED_OUT',
           `Nobody answers at ${listener.host}:${listener.port}, the listener of ${keyText(key)}.`,
         )
       const isCaughtUp = await whenCaughtUp(core, leading, voter, timeoutMs)
-      if (core.leading !== leading) return refused('NOT_CONTROLLER', 'The leader has lost its role.')
-      if (!isCaughtUp) return refused('REQUEST_TIMED_OUT', `${keyText(key)} lags behind the leader, or does not fetch from it.`)
+      if (core.leading !== leading) return refusedChange('NOT_CONTROLLER', 'The leader has lost its role.')
+      if (!isCaughtUp)
+        return refusedChange('REQUEST_TIMED_OUT', `${keyText(key)} lags behind the leader, or does not fetch from it.`)
       const judged = judgeAdd(core.members.inForce, { ...voter, kraftVersions })
       if (isOutcome(judged)) return judged
       if (request.ackWhenCommitted) return await commitVoters(core, leading, judged.voters, timeoutMs)
       appendVoters(core, leading, judged.voters)
-      return changed
+      return acceptedChange
     })
   })
 }
@@ -136,8 +137,8 @@ async function whenCaughtUp(core: Core, leading: Leading, voter: Voter, timeoutM
 /** RemoveRaftVoter (81). A leader that removes itself continues until that is committed, and then resigns (`leading.ts`). */
 export function removeVoter(core: Core, request: RequestOf<typeof removeRaftVoter>): Promise<ChangeOutcome> {
   return asLeader(core, request.clusterId, async leading => {
-    const key = keyOf(request.voterId, request.voterDirectoryId)
-    if (!isKey(key)) return refused('INVALID_REQUEST', 'A voter is named by its id and its directory id.')
+    const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
+    if (!isKey(key)) return refusedChange('INVALID_REQUEST', 'A voter is named by its id and its directory id.')
     const never = whyNever(core.members.inForce, 'remove')
     if (never !== undefined) return never
     return await exclusively(core, leading, async () => {
@@ -155,15 +156,15 @@ export async function updateVoter(
   const outcome = await asLeader(core, request.clusterId, async leading => {
     if (request.currentLeaderEpoch !== leading.epoch) {
       const isOld = request.currentLeaderEpoch < leading.epoch
-      return refused(isOld ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH', `The leader is in epoch ${leading.epoch}.`)
+      return refusedChange(isOld ? 'FENCED_LEADER_EPOCH' : 'UNKNOWN_LEADER_EPOCH', `The leader is in epoch ${leading.epoch}.`)
     }
     const { minSupportedVersion: min, maxSupportedVersion: max } = request.kRaftVersionFeature
-    const key = keyOf(request.voterId, request.voterDirectoryId)
+    const key = replicaKeyOf(request.voterId, request.voterDirectoryId)
     const voter: Voter = { ...key, listeners: request.listeners, kraftVersions: { min, max } }
     const { listenerName } = core.members
     const isReachable = listenerNamed(voter.listeners, listenerName) !== undefined
     if (!isKey(key) || !isReachable || min < 0 || min > max)
-      return refused(
+      return refusedChange(
         'INVALID_REQUEST',
         `A voter needs an id, a directory id, a listener ${listenerName} and a range of versions.`,
       )
@@ -184,13 +185,13 @@ async function takeUpdate(core: Core, leading: Leading, voter: Voter): Promise<C
   if (isOutcome(judged)) return judged
   if (core.members.inForce.kraftVersion === 0) {
     leading.reportedVoters.set(voter.id, voter)
-    return changed
+    return acceptedChange
   }
   const known = core.members.voters.get(voter.id)
-  if (known !== undefined && isSameVoter(known, voter)) return changed
+  if (known !== undefined && isSameVoter(known, voter)) return acceptedChange
   return await exclusively(core, leading, async () => {
     appendVoters(core, leading, judged.voters)
-    return changed
+    return acceptedChange
   })
 }
 

@@ -10,7 +10,7 @@ export interface ReplicaKey {
   readonly directoryId: string | undefined
 }
 
-export interface Listener extends Endpoint {
+export interface VoterListener extends Endpoint {
   readonly name: string
 }
 
@@ -21,7 +21,7 @@ export interface KRaftVersionRange {
 
 export interface Voter extends ReplicaKey {
   /** The controller listeners; one of them has the same name as those of the other voters. */
-  readonly listeners: readonly Listener[]
+  readonly listeners: readonly VoterListener[]
   readonly kraftVersions: KRaftVersionRange
 }
 
@@ -88,7 +88,7 @@ export const endpointOfVoter = (voter: Voter | undefined, listenerName?: string)
   return listener === undefined ? undefined : { host: listener.host, port: listener.port }
 }
 
-export const listenerNamed = (listeners: readonly Listener[], name: string | undefined): Listener | undefined =>
+export const listenerNamed = (listeners: readonly VoterListener[], name: string | undefined): VoterListener | undefined =>
   listeners.find(listener => listener.name === name)
 
 export const isSameVoter = (one: Voter, other: Voter): boolean =>
@@ -98,7 +98,7 @@ export const isSameVoter = (one: Voter, other: Voter): boolean =>
   one.listeners.length === other.listeners.length &&
   one.listeners.every((listener, index) => isSameListener(listener, other.listeners[index]))
 
-const isSameListener = (one: Listener, other: Listener | undefined): boolean =>
+const isSameListener = (one: VoterListener, other: VoterListener | undefined): boolean =>
   one.name === other?.name && one.host === other.host && one.port === other.port
 
 /** For messages: `(id: 1, directoryId: …)`. */

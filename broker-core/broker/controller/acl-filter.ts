@@ -25,7 +25,7 @@ const any = 1
 const match = 2
 const literal = 3
 
-export const filterProblem = (filter: Filter): string | undefined =>
+export const aclFilterProblem = (filter: Filter): string | undefined =>
   filter.resourceTypeFilter === unknown || filter.patternTypeFilter === unknown
     ? 'Unknown patternFilter.'
     : filter.operation === unknown || filter.permissionType === unknown

@@ -6,7 +6,7 @@ import type { Digest } from '../../kafka/env/digest.ts'
 import type { Logger } from '../../kafka/env/logger.ts'
 import { bootstrapRecords } from './bootstrap-records.ts'
 import type { BrokerWatch } from './broker-watch.ts'
-import type { Controller, ControllerDefaults, ControllerState, Decision } from './controller.ts'
+import type { Controller, ControllerDefaults, ControllerState, ControllerDecision } from './controller.ts'
 import { fenceRecords } from './decisions/broker-changes.ts'
 import { balanceRecords } from './decisions/elect-leaders.ts'
 import { metadataVersionOf } from './feature-levels.ts'
@@ -61,7 +61,7 @@ export function startController(options: ControllerOptions): Controller {
   })
   return {
     isActive: () => active !== undefined,
-    async perform<Reply>(decide: (state: ControllerState) => Decision<Reply>): Promise<Reply | undefined> {
+    async perform<Reply>(decide: (state: ControllerState) => ControllerDecision<Reply>): Promise<Reply | undefined> {
       const own = active
       if (own === undefined) return undefined
       const { records, reply, kraftVersion } = decide(own.state())

@@ -52,7 +52,7 @@ export interface ControllerDefaults {
   readonly leaderBalanceIntervalMs: number | undefined
 }
 
-export interface Decision<Reply> {
+export interface ControllerDecision<Reply> {
   readonly records: readonly MetadataRecord[]
   readonly reply: Reply
   /** The new level of the quorum; `whyNotUpgraded` returned undefined for it. */
@@ -67,7 +67,7 @@ export interface Controller {
    * before them are committed. Undefined when it is not the active controller, or lost that role before the commit; then it is
    * unknown whether the records survive.
    */
-  perform<Reply>(decide: (state: ControllerState) => Decision<Reply>): Promise<Reply | undefined>
+  perform<Reply>(decide: (state: ControllerState) => ControllerDecision<Reply>): Promise<Reply | undefined>
   /** Extends a broker's session after a heartbeat, if the epoch is that of its registration. */
   heartbeatReceived(from: {
     readonly brokerId: number

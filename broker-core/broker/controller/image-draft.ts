@@ -9,7 +9,7 @@ import {
   newPartition,
   ownCredential,
   registration,
-  registrationChange,
+  changedRegistrationFields,
 } from './image-parts.ts'
 import {
   configKey,
@@ -88,7 +88,7 @@ class Draft {
       case 'UnfenceBrokerRecord':
         return this.changeBroker(record.id, { fenced: false })
       case 'BrokerRegistrationChangeRecord':
-        return this.changeBroker(record.brokerId, registrationChange(record))
+        return this.changeBroker(record.brokerId, changedRegistrationFields(record))
       case 'TopicRecord':
         this.openTopics.set(record.topicId, { name: record.name, topicId: record.topicId, partitions: [] })
         this.changedTopicIds.add(record.topicId)

@@ -39,7 +39,7 @@ export function registration(record: RegisterBrokerRecord): BrokerRegistration {
   }
 }
 
-export function registrationChange(record: BrokerRegistrationChangeRecord): Partial<BrokerRegistration> {
+export function changedRegistrationFields(record: BrokerRegistrationChangeRecord): Partial<BrokerRegistration> {
   return {
     ...(record.fenced === 0 ? {} : { fenced: record.fenced === 1 }),
     ...(record.inControlledShutdown === 0 ? {} : { inControlledShutdown: record.inControlledShutdown === 1 }),

@@ -1,8 +1,8 @@
 import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import {
-  decodeMetadataRecord as decode,
-  encodeMetadataRecord as encode,
-  type MetadataRecord as VersionedRecord,
+  decodeVersionedRecord,
+  encodeVersionedRecord,
+  type VersionedMetadataRecord,
 } from '../../kafka/protocol/persisted/metadata/metadata-record.ts'
 import { metadataFeature } from './feature-levels.ts'
 import type { MetadataRecord } from './metadata-records.ts'
@@ -24,12 +24,12 @@ export function encodeMetadataRecords(records: readonly MetadataRecord[], level:
 export function encodeMetadataRecord(record: MetadataRecord, level: number): Uint8Array {
   const { type } = record
   // The data of a record is the record without its type. The schema ignores unknown fields.
-  return encode({ type, version: recordVersion(type, level), data: record } as unknown as VersionedRecord)
+  return encodeVersionedRecord({ type, version: recordVersion(type, level), data: record } as unknown as VersionedMetadataRecord)
 }
 
 /** Throws WireFormatError: a metadata log that is not completely understood must not be used. */
 export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
-  const { type, data } = decode(value)
+  const { type, data } = decodeVersionedRecord(value)
   if (typeof data !== 'object') throw new WireFormatError(`metadata record ${type} without fields`)
   // The compiler does not connect `type` with the member of the union that `data` belongs to.
   return { ...data, type } as unknown as MetadataRecord

@@ -16,7 +16,6 @@ export type PartitionRecord = RecordOfType<'PartitionRecord'>
 export type PartitionChangeRecord = RecordOfType<'PartitionChangeRecord'>
 export type ConfigRecord = RecordOfType<'ConfigRecord'>
 export type ClientQuotaRecord = RecordOfType<'ClientQuotaRecord'>
-export type QuotaEntityPart = ClientQuotaRecord['entity'][number]
 export type RecordEndpoint = RegisterBrokerRecord['endPoints'][number]
 export type RecordFeature = RegisterBrokerRecord['features'][number]
 

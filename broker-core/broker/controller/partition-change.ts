@@ -49,7 +49,7 @@ interface Target {
  * Returns the record that brings one partition into the right state: it finishes a complete reassignment, moves replicas between
  * ISR and ELR, and elects a leader (LEAD-01 to LEAD-09). Undefined when nothing would change.
  */
-export function partitionChangeRecord(
+export function changeRecordFor(
   partition: PartitionImage,
   context: ChangeContext,
   wanted: WantedChange = {},

@@ -6,7 +6,7 @@ import type { MembershipRecord, RaftBatch } from '../consensus/ports.ts'
 import { decodeMembership } from './raft-control-records.ts'
 
 /** A batch of the metadata log in memory, with its place on the disk. */
-export interface StoredBatch {
+export interface StoredRaftBatch {
   readonly baseOffset: number
   readonly lastOffset: number
   readonly epoch: number
@@ -24,15 +24,15 @@ export interface RaftSegment {
 
 /** Batches from the one that contains `fromOffset`: about `maxBytes`, and at least one batch. */
 export function batchesFrom(
-  batches: readonly StoredBatch[],
+  batches: readonly StoredRaftBatch[],
   fromOffset: number,
   belowOffset: number,
   maxBytes: number,
-): StoredBatch[] {
-  const found: StoredBatch[] = []
+): StoredRaftBatch[] {
+  const found: StoredRaftBatch[] = []
   let sizeBytes = 0
   for (let at = firstWhere(batches, batch => batch.lastOffset >= fromOffset); at < batches.length; at++) {
-    const batch = batches[at] as StoredBatch
+    const batch = batches[at] as StoredRaftBatch
     if (batch.baseOffset >= belowOffset || (found.length > 0 && sizeBytes + batch.bytes.length > maxBytes)) break
     found.push(batch)
     sizeBytes += batch.bytes.length
@@ -40,10 +40,10 @@ export function batchesFrom(
   return found
 }
 
-export function membershipFrom(batches: readonly StoredBatch[], fromOffset: number, codecs: BatchCodecs): MembershipRecord[] {
+export function membershipFrom(batches: readonly StoredRaftBatch[], fromOffset: number, codecs: BatchCodecs): MembershipRecord[] {
   const found: MembershipRecord[] = []
   for (let at = firstWhere(batches, batch => batch.lastOffset >= fromOffset); at < batches.length; at++) {
-    const { bytes } = batches[at] as StoredBatch
+    const { bytes } = batches[at] as StoredRaftBatch
     if (!batchIsControl(bytes, 0)) continue
     for (const record of recordsOf(bytes, codecs.compression)) {
       const change = decodeMembership(record)
@@ -68,7 +68,7 @@ export function firstWhere<T>(items: readonly T[], isBeyond: (item: T) => boolea
   return low
 }
 
-export function openBatch(batch: StoredBatch, codecs: BatchCodecs): RaftBatch {
+export function openBatch(batch: StoredRaftBatch, codecs: BatchCodecs): RaftBatch {
   const { bytes, baseOffset, lastOffset, epoch } = batch
   const values: Uint8Array[] = []
   if (!batchIsControl(bytes, 0)) {

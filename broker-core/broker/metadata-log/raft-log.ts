@@ -18,7 +18,7 @@ import type {
   SnapshotReceiver,
 } from '../consensus/ports.ts'
 import type { MembershipChange } from '../consensus/voter-history.ts'
-import { batchesFrom, firstWhere, membershipFrom, openBatch, type RaftSegment, type StoredBatch } from './raft-batches.ts'
+import { batchesFrom, firstWhere, membershipFrom, openBatch, type RaftSegment, type StoredRaftBatch } from './raft-batches.ts'
 import { encodeControl } from './raft-control-records.ts'
 import { readRepaired, withOneTime } from './raft-log-repair.ts'
 import { snapshotFiles, type SnapshotFiles } from './raft-snapshot-files.ts'
@@ -51,7 +51,7 @@ class DiskRaftLog implements RaftLog {
   readonly #options: RaftLogOptions
   readonly #snapshots: SnapshotFiles
   #segments: RaftSegment[] = []
-  #batches: StoredBatch[] = []
+  #batches: StoredRaftBatch[] = []
   startOffset = 0
   endOffset = 0
   flushedOffset = 0

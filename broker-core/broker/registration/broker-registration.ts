@@ -15,7 +15,7 @@ import { brokerHeartbeat } from '../../kafka/protocol/messages/63-broker-heartbe
 type BrokerState = 'starting' | 'recovery' | 'running' | 'pending-controlled-shutdown' | 'shutting-down'
 
 /** Registers with the active controller and sends heartbeats. */
-export interface BrokerRegistration {
+export interface RunningRegistration {
   state(): BrokerState
   /** -1 before registration. Sent with AlterPartition and Fetch (KIP-903). */
   brokerEpoch(): number
@@ -71,13 +71,13 @@ const startPauseMs = 10
 const fencedPauseMs = 200
 
 /** Starts at once. The controller unfences the broker after the broker has applied the record of its own registration. */
-export function registerBroker(options: BrokerRegistrationOptions): BrokerRegistration {
+export function registerBroker(options: BrokerRegistrationOptions): RunningRegistration {
   const registration = new Registration(options)
   registration.start()
   return registration
 }
 
-class Registration implements BrokerRegistration {
+class Registration implements RunningRegistration {
   readonly ready: Promise<void>
   #options: BrokerRegistrationOptions
   readonly #incarnationId: string

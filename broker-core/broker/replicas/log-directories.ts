@@ -3,7 +3,7 @@ import type { Disk } from '../../kafka/env/disk.ts'
 import type { LogDirectory } from '../storage/log-directory-port.ts'
 import type { LogConfigInput, PartitionLog } from '../storage/partition-log.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../storage/requested-maintenance.ts'
-import type { LogDirectoryView, ReplicaSize } from '../server/handlers/35-describe-log-dirs.ts'
+import type { LogDirectoryReport, ReplicaSize } from '../server/handlers/35-describe-log-dirs.ts'
 
 interface LogSpec {
   readonly topic: string
@@ -144,7 +144,7 @@ export class LogDirectories {
     }
   }
 
-  views(): LogDirectoryView[] {
+  views(): LogDirectoryReport[] {
     const cordoned = new Set(this.cordoned)
     const opened = this.#directories.map(directory => ({
       path: directory.path,
@@ -179,7 +179,7 @@ export class LogDirectories {
     return chosen
   }
 
-  #spaceOf(path: string): LogDirectoryView['space'] {
+  #spaceOf(path: string): LogDirectoryReport['space'] {
     try {
       return this.#disk.space(path)
     } catch {

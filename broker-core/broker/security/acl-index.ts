@@ -18,7 +18,7 @@ export interface Requester {
 }
 
 /** What the entries say: nothing applies to the resource, or none of those that do is for this user and operation. */
-export type Verdict = 'allowed' | 'denied' | 'no-entries' | 'no-match'
+export type AclVerdict = 'allowed' | 'denied' | 'no-entries' | 'no-match'
 
 interface OfType {
   readonly literal: Map<string, AclEntry[]>
@@ -44,8 +44,8 @@ export class AclIndex {
     for (const entry of entries.values()) this.#add(entry)
   }
 
-  verdict(requester: Requester, wanted: number, resourceType: number, name: string): Verdict {
-    let result: Verdict = 'no-entries'
+  verdict(requester: Requester, wanted: number, resourceType: number, name: string): AclVerdict {
+    let result: AclVerdict = 'no-entries'
     for (const entries of this.#matching(resourceType, name)) {
       if (result === 'no-entries') result = 'no-match'
       for (const entry of entries) {

@@ -17,7 +17,7 @@ import { mechanismsOf, peerCredentials } from './mechanisms.ts'
 import { principalMapping } from './principal-mapping.ts'
 import { securityLog, type SecurityLog } from './security-events.ts'
 import { listenerSetting } from './settings.ts'
-import { type ScramUser, storedPassword } from './sign-in/scram-server.ts'
+import { type StoredScramUser, storedPassword } from './sign-in/scram-server.ts'
 import { signedInDispatch } from './sign-in/signed-in-dispatch.ts'
 import type { PermissionReport, UsedPermission } from './usage.ts'
 
@@ -209,7 +209,7 @@ async function named<T>(listener: string, read: () => Promise<T>): Promise<T> {
 
 /** Delegation tokens of one node (KIP-48). All nodes of a cluster need the same `delegation.token.secret.key`. */
 interface Tokens extends TokenRules, TokenGate {
-  userOf(tokenId: string, hash: HashName): ScramUser | undefined
+  userOf(tokenId: string, hash: HashName): StoredScramUser | undefined
 }
 
 const iterations = 4096

@@ -4,12 +4,12 @@ import { KeyStoreProblem, type StoreContents } from '../../kafka/env/key-stores.
 import type { ListenerTls, ServerIdentity, TlsOptions } from '../../kafka/env/network.ts'
 import { readWhole } from '../../kafka/env/whole-file.ts'
 import { ConfigError } from '../config/config-error.ts'
-import { listOf, type Setting } from './settings.ts'
+import { listOf, type PropertyLookup } from './settings.ts'
 
 type CertificateEnv = Pick<Env, 'disk' | 'keyStores'>
 
 /** The certificate of a listener and the authorities of its clients. Rejects with ConfigError, which names property and file. */
-export async function serverIdentity(setting: Setting, env: CertificateEnv): Promise<ServerIdentity> {
+export async function serverIdentity(setting: PropertyLookup, env: CertificateEnv): Promise<ServerIdentity> {
   const own = await ownKey(setting, env)
   if (own === undefined)
     throw new ConfigError('ssl.keystore.location is missing: a listener with TLS needs a certificate and its key')
@@ -18,7 +18,7 @@ export async function serverIdentity(setting: Setting, env: CertificateEnv): Pro
 }
 
 /** For connections to other nodes of the cluster. Rejects with ConfigError. */
-export async function peerTls(setting: Setting, env: CertificateEnv): Promise<TlsOptions> {
+export async function peerTls(setting: PropertyLookup, env: CertificateEnv): Promise<TlsOptions> {
   const own = await ownKey(setting, env)
   const caPem = await trustedPem(setting, env)
   const takesAnyName = (setting('ssl.endpoint.identification.algorithm') ?? '') === ''
@@ -26,7 +26,7 @@ export async function peerTls(setting: Setting, env: CertificateEnv): Promise<Tl
 }
 
 /** How a listener speaks TLS, apart from its certificate. */
-export function tlsRules(setting: Setting): Pick<ListenerTls, 'clientCertificates' | 'versions' | 'ciphers'> {
+export function tlsRules(setting: PropertyLookup): Pick<ListenerTls, 'clientCertificates' | 'versions' | 'ciphers'> {
   const wanted = setting('ssl.client.auth')
   return {
     clientCertificates: wanted === 'required' || wanted === 'requested' ? wanted : 'none',
@@ -35,7 +35,7 @@ export function tlsRules(setting: Setting): Pick<ListenerTls, 'clientCertificate
   }
 }
 
-async function ownKey(setting: Setting, env: CertificateEnv) {
+async function ownKey(setting: PropertyLookup, env: CertificateEnv) {
   const inline = [setting('ssl.keystore.certificate.chain'), setting('ssl.keystore.key')].filter(text => text).join('\n')
   const contents = await storeOf('ssl.keystore', inline, setting, env)
   if (contents === undefined) return undefined
@@ -45,7 +45,7 @@ async function ownKey(setting: Setting, env: CertificateEnv) {
   return { certificatePem: chain.join(''), keyPem }
 }
 
-async function trustedPem(setting: Setting, env: CertificateEnv): Promise<string | undefined> {
+async function trustedPem(setting: PropertyLookup, env: CertificateEnv): Promise<string | undefined> {
   const contents = await storeOf('ssl.truststore', setting('ssl.truststore.certificates') ?? '', setting, env)
   if (contents === undefined) return undefined
   const certificates = [...contents.trusted, ...contents.chain]
@@ -55,12 +55,17 @@ async function trustedPem(setting: Setting, env: CertificateEnv): Promise<string
 
 type Store = 'ssl.keystore' | 'ssl.truststore'
 
-const sourceOf = (store: Store, setting: Setting): string => {
+const sourceOf = (store: Store, setting: PropertyLookup): string => {
   const location = setting(`${store}.location`)
   return location ? `${store}.location ${location}` : store
 }
 
-async function storeOf(store: Store, inline: string, setting: Setting, env: CertificateEnv): Promise<StoreContents | undefined> {
+async function storeOf(
+  store: Store,
+  inline: string,
+  setting: PropertyLookup,
+  env: CertificateEnv,
+): Promise<StoreContents | undefined> {
   const location = setting(`${store}.location`)
   if (inline === '' && !location) return undefined
   try {

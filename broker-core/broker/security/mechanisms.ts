@@ -4,11 +4,11 @@ import type { SaslCredentials } from '../../kafka/wire/sasl-client.ts'
 import { ConfigError } from '../config/config-error.ts'
 import { scramKey, type MetadataImage } from '../controller/image.ts'
 import { type LoginOptions, loginOptions } from './jaas.ts'
-import { listOf, type Setting } from './settings.ts'
+import { listOf, type PropertyLookup } from './settings.ts'
 import type { ServerExchange } from './sign-in/exchange.ts'
 import { oauthServer } from './sign-in/oauth-server.ts'
 import { plainServer } from './sign-in/plain-server.ts'
-import { scramServer, type ScramUser } from './sign-in/scram-server.ts'
+import { scramServer, type StoredScramUser } from './sign-in/scram-server.ts'
 import { tokenCheck } from './sign-in/token-check.ts'
 import { unsignedToken } from './unsigned-token.ts'
 
@@ -23,13 +23,13 @@ interface MechanismParts {
   readonly env: Pick<Env, 'clock' | 'digest' | 'random' | 'tokenKeys'>
   image(): MetadataImage
   /** A delegation token as a user who signs in with its id and its key. */
-  tokenUser(tokenId: string, hash: HashName): ScramUser | undefined
+  tokenUser(tokenId: string, hash: HashName): StoredScramUser | undefined
   /** Whether no password is right for this user, for a rehearsal. */
   hasChangedPassword(user: string): boolean
 }
 
 /** The mechanisms of a listener. Throws ConfigError for one that is unknown, and for logins that cannot be read. */
-export function mechanismsOf(setting: Setting, parts: MechanismParts): ReadonlyMap<string, () => ServerExchange> {
+export function mechanismsOf(setting: PropertyLookup, parts: MechanismParts): ReadonlyMap<string, () => ServerExchange> {
   const names = listOf(setting('sasl.enabled.mechanisms'))
   if (names.includes('GSSAPI'))
     throw new ConfigError(
@@ -40,7 +40,7 @@ export function mechanismsOf(setting: Setting, parts: MechanismParts): ReadonlyM
   return new Map(names.map(name => [name, exchangesOf(name, setting, parts)]))
 }
 
-function exchangesOf(name: string, setting: Setting, parts: MechanismParts): () => ServerExchange {
+function exchangesOf(name: string, setting: PropertyLookup, parts: MechanismParts): () => ServerExchange {
   const { env } = parts
   if (name === 'PLAIN') {
     const users = loginOf(name, setting)
@@ -52,7 +52,7 @@ function exchangesOf(name: string, setting: Setting, parts: MechanismParts): () 
   }
   const { hash, id } = scramMechanisms[name] ?? { hash: 'sha-256', id: 1 }
   const secret = env.random.bytes(32)
-  const find = (user: string, isToken: boolean): ScramUser | undefined => {
+  const find = (user: string, isToken: boolean): StoredScramUser | undefined => {
     if (isToken) return parts.tokenUser(user, hash)
     const password = parts.image().scramCredentials.get(scramKey(user, id))
     if (password === undefined) return undefined
@@ -62,7 +62,7 @@ function exchangesOf(name: string, setting: Setting, parts: MechanismParts): () 
   return () => scramServer({ hash, mechanism: name, find, secret, env })
 }
 
-const tokenRules = (setting: Setting) => ({
+const tokenRules = (setting: PropertyLookup) => ({
   keysUrl: setting('sasl.oauthbearer.jwks.endpoint.url') ?? undefined,
   refreshMs: Number(setting('sasl.oauthbearer.jwks.endpoint.refresh.ms')),
   issuer: setting('sasl.oauthbearer.expected.issuer') ?? undefined,
@@ -71,14 +71,14 @@ const tokenRules = (setting: Setting) => ({
   clockSkewMs: Number(setting('sasl.oauthbearer.clock.skew.seconds')) * 1000,
 })
 
-function loginOf(mechanism: string, setting: Setting): LoginOptions {
+function loginOf(mechanism: string, setting: PropertyLookup): LoginOptions {
   const property = `${mechanism.toLowerCase()}.sasl.jaas.config`
   const text = setting(property)
   return text === null ? new Map() : loginOptions(property, text)
 }
 
 /** How this node signs in to other nodes. Throws ConfigError when there is no user for that. */
-export function peerCredentials(mechanism: string, setting: Setting, env: Pick<Env, 'clock'>): SaslCredentials {
+export function peerCredentials(mechanism: string, setting: PropertyLookup, env: Pick<Env, 'clock'>): SaslCredentials {
   const login = loginOf(mechanism, setting)
   if (mechanism === 'OAUTHBEARER') {
     const name = login.get('unsecuredLoginStringClaim_sub')

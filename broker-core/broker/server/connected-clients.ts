@@ -6,7 +6,7 @@ import { consumerGroupHeartbeat } from '../../kafka/protocol/messages/68-consume
 import type { Handler, RequestContext } from './handler.ts'
 
 /** A member of a consumer group, and the connection of its last request. */
-export interface GroupMember {
+export interface ConnectedMember {
   readonly groupId: string
   readonly memberId: string
   readonly protocol: 'classic' | 'consumer'
@@ -21,7 +21,7 @@ const clientsMax = 10_000
  * that was killed has one for up to a minute.
  */
 export class ConnectedClients {
-  readonly #members = new Map<string, GroupMember>()
+  readonly #members = new Map<string, ConnectedMember>()
   readonly #producers = new Map<string, RequestContext['isClosed']>()
 
   /** Passes requests on, and remembers who sent them. */
@@ -37,7 +37,7 @@ export class ConnectedClients {
   }
 
   /** Members whose connection has been closed. Each is returned once. */
-  takeLostMembers(): readonly GroupMember[] {
+  takeLostMembers(): readonly ConnectedMember[] {
     const lost = [...this.#members.values()].filter(member => member.isClosed())
     for (const { memberId } of lost) this.#members.delete(memberId)
     return lost

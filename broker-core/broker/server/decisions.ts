@@ -31,7 +31,7 @@ import { decideListReassignments, decideReassignments } from '../controller/deci
 import { decideBrokerRegistration } from '../controller/decisions/register-broker.ts'
 import { decideControllerRegistration, decideUnregisterController } from '../controller/decisions/register-controller.ts'
 import { decideUnregisterBroker } from '../controller/decisions/unregister-broker.ts'
-import type { Controller, ControllerState, Decision } from '../controller/controller.ts'
+import type { Controller, ControllerState, ControllerDecision } from '../controller/controller.ts'
 import type { Handler } from './handler.ts'
 import { decided, notController } from './handlers/decided.ts'
 
@@ -42,7 +42,7 @@ interface DecidedApi {
 
 const decision = <A extends Api>(
   api: A,
-  decide: (state: ControllerState, request: RequestOf<A>) => Decision<ResponseOf<A>>,
+  decide: (state: ControllerState, request: RequestOf<A>) => ControllerDecision<ResponseOf<A>>,
   /** The response of a node that is not the active controller. */
   refuse: (request: RequestOf<A>) => ResponseOf<A>,
 ): DecidedApi => ({ api, handler: controller => decided(api, controller, decide, refuse) })

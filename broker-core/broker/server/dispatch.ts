@@ -11,7 +11,7 @@ import type { Handler, RequestContext } from './handler.ts'
 import { apiKeysOf, type ServedApi } from './handlers/18-api-versions.ts'
 
 /** The other end of a connection. */
-export interface Caller {
+export interface RequestOrigin {
   readonly connectionId: number
   /** Name of the listener that accepted the connection. */
   readonly listener: string
@@ -30,7 +30,7 @@ interface DispatchOptions {
   readonly listenerKind: ListenerKind
   readonly logger: Logger
   /** What the caller may do; undefined where everybody may do everything. */
-  accessOf?(caller: Caller, clientId: string | null): Access | undefined
+  accessOf?(caller: RequestOrigin, clientId: string | null): Access | undefined
   /** Receives a broken invariant: the broker must stop. The caller's connection is closed too. */
   bug(error: unknown): void
 }
@@ -41,7 +41,7 @@ export interface Dispatch {
    * Takes a request frame and returns the response frame, immediately if the handler does. Throws, or rejects with,
    * ConnectionMustClose when the client can only be informed by closing its connection.
    */
-  handle(frame: Uint8Array, caller: Caller): Reply | Promise<Reply>
+  handle(frame: Uint8Array, caller: RequestOrigin): Reply | Promise<Reply>
 }
 
 /** The list of handlers is the list of served APIs (WIRE-12). Any other request closes the connection (WIRE-08). */
@@ -53,7 +53,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
   const apis = new Map(served.map(({ api }) => [api.key, api]))
   const ranges = new Map(served.map(({ api, versions }) => [api.key, versions]))
 
-  const failed = (error: unknown, api: Api, caller: Caller): ConnectionMustClose => {
+  const failed = (error: unknown, api: Api, caller: RequestOrigin): ConnectionMustClose => {
     if (error instanceof ConnectionMustClose) return error
     if (error instanceof WireFormatError) return new ConnectionMustClose(`${api.name}: ${error.message}`)
     if (error instanceof AssertionError) options.bug(error)
@@ -61,7 +61,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
     options.logger.write('error', 'request.failed', { api: api.name, peer: caller.remoteAddress, error: reason })
     return new ConnectionMustClose(`${api.name} failed`)
   }
-  const encoded = (api: Api, { apiVersion, correlationId }: RequestContext, caller: Caller, response: unknown): Reply => {
+  const encoded = (api: Api, { apiVersion, correlationId }: RequestContext, caller: RequestOrigin, response: unknown): Reply => {
     try {
       return response === undefined ? undefined : encodeResponse(api, apiVersion, correlationId, response)
     } catch (error) {

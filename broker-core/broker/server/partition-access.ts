@@ -41,14 +41,14 @@ interface LeaderHint {
   readonly leaderEpoch: number
 }
 
-export const noLeader: LeaderHint = { leaderId: -1, leaderEpoch: -1 }
+export const noLeaderHint: LeaderHint = { leaderId: -1, leaderEpoch: -1 }
 
 /** KIP-951: the present leader, for clients that asked the wrong broker. */
 export function leaderHint(directory: PartitionDirectory, address: PartitionAddress): LeaderHint {
   const image = directory.image()
   const topic = address.byId ? image.topicsById.get(address.topicId) : image.topicsByName.get(address.topic)
   const partition = topic?.partitions[address.partition]
-  return partition === undefined ? noLeader : { leaderId: partition.leader, leaderEpoch: partition.leaderEpoch }
+  return partition === undefined ? noLeaderHint : { leaderId: partition.leader, leaderEpoch: partition.leaderEpoch }
 }
 
 interface NodeEndpoint {

@@ -19,9 +19,9 @@ type Request = RequestOf<typeof produce>
 type PartitionData = Request['topicData'][number]['partitionData'][number]
 
 /** Partitions of a request that must not be written to, with the errors. */
-export type Refusals = ReadonlyMap<PartitionData, KafkaErrorName>
+export type ProduceRefusals = ReadonlyMap<PartitionData, KafkaErrorName>
 
-export const noRefusals: Refusals = new Map()
+export const noRefusals: ProduceRefusals = new Map()
 
 /** TXN-22: from this version on the broker adds partitions to the transaction. Before, it only verifies them (TXN-20). */
 const addsPartitionsSince = 12
@@ -40,7 +40,7 @@ type AdmissionDeps = PartitionDirectory & { readonly gate: TransactionGate }
  * Returns undefined when the request can be written at once: it is not transactional, or the gate has already confirmed
  * everything.
  */
-type AdmitTransaction = (request: Request, context: RequestContext) => Promise<Refusals> | undefined
+type AdmitTransaction = (request: Request, context: RequestContext) => Promise<ProduceRefusals> | undefined
 
 /**
  * Writes the requests of a connection in their order. A request that is ready waits for earlier ones that are still being
@@ -74,7 +74,7 @@ export function transactionAdmissions(deps: AdmissionDeps): AdmitTransaction {
  * when the request is written. Otherwise a batch could join a transaction before its own, whose marker is lost or still on its
  * way (TXN-20).
  */
-function refuseUnverified(refusals: Refusals, claimed: readonly Claimed[], present: readonly Claimed[]): Refusals {
+function refuseUnverified(refusals: ProduceRefusals, claimed: readonly Claimed[], present: readonly Claimed[]): ProduceRefusals {
   const epochs = new Map(claimed.map(({ data, target }) => [data, target.leaderEpoch]))
   const unverified = present.filter(({ data, target }) => epochs.get(data) !== target.leaderEpoch)
   if (unverified.length === 0) return refusals
@@ -101,7 +101,7 @@ async function enter(
   claim: GateRequest | KafkaErrorName,
   { apiVersion }: RequestContext,
   claimed: readonly Claimed[],
-): Promise<Refusals> {
+): Promise<ProduceRefusals> {
   if (typeof claim === 'string') return new Map(claimed.map(({ data }) => [data, claim]))
   if (gate.isOpen(claim)) return noRefusals
   const errors = await gate.enter(claim)

@@ -10,7 +10,7 @@ const blockBytes = 1024 * 1024
  * The batches of a segment in order, as views on blocks of about 1 MiB (larger for a larger batch). Each batch is checked,
  * because the caller writes the bytes again and a new CRC would hide damaged bytes. Throws CorruptRecords.
  */
-export function* batchesOf(segment: Segment, crc32c: Crc32c): Generator<Uint8Array> {
+export function* batchesOfSegment(segment: Segment, crc32c: Crc32c): Generator<Uint8Array> {
   let position = 0
   let wanted = blockBytes
   while (position < segment.sizeBytes) {

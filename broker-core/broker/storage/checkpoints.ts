@@ -5,7 +5,7 @@ export class CorruptCheckpoint extends Error {
   override readonly name = 'CorruptCheckpoint'
 }
 
-export interface PartitionOffset {
+export interface CheckpointEntry {
   readonly topic: string
   readonly partition: number
   readonly offset: number
@@ -27,11 +27,11 @@ const integer = (text: string | undefined): number => {
   return Number(text)
 }
 
-export const encodePartitionOffsets = (entries: readonly PartitionOffset[]): string =>
+export const encodePartitionOffsets = (entries: readonly CheckpointEntry[]): string =>
   encodeLines(entries.map(entry => `${entry.topic} ${entry.partition} ${entry.offset}`))
 
 /** Throws CorruptCheckpoint. */
-export const decodePartitionOffsets = (text: string): PartitionOffset[] =>
+export const decodePartitionOffsets = (text: string): CheckpointEntry[] =>
   decodeLines(text).map(line => {
     const [topic, partition, offset, ...rest] = line.trim().split(/\s+/)
     if (topic === undefined || rest.length > 0) throw new CorruptCheckpoint(`malformed line: ${line}`)

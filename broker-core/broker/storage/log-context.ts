@@ -21,4 +21,4 @@ export interface LogContext {
 }
 
 /** Enough to open segments and read producer snapshots. */
-export type ReadContext = Pick<LogContext, 'files' | 'env' | 'producerIdExpirationMs'>
+export type SegmentContext = Pick<LogContext, 'files' | 'env' | 'producerIdExpirationMs'>

@@ -165,7 +165,7 @@ export function readBatch(segment: Segment, position: number): Uint8Array {
 }
 
 /** Bytes of the whole batches at the front whose offsets are all below `belowOffset`. */
-export function bytesBelow(bytes: Uint8Array, belowOffset: number): { sizeBytes: number; nextOffset: number } {
+function bytesBelow(bytes: Uint8Array, belowOffset: number): { sizeBytes: number; nextOffset: number } {
   let size = 0
   let nextOffset = -1
   for (let end = batchEnd(bytes, 0); end !== -1; end = batchEnd(bytes, size)) {

@@ -1,4 +1,4 @@
-import { CorruptCheckpoint, decodePartitionOffsets, encodePartitionOffsets, type PartitionOffset } from './checkpoints.ts'
+import { CorruptCheckpoint, decodePartitionOffsets, encodePartitionOffsets, type CheckpointEntry } from './checkpoints.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import type { Log } from './log.ts'
 import { StorageFailure } from './partition-log.ts'
@@ -119,7 +119,7 @@ class OffsetCheckpoint {
     return this.#named.names.has(`${topic} ${partition}`)
   }
 
-  write(entries: readonly PartitionOffset[], how: CheckpointWrite): void {
+  write(entries: readonly CheckpointEntry[], how: CheckpointWrite): void {
     const text = encodePartitionOffsets(entries)
     if (how === 'now') this.#writeNow(text)
     else this.#writeInBackground(text)

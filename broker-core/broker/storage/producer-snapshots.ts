@@ -1,5 +1,5 @@
 import { parseSegmentFileName, segmentFileName } from '../../kafka/model/file-names.ts'
-import type { ReadContext } from './log-context.ts'
+import type { SegmentContext } from './log-context.ts'
 import { hasControlBatch, replayProducers } from './log-producers.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
 import type { ProducerStates } from './producer-state.ts'
@@ -14,12 +14,12 @@ interface ReloadRange {
 
 /** The `.snapshot` files of one partition (DISK-22 to DISK-25). */
 export class ProducerSnapshots {
-  readonly #context: ReadContext
+  readonly #context: SegmentContext
   readonly #directory: string
   #lastOffset = 0
   #unsynced: string[] = []
 
-  constructor(context: ReadContext, directory: string) {
+  constructor(context: SegmentContext, directory: string) {
     this.#context = context
     this.#directory = directory
   }

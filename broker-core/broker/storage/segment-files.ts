@@ -1,12 +1,12 @@
 import { deletedSuffix } from '../../kafka/model/file-names.ts'
 import type { DirectoryFiles } from './directory-files.ts'
 import type { LogConfig } from './log-config.ts'
-import type { LogContext, ReadContext } from './log-context.ts'
+import type { LogContext, SegmentContext } from './log-context.ts'
 import { offsetIndexEntryBytes } from './offset-index.ts'
 import { Segment } from './segment.ts'
 import { timeIndexEntryBytes } from './time-index.ts'
 
-const jitterOf = (context: ReadContext, config: LogConfig): number =>
+const jitterOf = (context: SegmentContext, config: LogConfig): number =>
   config.segmentJitterMs <= 0 ? 0 : Math.floor(context.env.random.fraction() * Math.min(config.segmentJitterMs, config.segmentMs))
 
 /** Creates a new, empty segment together with its files, ready for appends. */
@@ -26,7 +26,7 @@ export function startSegment(context: LogContext, directory: string, baseOffset:
 }
 
 /** Opens an existing segment with its indexes as they are. */
-export function loadSegment(context: ReadContext, directory: string, baseOffset: number, config: LogConfig): Segment {
+export function loadSegment(context: SegmentContext, directory: string, baseOffset: number, config: LogConfig): Segment {
   const empty = new Segment(
     context.files,
     { directory, baseOffset },

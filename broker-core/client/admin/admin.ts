@@ -19,7 +19,7 @@ import {
   clientOptionsOf,
   clientRules,
   type Security,
-  withoutEffect,
+  propertiesWithoutEffect,
 } from '../properties/client-properties.ts'
 import { readProperties } from '../properties/read-properties.ts'
 import type {
@@ -41,7 +41,10 @@ export class KafkaAdmin {
 
   /** @internal */
   constructor(properties: ClientProperties, env: ClientEnv, security: Security = {}) {
-    this.#client = createClient(clientOptionsOf(readProperties(clientRules, properties, withoutEffect), security, 'admin'), env)
+    this.#client = createClient(
+      clientOptionsOf(readProperties(clientRules, properties, propertiesWithoutEffect), security, 'admin'),
+      env,
+    )
   }
 
   async describeCluster(): Promise<ClusterDescription> {

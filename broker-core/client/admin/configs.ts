@@ -29,7 +29,7 @@ const sources = [
  * Where a value comes from: `topic` is set on the topic, `broker` and `brokersDefault` are set dynamically, `static` comes from a
  * properties file.
  */
-export type ConfigSource = (typeof sources)[number]
+export type KafkaConfigSource = (typeof sources)[number]
 
 const types = ['unknown', 'boolean', 'string', 'int', 'short', 'long', 'double', 'list', 'class', 'password'] as const
 type ConfigType = (typeof types)[number]
@@ -38,12 +38,12 @@ export interface ConfigValue {
   readonly name: string
   /** Null for secrets and for values that are not set. */
   readonly value: string | null
-  readonly source: ConfigSource
+  readonly source: KafkaConfigSource
   readonly type: ConfigType
   readonly isReadOnly: boolean
   readonly isSensitive: boolean
   /** Where the value would come from otherwise, nearest source first. */
-  readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: ConfigSource }[]
+  readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: KafkaConfigSource }[]
   readonly documentation: string | null
 }
 
@@ -169,7 +169,7 @@ export async function alterConfigs(
 }
 
 /** Reads the configuration of one topic. Throws if that fails. */
-export async function topicConfigs(
+export async function describeTopicConfigs(
   client: KafkaClient,
   topic: string,
   options: RetryOptions & { readonly documentation?: boolean } = {},

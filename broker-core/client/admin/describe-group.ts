@@ -11,7 +11,7 @@ import { signalOf } from './controller-call.ts'
 import type { GroupType } from './groups.ts'
 import { partitionsOfTasks, streamsGroupOf } from './streams-group.ts'
 
-export interface GroupMember {
+export interface DescribedGroupMember {
   readonly memberId: string
   /** Set for static members. */
   readonly instanceId: string | null
@@ -37,7 +37,7 @@ export interface GroupDescription {
   /** -1 in classic groups. */
   readonly groupEpoch: number
   readonly assignmentEpoch: number
-  readonly members: readonly GroupMember[]
+  readonly members: readonly DescribedGroupMember[]
   readonly coordinatorId: number
 }
 
@@ -170,7 +170,7 @@ function classicGroup(group: ClassicGroup, coordinatorId: number): GroupDescript
   }
 }
 
-function classicMember(member: ClassicGroup['members'][number], protocolType: string): GroupMember {
+function classicMember(member: ClassicGroup['members'][number], protocolType: string): DescribedGroupMember {
   const subscription = readSubscription(member.memberMetadata, protocolType)
   return {
     memberId: member.memberId,

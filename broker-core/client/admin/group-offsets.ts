@@ -99,7 +99,7 @@ function committedIn(topics: FetchedTopics): readonly CommittedOffset[] {
   )
 }
 
-export interface OffsetToCommit extends TopicPartition {
+export interface OffsetToStore extends TopicPartition {
   readonly offset: number
   readonly leaderEpoch?: number
   readonly metadata?: string
@@ -119,7 +119,7 @@ export interface CommittingMember {
 export async function alterGroupOffsets(
   client: KafkaClient,
   groupId: string,
-  offsets: readonly OffsetToCommit[],
+  offsets: readonly OffsetToStore[],
   options: RetryOptions & { readonly member?: CommittingMember } = {},
 ): Promise<readonly (TopicPartition & Outcome)[]> {
   const { member } = options

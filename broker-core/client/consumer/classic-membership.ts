@@ -12,7 +12,7 @@ import {
   sendSync,
   subscriptionsIn,
 } from './classic-requests.ts'
-import { type MemberIdentity, type Membership, type MembershipEvents, without } from './membership.ts'
+import { type MemberStanding, type GroupMembership, type MembershipEvents, without } from './membership.ts'
 import { WakeablePause, whileBeating } from './wakeable-pause.ts'
 import type { Holdings } from './sticky-user-data.ts'
 
@@ -20,7 +20,7 @@ import type { Holdings } from './sticky-user-data.ts'
 type Round = { readonly assignment: readonly TopicPartition[] } | { readonly again: 'keep' | 'lost' }
 
 /** The classic protocol (JoinGroup, SyncGroup, Heartbeat), in which one member assigns the partitions. */
-export class ClassicMembership implements Membership {
+export class ClassicMembership implements GroupMembership {
   readonly #wire: GroupConnection
   #member: JoinedMember = { memberId: '', generation: -1, protocolName: '' }
   #isLeader = false
@@ -39,7 +39,7 @@ export class ClassicMembership implements Membership {
     this.#pause.wake()
   }
 
-  identity(): MemberIdentity {
+  identity(): MemberStanding {
     const { memberId, generation, protocolName } = this.#member
     return { memberId, generation, assignor: protocolName, isLeader: this.#isLeader }
   }

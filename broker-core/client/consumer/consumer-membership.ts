@@ -7,7 +7,7 @@ import { groupByTopic } from '../admin/group-by-topic.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { SendOptions } from '../kafka-client.ts'
 import type { GroupConnection } from './classic-requests.ts'
-import { type MemberIdentity, type Membership, type MembershipEvents, without } from './membership.ts'
+import { type MemberStanding, type GroupMembership, type MembershipEvents, without } from './membership.ts'
 import { WakeablePause, whileBeating } from './wakeable-pause.ts'
 
 type Reply = ResponseOf<typeof consumerGroupHeartbeat>
@@ -18,7 +18,7 @@ const leaveForNowEpoch = -2
 /**
  * The protocol of KIP-848, with a single request: the broker assigns the partitions, and the member reports which ones it has.
  */
-export class ConsumerMembership implements Membership {
+export class ConsumerMembership implements GroupMembership {
   readonly #wire: GroupConnection
   readonly #memberId: string
   #epoch = 0
@@ -43,7 +43,7 @@ export class ConsumerMembership implements Membership {
     this.#pause.wake()
   }
 
-  identity(): MemberIdentity {
+  identity(): MemberStanding {
     const assignor = this.#wire.settings.serverAssignor ?? ''
     return { memberId: this.#memberId, generation: this.#epoch, assignor, isLeader: false }
   }

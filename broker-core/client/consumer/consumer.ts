@@ -9,7 +9,7 @@ import { readConsumerProperties, type ConsumerProperties, type ConsumerValues } 
 import { ConsumerEvents } from './consumer-events.ts'
 import type { ConsumerEvent, ConsumerRecord, PolledBatches, RebalanceListener } from './consumer-types.ts'
 import { Fetcher, fetcherSettings } from './fetcher.ts'
-import { GroupReading } from './group-reading.ts'
+import { GroupReading, reportOutcome } from './group-reading.ts'
 import { LoopProgress } from './loop-progress.ts'
 import { offsetsAt } from './offsets-at.ts'
 import type { RecordFormat } from './partition-records.ts'
@@ -146,13 +146,7 @@ export class KafkaConsumer<K = Uint8Array, V = Uint8Array> {
 
   /** Commits without waiting. The callback receives the result. */
   commitAsync(offsets?: readonly OffsetToCommit[], callback: (error: KafkaClientError | undefined) => void = () => {}): void {
-    void this.commitSync(offsets).then(
-      () => callback(undefined),
-      (error: unknown) => {
-        if (!(error instanceof KafkaClientError)) throw error
-        callback(error)
-      },
-    )
+    void reportOutcome(this.commitSync(offsets), callback)
   }
 
   #grouped(): GroupReading<K, V> {

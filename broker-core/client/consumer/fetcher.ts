@@ -102,19 +102,19 @@ export class Fetcher {
   fetch(): void {
     if (this.#cancel.signal.aborted) return
     const nowMs = this.#client.env.clock.monotonicMs()
-    const orders = new Map<number, Reading[]>()
+    const byBroker = new Map<number, Reading[]>()
     let mustLookAgain = false
     for (const reading of this.#positions.all()) {
       if (!needsRecords(reading)) continue
       const brokerId = reading.notBeforeMs > nowMs ? undefined : this.#brokerFor(reading, nowMs)
       if (brokerId === undefined) mustLookAgain = true
       else if ((this.#running.get(brokerId)?.size ?? 0) < requestsPerBroker) {
-        const some = orders.get(brokerId)
-        if (some === undefined) orders.set(brokerId, [reading])
+        const some = byBroker.get(brokerId)
+        if (some === undefined) byBroker.set(brokerId, [reading])
         else some.push(reading)
       }
     }
-    for (const [brokerId, readings] of orders) void this.#fetchFrom(brokerId, readings)
+    for (const [brokerId, readings] of byBroker) void this.#fetchFrom(brokerId, readings)
     if (mustLookAgain) this.#retryLater()
   }
 

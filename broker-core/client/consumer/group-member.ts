@@ -6,7 +6,7 @@ import { ClassicMembership } from './classic-membership.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
 import { ConsumerMembership } from './consumer-membership.ts'
 import type { MemberSettings } from './member-settings.ts'
-import type { MemberIdentity, Membership } from './membership.ts'
+import type { MemberStanding, GroupMembership } from './membership.ts'
 
 /** What the consumer does when its partitions change. Called during `poll`. */
 export interface PartitionOwner {
@@ -16,14 +16,14 @@ export interface PartitionOwner {
 }
 
 interface Present {
-  readonly membership: Membership
+  readonly membership: GroupMembership
   readonly cancel: Canceller
 }
 
-const noMember: MemberIdentity = { memberId: '', generation: -1, assignor: '', isLeader: false }
+const noMember: MemberStanding = { memberId: '', generation: -1, assignor: '', isLeader: false }
 
 /** A consumer's membership in its group. It starts at a poll, and again after the consumer has left. */
-export class GroupMember {
+export class ConsumerGroupMember {
   readonly #client: KafkaClient
   readonly #settings: MemberSettings
   /** A separate connection, because JoinGroup waits for the other members. */
@@ -52,7 +52,7 @@ export class GroupMember {
     this.#wake = wake
   }
 
-  identity(): MemberIdentity {
+  identity(): MemberStanding {
     return this.#present?.membership.identity() ?? noMember
   }
 

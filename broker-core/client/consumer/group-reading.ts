@@ -7,7 +7,7 @@ import type { ConsumerGroupMetadata, OffsetToCommit } from '../producer/producer
 import type { ConsumerValues } from '../properties/consumer-properties.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
 import type { RebalanceListener } from './consumer-types.ts'
-import { GroupMember } from './group-member.ts'
+import { ConsumerGroupMember } from './group-member.ts'
 import { memberSettings } from './member-settings.ts'
 import type { Positions } from './positions.ts'
 import { Subscription, type TopicPattern } from './subscription.ts'
@@ -29,7 +29,7 @@ export class GroupReading<K, V> {
   readonly #callbacks: GroupReadingCallbacks
   readonly #commits: OffsetCommits
   readonly #connectionName: string
-  #member: GroupMember | undefined
+  #member: ConsumerGroupMember | undefined
   #subscription: Subscription | undefined
   #listener: RebalanceListener = {}
   #cancelAbsence: CancelTimer | undefined
@@ -75,7 +75,7 @@ export class GroupReading<K, V> {
     })
     void this.#subscription.follow()
     this.#member?.rejoin()
-    this.#member ??= new GroupMember(
+    this.#member ??= new ConsumerGroupMember(
       this.#client,
       memberSettings(this.#values, () => this.topics() ?? []),
       this.#connectionName,
@@ -246,4 +246,18 @@ const refusals: Readonly<Record<string, string>> = {
   ILLEGAL_GENERATION: moved,
   UNKNOWN_MEMBER_ID: moved,
   REBALANCE_IN_PROGRESS: 'The group is rebalancing: poll, and commit again.',
+}
+
+export async function reportOutcome(
+  commit: Promise<void>,
+  callback: (error: KafkaClientError | undefined) => void,
+): Promise<void> {
+  let failure: KafkaClientError | undefined
+  try {
+    await commit
+  } catch (error) {
+    if (!(error instanceof KafkaClientError)) throw error
+    failure = error
+  }
+  callback(failure)
 }

@@ -3,7 +3,7 @@ import type { CancelSignal } from '../cancel.ts'
 import type { KafkaClientError } from '../client-error.ts'
 
 /** The current identity of a consumer in its group. */
-export interface MemberIdentity {
+export interface MemberStanding {
   readonly memberId: string
   readonly generation: number
   readonly assignor: string
@@ -24,8 +24,8 @@ export interface MembershipEvents {
 }
 
 /** Group membership with one of the two protocols. */
-export interface Membership {
-  identity(): MemberIdentity
+export interface GroupMembership {
+  identity(): MemberStanding
   /** Joins the group, sends heartbeats and takes part in rebalances until the signal aborts. Rejects with permanent errors. */
   run(events: MembershipEvents): Promise<void>
   /** Called when the subscription or the partitions of its topics have changed, so that the group has to rebalance. */

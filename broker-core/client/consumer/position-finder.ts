@@ -49,9 +49,9 @@ export class PositionFinder {
     const turns = readings.map(it => it.turn)
     for (const reading of readings) this.#pending.add(reading)
     const { offsetReset, isolation } = this.#settings
-    const order = { groupId, isolation, offsetReset: offsetResetAt(offsetReset, this.#client.env.clock.nowMs()) }
+    const request = { groupId, isolation, offsetReset: offsetResetAt(offsetReset, this.#client.env.clock.nowMs()) }
     try {
-      const found = await startPositions(this.#client, { ...order, signal: this.#cancel.signal }, readings)
+      const found = await startPositions(this.#client, { ...request, signal: this.#cancel.signal }, readings)
       readings.forEach((reading, index) => {
         const start = found.find(it => it.topic === reading.topic && it.partition === reading.partition)
         if (start !== undefined && reading.turn === turns[index]) this.#positions.seek(reading, start.offset)

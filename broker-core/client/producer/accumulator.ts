@@ -1,5 +1,5 @@
 import type { Clock } from '../../kafka/env/clock.ts'
-import { BufferPool } from './buffer-pool.ts'
+import { BatchMemoryPool } from './buffer-pool.ts'
 import { PartitionBatches, type SendConditions } from './partition-batches.ts'
 import type { QueueLengths } from './partitioners.ts'
 import type { Appended, ProducerBatch } from './producer-batch.ts'
@@ -10,7 +10,7 @@ export interface AccumulatorLimits {
   readonly isIdempotent: boolean
 }
 
-export interface AppendResult {
+export interface AccumulatorResult {
   readonly batch: ProducerBatch
   /** The previous batch, if the record did not fit into it. It can now be sent. */
   readonly full: ProducerBatch | undefined
@@ -22,7 +22,7 @@ export class Accumulator {
   readonly #limits: AccumulatorLimits
   readonly #topics = new Map<string, PartitionBatches[]>()
   readonly #busy = new Set<PartitionBatches>()
-  readonly #pool = new BufferPool()
+  readonly #pool = new BatchMemoryPool()
   #heldBytes = 0
   #batches = 0
   #flushes: { readonly upTo: number; readonly done: () => void }[] = []
@@ -40,7 +40,7 @@ export class Accumulator {
     return this.#heldBytes + bytes <= this.#limits.bufferMemory || this.#heldBytes === 0
   }
 
-  append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AppendResult {
+  append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AccumulatorResult {
     const batches = this.#partition(topic, partition)
     this.#heldBytes += appended.bytes
     const open = batches.openBatch(appended.bytes, this.#limits.batchSize)

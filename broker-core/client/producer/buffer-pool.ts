@@ -3,7 +3,7 @@ const step = 2_048
 const pooledBytesMax = 4_194_304
 
 /** Memory of delivered batches, for the next ones: new memory has to be cleared and collected each time. Beyond the bound it is let go. */
-export class BufferPool {
+export class BatchMemoryPool {
   readonly #free: Uint8Array[] = []
   #freeBytes = 0
 

@@ -1,6 +1,6 @@
 import type { Identity } from './producer-identity.ts'
 import { BatchBuilder } from './batch-builder.ts'
-import type { BufferPool } from './buffer-pool.ts'
+import type { BatchMemoryPool } from './buffer-pool.ts'
 import { type Appended, numberAfter, ProducerBatch } from './producer-batch.ts'
 
 const epochMax = 32_767
@@ -27,7 +27,7 @@ export class PartitionBatches {
   readonly topic: string
   readonly partition: number
   readonly #isIdempotent: boolean
-  readonly #pool: BufferPool
+  readonly #pool: BatchMemoryPool
   #waiting: ProducerBatch[] = []
   #sent: ProducerBatch[] = []
   #sentTo = -1
@@ -39,7 +39,7 @@ export class PartitionBatches {
   #isKnownToBroker = false
   #hasGap = false
 
-  constructor(topic: string, partition: number, isIdempotent: boolean, pool: BufferPool) {
+  constructor(topic: string, partition: number, isIdempotent: boolean, pool: BatchMemoryPool) {
     this.topic = topic
     this.partition = partition
     this.#isIdempotent = isIdempotent

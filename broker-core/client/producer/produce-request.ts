@@ -6,7 +6,7 @@ import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
 import { KafkaClientError, withContext } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
-import type { TransactionVersion } from './producer-identity.ts'
+import type { UsedTransactionVersion } from './producer-identity.ts'
 
 /** A batch that is ready to be sent. */
 export interface EncodedBatch {
@@ -46,7 +46,7 @@ export interface ProduceTarget {
     readonly transactionalId: string | null
   }
   readonly nodeId: number
-  readonly transactionVersion: TransactionVersion
+  readonly transactionVersion: UsedTransactionVersion
 }
 
 /** Sends one request with one batch per partition to their common leader, and reports each result. Throws only for bugs. */

@@ -16,7 +16,7 @@ const noIdentity: Identity = { producerId: -1, producerEpoch: -1 }
  * writes them, and the epoch is raised after each transaction, so that a late request never affects a later one. 1: neither, for
  * clusters with `transaction.version` below 2 (TXN-26).
  */
-export type TransactionVersion = 1 | 2
+export type UsedTransactionVersion = 1 | 2
 
 export interface IdentitySettings {
   readonly idempotent: boolean
@@ -31,7 +31,7 @@ export class ProducerIdentity {
   #isReady = false
   #current: Promise<Identity> | undefined
   #known = noIdentity
-  #transactionVersion: TransactionVersion = 1
+  #transactionVersion: UsedTransactionVersion = 1
 
   constructor(client: KafkaClient, settings: IdentitySettings) {
     this.#client = client
@@ -43,7 +43,7 @@ export class ProducerIdentity {
   }
 
   /** The version that the cluster had when the identity was requested. */
-  transactionVersion(): TransactionVersion {
+  transactionVersion(): UsedTransactionVersion {
     return this.#transactionVersion
   }
 
@@ -124,7 +124,7 @@ export function throwOnRefusal(code: number, context: ErrorContext): void {
   throwOnError(errorName(code) === 'INVALID_PRODUCER_EPOCH' ? errorCode('PRODUCER_FENCED') : code, context)
 }
 
-async function transactionVersionOf(client: KafkaClient): Promise<TransactionVersion> {
+async function transactionVersionOf(client: KafkaClient): Promise<UsedTransactionVersion> {
   const { finalized } = await describeFeatures(client)
   return (finalized.get('transaction.version') ?? 0) >= 2 ? 2 : 1
 }

@@ -8,7 +8,7 @@ import { txnOffsetCommit } from '../../kafka/protocol/messages/28-txn-offset-com
 import { groupByTopic } from '../admin/group-by-topic.ts'
 import { type ErrorContext, KafkaClientError, throwOnError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
-import { type Identity, throwOnRefusal, type TransactionVersion } from './producer-identity.ts'
+import { type Identity, throwOnRefusal, type UsedTransactionVersion } from './producer-identity.ts'
 
 /** Later versions are only used between brokers. */
 const addPartitionsVersionMax = 3
@@ -31,7 +31,7 @@ export interface TransactionOffsets {
 /** The producer that sends the requests. Every request of a transaction contains these fields. */
 export interface TransactionOwner extends Identity {
   readonly transactionalId: string
-  readonly transactionVersion: TransactionVersion
+  readonly transactionVersion: UsedTransactionVersion
 }
 
 const coordinatorOf = (owner: TransactionOwner) => ({ to: 'coordinator', of: 'transaction', key: owner.transactionalId }) as const
@@ -40,7 +40,7 @@ const coordinatorOf = (owner: TransactionOwner) => ({ to: 'coordinator', of: 'tr
  * Adds partitions to the transaction, before their first record is sent. Waits while the previous transaction is still
  * completing.
  */
-export function addPartitions(
+export function addPartitionsToTransaction(
   client: KafkaClient,
   owner: TransactionOwner,
   partitions: readonly TopicPartition[],

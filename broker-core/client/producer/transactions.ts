@@ -6,7 +6,7 @@ import type { SendRules } from './send-rules.ts'
 import type { ProducerIdentity } from './producer-identity.ts'
 import {
   addOffsets,
-  addPartitions,
+  addPartitionsToTransaction,
   endsProducer,
   endTransaction,
   transactionContext,
@@ -124,7 +124,7 @@ export class Transactions<Sender extends TransactionSender> {
       if (added.length === 0) return
       const plain = added.map(({ topic, partition }) => ({ topic, partition }))
       const owner = await this.#owner()
-      if (owner.transactionVersion === 1) await addPartitions(this.#client, owner, plain)
+      if (owner.transactionVersion === 1) await addPartitionsToTransaction(this.#client, owner, plain)
       for (const { topic, partition } of plain) this.#partitions.add(partitionName(topic, partition))
     })
     this.#adding = next.catch(() => undefined)

@@ -1,7 +1,7 @@
 import { KafkaClientError } from '../client-error.ts'
 import { type ClientOptions, parseBootstrap } from '../client-options.ts'
 import type { Logger } from '../warnings.ts'
-import { made, type Rule, type Rules, text, type Values, wholeNumber } from './read-properties.ts'
+import { made, type PropertyRule, type Rules, text, type Values, wholeNumber } from './read-properties.ts'
 
 /** Properties of every client of the library. */
 export interface ClientProperties {
@@ -25,7 +25,7 @@ export interface ClientProperties {
   readonly logger?: Logger | null
 }
 
-const addresses: Rule<string> = {
+const addresses: PropertyRule<string> = {
   fallback: '',
   read(given) {
     try {
@@ -54,7 +54,7 @@ export const clientRules: Rules<ClientProperties> = {
 }
 
 /** Socket and metrics properties of the Java client, which have no effect here. */
-export const withoutEffect: ReadonlySet<string> = new Set([
+export const propertiesWithoutEffect: ReadonlySet<string> = new Set([
   ...[
     'auto.include.jmx.reporter',
     'metric.reporters',

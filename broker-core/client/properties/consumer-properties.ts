@@ -3,14 +3,14 @@ import { KafkaClientError } from '../client-error.ts'
 import type { Shareable } from '../client-source.ts'
 import type { AssignorName } from '../consumer/assignors.ts'
 import { type Deserializer, deserializers } from '../serializers.ts'
-import { type ClientProperties, clientRules, withoutEffect } from './client-properties.ts'
+import { type ClientProperties, clientRules, propertiesWithoutEffect } from './client-properties.ts'
 import {
   flag,
   isFunction,
   made,
   oneOf,
   readProperties,
-  type Rule,
+  type PropertyRule,
   type Rules,
   text,
   textOrNull,
@@ -72,7 +72,7 @@ const assignorOf = (name: string): string =>
 
 const assignorNames: readonly AssignorName[] = ['range', 'roundrobin', 'sticky', 'cooperative-sticky']
 
-const assignors: Rule<AssignorName | readonly AssignorName[]> = {
+const assignors: PropertyRule<AssignorName | readonly AssignorName[]> = {
   fallback: ['range', 'cooperative-sticky'],
   read(given) {
     const names = typeof given === 'string' ? given.split(',').map(name => assignorOf(name.trim())) : given
@@ -83,7 +83,7 @@ const assignors: Rule<AssignorName | readonly AssignorName[]> = {
 
 const duration = /^by_duration:P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/
 
-const reset: Rule<string> = {
+const reset: PropertyRule<string> = {
   fallback: 'latest',
   read(given) {
     const value = String(given).trim()
@@ -133,7 +133,7 @@ export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
 }
 
 export function readConsumerProperties<K, V>(given: Shareable<ConsumerProperties<K, V>>): ConsumerValues<K, V> {
-  const values = readProperties(consumerRules<K, V>(), given, withoutEffect)
+  const values = readProperties(consumerRules<K, V>(), given, propertiesWithoutEffect)
   if (values['heartbeat.interval.ms'] >= values['session.timeout.ms'])
     throw new KafkaClientError('INVALID_CONFIG', {}, 'heartbeat.interval.ms must be below session.timeout.ms.')
   return values

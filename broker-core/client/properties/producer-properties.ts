@@ -4,14 +4,14 @@ import type { Shareable } from '../client-source.ts'
 import type { Partitioner } from '../producer/partitioners.ts'
 import { defaultSerializer, type Serializer } from '../serializers.ts'
 import type { ProducerInterceptor } from '../producer/producer-types.ts'
-import { type ClientProperties, clientRules, withoutEffect } from './client-properties.ts'
+import { type ClientProperties, clientRules, propertiesWithoutEffect } from './client-properties.ts'
 import {
   flag,
   isFunction,
   made,
   oneOf,
   readProperties,
-  type Rule,
+  type PropertyRule,
   type Rules,
   textOrNull,
   type Values,
@@ -66,7 +66,7 @@ export interface ProducerProperties<K = Uint8Array | string, V = Uint8Array | st
 
 export type ProducerValues<K, V> = Values<ProducerProperties<K, V>>
 
-const acks: Rule<-1 | 0 | 1> = {
+const acks: PropertyRule<-1 | 0 | 1> = {
   fallback: -1,
   read(given) {
     const value = given === 'all' ? -1 : Number(given)
@@ -111,7 +111,7 @@ const inFlightMaxWithIdempotence = 5
 
 /** Refuses contradictory settings, as Kafka does, unless one of them is only a default. */
 export function readProducerProperties<K, V>(given: Shareable<ProducerProperties<K, V>>): ProducerValues<K, V> {
-  const values = readProperties(producerRules<K, V>(), given, withoutEffect)
+  const values = readProperties(producerRules<K, V>(), given, propertiesWithoutEffect)
   const obstacle = obstacleToIdempotence(values)
   const isWanted = given['enable.idempotence'] !== undefined && values['enable.idempotence']
   const isNeeded = values['transactional.id'] !== null

@@ -3,7 +3,7 @@ import { securityNames } from './security-names.ts'
 import { closestName } from './closest-name.ts'
 
 /** How a property is validated. `read` returns its value, or a description of valid values. */
-export interface Rule<T> {
+export interface PropertyRule<T> {
   readonly fallback: T
   /** The value, or what is expected: in words, or as the names to choose from. */
   read(given: unknown): { readonly value: T } | { readonly expected: string } | { readonly names: readonly string[] }
@@ -11,7 +11,7 @@ export interface Rule<T> {
 
 type Given<P, K extends keyof P> = Exclude<P[K], undefined>
 /** A rule for each property of a client. */
-export type Rules<P> = { readonly [K in keyof P]-?: Rule<Given<P, K>> }
+export type Rules<P> = { readonly [K in keyof P]-?: PropertyRule<Given<P, K>> }
 /** All properties with their values. */
 export type Values<P> = { readonly [K in keyof P]-?: Given<P, K> }
 
@@ -36,7 +36,7 @@ export function readProperties<P extends object>(
   return Object.fromEntries(values) as Values<P>
 }
 
-function valueOf(name: string, rule: Rule<unknown>, given: unknown): unknown {
+function valueOf(name: string, rule: PropertyRule<unknown>, given: unknown): unknown {
   if (given === undefined) return rule.fallback
   const read = rule.read(given)
   if ('value' in read) return read.value
@@ -51,7 +51,7 @@ const shown = (value: unknown): string => (typeof value === 'string' ? `"${value
 const int32Max = 2 ** 31 - 1
 
 /** Also accepts text, as in .properties files. */
-export function wholeNumber(fallback: number, min = 0, max = int32Max): Rule<number> {
+export function wholeNumber(fallback: number, min = 0, max = int32Max): PropertyRule<number> {
   return {
     fallback,
     read(given) {
@@ -62,7 +62,7 @@ export function wholeNumber(fallback: number, min = 0, max = int32Max): Rule<num
   }
 }
 
-export function flag(fallback: boolean): Rule<boolean> {
+export function flag(fallback: boolean): PropertyRule<boolean> {
   return {
     fallback,
     read(given) {
@@ -72,7 +72,7 @@ export function flag(fallback: boolean): Rule<boolean> {
   }
 }
 
-export function oneOf<T extends string>(fallback: T, names: readonly T[]): Rule<T> {
+export function oneOf<T extends string>(fallback: T, names: readonly T[]): PropertyRule<T> {
   return {
     fallback,
     read(given) {
@@ -82,18 +82,18 @@ export function oneOf<T extends string>(fallback: T, names: readonly T[]): Rule<
   }
 }
 
-export function text(fallback: string): Rule<string> {
+export function text(fallback: string): PropertyRule<string> {
   return { fallback, read: given => (typeof given === 'string' ? { value: given } : { expected: 'a text' }) }
 }
 
 /** Null if it is not set. */
-export const textOrNull: Rule<string | null> = {
+export const textOrNull: PropertyRule<string | null> = {
   fallback: null,
   read: given => (given === null || (typeof given === 'string' && given !== '') ? { value: given } : { expected: 'a text' }),
 }
 
 /** For functions and objects, which only a program can pass. `expected` describes them. */
-export function made<T>(fallback: T, isRight: (given: unknown) => given is T, expected: string): Rule<T> {
+export function made<T>(fallback: T, isRight: (given: unknown) => given is T, expected: string): PropertyRule<T> {
   return { fallback, read: given => (isRight(given) ? { value: given } : { expected }) }
 }
 

@@ -21,16 +21,16 @@ export interface ShareRecord extends TopicPartition {
 export const acknowledgementCodes = { gap: 0, accept: 1, release: 2, reject: 3 } as const
 export type AcknowledgementType = keyof typeof acknowledgementCodes
 
-export interface OffsetRange {
+export interface InclusiveRange {
   readonly firstOffset: number
   readonly lastOffset: number
 }
 
-export interface Acknowledgement extends OffsetRange {
+export interface Acknowledgement extends InclusiveRange {
   readonly type: AcknowledgementType
 }
 
-interface AcquiredRange extends OffsetRange {
+interface AcquiredRange extends InclusiveRange {
   readonly deliveryCount: number
 }
 
@@ -43,9 +43,9 @@ export function acquiredRecords(
   bytes: Uint8Array,
   ranges: readonly AcquiredRange[],
   codecs: BatchCodecs,
-): { readonly records: readonly ShareRecord[]; readonly gaps: readonly OffsetRange[] } {
+): { readonly records: readonly ShareRecord[]; readonly gaps: readonly InclusiveRange[] } {
   const records: ShareRecord[] = []
-  const gaps: OffsetRange[] = []
+  const gaps: InclusiveRange[] = []
   const stored = storedRecords(at, bytes, ranges[0]?.firstOffset ?? 0, codecs)
   let current = stored.next()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges) {

@@ -1,5 +1,5 @@
 import { brokerConfigEntry, type BrokerConfigEntry } from './broker-config-table.ts'
-import { itemsOf, valueProblem } from './config-value.ts'
+import { listItemsOf, valueProblem } from './config-value.ts'
 import { topicConfigProblem } from './topic-config-checks.ts'
 
 /** The reason why no broker can have this value, in one sentence; undefined for a valid value or an unknown name. */
@@ -23,7 +23,7 @@ export function unsupportedProblem(name: string, value: string): string | undefi
 
 /** Whether the value means the same as Kafka's default, however it is written. */
 export function isDefaultValue({ fallback, type }: BrokerConfigEntry, value: string): boolean {
-  if (type === 'list') return itemsOf(value).join() === itemsOf(fallback ?? '').join()
+  if (type === 'list') return listItemsOf(value).join() === listItemsOf(fallback ?? '').join()
   if (type === 'boolean') return value.trim().toLowerCase() === fallback
   const isNumber = type !== 'string' && type !== 'class' && type !== 'password'
   return value.trim() === (fallback ?? '') || (isNumber && fallback !== null && Number(value) === Number(fallback))
@@ -82,7 +82,8 @@ const togetherRules: readonly TogetherRule[] = [
   },
   {
     names: ['max.connections.per.ip.overrides'],
-    isBroken: (_numbers, texts) => !itemsOf(texts('max.connections.per.ip.overrides') ?? '').every(item => /^.+:\d+$/.test(item)),
+    isBroken: (_numbers, texts) =>
+      !listItemsOf(texts('max.connections.per.ip.overrides') ?? '').every(item => /^.+:\d+$/.test(item)),
     must: 'must be a list of ADDRESS:COUNT',
   },
 ]

@@ -26,7 +26,7 @@ export function valueProblem(rule: ValueRule, value: string): string | undefined
     case 'double':
       return text !== '' && Number.isFinite(Number(text)) ? boundsProblem(rule, Number(text)) : 'Not a number of type DOUBLE'
     case 'list':
-      return itemsOf(text)
+      return listItemsOf(text)
         .map(item => choiceProblem(rule, item))
         .find(problem => problem !== undefined)
     default:
@@ -49,7 +49,7 @@ export function choiceProblem({ oneOf, isAnyCase }: ValueRule, value: string): s
   return isKnown ? undefined : `String must be one of: ${oneOf.join(', ')}`
 }
 
-export const itemsOf = (list: string): string[] =>
+export const listItemsOf = (list: string): string[] =>
   list
     .split(',')
     .map(item => item.trim())

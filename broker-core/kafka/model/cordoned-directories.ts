@@ -1,4 +1,4 @@
-import { itemsOf } from './config-value.ts'
+import { listItemsOf } from './config-value.ts'
 
 /** KIP-1066: log directories of a broker that take no new replicas; a list of paths, or `*` for all of them. */
 export const cordonedDirectoriesProperty = 'cordoned.log.dirs'
@@ -7,13 +7,13 @@ const every = '*'
 
 /** The `directories` that `value` names. */
 export function cordonedAmong(value: string, directories: readonly string[]): string[] {
-  const items = itemsOf(value)
+  const items = listItemsOf(value)
   return items.includes(every) ? [...directories] : directories.filter(path => items.includes(path))
 }
 
 /** The reason why a broker with these log directories cannot have this value, in Kafka's words. */
 export function cordonProblem(value: string, directories: readonly string[]): string | undefined {
-  const items = itemsOf(value)
+  const items = listItemsOf(value)
   if (items.includes(every))
     return items.length > 1 ? `When ${cordonedDirectoriesProperty} is set to *, it must not contain other values` : undefined
   const missing = items.filter(path => !directories.includes(path))

@@ -1,4 +1,4 @@
-import { itemsOf } from './config-value.ts'
+import { listItemsOf } from './config-value.ts'
 import { localRetentionConfigs, remoteStorageConfigs } from './tiered-storage-configs.ts'
 
 /**
@@ -280,4 +280,4 @@ export const topicConfigBoolean = (values: Readonly<Record<string, string>>, nam
   topicConfigText(values, name).toLowerCase() === 'true'
 
 export const topicConfigList = (values: Readonly<Record<string, string>>, name: string): readonly string[] =>
-  itemsOf(topicConfigText(values, name))
+  listItemsOf(topicConfigText(values, name))

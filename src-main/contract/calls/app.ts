@@ -13,7 +13,7 @@ import type { ConnectionHealth } from '../views/cluster.ts'
 import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
 import type { TopicMarks } from '../views/topics.ts'
 import { call, connection, nothing, onConnection, onTopic, stream } from './common.ts'
-import { connectCluster } from './connect.ts'
+import { connectSettings } from './connect.ts'
 import { registry, registryPort } from './registry.ts'
 import { aws, mechanism, oauth, pem } from './sign-in.ts'
 
@@ -73,7 +73,7 @@ const secrets = z.object({
   connectProxyPassword: z.string().max(10_000).nullable().optional(),
 })
 
-export const addConnection = z.object({
+export const newConnection = z.object({
   name: z.string().min(1).max(100),
   bootstrap: z.array(hostAndPort).min(1).max(100),
   readOnly: z.boolean().default(true),
@@ -81,12 +81,12 @@ export const addConnection = z.object({
   security: security.nullable().default(null),
   secrets: secrets.nullable().default(null),
   registry: registry.nullable().default(null),
-  connect: connectCluster.nullable().optional(),
+  connect: connectSettings.nullable().optional(),
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
 })
 
-export const updateConnection = z.object({
+export const changedConnection = z.object({
   connection,
   name: z.string().min(1).max(100).optional(),
   readOnly: z.boolean().optional(),
@@ -96,10 +96,10 @@ export const updateConnection = z.object({
   /** Replaces the given secrets. Null deletes one. */
   secrets: secrets.nullable().optional(),
   registry: registry.nullable().optional(),
-  connect: connectCluster.nullable().optional(),
+  connect: connectSettings.nullable().optional(),
 })
 
-export const testConnection = z.object({
+export const connectionToTest = z.object({
   bootstrap: z.array(hostAndPort).min(1).max(100),
   security: security.nullable().default(null),
   secrets: secrets.nullable().default(null),
@@ -107,7 +107,7 @@ export const testConnection = z.object({
   connection: connection.nullable().default(null),
   /** If given, these are tested as the last steps. */
   registry: registry.nullable().optional(),
-  connect: connectCluster.nullable().optional(),
+  connect: connectSettings.nullable().optional(),
 })
 
 const watchHealth = z.object({
@@ -150,15 +150,15 @@ export const appCalls = {
 
   /** The whole list, initially and after every change. */
   'connections.watch': stream<readonly ConnectionView[]>()(nothing),
-  'connections.add': call<ConnectionView>()(addConnection),
-  'connections.update': call<ConnectionView>()(updateConnection),
+  'connections.add': call<ConnectionView>()(newConnection),
+  'connections.update': call<ConnectionView>()(changedConnection),
   'connections.remove': call<null>()(onConnection),
   /**
    * Changes to other clusters, and resets of the local one: first the stored entries (at most 1,000, also from earlier runs),
    * then new ones.
    */
   'connections.audit': stream<AuditEntry>()(audit),
-  'connections.test': call<readonly ConnectionTestStep[]>()(testConnection),
+  'connections.test': call<readonly ConnectionTestStep[]>()(connectionToTest),
   /**
    * Client settings in any common format: properties, YAML, JSON, command-line arguments, source code. Files that they refer to
    * are read.

@@ -11,7 +11,7 @@ const runExperiment = z.object({
   variant: z.number().int().min(0).max(100).default(0),
 })
 
-export const consumerLab = z
+export const consumerLabSettings = z
   .object({
     protocol: z.enum(['classic', 'consumer']),
     assignor: z.enum(['range', 'roundrobin', 'sticky', 'cooperative-sticky', 'uniform']),
@@ -58,7 +58,7 @@ export const labsCalls = {
   /** The brokers that labs run on. They start with this question, and end a while after the last one who asks has gone. */
   'labs.cluster': stream<PracticeClusterView>()(nothing),
   /** A consumer group to play with, until the stream is closed: what it does, about ten times a second. */
-  'labs.consumer': stream<ConsumerLabItem>()(consumerLab),
+  'labs.consumer': stream<ConsumerLabItem>()(consumerLabSettings),
   'labs.consumerAct': call<null>()(consumerLabAction),
   /** The producer lab: a program that sends records until the stream is cancelled. */
   'labs.produce': stream<ProducerLabItem>()(producerLabSettings),

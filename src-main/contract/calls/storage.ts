@@ -45,18 +45,18 @@ const explainSeek = replica.extend({
 })
 
 /** `set` and `reset` are settings to try, as for `topics.alterConfig`. Without them, only the current settings are considered. */
-export const topicForecast = onTopic.extend({
+export const topicForecastRequest = onTopic.extend({
   set: configValues.default({}),
   reset: z.array(z.string().min(1).max(249)).max(1_000).default([]),
 })
 
-export const storageForecast = topicForecast.extend({
+export const storageForecastRequest = topicForecastRequest.extend({
   partition,
   /** The broker whose replica to read. Null means the leader's, or another one on this machine. */
   broker: brokerId.nullable().default(null),
 })
 
-export const compactionForecast = storageForecast.extend({
+export const compactionForecast = storageForecastRequest.extend({
   /** Assumes that the active segment is rolled first, so that its records are compacted too. */
   rollFirst: z.boolean().default(false),
   /** Ends with an estimate after this many bytes. Null reads as much as the result needs. */
@@ -80,9 +80,9 @@ export const storageCalls = {
   'storage.record': call<RecordBytes>()(recordBytes),
   'storage.seek': call<SeekExplanation>()(explainSeek),
   /** What retention and compaction will do to a replica, under its settings and under others. */
-  'storage.forecast': call<StorageForecast>()(storageForecast),
+  'storage.forecast': call<StorageForecast>()(storageForecastRequest),
   /** What the next retention check deletes in a whole topic. Works for every cluster. */
-  'storage.topicForecast': call<TopicForecast>()(topicForecast),
+  'storage.topicForecast': call<TopicForecast>()(topicForecastRequest),
   /** Reads the records that a compaction pass would read. Ends with the result, or with its signal. */
   'storage.compactionForecast': stream<CompactionForecastItem>()(compactionForecast),
 

@@ -24,7 +24,7 @@ const b3 = /^([0-9a-f]{16}|[0-9a-f]{32})-([0-9a-f]{16})(?:-[01d])?(?:-([0-9a-f]{
 const jaeger = /^([0-9a-f]{1,32}):([0-9a-f]{1,16}):([0-9a-f]{1,16}):[0-9a-f]{1,2}$/i
 
 /** `values` are the texts of `spanHeaders`, in that order. Null: no header names a span. */
-export function spanOf(values: readonly (string | null)[]): TraceSpan | null {
+export function traceSpanOf(values: readonly (string | null)[]): TraceSpan | null {
   const named = new Map(
     spanHeaders.map((name, index) => [name.toLowerCase(), values[index] ?? null] as const).filter(([, text]) => text !== null),
   )

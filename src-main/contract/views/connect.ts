@@ -76,3 +76,5 @@ export interface ConnectorOffset {
   readonly partition: string
   readonly offset: string
 }
+
+export type ConnectorConfig = Readonly<Record<string, string>>

@@ -84,13 +84,13 @@ export interface ClientView {
 }
 
 /** Something that goes wrong in production. The resource `*` stands for all names. */
-export type MishapView =
+export type MishapView<Permission = PermissionView> =
   | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
   | { readonly kind: 'changed-password'; readonly user: string }
-  | { readonly kind: 'removed-permission'; readonly permission: PermissionView }
+  | { readonly kind: 'removed-permission'; readonly permission: Permission }
 
-export interface RehearsalView {
-  readonly mishap: MishapView
+export interface RehearsalView<Permission = PermissionView> {
+  readonly mishap: MishapView<Permission>
   readonly sinceMs: number
   /** Null while it runs. */
   readonly untilMs: number | null

@@ -228,3 +228,5 @@ export interface FilePosition {
   /** The number of batches from the index entry to this one, both included. */
   readonly scannedBatches: number
 }
+
+export type SeekTarget = { readonly offset: number } | { readonly timestampMs: number }

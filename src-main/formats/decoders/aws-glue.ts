@@ -2,7 +2,7 @@ import { decoderFacts } from '../../contract/decoders.ts'
 import type { DecoderName } from '../../contract/decoders.ts'
 import { unfold } from './chain.ts'
 import { compactText, decodedText, decoderOf, previewOf } from './decode.ts'
-import type { DecoderChoice } from './decode.ts'
+import type { WantedDecoder } from './decode.ts'
 import { DecodeError } from './decoder.ts'
 import type { Decoder } from './decoder.ts'
 import { dashedUuid } from './schemas/framings.ts'
@@ -28,7 +28,7 @@ const texts: ReadonlySet<DecoderName> = new Set<DecoderName>(['json', 'xml', 'te
 
 interface Inside {
   readonly value: Uint8Array
-  readonly choice: DecoderChoice
+  readonly choice: WantedDecoder
   /** How the value was recognised, as the user reads it; only when it was detected here. */
   readonly reason?: string
 }

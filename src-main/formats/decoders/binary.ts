@@ -21,7 +21,7 @@ export const hex: Decoder = {
 const hasControls = (bytes: Uint8Array): boolean =>
   bytes.some(byte => byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d)
 
-export const uuid: Decoder = {
+export const uuidDecoder: Decoder = {
   name: 'uuid',
   language: 'plaintext',
   recognise(bytes) {
@@ -33,16 +33,16 @@ export const uuid: Decoder = {
     if (bytes.length !== 16) throw new DecodeError(`a UUID has 16 bytes, not ${bytes.length}`)
     return hexOf(bytes, '').replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')
   },
-  preview: bytes => uuid.decode(bytes),
+  preview: bytes => uuidDecoder.decode(bytes),
 }
 
-export const int32 = fixedNumber('int32', 4, view => String(view.getInt32(0)))
-export const int64 = fixedNumber('int64', 8, view => String(view.getBigInt64(0)))
+export const int32Decoder = fixedNumber('int32', 4, view => String(view.getInt32(0)))
+export const int64Decoder = fixedNumber('int64', 8, view => String(view.getBigInt64(0)))
 export const float32: Decoder = {
   ...fixedNumber('float32', 4, view => floatText(shortestFloat32(view.getFloat32(0)))),
   recognise: bytes => (bytes.length === 4 && isFloat32(viewOf(bytes)) ? '4 bytes, a short number as a float' : undefined),
 }
-export const float64: Decoder = {
+export const float64Decoder: Decoder = {
   ...fixedNumber('float64', 8, view => floatText(view.getFloat64(0))),
   recognise: bytes => (bytes.length === 8 && isFloat64(viewOf(bytes)) ? '8 bytes, a common number as a float' : undefined),
 }

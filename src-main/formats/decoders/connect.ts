@@ -10,7 +10,7 @@ import { readText } from './text.ts'
  * The JSON of Kafka Connect's converter with schemas, which Debezium uses too: `{"schema":…,"payload":…}`. Shows the payload, with decimals as
  * numbers, and dates and times as text. It is not found automatically: as JSON, these values have other paths.
  */
-export const connect = structuredDecoder({
+export const connectDecoder = structuredDecoder({
   name: 'connect',
   recognise: () => undefined,
   read(bytes) {

@@ -5,12 +5,12 @@ import { otherEncodings } from '../../contract/text/decode-text.ts'
 import type { TextEncoding } from '../../contract/text/decode-text.ts'
 import type { DecodedPart, Preview } from '../../contract/views/records.ts'
 import { avroContainer } from './avro/avro-container.ts'
-import { float32, float64, hex, int32, int64, uuid } from './binary.ts'
+import { float32, float64Decoder, hex, int32Decoder, int64Decoder, uuidDecoder } from './binary.ts'
 import { bson } from './bson.ts'
 import { cbor } from './cbor.ts'
 import { DecodeError, languageOf } from './decoder.ts'
 import type { Decoder } from './decoder.ts'
-import { connect } from './connect.ts'
+import { connectDecoder } from './connect.ts'
 import { encodedText } from './encoded-text.ts'
 import { json } from './json.ts'
 import { messagePack } from './message-pack.ts'
@@ -18,15 +18,28 @@ import type { PartSpans } from './spans/field-spans.ts'
 import { jsonSpans } from './spans/json-spans.ts'
 import { locatedBytesMax } from './spans/span-tree.ts'
 import { protobufTree } from './protobuf/protobuf-tree.ts'
-import { text, xml } from './text.ts'
+import { textDecoder, xml } from './text.ts'
 
 /** The name of a decoder, the decoder itself, or automatic choice. */
-export type DecoderChoice = DecoderName | 'auto' | Decoder
+export type WantedDecoder = DecoderName | 'auto' | Decoder
 
 /** Those that need nothing but the bytes. */
 const formats: Readonly<Record<Exclude<DecoderName, 'empty' | 'internal' | TextEncoding>, Decoder>> = {
-  ...{ json, xml, text, avro: avroContainer, bson, cbor, msgpack: messagePack, uuid, float32, float64, int32, int64 },
-  ...{ protobuf: protobufTree, connect, hex },
+  ...{
+    json,
+    xml,
+    text: textDecoder,
+    avro: avroContainer,
+    bson,
+    cbor,
+    msgpack: messagePack,
+    uuid: uuidDecoder,
+    float32,
+    float64: float64Decoder,
+    int32: int32Decoder,
+    int64: int64Decoder,
+  },
+  ...{ protobuf: protobufTree, connect: connectDecoder, hex },
 }
 const byName: ReadonlyMap<string, Decoder> = new Map([
   ...Object.entries(formats),
@@ -42,7 +55,7 @@ const previewBytes = 2_048
 const wholePreviewBytes = 65_536
 
 /** `extra` has decoders for this topic only, which are tried before the others. */
-export function previewOf(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): Preview {
+export function previewOf(bytes: Uint8Array, choice: WantedDecoder, extra: readonly Decoder[] = []): Preview {
   if (bytes.length === 0) return { text: '', truncated: false, decoder: 'empty', reason: 'no bytes', sizeBytes: 0 }
   const { head, isWhole, decoder, reason } = chooseForRow(bytes, choice, extra)
   const { text, shown, problem } = previewText(decoder, head, isWhole)
@@ -57,7 +70,7 @@ export function previewOf(bytes: Uint8Array, choice: DecoderChoice, extra: reado
 }
 
 /** The first bytes are enough to recognise text formats; all others need the whole value. */
-function chooseForRow(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[]) {
+function chooseForRow(bytes: Uint8Array, choice: WantedDecoder, extra: readonly Decoder[]) {
   const isSmall = bytes.length <= previewBytes
   const start = isSmall ? bytes : bytes.subarray(0, previewBytes)
   const first = { head: start, isWhole: isSmall, ...choose(start, isSmall, choice, extra) }
@@ -67,7 +80,7 @@ function chooseForRow(bytes: Uint8Array, choice: DecoderChoice, extra: readonly 
 }
 
 /** Decodes the whole value, formatted for reading. `text` is cut to `detailCharsMax`; `decodedText` returns all of it. */
-export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): DecodedPart {
+export function decodePart(bytes: Uint8Array, choice: WantedDecoder, extra: readonly Decoder[] = []): DecodedPart {
   const sizeBytes = bytes.length
   const alternatives = alternativesFor(bytes, extra)
   if (sizeBytes === 0)
@@ -102,21 +115,21 @@ export function decodePart(bytes: Uint8Array, choice: DecoderChoice, extra: read
 }
 
 /** The whole text, formatted for reading. Throws DecodeError. */
-export function decodedText(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): string {
+export function decodedText(bytes: Uint8Array, choice: WantedDecoder, extra: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
   const { decoder } = choose(bytes, true, choice, extra)
   return contained(decoder, () => decoder.decode(bytes))
 }
 
 /** The whole text in compact form. Throws DecodeError. */
-export function compactText(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): string {
+export function compactText(bytes: Uint8Array, choice: WantedDecoder, extra: readonly Decoder[] = []): string {
   if (bytes.length === 0) return ''
   const { decoder } = choose(bytes, true, choice, extra)
   return contained(decoder, () => (decoder.compact ?? decoder.decode)(bytes))
 }
 
 /** Where each field is in the text and in the bytes, or the reason why this is not known. Throws DecodeError. */
-export function partSpans(bytes: Uint8Array, choice: DecoderChoice, extra: readonly Decoder[] = []): PartSpans | string {
+export function partSpans(bytes: Uint8Array, choice: WantedDecoder, extra: readonly Decoder[] = []): PartSpans | string {
   if (bytes.length === 0) return 'it is empty'
   if (bytes.length > locatedBytesMax) return `fields are only located in values of up to ${locatedBytesMax / 1_048_576} MiB`
   const { decoder } = choose(bytes, true, choice, extra)
@@ -134,7 +147,7 @@ export const decoderOf = (bytes: Uint8Array, extra: readonly Decoder[] = []): De
 function choose(
   bytes: Uint8Array,
   isWhole: boolean,
-  choice: DecoderChoice,
+  choice: WantedDecoder,
   extra: readonly Decoder[],
 ): { decoder: Decoder; reason: string } {
   const chosen = typeof choice === 'object' ? choice : (extra.find(decoder => decoder.name === choice) ?? byName.get(choice))

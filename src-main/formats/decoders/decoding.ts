@@ -3,7 +3,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { DecodedPart, Preview } from '../../contract/views/records.ts'
 import { isChain, parseChain, stepsInWords, unfold } from './chain.ts'
 import { compactText, decodePart, decodedText, decoderOf, partSpans, previewOf } from './decode.ts'
-import type { DecoderChoice } from './decode.ts'
+import type { WantedDecoder } from './decode.ts'
 import { hex } from './binary.ts'
 import { DecodeError } from './decoder.ts'
 import type { Decoder } from './decoder.ts'
@@ -110,7 +110,7 @@ function partReader(choice: DecodingChoice, part: Part): PartReader {
 }
 
 function plainReader(choice: DecodingChoice, part: Part, chosen: Exclude<ChosenDecoder, `${string}>${string}`>): PartReader {
-  const of = (): DecoderChoice => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
+  const of = (): WantedDecoder => (isSchema(chosen) ? namedSchema(choice.local, chosen.slice('schema:'.length)) : chosen)
   const extra = (bytes: Uint8Array, around: Around | undefined) => extraDecoders(choice, part, bytes, around)
   const hasOwnSchema = () => part !== 'header' && choice.local?.ofTopic(choice.topic, part) !== undefined
   const isInternal = hasInternalDecoder(choice.topic)
@@ -251,10 +251,10 @@ function safely(framing: Framing, found: SchemaAnswer, bytes: Uint8Array, elsewh
 /** Keeps a byte order mark, because it is part of the data. */
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-const ofCharacters: ReadonlySet<DecoderChoice> = new Set<DecoderChoice>(['text', 'json', 'xml', 'empty'])
+const ofCharacters: ReadonlySet<WantedDecoder> = new Set<WantedDecoder>(['text', 'json', 'xml', 'empty'])
 
 /** Most values are JSON objects, which their first bytes tell from binary formats. All others are checked as a whole. */
-function isCharacters(bytes: Uint8Array, choice: DecoderChoice): boolean {
+function isCharacters(bytes: Uint8Array, choice: WantedDecoder): boolean {
   if (choice !== 'auto') return ofCharacters.has(choice)
   const isBracketed = bytes[0] === 0x7b || bytes[0] === 0x5b
   const length = isBracketed ? Math.min(bytes.length, 16) : bytes.length

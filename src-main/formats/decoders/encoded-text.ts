@@ -3,14 +3,14 @@ import type { OtherEncoding, TextEncoding } from '../../contract/text/decode-tex
 import { languageOf } from './decoder.ts'
 import type { Decoder } from './decoder.ts'
 import { json } from './json.ts'
-import { text, xml } from './text.ts'
+import { textDecoder, xml } from './text.ts'
 
 /** Text in another encoding than UTF-8. JSON and XML in it are shown as such. */
 export function encodedText(name: OtherEncoding): Decoder {
   const readable = (bytes: Uint8Array, isWhole: boolean): { readonly inner: Decoder; readonly utf8: Uint8Array } => {
     const pieces = new TextPieces(name)
     const utf8 = new TextEncoder().encode(pieces.take(bytes) + (isWhole ? pieces.end() : ''))
-    return { utf8, inner: [json, xml].find(format => format.recognise(utf8, isWhole) !== undefined) ?? text }
+    return { utf8, inner: [json, xml].find(format => format.recognise(utf8, isWhole) !== undefined) ?? textDecoder }
   }
   return {
     name,
@@ -24,7 +24,7 @@ export function encodedText(name: OtherEncoding): Decoder {
       const { inner, utf8 } = readable(bytes, true)
       return inner.decode(utf8)
     },
-    compact: bytes => text.decode(readable(bytes, true).utf8),
+    compact: bytes => textDecoder.decode(readable(bytes, true).utf8),
     preview(bytes, isWhole) {
       const { inner, utf8 } = readable(bytes, isWhole)
       return inner.preview(utf8, isWhole)

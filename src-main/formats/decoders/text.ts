@@ -5,7 +5,7 @@ import type { Decoder } from './decoder.ts'
 const strict = new TextDecoder('utf-8', { fatal: true })
 const lenient = new TextDecoder('utf-8')
 
-export const text: Decoder = {
+export const textDecoder: Decoder = {
   name: 'text',
   language: 'plaintext',
   recognise(bytes, isWhole) {
@@ -29,8 +29,8 @@ export const xml: Decoder = {
       ? 'starts with <'
       : undefined
   },
-  decode: text.decode,
-  preview: text.preview,
+  decode: textDecoder.decode,
+  preview: textDecoder.preview,
 }
 
 /** The last result, because several decoders check the same bytes before one of them is chosen. */

@@ -13,7 +13,7 @@ export function killableEnv(env: ClientEnv): KillableEnv {
   const sockets = new Set<Socket>()
   const running = new Set<CancelTimer>()
   return {
-    env: { ...env, network: mortalNetwork(env.network, life, sockets), timers: mortalTimers(env.timers, running) },
+    env: { ...env, network: killableNetwork(env.network, life, sockets), timers: killableTimers(env.timers, running) },
     kill() {
       life.isOver = true
       for (const cancel of [...running]) cancel()
@@ -30,7 +30,7 @@ interface Life {
 /** After the end, a caller waits for ever, and is garbage-collected together with its promise. */
 const never = (): Promise<never> => new Promise(() => undefined)
 
-const mortalNetwork = (network: Network, life: Life, sockets: Set<Socket>): Network => ({
+const killableNetwork = (network: Network, life: Life, sockets: Set<Socket>): Network => ({
   listen: network.listen,
   async connect(endpoint, options) {
     if (life.isOver) return never()
@@ -55,7 +55,7 @@ const mortalNetwork = (network: Network, life: Life, sockets: Set<Socket>): Netw
   },
 })
 
-function mortalTimers(timers: Timers, running: Set<CancelTimer>): Timers {
+function killableTimers(timers: Timers, running: Set<CancelTimer>): Timers {
   const kept = (start: (callback: () => void) => CancelTimer, callback: () => void): CancelTimer => {
     const stop = start(() => {
       running.delete(cancel)

@@ -3,7 +3,7 @@ import type { AssignorName } from '../../../broker-core/client/consumer/assignor
 import { deserializers } from '../../../broker-core/client/node/index.ts'
 import type { ConsumerProperties } from '../../../broker-core/client/properties/consumer-properties.ts'
 import { FailureError } from '../../contract/failure.ts'
-import type { consumerLab, consumerLabAction } from '../../contract/calls/labs.ts'
+import type { consumerLabSettings, consumerLabAction } from '../../contract/calls/labs.ts'
 import { labMembersMax } from '../../contract/lab-choices.ts'
 import type { ConsumerLabEvent, ConsumerLabItem, ConsumerLabNews } from '../../contract/views/lab-consumer.ts'
 import { GroupProgram, type ProgramEvents } from './group-program.ts'
@@ -13,7 +13,7 @@ import { PartitionReaders } from './partition-readers.ts'
 import { ProcessedRecords } from './processed-records.ts'
 import { StillCount } from './still-count.ts'
 
-export type ConsumerLabSettings = z.output<typeof consumerLab>
+export type ConsumerLabSettings = z.output<typeof consumerLabSettings>
 export type ConsumerLabAction = z.output<typeof consumerLabAction>
 
 /** News waiting for the next item. Beyond this number, the oldest are dropped. */

@@ -1,4 +1,4 @@
-import { assignors } from './assignors.ts'
+import { assignorsCompared } from './assignors.ts'
 import { cleaning } from './cleaning.ts'
 import { controller } from './controller.ts'
 import { delivery } from './delivery.ts'
@@ -37,7 +37,7 @@ export const experiments: readonly RunnableExperiment[] = [
   raiseReplicas,
   newBroker,
   idleConsumer,
-  assignors,
+  assignorsCompared,
   slowConsumer,
   growingLag,
   delivery,

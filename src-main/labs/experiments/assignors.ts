@@ -1,7 +1,7 @@
 import type { ConsumerProperties } from '../../../broker-core/client/node/index.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { isSettled, joinGroup, membersPicture } from './members.ts'
+import { isSettled, joinOnStage, membersPicture } from './members.ts'
 import { until } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -19,7 +19,7 @@ interface Change {
   readonly interrupted: number
 }
 
-export const assignors = experiment({
+export const assignorsCompared = experiment({
   name: 'assignors',
   area: 'consumers',
   title: 'Who inherits the partitions?',
@@ -58,7 +58,7 @@ export const assignors = experiment({
 
   async run(stage: Stage, { strategy }: { readonly strategy: Strategy }): Promise<Change> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitionCount, replicationFactor: 1 }])
-    const members = names.map(name => joinGroup(stage, name, topic, { 'partition.assignment.strategy': strategy }))
+    const members = names.map(name => joinOnStage(stage, name, topic, { 'partition.assignment.strategy': strategy }))
     stage.tell({ actor: 'Group', text: `Four members join, with ${strategy}` })
     const settled = (some: typeof members) =>
       until(stage, 'the partitions to be shared out', () => {

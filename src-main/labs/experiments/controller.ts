@@ -4,7 +4,7 @@ import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
 import { kafkaClient } from './kafka-client.ts'
-import { brokerName, killBroker, partitionState, refusalOf, until } from './on-brokers.ts'
+import { brokerName, killBroker, partitionState, errorCodeOf, until } from './on-brokers.ts'
 
 const brokerIds = [1, 2, 3] as const
 
@@ -51,7 +51,7 @@ export const controller = experiment({
     await partitionState(stage, 'orders')
     const producer = stage.producer({ 'linger.ms': 0 })
     const write = async (value: string, leading: number) => {
-      const refusal = await refusalOf(producer.send({ topic: 'orders', value }))
+      const refusal = await errorCodeOf(producer.send({ topic: 'orders', value }))
       const tone = refusal === null ? 'good' : 'bad'
       const text = refusal === null ? `${value} is stored` : `${value} is refused: ${refusal}`
       stage.tell({ actor: 'Program', to: brokerName(other), text, tone, picture: picture(leading) })

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { joinGroup } from './members.ts'
+import { joinOnStage } from './members.ts'
 import { until } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -60,7 +60,7 @@ export const growingLag = experiment({
       const own: string[] = []
       done.set(name, own)
       const properties = { 'max.poll.records': atOnce, 'enable.auto.commit': false }
-      const member = joinGroup(stage, name, topic, properties, async records => {
+      const member = joinOnStage(stage, name, topic, properties, async records => {
         if (records.length === 0) return
         await pause(workMs)
         own.push(...records.map(({ value }) => value ?? ''))

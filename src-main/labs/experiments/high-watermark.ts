@@ -1,7 +1,7 @@
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { brokerName, killBroker, partitionState, startBroker, storedRecords, until } from './on-brokers.ts'
+import { brokerName, killBroker, partitionState, startBrokerOnStage, storedRecords, until } from './on-brokers.ts'
 import { replicaEnds } from './replica-ends.ts'
 import { largeValue, slowDownFollowers } from './slow-followers.ts'
 
@@ -97,7 +97,7 @@ async function failAndReturn(
     return leader === first || leader < 0 ? undefined : leader
   })
   await stage.tell({ actor: brokerName(next), text: `Broker ${next} takes over` }, () => picture(next))
-  await startBroker(stage, first, `Broker ${first} comes back`)
+  await startBrokerOnStage(stage, first, `Broker ${first} comes back`)
   const end = await logEnd(next)
   await until(stage, 'the same log on both', async () => ((await logEnd(first)) === end ? true : undefined))
   const text = `Broker ${first} cuts off what broker ${next} does not have`

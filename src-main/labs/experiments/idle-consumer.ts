@@ -1,6 +1,6 @@
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { isSettled, joinGroup, membersPicture } from './members.ts'
+import { isSettled, joinOnStage, membersPicture } from './members.ts'
 import type { Member } from './members.ts'
 import { until } from './on-brokers.ts'
 
@@ -53,7 +53,7 @@ export const idleConsumer = experiment({
       stage.tell({ actor: 'Group', text, picture: membersPicture(members) })
     }
     for (const name of names) {
-      members = [...members, joinGroup(stage, name, topic)]
+      members = [...members, joinOnStage(stage, name, topic)]
       stage.tell({ actor: name, to: 'Group', text: `${name} joins` })
       await settle(`${partitions} partitions for ${members.length} ${members.length === 1 ? 'member' : 'members'}`)
     }

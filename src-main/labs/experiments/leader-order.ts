@@ -3,7 +3,7 @@ import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
 import { kafkaClient } from './kafka-client.ts'
-import { brokerName, killBroker, partitionState, startBroker, until } from './on-brokers.ts'
+import { brokerName, killBroker, partitionState, startBrokerOnStage, until } from './on-brokers.ts'
 
 const topic = 'orders'
 
@@ -72,7 +72,7 @@ export const leaderOrder = experiment({
     await stage.tell({ actor: 'Controller', to: brokerName(first), text: `Broker ${first} leads` }, picture)
     await killBroker(stage, first, `Broker ${first} dies`)
     await nextLeader(first)
-    await startBroker(stage, first, `Broker ${first} comes back`)
+    await startBrokerOnStage(stage, first, `Broker ${first} comes back`)
     await until(stage, 'all replicas in sync', async () => {
       const { isr } = await partitionState(stage, topic)
       return isr.length === replicas.length ? true : undefined

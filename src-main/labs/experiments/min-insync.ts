@@ -2,7 +2,7 @@ import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
 import { logEntries } from './log-entries.ts'
-import { brokerName, killBroker, partitionState, refusalOf, startBroker, storedRecords, until } from './on-brokers.ts'
+import { brokerName, killBroker, partitionState, errorCodeOf, startBrokerOnStage, storedRecords, until } from './on-brokers.ts'
 import { replicaEnds } from './replica-ends.ts'
 
 const topic = 'orders'
@@ -102,14 +102,14 @@ export const minInsync = experiment({
 
     stage.tell({ actor: 'Producer', to: brokerName(leader), text: orders[1] })
     const producer = stage.producer({ 'linger.ms': 0, retries: 0, acks, 'enable.idempotence': false })
-    const refusal = await refusalOf(producer.send({ topic, value: orders[1] }))
+    const refusal = await errorCodeOf(producer.send({ topic, value: orders[1] }))
     const answer =
       refusal === null ? ({ text: 'Order 2 is stored', tone: 'good' } as const) : ({ text: refusal, tone: 'bad' } as const)
     await stage.tell({ actor: brokerName(leader), to: 'Producer', ...answer }, picture)
     const isReadable = async () => (await storedRecords(stage, topic)).length === orders.length
     const result = { refusal, inSync, min, isReadable: await isReadable() }
     if (refusal === null && !result.isReadable) {
-      await startBroker(stage, follower, `Broker ${follower} comes back`)
+      await startBrokerOnStage(stage, follower, `Broker ${follower} comes back`)
       await until(stage, 'order 2 to be readable', async () => (await isReadable()) || undefined)
       await stage.tell({ actor: brokerName(leader), text: 'Consumers get order 2 now', tone: 'good' }, picture)
     }

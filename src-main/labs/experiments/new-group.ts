@@ -1,7 +1,7 @@
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { joinGroup } from './members.ts'
+import { joinOnStage } from './members.ts'
 import { until } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -63,7 +63,7 @@ export const newGroup = experiment({
     for (const value of early) await arrives(value)
     if (committed !== null) await commitBefore(stage, committed)
     const properties = { 'auto.offset.reset': reset, 'enable.auto.commit': false }
-    const member = joinGroup(stage, 'Program', topic, properties, records => {
+    const member = joinOnStage(stage, 'Program', topic, properties, records => {
       for (const { value } of records) {
         received.push(value ?? '')
         stage.tell({ actor: 'Log', to: 'Program', text: `It gets order ${value ?? ''}`, tone: 'good', picture: picture() })

@@ -36,7 +36,7 @@ export async function partitionState({ admin }: Stage, topic: string, partition 
   return state
 }
 
-export interface StoredRecord {
+export interface RecordInLog {
   readonly partition: number
   readonly offset: number
   readonly key: string
@@ -48,13 +48,13 @@ export async function storedRecords(
   stage: Stage,
   topic: string,
   isolation: 'read_uncommitted' | 'read_committed' = 'read_uncommitted',
-): Promise<readonly StoredRecord[]> {
+): Promise<readonly RecordInLog[]> {
   const [described] = await stage.admin.describeTopics([topic])
   const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }))
   const consumer = stage.consumer({ 'auto.offset.reset': 'earliest', 'isolation.level': isolation })
   const ends = await consumer.endOffsets(partitions)
   consumer.assign(partitions)
-  const records: StoredRecord[] = []
+  const records: RecordInLog[] = []
   const isRead = () => ends.every(end => end.offset === 0 || (consumer.position(end) ?? 0) >= end.offset)
   while (!isRead()) {
     stage.signal.throwIfAborted()
@@ -68,7 +68,7 @@ export async function storedRecords(
 const textOf = (bytes: Uint8Array | null): string => (bytes === null ? '' : new TextDecoder().decode(bytes))
 
 /** The error code with which the brokers refuse an action; null if they accept it. */
-export async function refusalOf(action: Promise<unknown>): Promise<string | null> {
+export async function errorCodeOf(action: Promise<unknown>): Promise<string | null> {
   try {
     await action
     return null
@@ -87,7 +87,7 @@ export async function killBroker(stage: Stage, brokerId: number, text: string): 
   stage.tell({ actor: brokerName(brokerId), text, tone: 'bad', isDown: true })
 }
 
-export async function startBroker(stage: Stage, brokerId: number, text: string): Promise<void> {
+export async function startBrokerOnStage(stage: Stage, brokerId: number, text: string): Promise<void> {
   stage.signal.throwIfAborted()
   await stage.brokers.broker(brokerId).start()
   stage.tell({ actor: brokerName(brokerId), text, tone: 'good', isDown: false })

@@ -2,9 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { joinGroup, membersPicture } from './members.ts'
+import { joinOnStage, membersPicture } from './members.ts'
 import type { Member } from './members.ts'
-import { refusalOf, until } from './on-brokers.ts'
+import { errorCodeOf, until } from './on-brokers.ts'
 
 const topic = 'orders'
 /** Longer than the short limit, and much shorter than the long one. */
@@ -60,13 +60,13 @@ export const slowConsumer = experiment({
     }
     const join = (name: string, work: () => Promise<void>): Member => {
       const properties = { 'max.poll.interval.ms': limitMs, 'max.poll.records': 1, 'enable.auto.commit': false }
-      const member = joinGroup(stage, name, topic, properties, async records => {
+      const member = joinOnStage(stage, name, topic, properties, async records => {
         for (const { value } of records) {
           const order = value ?? ''
           stage.tell({ actor: name, text: `${name} begins with ${order}`, picture: picture() })
           await work()
           stage.tell({ actor: name, text: `${name} has finished ${order}`, tone: 'good', picture: picture() })
-          const refusal = await refusalOf(member.consumer.commitSync())
+          const refusal = await errorCodeOf(member.consumer.commitSync())
           const outcome = refusal === null ? 'is taken' : `is refused: ${refusal}`
           const tone = refusal === null ? 'good' : 'bad'
           stage.tell({ actor: 'Group', to: name, text: `${name}’s commit ${outcome}`, tone, picture: picture() })

@@ -1,7 +1,7 @@
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { joinGroup } from './members.ts'
+import { joinOnStage } from './members.ts'
 import { until } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -41,7 +41,7 @@ export const twoGroups = experiment({
     const picture = (): Picture =>
       [...received].map(([label, values]) => ({ label, tiles: values.map(text => ({ text, colour: Number(text) - 1 })) }))
     const members = programs.map((program, index) =>
-      joinGroup(stage, program, topic, { 'group.id': groups[index] ?? '' }, records => {
+      joinOnStage(stage, program, topic, { 'group.id': groups[index] ?? '' }, records => {
         const values = records.map(({ value }) => value ?? '')
         if (values.length === 0) return
         received.set(program, [...(received.get(program) ?? []), ...values])

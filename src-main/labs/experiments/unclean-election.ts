@@ -2,7 +2,7 @@ import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
 import { logEntries } from './log-entries.ts'
-import { brokerName, killBroker, partitionState, startBroker, storedRecords, until } from './on-brokers.ts'
+import { brokerName, killBroker, partitionState, startBrokerOnStage, storedRecords, until } from './on-brokers.ts'
 
 const topic = 'orders'
 const orders = ['Order 1', 'Order 2'] as const
@@ -70,7 +70,7 @@ export const uncleanElection = experiment({
     await producer.send({ topic, value: orders[1] })
     await stage.tell({ actor: brokerName(leader), text: 'Order 2 is stored and acknowledged', tone: 'good' }, picture)
     await killBroker(stage, leader, `Broker ${leader} dies`)
-    await startBroker(stage, follower, `Broker ${follower} comes back`)
+    await startBrokerOnStage(stage, follower, `Broker ${follower} comes back`)
     const next = await until(stage, 'the controller’s decision', async () => {
       const state = await partitionState(stage, topic)
       return state.leader === leader ? undefined : state.leader
@@ -79,7 +79,7 @@ export const uncleanElection = experiment({
     await stage.tell({ actor: 'Controller', text, tone: next < 0 ? 'warn' : 'bad' }, picture)
     const read = async () => (await storedRecords(stage, topic)).map(({ value }) => value)
     const before = next < 0 ? null : await read()
-    await startBroker(stage, leader, `Broker ${leader} comes back`)
+    await startBrokerOnStage(stage, leader, `Broker ${leader} comes back`)
     await until(stage, 'both replicas in sync', async () => {
       const state = await partitionState(stage, topic)
       return (state.leader >= 0 && state.isr.length === replicas.length) || undefined

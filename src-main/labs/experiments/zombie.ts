@@ -3,7 +3,7 @@ import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
 import { logEntries, markerTile } from './log-entries.ts'
-import { refusalOf, storedRecords } from './on-brokers.ts'
+import { errorCodeOf, storedRecords } from './on-brokers.ts'
 
 const topic = 'payments'
 type Program = 'First' | 'Second'
@@ -50,7 +50,7 @@ export const zombie = experiment({
     await stage.tell({ actor: 'Second', to: 'Coordinator', text: 'It commits', tone: 'good' }, () => picture(stage))
     stage.tell({ actor: 'First', text: 'The first program wakes up', tone: 'warn' })
     stage.tell({ actor: 'First', to: 'Coordinator', text: 'It commits, too' })
-    const refusal = await refusalOf(first.commitTransaction())
+    const refusal = await errorCodeOf(first.commitTransaction())
     const answer = refusal === null ? ({ text: 'Done', tone: 'good' } as const) : ({ text: refusal, tone: 'bad' } as const)
     await stage.tell({ actor: 'Coordinator', to: 'First', ...answer }, () => picture(stage))
     return { visible: await visiblePayments(stage), refusal }

@@ -13,7 +13,7 @@ export interface Order {
 const catchUpMaxMs = 200
 
 /** Tells how many records are due, spread evenly at the given rate. */
-export class Pace {
+export class LoadPace {
   #lastMs: number
   /** Starts at one, so that there is something to see at once. */
   #owed = 1

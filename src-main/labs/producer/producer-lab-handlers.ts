@@ -13,7 +13,7 @@ import { FailureError } from '../../contract/failure.ts'
 import type { FollowedRecord, ProducerLabItem } from '../../contract/views/lab-producer.ts'
 import type { Lab, LabRoom } from '../lab-room.ts'
 import type { LabTools } from '../lab-tools.ts'
-import { orderMaker, Pace, type Order, type ProducerLabSettings } from './load.ts'
+import { orderMaker, LoadPace, type Order, type ProducerLabSettings } from './load.ts'
 import { PipelineTracker, type TrackedProducer } from './pipeline-tracker.ts'
 import { ProducerMeter } from './producer-meter.ts'
 import { isDone, RecordFollower } from './record-follower.ts'
@@ -109,7 +109,7 @@ class ProducerRun {
   readonly #partitions: number
   readonly #tracker: PipelineTracker
   readonly #meter: ProducerMeter
-  readonly #pace: Pace
+  readonly #pace: LoadPace
   readonly #makeOrder = orderMaker(Math.random)
   readonly #followers = new Set<RecordFollower>()
   /** Follower of the record being sent right now. */
@@ -136,7 +136,7 @@ class ProducerRun {
     this.#partitions = topic.leaders.length
     this.#tracker = new PipelineTracker(topic.leaders, nowMs)
     this.#meter = new ProducerMeter(nowMs)
-    this.#pace = new Pace(nowMs)
+    this.#pace = new LoadPace(nowMs)
     this.#settings = settings
   }
 

@@ -10,7 +10,7 @@ import { alterUserScramCredentials } from '../../../broker-core/kafka/protocol/m
 import { openConnection, type OutboundConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 import type { ClusterSecurity } from './cluster-security.ts'
 import type { ClusterUser } from './client-files.ts'
-import { ownSignIn } from './secured-properties.ts'
+import { localSignIn } from './secured-properties.ts'
 
 const mechanisms = [
   { mechanism: 1, hash: 'sha256', bytes: 32 },
@@ -44,7 +44,7 @@ export async function createUsers(brokers: readonly Endpoint[], security: Cluste
 }
 
 async function connected<T>(broker: Endpoint, security: ClusterSecurity, use: (connection: OutboundConnection) => Promise<T>) {
-  const sasl = ownSignIn(security)
+  const sasl = localSignIn(security)
   const options = { clientId: 'brokerbench', requestTimeoutMs: timeoutMs, ...(sasl === undefined ? {} : { sasl }) }
   const connection = await openConnection(broker, options, nodeEnv({ logger: { write: () => undefined } }))
   try {

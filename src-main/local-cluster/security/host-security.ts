@@ -2,6 +2,7 @@ import type { SecurityChange } from '../../../broker-core/broker/cluster/securit
 import type { ClientActivity, ClientRefusal } from '../../../broker-core/broker/security/client-activity.ts'
 import type { PermissionReport, RefusedPermission, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
+import type { MishapView, RehearsalView } from '../../contract/views/local-cluster.ts'
 import type { ClusterMembers, MembersOptions } from '../cluster-members.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
 import { writeFaultyCertificate, type ClusterSecurity, type SecurityWish } from './cluster-security.ts'
@@ -15,18 +16,9 @@ export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'
   onChange(): void
 }
 
-/** Something that goes wrong in production. */
-export type Mishap =
-  | { readonly kind: 'expired-certificate' | 'wrong-host-name' }
-  | { readonly kind: 'changed-password'; readonly user: string }
-  | { readonly kind: 'removed-permission'; readonly permission: UsedPermission }
-
-export interface Rehearsal {
-  readonly mishap: Mishap
-  readonly sinceMs: number
-  /** Null while it runs. */
-  readonly untilMs: number | null
-}
+/** As the window sees them, but with Kafka's numbers for operations and resources. */
+export type Mishap = MishapView<UsedPermission>
+export type Rehearsal = RehearsalView<UsedPermission>
 
 /** TLS, users and permissions of the local cluster. No change restarts a broker. Callers make one change at a time. */
 export interface HostSecurity {

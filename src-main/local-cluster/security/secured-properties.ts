@@ -47,15 +47,15 @@ export const refusalReason = (listener: string, reason: string): string =>
   listener === plainListener && reason.includes('does not sign in') ? 'it uses the plain address, which is closed' : reason
 
 /** How parts of Brokerbench sign in on the plain listener; undefined while it is open. */
-export const ownSignIn = (security: ClusterSecurity | undefined) =>
+export const localSignIn = (security: ClusterSecurity | undefined) =>
   security?.isPlainClosed === true
     ? ({ mechanism: 'PLAIN', username: security.own.name, password: security.own.password } as const)
     : undefined
 
 /** The same as properties of `brokerbench/client`, for the schema registry. */
-export const ownClients = (host: { readonly shape: { readonly security?: ClusterSecurity } }) => ({
+export const localClients = (host: { readonly shape: { readonly security?: ClusterSecurity } }) => ({
   signIn(): Readonly<Record<string, string>> {
-    const sasl = ownSignIn(host.shape.security)
+    const sasl = localSignIn(host.shape.security)
     if (sasl === undefined) return {}
     const { mechanism, password, username } = sasl
     return {

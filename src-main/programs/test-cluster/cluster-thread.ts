@@ -20,8 +20,8 @@ const threads = brokersInThreads(join(import.meta.dirname, brokerThreadEntry))
 try {
   // Load the brokers' code on other cores while this thread loads the rest.
   threads.prepare(options.brokers ?? 1)
-  const { startTestCluster: startOwnCluster } = await import('./test-cluster.ts')
-  const cluster = await startOwnCluster(options, import.meta.dirname, threads)
+  const { startTestCluster } = await import('./test-cluster.ts')
+  const cluster = await startTestCluster(options, import.meta.dirname, threads)
   port.on('message', ({ id, call }: ToClusterThread) => void answer(cluster, id, call))
   const { bootstrap, schemaRegistryUrl, secured, workbenchUrl } = cluster
   send({ kind: 'ready', bootstrap, schemaRegistryUrl, secured, workbenchUrl })

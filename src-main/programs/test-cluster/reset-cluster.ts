@@ -1,6 +1,6 @@
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { ConfigChange } from '../../../broker-core/client/admin/configs.ts'
-import { alterConfigs, topicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { alterConfigs, describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
@@ -100,7 +100,7 @@ async function emptyTopic(
     client,
     all.map(at => ({ ...at, beforeOffset: -1 })),
   )
-  const present = (await topicConfigs(client, name)).filter(config => config.source === 'topic')
+  const present = (await describeTopicConfigs(client, name)).filter(config => config.source === 'topic')
   const removed = present.filter(config => !(config.name in wanted))
   await change(client, name, [
     ...removed.map(config => ({ name: config.name, operation: 'remove', value: null }) as const),

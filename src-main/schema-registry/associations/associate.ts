@@ -3,12 +3,12 @@ import { latestOf, modeFor } from '../find.ts'
 import { checkAssociations } from '../limits.ts'
 import type { GivenSchema } from '../parse-given.ts'
 import type { ParsedVersions } from '../parsed-versions.ts'
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 import { register } from '../registration.ts'
 import { lookedUp } from '../same-schema.ts'
-import type { Change, SchemaVersion } from '../storage/records.ts'
+import type { RegistryChange, StoredVersion } from '../storage/records.ts'
 import { type RegistryView, RegistryWithPending } from '../storage/registry-view.ts'
-import type { Decision } from '../storage/schema-writer.ts'
+import type { RegistryDecision } from '../storage/schema-writer.ts'
 import { inContext } from '../subject-name.ts'
 import {
   type Association,
@@ -17,7 +17,7 @@ import {
   type Lifecycle,
   matching,
   noActiveVersion,
-  type Resource,
+  type AssociatedResource,
   subjectIsAssociated,
 } from './association.ts'
 
@@ -33,7 +33,7 @@ export interface Wish {
 
 export interface AssociationRequest {
   /** Its id is empty in a dry run for a topic that does not exist yet. */
-  readonly resource: Resource
+  readonly resource: AssociatedResource
   readonly wishes: readonly Wish[]
   /** False if an existing association may be changed. */
   readonly isCreation: boolean
@@ -45,13 +45,17 @@ export interface Associated {
   /** Those that are new or have changed. */
   readonly associations: readonly Association[]
   /** The registered schemas, by the type of their association. */
-  readonly versions: ReadonlyMap<string, SchemaVersion>
+  readonly versions: ReadonlyMap<string, StoredVersion>
 }
 
 /** Creates or changes the associations of a topic, and registers their schemas: all of it or nothing. */
-export function associate(state: RegistryView, parsed: ParsedVersions, request: AssociationRequest): Decision<Associated> {
+export function associate(
+  state: RegistryView,
+  parsed: ParsedVersions,
+  request: AssociationRequest,
+): RegistryDecision<Associated> {
   const ahead = new RegistryWithPending(state)
-  const [changes, associations, versions] = [[] as Change[], [] as Association[], new Map<string, SchemaVersion>()]
+  const [changes, associations, versions] = [[] as RegistryChange[], [] as Association[], new Map<string, StoredVersion>()]
   for (const wish of request.wishes) {
     const known = existing(state, request.resource, wish.associationType)
     const next = known === undefined ? created(state, parsed, request, wish) : changed(state, parsed, request, wish, known)
@@ -70,12 +74,16 @@ export function associate(state: RegistryView, parsed: ParsedVersions, request: 
   return { changes, answer: { associations, versions } }
 }
 
-function existing(state: RegistryView, { resourceId, resourceType, ...name }: Resource, type: string): Association | undefined {
+function existing(
+  state: RegistryView,
+  { resourceId, resourceType, ...name }: AssociatedResource,
+  type: string,
+): Association | undefined {
   return matching(state.associations(), { ...(resourceId === '' ? name : { resourceId }), resourceType, types: [type] }).at(-1)
 }
 
 /** The subject of a topic's own schemas, in a context named after its cluster. */
-const ownSubject = ({ resourceNamespace, resourceName }: Resource, type: string): string =>
+const ownSubject = ({ resourceNamespace, resourceName }: AssociatedResource, type: string): string =>
   inContext(`${resourceName}-${type}`, `.${resourceNamespace}`)
 
 function created(state: RegistryView, parsed: ParsedVersions, request: AssociationRequest, wish: Wish): Association {
@@ -114,7 +122,11 @@ function withDefaults(
   return wanted
 }
 
-function checkForm(resource: Resource, wish: Wish, { lifecycle, frozen, subject }: ReturnType<typeof withDefaults>): void {
+function checkForm(
+  resource: AssociatedResource,
+  wish: Wish,
+  { lifecycle, frozen, subject }: ReturnType<typeof withDefaults>,
+): void {
   const own = ownSubject(resource, wish.associationType)
   if (lifecycle === 'WEAK') {
     if (wish.schema !== undefined) throw invalid('lifecycle', 'cannot be WEAK when schema is provided')
@@ -144,8 +156,8 @@ function changed(
   const isSame = subject === known.subject && lifecycle === known.lifecycle && frozen === known.frozen
   if (isSame && (!request.isCreation || wish.schema === undefined || hasSchema(state, parsed, subject, wish))) return known
   if (request.isCreation)
-    throw new Refusal(
-      errorCode.resourceAssociated,
+    throw new RegistryRefusal(
+      registryCodes.resourceAssociated,
       `An association of type '${known.associationType}' already exists for resource '${known.resourceName}'`,
     )
   if (wish.lifecycle === undefined && wish.schema === undefined)
@@ -157,8 +169,11 @@ function changed(
   return { ...known, lifecycle, updateTs: request.nowMs }
 }
 
-const isFrozen = ({ associationType, subject }: Association): Refusal =>
-  new Refusal(errorCode.associationFrozen, `The association of type '${associationType}' is frozen for subject '${subject}'`)
+const isFrozen = ({ associationType, subject }: Association): RegistryRefusal =>
+  new RegistryRefusal(
+    registryCodes.associationFrozen,
+    `The association of type '${associationType}' is frozen for subject '${subject}'`,
+  )
 
 function checkSubject(
   state: RegistryView,
@@ -171,12 +186,15 @@ function checkSubject(
   const sharing = matching(others, { subject })
   if (lifecycle === 'STRONG' && sharing.length > 0) throw subjectIsAssociated(subject)
   if (sharing.some(it => it.lifecycle === 'STRONG'))
-    throw new Refusal(errorCode.subjectStronglyAssociated, `A strong association already exists for subject '${subject}'`)
+    throw new RegistryRefusal(
+      registryCodes.subjectStronglyAssociated,
+      `A strong association already exists for subject '${subject}'`,
+    )
 }
 
 /** With `cascades`, the subjects of strong associations are deleted for good. Frozen associations only go that way. */
-export function dissociate(state: RegistryView, found: readonly Association[], cascades: boolean): Decision<undefined> {
-  const changes = found.flatMap((it): readonly Change[] => {
+export function dissociate(state: RegistryView, found: readonly Association[], cascades: boolean): RegistryDecision<undefined> {
+  const changes = found.flatMap((it): readonly RegistryChange[] => {
     checkWritable(state, it.subject)
     if (it.frozen && !cascades) throw isFrozen(it)
     const takesSubject = cascades && it.lifecycle === 'STRONG' && modeFor(state, it.subject) !== 'IMPORT'

@@ -1,9 +1,9 @@
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 
 /** `STRONG`: the subject belongs to this topic alone, and can go with it. `WEAK`: topics may share it. */
 export type Lifecycle = 'STRONG' | 'WEAK'
 
-export interface Resource {
+export interface AssociatedResource {
   /** The name of the topic. */
   readonly resourceName: string
   /** Usually the id of its cluster. */
@@ -13,7 +13,7 @@ export interface Resource {
 }
 
 /** Tells serializers under which subject the keys or values of a topic have their schemas. */
-export interface Association extends Resource {
+export interface Association extends AssociatedResource {
   readonly subject: string
   readonly guid: string
   readonly associationType: string
@@ -59,14 +59,14 @@ export function matching(all: readonly Association[], filter: AssociationFilter)
   return all.filter(isWanted).toSorted((a, b) => (order(a) < order(b) ? -1 : 1))
 }
 
-export const invalidAssociation = (property: string, detail: string): Refusal =>
-  new Refusal(
-    errorCode.invalidAssociation,
+export const invalidAssociation = (property: string, detail: string): RegistryRefusal =>
+  new RegistryRefusal(
+    registryCodes.invalidAssociation,
     `The association specified an invalid value for property: '${property}', detail: ${detail}`,
   )
 
-export const subjectIsAssociated = (subject: string): Refusal =>
-  new Refusal(errorCode.subjectAssociated, `An association already exists for subject '${subject}'`)
+export const subjectIsAssociated = (subject: string): RegistryRefusal =>
+  new RegistryRefusal(registryCodes.subjectAssociated, `An association already exists for subject '${subject}'`)
 
-export const noActiveVersion = (subject: string): Refusal =>
-  new Refusal(errorCode.noActiveVersion, `No active (non-deleted) version exists for subject '${subject}'`)
+export const noActiveVersion = (subject: string): RegistryRefusal =>
+  new RegistryRefusal(registryCodes.noActiveVersion, `No active (non-deleted) version exists for subject '${subject}'`)

@@ -5,17 +5,17 @@ import {
   invalidAssociation as invalid,
   matching,
   type AssociationFilter,
-  type Resource,
+  type AssociatedResource,
 } from '../associations/association.ts'
 import { checkRules } from '../check-rules.ts'
 import { latestOf } from '../find.ts'
 import type { ParsedVersions } from '../parsed-versions.ts'
-import { errorCode, Refusal } from '../refusal.ts'
-import type { SchemaVersion } from '../storage/records.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
+import type { StoredVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
-import type { Decision, SchemaWriter } from '../storage/schema-writer.ts'
+import type { RegistryDecision, SchemaWriter } from '../storage/schema-writer.ts'
 import { inContext } from '../subject-name.ts'
-import { checkNotGlobal, flag, pageOf, schemaOf, servedSubject, subjectOf } from './given.ts'
+import { checkNotGlobal, queryFlag, requestedPart, schemaOf, servedSubject, subjectOf } from './given.ts'
 import { contextName, MultiStatus, type RegistryRequest, type Routes } from './router.ts'
 import { versionView } from './views.ts'
 
@@ -30,9 +30,9 @@ const nothing: Associated = { associations: [], versions: new Map() }
 /** Routes that tie topics to subjects. */
 export function associationRoutes(parts: Parts): Routes {
   const list = (request: RegistryRequest, filter: AssociationFilter) =>
-    pageOf(matching(parts.state.associations(), { ...filterOf(request), ...filter }), request)
+    requestedPart(matching(parts.state.associations(), { ...filterOf(request), ...filter }), request)
   const put = async (request: RegistryRequest, body: Members, isCreation: boolean) => {
-    const resource = resourceOf(body, flag(request, 'dryRun'))
+    const resource = resourceOf(body, queryFlag(request, 'dryRun'))
     return resourceView(resource, await written(parts, request, resource, itemsOf(body, 'associations'), isCreation))
   }
   return {
@@ -52,8 +52,8 @@ export function associationRoutes(parts: Parts): Routes {
     'DELETE /associations/resources/{resourceId}': request =>
       decided(parts, request, now => {
         const found = matching(now.associations(), { ...filterOf(request), ...request.path, lifecycles: [] })
-        if (found.length > 0) return dissociate(now, found, flag(request, 'cascadeLifecycle'))
-        throw new Refusal(errorCode.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
+        if (found.length > 0) return dissociate(now, found, queryFlag(request, 'cascadeLifecycle'))
+        throw new RegistryRefusal(registryCodes.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
       }),
     'POST /associations:batchGet': request => eachOf(request, members => described(parts.state, request, members)),
     'POST /associations:batchMutate': request => eachOf(request, members => mutated(parts, request, members)),
@@ -64,15 +64,21 @@ export function associationRoutes(parts: Parts): Routes {
 const decided = async <T>(
   { state, writer }: Parts,
   request: RegistryRequest,
-  decide: (now: RegistryView) => Decision<T>,
-): Promise<T> => (flag(request, 'dryRun') ? decide(state).answer : await writer.write(decide))
+  decide: (now: RegistryView) => RegistryDecision<T>,
+): Promise<T> => (queryFlag(request, 'dryRun') ? decide(state).answer : await writer.write(decide))
 
-async function written(parts: Parts, request: RegistryRequest, resource: Resource, all: readonly Members[], isCreation: boolean) {
+async function written(
+  parts: Parts,
+  request: RegistryRequest,
+  resource: AssociatedResource,
+  all: readonly Members[],
+  isCreation: boolean,
+) {
   const given = { resource, isCreation, nowMs: Date.now(), newGuid: randomUUID }
   const answer = await decided(parts, request, now =>
     associate(now, parts.parsed, { ...given, wishes: wishesOf(now, request, all) }),
   )
-  return flag(request, 'dryRun') ? nothing : answer
+  return queryFlag(request, 'dryRun') ? nothing : answer
 }
 
 /** The requests of a batch succeed or fail one by one. */
@@ -82,7 +88,7 @@ async function eachOf(request: RegistryRequest, answer: (members: Members) => ob
     try {
       results.push({ result: await answer(members) })
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
+      if (!(error instanceof RegistryRefusal)) throw error
       results.push({ error: { error_code: error.code, message: error.message } })
     }
   }
@@ -93,16 +99,16 @@ function described(state: RegistryView, request: RegistryRequest, members: Membe
   const asked = askedIn(members)
   const associations = matching(state.associations(), asked)
   const latest = associations.flatMap(({ associationType, subject }) => {
-    const version = flag(request, 'includeSchemas') ? latestOf(state, subject) : undefined
+    const version = queryFlag(request, 'includeSchemas') ? latestOf(state, subject) : undefined
     return version === undefined ? [] : [[associationType, version] as const]
   })
   return resourceView(associations[0] ?? asked, { associations, versions: new Map(latest) })
 }
 
 async function mutated(parts: Parts, request: RegistryRequest, members: Members): Promise<object> {
-  const resource = resourceOf(members, flag(request, 'dryRun'))
+  const resource = resourceOf(members, queryFlag(request, 'dryRun'))
   const { resourceId } = resource
-  const versions = new Map<string, SchemaVersion>()
+  const versions = new Map<string, StoredVersion>()
   for (const operation of itemsOf(members, 'associations')) {
     const { opType, cascadeLifecycle } = operation
     if (opType === 'CREATE' || opType === 'UPSERT')
@@ -113,7 +119,7 @@ async function mutated(parts: Parts, request: RegistryRequest, members: Members)
       await decided(parts, request, now => dissociate(now, matching(now.associations(), filter), cascadeLifecycle === true))
     } else throw invalidAssociation('opType', "must be 'CREATE', 'UPSERT' or 'DELETE'")
   }
-  if (flag(request, 'dryRun')) return resourceView(resource, nothing)
+  if (queryFlag(request, 'dryRun')) return resourceView(resource, nothing)
   // The writer has the state that the changes went into, also if they have only just created the topic.
   const associations = await parts.writer.write(now => ({ changes: [], answer: matching(now.associations(), { resourceId }) }))
   return resourceView(resource, { associations, versions })
@@ -156,7 +162,7 @@ function nameOf(members: Members, property: string): string {
   return name
 }
 
-function resourceOf(members: Members, isDryRun: boolean): Resource {
+function resourceOf(members: Members, isDryRun: boolean): AssociatedResource {
   const [resourceName, resourceNamespace] = [nameOf(members, 'resourceName'), nameOf(members, 'resourceNamespace')]
   const resourceId = textOf(members['resourceId']) ?? ''
   if (resourceId === '' && !isDryRun) throw invalid('resourceId', 'cannot be null or empty')

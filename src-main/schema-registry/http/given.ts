@@ -1,9 +1,9 @@
 import { metadataIn, ruleSetIn } from '../metadata.ts'
 import type { GivenSchema } from '../parse-given.ts'
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 import { isPositive, referencesIn, typeOf } from '../storage/read-record.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
-import { bareSubject, contextOf, globalContext, inContext } from '../subject-name.ts'
+import { bareSubject, contextOfSubject, globalContext, inContext } from '../subject-name.ts'
 import type { RegistryRequest } from './router.ts'
 
 const subjectCharactersMax = 500
@@ -14,7 +14,7 @@ export function subjectOf({ path, context }: RegistryRequest): string {
   const subject = inContext(path['subject'] ?? '', context)
   // Control characters would be unreadable everywhere.
   if (subject.length > subjectCharactersMax || /\p{Cc}/u.test(subject) || reservedNames.includes(bareSubject(subject)))
-    throw new Refusal(errorCode.invalidSubject, `The specified subject '${subject.slice(0, 100)}' is not a valid.`)
+    throw new RegistryRefusal(registryCodes.invalidSubject, `The specified subject '${subject.slice(0, 100)}' is not a valid.`)
   return subject
 }
 
@@ -23,23 +23,23 @@ export const servedSubject = (state: RegistryView, request: RegistryRequest): st
 
 export function withoutAlias(state: RegistryView, subject: string): string {
   const alias = state.settingsOf(subject)?.alias ?? ''
-  return alias === '' ? subject : inContext(alias, contextOf(subject))
+  return alias === '' ? subject : inContext(alias, contextOfSubject(subject))
 }
 
 /** Schemas belong to a subject of a context, never to all contexts. */
 export function checkNotGlobal(subject: string): void {
   if (subject.startsWith(globalContext))
-    throw new Refusal(errorCode.invalidSubject, `The specified subject '${subject.slice(0, 100)}' is not a valid.`)
+    throw new RegistryRefusal(registryCodes.invalidSubject, `The specified subject '${subject.slice(0, 100)}' is not a valid.`)
 }
 
-export const flag = ({ query }: RegistryRequest, name: string): boolean => query.get(name)?.toLowerCase() === 'true'
+export const queryFlag = ({ query }: RegistryRequest, name: string): boolean => query.get(name)?.toLowerCase() === 'true'
 
 export function schemaOf({ body }: RegistryRequest): GivenSchema {
   const { schema, schemaType, references, id, version } = body
   const type = typeOf(schemaType)
   if (type === undefined || (typeof schemaType === 'string' && schemaType !== '' && schemaType !== type))
-    throw new Refusal(
-      errorCode.invalidSchema,
+    throw new RegistryRefusal(
+      registryCodes.invalidSchema,
       `Invalid schema type ${JSON.stringify(schemaType)}: it must be AVRO, JSON or PROTOBUF`,
     )
   const [metadata, ruleSet] = [metadataIn(body['metadata']), ruleSetIn(body['ruleSet'])]
@@ -53,7 +53,7 @@ export function schemaOf({ body }: RegistryRequest): GivenSchema {
 }
 
 /** Applies `offset` and `limit`, which every list supports. */
-export function pageOf<T>(list: readonly T[], { query }: RegistryRequest): readonly T[] {
+export function requestedPart<T>(list: readonly T[], { query }: RegistryRequest): readonly T[] {
   const [offset, limit] = ['offset', 'limit'].map(name => Number(query.get(name) ?? 0))
   const from = isPositive(offset) ? offset : 0
   return list.slice(from, isPositive(limit) ? from + limit : undefined)

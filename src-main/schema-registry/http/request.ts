@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { isOwnHost } from '../../base/listen-on-loopback.ts'
 import { bodyBytesMax } from '../limits.ts'
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 
 /** The content type of responses, unless the client only accepts `application/json`. */
 export const registryType = 'application/vnd.schemaregistry.v1+json'
@@ -17,7 +17,7 @@ export function checkOrigin({ headers }: IncomingMessage, port: number): void {
   const { origin, host } = headers
   const isBrowser = origin !== undefined || headers['sec-fetch-site'] !== undefined
   const isOwn = isOwnHost(host, own) && (origin === undefined || isOwnHost(origin.replace(/^http:\/\//, ''), own))
-  if (isBrowser && !isOwn) throw new Refusal(403, 'Pages of other sites may not use this registry.')
+  if (isBrowser && !isOwn) throw new RegistryRefusal(403, 'Pages of other sites may not use this registry.')
 }
 
 /** Splits the path without a URL parser, which would treat a subject named `..` as the parent directory. */
@@ -40,16 +40,17 @@ export async function readBody(request: IncomingMessage): Promise<unknown> {
   let bytes = 0
   for await (const chunk of request as AsyncIterable<Buffer>) {
     bytes += chunk.length
-    if (bytes > bodyBytesMax) throw new Refusal(errorCode.tooLarge, `The request has more than ${bodyBytesMax} bytes.`)
+    if (bytes > bodyBytesMax)
+      throw new RegistryRefusal(registryCodes.tooLarge, `The request has more than ${bodyBytesMax} bytes.`)
     chunks.push(chunk)
   }
   if (bytes === 0) return undefined
   const type = (request.headers['content-type'] ?? '').split(';', 1)[0]?.trim().toLowerCase() ?? ''
   if (!jsonTypes.test(type))
-    throw new Refusal(415, `HTTP 415 Unsupported Media Type: the Content-Type is ${type}, but should be ${registryType}`)
+    throw new RegistryRefusal(415, `HTTP 415 Unsupported Media Type: the Content-Type is ${type}, but should be ${registryType}`)
   try {
     return JSON.parse(Buffer.concat(chunks).toString('utf8')) as unknown
   } catch (error) {
-    throw new Refusal(errorCode.badRequest, `The request is not JSON: ${(error as Error).message}`)
+    throw new RegistryRefusal(registryCodes.badRequest, `The request is not JSON: ${(error as Error).message}`)
   }
 }

@@ -1,4 +1,4 @@
-import { Refusal } from '../refusal.ts'
+import { RegistryRefusal } from '../refusal.ts'
 
 export interface RegistryRequest {
   readonly method: string
@@ -11,8 +11,8 @@ export interface RegistryRequest {
 }
 
 /** The result is sent as JSON. A string is already JSON. */
-export type Handler = (request: RegistryRequest) => unknown
-export type Routes = Readonly<Record<string, Handler>>
+export type RouteHandler = (request: RegistryRequest) => unknown
+export type Routes = Readonly<Record<string, RouteHandler>>
 
 /** The answer to a batch, each of whose requests has its own result. Sent with status 207. */
 export class MultiStatus {
@@ -26,7 +26,7 @@ export class MultiStatus {
 interface Route {
   readonly method: string
   readonly parts: readonly string[]
-  readonly handler: Handler
+  readonly handler: RouteHandler
 }
 
 /** Finds the handler for paths such as `GET /subjects/{subject}/versions`. */
@@ -47,7 +47,7 @@ export class Router {
   find(
     method: string,
     pathname: string,
-  ): { readonly handler: Handler; readonly path: RegistryRequest['path']; readonly context: string } {
+  ): { readonly handler: RouteHandler; readonly path: RegistryRequest['path']; readonly context: string } {
     const all = partsOf(pathname).map(decoded)
     const isInContext = all[0] === 'contexts' && all.length > 2
     const parts = isInContext ? all.slice(2) : all
@@ -59,8 +59,8 @@ export class Router {
       if (path !== undefined && route.method === wanted) return { handler: route.handler, path, context }
       if (path !== undefined) known.add(route.method)
     }
-    if (known.size === 0) throw new Refusal(404, 'HTTP 404 Not Found')
-    if (method !== 'OPTIONS') throw new Refusal(405, 'HTTP 405 Method Not Allowed')
+    if (known.size === 0) throw new RegistryRefusal(404, 'HTTP 404 Not Found')
+    if (method !== 'OPTIONS') throw new RegistryRefusal(405, 'HTTP 405 Method Not Allowed')
     return { handler: () => [...known, 'OPTIONS'].join(', '), path: {}, context }
   }
 }
@@ -77,7 +77,7 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part)
   } catch {
-    throw new Refusal(400, `The path has ${JSON.stringify(part)}, which is not encoded as a URL should be.`)
+    throw new RegistryRefusal(400, `The path has ${JSON.stringify(part)}, which is not encoded as a URL should be.`)
   }
 }
 

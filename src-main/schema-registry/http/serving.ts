@@ -20,15 +20,15 @@ import {
 import { checkRules } from '../check-rules.ts'
 import { parseGiven } from '../parse-given.ts'
 import { ParsedVersions } from '../parsed-versions.ts'
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 import { register } from '../registration.ts'
 import { lookedUp } from '../same-schema.ts'
-import type { SchemaVersion } from '../storage/records.ts'
-import { checkNotGlobal, flag, schemaOf, servedSubject, pageOf, withoutAlias } from './given.ts'
+import type { StoredVersion } from '../storage/records.ts'
+import { checkNotGlobal, queryFlag, schemaOf, servedSubject, requestedPart, withoutAlias } from './given.ts'
 import { formatted, foundView, registeredView, contentView, idView, tagsView, versionView, withAssociations } from './views.ts'
 import { rulePhases } from '../metadata.ts'
 import { referringTo } from '../references.ts'
-import { contextOf, defaultContext, inContext } from '../subject-name.ts'
+import { contextOfSubject, defaultContext, inContext } from '../subject-name.ts'
 
 /** The routes and the log for the schemas of one cluster. */
 export interface Serving {
@@ -72,22 +72,23 @@ const aboutRoutes = (clusterId: string): Routes => ({
 /** Routes that register, compare and delete schemas. */
 function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>, parsed: ParsedVersions): Routes {
   const isNormalized = (request: RegistryRequest, subject: string) =>
-    flag(request, 'normalize') || settingsFor(state, subject).normalize === true
-  const problems = (request: RegistryRequest, subject: string, earlier: readonly SchemaVersion[]): readonly string[] => {
+    queryFlag(request, 'normalize') || settingsFor(state, subject).normalize === true
+  const problems = (request: RegistryRequest, subject: string, earlier: readonly StoredVersion[]): readonly string[] => {
     const isNew = settingsFor(state, subject).validateNewSchemas !== false
     try {
       const given = parseGiven(state, subject, schemaOf(request), { isNormalized: isNormalized(request, subject), isNew })
       return findIncompatible(state, parsed, subject, given, earlier)
     } catch (error) {
       // Build plug-ins show the messages of a detailed answer.
-      if (error instanceof Refusal && error.code === errorCode.invalidSchema && flag(request, 'verbose')) return [error.message]
+      if (error instanceof RegistryRefusal && error.code === registryCodes.invalidSchema && queryFlag(request, 'verbose'))
+        return [error.message]
       throw error
     }
   }
-  const compared = (request: RegistryRequest, earlier: (subject: string) => readonly SchemaVersion[]) => {
+  const compared = (request: RegistryRequest, earlier: (subject: string) => readonly StoredVersion[]) => {
     const subject = servedSubject(state, request)
     const found = problems(request, subject, earlier(subject))
-    return { is_compatible: found.length === 0, ...(flag(request, 'verbose') ? { messages: found } : {}) }
+    return { is_compatible: found.length === 0, ...(queryFlag(request, 'verbose') ? { messages: found } : {}) }
   }
   return {
     'POST /subjects/{subject}/versions': async request => {
@@ -108,7 +109,7 @@ function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>, 
       return registeredView(version, version.content.schema)
     },
     'POST /subjects/{subject}': request => {
-      const [subject, given, withDeleted] = [servedSubject(state, request), schemaOf(request), flag(request, 'deleted')]
+      const [subject, given, withDeleted] = [servedSubject(state, request), schemaOf(request), queryFlag(request, 'deleted')]
       for (const name of inAnyContext(state, subject)) {
         const found = foundIn(
           state,
@@ -121,15 +122,15 @@ function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>, 
         if (found !== undefined) return foundView(found, formatted(state, found, request))
       }
       if (state.versionsOf(subject).every(it => it.isDeleted && !withDeleted)) throw subjectNotFound(subject)
-      throw new Refusal(errorCode.schemaNotFound, 'Schema not found')
+      throw new RegistryRefusal(registryCodes.schemaNotFound, 'Schema not found')
     },
     'DELETE /subjects/{subject}': request => {
       const subject = servedSubject(state, request)
-      return writer.write(now => deleteSubject(now, subject, flag(request, 'permanent')))
+      return writer.write(now => deleteSubject(now, subject, queryFlag(request, 'permanent')))
     },
     'DELETE /subjects/{subject}/versions/{version}': request => {
       const subject = servedSubject(state, request)
-      return writer.write(now => deleteVersion(now, subject, request.path['version'] ?? '', flag(request, 'permanent')))
+      return writer.write(now => deleteVersion(now, subject, request.path['version'] ?? '', queryFlag(request, 'permanent')))
     },
     'DELETE /contexts/{context}': request => writer.write(now => deleteContext(now, contextName(request.path['context'] ?? ''))),
     'POST /compatibility/subjects/{subject}/versions/{version}': request =>
@@ -142,21 +143,22 @@ function changeRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'write'>, 
 /** Another context may lack what the schema refers to. */
 function foundIn(
   ...[state, parsed, subject, given, options, isOwn]: [...Parameters<typeof lookedUp>, boolean]
-): SchemaVersion | undefined {
+): StoredVersion | undefined {
   try {
     return lookedUp(state, parsed, subject, given, options)
   } catch (error) {
-    if (isOwn || !(error instanceof Refusal)) throw error
+    if (isOwn || !(error instanceof RegistryRefusal)) throw error
     return undefined
   }
 }
 
 /** There is no latest version before the first registration, so everything may follow. */
-function comparedVersion(state: RegistryView, subject: string, requested: string): SchemaVersion | readonly [] {
+function comparedVersion(state: RegistryView, subject: string, requested: string): StoredVersion | readonly [] {
   const number = versionNumber(requested)
   if (number === 'latest') return latestOf(state, subject) ?? []
   const found = state.version(subject, number)
-  if (found === undefined || found.isDeleted) throw new Refusal(errorCode.versionNotFound, `Version ${number} not found.`)
+  if (found === undefined || found.isDeleted)
+    throw new RegistryRefusal(registryCodes.versionNotFound, `Version ${number} not found.`)
   return found
 }
 
@@ -164,30 +166,30 @@ function comparedVersion(state: RegistryView, subject: string, requested: string
 function schemaRoutes(state: RegistryView): Routes {
   const byId = (request: RegistryRequest) => {
     const id = Number(/^\d{1,10}$/.exec(request.path['id'] ?? '')?.[0] ?? Number.NaN)
-    if (Number.isNaN(id)) throw new Refusal(404, 'HTTP 404 Not Found')
+    if (Number.isNaN(id)) throw new RegistryRefusal(404, 'HTTP 404 Not Found')
     return schemasWithId(state, id, withoutAlias(state, inContext(request.query.get('subject') ?? '', request.context)))
   }
-  const text = (version: SchemaVersion, request: RegistryRequest) => formatted(state, version, request)
+  const text = (version: StoredVersion, request: RegistryRequest) => formatted(state, version, request)
   return {
     'GET /schemas/types': () => ['JSON', 'PROTOBUF', 'AVRO'],
     'GET /schemas': request => {
       const versions = subjectsIn(state, request).flatMap(subject => {
         const all = state
           .versionsOf(subject)
-          .filter(it => (flag(request, 'deleted') || !it.isDeleted) && hasRule(it, request.query.get('ruleType') ?? ''))
-        return flag(request, 'latestOnly') ? all.slice(-1) : all
+          .filter(it => (queryFlag(request, 'deleted') || !it.isDeleted) && hasRule(it, request.query.get('ruleType') ?? ''))
+        return queryFlag(request, 'latestOnly') ? all.slice(-1) : all
       })
-      return pageOf(withAssociations(state, versions, request), request)
+      return requestedPart(withAssociations(state, versions, request), request)
     },
     'GET /schemas/ids/{id}': request => {
-      const [first] = byId(request) as [SchemaVersion]
-      const maxId = flag(request, 'fetchMaxId') ? { maxId: state.highestId(contextOf(first.subject)) } : {}
+      const [first] = byId(request) as [StoredVersion]
+      const maxId = queryFlag(request, 'fetchMaxId') ? { maxId: state.highestId(contextOfSubject(first.subject)) } : {}
       return { ...idView(first, text(first, request)), ...tagsView(first, request), ...maxId }
     },
     'GET /schemas/guids/{guid}': request => {
       const guid = request.path['guid']?.toLowerCase() ?? ''
       const [first] = state.withGuid(guid)
-      if (first === undefined) throw new Refusal(errorCode.schemaNotFound, `Schema ${guid} not found`)
+      if (first === undefined) throw new RegistryRefusal(registryCodes.schemaNotFound, `Schema ${guid} not found`)
       return contentView(first, text(first, request))
     },
     'GET /schemas/guids/{guid}/ids': request =>
@@ -196,7 +198,7 @@ function schemaRoutes(state: RegistryView): Routes {
         const id = found === undefined ? undefined : state.idOf(context, found.content)
         return id === undefined ? [] : [{ context, id }]
       }),
-    'GET /schemas/ids/{id}/schema': request => text((byId(request) as [SchemaVersion])[0], request),
+    'GET /schemas/ids/{id}/schema': request => text((byId(request) as [StoredVersion])[0], request),
     'GET /schemas/ids/{id}/subjects': request => [...new Set(counted(byId(request), request).map(it => it.subject))],
     'GET /schemas/ids/{id}/versions': request =>
       counted(byId(request), request).map(({ subject, version }) => ({ subject, version })),
@@ -206,18 +208,18 @@ function schemaRoutes(state: RegistryView): Routes {
 /** Routes that read subjects and contexts. */
 function subjectRoutes(state: RegistryView): Routes {
   const requested = (request: RegistryRequest) =>
-    versionIn(state, servedSubject(state, request), request.path['version'] ?? '', flag(request, 'deleted'))
-  const text = (version: SchemaVersion, request: RegistryRequest) => formatted(state, version, request)
+    versionIn(state, servedSubject(state, request), request.path['version'] ?? '', queryFlag(request, 'deleted'))
+  const text = (version: StoredVersion, request: RegistryRequest) => formatted(state, version, request)
   return {
-    'GET /subjects': request => pageOf(subjectsIn(state, request), request),
+    'GET /subjects': request => requestedPart(subjectsIn(state, request), request),
     'GET /subjects/{subject}/versions': request => {
-      const [isNegative, isOnlyDeleted] = [flag(request, 'deletedAsNegative'), flag(request, 'deletedOnly')]
+      const [isNegative, isOnlyDeleted] = [queryFlag(request, 'deletedAsNegative'), queryFlag(request, 'deletedOnly')]
       const subject = servedSubject(state, request)
-      versionsIn(state, subject, isOnlyDeleted || flag(request, 'deleted'))
-      const isWanted = ({ isDeleted }: SchemaVersion) =>
-        isNegative || (isOnlyDeleted ? isDeleted : flag(request, 'deleted') || !isDeleted)
+      versionsIn(state, subject, isOnlyDeleted || queryFlag(request, 'deleted'))
+      const isWanted = ({ isDeleted }: StoredVersion) =>
+        isNegative || (isOnlyDeleted ? isDeleted : queryFlag(request, 'deleted') || !isDeleted)
       const numbers = state.versionsOf(subject).filter(isWanted)
-      return pageOf(
+      return requestedPart(
         numbers.map(it => (isNegative && it.isDeleted ? -it.version : it.version)),
         request,
       )
@@ -231,35 +233,36 @@ function subjectRoutes(state: RegistryView): Routes {
       ...new Set(referringTo(state, requested(request)).map(it => it.id)),
     ],
     'GET /subjects/{subject}/metadata': request => {
-      const versions = versionsIn(state, servedSubject(state, request), flag(request, 'deleted'))
+      const versions = versionsIn(state, servedSubject(state, request), queryFlag(request, 'deleted'))
       const found = versions.findLast(version => hasMetadata(version, request.query))
-      if (found === undefined) throw new Refusal(errorCode.schemaNotFound, 'No schema of the subject has this metadata')
+      if (found === undefined)
+        throw new RegistryRefusal(registryCodes.schemaNotFound, 'No schema of the subject has this metadata')
       return versionView(found, text(found, request))
     },
     'GET /contexts': request => {
-      const used = state.subjects().map(contextOf)
+      const used = state.subjects().map(contextOfSubject)
       const listed = state.contexts().filter(context => state.isListed(context) || used.includes(context))
       const all = [...new Set([defaultContext, ...listed])].filter(it => it.startsWith(request.query.get('contextPrefix') ?? ''))
-      return pageOf(all, request)
+      return requestedPart(all, request)
     },
   }
 }
 
 /** An empty type means any schema, also without rules. */
-const hasRule = ({ content: { ruleSet } }: SchemaVersion, type: string): boolean =>
+const hasRule = ({ content: { ruleSet } }: StoredVersion, type: string): boolean =>
   type === '' || rulePhases.some(phase => ruleSet?.[phase]?.some(rule => rule.type === type) === true)
 
 /** True if the schema has all requested metadata. Each `key` of the query belongs to the `value` at the same position. */
-function hasMetadata({ content }: SchemaVersion, query: URLSearchParams): boolean {
+function hasMetadata({ content }: StoredVersion, query: URLSearchParams): boolean {
   if (content.metadata === undefined) return false
   const { properties } = content.metadata ?? {}
   const values = query.getAll('value')
   return query.getAll('key').every((key, index) => properties?.[key] === values[index])
 }
 
-const counted = (versions: readonly SchemaVersion[], request: RegistryRequest): readonly SchemaVersion[] =>
-  pageOf(
-    versions.filter(it => flag(request, 'deleted') || !it.isDeleted),
+const counted = (versions: readonly StoredVersion[], request: RegistryRequest): readonly StoredVersion[] =>
+  requestedPart(
+    versions.filter(it => queryFlag(request, 'deleted') || !it.isDeleted),
     request,
   )
 
@@ -269,11 +272,11 @@ function subjectsIn(state: RegistryView, request: RegistryRequest): readonly str
   const isWanted = (subject: string) =>
     prefix.startsWith(':*:')
       ? subject.replace(/^:\.[^:]*:/, '').startsWith(prefix.slice(3))
-      : contextOf(subject) === contextOf(inContext(prefix, request.context)) &&
+      : contextOfSubject(subject) === contextOfSubject(inContext(prefix, request.context)) &&
         subject.startsWith(inContext(prefix, request.context))
-  const isOnlyDeleted = flag(request, 'deletedOnly')
+  const isOnlyDeleted = queryFlag(request, 'deletedOnly')
   return state.subjects().filter(subject => {
     const isDeleted = state.versionsOf(subject).every(it => it.isDeleted)
-    return isWanted(subject) && (isOnlyDeleted ? isDeleted : flag(request, 'deleted') || !isDeleted)
+    return isWanted(subject) && (isOnlyDeleted ? isDeleted : queryFlag(request, 'deleted') || !isDeleted)
   })
 }

@@ -1,23 +1,23 @@
 import { checkRules } from '../check-rules.ts'
 import { checkUnused, checkWritable, removals } from '../deletion.ts'
 import { modeFor, settingsFor, subjectNotFound } from '../find.ts'
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 import {
   changedSettings,
   compatibilityLevels,
   defaultLevel,
   defaultMode,
-  levelOf,
+  compatibilityLevelOf,
   type Mode,
   modeOf,
   modes,
-  type Settings,
+  type RegistrySettings,
 } from '../settings.ts'
-import type { Change } from '../storage/records.ts'
+import type { RegistryChange } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
 import type { SchemaWriter } from '../storage/schema-writer.ts'
-import { globalContext, inContext, isWithin } from '../subject-name.ts'
-import { flag, subjectOf } from './given.ts'
+import { globalContext, inContext, isInScope } from '../subject-name.ts'
+import { queryFlag, subjectOf } from './given.ts'
 import type { RegistryRequest, Routes } from './router.ts'
 
 /** Routes for the settings and the mode, of single subjects, of contexts and of the whole registry. */
@@ -35,7 +35,7 @@ export function settingRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'w
     const scope = scopeOf(request)
     const mode = givenMode(request.body['mode'], scope)
     return writer.write(now => {
-      const isImport = mode === 'IMPORT' && modeFor(now, scope) !== 'IMPORT' && !flag(request, 'force')
+      const isImport = mode === 'IMPORT' && modeFor(now, scope) !== 'IMPORT' && !queryFlag(request, 'force')
       return { changes: [...(isImport ? cleared(now, scope) : []), { kind: 'mode', subject: scope, mode }], answer: { mode } }
     })
   }
@@ -49,11 +49,11 @@ export function settingRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'w
   }
   const deleteMode = (request: RegistryRequest) => {
     const scope = scopeOf(request)
-    const isRecursive = flag(request, 'recursive')
+    const isRecursive = queryFlag(request, 'recursive')
     return writer.write(now => {
       const mode = ownMode(now, scope)
       if (mode === undefined && !isRecursive) missing(scope)
-      const below = isRecursive ? now.subjects().filter(it => isWithin(scope, it) && now.modeOf(it) !== undefined) : []
+      const below = isRecursive ? now.subjects().filter(it => isInScope(scope, it) && now.modeOf(it) !== undefined) : []
       return {
         changes: [...new Set([scope, ...below])].map(subject => ({ kind: 'mode', subject, mode: null }) as const),
         answer: mode === undefined ? {} : { mode },
@@ -62,15 +62,18 @@ export function settingRoutes(state: RegistryView, writer: Pick<SchemaWriter, 'w
   }
   const settings = (request: RegistryRequest) => {
     const scope = scopeOf(request)
-    const found = flag(request, 'defaultToGlobal') ? settingsFor(state, scope) : ownSettings(state, scope)
+    const found = queryFlag(request, 'defaultToGlobal') ? settingsFor(state, scope) : ownSettings(state, scope)
     if (found !== undefined) return found
-    throw new Refusal(errorCode.noSubjectCompatibility, `Subject '${scope}' does not have subject-level compatibility configured`)
+    throw new RegistryRefusal(
+      registryCodes.noSubjectCompatibility,
+      `Subject '${scope}' does not have subject-level compatibility configured`,
+    )
   }
   const mode = (request: RegistryRequest) => {
     const scope = scopeOf(request)
-    const found = flag(request, 'defaultToGlobal') ? modeFor(state, scope) : ownMode(state, scope)
+    const found = queryFlag(request, 'defaultToGlobal') ? modeFor(state, scope) : ownMode(state, scope)
     if (found !== undefined) return { mode: found }
-    throw new Refusal(errorCode.noSubjectMode, `Subject '${scope}' does not have subject-level mode configured`)
+    throw new RegistryRefusal(registryCodes.noSubjectMode, `Subject '${scope}' does not have subject-level mode configured`)
   }
   return {
     ...{ 'GET /config': settings, 'GET /config/{subject}': settings, 'GET /mode': mode, 'GET /mode/{subject}': mode },
@@ -88,7 +91,7 @@ function scopeOf(request: RegistryRequest): string | null {
 
 const hasDefault = (scope: string | null): boolean => scope === null || scope === globalContext
 
-const ownSettings = (state: RegistryView, scope: string | null): Settings | undefined => {
+const ownSettings = (state: RegistryView, scope: string | null): RegistrySettings | undefined => {
   const found = state.settingsOf(scope)
   if (found === undefined && !hasDefault(scope)) return undefined
   return { ...found, compatibilityLevel: found?.compatibilityLevel ?? defaultLevel }
@@ -104,9 +107,9 @@ function missing(scope: string | null): never {
 /** The level is called `compatibility` in requests, and `compatibilityLevel` everywhere else. */
 function settingsIn(body: RegistryRequest['body']): Readonly<Record<string, unknown>> {
   const { compatibility: level, ...given } = body
-  if (level !== undefined && level !== null && levelOf(level) === undefined)
-    throw new Refusal(
-      errorCode.invalidCompatibility,
+  if (level !== undefined && level !== null && compatibilityLevelOf(level) === undefined)
+    throw new RegistryRefusal(
+      registryCodes.invalidCompatibility,
       `Invalid compatibility level. Valid values are ${compatibilityLevels.join(', ').toLowerCase()}`,
     )
   const { defaultRuleSet, overrideRuleSet } = changedSettings({}, given)
@@ -114,27 +117,31 @@ function settingsIn(body: RegistryRequest['body']): Readonly<Record<string, unkn
   return { ...given, compatibilityLevel: level }
 }
 
-function updatedView({ compatibilityLevel, ...settings }: Settings): object {
+function updatedView({ compatibilityLevel, ...settings }: RegistrySettings): object {
   return { ...settings, ...(compatibilityLevel === undefined ? {} : { compatibility: compatibilityLevel }) }
 }
 
 function givenMode(given: unknown, scope: string | null): Mode | null {
   if (given === null) return null
   const mode = modeOf(given)
-  if (mode === undefined) throw new Refusal(errorCode.invalidMode, `Invalid mode. Valid values are ${modes.join(', ')}`)
+  if (mode === undefined)
+    throw new RegistryRefusal(registryCodes.invalidMode, `Invalid mode. Valid values are ${modes.join(', ')}`)
   if (mode === 'FORWARD' && scope !== globalContext)
-    throw new Refusal(errorCode.invalidMode, 'Forward mode only supported on global level')
+    throw new RegistryRefusal(registryCodes.invalidMode, 'Forward mode only supported on global level')
   return mode
 }
 
 /** Import mode needs an empty registry, context or subject, because ids may conflict with those of another registry. */
-function cleared(state: RegistryView, scope: string | null): readonly Change[] {
+function cleared(state: RegistryView, scope: string | null): readonly RegistryChange[] {
   const versions = state
     .subjects()
-    .filter(subject => isWithin(scope, subject))
+    .filter(subject => isInScope(scope, subject))
     .flatMap(subject => state.versionsOf(subject))
   if (versions.some(it => !it.isDeleted))
-    throw new Refusal(errorCode.notPermitted, 'Cannot import since found existing subjects: use force=true to do so anyway')
+    throw new RegistryRefusal(
+      registryCodes.notPermitted,
+      'Cannot import since found existing subjects: use force=true to do so anyway',
+    )
   for (const version of versions) checkUnused(state, version, true)
   return [...(versions.length === 0 ? [] : removals(state, versions)), { kind: 'subject cleared', subject: scope }]
 }

@@ -3,40 +3,40 @@ import { matching } from '../associations/association.ts'
 import { guidOf } from '../guid.ts'
 import { readSchema } from '../read-schema.ts'
 import { referencedTexts } from '../references.ts'
-import { errorCode, Refusal } from '../refusal.ts'
-import type { SchemaVersion } from '../storage/records.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
+import type { StoredVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
-import { contextOf } from '../subject-name.ts'
+import { contextOfSubject } from '../subject-name.ts'
 import { tagsIn } from '../tags/schema-tags.ts'
 import type { RegistryRequest } from './router.ts'
 
 /** A version as answers have it. `schema` is the text in the requested format. */
-export const versionView = (version: SchemaVersion, schema: string): object => ({
+export const versionView = (version: StoredVersion, schema: string): object => ({
   ...{ subject: version.subject, version: version.version, id: version.id },
   ...contentView(version, schema),
   deleted: version.isDeleted,
 })
 
 /** The answer for an id, which several subjects may have. */
-export const idView = (version: SchemaVersion, schema: string): object => ({
+export const idView = (version: StoredVersion, schema: string): object => ({
   ...{ subject: version.subject, version: version.version },
   ...contentView(version, schema),
   deleted: version.isDeleted,
 })
 
 /** The answer to a look-up by content. */
-export function foundView(version: SchemaVersion, schema: string): object {
+export function foundView(version: StoredVersion, schema: string): object {
   const { subject, version: number, id, isDeleted } = version
   return { subject, version: number, id, ...contentView(version, schema), ...(isDeleted ? { deleted: true } : {}) }
 }
 
 /** Serializers that put the schema's GUID into a header get it from here. */
-export const registeredView = (version: SchemaVersion, schema: string): object => ({
+export const registeredView = (version: StoredVersion, schema: string): object => ({
   ...{ id: version.id, version: version.version },
   ...contentView(version, schema),
 })
 
-export function contentView({ content }: SchemaVersion, schema: string): object {
+export function contentView({ content }: StoredVersion, schema: string): object {
   const { type, references, metadata, ruleSet } = content
   return {
     ...{ guid: guidOf(content), schemaType: type },
@@ -48,7 +48,7 @@ export function contentView({ content }: SchemaVersion, schema: string): object 
 }
 
 /** With `findTags`, the parts of the schema that have one of these tags. An asterisk means any. */
-export function tagsView({ content }: SchemaVersion, { query }: RegistryRequest): object {
+export function tagsView({ content }: StoredVersion, { query }: RegistryRequest): object {
   const wanted = query.getAll('findTags')
   const isWanted = (tag: string): boolean => wanted.includes('*') || wanted.includes(tag)
   const schemaTags = wanted.length === 0 ? [] : tagsIn(content).filter(it => it.tags.some(isWanted))
@@ -58,7 +58,7 @@ export function tagsView({ content }: SchemaVersion, { query }: RegistryRequest)
 /** If the query asks for associations, only the versions that have them, and with the lifecycle `NONE` those without any. */
 export function withAssociations(
   state: RegistryView,
-  versions: readonly SchemaVersion[],
+  versions: readonly StoredVersion[],
   { query }: RegistryRequest,
 ): readonly object[] {
   const [resourceType, types, lifecycles] = [
@@ -81,16 +81,19 @@ export function withAssociations(
  * `serialized` is for clients that use Google's libraries, which do not accept .proto files. `resolved` is an Avro schema with
  * everything that it refers to.
  */
-export function formatted(state: RegistryView, { subject, content }: SchemaVersion, { query }: RegistryRequest): string {
+export function formatted(state: RegistryView, { subject, content }: StoredVersion, { query }: RegistryRequest): string {
   const format = query.get('format') ?? ''
   const isFormat = (format === 'serialized' && content.type === 'PROTOBUF') || (format === 'resolved' && content.type === 'AVRO')
   if (!isFormat) return content.schema
-  const references = referencedTexts(state, content.references, contextOf(subject))
+  const references = referencedTexts(state, content.references, contextOfSubject(subject))
   try {
     return format === 'serialized'
       ? compiledProto(content.schema, references)
       : readSchema('AVRO', content.schema, references).resolved()
   } catch (error) {
-    throw new Refusal(errorCode.invalidSchema, `The schema cannot be written in this format: ${(error as Error).message}`)
+    throw new RegistryRefusal(
+      registryCodes.invalidSchema,
+      `The schema cannot be written in this format: ${(error as Error).message}`,
+    )
   }
 }

@@ -1,6 +1,7 @@
 import { associationKey } from '../associations/association.ts'
 import { changedSettings, modeOf } from '../settings.ts'
-import type { Change, Reference, SchemaContent, SchemaType, SchemaVersion, StoredRecord } from './records.ts'
+import type { SchemaType } from '../../contract/views/registry.ts'
+import type { Reference, RegistryChange, RegistryRecord, SchemaContent, StoredVersion } from './records.ts'
 
 type Members = Readonly<Record<string, unknown>>
 
@@ -8,7 +9,7 @@ type Members = Readonly<Record<string, unknown>>
  * Parses a record of `_schemas`. Undefined for records that this registry does not use, for example damaged ones or those of a
  * newer registry.
  */
-export function changeOf({ key, value }: StoredRecord): Change | undefined {
+export function changeInRecord({ key, value }: RegistryRecord): RegistryChange | undefined {
   const keyed = membersOf(key)
   const fields = value === null ? undefined : membersOf(value)
   // A value that is neither null nor JSON is ignored, so that it does not count as a deletion.
@@ -38,7 +39,7 @@ export function changeOf({ key, value }: StoredRecord): Change | undefined {
   }
 }
 
-function versionChange(subject: string, version: unknown, fields: Members | undefined): Change | undefined {
+function versionChange(subject: string, version: unknown, fields: Members | undefined): RegistryChange | undefined {
   if (!isPositive(version)) return undefined
   if (fields === undefined) return { kind: 'version removed', subject, version }
   const { id, schema, deleted, md5 } = fields
@@ -49,11 +50,11 @@ function versionChange(subject: string, version: unknown, fields: Members | unde
     ...extrasIn(fields),
     ...(typeof md5 === 'string' && isMd5.test(md5) ? { md5 } : {}),
   }
-  const read: SchemaVersion = { subject, version, id, content, isDeleted: deleted === true }
+  const read: StoredVersion = { subject, version, id, content, isDeleted: deleted === true }
   return { kind: 'version', version: read }
 }
 
-function associationChange(keyed: Members, fields: Members | undefined): Change {
+function associationChange(keyed: Members, fields: Members | undefined): RegistryChange {
   const key = associationKey(keyed)
   if (fields === undefined) return { kind: 'association', key, association: null }
   const { guid, resourceId, lifecycle, frozen, createTs, updateTs } = fields

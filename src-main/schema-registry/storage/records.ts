@@ -1,10 +1,8 @@
+import type { SchemaType } from '../../contract/views/registry.ts'
 import type { Association, AssociationKey } from '../associations/association.ts'
 import { md5Of } from '../guid.ts'
 import type { Metadata, RuleSet } from '../metadata.ts'
-import type { Mode, Settings } from '../settings.ts'
-
-/** The formats that Confluent's registry supports by default. */
-export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF'
+import type { Mode, RegistrySettings } from '../settings.ts'
 
 export interface Reference {
   readonly name: string
@@ -24,7 +22,7 @@ export interface SchemaContent {
   readonly md5?: string
 }
 
-export interface SchemaVersion {
+export interface StoredVersion {
   /** Including the context, unless it is the default one: `:.shop:orders-value`. */
   readonly subject: string
   readonly version: number
@@ -34,14 +32,14 @@ export interface SchemaVersion {
 }
 
 /** A change to the registry, stored as one record of `_schemas`. */
-export type Change =
-  | { readonly kind: 'version'; readonly version: SchemaVersion }
+export type RegistryChange =
+  | { readonly kind: 'version'; readonly version: StoredVersion }
   | { readonly kind: 'version removed'; readonly subject: string; readonly version: number }
   | { readonly kind: 'subject deleted'; readonly subject: string; readonly upTo: number }
   /** Removes deleted versions of a subject, a context or, for null, everything. */
   | { readonly kind: 'subject cleared'; readonly subject: string | null }
   /** A null subject means all subjects. Null settings or modes are no longer set. */
-  | { readonly kind: 'settings'; readonly subject: string | null; readonly settings: Settings | null }
+  | { readonly kind: 'settings'; readonly subject: string | null; readonly settings: RegistrySettings | null }
   | { readonly kind: 'mode'; readonly subject: string | null; readonly mode: Mode | null }
   /** A context is listed until it is deleted, also without subjects. */
   | { readonly kind: 'context'; readonly context: string; readonly isListed: boolean }
@@ -50,13 +48,13 @@ export type Change =
   /** The highest id of each context. Permanently deleted schemas may have had higher ids than the remaining ones. */
   | { readonly kind: 'highest ids'; readonly ids: Readonly<Record<string, number>> }
 
-export interface StoredRecord {
+export interface RegistryRecord {
   readonly key: string
   readonly value: string | null
 }
 
 /** Formats a record like Confluent's registry, with the same order of members, because compaction compares keys byte by byte. */
-export function recordOf(change: Change): StoredRecord {
+export function recordOf(change: RegistryChange): RegistryRecord {
   switch (change.kind) {
     case 'version':
       return { key: versionKey(change.version), value: JSON.stringify(versionValue(change.version)) }
@@ -86,7 +84,7 @@ export function recordOf(change: Change): StoredRecord {
   }
 }
 
-const record = (key: object, value: object | null): StoredRecord => ({
+const record = (key: object, value: object | null): RegistryRecord => ({
   key: JSON.stringify(key),
   value: value === null ? null : JSON.stringify(value),
 })
@@ -94,7 +92,7 @@ const record = (key: object, value: object | null): StoredRecord => ({
 const versionKey = ({ subject, version }: { readonly subject: string; readonly version: number }): string =>
   JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1 })
 
-function versionValue({ subject, version, id, content, isDeleted }: SchemaVersion): object {
+function versionValue({ subject, version, id, content, isDeleted }: StoredVersion): object {
   const { type, schema, references, metadata, ruleSet } = content
   return {
     ...{ subject, version, id, md5: md5Of(content) },

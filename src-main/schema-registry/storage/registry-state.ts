@@ -1,23 +1,23 @@
 import type { Association } from '../associations/association.ts'
 import { guidOf, isOlderGuid, olderGuidOf } from '../guid.ts'
-import type { Mode, Settings } from '../settings.ts'
-import { contextOf, isWithin } from '../subject-name.ts'
-import type { Change, SchemaContent, SchemaVersion } from './records.ts'
+import type { Mode, RegistrySettings } from '../settings.ts'
+import { contextOfSubject, isInScope } from '../subject-name.ts'
+import type { RegistryChange, SchemaContent, StoredVersion } from './records.ts'
 
 /** The schemas of one context by id. */
 interface Ids {
   highest: number
-  readonly versions: Map<number, readonly SchemaVersion[]>
+  readonly versions: Map<number, readonly StoredVersion[]>
   /** The ids by content, because a schema has only one id, however many subjects use it. */
   readonly byContent: Map<string, number>
 }
 
 /** The content of `_schemas` in memory. Only `apply` changes it. */
 export class RegistryState {
-  readonly #subjects = new Map<string, Map<number, SchemaVersion>>()
+  readonly #subjects = new Map<string, Map<number, StoredVersion>>()
   readonly #contexts = new Map<string, Ids>()
   readonly #listed = new Set<string>()
-  readonly #settings = new Map<string | null, Settings>()
+  readonly #settings = new Map<string | null, RegistrySettings>()
   readonly #modes = new Map<string | null, Mode>()
   readonly #associations = new Map<string | null, Association>()
   #characters = 0
@@ -26,7 +26,7 @@ export class RegistryState {
     return { subjects: this.#subjects.size, characters: this.#characters }
   }
 
-  apply(change: Change): void {
+  apply(change: RegistryChange): void {
     switch (change.kind) {
       case 'version':
         return this.#put(change.version)
@@ -58,16 +58,16 @@ export class RegistryState {
 
   #clear(scope: string | null): void {
     for (const subject of this.subjects())
-      if (isWithin(scope, subject))
+      if (isInScope(scope, subject))
         for (const { version, isDeleted } of this.versionsOf(subject)) if (isDeleted) this.#remove(subject, version)
   }
 
-  #put(next: SchemaVersion): void {
+  #put(next: StoredVersion): void {
     const { subject, version, id, content } = next
     this.#remove(subject, version)
-    const versions = this.#subjects.get(subject) ?? new Map<number, SchemaVersion>()
+    const versions = this.#subjects.get(subject) ?? new Map<number, StoredVersion>()
     this.#subjects.set(subject, versions)
-    const ids = this.#ids(contextOf(subject))
+    const ids = this.#ids(contextOfSubject(subject))
     const same = ids.versions.get(id) ?? []
     const key = guidOf(content)
     // All subjects with the same schema share one text in memory.
@@ -86,7 +86,7 @@ export class RegistryState {
     if (versions === undefined || old === undefined) return
     versions.delete(version)
     if (versions.size === 0) this.#subjects.delete(subject)
-    const ids = this.#ids(contextOf(subject))
+    const ids = this.#ids(contextOfSubject(subject))
     const left = (ids.versions.get(old.id) ?? []).filter(it => it !== old)
     if (left.length > 0) ids.versions.set(old.id, left)
     else {
@@ -111,16 +111,16 @@ export class RegistryState {
   }
 
   /** The versions in order, including deleted ones. */
-  versionsOf(subject: string): readonly SchemaVersion[] {
+  versionsOf(subject: string): readonly StoredVersion[] {
     return [...(this.#subjects.get(subject)?.values() ?? [])].sort((a, b) => a.version - b.version)
   }
 
-  version(subject: string, version: number): SchemaVersion | undefined {
+  version(subject: string, version: number): StoredVersion | undefined {
     return this.#subjects.get(subject)?.get(version)
   }
 
   /** All versions in a context that have the schema with this id. */
-  withId(context: string, id: number): readonly SchemaVersion[] {
+  withId(context: string, id: number): readonly StoredVersion[] {
     return this.#contexts.get(context)?.versions.get(id) ?? []
   }
 
@@ -129,7 +129,7 @@ export class RegistryState {
   }
 
   /** The schema is the same in every context; one from the default context comes first. */
-  withGuid(guid: string): readonly SchemaVersion[] {
+  withGuid(guid: string): readonly StoredVersion[] {
     for (const context of this.contexts()) {
       const ids = this.#contexts.get(context)
       const found = ids?.versions.get(ids.byContent.get(guid) ?? 0)
@@ -139,7 +139,7 @@ export class RegistryState {
   }
 
   /** Rare, so there is no index for it. */
-  #withOlderGuid(guid: string): readonly SchemaVersion[] {
+  #withOlderGuid(guid: string): readonly StoredVersion[] {
     for (const { versions } of this.#contexts.values())
       for (const same of versions.values()) if (same[0] !== undefined && olderGuidOf(same[0].content) === guid) return same
     return []
@@ -161,7 +161,7 @@ export class RegistryState {
   }
 
   /** Undefined if there are none for this subject. */
-  settingsOf(subject: string | null): Settings | undefined {
+  settingsOf(subject: string | null): RegistrySettings | undefined {
     return this.#settings.get(subject)
   }
 

@@ -1,4 +1,4 @@
-import type { SchemaVersion } from './records.ts'
+import type { StoredVersion } from './records.ts'
 import { RegistryState } from './registry-state.ts'
 
 /** The read-only view that decisions are based on. */
@@ -13,7 +13,7 @@ export class RegistryWithPending implements RegistryView {
     this.#state = state
   }
 
-  add(version: SchemaVersion): void {
+  add(version: StoredVersion): void {
     this.#added.apply({ kind: 'version', version })
   }
 
@@ -27,23 +27,23 @@ export class RegistryWithPending implements RegistryView {
     return [...new Set([...this.#state.subjects(), ...this.#added.subjects()])].sort()
   }
 
-  versionsOf(subject: string): readonly SchemaVersion[] {
+  versionsOf(subject: string): readonly StoredVersion[] {
     return [...this.#state.versionsOf(subject), ...this.#added.versionsOf(subject)]
   }
 
-  version(subject: string, version: number): SchemaVersion | undefined {
+  version(subject: string, version: number): StoredVersion | undefined {
     return this.#added.version(subject, version) ?? this.#state.version(subject, version)
   }
 
-  withId(context: string, id: number): readonly SchemaVersion[] {
+  withId(context: string, id: number): readonly StoredVersion[] {
     return [...this.#state.withId(context, id), ...this.#added.withId(context, id)]
   }
 
-  idOf(context: string, content: SchemaVersion['content']): number | undefined {
+  idOf(context: string, content: StoredVersion['content']): number | undefined {
     return this.#state.idOf(context, content) ?? this.#added.idOf(context, content)
   }
 
-  withGuid(guid: string): readonly SchemaVersion[] {
+  withGuid(guid: string): readonly StoredVersion[] {
     return [...this.#state.withGuid(guid), ...this.#added.withGuid(guid)]
   }
 

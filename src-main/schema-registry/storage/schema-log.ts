@@ -1,13 +1,13 @@
 import { Admin, Consumer, deserializers, type KafkaClientError } from '../../../broker-core/client/node/index.ts'
-import { changeOf } from './read-record.ts'
-import type { Change } from './records.ts'
+import { changeInRecord } from './read-record.ts'
+import type { RegistryChange } from './records.ts'
 import type { RegistryState } from './registry-state.ts'
 
 export const schemasTopic = '_schemas'
 export const schemasPartition = { topic: schemasTopic, partition: 0 }
 /** Enough for the largest schema with escaped quotes. */
-export const recordBytesMax = 8_388_608
-const topicConfigs = { 'cleanup.policy': 'compact', 'max.message.bytes': String(recordBytesMax) }
+export const schemaRecordBytesMax = 8_388_608
+const topicConfigs = { 'cleanup.policy': 'compact', 'max.message.bytes': String(schemaRecordBytesMax) }
 const pauseAfterFailureMs = 500
 const pollMs = 5_000
 const shortPollMs = 10
@@ -84,7 +84,7 @@ export class SchemaLog {
         // A caller may be waiting for a transaction marker, for which a poll does not return. Therefore poll only briefly.
         const timeoutMs = this.#waiting.length > 0 ? shortPollMs : pollMs
         for (const { offset, key, value } of await this.#consumer.poll(timeoutMs))
-          this.apply(offset, changeOf({ key: key ?? '', value }))
+          this.apply(offset, changeInRecord({ key: key ?? '', value }))
         const position = this.#consumer.position(schemasPartition) ?? readTo
         if (position < readTo) return this.#onLost()
         readTo = position
@@ -101,7 +101,7 @@ export class SchemaLog {
    * Applies each record once, because the writer applies its own records before they are read. `change` is undefined for an
    * ignored record.
    */
-  apply(offset: number, change: Change | undefined): void {
+  apply(offset: number, change: RegistryChange | undefined): void {
     if (offset < this.#appliedTo) return
     if (change !== undefined) this.#state.apply(change)
     this.#advance(offset + 1)

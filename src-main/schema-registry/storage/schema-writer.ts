@@ -1,9 +1,9 @@
 import { deferred } from '../../base/deferred.ts'
 import { KafkaClientError, Producer } from '../../../broker-core/client/node/index.ts'
-import { Refusal } from '../refusal.ts'
-import { type Change, recordOf } from './records.ts'
+import { RegistryRefusal } from '../refusal.ts'
+import { type RegistryChange, recordOf } from './records.ts'
 import { RegistryWithPending, type RegistryView } from './registry-view.ts'
-import { type ClientName, recordBytesMax, type SchemaLog, schemasPartition } from './schema-log.ts'
+import { type ClientName, schemaRecordBytesMax, type SchemaLog, schemasPartition } from './schema-log.ts'
 
 /** All registries of a cluster use the same transactional id, so that a new writer fences the previous one. */
 const transactionalId = 'brokerbench-schema-registry'
@@ -14,20 +14,20 @@ const waitingMax = 1_000
 /** How long to wait for more decisions. A transaction takes several times as long, however many decisions it contains. */
 const batchingMs = 4
 
-export interface Decision<T> {
+export interface RegistryDecision<T> {
   /** Written atomically. */
-  readonly changes: readonly Change[]
+  readonly changes: readonly RegistryChange[]
   readonly answer: T
 }
 
 interface Waiting {
   attempts: number
   /** Decides, and returns the changes and a callback for after they are written. */
-  decide(state: RegistryView): { readonly changes: readonly Change[]; answer(): void }
+  decide(state: RegistryView): { readonly changes: readonly RegistryChange[]; answer(): void }
   refuse(error: unknown): void
 }
 
-type Decided = readonly { readonly request: Waiting; readonly changes: readonly Change[]; answer(): void }[]
+type Decided = readonly { readonly request: Waiting; readonly changes: readonly RegistryChange[]; answer(): void }[]
 
 /**
  * Writes to `_schemas`. Before the first write, it takes over the transactional id, then reads what others have written, and only
@@ -51,8 +51,9 @@ export class SchemaWriter {
   }
 
   /** `decide` may be called again if another registry has written in the meantime. Its errors are thrown here. */
-  write<T>(decide: (state: RegistryView) => Decision<T>): Promise<T> {
-    if (this.#waiting.length >= waitingMax) throw new Refusal(503, 'Too many changes wait to be written: try again later.')
+  write<T>(decide: (state: RegistryView) => RegistryDecision<T>): Promise<T> {
+    if (this.#waiting.length >= waitingMax)
+      throw new RegistryRefusal(503, 'Too many changes wait to be written: try again later.')
     return new Promise((resolve, reject) => {
       this.#waiting.push({
         attempts: 0,
@@ -99,7 +100,7 @@ export class SchemaWriter {
 
   /** Decides as many requests as can be written together, and refuses the others. */
   async #decide(isCertain: boolean): Promise<Decided> {
-    const decided: { request: Waiting; changes: readonly Change[]; answer(): void }[] = []
+    const decided: { request: Waiting; changes: readonly RegistryChange[]; answer(): void }[] = []
     const ahead = new RegistryWithPending(this.#state)
     let isUpToDate = isCertain
     while (decided.length < batchMax) {
@@ -130,7 +131,7 @@ export class SchemaWriter {
       'transactional.id': transactionalId,
       'transaction.timeout.ms': 10_000,
       'linger.ms': 0,
-      'max.request.size': recordBytesMax,
+      'max.request.size': schemaRecordBytesMax,
     })
     try {
       await producer.initTransactions()
@@ -143,7 +144,7 @@ export class SchemaWriter {
     return producer
   }
 
-  async #commit(producer: Producer, changes: readonly Change[]): Promise<void> {
+  async #commit(producer: Producer, changes: readonly RegistryChange[]): Promise<void> {
     producer.beginTransaction()
     const sent = changes.map(change => producer.send({ ...schemasPartition, ...recordOf(change) }))
     // Await both, so that no rejection is unhandled.
@@ -172,7 +173,7 @@ export class SchemaWriter {
   }
 }
 
-const isNewVersion = (state: RegistryView, change: Change): boolean =>
+const isNewVersion = (state: RegistryView, change: RegistryChange): boolean =>
   change.kind === 'version' && state.version(change.version.subject, change.version.version) === undefined
 
 /** Another registry has taken over, or the outcome is unknown. A new producer starts from what is in the topic. */

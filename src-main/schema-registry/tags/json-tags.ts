@@ -1,5 +1,5 @@
 import { parseJson, writeJson } from '../../formats/compatibility/json-text.ts'
-import { fieldAt, recordAt, type Retag } from './tagged-part.ts'
+import { fieldEntity, recordAt, type Retag } from './tagged-part.ts'
 
 type Node = Record<string, unknown>
 
@@ -24,7 +24,7 @@ export function retaggedAvro(text: string, retag: Retag): string {
     const fullName = namespace === '' ? name : `${namespace}.${name}`
     retagNode(type, [recordAt(fullName), recordAt(name)], retag)
     for (const field of listOf(type['fields']).filter(isNode)) {
-      retagNode(field, [fieldAt(`${fullName}.${field['name']}`), fieldAt(`${name}.${field['name']}`)], retag)
+      retagNode(field, [fieldEntity(`${fullName}.${field['name']}`), fieldEntity(`${name}.${field['name']}`)], retag)
       visit(field['type'], namespace)
     }
   }
@@ -39,7 +39,7 @@ export function retaggedJsonSchema(text: string, retag: Retag): string {
     if (!isField) retagNode(node, [recordAt(path)], retag)
     for (const [name, property] of entriesOf(node['properties'])) {
       if (!isNode(property)) continue
-      retagNode(property, [fieldAt(`${path}.${name}`), recordAt(`${path}.${name}.object`)], retag)
+      retagNode(property, [fieldEntity(`${path}.${name}`), recordAt(`${path}.${name}.object`)], retag)
       visit(property, `${path}.${name}.`, true)
     }
     for (const place of ['definitions', '$defs'])

@@ -1,14 +1,14 @@
 import { documentText } from '../../formats/compatibility/protobuf/document-text.ts'
 import { parseDocument } from '../../formats/decoders/protobuf/parse-document.ts'
 import type { DocumentField, DocumentMessage, OptionValue, ProtoOption } from '../../formats/decoders/protobuf/proto-document.ts'
-import { fieldAt, recordAt, type Retag } from './tagged-part.ts'
+import { fieldEntity, recordAt, type Retag } from './tagged-part.ts'
 
 /** Paths leave out the package: `Order.Line.price`. Tags are in the options `confluent.message_meta` and `confluent.field_meta`. */
 export function retaggedProto(text: string, retag: Retag): string {
   const retagMessage = (message: DocumentMessage, scope: string): DocumentMessage => {
     const path = `${scope}${message.name}`
     const retagField = (field: DocumentField, within = path): DocumentField => {
-      const names = [fieldAt(`${path}.${field.name}`), fieldAt(`${within}.${field.name}`)] as const
+      const names = [fieldEntity(`${path}.${field.name}`), fieldEntity(`${within}.${field.name}`)] as const
       return { ...field, options: retaggedOptions(field.options, 'field_meta', tags => retag(names, tags)) }
     }
     return {

@@ -1,4 +1,4 @@
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 import type { SchemaContent } from '../storage/records.ts'
 import { retaggedAvro, retaggedJsonSchema } from './json-tags.ts'
 import { retaggedProto } from './proto-tags.ts'
@@ -36,7 +36,10 @@ export function withTags({ type, schema }: Text, added: readonly SchemaTags[], r
   })
   const [missing] = open
   if (missing === undefined) return text
-  throw new Refusal(errorCode.invalidSchema, `No matching path '${missing.schemaEntity.entityPath}' found in the schema`)
+  throw new RegistryRefusal(
+    registryCodes.invalidSchema,
+    `No matching path '${missing.schemaEntity.entityPath}' found in the schema`,
+  )
 }
 
 const isSame = (own: SchemaEntity, given: SchemaEntity): boolean =>
@@ -47,7 +50,7 @@ export function schemaTagsIn(body: Readonly<Record<string, unknown>>, name: stri
   const given = body[name] ?? []
   if (Array.isArray(given) && given.every(isSchemaTags)) return given
   const form = '{"schemaEntity": {"entityPath": "…", "entityType": "sr_record" or "sr_field"}, "tags": ["…"]}'
-  throw new Refusal(errorCode.badRequest, `${name} must be a list of ${form}`)
+  throw new RegistryRefusal(registryCodes.badRequest, `${name} must be a list of ${form}`)
 }
 
 function isSchemaTags(given: unknown): given is SchemaTags {

@@ -2,9 +2,9 @@ import { checkRules } from '../check-rules.ts'
 import { latestOf } from '../find.ts'
 import { mergedRules, metadataIn, rulePhases, type RuleSet, ruleSetIn, withNotedVersion } from '../metadata.ts'
 import { type GivenSchema, parseGiven } from '../parse-given.ts'
-import { errorCode, Refusal } from '../refusal.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
 import { isPositive } from '../storage/read-record.ts'
-import type { SchemaVersion } from '../storage/records.ts'
+import type { StoredVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
 import { schemaTagsIn, tagsIn, withTags } from './schema-tags.ts'
 
@@ -24,7 +24,7 @@ export function withRequestedTags(state: RegistryView, subject: string, given: G
 }
 
 /** The next version that `POST …/tags` asks for: an earlier one with other tags, metadata or rules. */
-export function retaggedVersion(state: RegistryView, subject: string, { content }: SchemaVersion, body: Body): GivenSchema {
+export function retaggedVersion(state: RegistryView, subject: string, { content }: StoredVersion, body: Body): GivenSchema {
   const { type, references } = content
   const version = isPositive(body['newVersion']) ? body['newVersion'] : undefined
   const own = parseGiven(state, subject, content).content
@@ -41,7 +41,7 @@ function requestedRules(before: RuleSet | undefined, body: Body): RuleSet | unde
   checkRules(merged)
   if (merged === undefined && !Array.isArray(names)) return whole
   if (whole !== undefined)
-    throw new Refusal(errorCode.invalidRules, 'ruleSet should be omitted if specifying rulesToMerge or rulesToRemove')
+    throw new RegistryRefusal(registryCodes.invalidRules, 'ruleSet should be omitted if specifying rulesToMerge or rulesToRemove')
   const all = mergedRules(before, merged)
   const isKept = ({ name }: { readonly name?: string }): boolean => !Array.isArray(names) || !names.includes(name)
   return all && ruleSetIn({ ...all, ...Object.fromEntries(rulePhases.map(phase => [phase, all[phase]?.filter(isKept)])) })

@@ -11,4 +11,4 @@ export interface SchemaEntity {
 export type Retag = (names: readonly [SchemaEntity, ...SchemaEntity[]], tags: readonly string[]) => readonly string[]
 
 export const recordAt = (entityPath: string): SchemaEntity => ({ entityPath, entityType: 'sr_record' })
-export const fieldAt = (entityPath: string): SchemaEntity => ({ entityPath, entityType: 'sr_field' })
+export const fieldEntity = (entityPath: string): SchemaEntity => ({ entityPath, entityType: 'sr_field' })

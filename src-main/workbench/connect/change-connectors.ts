@@ -5,13 +5,13 @@ import type { ConfigCheck, ConnectorOffset } from '../../contract/views/connect.
 import { exactValues, pathTree } from '../../formats/json/exact-fields.ts'
 import { everyElement } from '../../formats/json/json-path.ts'
 import { RegistryError } from '../registry/registry-error.ts'
-import { orFailure } from './connect-client.ts'
+import { orConnectFailure } from './connect-client.ts'
 import type { ConnectClient } from './connect-client.ts'
 import { secretHider, withSecrets } from './hidden-secrets.ts'
 import { passwordNames, patientMs, validateConfig } from './plugins.ts'
 import { connectorPath, storedConfig } from './read-connectors.ts'
 
-export interface Change {
+export interface ConnectorChange {
   readonly method: 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   readonly path: string
   readonly body?: object | string
@@ -21,7 +21,11 @@ const attemptsMax = 10
 const rebalancePauseMs = 300
 
 /** Workers refuse changes while they rebalance, which they do after every change. */
-export async function sendChange(client: ConnectClient, { path, ...request }: Change, signal: AbortSignal): Promise<null> {
+export async function sendChange(
+  client: ConnectClient,
+  { path, ...request }: ConnectorChange,
+  signal: AbortSignal,
+): Promise<null> {
   for (let attempt = 1; ; attempt += 1) {
     try {
       await client.ask(path, { ...request, timeoutMs: patientMs, signal })
@@ -37,7 +41,7 @@ const isRebalancing = (error: unknown): boolean =>
   error instanceof RegistryError &&
   /rebalance is expected|stale configuration|worker rebalance|no known leader/.test(error.answer?.message ?? '')
 
-export function controlChange({ connector, action }: ParsedOf<'connect.control'>): Change {
+export function controlChange({ connector, action }: ParsedOf<'connect.control'>): ConnectorChange {
   const path = connectorPath(connector)
   if (action !== 'restart' && action !== 'restart-failed') return { method: 'PUT', path: `${path}/${action}` }
   return { method: 'POST', path: `${path}/restart?includeTasks=true&onlyFailed=${action === 'restart-failed'}` }
@@ -48,7 +52,7 @@ type ConfigRequest = ParsedOf<'connect.save'>
 /** The settings as the worker needs them, and what hides their secrets in its answers. */
 function prepared(client: ConnectClient, { connector, isNew, config: typed }: ConfigRequest, signal: AbortSignal) {
   if (!typed['connector.class']) throw badInput('connector.class is missing', 'It names the plugin, such as FileStreamSink.')
-  return orFailure('read the settings', async () => {
+  return orConnectFailure('read the settings', async () => {
     const stored = isNew ? {} : await storedConfig(client, connector, signal)
     const config = { ...withSecrets(typed, stored), name: connector }
     return { config, hide: secretHider(config, await passwordNames(client, config, signal)) }
@@ -57,7 +61,7 @@ function prepared(client: ConnectClient, { connector, isNew, config: typed }: Co
 
 export async function checkConnector(client: ConnectClient, request: ConfigRequest, signal: AbortSignal): Promise<ConfigCheck> {
   const { config, hide } = await prepared(client, request, signal)
-  return await orFailure('check the settings', () => validateConfig(client, config, hide, signal), hide)
+  return await orConnectFailure('check the settings', () => validateConfig(client, config, hide, signal), hide)
 }
 
 /** A new connector never replaces one of the same name, and a change never brings back one that was deleted. */
@@ -70,10 +74,10 @@ export async function saveConnector(client: ConnectClient, request: ConfigReques
       'Kafka 4 creates such a connector, but can then neither change nor delete it.',
     )
   const { config, hide } = await prepared(client, request, signal)
-  const change: Change = isNew
+  const change: ConnectorChange = isNew
     ? { method: 'POST', path: '/connectors', body: { name: connector, config } }
     : { method: 'PUT', path: `${connectorPath(connector)}/config`, body: config }
-  return await orFailure(`${isNew ? 'create' : 'change'} ${connector}`, () => sendChange(client, change, signal), hide)
+  return await orConnectFailure(`${isNew ? 'create' : 'change'} ${connector}`, () => sendChange(client, change, signal), hide)
 }
 
 export const offsetsPath = (connector: string): string => `${connectorPath(connector)}/offsets`
@@ -90,7 +94,7 @@ export async function readOffsets(client: ConnectClient, connector: string, sign
   })
 }
 
-export function offsetsChange({ connector, offsets }: ParsedOf<'connect.alterOffsets'>): Change {
+export function offsetsChange({ connector, offsets }: ParsedOf<'connect.alterOffsets'>): ConnectorChange {
   const entries = offsets.map(
     ({ partition, offset }) => `{"partition":${checked('partition', partition)},"offset":${checked('offset', offset ?? 'null')}}`,
   )

@@ -60,7 +60,7 @@ function jsonOf(text: string): unknown {
 }
 
 /** The error does not quote the answer, which may have secrets. */
-export function readAnswer<S extends z.ZodType>(text: string, schema: S): z.output<S> {
+export function parseConnectAnswer<S extends z.ZodType>(text: string, schema: S): z.output<S> {
   const read = schema.safeParse(jsonOf(text))
   if (read.success) return read.data
   throw new RegistryError('refused', 'the answer is not that of Kafka Connect 2.3 or newer: check the URL')
@@ -70,7 +70,7 @@ export function readAnswer<S extends z.ZodType>(text: string, schema: S): z.outp
  * Turns a failed request into a failure for the window. `what` completes "cannot …". The worker's own words go into the hint, which the
  * list of changes does not store, after `hide` has removed the secrets.
  */
-export async function orFailure<T>(what: string, ask: () => Promise<T>, hide = (text: string) => text): Promise<T> {
+export async function orConnectFailure<T>(what: string, ask: () => Promise<T>, hide = (text: string) => text): Promise<T> {
   try {
     return await ask()
   } catch (error) {
@@ -102,7 +102,7 @@ const shortened = (said: string): string =>
 const about = z.object({ version: z.string(), kafka_cluster_id: z.string().nullish() })
 
 export async function aboutWorker(client: ConnectClient, signal: AbortSignal): Promise<z.output<typeof about>> {
-  return readAnswer(await client.ask('/', { signal }), about)
+  return parseConnectAnswer(await client.ask('/', { signal }), about)
 }
 
 /** A step of the connection test. It lists the connectors too, because some workers show their version without a sign-in. */
@@ -111,7 +111,7 @@ export async function testConnect(address: RegistryAddress, signal: AbortSignal)
   const client = connectClient(address)
   const ask = async () => {
     const { version } = await aboutWorker(client, signal)
-    const { length } = readAnswer(await client.ask('/connectors', { signal }), z.array(z.string()))
+    const { length } = parseConnectAnswer(await client.ask('/connectors', { signal }), z.array(z.string()))
     return { state: 'ok', detail: `version ${version}, ${length} ${length === 1 ? 'connector' : 'connectors'}` } as const
   }
   const result = await ask().catch((error: Error) => ({ state: 'failed', detail: error.message }) as const)

@@ -1,29 +1,30 @@
 import { badInput } from '../../base/failures.ts'
-import { hidden, isSecret, secretsInside } from '../../contract/connector-secrets.ts'
-
-export type Config = Readonly<Record<string, string>>
+import { hiddenSecret, isSecret, secretsInside } from '../../contract/connector-secrets.ts'
+import type { ConnectorConfig } from '../../contract/views/connect.ts'
 
 /** Hiding shorter ones would garble the text, and show where they are. */
 const secretCharsMin = 3
 
-export const withoutSecrets = (config: Config, passwordNames: ReadonlySet<string>): Config =>
-  Object.fromEntries(Object.entries(config).map(([name, value]) => [name, isSecret(name, value, passwordNames) ? hidden : value]))
+export const withHiddenSecrets = (config: ConnectorConfig, passwordNames: ReadonlySet<string>): ConnectorConfig =>
+  Object.fromEntries(
+    Object.entries(config).map(([name, value]) => [name, isSecret(name, value, passwordNames) ? hiddenSecret : value]),
+  )
 
 /** Puts back the secrets that the window never got. Throws BAD_INPUT if there is none, rather than saving `[hidden]` as a password. */
-export function withSecrets(config: Config, stored: Config): Config {
+export function withSecrets(config: ConnectorConfig, stored: ConnectorConfig): ConnectorConfig {
   const valueOf = (name: string): string => {
     if (Object.hasOwn(stored, name)) return stored[name] as string
-    throw badInput(`${name} is ${hidden}, but this connector has no such secret`, 'Enter its value.')
+    throw badInput(`${name} is ${hiddenSecret}, but this connector has no such secret`, 'Enter its value.')
   }
-  return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, value === hidden ? valueOf(name) : value]))
+  return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, value === hiddenSecret ? valueOf(name) : value]))
 }
 
 /** Returns a function that removes the secrets of these settings from errors and stack traces, which often quote them. */
-export function secretHider(config: Config, passwordNames: ReadonlySet<string>): (text: string) => string {
+export function secretHider(config: ConnectorConfig, passwordNames: ReadonlySet<string>): (text: string) => string {
   const secrets = Object.entries(config)
     .filter(([name, value]) => isSecret(name, value, passwordNames))
     .flatMap(([, value]) => [value, ...secretsInside(value)])
     .filter(secret => secret.length >= secretCharsMin)
     .sort((a, b) => b.length - a.length)
-  return text => secrets.reduce((before, secret) => before.replaceAll(secret, hidden), text)
+  return text => secrets.reduce((before, secret) => before.replaceAll(secret, hiddenSecret), text)
 }

@@ -1,9 +1,8 @@
 import { z } from 'zod'
-import type { ConfigCheck, ConnectorField, ConnectorPlugin } from '../../contract/views/connect.ts'
+import type { ConnectorConfig, ConfigCheck, ConnectorField, ConnectorPlugin } from '../../contract/views/connect.ts'
 import { RegistryError } from '../registry/registry-error.ts'
-import { readAnswer } from './connect-client.ts'
+import { parseConnectAnswer } from './connect-client.ts'
 import type { ConnectClient } from './connect-client.ts'
-import type { Config } from './hidden-secrets.ts'
 
 /** A connector's own checks may try to reach a database. The worker gives up after 90 s. */
 export const patientMs = 95_000
@@ -13,7 +12,7 @@ const pluginPath = (className: string): string => `/connector-plugins/${encodeUR
 const plugins = z.array(z.object({ class: z.string(), type: z.string().nullish(), version: z.string().nullish() }))
 
 export async function listPlugins(client: ConnectClient, signal: AbortSignal): Promise<ConnectorPlugin[]> {
-  return readAnswer(await client.ask('/connector-plugins', { signal }), plugins).map(plugin => ({
+  return parseConnectAnswer(await client.ask('/connector-plugins', { signal }), plugins).map(plugin => ({
     className: plugin.class,
     type: plugin.type ?? 'unknown',
     version: plugin.version ?? null,
@@ -35,7 +34,11 @@ const knownPluginsMax = 500
 const knownPasswords = new WeakMap<ConnectClient, Map<string, ReadonlySet<string>>>()
 
 /** The settings that a plugin declares to be passwords. None if the worker cannot tell: before Kafka 3.2, or without that plugin. */
-export async function passwordNames(client: ConnectClient, config: Config, signal: AbortSignal): Promise<ReadonlySet<string>> {
+export async function passwordNames(
+  client: ConnectClient,
+  config: ConnectorConfig,
+  signal: AbortSignal,
+): Promise<ReadonlySet<string>> {
   const className = config['connector.class'] ?? ''
   const known = knownPasswords.get(client) ?? new Map<string, ReadonlySet<string>>()
   knownPasswords.set(client, known)
@@ -47,7 +50,7 @@ export async function passwordNames(client: ConnectClient, config: Config, signa
 
 async function askPasswordNames(client: ConnectClient, className: string, signal: AbortSignal): Promise<ReadonlySet<string>> {
   try {
-    const all = readAnswer(await client.ask(`${pluginPath(className)}/config`, { signal }), z.array(definition))
+    const all = parseConnectAnswer(await client.ask(`${pluginPath(className)}/config`, { signal }), z.array(definition))
     return new Set(all.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name))
   } catch (error) {
     if (error instanceof RegistryError && error.kind !== 'outage') return new Set()
@@ -66,14 +69,14 @@ const checked = z.object({ definition: definition.nullish(), value: checkedValue
 
 export async function validateConfig(
   client: ConnectClient,
-  config: Config,
+  config: ConnectorConfig,
   hide: (text: string) => string,
   signal: AbortSignal,
 ): Promise<ConfigCheck> {
   const path = `${pluginPath(config['connector.class'] ?? '')}/config/validate`
   const text = await client.ask(path, { method: 'PUT', body: config, timeoutMs: patientMs, signal })
   const fields = new Map<string, ConnectorField>()
-  for (const one of readAnswer(text, z.object({ configs: z.array(checked) })).configs) {
+  for (const one of parseConnectAnswer(text, z.object({ configs: z.array(checked) })).configs) {
     const field = fieldOf(one, hide)
     // A connector may define a setting of the worker again.
     const errors = [...new Set([...(fields.get(field.name)?.errors ?? []), ...field.errors])]

@@ -1,11 +1,16 @@
 import { z } from 'zod'
 import { inTurns } from '../../base/in-turns.ts'
-import type { ConnectCluster, ConnectInstance, ConnectorDetail, ConnectorSummary } from '../../contract/views/connect.ts'
+import type {
+  ConnectorConfig,
+  ConnectCluster,
+  ConnectInstance,
+  ConnectorDetail,
+  ConnectorSummary,
+} from '../../contract/views/connect.ts'
+import { secretHider, withHiddenSecrets } from './hidden-secrets.ts'
 import { RegistryError } from '../registry/registry-error.ts'
-import { aboutWorker, readAnswer } from './connect-client.ts'
+import { aboutWorker, parseConnectAnswer } from './connect-client.ts'
 import type { ConnectClient } from './connect-client.ts'
-import { secretHider, withoutSecrets } from './hidden-secrets.ts'
-import type { Config } from './hidden-secrets.ts'
 import { passwordNames } from './plugins.ts'
 
 const instance = z.object({ state: z.string(), worker_id: z.string().nullish(), trace: z.string().nullish() })
@@ -13,7 +18,9 @@ const status = z.object({ connector: instance, tasks: z.array(instance.extend({ 
 /** A setting without a value means the same as a missing one. */
 const config = z
   .record(z.string(), z.string().nullable())
-  .transform((all): Config => Object.fromEntries(Object.entries(all).filter((it): it is [string, string] => it[1] !== null)))
+  .transform(
+    (all): ConnectorConfig => Object.fromEntries(Object.entries(all).filter((it): it is [string, string] => it[1] !== null)),
+  )
 const info = z.object({ config, type: z.string().nullish() })
 /** A connector has no status until a worker has started it. */
 const expanded = z.object({ status: status.nullish(), info: info.nullish() })
@@ -29,7 +36,7 @@ export async function listConnectors(client: ConnectClient, signal: AbortSignal)
     aboutWorker(client, signal),
     client.ask('/connectors?expand=status&expand=info', { signal }),
   ])
-  const all = Object.entries(readAnswer(text, z.record(z.string(), expanded))).sort(([a], [b]) => (a < b ? -1 : 1))
+  const all = Object.entries(parseConnectAnswer(text, z.record(z.string(), expanded))).sort(([a], [b]) => (a < b ? -1 : 1))
   const connectors = await inTurns(all, askedAtOnce, async ([name, one]) => {
     const settings = one.info?.config ?? {}
     const passwords = tracesOf(one).length === 0 ? new Set<string>() : await passwordNames(client, settings, signal)
@@ -39,12 +46,12 @@ export async function listConnectors(client: ConnectClient, signal: AbortSignal)
 }
 
 /** With its secrets. Not for the window. */
-export const storedConfig = async (client: ConnectClient, name: string, signal: AbortSignal): Promise<Config> =>
-  readAnswer(await client.ask(connectorPath(name), { signal }), info).config
+export const storedConfig = async (client: ConnectClient, name: string, signal: AbortSignal): Promise<ConnectorConfig> =>
+  parseConnectAnswer(await client.ask(connectorPath(name), { signal }), info).config
 
 export async function connectorDetail(client: ConnectClient, name: string, signal: AbortSignal): Promise<ConnectorDetail> {
   const ask = async <S extends z.ZodType>(part: string, schema: S) =>
-    readAnswer(await client.ask(`${connectorPath(name)}${part}`, { signal }), schema)
+    parseConnectAnswer(await client.ask(`${connectorPath(name)}${part}`, { signal }), schema)
   const [settings, state, used] = await Promise.all([
     ask('', info),
     ask('/status', status).catch(nullIf('missing')),
@@ -55,7 +62,7 @@ export async function connectorDetail(client: ConnectClient, name: string, signa
   const one = { info: settings, status: state }
   return {
     ...summaryOf(name, one, hide),
-    config: withoutSecrets(settings.config, passwords),
+    config: withHiddenSecrets(settings.config, passwords),
     activeTopics: Object.values(used ?? {}).flatMap(({ topics }) => topics.toSorted()),
     traces: tracesOf(one).map(({ task, trace }) => ({ task, trace: hide(trace) })),
   }

@@ -4,11 +4,11 @@ import type { ConnectionSecurity, ConnectionView } from '../../contract/views/ap
 import type { SecretStore } from '../../settings/secret-store.ts'
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { isEncrypted } from '../../../broker-core/kafka/env/node/certificates/private-key.ts'
-import { openedKey } from './certificates/key-store.ts'
+import { openedKeyOrFailure } from './certificates/key-store.ts'
 import type { ClientSecurity, SignIn } from './sign-in/credentials.ts'
 
 /** The secrets of one connection, stored as JSON in the secret store. */
-const kept = z.object({
+const storedSecrets = z.object({
   password: z.string().nullable().default(null),
   keyPem: z.string().nullable().default(null),
   registryPassword: z.string().nullable().default(null),
@@ -21,10 +21,10 @@ const kept = z.object({
   connectKeyPem: z.string().nullable().default(null),
   connectProxyPassword: z.string().nullable().default(null),
 })
-export type ConnectionSecrets = z.output<typeof kept>
+export type ConnectionSecrets = z.output<typeof storedSecrets>
 export type SecretsPatch = { readonly [K in keyof ConnectionSecrets]?: string | null | undefined }
 
-export const noSecrets: ConnectionSecrets = kept.parse({})
+export const noSecrets: ConnectionSecrets = storedSecrets.parse({})
 
 /** Older releases drop the secrets that they do not know when they save a connection. So those for Kafka Connect have their own entry. */
 const connectEntry = (connection: string): string => `${connection}/connect`
@@ -32,7 +32,7 @@ const isForConnect = ([name]: readonly [string, unknown]): boolean => name.start
 
 export function readSecrets(store: SecretStore, connection: string): ConnectionSecrets {
   const read = (entry: string) => JSON.parse(store.read(entry) ?? '{}') as object
-  const parsed = kept.safeParse({ ...read(connection), ...read(connectEntry(connection)) })
+  const parsed = storedSecrets.safeParse({ ...read(connection), ...read(connectEntry(connection)) })
   return parsed.success ? parsed.data : noSecrets
 }
 
@@ -43,7 +43,7 @@ export async function withOpenKey<S extends SecretsPatch & { readonly keyPasswor
   if (secrets === null || secrets === undefined) return secrets
   const { keyPassword, ...others } = secrets
   if (typeof others.keyPem !== 'string' || !isEncrypted(others.keyPem)) return others
-  return { ...others, keyPem: await openedKey(others.keyPem, keyPassword ?? null) }
+  return { ...others, keyPem: await openedKeyOrFailure(others.keyPem, keyPassword ?? null) }
 }
 
 /** Changes only the named secrets. Null deletes one. */
@@ -64,7 +64,7 @@ export function writeSecrets(store: SecretStore, connection: string, secrets: Co
   write(connectEntry(connection), all.filter(isForConnect))
 }
 
-export const keptView = (store: SecretStore, secrets: ConnectionSecrets): ConnectionView['secretsKept'] => ({
+export const storedSecretsView = (store: SecretStore, secrets: ConnectionSecrets): ConnectionView['secretsKept'] => ({
   password: secrets.password !== null,
   key: secrets.keyPem !== null,
   registryPassword: secrets.registryPassword !== null,

@@ -9,7 +9,7 @@ import type { Settings } from '../../settings/settings.ts'
 import type { ConnectionProfile } from '../../settings/settings-files.ts'
 import { directoryEndpoint } from '../../log-files/directory-answers.ts'
 import type { OpenTarget } from './open-target.ts'
-import { keptView, mergeSecrets, noSecrets, readSecrets, writeSecrets } from './connection-secrets.ts'
+import { storedSecretsView, mergeSecrets, noSecrets, readSecrets, writeSecrets } from './connection-secrets.ts'
 import type { ConnectionSecrets, SecretsPatch } from './connection-secrets.ts'
 import { notFound, refused } from '../../base/failures.ts'
 import { watched } from '../../base/watch.ts'
@@ -60,7 +60,7 @@ export function openConnections(options: ConnectionsOptions): Connections {
   const withKept = (view: Omit<ConnectionView, 'secretsKept'>): ConnectionView => ({
     ...view,
     connect: connectAddresses.read(view.id),
-    secretsKept: keptView(store, readSecrets(store, view.id)),
+    secretsKept: storedSecretsView(store, readSecrets(store, view.id)),
   })
   const saved = () => options.settings.profiles().map(profile => ({ ...profile, kind: 'foreign' as const }))
   let fixedNow = fixedConnections(options)

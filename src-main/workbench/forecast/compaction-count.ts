@@ -13,7 +13,7 @@ import type { Segment } from '../../../broker-core/broker/storage/segment.ts'
 import type { CompactionForecast, GroupLoss, RemovedRecord, RemovedRecords } from '../../contract/views/forecast.ts'
 import type { EstimatedPass } from './compaction-estimate.ts'
 import { groupLosses } from './deletion.ts'
-import type { Reader } from './replica-log.ts'
+import type { GroupPosition } from './replica-log.ts'
 
 const examplesMax = 100
 const exampleKeyBytes = 64
@@ -24,7 +24,7 @@ interface CountOptions {
   readonly firstDirtyOffset: number
   /** When tombstones can go that no pass has reached before. */
   readonly newHorizonMs: number
-  readonly readers: readonly Reader[]
+  readonly readers: readonly GroupPosition[]
   /** Learns what is known so far. */
   readonly pass: EstimatedPass
 }
@@ -145,7 +145,7 @@ interface Removed {
 const hexOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
 /** Counts for each reader the removed records that it has not read. They have to come in ascending order. */
-function unreadLosses(readers: readonly Reader[]) {
+function unreadLosses(readers: readonly GroupPosition[]) {
   const sorted = readers.toSorted((a, b) => a.offset - b.offset)
   /** Removed records by the number of readers that have not read them. These are always the first ones. */
   const counts = Array.from({ length: sorted.length + 1 }, () => 0)

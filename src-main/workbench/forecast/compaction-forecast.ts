@@ -16,11 +16,11 @@ import type { CompactionForecast, CompactionForecastItem } from '../../contract/
 import { refused, notFound } from '../../base/failures.ts'
 import { CompactionCount } from './compaction-count.ts'
 import { EstimatedPass } from './compaction-estimate.ts'
-import type { Reader } from './replica-log.ts'
+import type { GroupPosition } from './replica-log.ts'
 import type { LiveOffsets } from './stored-replica.ts'
 import { getInt32, getInt64 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { DirectoryFiles } from '../../../broker-core/broker/storage/directory-files.ts'
-import type { ReadContext } from '../../../broker-core/broker/storage/log-context.ts'
+import type { SegmentContext } from '../../../broker-core/broker/storage/log-context.ts'
 import { logFileOffsets } from '../../../broker-core/broker/storage/log-loading.ts'
 import { offsetIndexEntryBytes } from '../../../broker-core/broker/storage/offset-index.ts'
 import { loadSegment } from '../../../broker-core/broker/storage/segment-files.ts'
@@ -40,7 +40,7 @@ export interface CompactionRequest {
   readonly rollFirst: boolean
   /** The memory of the cleaner for keys: log.cleaner.dedupe.buffer.size. */
   readonly mapBytesMax: number
-  readonly readers: readonly Reader[]
+  readonly readers: readonly GroupPosition[]
   /** Null reads as much as the result needs. */
   readonly readBytesMax: number | null
 }
@@ -184,7 +184,7 @@ interface LogOnDisk extends CompactedLog {
  */
 function* openLogOnDisk(env: StorageEnv, { directory, config, offsets, ...request }: LogToRead): Generator<undefined, LogOnDisk> {
   const files = new DirectoryFiles(env.disk, directory, () => undefined, openFilesMax)
-  const context: ReadContext = { files, env, producerIdExpirationMs: () => producerIdExpirationMs }
+  const context: SegmentContext = { files, env, producerIdExpirationMs: () => producerIdExpirationMs }
   const segments = new SegmentList()
   const baseOffsets = logFileOffsets(files, directory)
   for (const offset of baseOffsets) {
@@ -212,7 +212,7 @@ function* openLogOnDisk(env: StorageEnv, { directory, config, offsets, ...reques
 const noBytes = { logBytes: 0, indexBytes: 0, timeIndexBytes: 0, transactionIndexBytes: 0 }
 
 /** The indexes of the active segment end in zeros, which reserve room for more entries. */
-function withoutRoomInIndexes(segment: Segment, { files }: ReadContext, directory: string): Segment {
+function withoutRoomInIndexes(segment: Segment, { files }: SegmentContext, directory: string): Segment {
   const { baseOffset, offsetIndex, timeIndex, transactionIndex, sizeBytes, lastModifiedMs } = segment
   const offsetEntries = offsetIndex.file.countWhile((bytes, at) => getInt32(bytes, at + 4) > 0)
   const timeEntries = timeIndex.file.countWhile((bytes, at) => getInt64(bytes, at) > 0 || getInt32(bytes, at + 8) > 0)

@@ -3,7 +3,7 @@ import { countToDelete, judgeSegments } from '../../../broker-core/broker/storag
 import type { RetentionLimits, RetentionVerdict } from '../../../broker-core/broker/storage/retention.ts'
 import type { DeletionForecast, GroupLoss, SegmentForecast } from '../../contract/views/forecast.ts'
 import { dueAfter } from './replica-log.ts'
-import type { Reader, ReplicaLog } from './replica-log.ts'
+import type { GroupPosition, ReplicaLog } from './replica-log.ts'
 
 const groupsMax = 1_000
 
@@ -45,7 +45,7 @@ const limitsOf = ({ logStartOffset, highWatermark }: ReplicaLog, config: LogConf
 /** What the next check deletes altogether, and who has not read it yet. Looks only at as many segments as necessary. */
 export function deletionForecast(
   log: ReplicaLog,
-  { config, readers, nowMs }: { readonly config: LogConfig; readonly readers: readonly Reader[]; readonly nowMs: number },
+  { config, readers, nowMs }: { readonly config: LogConfig; readonly readers: readonly GroupPosition[]; readonly nowMs: number },
 ): DeletionForecast {
   const { segments, logStartOffset } = log
   const deleted = segments.slice(0, countToDelete(segments, limitsOf(log, config, nowMs)))
@@ -58,7 +58,7 @@ export function deletionForecast(
 }
 
 /** What the readers of a partition miss if its log start moves. */
-export const unreadBefore = (logStart: number, logStartNow: number, readers: readonly Reader[]): GroupLoss[] =>
+export const unreadBefore = (logStart: number, logStartNow: number, readers: readonly GroupPosition[]): GroupLoss[] =>
   groupLosses(readers.map(({ group, offset }) => ({ group, unreadRecords: logStart - Math.max(offset, logStartNow) })))
 
 /** Adds up the losses of each group, highest first. */

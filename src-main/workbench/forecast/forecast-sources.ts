@@ -5,7 +5,7 @@ import type { ReplicaFiles } from '../messages/record-location.ts'
 import type { SampledGroup } from '../sampling/probe.ts'
 import { localReplica } from '../storage/local-replica.ts'
 import type { LocalReplica } from '../storage/local-replica.ts'
-import type { Reader } from './replica-log.ts'
+import type { GroupPosition } from './replica-log.ts'
 import type { SegmentTimes } from './segment-times.ts'
 import type { LiveOffsets } from './stored-replica.ts'
 import { assumedSettings, settingsOfBroker } from './topic-settings.ts'
@@ -62,11 +62,14 @@ export async function liveOffsets(
 }
 
 /** Without a broker, nobody knows of any groups. */
-export const noReaders: ReadonlyMap<number, readonly Reader[]> = new Map()
+export const noReaders: ReadonlyMap<number, readonly GroupPosition[]> = new Map()
 
 /** The committed offsets of a topic, by partition. */
-export async function readersOf({ groups }: ForecastSources, topic: string): Promise<ReadonlyMap<number, readonly Reader[]>> {
-  const readers = new Map<number, Reader[]>()
+export async function readersOf(
+  { groups }: ForecastSources,
+  topic: string,
+): Promise<ReadonlyMap<number, readonly GroupPosition[]>> {
+  const readers = new Map<number, GroupPosition[]>()
   for (const { group, committed } of await groups()) {
     for (const { topic: read, partition, offset } of committed) {
       if (read !== topic) continue

@@ -2,7 +2,7 @@ import type { LogConfig } from '../../../broker-core/broker/storage/log-config.t
 import { rollAgeMs } from '../../../broker-core/broker/storage/segment-roll.ts'
 import type { ReplicaForecast, RollForecast, CompactionOutlook, SegmentForecast } from '../../contract/views/forecast.ts'
 import { deletionForecast, segmentDeletions } from './deletion.ts'
-import { dueAfter, type Reader, type ReplicaLog, type ReplicaSegment } from './replica-log.ts'
+import { dueAfter, type GroupPosition, type ReplicaLog, type ReplicaSegment } from './replica-log.ts'
 import { judgeCleanable, type CleanableLog } from '../../../broker-core/broker/storage/compaction/cleanable.ts'
 
 const readersMax = 1_000
@@ -10,7 +10,7 @@ const readersMax = 1_000
 interface Circumstances {
   readonly config: LogConfig
   /** Who reads this partition. */
-  readonly readers: readonly Reader[]
+  readonly readers: readonly GroupPosition[]
   readonly nowMs: number
 }
 

@@ -18,7 +18,7 @@ export interface ReplicaSegment extends SegmentSummary {
 }
 
 /** The offset from which a group goes on reading a partition. */
-export interface Reader {
+export interface GroupPosition {
   readonly group: string
   readonly offset: number
 }

@@ -6,7 +6,7 @@ import { cleanerSettings } from './cleaner-settings.ts'
 import { liveOffsets, noReaders, readersOf, replicaFor, topicSettings } from './forecast-sources.ts'
 import type { ForecastSources } from './forecast-sources.ts'
 import { replicaForecast } from './replica-forecast.ts'
-import type { Reader, ReplicaLog } from './replica-log.ts'
+import type { GroupPosition, ReplicaLog } from './replica-log.ts'
 import { readTimes, storedReplica } from './stored-replica.ts'
 import { logConfigOf, shownSettings, triedSettings } from './topic-settings.ts'
 import type { TopicSettings } from './topic-settings.ts'
@@ -43,7 +43,7 @@ export async function storageForecast(request: ParsedOf<'storage.forecast'>, sou
 const withoutFiles = { brokerId: null, now: null, tried: null, checks: { retentionMs: null, cleanerMs: null } }
 
 interface Present {
-  readonly readers: readonly Reader[]
+  readonly readers: readonly GroupPosition[]
   readonly nowMs: number
   readonly signal: AbortSignal
 }

@@ -1,4 +1,4 @@
-import type { ReadContext } from '../../../broker-core/broker/storage/log-context.ts'
+import type { SegmentContext } from '../../../broker-core/broker/storage/log-context.ts'
 import { replayProducers } from '../../../broker-core/broker/storage/log-producers.ts'
 import { ProducerSnapshots } from '../../../broker-core/broker/storage/producer-snapshots.ts'
 import { ProducerStates } from '../../../broker-core/broker/storage/producer-state.ts'
@@ -17,7 +17,7 @@ interface StoredLog {
  * one segment in each step, or only those of the active segment if an estimate is enough.
  */
 export function* storedProducers(
-  context: ReadContext,
+  context: SegmentContext,
   log: StoredLog,
   isEstimate: boolean,
 ): Generator<undefined, ProducerStates> {

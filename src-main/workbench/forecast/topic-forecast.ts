@@ -9,7 +9,7 @@ import { topicDetail } from '../topics/topic-detail.ts'
 import { deletionForecast, groupLosses, unreadBefore } from './deletion.ts'
 import { readersOf, topicSettings } from './forecast-sources.ts'
 import type { ForecastSources } from './forecast-sources.ts'
-import type { Reader, ReplicaLog } from './replica-log.ts'
+import type { GroupPosition, ReplicaLog } from './replica-log.ts'
 import { storedReplica } from './stored-replica.ts'
 import { logConfigOf, triedSettings } from './topic-settings.ts'
 
@@ -44,7 +44,7 @@ export async function topicForecast(
 interface Topic {
   readonly name: string
   readonly partitions: readonly PartitionView[]
-  readonly readers: ReadonlyMap<number, readonly Reader[]>
+  readonly readers: ReadonlyMap<number, readonly GroupPosition[]>
   readonly hasBroker: boolean
 }
 

@@ -1,4 +1,4 @@
-import { topicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { topicConfigsProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
 import { topicConfig, topicConfigs as definitions, topicConfigText } from '../../../broker-core/kafka/model/topic-configs.ts'
@@ -36,7 +36,7 @@ export async function settingsOfBroker(
   signal: AbortSignal,
 ): Promise<TopicSettings | undefined> {
   try {
-    const configs = await topicConfigs(client, topic, { signal })
+    const configs = await describeTopicConfigs(client, topic, { signal })
     return new Map(
       configs.flatMap(config => {
         const { name, value } = config

@@ -9,8 +9,8 @@ import {
   saveConnector,
   sendChange,
 } from '../connect/change-connectors.ts'
-import type { Change } from '../connect/change-connectors.ts'
-import { connectAddress, connectClient, orFailure } from '../connect/connect-client.ts'
+import type { ConnectorChange } from '../connect/change-connectors.ts'
+import { connectAddress, connectClient, orConnectFailure } from '../connect/connect-client.ts'
 import { listPlugins } from '../connect/plugins.ts'
 import { connectorDetail, connectorPath, listConnectors } from '../connect/read-connectors.ts'
 import type { Connections } from '../connections/connections.ts'
@@ -30,18 +30,18 @@ export function connectHandlers(connections: Connections): ConnectHandlers {
     throw refused('this connection has no Kafka Connect cluster', 'Enter its address in the settings of the connection.')
   }
   const writableClient = (connection: string) => clientOf(connections.writable(connection).id)
-  const send = (connection: string, what: string, change: Change, signal: AbortSignal) =>
-    orFailure(what, () => sendChange(writableClient(connection), change, signal))
+  const send = (connection: string, what: string, change: ConnectorChange, signal: AbortSignal) =>
+    orConnectFailure(what, () => sendChange(writableClient(connection), change, signal))
   return {
     async 'connect.list'({ connection }, { signal }) {
       const found = clients.find(connection)
       if (found === null) return null
-      return { url: found.url, ...(await orFailure('list the connectors', () => listConnectors(found.client, signal))) }
+      return { url: found.url, ...(await orConnectFailure('list the connectors', () => listConnectors(found.client, signal))) }
     },
     'connect.plugins': ({ connection }, { signal }) =>
-      orFailure('list the plugins', () => listPlugins(clientOf(connection), signal)),
+      orConnectFailure('list the plugins', () => listPlugins(clientOf(connection), signal)),
     'connect.connector': ({ connection, connector }, { signal }) =>
-      orFailure(`read ${connector}`, () => connectorDetail(clientOf(connection), connector, signal)),
+      orConnectFailure(`read ${connector}`, () => connectorDetail(clientOf(connection), connector, signal)),
     'connect.validate': async (request, { signal }) => await checkConnector(writableClient(request.connection), request, signal),
     'connect.save': async (request, { signal }) => await saveConnector(writableClient(request.connection), request, signal),
     'connect.control': (request, { signal }) =>
@@ -56,7 +56,7 @@ export function connectHandlers(connections: Connections): ConnectHandlers {
     'connect.delete': ({ connection, connector }, { signal }) =>
       send(connection, `delete ${connector}`, { method: 'DELETE', path: connectorPath(connector) }, signal),
     'connect.offsets': ({ connection, connector }, { signal }) =>
-      orFailure(`read the offsets of ${connector}`, () => readOffsets(clientOf(connection), connector, signal)),
+      orConnectFailure(`read the offsets of ${connector}`, () => readOffsets(clientOf(connection), connector, signal)),
     'connect.alterOffsets': async (request, { signal }) =>
       await send(request.connection, `change the offsets of ${request.connector}`, offsetsChange(request), signal),
     'connect.resetOffsets': ({ connection, connector }, { signal }) =>

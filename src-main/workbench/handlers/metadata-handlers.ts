@@ -9,12 +9,12 @@ export type MetadataHandlers = Pick<Handlers, Extract<keyof Handlers, `metadata.
 /** `directoryOf`: the metadata log of a connection, if its files are on this machine. */
 export function metadataHandlers(directoryOf: (connection: string) => string | undefined): MetadataHandlers {
   /** Only the last one that was looked at. */
-  let kept: { readonly directory: string; readonly history: ReturnType<typeof metadataHistory> } | undefined
+  let cached: { readonly directory: string; readonly history: ReturnType<typeof metadataHistory> } | undefined
   const read = (connection: string) => {
     const directory = directoryOf(connection)
     if (directory === undefined) throw notFound('the metadata log of this cluster is not on this computer')
-    if (kept?.directory !== directory) kept = { directory, history: metadataHistory(directory) }
-    return kept.history.read()
+    if (cached?.directory !== directory) cached = { directory, history: metadataHistory(directory) }
+    return cached.history.read()
   }
   return {
     'metadata.state': async request => metadataState(read(request.connection), request),

@@ -2,9 +2,9 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { KeyState } from '../../contract/views/keys.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { recordFilter } from '../search/record-filter.ts'
-import { stateOf } from './key-changes.ts'
+import { keyStateOf } from './key-changes.ts'
 import { recordOfKey } from './key-filter.ts'
-import type { TopicKeys } from './read-keys.ts'
+import type { KeysOfTopic } from './read-keys.ts'
 
 export type KeysChoice = Pick<ParsedOf<'keys.page'>, 'find' | 'states'>
 export type KeysSorting = Pick<ParsedOf<'keys.page'>, 'sort' | 'descending'>
@@ -16,7 +16,7 @@ export interface ChosenKeys {
 }
 
 /** Those of some keys that a list shows, in the same order. */
-export function chosenKeys(keys: TopicKeys, all: Uint32Array, choice: KeysChoice, decoding: Decoding): ChosenKeys {
+export function chosenKeys(keys: KeysOfTopic, all: Uint32Array, choice: KeysChoice, decoding: Decoding): ChosenKeys {
   const { table, changes } = keys
   const isWanted = textTest(keys, choice.find, decoding)
   const states = new Set(choice.states)
@@ -25,7 +25,7 @@ export function chosenKeys(keys: TopicKeys, all: Uint32Array, choice: KeysChoice
   let count = 0
   for (const id of all) {
     if (table.isMatch[id] === 0 || !isWanted(id)) continue
-    const state = stateOf(table, changes, id)
+    const state = keyStateOf(table, changes, id)
     counts[state] += 1
     if (states.has(state)) ids[count++] = id
   }
@@ -33,7 +33,7 @@ export function chosenKeys(keys: TopicKeys, all: Uint32Array, choice: KeysChoice
 }
 
 /** As the search for a text in keys does it, on what the table keeps of them. */
-function textTest({ table }: TopicKeys, find: string, decoding: Decoding): (id: number) => boolean {
+function textTest({ table }: KeysOfTopic, find: string, decoding: Decoding): (id: number) => boolean {
   if (find === '') return () => true
   const { matches } = recordFilter({ kind: 'text', text: find, in: 'key', caseSensitive: false }, decoding)
   return id => {
@@ -49,7 +49,7 @@ function textTest({ table }: TopicKeys, find: string, decoding: Decoding): (id: 
 const stateOrder: readonly KeyState[] = ['added', 'changed', 'removed', 'present', 'deleted']
 
 /** Sorts keys in place that are in the order of their bytes. Those with the same value stay in this order. */
-export function sortKeys(ids: Uint32Array, keys: TopicKeys, { sort, descending }: KeysSorting): void {
+export function sortKeys(ids: Uint32Array, keys: KeysOfTopic, { sort, descending }: KeysSorting): void {
   if (sort === 'key') {
     if (descending) ids.reverse()
     return
@@ -59,12 +59,12 @@ export function sortKeys(ids: Uint32Array, keys: TopicKeys, { sort, descending }
   ids.sort((a, b) => sign * (values[a]! - values[b]!))
 }
 
-function sortedValues(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: TopicKeys) {
+function sortedValues(sort: Exclude<KeysSorting['sort'], 'key'>, ids: Uint32Array, { table, changes }: KeysOfTopic) {
   if (sort === 'time') return table.times
   if (sort === 'versions') return table.versions
   if (sort === 'partition') return table.partitions
   if (sort === 'offset') return table.offsets
   const states = new Uint8Array(table.count)
-  for (const id of ids) states[id] = stateOrder.indexOf(stateOf(table, changes, id))
+  for (const id of ids) states[id] = stateOrder.indexOf(keyStateOf(table, changes, id))
   return states
 }

@@ -39,7 +39,7 @@ export class KeyChanges {
 }
 
 /** The state of a key. Without an earlier moment, it is only present or deleted. */
-export function stateOf(table: KeyTable, changes: KeyChanges | undefined, id: number): KeyState {
+export function keyStateOf(table: KeyTable, changes: KeyChanges | undefined, id: number): KeyState {
   const isDeleted = table.isDeleted[id] === 1
   if (changes !== undefined) return changes.stateOf(id, isDeleted)
   return isDeleted ? 'deleted' : 'present'

@@ -7,9 +7,9 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { recordRow } from '../messages/record-row.ts'
 import { rowColumns } from '../messages/row-columns.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { stateOf } from './key-changes.ts'
+import { keyStateOf } from './key-changes.ts'
 import { recordOfKey } from './key-filter.ts'
-import type { TopicKeys } from './read-keys.ts'
+import type { KeysOfTopic } from './read-keys.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { squeeze } from '../../formats/decoders/json.ts'
 import { exactValues, pathTree } from '../../formats/json/exact-fields.ts'
@@ -28,7 +28,7 @@ export interface KeyRows {
 export interface RowsSource {
   readonly client: KafkaClient
   readonly topic: string
-  readonly keys: TopicKeys
+  readonly keys: KeysOfTopic
   readonly decoding: Decoding
   readonly signal: AbortSignal
 }
@@ -52,7 +52,7 @@ export function keyRows({ client, topic, keys, decoding, signal }: RowsSource): 
     const stands = { ...recordOfKey(table.key(id)), offset: table.offsets[id]!, timestampMs: table.times[id]! }
     return {
       record: toRow(now ?? stands),
-      state: stateOf(table, changes, id),
+      state: keyStateOf(table, changes, id),
       versions: table.versions[id]!,
       before: before === undefined ? null : toRow(before),
       ...(fields === undefined ? {} : { changes: fields }),
@@ -62,7 +62,7 @@ export function keyRows({ client, topic, keys, decoding, signal }: RowsSource): 
   }
   const positionsOf = (id: number) => {
     const partition = table.partitions[id]!
-    const state = stateOf(table, changes, id)
+    const state = keyStateOf(table, changes, id)
     const before = state === 'changed' || state === 'removed' ? changes?.offsets[id] : undefined
     return {
       now: { partition, offset: table.offsets[id]! },

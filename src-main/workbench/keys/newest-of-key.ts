@@ -5,7 +5,7 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { chosenKeys } from './choose-keys.ts'
 import { keysMax, openKeys } from './read-keys.ts'
-import type { TopicKeys } from './read-keys.ts'
+import type { KeysOfTopic } from './read-keys.ts'
 
 export interface NewestQuestion {
   readonly client: KafkaClient
@@ -17,7 +17,7 @@ export interface NewestQuestion {
   readonly decoding: Decoding
   readonly signal: AbortSignal
   readonly seed: number
-  readonly onProgress: (keys: TopicKeys) => void
+  readonly onProgress: (keys: KeysOfTopic) => void
 }
 
 /**

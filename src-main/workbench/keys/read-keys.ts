@@ -37,7 +37,7 @@ export interface KeysReading {
 }
 
 /** The keys of a topic. They can be used while `read` is still running. */
-export interface TopicKeys {
+export interface KeysOfTopic {
   readonly table: KeyTable
   /** Undefined unless two moments are compared. */
   readonly changes: KeyChanges | undefined
@@ -55,7 +55,7 @@ interface KeyCounts {
   readonly damaged: DamageCount
 }
 
-export async function openKeys(reading: KeysReading): Promise<TopicKeys> {
+export async function openKeys(reading: KeysReading): Promise<KeysOfTopic> {
   const { client, request, signal, seed, filter } = reading
   const found = await keyRanges(client, request, signal)
   const limit = Math.max(1, Math.min(reading.keysMax ?? keysMax, found.offsetsTotal))

@@ -8,7 +8,7 @@ import type { Decoding } from '../../formats/decoders/decoding.ts'
 import { chosenKeys, sortKeys, type ChosenKeys } from './choose-keys.ts'
 import { keyFilter, type KeyFilter } from './key-filter.ts'
 import { keyRows } from './key-rows.ts'
-import { openKeys, type TopicKeys } from './read-keys.ts'
+import { openKeys, type KeysOfTopic } from './read-keys.ts'
 import { compareBytes, compareText } from './compare-keys.ts'
 import type { KeyTable } from './key-table.ts'
 import { prefixOrder } from './sort-prefixes.ts'
@@ -86,7 +86,7 @@ const aborted = (signal: AbortSignal): Promise<void> =>
     signal.addEventListener('abort', () => resolve(), { once: true })
   })
 
-function progressOf({ table, found, counts }: TopicKeys, filter: KeyFilter | undefined, asOfMs: number) {
+function progressOf({ table, found, counts }: KeysOfTopic, filter: KeyFilter | undefined, asOfMs: number) {
   const startMs = performance.now()
   return (isDone: boolean): Omit<KeysProgress, 'table'> => {
     const { records, withoutKey, leftOut, bytes } = counts
@@ -108,7 +108,7 @@ function progressOf({ table, found, counts }: TopicKeys, filter: KeyFilter | und
 /** Returns a function that answers with a part of the table. The order of the last answer is kept until more records are read. */
 function keyPages(
   { client, request: { topic }, decoding, signal }: ReadingKeys,
-  keys: TopicKeys,
+  keys: KeysOfTopic,
   busy: Surroundings['busy'],
 ): KeyTables['page'] {
   const rows = keyRows({ client, topic, keys, decoding, signal })

@@ -1,7 +1,7 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { refused } from '../../base/failures.ts'
-import { allPartitions, namesOf, onlyInSyncAt, untilFenced } from './partitions-at.ts'
+import { allPartitions, partitionLabels, onlyInSyncAt, untilFenced } from './partitions-at.ts'
 
 const stopWithinMs = 10_000
 
@@ -30,7 +30,7 @@ async function refuseLoss(client: KafkaClient, brokerId: number, signal: AbortSi
   const only = onlyInSyncAt(await allPartitions(client, signal), brokerId)
   if (only.length > 0)
     throw refused(
-      `the data of ${namesOf(only)} would be lost: no other broker has an in-sync replica`,
+      `the data of ${partitionLabels(only)} would be lost: no other broker has an in-sync replica`,
       'Add replicas to the topic, or wait until the other replicas have caught up.',
     )
 }

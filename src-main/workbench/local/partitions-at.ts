@@ -2,7 +2,7 @@ import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { refused } from '../../base/failures.ts'
-import { pause } from '../topics/reassignments.ts'
+import { pauseUnlessAborted } from '../topics/reassignments.ts'
 
 export type PartitionOfTopic = PartitionMetadata & { readonly topic: string }
 
@@ -12,12 +12,12 @@ export async function allPartitions(client: KafkaClient, signal: AbortSignal): P
   return [...topics.values()].flatMap(topic => topic.partitions.map(it => ({ ...it, topic: topic.name })))
 }
 
-export const nameOf = ({ topic, partition }: { readonly topic: string; readonly partition: number }): string =>
+export const partitionLabel = ({ topic, partition }: { readonly topic: string; readonly partition: number }): string =>
   `${topic}-${partition}`
 
 /** The names of the first partitions and the number of the others. */
-export function namesOf(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
-  const shown = partitions.slice(0, 3).map(nameOf).join(', ')
+export function partitionLabels(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
+  const shown = partitions.slice(0, 3).map(partitionLabel).join(', ')
   return partitions.length > 3 ? `${shown} and ${partitions.length - 3} more` : shown
 }
 
@@ -34,6 +34,6 @@ export async function untilFenced(client: KafkaClient, brokerId: number, signal:
     const { brokers } = await describeCluster(client, { signal })
     if (brokers.every(broker => broker.nodeId !== brokerId || broker.isFenced)) return
     if (performance.now() > deadlineMs) throw refused(`the cluster has not yet noticed that broker ${brokerId} is down`)
-    await pause(100, signal)
+    await pauseUnlessAborted(100, signal)
   }
 }

@@ -7,12 +7,12 @@ import { FailureError } from '../../contract/failure.ts'
 import type { RetireProgress } from '../../contract/views/local-cluster.ts'
 import { localConnection } from '../connections/connections.ts'
 import { brokerRefusal, refused } from '../../base/failures.ts'
-import { pause, sizesOf } from '../topics/reassignments.ts'
+import { pauseUnlessAborted, sizesOf } from '../topics/reassignments.ts'
 import type { Sizes } from '../topics/reassignments.ts'
 import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
 import type { PartitionInMotion } from '../topics/throttled-replicas.ts'
 import { drainPlan } from './drain-plan.ts'
-import { allPartitions, nameOf, namesOf, untilFenced } from './partitions-at.ts'
+import { allPartitions, partitionLabel, partitionLabels, untilFenced } from './partitions-at.ts'
 
 const checkEveryMs = 500
 const stopWithinMs = 10_000
@@ -57,7 +57,8 @@ export async function retireBroker(sources: RetireSources, request: RetireReques
     const left = (await allPartitions(client, notCancellable)).filter(it => it.replicas.includes(brokerId))
     if (left.length === 0) break
     if (wasRunning) await broker.start()
-    if (round === roundsMax) throw refused(`${namesOf(left)} was placed on broker ${brokerId} in the meantime`, 'Try again.')
+    if (round === roundsMax)
+      throw refused(`${partitionLabels(left)} was placed on broker ${brokerId} in the meantime`, 'Try again.')
   }
   at('unregistering')
   const outcome = await unregisterBroker(client, brokerId)
@@ -99,10 +100,13 @@ async function planOf(client: KafkaClient, brokerId: number, signal: AbortSignal
     listReassignments(client, { signal }),
   ])
   if (under.length > 0)
-    throw refused(`${namesOf(under)} is being reassigned`, 'Wait until this is done, or cancel it, then try again.')
+    throw refused(`${partitionLabels(under)} is being reassigned`, 'Wait until this is done, or cancel it, then try again.')
   const unled = partitions.filter(it => it.replicas.includes(brokerId) && it.leaderId < 0)
   if (unled.length > 0)
-    throw refused(`${namesOf(unled)} has no leader, so it cannot be copied`, 'Start a broker that has an in-sync replica first.')
+    throw refused(
+      `${partitionLabels(unled)} has no leader, so it cannot be copied`,
+      'Start a broker that has an in-sync replica first.',
+    )
   const others = cluster.brokers.filter(it => it.nodeId !== brokerId && !it.isFenced)
   try {
     return drainPlan(
@@ -135,14 +139,14 @@ async function watch(
   const totalBytes = sum(before.map(it => it.bytes))
   for (;;) {
     if (signal.aborted) throw cancelled(brokerId)
-    const under = new Set((await listReassignments(client, { signal })).map(nameOf))
-    const left = before.filter(({ move }) => under.has(nameOf(move)))
+    const under = new Set((await listReassignments(client, { signal })).map(partitionLabel))
+    const left = before.filter(({ move }) => under.has(partitionLabel(move)))
     const now = left.length === 0 ? sizes : await sizesOf(client, topicsOf(left.map(it => it.move)), signal)
     const missing = sum(left.map(({ move, bytes }) => missingBytes(move, bytes, now)))
     const doneBytes = totalBytes === null || missing === null ? null : totalBytes - missing
     report({ brokerId, phase: 'moving', doneBytes, totalBytes, partitionsLeft: left.length })
     if (left.length === 0) return
-    await pause(checkEveryMs, signal)
+    await pauseUnlessAborted(checkEveryMs, signal)
   }
 }
 
@@ -168,5 +172,5 @@ async function cancelMoves(client: KafkaClient, plan: readonly PartitionInMotion
   const options = { signal: AbortSignal.timeout(cancelWithinMs) }
   const outcomes = await alterReassignments(client, changes, options).catch(() => [])
   const left = outcomes.filter(it => it.error !== 'NONE' && it.error !== 'NO_REASSIGNMENT_IN_PROGRESS')
-  if (left.length > 0) throw refused(`could not cancel the moves of ${namesOf(left)}: ${left[0]?.message}`)
+  if (left.length > 0) throw refused(`could not cancel the moves of ${partitionLabels(left)}: ${left[0]?.message}`)
 }

@@ -23,22 +23,22 @@ export interface RecordDetails {
 }
 
 export function recordDetails(): RecordDetails {
-  const kept = new Map<string, OneRecord>()
+  const cached = new Map<string, OneRecord>()
   const texts = new Map<string, string>()
   /** The fields of the part that was asked about last. */
   let located: { readonly key: string; readonly spans: PartSpans | string } | undefined
   const read = async (client: KafkaClient, connection: string, position: RecordPosition, signal: AbortSignal) => {
     const key = keyOf(connection, position)
-    const known = kept.get(key)
+    const known = cached.get(key)
     if (known !== undefined) return known
     const found = await readOneRecord(client, position, signal)
-    remember(kept, key, found)
+    remember(cached, key, found)
     return found
   }
   return {
     async detail(client, request, decoding, signal) {
       // The topic may have been deleted and recreated, so opening a record always reads it again.
-      kept.delete(keyOf(request.connection, request))
+      cached.delete(keyOf(request.connection, request))
       located = undefined
       for (const key of texts.keys()) if (key.startsWith(keyOf(request.connection, request))) texts.delete(key)
       const { record, batch } = await read(client, request.connection, request, signal)
@@ -121,13 +121,13 @@ const isHighSurrogate = (code: number): boolean => code >= 0xd800 && code <= 0xd
 const keyOf = (connection: string, { topic, partition, offset }: RecordPosition): string =>
   `${connection} ${topic} ${partition} ${offset}`
 
-function remember(kept: Map<string, OneRecord>, key: string, found: OneRecord): void {
-  kept.set(key, found)
+function remember(cached: Map<string, OneRecord>, key: string, found: OneRecord): void {
+  cached.set(key, found)
   const bytesOf = ({ record }: OneRecord) => (record.value?.length ?? 0) + (record.key?.length ?? 0)
-  const total = () => [...kept.values()].reduce((sum, one) => sum + bytesOf(one), 0)
-  for (const oldest of [...kept.keys()]) {
-    if (kept.size <= cachedRecordsMax && (total() <= cachedBytesMax || kept.size === 1)) return
-    kept.delete(oldest)
+  const total = () => [...cached.values()].reduce((sum, one) => sum + bytesOf(one), 0)
+  for (const oldest of [...cached.keys()]) {
+    if (cached.size <= cachedRecordsMax && (total() <= cachedBytesMax || cached.size === 1)) return
+    cached.delete(oldest)
   }
 }
 

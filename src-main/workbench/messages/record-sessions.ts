@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { topicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { Cut, RecordPage, RecordSession } from '../../contract/views/records.ts'
@@ -157,8 +157,8 @@ async function pageOf(
   session.lastCursors.delete(request.direction)
   const bytesMax = Math.min(cursorBytesMax, Math.max(cursorBytesMin, Math.floor(readBytesMax / cursors.length)))
   const { anchor, decoding, columns } = session
-  const pageOrder = { ...request, read: { bytesMax, signal }, ...(anchor === undefined ? {} : { anchor }) }
-  const page = await pageOfCursors(cursors, pageOrder, decoding, columns)
+  const pageRequest = { ...request, read: { bytesMax, signal }, ...(anchor === undefined ? {} : { anchor }) }
+  const page = await pageOfCursors(cursors, pageRequest, decoding, columns)
   for (const [index, cursor] of cursors.entries()) session.bounds[index] = cursor.bounds
   const cut = request.direction === 'forward' ? page.end : page.start
   session.lastCursors.set(request.direction, { cursors, cut })
@@ -203,7 +203,7 @@ function makeRoom(sessions: Map<string, Session>, caller: string): void {
 }
 
 async function timestampTypeOf(client: KafkaClient, topic: string, signal: AbortSignal): Promise<RecordSession['timestampType']> {
-  const configs = await topicConfigs(client, topic, { signal, timeoutMs: 2_000 }).catch(() => [])
+  const configs = await describeTopicConfigs(client, topic, { signal, timeoutMs: 2_000 }).catch(() => [])
   const value = configs.find(config => config.name === 'message.timestamp.type')?.value
   if (value === 'LogAppendTime') return 'append'
   return value === 'CreateTime' ? 'create' : 'unknown'

@@ -143,13 +143,13 @@ const recordsPerImage = 1_000
  */
 function imageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): MetadataHistory['imageBefore'] {
   /** In order of their offsets. */
-  let kept: MetadataImage[] = []
+  let cached: MetadataImage[] = []
   let latest: MetadataImage | undefined
   return offset => {
     const { start, records } = log()
-    kept = kept.filter(it => it.offset > start.offset)
+    cached = cached.filter(it => it.offset > start.offset)
     const isUsable = (image: MetadataImage) => image.offset >= start.offset && image.offset <= offset
-    const nearest = kept.findLast(isUsable) ?? start
+    const nearest = cached.findLast(isUsable) ?? start
     let image = latest !== undefined && isUsable(latest) && latest.offset > nearest.offset ? latest : nearest
     const to = firstAt(records, offset)
     for (let from = firstAt(records, image.offset); from < to; ) {
@@ -157,7 +157,7 @@ function imageBuilder(log: () => Pick<MetadataHistory, 'start' | 'records'>): Me
       const last = records[next - 1] as LoggedRecord
       const added = records.slice(from, next).map(it => it.record)
       image = evolveImage(image, added, { offset: last.offset + 1, epoch: last.epoch })
-      if (next % recordsPerImage === 0 && image.offset > (kept.at(-1)?.offset ?? start.offset)) kept.push(image)
+      if (next % recordsPerImage === 0 && image.offset > (cached.at(-1)?.offset ?? start.offset)) cached.push(image)
       from = next
     }
     latest = evolveImage(image, [], { offset, epoch: image.epoch })

@@ -2,7 +2,7 @@ import type { MetadataLogRecord, MetadataRecords } from '../../contract/views/me
 import { firstAt } from './metadata-history.ts'
 import type { MetadataHistory } from './metadata-history.ts'
 import { jsonOf, subjectsOf, summaryOf } from './record-words.ts'
-import type { TopicNames } from './record-words.ts'
+import type { TopicNamesById } from './record-words.ts'
 
 interface RecordsRequest {
   readonly before: number | null
@@ -32,7 +32,7 @@ export function metadataLogRecords(
 }
 
 /** Names of all topics that exist or have existed. */
-export function topicNames({ start, records }: MetadataHistory): TopicNames {
+export function topicNames({ start, records }: MetadataHistory): TopicNamesById {
   const names = new Map([...start.topicsById].map(([id, { name }]) => [id, name]))
   for (const { record } of records) if (record.type === 'TopicRecord') names.set(record.topicId, record.name)
   return names

@@ -5,10 +5,10 @@ import { quotaEntityKey } from '../../../broker-core/broker/controller/image.ts'
 import type { MetadataSubject } from '../../contract/views/metadata.ts'
 
 /** Topic names by id, since most records have only the id. */
-export type TopicNames = ReadonlyMap<string, string>
+export type TopicNamesById = ReadonlyMap<string, string>
 
 /** The parts of the state that a record changes, so that each part can list the records that built it. */
-export function subjectsOf(record: MetadataRecord, names: TopicNames): MetadataSubject[] {
+export function subjectsOf(record: MetadataRecord, names: TopicNamesById): MetadataSubject[] {
   switch (record.type) {
     case 'RegisterBrokerRecord':
     case 'UnregisterBrokerRecord':
@@ -63,11 +63,11 @@ function configSubjects(resourceType: number, name: string): MetadataSubject[] {
   return resourceType === resourceTypes.broker && name !== '' ? [own, `broker ${name}`] : [own]
 }
 
-const nameOf = ({ topicId }: { readonly topicId: string }, names: TopicNames): string => names.get(topicId) ?? topicId
+const nameOf = ({ topicId }: { readonly topicId: string }, names: TopicNamesById): string => names.get(topicId) ?? topicId
 
 /** What a record changed, in a few words. */
 // Basis: KIP-631, KIP-730, IDEM-01
-export function summaryOf(record: MetadataRecord, names: TopicNames): string {
+export function summaryOf(record: MetadataRecord, names: TopicNamesById): string {
   switch (record.type) {
     case 'TopicRecord':
       return `Topic ${record.name} created`

@@ -2,7 +2,7 @@
  * Limits the records in flight: few enough for the memory, but enough for full batches. The next call that waits throws the first
  * error.
  */
-export interface Flow {
+export interface ProduceFlow {
   room(): Promise<void>
   empty(): Promise<void>
   add(sending: Promise<unknown>, bytes: number): void
@@ -13,7 +13,7 @@ export interface Flow {
 const inFlightMax = 10_000
 const inFlightBytesMax = 33_554_432
 
-export function newFlow(): Flow {
+export function newFlow(): ProduceFlow {
   let count = 0
   let bytes = 0
   const failures: unknown[] = []

@@ -1,5 +1,5 @@
 import { badInput } from '../../base/failures.ts'
-import { oneOf, wholeNumber, type Random } from '../../base/random.ts'
+import { oneOf, randomWholeNumber, type Random } from '../../base/random.ts'
 import { placeholders } from '../../contract/placeholders.ts'
 
 /** The values that templates can use for one record. */
@@ -99,7 +99,7 @@ const makers: Readonly<Record<string, Maker>> = {
   random(argument) {
     const [from, to] = [Number(argument[0]), Number(argument[1])]
     const isRange = argument.length === 2 && areWhole(from, to, to - from) && from <= to
-    return isRange ? ({ random }) => String(wholeNumber(random, from, to)) : undefined
+    return isRange ? ({ random }) => String(randomWholeNumber(random, from, to)) : undefined
   },
   decimal(argument) {
     const [from, to, digits] = [Number(argument[0]), Number(argument[1]), numberOf(argument[2], 2)]
@@ -141,9 +141,9 @@ function repeated(perUnit: number, alphabet: string): Maker {
 
 /** A UUID of version 4. */
 function uuidOf(random: Random): string {
-  const digits = Array.from({ length: 32 }, () => wholeNumber(random, 0, 15).toString(16))
+  const digits = Array.from({ length: 32 }, () => randomWholeNumber(random, 0, 15).toString(16))
   digits[12] = '4'
-  digits[16] = '89ab'[wholeNumber(random, 0, 3)] as string
+  digits[16] = '89ab'[randomWholeNumber(random, 0, 3)] as string
   return digits.join('').replace(/^(.{8})(.{4})(.{4})(.{4})(.{12})$/, '$1-$2-$3-$4-$5')
 }
 

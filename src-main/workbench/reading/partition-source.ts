@@ -8,7 +8,7 @@ export const levelOf = (isolation: Isolation): IsolationLevel =>
   isolation === 'read-committed' ? 'read_committed' : 'read_uncommitted'
 
 /** The result of one read. */
-export interface ReadResult {
+export interface SourceRead {
   /** In offset order, all at or after the requested offset; includes control records. */
   readonly records: readonly LogRecord[]
   /** Where to continue: after the last batch received, even if compaction left none of its records. Unchanged when nothing was received. */
@@ -30,5 +30,5 @@ export interface ReadLimits {
 /** Reads one topic, without changing anything on the cluster. Throws what the client throws. */
 export interface PartitionSource {
   /** Reads once from `offset`, about `bytesMax` at most (a larger batch is still read whole). Does not wait for new records. */
-  read(partition: number, offset: number, limits: ReadLimits): Promise<ReadResult>
+  read(partition: number, offset: number, limits: ReadLimits): Promise<SourceRead>
 }

@@ -1,14 +1,14 @@
-import type { PartitionSource, ReadResult } from './partition-source.ts'
+import type { PartitionSource, SourceRead } from './partition-source.ts'
 
 /** Offsets of one partition that a session may show. */
-export interface OffsetRange {
+export interface SourceRange {
   readonly from: number
   /** Exclusive; infinite while no record at or after the end of the range exists. */
   readonly to: number
 }
 
 /** Limits a source to ranges of offsets: it looks as if the partitions had no other records. */
-export function rangedSource(source: PartitionSource, ranges: ReadonlyMap<number, OffsetRange>): PartitionSource {
+export function rangedSource(source: PartitionSource, ranges: ReadonlyMap<number, SourceRange>): PartitionSource {
   return {
     async read(partition, offset, limits) {
       const range = ranges.get(partition)
@@ -19,7 +19,7 @@ export function rangedSource(source: PartitionSource, ranges: ReadonlyMap<number
   }
 }
 
-const atEnd = ({ from, to }: OffsetRange, offset: number): ReadResult => ({
+const atEnd = ({ from, to }: SourceRange, offset: number): SourceRead => ({
   records: [],
   nextOffset: offset,
   startOffset: from,
@@ -27,7 +27,7 @@ const atEnd = ({ from, to }: OffsetRange, offset: number): ReadResult => ({
   bytes: 0,
 })
 
-function within(result: ReadResult, { from, to }: OffsetRange): ReadResult {
+function within(result: SourceRead, { from, to }: SourceRange): SourceRead {
   return {
     records: result.nextOffset <= to ? result.records : result.records.filter(record => record.offset < to),
     nextOffset: Math.min(result.nextOffset, to),

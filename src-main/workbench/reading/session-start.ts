@@ -8,7 +8,7 @@ import { badInput, plainReason } from '../../base/failures.ts'
 import { offsetNote } from './offset-note.ts'
 import { levelOf } from './partition-source.ts'
 import type { Isolation } from './partition-source.ts'
-import type { OffsetRange } from './ranged-source.ts'
+import type { SourceRange } from './ranged-source.ts'
 import { sampleTimes } from './sampled-times.ts'
 import type { PartitionPart } from './sampled-times.ts'
 import { lateOffsets, lateOffsetsOfAll } from './time-range.ts'
@@ -27,7 +27,7 @@ export interface SessionStart {
   /** Partitions that cannot be read at present, with the reason. They are left out. */
   readonly unreadable: ReadonlyMap<number, ClientErrorCode>
   /** The part of each partition that the time range covers; empty without `untilMs`. */
-  readonly ranges: ReadonlyMap<number, OffsetRange>
+  readonly ranges: ReadonlyMap<number, SourceRange>
 }
 
 export interface StartQuestion {
@@ -113,7 +113,7 @@ function rangeOf(
   found: OffsetAnswer | undefined,
   until: OffsetAnswer | undefined,
   late: number,
-): OffsetRange {
+): SourceRange {
   const isTimed = start.kind === 'time'
   const isOpen = until === undefined || until.offset < 0
   const to = isOpen ? Number.POSITIVE_INFINITY : Math.max(until.offset, bounds.startOffset) + late
@@ -122,7 +122,7 @@ function rangeOf(
 }
 
 /** What the partitions have after their ranges. */
-const restsOf = (whole: readonly SessionPartition[], ranges: ReadonlyMap<number, OffsetRange>): PartitionPart[] =>
+const restsOf = (whole: readonly SessionPartition[], ranges: ReadonlyMap<number, SourceRange>): PartitionPart[] =>
   whole
     .map(({ partition, endOffset: end }) => ({ partition, start: ranges.get(partition)?.to ?? end, end }))
     .filter(({ start, end }) => start < end)
@@ -157,7 +157,7 @@ const unorderedNote = (partitions: readonly number[]): string | null =>
     ? null
     : `the times of ${partitionsText(partitions)} do not rise, so later records of this time range may be missing`
 
-function narrowed(bounds: SessionPartition, range: OffsetRange | undefined): SessionPartition {
+function narrowed(bounds: SessionPartition, range: SourceRange | undefined): SessionPartition {
   if (range === undefined) return bounds
   const endOffset = Math.min(bounds.endOffset, range.to)
   return { ...bounds, startOffset: Math.min(Math.max(bounds.startOffset, range.from), endOffset), endOffset }

@@ -3,14 +3,14 @@ import type { RegisteredVersion } from '../../contract/views/registry.ts'
 import type { RegistryClient } from './client.ts'
 import { RegistryError } from './registry-error.ts'
 import { parsed } from './schema-answers.ts'
-import type { GivenSchema } from './schema-answers.ts'
+import type { SubjectSchema } from './schema-answers.ts'
 import { subjectPath } from './subjects.ts'
 
 const registered = z.object({ id: z.number().int() })
 const found = z.object({ version: z.number().int() })
 
 /** The request body for a schema. */
-export const schemaBody = ({ type, schema, references }: Omit<GivenSchema, 'subject'>): object => ({
+export const schemaBody = ({ type, schema, references }: Omit<SubjectSchema, 'subject'>): object => ({
   schema,
   // Older registries only support Avro, and do not know `schemaType`.
   ...(type === 'AVRO' ? {} : { schemaType: type }),
@@ -20,7 +20,7 @@ export const schemaBody = ({ type, schema, references }: Omit<GivenSchema, 'subj
 /** Registers a schema, and returns its id and version. Throws RegistryError. */
 export async function registerSchema(
   client: RegistryClient,
-  given: GivenSchema,
+  given: SubjectSchema,
   signal: AbortSignal,
 ): Promise<RegisteredVersion> {
   const body = schemaBody(given)

@@ -4,7 +4,7 @@ import { problemOf } from './answer.ts'
 import type { HttpAnswer } from './answer.ts'
 import { RegistryError, causeInWords } from './registry-error.ts'
 import { registryRoutes } from './routes.ts'
-import type { Route } from './routes.ts'
+import type { RegistryRoute } from './routes.ts'
 
 /** Sends requests to a registry, using the first of its addresses that responds. */
 export interface RegistryClient {
@@ -42,10 +42,10 @@ const schemaRegistry: RestService = {
 const askTimeoutMs = 8_000
 
 export function registryClient(address: RegistryAddress, service = schemaRegistry): RegistryClient {
-  let routes: Promise<readonly Route[]> | undefined
-  let answered: Route | undefined
+  let routes: Promise<readonly RegistryRoute[]> | undefined
+  let answered: RegistryRoute | undefined
   const headers = { accept: `${service.contentType}, application/json, */*;q=0.1`, ...authorization(address) }
-  const askOne = async (route: Route, path: string, options: AskOptions) => {
+  const askOne = async (route: RegistryRoute, path: string, options: AskOptions) => {
     const url = `${baseUrl(route.url, options.api ?? 'confluent')}${path}`
     const answer = await send(url, route, headers, { ...service, ...options })
     const problem = service.problemOf(answer, url, 'authorization' in headers)
@@ -55,7 +55,7 @@ export function registryClient(address: RegistryAddress, service = schemaRegistr
   return {
     async ask(path, options = {}) {
       routes ??= registryRoutes(address)
-      const failures: [Route, RegistryError][] = []
+      const failures: [RegistryRoute, RegistryError][] = []
       for (const route of answeredFirst(await routes, answered)) {
         try {
           const text = await askOne(route, path, options)
@@ -84,12 +84,12 @@ function authorization(address: RegistryAddress): Readonly<Record<string, string
   }
 }
 
-const answeredFirst = (routes: readonly Route[], answered: Route | undefined): readonly Route[] =>
+const answeredFirst = (routes: readonly RegistryRoute[], answered: RegistryRoute | undefined): readonly RegistryRoute[] =>
   answered === undefined ? routes : [answered, ...routes.filter(route => route !== answered)]
 
 async function send(
   url: string,
-  { dispatcher }: Route,
+  { dispatcher }: RegistryRoute,
   headers: Readonly<Record<string, string>>,
   { signal, method = 'GET', body, timeoutMs, contentType, answerBytesMax }: AskOptions & RestService,
 ): Promise<HttpAnswer> {
@@ -137,7 +137,7 @@ async function boundedText(body: AsyncIterable<Uint8Array>, answerBytesMax: numb
 }
 
 /** Combines the errors of all routes. If they are all the same, the message appears only once. */
-function allFailed(failures: readonly (readonly [Route, RegistryError])[]): RegistryError {
+function allFailed(failures: readonly (readonly [RegistryRoute, RegistryError])[]): RegistryError {
   const [first] = failures
   const told = first?.[1].answer === undefined ? {} : { answer: first[1].answer }
   const messages = new Set(failures.map(([, failure]) => failure.message))

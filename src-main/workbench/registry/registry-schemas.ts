@@ -205,7 +205,7 @@ function mostFrequentFirst(keys: Iterable<SchemaKey>, isWanted: (key: SchemaKey)
 /** The number of failed requests that each part of each topic may cause at first. */
 const failedLookupsMax = 5
 /** One more failed request is allowed after each such interval. */
-const vainEveryMs = 15_000
+const failedLookupEveryMs = 15_000
 const familiesMax = 10_000
 
 /**
@@ -218,7 +218,7 @@ function lookupLimits(nowMs: () => number) {
     const budget = budgets.get(family)
     return budget === undefined
       ? failedLookupsMax
-      : Math.min(failedLookupsMax, budget.left + (nowMs() - budget.asOfMs) / vainEveryMs)
+      : Math.min(failedLookupsMax, budget.left + (nowMs() - budget.asOfMs) / failedLookupEveryMs)
   }
   return {
     /** Removes the keys that may be requested now from `wanted` and returns them, at most `countMax`. */

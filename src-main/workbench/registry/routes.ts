@@ -7,7 +7,7 @@ import { registryUrls } from './address.ts'
 import type { RegistryAddress, RegistryProxy } from './address.ts'
 
 /** A route to a registry: one of its addresses, directly or through a proxy. */
-export interface Route {
+export interface RegistryRoute {
   readonly url: string
   readonly dispatcher: Dispatcher
   /** Names the proxy in error messages. Empty for a direct connection. */
@@ -25,7 +25,7 @@ type Environment = Readonly<Record<string, string | undefined>>
 export async function registryRoutes(
   address: RegistryAddress,
   environment: Environment = process.env,
-): Promise<readonly Route[]> {
+): Promise<readonly RegistryRoute[]> {
   // Loaded on the first request, because most connections have no registry.
   const { Agent, EnvHttpProxyAgent, ProxyAgent } = await import('undici')
   const connect = { ...(await tlsOptions(address)), timeout: connectTimeoutMs }

@@ -31,7 +31,7 @@ const newest = answeredSchema.extend({ id: z.number().int().min(0).max(2_147_483
 export const answeredVersions = z.array(z.object({ subject: z.string(), version: z.number().int() }))
 
 /** A schema for a subject, registered or not. */
-export interface GivenSchema {
+export interface SubjectSchema {
   readonly subject: string
   readonly type: RegisteredSchema['type']
   readonly schema: string
@@ -44,12 +44,12 @@ export interface SchemaReader {
   /** The newest version of a subject, which producers write with. */
   newest(subject: string): Promise<RegisteredSchema & { readonly id: number }>
   /** Resolves all references of a schema of any type. Throws RegistryError, or an Error that names a reference. */
-  built(given: GivenSchema): Promise<RegisteredSchema>
+  built(given: SubjectSchema): Promise<RegisteredSchema>
 }
 
 export function schemaReader(client: RegistryClient): SchemaReader {
   const version = versionReader(client)
-  const built = async ({ type, schema, references, subject }: GivenSchema): Promise<RegisteredSchema> => {
+  const built = async ({ type, schema, references, subject }: SubjectSchema): Promise<RegisteredSchema> => {
     const signal = AbortSignal.timeout(referencesTimeoutMs)
     const own = references.map(reference => ({ ...reference, subject: inContextOf(subject, reference.subject) }))
     return { type, schema, references: await resolveReferences(own, (name, number) => version(name, number, signal)) }

@@ -3,13 +3,13 @@ import type { IncompatibleWith, SchemaVerdict } from '../../contract/views/regis
 import { incompatibility } from '../../schema-registry/compatibility.ts'
 import { problemsMax } from '../../formats/compatibility/problem.ts'
 import { type ReadSchema, readSchema } from '../../schema-registry/read-schema.ts'
-import { levelOf as knownLevel } from '../../schema-registry/settings.ts'
+import { compatibilityLevelOf } from '../../schema-registry/settings.ts'
 import type { RegisteredSchema } from '../../formats/decoders/schemas/schemas.ts'
 import { schemaBody } from '../registry/changes.ts'
 import type { RegistryClient } from '../registry/client.ts'
 import { RegistryError } from '../registry/registry-error.ts'
 import { parsed, schemaReader } from '../registry/schema-answers.ts'
-import type { GivenSchema } from '../registry/schema-answers.ts'
+import type { SubjectSchema } from '../registry/schema-answers.ts'
 import { schemaVersion } from '../registry/schema-versions.ts'
 import { subjectDetail } from '../registry/subjects.ts'
 import { placedMessages, placedProblems } from './placed-problems.ts'
@@ -20,7 +20,7 @@ const answer = z.object({ is_compatible: z.boolean(), messages: z.array(z.string
 const comparedMax = 20
 
 /** Asks the registry for the verdict, and uses our own rules to find the reason in the schema. Throws RegistryError. */
-export async function judgeSchema(client: RegistryClient, given: GivenSchema, signal: AbortSignal): Promise<SchemaVerdict> {
+export async function judgeSchema(client: RegistryClient, given: SubjectSchema, signal: AbortSignal): Promise<SchemaVerdict> {
   const detail = await subjectDetail(client, given.subject, signal).catch(orUndefined)
   const versions = detail?.versions.flatMap(it => (it.isDeleted ? [] : [it.version])) ?? []
   const level = detail?.level ?? detail?.registryLevel ?? null
@@ -62,7 +62,7 @@ function orUndefined(error: unknown): undefined {
  */
 async function ask(
   client: RegistryClient,
-  given: GivenSchema,
+  given: SubjectSchema,
   { level, signal }: { readonly level: string | null; readonly signal: AbortSignal },
 ): Promise<z.output<typeof answer>> {
   const path = `/compatibility/subjects/${encodeURIComponent(given.subject)}/versions`
@@ -86,7 +86,7 @@ function comparedVersions(messages: readonly string[], versions: readonly number
 }
 
 /** The error of our own parser. Undefined if it accepts the schema. */
-async function problemOf(client: RegistryClient, given: GivenSchema): Promise<readonly string[] | undefined> {
+async function problemOf(client: RegistryClient, given: SubjectSchema): Promise<readonly string[] | undefined> {
   try {
     read(await schemaReader(client).built(given))
     return undefined
@@ -100,7 +100,7 @@ const read = ({ type, schema, references }: RegisteredSchema) => readSchema(type
 type ReasonAgainst = (schema: string) => Promise<IncompatibleWith | null>
 
 /** Empty if our own rules find no problem, or cannot read one of the schemas. Then only the registry's messages are shown. */
-async function explanation({ type, schema }: GivenSchema, reasonAgainst: ReasonAgainst): Promise<Partial<SchemaVerdict>> {
+async function explanation({ type, schema }: SubjectSchema, reasonAgainst: ReasonAgainst): Promise<Partial<SchemaVerdict>> {
   const reason = await reasonAgainst(schema).catch(() => null)
   if (reason === null) return {}
   const repair = await repairOf(type, schema, reasonAgainst).catch(() => null)
@@ -114,7 +114,7 @@ interface Compared {
 }
 
 /** Judges texts that take the place of the given one. Reads each earlier version once. */
-function ownRules(client: RegistryClient, given: GivenSchema, { level, versions, signal }: Compared): ReasonAgainst {
+function ownRules(client: RegistryClient, given: SubjectSchema, { level, versions, signal }: Compared): ReasonAgainst {
   const reader = schemaReader(client)
   const known = new Map<number, { readonly text: string; readonly schema: ReadSchema }>()
   const load = async (version: number) => {
@@ -126,7 +126,7 @@ function ownRules(client: RegistryClient, given: GivenSchema, { level, versions,
     for (const version of versions) {
       const earlier = known.get(version) ?? (await load(version))
       known.set(version, earlier)
-      const found = incompatibility(next, [{ version, read: () => earlier.schema }], knownLevel(level ?? '') ?? 'FULL')
+      const found = incompatibility(next, [{ version, read: () => earlier.schema }], compatibilityLevelOf(level ?? '') ?? 'FULL')
       if (found === undefined) continue
       const problems = found.problems.slice(0, problemsMax)
       return { version, reader: found.direction === 'BACKWARD' ? 'new' : 'earlier', problems, schema: earlier.text }

@@ -10,14 +10,14 @@ import type { LogRecord } from '../../formats/log-record.ts'
 import { recordsOfBatch, type BatchReading } from '../reading/batch-records.ts'
 import { damageCount } from '../reading/damage-count.ts'
 import type { Isolation } from '../reading/partition-source.ts'
-import { timesOf, type TimeRange } from '../reading/time-range.ts'
+import { requestedTimesOf, type RequestedTimes } from '../reading/time-range.ts'
 import { needleSearch } from './needle-search.ts'
 import type { Needle, RecordFilter } from './record-filter.ts'
 
 export interface Searched {
   /** Undefined: every record matches. */
   readonly filter: RecordFilter | undefined
-  readonly range: TimeRange & { readonly isolation: Isolation }
+  readonly range: RequestedTimes & { readonly isolation: Isolation }
   readonly decoding: Decoding
   readonly compression: Compression
 }
@@ -94,7 +94,7 @@ export class RecordSearch {
   }
 
   #selection({ to }: FetchedChunk): NonNullable<BatchReading['select']> {
-    const { fromMs, untilMs } = timesOf(this.#searched.range)
+    const { fromMs, untilMs } = requestedTimesOf(this.#searched.range)
     return cursor => {
       const mayMatch = this.#check?.(cursor)
       return (offset, timestampMs) => {

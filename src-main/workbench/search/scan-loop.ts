@@ -14,7 +14,7 @@ import { recordFilter } from './record-filter.ts'
 import { RecordSearch } from './record-search.ts'
 import { scanRanges } from './scan-ranges.ts'
 import { SearchRounds } from './search-rounds.ts'
-import type { Position } from './search-rounds.ts'
+import type { SearchPosition } from './search-rounds.ts'
 
 const progressEveryMs = 200
 const hitsAtOnce = 500
@@ -29,7 +29,7 @@ export interface Scanning {
   readonly emit: (item: ScanItem) => void
 }
 
-interface Hit extends Position {
+interface Hit extends SearchPosition {
   readonly row: RecordRow
 }
 

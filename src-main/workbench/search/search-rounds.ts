@@ -1,7 +1,7 @@
 import type { ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 
-export interface Position {
+export interface SearchPosition {
   readonly partition: number
   readonly offset: number
   readonly timestampMs: number
@@ -23,7 +23,7 @@ interface Lane {
   to: number
   reading?: ReadRange | undefined
   /** Where reading has arrived. Undefined while nothing with a time was read. */
-  edge?: Position
+  edge?: SearchPosition
   /** Offsets of the last batch. A smaller slice would fetch that batch again and again. */
   batchOffsets: number
 }
@@ -44,7 +44,7 @@ const slicesMin = 16
  * of every partition, then slices of twice the size, and so on. Kafka reads only forwards, so this is how the newest records come first. Once
  * there are enough matches, only partitions go on in which earlier ones may follow.
  */
-export class SearchRounds<T extends Position> {
+export class SearchRounds<T extends SearchPosition> {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #sign: 1 | -1
   readonly #count: number
@@ -132,7 +132,7 @@ export class SearchRounds<T extends Position> {
   }
 
   /** The records of one partition are in the order of their offsets, whatever their times. */
-  #order(a: Position, b: Position): number {
+  #order(a: SearchPosition, b: SearchPosition): number {
     const byTime = this.#lanes.size === 1 ? 0 : a.timestampMs - b.timestampMs
     return this.#sign * (byTime || a.partition - b.partition || a.offset - b.offset)
   }
@@ -171,7 +171,7 @@ export class SearchRounds<T extends Position> {
     for (const match of this.#waiting.splice(this.#count - this.#settled)) this.#extend(this.#leftOut, match)
   }
 
-  #extend(offsets: Map<number, number>, { partition, offset }: Position): void {
+  #extend(offsets: Map<number, number>, { partition, offset }: SearchPosition): void {
     const known = offsets.get(partition)
     if (known === undefined || (offset - known) * this.#sign < 0) offsets.set(partition, offset)
   }

@@ -14,7 +14,7 @@ import type { TailRequest, TailState } from './tail.ts'
 
 const againAfterMs = 1_000
 
-export interface Following {
+export interface TailFollowing {
   readonly client: KafkaClient
   readonly request: TailRequest
   readonly filter: RecordFilter | undefined
@@ -23,7 +23,7 @@ export interface Following {
 }
 
 /** Adds new records to the state until the signal aborts. If the topic is deleted, waits until it exists again and reads it from the beginning. */
-export async function followTopic(following: Following): Promise<void> {
+export async function followTopic(following: TailFollowing): Promise<void> {
   const { client, request, state, signal } = following
   while (!signal.aborted) {
     const positions = state.positions().map(({ partition, offset }) => ({ topic: request.topic, partition, offset }))
@@ -52,7 +52,7 @@ export async function followTopic(following: Following): Promise<void> {
 
 const goneErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 
-async function receive({ client, request, filter, state }: Following, arrived: TailBatches<AnswerBatch>): Promise<void> {
+async function receive({ client, request, filter, state }: TailFollowing, arrived: TailBatches<AnswerBatch>): Promise<void> {
   const { partition, batches, fromOffset } = arrived
   const reading = { compression: client.env.compression, from: fromOffset }
   for (const batch of batches) {

@@ -8,7 +8,7 @@ export const securityFiles = { ca: 'ca.pem', certificate: 'client.crt', key: 'cl
 
 const handlers = 'org.apache.kafka.common.security'
 
-export type Setting = readonly [name: string, value: string]
+export type SnippetSetting = readonly [name: string, value: string]
 
 export const usesTls = (security: ConnectionSecurity | null): security is ConnectionSecurity =>
   security !== null && (security.protocol === 'tls' || security.protocol === 'sasl-tls')
@@ -18,9 +18,9 @@ export const usesSasl = (security: ConnectionSecurity | null): security is Conne
 const protocolNames = { plaintext: 'PLAINTEXT', tls: 'SSL', 'sasl-plaintext': 'SASL_PLAINTEXT', 'sasl-tls': 'SASL_SSL' } as const
 
 /** Settings for Java clients. None for a plain-text connection. */
-export function javaSettings(security: ConnectionSecurity | null): Setting[] {
+export function javaSettings(security: ConnectionSecurity | null): SnippetSetting[] {
   if (security === null || security.protocol === 'plaintext') return []
-  const settings: Setting[] = [['security.protocol', protocolNames[security.protocol]]]
+  const settings: SnippetSetting[] = [['security.protocol', protocolNames[security.protocol]]]
   if (usesSasl(security)) {
     settings.push(['sasl.mechanism', security.mechanism ?? 'PLAIN'], ...javaSignIn(security))
   }
@@ -33,7 +33,7 @@ export function javaSettings(security: ConnectionSecurity | null): Setting[] {
 
 const jaasText = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`
 
-function javaSignIn({ mechanism, username, oauth, aws }: ConnectionSecurity): Setting[] {
+function javaSignIn({ mechanism, username, oauth, aws }: ConnectionSecurity): SnippetSetting[] {
   if (mechanism === 'AWS_MSK_IAM') {
     const profile = aws?.credentials === 'profile' && aws.profile !== null ? ` awsProfileName=${jaasText(aws.profile)}` : ''
     return [
@@ -59,9 +59,9 @@ function javaSignIn({ mechanism, username, oauth, aws }: ConnectionSecurity): Se
 }
 
 /** Settings for librdkafka and clients based on it: kcat, Python, .NET. */
-export function librdkafkaSettings(security: ConnectionSecurity | null): Setting[] {
+export function librdkafkaSettings(security: ConnectionSecurity | null): SnippetSetting[] {
   if (security === null || security.protocol === 'plaintext') return []
-  const settings: Setting[] = [['security.protocol', protocolNames[security.protocol]]]
+  const settings: SnippetSetting[] = [['security.protocol', protocolNames[security.protocol]]]
   if (usesSasl(security)) settings.push(['sasl.mechanisms', security.mechanism ?? 'PLAIN'], ...librdkafkaSignIn(security))
   if (!usesTls(security)) return settings
   if (security.caPem !== null) settings.push(['ssl.ca.location', securityFiles.ca])
@@ -71,7 +71,7 @@ export function librdkafkaSettings(security: ConnectionSecurity | null): Setting
   return settings
 }
 
-function librdkafkaSignIn({ mechanism, username, oauth }: ConnectionSecurity): Setting[] {
+function librdkafkaSignIn({ mechanism, username, oauth }: ConnectionSecurity): SnippetSetting[] {
   if (mechanism !== 'OAUTHBEARER')
     return [
       ['sasl.username', username ?? ''],

@@ -11,7 +11,7 @@ import {
 } from '../../../broker-core/kafka/records/batch-header.ts'
 import { turns } from '../../base/turns.ts'
 import type { BatchView, BatchWindow } from '../../contract/views/storage.ts'
-import { batchSpans, sizeOf, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
+import { batchSpans, fileSizeOf, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
 import { lastSoundEntry } from '../../log-files/sound-entries.ts'
 import { offsetEntries, searchEntries, timeEntries, type IndexEntries } from '../../log-files/index-files.ts'
 import { oldBatchView } from './old-batch.ts'
@@ -55,7 +55,7 @@ export async function batchWindow(
   const [first, last] = [batches[0], batches.at(-1)]
   const isInside = (offset: number) => first !== undefined && offset >= first.baseOffset && offset <= (last?.lastOffset ?? -1)
   return {
-    segmentBytes: sizeOf(segment.path),
+    segmentBytes: fileSizeOf(segment.path),
     batches,
     offsetEntries: entriesFrom(offsets, isInside, first?.baseOffset ?? 0),
     timeEntries: entriesFrom(timeEntries(segment), isInside, first?.baseOffset ?? 0),

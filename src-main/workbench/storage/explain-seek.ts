@@ -1,15 +1,13 @@
 import { turns } from '../../base/turns.ts'
-import type { SeekExplanation, StoredRecord } from '../../contract/views/storage.ts'
+import type { SeekExplanation, SeekTarget, StoredRecord } from '../../contract/views/storage.ts'
 import type { BatchSpan, SegmentFile } from '../../log-files/batch-spans.ts'
+import { offsetEntries, searchEntries, timeEntries } from '../../log-files/index-files.ts'
 import { isSoundTime, lastSoundEntry } from '../../log-files/sound-entries.ts'
 import { newestMsOf } from '../../log-files/stored-batches.ts'
-import { oldBatchView, oldRecords } from './old-batch.ts'
 import { batchView, unhurriedSpans } from './batch-window.ts'
-import { offsetEntries, searchEntries, timeEntries } from '../../log-files/index-files.ts'
 import { newestTimeMs } from './index-entries.ts'
+import { oldBatchView, oldRecords } from './old-batch.ts'
 import { visitRecords } from './stored-batch.ts'
-
-export type SeekTarget = { readonly offset: number } | { readonly timestampMs: number }
 
 const nothingFound: SeekExplanation = {
   ...{ segmentCount: 0, segment: null, furtherSegments: 0, timeIndex: null, offsetIndex: null },

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { topicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { CorruptCheckpoint, decodeEpochs, decodePartitionOffsets } from '../../../broker-core/broker/storage/checkpoints.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -71,7 +71,7 @@ export async function retentionSettings(
   signal: AbortSignal,
 ): Promise<RetentionSettings | undefined> {
   try {
-    const values = new Map((await topicConfigs(client, topic, { signal })).map(({ name, value }) => [name, value]))
+    const values = new Map((await describeTopicConfigs(client, topic, { signal })).map(({ name, value }) => [name, value]))
     return {
       deletesByPolicy: (values.get('cleanup.policy') ?? '').includes('delete'),
       retentionMs: Number(values.get('retention.ms') ?? -1),

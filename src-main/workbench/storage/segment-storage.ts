@@ -6,7 +6,7 @@ import { decodeProducerSnapshot } from '../../../broker-core/broker/storage/prod
 import type { ProducerEntry } from '../../../broker-core/broker/storage/producer-state.ts'
 import { decodeTransactionIndex } from '../../../broker-core/broker/storage/transaction-index.ts'
 import type { ProducerView, SegmentStorage, OffsetEntry, TimeEntry } from '../../contract/views/storage.ts'
-import { sizeOf, type SegmentFile, batchSpans } from '../../log-files/batch-spans.ts'
+import { fileSizeOf, type SegmentFile, batchSpans } from '../../log-files/batch-spans.ts'
 import { offsetEntries, timeEntries, offsetEntryBytes, timeEntryBytes } from '../../log-files/index-files.ts'
 import { sampledEntries } from './index-entries.ts'
 import { isSoundEntry } from '../../log-files/sound-entries.ts'
@@ -22,7 +22,7 @@ const kinds: readonly SegmentFileKind[] = ['.log', '.index', '.timeindex', '.txn
 /** The files next to one `.log` file. Of the log itself, only the size is read. */
 export function segmentStorage(segment: SegmentFile): SegmentStorage {
   const pathOf = (kind: SegmentFileKind) => segment.path.replace(/\.log$/, kind)
-  const sizeBytes = sizeOf(segment.path)
+  const sizeBytes = fileSizeOf(segment.path)
   const offsets = offsetEntries(segment)
   const times = timeEntries(segment)
   const shown = { offsets: sampledEntries(offsets, ticksMax), times: sampledEntries(times, ticksMax) }
@@ -62,7 +62,7 @@ function contentOf(path: string, bytesMax: number): Uint8Array | undefined {
   try {
     const file = openSync(path, 'r')
     try {
-      const bytes = new Uint8Array(Math.min(sizeOf(path), bytesMax))
+      const bytes = new Uint8Array(Math.min(fileSizeOf(path), bytesMax))
       return bytes.subarray(0, readSync(file, bytes, 0, bytes.length, 0))
     } finally {
       closeSync(file)
@@ -83,7 +83,7 @@ interface ShownEntries {
 /** What is wrong with the files of a segment, as sentences that begin with the name of the file. */
 function segmentProblems(segment: SegmentFile, { offsets, times }: ShownEntries): string[] {
   const name = basename(segment.path)
-  const size = sizeOf(segment.path)
+  const size = fileSizeOf(segment.path)
   if (size === 0) return []
   const about = (kind: '.log' | '.index' | '.timeindex', problem: string | undefined): string[] =>
     problem === undefined ? [] : [`${name.replace(/\.log$/, kind)} ${problem}`]
@@ -107,7 +107,7 @@ function startProblem(segment: SegmentFile): string | undefined {
 const hasIndexes = (segment: SegmentFile): boolean => !basename(dirname(segment.path)).startsWith('__cluster_metadata-')
 
 function sizeProblem(segment: SegmentFile, kind: string, entryBytes: number): string | undefined {
-  const size = sizeOf(segment.path.replace(/\.log$/, kind))
+  const size = fileSizeOf(segment.path.replace(/\.log$/, kind))
   if (size % entryBytes !== 0) return `is damaged: ${size % entryBytes} bytes are left after its last whole entry`
   if (size > 0 || segment.nextOffset === undefined || kind === '.index' || !hasIndexes(segment)) return undefined
   return 'is missing or empty; brokers write it again when they start'

@@ -14,7 +14,7 @@ import type { RecordCursor } from '../../../broker-core/kafka/records/record-rea
 import { turns } from '../../base/turns.ts'
 import type { StoredRecord } from '../../contract/views/storage.ts'
 import { notFound } from '../../base/failures.ts'
-import { sizeOf } from '../../log-files/batch-spans.ts'
+import { fileSizeOf } from '../../log-files/batch-spans.ts'
 import type { SegmentFile } from '../../log-files/batch-spans.ts'
 import { checksumOf } from '../../log-files/next-sound-batch.ts'
 
@@ -34,7 +34,7 @@ export interface StoredBatch {
 
 /** Throws NOT_FOUND if no batch starts there any more. */
 export async function storedBatch({ path }: SegmentFile, position: number): Promise<StoredBatch> {
-  const left = sizeOf(path) - position
+  const left = fileSizeOf(path) - position
   const header = left < batchHeaderBytes ? new Uint8Array(0) : bytesAt(path, position, batchHeaderBytes)
   if (header.length < batchHeaderBytes || batchSizeBytes(header, 0) < batchHeaderBytes)
     throw notFound(`no batch begins at byte ${position}`)
@@ -92,7 +92,7 @@ export function visitRecords(
 function storedBatchSize(path: string, position: number): { readonly sizeBytes: number; readonly isCut: boolean } {
   const header = bytesAt(path, position, batchHeaderBytes)
   const sizeBytes = header.length < batchHeaderBytes ? Number.POSITIVE_INFINITY : batchSizeBytes(header, 0)
-  return { sizeBytes, isCut: position + sizeBytes > sizeOf(path) }
+  return { sizeBytes, isCut: position + sizeBytes > fileSizeOf(path) }
 }
 
 function recordAt(batch: Uint8Array, cursor: RecordCursor, index: number): StoredRecord {

@@ -2,7 +2,7 @@ import { baseOffsetsIn } from '../../../broker-core/kafka/model/file-names.ts'
 import { join } from 'node:path'
 import { turns } from '../../base/turns.ts'
 import { notFound } from '../../base/failures.ts'
-import { sizeOf } from '../../log-files/batch-spans.ts'
+import { fileSizeOf } from '../../log-files/batch-spans.ts'
 import type { SegmentFile } from '../../log-files/batch-spans.ts'
 import { listSegments, segmentStats } from '../../log-files/segment-list.ts'
 import type { ListedDirectory, SegmentStats } from '../../log-files/segment-list.ts'
@@ -46,7 +46,7 @@ function stored(segment: SegmentFile): StoredSegment[] {
 
 function removedFiles(directory: string, names: readonly string[]): StoredFiles['removed'] {
   const removed = names.filter(name => name.endsWith('.log.deleted'))
-  const sizes = removed.map(name => sizeOf(join(directory, name)))
+  const sizes = removed.map(name => fileSizeOf(join(directory, name)))
   return { count: removed.length, sizeBytes: sizes.reduce((sum, size) => sum + size, 0) }
 }
 

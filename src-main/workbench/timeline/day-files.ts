@@ -16,7 +16,7 @@ export interface DayFiles {
 }
 
 export const dayMs = 86_400_000
-export const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10)
+export const dayOfFile = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10)
 
 export function dayFiles(folder: string, reportProblem: (problem: string) => void): DayFiles {
   const pathOf = (day: string) => join(folder, `${day}.jsonl`)

@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
-import { dayMs, dayOf } from './day-files.ts'
+import { dayMs, dayOfFile } from './day-files.ts'
 import type { DayFiles } from './day-files.ts'
 import { lineOf, parsedLine, positionLineOf } from './event-lines.ts'
 import type { ReadPosition, StoredEvent } from './event-lines.ts'
@@ -53,7 +53,7 @@ export class EventStore {
   constructor(files: DayFiles, nowMs: () => number) {
     this.#files = files
     this.#nowMs = nowMs
-    this.#today = dayOf(nowMs())
+    this.#today = dayOfFile(nowMs())
     this.#removeOld()
     const newest = files.days().at(-1)
     if (newest !== undefined) this.#resume(newest)
@@ -99,11 +99,11 @@ export class EventStore {
       visit(event)
     }
     for (const name of this.#known().reverse()) {
-      if (name < dayOf(fromMs) || name > dayOf(toMs)) continue
+      if (name < dayOfFile(fromMs) || name > dayOfFile(toMs)) continue
       const { events } = await this.#wholeDay(name)
       for (const { event } of events.values()) {
         if (seen.has(event.id)) continue
-        const isLong = event.isOpen || (event.untilMs !== null && dayOf(event.untilMs) !== dayOf(event.atMs))
+        const isLong = event.isOpen || (event.untilMs !== null && dayOfFile(event.untilMs) !== dayOfFile(event.atMs))
         if (isLong) seen.add(event.id)
         visit(event)
       }
@@ -127,7 +127,7 @@ export class EventStore {
   /** Writes what is new. Called often; does nothing if there is nothing to do. */
   flush(how: 'due' | 'all' = 'due'): void {
     const nowMs = this.#nowMs()
-    if (dayOf(nowMs) !== this.#today) this.#beginDay(nowMs)
+    if (dayOfFile(nowMs) !== this.#today) this.#beginDay(nowMs)
     if (how === 'due' && nowMs < this.#retryAtMs) return
     // First, because a crash between the two may lose an event, but must not show it twice.
     if (!this.#isPositionWritten && this.#position !== undefined)
@@ -175,14 +175,14 @@ export class EventStore {
 
   /** Events that go on are written into the file of the new day too. */
   #beginDay(nowMs: number): void {
-    this.#today = dayOf(nowMs)
+    this.#today = dayOfFile(nowMs)
     this.#removeOld()
     this.#isPositionWritten = false
     for (const [span, event] of this.spans) this.put(event, span)
   }
 
   #removeOld(): void {
-    const oldest = dayOf(this.#nowMs() - (daysKept - 1) * dayMs)
+    const oldest = dayOfFile(this.#nowMs() - (daysKept - 1) * dayMs)
     for (const name of this.#files.days()) if (name < oldest) this.#files.remove(name)
     for (const name of this.#days.keys()) if (name < oldest) this.#days.delete(name)
   }
@@ -207,7 +207,7 @@ export class EventStore {
     const lastMs = Math.max(atMs, endMs)
     const days: string[] = []
     const oldestMs = nowMs - (daysKept - 1) * dayMs
-    for (let at = Math.max(atMs, oldestMs); dayOf(at) <= dayOf(lastMs); at += dayMs) days.push(dayOf(at))
+    for (let at = Math.max(atMs, oldestMs); dayOfFile(at) <= dayOfFile(lastMs); at += dayMs) days.push(dayOfFile(at))
     return days
   }
 

@@ -2,11 +2,11 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { TimelineEvent, TimelineKind, TimelineWindow } from '../../contract/views/timeline.ts'
 import { concerning } from './concerning.ts'
 
-export type TimelineFilter = Omit<ParsedOf<'timeline.follow'>, 'connection'>
-export type WindowRequest = Omit<ParsedOf<'timeline.window'>, 'connection'>
+export type WantedEvents = Omit<ParsedOf<'timeline.follow'>, 'connection'>
+export type EventWindowRequest = Omit<ParsedOf<'timeline.window'>, 'connection'>
 
 /** Whether an event passes the filter. An event about several topics passes for each of them. */
-export function passes(filter: TimelineFilter): (event: TimelineEvent) => boolean {
+export function passes(filter: WantedEvents): (event: TimelineEvent) => boolean {
   const { topic, partition, group, brokerId, transactionalId } = filter
   const kinds = filter.kinds === null ? undefined : new Set(filter.kinds)
   const text = filter.text.trim().toLowerCase()
@@ -27,7 +27,7 @@ const endOf = (event: TimelineEvent): number =>
   event.isOpen ? Number.POSITIVE_INFINITY : Math.max(event.atMs, event.untilMs ?? event.atMs)
 
 /** Collects the events of a period, and counts how many of each kind began in each step of it. */
-export function windowCollector(request: WindowRequest): {
+export function windowCollector(request: EventWindowRequest): {
   add(event: TimelineEvent): void
   result(): Pick<TimelineWindow, 'events' | 'total' | 'counts'>
 } {
@@ -61,7 +61,7 @@ export function windowCollector(request: WindowRequest): {
 
 export function eventsInWindow(
   events: Iterable<TimelineEvent>,
-  request: WindowRequest,
+  request: EventWindowRequest,
 ): Pick<TimelineWindow, 'events' | 'total' | 'counts'> {
   const collector = windowCollector(request)
   for (const event of events) collector.add(event)

@@ -2,7 +2,7 @@ import type { TimelineEvent, TimelineWindow } from '../../contract/views/timelin
 import { feed } from '../../base/watch.ts'
 import { concerning } from './concerning.ts'
 import { passes, windowCollector } from './events-in-window.ts'
-import type { TimelineFilter, WindowRequest } from './events-in-window.ts'
+import type { WantedEvents, EventWindowRequest } from './events-in-window.ts'
 import type { ReadPosition } from './event-lines.ts'
 import type { EventStore } from './event-store.ts'
 import type { EventEnd, ReportedEvent } from './reported-event.ts'
@@ -19,9 +19,9 @@ const spansMax = 500
 
 /** What happened in the cluster of one connection. */
 export interface TimelineView {
-  window(request: WindowRequest): Promise<TimelineWindow>
+  window(request: EventWindowRequest): Promise<TimelineWindow>
   /** New and changed events, until the signal aborts. */
-  follow(filter: TimelineFilter, signal: AbortSignal): AsyncGenerator<readonly TimelineEvent[], void>
+  follow(filter: WantedEvents, signal: AbortSignal): AsyncGenerator<readonly TimelineEvent[], void>
 }
 
 export interface Timeline extends TimelineView {

@@ -136,7 +136,7 @@ export async function* watchReassignments(
     const under = await listReassignments(client, { signal })
     const sizes = under.length === 0 ? () => null : await sizesOf(client, [...new Set(under.map(it => it.topic))], signal)
     yield under.map(it => reassignmentView(it, sizes))
-    await pause(watchEveryMs, signal)
+    await pauseUnlessAborted(watchEveryMs, signal)
   }
 }
 
@@ -175,5 +175,5 @@ export async function electPreferred(
   })
 }
 
-export const pause = (ms: number, signal: AbortSignal): Promise<void> =>
+export const pauseUnlessAborted = (ms: number, signal: AbortSignal): Promise<void> =>
   setTimeout(ms, undefined, { signal }).catch(() => undefined)

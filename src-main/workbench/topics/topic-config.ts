@@ -1,4 +1,4 @@
-import { topicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ConfigValue } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { inMilliseconds } from '../../../broker-core/kafka/model/config-values.ts'
@@ -19,7 +19,7 @@ const sources: Readonly<Record<ConfigValue['source'], ConfigSource>> = {
 
 /** All effective values. Those that are set on the topic come first. */
 export async function readTopicConfig(client: KafkaClient, topic: string, signal: AbortSignal): Promise<ConfigEntry[]> {
-  const configs = await topicConfigs(client, topic, { documentation: true, signal })
+  const configs = await describeTopicConfigs(client, topic, { documentation: true, signal })
   const entries = configs.map(config => ({
     name: config.name,
     value: config.isSensitive ? null : config.value,

@@ -26,7 +26,7 @@ interface HeldSources {
   readonly signal: AbortSignal
 }
 
-interface Ends {
+interface PartitionEnds {
   readonly topic: string
   readonly partition: number
   readonly lastStableOffset: number
@@ -34,7 +34,7 @@ interface Ends {
 }
 
 interface Holder {
-  readonly ends: Ends
+  readonly ends: PartitionEnds
   readonly producer: ActiveProducer
 }
 
@@ -64,11 +64,11 @@ export async function heldPartitions(client: KafkaClient, sources: HeldSources):
 /** Asks each leader once. One that does not answer must not hide what the others know. */
 async function holdersOf(
   client: KafkaClient,
-  behind: readonly Ends[],
+  behind: readonly PartitionEnds[],
   { topics }: ClusterMetadata,
   signal: AbortSignal,
 ): Promise<readonly Holder[]> {
-  const leaderOf = ({ topic, partition }: Ends) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
+  const leaderOf = ({ topic, partition }: PartitionEnds) => topics.get(topic)?.partitions[partition]?.leaderId ?? -1
   const leaders = [...new Set(behind.map(leaderOf))].filter(nodeId => nodeId >= 0)
   const answers = await inTurns(leaders, atOnce, async nodeId => {
     const led = behind.filter(it => leaderOf(it) === nodeId)
@@ -84,7 +84,7 @@ async function holdersOf(
   return answers.flat()
 }
 
-async function behindTheEnd(client: KafkaClient, { topics }: ClusterMetadata, signal: AbortSignal): Promise<Ends[]> {
+async function behindTheEnd(client: KafkaClient, { topics }: ClusterMetadata, signal: AbortSignal): Promise<PartitionEnds[]> {
   const questions = [...topics].flatMap(([topic, { partitions }]) =>
     partitions.map(({ partition }) => ({ topic, partition, at: 'latest' }) as const),
   )
@@ -144,7 +144,7 @@ const bytesMax = 65_536
  */
 async function waitingGroups(
   client: KafkaClient,
-  ends: Ends,
+  ends: PartitionEnds,
   groups: readonly SampledGroup[],
   signal: AbortSignal,
 ): Promise<readonly string[]> {
@@ -159,7 +159,7 @@ async function waitingGroups(
 }
 
 /** The offset from which on read_committed consumers get no more records, or `from` if that is earlier. */
-async function afterLastRecord(client: KafkaClient, ends: Ends, from: number, signal: AbortSignal): Promise<number> {
+async function afterLastRecord(client: KafkaClient, ends: PartitionEnds, from: number, signal: AbortSignal): Promise<number> {
   const { topic, partition, lastStableOffset } = ends
   const request = { topic, partition, offset: from, isolation: 'read_committed', bytesMax, signal } as const
   const { batches, nextOffset } = await readPartition(client, request)

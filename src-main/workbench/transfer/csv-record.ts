@@ -2,7 +2,7 @@ import type { CsvCell, CsvRow } from '../../contract/text/csv-parser.ts'
 import { cellIn, namesOf } from '../../contract/text/table.ts'
 import type { TableLayout } from '../../contract/text/table.ts'
 import { base64Mark, isGuarded } from './csv-text.ts'
-import { isBase64, partitionNumber, recordTime, utf8 } from './imported-record.ts'
+import { isBase64, partitionNumber, importedTime, utf8 } from './imported-record.ts'
 import type { ImportedHeader, ImportedRecord, TimesOfFile } from './imported-record.ts'
 import type { ColumnKinds } from './column-kinds.ts'
 import type { SpreadsheetTraces } from './spreadsheet-traces.ts'
@@ -54,7 +54,7 @@ export function csvRecords(reading: CsvReading): (row: CsvRow, source: () => str
     const bytes = (column: number) => cellBytes(cells[column], reading.keepApostrophes)
     return {
       partition: partitionNumber(text(columns.partition)),
-      timestampMs: recordTime(text(columns.timestamp), areMilliseconds, times),
+      timestampMs: importedTime(text(columns.timestamp), areMilliseconds, times),
       key: bytes(columns.key),
       value: fields.value === 'whole' ? rowObject(cells, reading) : bytes(columns.value),
       headers: headersOf(withoutApostrophe(text(columns.headers), reading.keepApostrophes)),

@@ -44,7 +44,7 @@ export interface TimesOfFile {
 }
 
 /** Undefined for an empty text and for -1, Kafka's mark for no timestamp. Throws for text that is not a time. */
-export function recordTime(text: string, areMilliseconds: boolean, times: TimesOfFile): number | undefined {
+export function importedTime(text: string, areMilliseconds: boolean, times: TimesOfFile): number | undefined {
   const typed = text.trim()
   if (typed === '' || typed === '-1') return undefined
   if (/^\d+$/.test(typed) && (areMilliseconds || typed.length < 9)) return milliseconds(typed)

@@ -7,7 +7,7 @@ import {
   type TimesOfFile,
   base64Bytes,
   partitionNumber,
-  recordTime,
+  importedTime,
   utf8,
   type ImportedHeader,
   type ImportedRecord,
@@ -15,7 +15,7 @@ import {
 import { jsonValues } from './json-values.ts'
 import {
   findFields,
-  listed,
+  shortList,
   wantedFields,
   type KeptFacts,
   type RecordFields,
@@ -98,13 +98,13 @@ function understood(sample: readonly SampleValue[], names: readonly string[]): U
   if (found === undefined || (found.isVague && found.fields.key === null))
     return {
       fields: wholeValue,
-      unclear: `line ${firstLine} ${names.length === 0 ? 'is not an object' : `has ${listed(names)}, but no “value”`}`,
+      unclear: `line ${firstLine} ${names.length === 0 ? 'is not an object' : `has ${shortList(names)}, but no “value”`}`,
     }
   // Later lines may have keys and headers, even if the first ones do not.
   const fields = { ...found.fields, key: found.fields.key ?? 'key', headers: found.fields.headers ?? 'headers' }
   if (found.unknown.length === 0) return { fields, unclear: null }
   const line = sample.find(it => it.names.some(name => found.unknown.includes(name)))?.line ?? firstLine
-  const unclear = `line ${line} has ${listed(found.unknown)}: records have no such fields`
+  const unclear = `line ${line} has ${shortList(found.unknown)}: records have no such fields`
   return { fields: found.fields.key === null ? wholeValue : fields, unclear }
 }
 
@@ -148,7 +148,7 @@ function surroundings(parts: Parts, fields: RecordFields, times: TimesOfFile): O
   const headers = fields.headers === null ? undefined : parts.get(fields.headers)
   return {
     partition: partitionNumber(plain(fields.partition)),
-    timestampMs: recordTime(plain(fields.timestamp), fields.timestamp !== null && isMillisecondsName(fields.timestamp), times),
+    timestampMs: importedTime(plain(fields.timestamp), fields.timestamp !== null && isMillisecondsName(fields.timestamp), times),
     key: fields.key === null ? null : partBytes(parts, fields.key),
     headers: headers === undefined ? [] : headerList(JSON.parse(headers), headerStyle(parts, fields)),
   }

@@ -74,7 +74,7 @@ export const wantedFields = (fields: RecordFields, { keepPartition, keepTimestam
 })
 
 /** Lists the first few names for a message. */
-export function listed(some: readonly string[]): string {
+export function shortList(some: readonly string[]): string {
   const shown = some.slice(0, 4).map(name => `“${name.slice(0, 40)}”`)
   const rest = some.length > shown.length ? [`${some.length - shown.length} more`] : []
   const all = [...shown, ...rest]

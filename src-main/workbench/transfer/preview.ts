@@ -1,4 +1,4 @@
-import { topicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { oddTime } from '../../contract/text/record-time.ts'
@@ -62,7 +62,7 @@ async function firstRecords(file: RecordFile, count: number): Promise<ReadRecord
 /** Undefined when the cluster does not report it. */
 async function isCompacted(client: KafkaClient, topic: string, signal: AbortSignal): Promise<boolean | undefined> {
   try {
-    const configs = await topicConfigs(client, topic, { signal })
+    const configs = await describeTopicConfigs(client, topic, { signal })
     return configs.find(({ name }) => name === 'cleanup.policy')?.value?.includes('compact')
   } catch {
     signal.throwIfAborted()

@@ -10,7 +10,7 @@ import { ColumnKinds } from './column-kinds.ts'
 import { columnNames, csvRecords } from './csv-record.ts'
 import type { CsvReading } from './csv-record.ts'
 import type { ImportedRecord } from './imported-record.ts'
-import { countKnown, findFields, listed, wantedFields } from './known-fields.ts'
+import { countKnown, findFields, shortList, wantedFields } from './known-fields.ts'
 import type { KeptFacts, RecordFields } from './known-fields.ts'
 import type { ReadRecord, RecordFile } from './record-file.ts'
 import { SpreadsheetTraces } from './spreadsheet-traces.ts'
@@ -55,7 +55,7 @@ export async function openTableRecords(file: TextFile, reading: ImportReading, k
       unclearTotal(rows),
     findings: () => ({
       warnings: [
-        ...(found.unused.length === 0 ? [] : [`Not imported: ${listed(found.unused)}.`]),
+        ...(found.unused.length === 0 ? [] : [`Not imported: ${shortList(found.unused)}.`]),
         ...traces.warnings(),
         ...times.notes,
       ],
@@ -93,7 +93,7 @@ function understood(names: readonly string[], { head }: TableLayout, sample: str
   const found = findFields(names)
   if (found === undefined)
     return whole(
-      `there is no column “value” (line ${head.number} has ${listed(names)})`,
+      `there is no column “value” (line ${head.number} has ${shortList(names)})`,
       names.find(it => it.toLowerCase() === 'key') ?? null,
     )
   const { fields, unknown } = found
@@ -102,7 +102,7 @@ function understood(names: readonly string[], { head }: TableLayout, sample: str
   const unclear = isAltered
     ? 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
     : found.isVague && unknown.length > 0
-      ? `the value could be ${listed([(fields.value as { field: string }).field])}, or the whole row with ${listed(unknown)}`
+      ? `the value could be ${shortList([(fields.value as { field: string }).field])}, or the whole row with ${shortList(unknown)}`
       : null
   return { fields, unclear, unused: unknown }
 }

@@ -18,7 +18,7 @@ export interface Grant {
   readonly usedCount: number | undefined
 }
 
-export interface Cell {
+export interface MatrixCell {
   readonly grants: readonly Grant[]
   readonly refusals: number
 }
@@ -26,9 +26,9 @@ export interface Cell {
 export interface MatrixRow {
   readonly principal: string
   /** One for each column of topics. */
-  readonly topics: readonly Cell[]
-  readonly groups: Cell
-  readonly others: Cell
+  readonly topics: readonly MatrixCell[]
+  readonly groups: MatrixCell
+  readonly others: MatrixCell
 }
 
 const columnsMax = 6
@@ -41,7 +41,7 @@ const familyOf = (name: string): string => {
 }
 
 /** A column for each topic, or for what names begin with if there are too many. The last one then has the rest. */
-export function topicColumns(topics: readonly string[]): readonly TopicColumn[] {
+export function matrixTopics(topics: readonly string[]): readonly TopicColumn[] {
   if (topics.length <= columnsMax) return topics.map(title => ({ title, topics: [title] }))
   const families = new Map<string, string[]>()
   for (const name of topics) {
@@ -79,7 +79,7 @@ export function matrixRow(
   const refused = seen?.refused.filter(it => it.principal === principal) ?? []
   const refusals = (isHere: (resourceType: string, name: string) => boolean) =>
     refused.filter(it => isHere(it.resourceType, it.resource)).reduce((sum, { count }) => sum + count, 0)
-  const named = (isHere: (resourceType: string) => boolean): Cell => ({
+  const named = (isHere: (resourceType: string) => boolean): MatrixCell => ({
     grants: namedGrants(
       own.all.filter(rule => isHere(rule.resourceType)),
       used,

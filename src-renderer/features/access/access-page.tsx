@@ -15,7 +15,7 @@ import { Refusals } from './refusals.tsx'
 import { RehearsalBanner, RehearseView } from './rehearse-view.tsx'
 import { RulesView } from './rules-view.tsx'
 import { texts } from './texts.ts'
-import { TokensView } from './tokens-view.tsx'
+import { TokensPanel } from './tokens-view.tsx'
 import { refreshMs, useAccessCluster } from './use-access.ts'
 import { UsersView } from './users-view.tsx'
 
@@ -82,7 +82,7 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
       {view === 'users' && <UsersView cluster={cluster} users={users} />}
       {view === 'rules' && rules !== null && <RulesView cluster={cluster} rules={rules} />}
       {view === 'quotas' && <QuotasView cluster={cluster} />}
-      {view === 'tokens' && <TokensView cluster={cluster} />}
+      {view === 'tokens' && <TokensPanel cluster={cluster} />}
       {view === 'connect' && security !== undefined && (
         <Scroll>
           <ConnectView security={security} reload={reload} />

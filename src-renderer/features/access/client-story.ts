@@ -3,7 +3,7 @@ import { formatAgo, plural } from '../../widgets/format.ts'
 import type { Tone } from '../../widgets/tone.ts'
 
 /** What one application did, in a sentence. */
-export interface Story {
+export interface ClientStory {
   readonly text: string
   readonly tone: Tone | undefined
 }
@@ -15,7 +15,7 @@ const patienceMs = 15_000
 export const isShutOut = ({ lastSignInMs, refusal }: ClientView, nowMs: number): boolean =>
   refusal?.step === 'sign-in' && refusal.lastMs > (lastSignInMs ?? 0) && nowMs - refusal.lastMs < 4 * patienceMs
 
-export function storyOf(client: ClientView, rehearsal: RehearsalView | null, nowMs: number): Story {
+export function clientStoryOf(client: ClientView, rehearsal: RehearsalView | null, nowMs: number): ClientStory {
   const { connections, lastSignInMs, refusal } = client
   if (refusal === null) return unrefused(client, rehearsal)
   const when = nowMs - refusal.lastMs < 2_000 ? 'just now' : formatAgo(refusal.lastMs, nowMs)
@@ -32,7 +32,7 @@ export function storyOf(client: ClientView, rehearsal: RehearsalView | null, now
   return { text: `${refused}${then}`, tone: 'bad' }
 }
 
-function unrefused({ connections, lastSignInMs, user }: ClientView, rehearsal: RehearsalView | null): Story {
+function unrefused({ connections, lastSignInMs, user }: ClientView, rehearsal: RehearsalView | null): ClientStory {
   const isNew = rehearsal !== null && (lastSignInMs ?? 0) >= rehearsal.sinceMs
   const wasCutOff = rehearsal !== null && !isNew && disconnects(rehearsal.mishap, user)
   if (wasCutOff && rehearsal.untilMs === null) return { text: 'Lost its connections, and has not signed in again.', tone: 'warn' }

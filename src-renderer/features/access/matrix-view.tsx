@@ -5,7 +5,7 @@ import { Button } from '../../widgets/button.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { TextField } from '../../widgets/fields.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
-import { type Cell, type Grant, type MatrixRow, matrixRow, principalsOf, topicColumns } from './access-matrix.ts'
+import { type MatrixCell, type Grant, type MatrixRow, matrixRow, principalsOf, matrixTopics } from './access-matrix.ts'
 import styles from './access.module.css'
 import { texts } from './texts.ts'
 import { UserDialog } from './user-dialog.tsx'
@@ -33,7 +33,7 @@ export function MatrixView({ administrator, rules, seen, topics, users }: Matrix
   const [asked, setAsked] = useState<string | null>(null)
   const everybody = useMemo(() => principalsOf(rules, users), [rules, users])
   const principals = useMemo(() => narrowed(everybody, search), [everybody, search])
-  const columns = useMemo(() => topicColumns(narrowed(topics, search)), [topics, search])
+  const columns = useMemo(() => matrixTopics(narrowed(topics, search)), [topics, search])
   const rows = useMemo(
     () => principals.slice(0, rowsMax).map(principal => matrixRow(principal, columns, rules, seen)),
     [principals, rowsMax, columns, rules, seen],
@@ -119,7 +119,7 @@ function UserRow({ isSuperUser, onAsk, row, seen, sizes }: RowProps) {
   const { groups, others, principal, topics } = row
   const clients = seen?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
   const connections = clients.reduce((sum, client) => sum + client.connections, 0)
-  const cell = (of: Cell, size?: number) =>
+  const cell = (of: MatrixCell, size?: number) =>
     isSuperUser ? <span className="muted">{words.all}</span> : <Grants cell={of} size={size} />
   return (
     <tr>
@@ -142,7 +142,7 @@ function UserRow({ isSuperUser, onAsk, row, seen, sizes }: RowProps) {
 }
 
 /** `size` is the number of topics in the column; undefined for a column of other resources. */
-const Grants = ({ cell, size }: { readonly cell: Cell; readonly size: number | undefined }) => (
+const Grants = ({ cell, size }: { readonly cell: MatrixCell; readonly size: number | undefined }) => (
   <div className={styles.grants}>
     {cell.grants.map(grant => (
       <GrantMark key={`${grant.isDenied} ${grant.operation}`} {...{ grant, size }} />

@@ -7,7 +7,7 @@ interface PreviewProps {
 }
 
 /** What a change will do, as commands of Kafka's tools. Lines break between words, not at the hyphen of an option. */
-export const Preview = ({ commands, title = texts.preview }: PreviewProps) => (
+export const CommandPreview = ({ commands, title = texts.preview }: PreviewProps) => (
   <div className={styles.preview}>
     <b>{title}</b>
     <pre>

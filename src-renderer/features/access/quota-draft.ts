@@ -26,7 +26,7 @@ export const typesOf = (scope: Scope): readonly EntityType[] => (scope === 'both
 export const limitsOf = (scope: Scope): readonly LimitName[] =>
   limitNames.filter(name => (name === 'connection_creation_rate') === (scope === 'ip'))
 
-export const draftOf = (quota: QuotaView | undefined): QuotaDraft => ({
+export const quotaDraftOf = (quota: QuotaView | undefined): QuotaDraft => ({
   scope: quota?.entity.length === 2 ? 'both' : (quota?.entity[0]?.type ?? 'user'),
   names: Object.fromEntries(quota?.entity.map(({ name, type }) => [type, name ?? '']) ?? []),
   limits: Object.fromEntries(Object.entries(quota?.limits ?? {}).map(([name, value]) => [name, String(value)])),
@@ -44,7 +44,7 @@ export function limitIn(name: LimitName, typed = ''): number | null | undefined 
 }
 
 /** Whom it is for, and the limits that differ from `before`. */
-export function changeOf({ limits, names, scope }: QuotaDraft, before: QuotaView | undefined) {
+export function quotaChangeOf({ limits, names, scope }: QuotaDraft, before: QuotaView | undefined) {
   const typed = limitsOf(scope).map(name => [name, limitIn(name, limits[name])] as const)
   const changed = typed.flatMap(([name, value]) =>
     value === undefined || value === (before?.limits[name] ?? null) ? [] : [[name, value] as const],

@@ -15,10 +15,10 @@ import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './access.module.css'
 import { quotaCommand } from './commands.ts'
-import { Preview } from './preview.tsx'
+import { CommandPreview } from './preview.tsx'
 import {
-  changeOf,
-  draftOf,
+  quotaChangeOf,
+  quotaDraftOf,
   isInBytes,
   limitIn,
   limitNames,
@@ -44,7 +44,7 @@ const columns: readonly Column<QuotaView>[] = [
   ),
 ]
 
-type Change = Pick<ReturnType<typeof changeOf>, 'entity' | 'limits'>
+type Change = Pick<ReturnType<typeof quotaChangeOf>, 'entity' | 'limits'>
 type Open =
   | { readonly kind: 'change'; readonly quota: QuotaView | undefined }
   | { readonly kind: 'remove'; readonly quota: QuotaView }
@@ -92,7 +92,7 @@ export function QuotasView({ cluster: { connection, readOnly, server } }: { read
           run={() => save(removalOf(open.quota), words.removed)}
         >
           <p>{words.removeHint(words.whom(open.quota.entity))}</p>
-          <Preview commands={[quotaCommand(open.quota.entity, removalOf(open.quota).limits, server)]} />
+          <CommandPreview commands={[quotaCommand(open.quota.entity, removalOf(open.quota).limits, server)]} />
         </ConfirmDialog>
       )}
     </>
@@ -113,8 +113,8 @@ interface QuotaProps {
 }
 
 function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
-  const [draft, setDraft] = useState(() => draftOf(quota))
-  const change = changeOf(draft, quota)
+  const [draft, setDraft] = useState(() => quotaDraftOf(quota))
+  const change = quotaChangeOf(draft, quota)
   const save = useAction(() => onSave(change).then(onClose))
   return (
     <Dialog
@@ -144,7 +144,7 @@ function QuotaDialog({ onClose, onSave, quota, server }: QuotaProps) {
           />
         ))}
       </div>
-      <Preview commands={[quotaCommand(change.entity, change.limits, server)]} />
+      <CommandPreview commands={[quotaCommand(change.entity, change.limits, server)]} />
     </Dialog>
   )
 }

@@ -7,8 +7,8 @@ import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { formatTime } from '../../widgets/time.ts'
 import styles from './access.module.css'
-import { isShutOut, storyOf } from './client-story.ts'
-import { Preview } from './preview.tsx'
+import { isShutOut, clientStoryOf } from './client-story.ts'
+import { CommandPreview } from './preview.tsx'
 import { aclCommands, ruleFor } from './rule-text.ts'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
@@ -42,7 +42,7 @@ export function Refusals({ cluster, seen }: { readonly cluster: AccessCluster; r
         .map(client => (
           <div key={clientKey(client)} className={styles.shutOut}>
             <p className="grow">
-              <b>{words.shutOut(client)}</b> {storyOf(client, null, nowMs).text}
+              <b>{words.shutOut(client)}</b> {clientStoryOf(client, null, nowMs).text}
             </p>
             <Button tone="quiet" onClick={() => ignore(clientKey(client))}>
               {words.ignore}
@@ -95,7 +95,7 @@ function Refusal({ cluster, one, onIgnore }: RefusalProps) {
           <b>{words.denied}</b>
         ) : (
           <>
-            <Preview title={words.proposal} commands={[aclCommands([rule], cluster.server)]} />
+            <CommandPreview title={words.proposal} commands={[aclCommands([rule], cluster.server)]} />
             <p className="muted">{words.nothingElse}</p>
           </>
         )}

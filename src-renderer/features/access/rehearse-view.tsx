@@ -13,7 +13,7 @@ import { Select } from '../../widgets/select.tsx'
 import { Banner, FailureText, useNow } from '../../widgets/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './access.module.css'
-import { removable, storyOf } from './client-story.ts'
+import { removable, clientStoryOf } from './client-story.ts'
 import { texts } from './texts.ts'
 
 const words = texts.rehearse
@@ -136,7 +136,7 @@ function Clients({ clients, rehearsal }: { readonly clients: readonly ClientView
         {clients
           .toSorted((a, b) => orderOf(a).localeCompare(orderOf(b)))
           .map(client => {
-            const { text, tone } = storyOf(client, rehearsal, nowMs)
+            const { text, tone } = clientStoryOf(client, rehearsal, nowMs)
             return (
               <tr key={orderOf(client)}>
                 <th scope="row">

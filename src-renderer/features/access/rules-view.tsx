@@ -11,7 +11,7 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './access.module.css'
-import { Preview } from './preview.tsx'
+import { CommandPreview } from './preview.tsx'
 import { aclCommands, ruleKey } from './rule-text.ts'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
@@ -71,7 +71,7 @@ export function RulesView({ cluster, rules }: { readonly cluster: AccessCluster;
           }}
         >
           <p>{words.removeHint}</p>
-          <Preview commands={[aclCommands([open.rule], cluster.server, '--remove')]} />
+          <CommandPreview commands={[aclCommands([open.rule], cluster.server, '--remove')]} />
         </ConfirmDialog>
       )}
     </>
@@ -118,7 +118,7 @@ function RuleDialog({ cluster, onClose, rule }: RuleDialogProps) {
       }
     >
       <RuleFields draft={draft} onChange={patch => setDraft(before => fitting({ ...before, ...patch }))} />
-      <Preview
+      <CommandPreview
         commands={[
           aclCommands([draft], cluster.server),
           ...(rule === undefined ? [] : [aclCommands([rule], cluster.server, '--remove')]),

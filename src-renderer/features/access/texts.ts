@@ -2,7 +2,7 @@ import type { AccessRuleView, QuotaView } from '../../../src-main/contract/views
 import type { ClientView, PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatCount, plural } from '../../widgets/format.ts'
 
-export const nameOf = (principal: string): string =>
+export const principalName = (principal: string): string =>
   principal === 'User:*'
     ? 'everybody'
     : principal === 'User:ANONYMOUS'
@@ -22,7 +22,7 @@ const entityNames = { user: 'user', 'client-id': 'client ID', ip: 'address' }
 /** All texts about users and rules. */
 export const texts = {
   page: 'Access',
-  nameOf,
+  nameOf: principalName,
   operation,
   resource: (type: string): string => resources[type] ?? type.toLowerCase(),
   summary: (users: number, topics: number) => `${plural(users, 'user')}, ${plural(topics, 'topic')}`,
@@ -86,7 +86,7 @@ export const texts = {
   refusals: {
     label: 'Refusals',
     title: (principal: string, name: string, type: string, resource: string) =>
-      `${nameOf(principal)} may not ${operation(name)} ${type === 'TOPIC' ? '' : `the ${resources[type] ?? type} `}${type === 'CLUSTER' ? '' : resource}`.trim(),
+      `${principalName(principal)} may not ${operation(name)} ${type === 'TOPIC' ? '' : `the ${resources[type] ?? type} `}${type === 'CLUSTER' ? '' : resource}`.trim(),
     detail: (count: number, since: string, client: string) => `Refused ${plural(count, 'time')} since ${since}: ${client}.`,
     client: (id: string, host: string) => (id === '' ? `a client at ${host}` : `client ${id} at ${host}`),
     proposal: 'The smallest rule that is enough',
@@ -125,7 +125,7 @@ export const texts = {
   },
 
   user: {
-    title: (principal: string) => `What may ${nameOf(principal)} do?`,
+    title: (principal: string) => `What may ${principalName(principal)} do?`,
     superUser: 'Everything. It is a super user, so no rule applies to it.',
     search: 'Resource',
     searchHint: 'Type any name to ask about it, also one that does not exist yet.',
@@ -234,7 +234,7 @@ export const texts = {
     whose: 'Whose password',
     which: 'Which permission',
     permission: ({ operation: name, principal, resource, resourceType }: PermissionView) =>
-      `${nameOf(principal)}: ${operation(name)} ${resource === '*' ? 'any topic' : `${resources[resourceType]} ${resource}`}`,
+      `${principalName(principal)}: ${operation(name)} ${resource === '*' ? 'any topic' : `${resources[resourceType]} ${resource}`}`,
     undo: 'Undo',
     running: (title: string) => `A rehearsal is running: ${title.toLowerCase()}.`,
     clients: 'What applications did',
@@ -255,10 +255,10 @@ export const texts = {
     title: 'Learn what an application needs',
     user: 'User of the application',
     begin: 'Allow everything and learn',
-    running: (principal: string) => `${nameOf(principal)} may do everything for now.`,
+    running: (principal: string) => `${principalName(principal)} may do everything for now.`,
     noted: (count: number) => `Use the application. It has needed ${plural(count, 'permission')} so far.`,
     finish: 'Finish',
-    result: (principal: string) => `What ${nameOf(principal)} needs`,
+    result: (principal: string) => `What ${principalName(principal)} needs`,
     nothing: 'It did nothing while it was watched. Learn again, and use the application meanwhile.',
     incomplete: 'There was more than the brokers note, so these rules may not be enough.',
     formats: 'Format',

@@ -1,4 +1,4 @@
-import { nameOf } from './texts.ts'
+import { principalName } from './texts.ts'
 
 /** The texts about delegation tokens. */
 export const tokenTexts = {
@@ -36,6 +36,6 @@ export const tokenTexts = {
   renewed: 'Token renewed',
   removeTitle: 'Delete this token?',
   removeAction: 'Delete token',
-  removeHint: (tokenId: string, owner: string) => `Nobody can sign in as ${nameOf(owner)} with ${tokenId} any more.`,
+  removeHint: (tokenId: string, owner: string) => `Nobody can sign in as ${principalName(owner)} with ${tokenId} any more.`,
   removed: 'Token deleted',
 }

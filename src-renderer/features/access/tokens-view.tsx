@@ -16,7 +16,7 @@ import { formatTime } from '../../widgets/time.ts'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { tokenCreation, tokenExpiry, tokenLogin, tokenRenewal } from './commands.ts'
-import { Preview } from './preview.tsx'
+import { CommandPreview } from './preview.tsx'
 import { texts } from './texts.ts'
 import { tokenTexts as words } from './token-texts.ts'
 import { refreshMs, settling, type AccessCluster } from './use-access.ts'
@@ -39,7 +39,7 @@ function columnsIn(timeZone: string): readonly Column<TokenView>[] {
 type Open = { readonly kind: 'add' } | { readonly kind: 'renew' | 'remove'; readonly token: TokenView }
 
 /** Delegation tokens. Their secrets go to the clipboard and are never shown. */
-export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
+export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
   const { connection, readOnly, signedInServer: server } = cluster
   const state = useCall('access.tokens', { connection }, { refreshMs })
   const [open, setOpen] = useState<Open | null>(null)
@@ -91,7 +91,7 @@ export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
           run={() => remove(open.token)}
         >
           <p>{words.removeHint(open.token.tokenId, open.token.owner)}</p>
-          <Preview commands={[tokenExpiry(server)]} />
+          <CommandPreview commands={[tokenExpiry(server)]} />
         </ConfirmDialog>
       )}
     </>
@@ -196,7 +196,7 @@ function PeriodDialog({ action, children, command, label, onClose, run, title }:
         value={typed}
         onChange={setTyped}
       />
-      <Preview commands={[command(periodMs ?? null)]} />
+      <CommandPreview commands={[command(periodMs ?? null)]} />
     </Dialog>
   )
 }

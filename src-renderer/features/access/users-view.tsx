@@ -11,7 +11,7 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { passwordCommands, userRemoval } from './commands.ts'
-import { Preview } from './preview.tsx'
+import { CommandPreview } from './preview.tsx'
 import { texts } from './texts.ts'
 import type { AccessCluster } from './use-access.ts'
 
@@ -77,7 +77,7 @@ export function UsersView({ cluster, users }: { readonly cluster: AccessCluster;
           }}
         >
           <p>{words.removeHint}</p>
-          <Preview commands={[userRemoval(open.user, cluster.server)]} />
+          <CommandPreview commands={[userRemoval(open.user, cluster.server)]} />
         </ConfirmDialog>
       )}
     </>
@@ -123,7 +123,7 @@ function PasswordDialog({ cluster, name, onClose }: PasswordProps) {
         value={password}
         onChange={setPassword}
       />
-      <Preview commands={passwordCommands(user, cluster.server)} />
+      <CommandPreview commands={passwordCommands(user, cluster.server)} />
     </Dialog>
   )
 }

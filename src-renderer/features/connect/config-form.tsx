@@ -1,7 +1,8 @@
 import { useId, useState } from 'react'
 import { X } from 'lucide-react'
-import { hasSecretName, hidden } from '../../../src-main/contract/connector-secrets.ts'
-import type { ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { hasSecretName, hiddenSecret } from '../../../src-main/contract/connector-secrets.ts'
+import type { ConnectorConfig, ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { fieldGroups, isNumberField } from './connector-config.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { valueMeaning } from '../../common/config-value-text.ts'
 import { plainSetting } from '../../common/typed-setting.ts'
@@ -9,8 +10,6 @@ import { Button, IconButton } from '../../widgets/button.tsx'
 import { Checkbox, TextField } from '../../widgets/fields.tsx'
 import { SearchSelect } from '../../widgets/search-select.tsx'
 import { FailureText } from '../../widgets/states.tsx'
-import { fieldGroups, isNumber } from './connector-config.ts'
-import type { Config } from './connector-config.ts'
 import { pluginName } from './connector-state.ts'
 import styles from './connect.module.css'
 import { texts } from './texts.ts'
@@ -20,14 +19,14 @@ const words = texts.editor
 interface ConfigFormProps {
   readonly connection: string
   readonly isNew: boolean
-  readonly config: Config
+  readonly config: ConnectorConfig
   /** The settings before this change. */
-  readonly stored: Config
+  readonly stored: ConnectorConfig
   readonly fields: readonly ConnectorField[]
   /** False until somebody wants to save: a new form is not wrong for being empty. */
   readonly showsMissing: boolean
   readonly firstFind: string
-  readonly onChange: (config: Config) => void
+  readonly onChange: (config: ConnectorConfig) => void
   /** A field was left. */
   readonly onSettled: () => void
 }
@@ -111,9 +110,9 @@ function Setting({ field, config, stored, showsMissing, set, onSettled }: WithSe
   const { name, type, documentation } = field
   const listId = useId()
   const value = config[name]
-  const isKept = value === hidden
+  const isKept = value === hiddenSecret
   const choices = type === 'BOOLEAN' ? ['true', 'false'] : field.recommended
-  const meaning = isNumber(field)
+  const meaning = isNumberField(field)
     ? valueMeaning(name, value === undefined ? field.defaultValue : plainSetting(name, value))
     : null
   // A field of one line would drop the line breaks of a query or a certificate.
@@ -136,7 +135,7 @@ function Setting({ field, config, stored, showsMissing, set, onSettled }: WithSe
         placeholder={isKept ? words.kept : (field.defaultValue ?? '')}
         hint={isLong ? words.severalLines : (meaning ?? undefined)}
         error={value === undefined && !showsMissing ? undefined : field.errors[0]}
-        onChange={text => set(name, text === '' ? (stored[name] === hidden ? hidden : undefined) : text)}
+        onChange={text => set(name, text === '' ? (stored[name] === hiddenSecret ? hiddenSecret : undefined) : text)}
         onBlur={onSettled}
       />
       {value !== undefined && (

@@ -6,7 +6,7 @@ import { PageLink } from '../../navigation/page-link.tsx'
 import { classes } from '../../widgets/classes.ts'
 import { formatCount, formatRate, unknownText } from '../../widgets/format.ts'
 import type { Column } from '../../widgets/table/column.ts'
-import { connectorState, pluginName, stateText, stateTone } from './connector-state.ts'
+import { connectorState, pluginName, connectorStateText, connectorStateTone } from './connector-state.ts'
 import type { WorkerLoad } from './connector-state.ts'
 import styles from './connect.module.css'
 import { texts } from './texts.ts'
@@ -29,11 +29,11 @@ const squaresMax = 6
 
 function Tasks({ tasks }: Pick<ConnectorSummary, 'tasks'>) {
   if (tasks.length === 0 || tasks.length > squaresMax) return formatCount(tasks.length)
-  const each = tasks.map(({ task, state }) => texts.taskState(task, stateText(state))).join(', ')
+  const each = tasks.map(({ task, state }) => texts.taskState(task, connectorStateText(state))).join(', ')
   return (
     <span className={styles.tasks} role="img" aria-label={each} title={each}>
       {tasks.map(({ task, state }) => (
-        <i key={task} data-tone={stateTone(state)} />
+        <i key={task} data-tone={connectorStateTone(state)} />
       ))}
     </span>
   )

@@ -18,7 +18,7 @@ import styles from './connect.module.css'
 import { useConnectorActions, type ConnectorActions } from './connector-actions.tsx'
 import { connectSentence, failedConnector, workersOf } from './connector-state.ts'
 import { texts } from './texts.ts'
-import { Situation } from './trouble.tsx'
+import { TroubleNote } from './trouble.tsx'
 import { useKafkaSide, type KafkaSide } from './use-kafka-side.ts'
 
 const refreshMs = 3_000
@@ -107,7 +107,7 @@ function Connectors({ connection, connectors, kafka, actions }: ConnectorsProps)
   if (connectors.length === 0) return <NoConnectors actions={actions} />
   return (
     <div className={styles.body}>
-      <Situation
+      <TroubleNote
         {...{ connection, detail, trace, kafka, actions }}
         sentence={connectSentence(connectors, failed, trace?.trace)}
       />

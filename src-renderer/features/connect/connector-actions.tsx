@@ -1,7 +1,7 @@
 import { useState } from 'react'
 import type { ReactNode } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
+import type { ConnectorConfig, ConnectorSummary } from '../../../src-main/contract/views/connect.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
 import { routeId } from '../../navigation/route.ts'
@@ -9,7 +9,6 @@ import { closeTab } from '../../navigation/tabs.ts'
 import { ConfirmDialog } from '../../widgets/confirm.tsx'
 import type { MenuEntry } from '../../widgets/menu.tsx'
 import { toast } from '../../widgets/toasts.ts'
-import type { Config } from './connector-config.ts'
 import { ConnectorDialog } from './connector-dialog.tsx'
 import { hasFailed } from './connector-state.ts'
 import { texts } from './texts.ts'
@@ -20,7 +19,7 @@ type Control = Exclude<InputOf<'connect.control'>['action'], 'stop'>
 
 /** `preset` is laid over the settings that the connector has. */
 type Asked =
-  | { readonly kind: 'edit'; readonly connector: string | null; readonly preset?: Config }
+  | { readonly kind: 'edit'; readonly connector: string | null; readonly preset?: ConnectorConfig }
   | { readonly kind: 'stop' | 'delete'; readonly connector: string }
 
 export interface ConnectorActions {

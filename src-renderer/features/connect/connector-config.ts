@@ -1,18 +1,15 @@
-import { hidden } from '../../../src-main/contract/connector-secrets.ts'
+import { hiddenSecret } from '../../../src-main/contract/connector-secrets.ts'
 import { parseJavaProperties } from '../../../src-main/contract/java-properties.ts'
-import type { ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import type { ConnectorConfig, ConnectorField } from '../../../src-main/contract/views/connect.ts'
 import { plainSetting } from '../../common/typed-setting.ts'
 import { texts } from './texts.ts'
 
 const words = texts.editor
 
-/** The settings of a connector, with `name` and `connector.class`. */
-export type Config = Readonly<Record<string, string>>
-
 const first = ['name', 'connector.class']
 
 /** As the worker takes it when a connector is changed. */
-export function configText(config: Config): string {
+export function connectorConfigText(config: ConnectorConfig): string {
   const names = [
     ...first.filter(name => name in config),
     ...Object.keys(config)
@@ -22,7 +19,7 @@ export function configText(config: Config): string {
   return JSON.stringify(Object.fromEntries(names.map(name => [name, config[name]])), null, 2)
 }
 
-type ReadConfig = { readonly config: Config } | { readonly problem: string }
+type ReadConfig = { readonly config: ConnectorConfig } | { readonly problem: string }
 
 /** Reads the three forms in which connectors are passed around: JSON settings, JSON with `name` and `config`, and properties. */
 export function readConfig(text: string): ReadConfig {
@@ -49,15 +46,15 @@ function flatConfig(settings: object): ReadConfig {
 }
 
 /** Replaces `30 s` and `1 MiB` by their numbers, where the worker expects a number. */
-export function plainConfig(config: Config, fields: readonly ConnectorField[]): Config {
-  const numbers = new Set(fields.filter(isNumber).map(({ name }) => name))
-  const plain = (name: string, value: string) => (numbers.has(name) && value !== hidden ? plainSetting(name, value) : value)
+export function plainConfig(config: ConnectorConfig, fields: readonly ConnectorField[]): ConnectorConfig {
+  const numbers = new Set(fields.filter(isNumberField).map(({ name }) => name))
+  const plain = (name: string, value: string) => (numbers.has(name) && value !== hiddenSecret ? plainSetting(name, value) : value)
   return Object.fromEntries(Object.entries(config).map(([name, value]) => [name, plain(name, value)]))
 }
 
-export const isNumber = ({ type }: ConnectorField): boolean => type === 'INT' || type === 'LONG'
+export const isNumberField = ({ type }: ConnectorField): boolean => type === 'INT' || type === 'LONG'
 
-export const changedNames = (before: Config, after: Config): string[] =>
+export const changedNames = (before: ConnectorConfig, after: ConnectorConfig): string[] =>
   Object.keys({ ...before, ...after }).filter(name => before[name] !== after[name])
 
 export interface FieldChoice {
@@ -96,7 +93,7 @@ const undescribed = (name: string): ConnectorField => ({
 })
 
 /** Lets a sink skip the records that it cannot read. The worker creates the topic for them, by default with three replicas. */
-export const skipSettings = (connector: string, config: Config, brokers: number): Config => ({
+export const skipSettings = (connector: string, config: ConnectorConfig, brokers: number): ConnectorConfig => ({
   'errors.tolerance': 'all',
   'errors.deadletterqueue.topic.name':
     config['errors.deadletterqueue.topic.name'] || `${connector.replace(/[^\w.-]+/g, '-').slice(0, 240)}-failed`,

@@ -1,7 +1,8 @@
 import { useEffect, useRef, useState } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
-import type { ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import type { ConnectorConfig, ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { changedNames, connectorConfigText, plainConfig, readConfig } from './connector-config.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
@@ -15,7 +16,6 @@ import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { ConfigForm } from './config-form.tsx'
 import styles from './connect.module.css'
-import { changedNames, configText, plainConfig, readConfig, type Config } from './connector-config.ts'
 import { texts } from './texts.ts'
 
 const words = texts.editor
@@ -25,7 +25,7 @@ interface ConnectorDialogProps {
   readonly connection: string
   /** Null creates one. */
   readonly connector: string | null
-  readonly preset: Config | undefined
+  readonly preset: ConnectorConfig | undefined
   readonly onSaved: () => Promise<unknown>
   readonly onClose: () => void
 }
@@ -42,10 +42,10 @@ export function ConnectorDialog(props: ConnectorDialogProps) {
   )
 }
 
-type EditorProps = ConnectorDialogProps & { readonly stored: Config }
+type EditorProps = ConnectorDialogProps & { readonly stored: ConnectorConfig }
 
 function useEditing({ connection, connector, preset, stored, onSaved, onClose }: EditorProps) {
-  const [config, setConfig] = useState<Config>({ ...stored, ...preset })
+  const [config, setConfig] = useState<ConnectorConfig>({ ...stored, ...preset })
   /** Null in the form. */
   const [text, setText] = useState<string | null>(null)
   const [wasAsked, setAsked] = useState(false)
@@ -73,7 +73,7 @@ function useEditing({ connection, connector, preset, stored, onSaved, onClose }:
     if ('config' in read) setConfig(connector === null ? read.config : { name: connector, ...read.config })
   }
   const show = (mode: 'form' | 'text') => {
-    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : configText(config)))
+    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : connectorConfigText(config)))
     else if (text !== null && 'problem' in readConfig(text)) setAsked(true)
     else setText(null)
   }
@@ -84,7 +84,7 @@ function useEditing({ connection, connector, preset, stored, onSaved, onClose }:
 type Editing = ReturnType<typeof useEditing>
 
 /** What the worker need not be asked about. */
-function problemOf(text: string | null, config: Config, connector: string | null): string | undefined {
+function problemOf(text: string | null, config: ConnectorConfig, connector: string | null): string | undefined {
   const read = text === null ? { config } : readConfig(text)
   if ('problem' in read) return read.problem
   const { name = '', 'connector.class': plugin } = config

@@ -19,10 +19,10 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
 import { useConnectorActions } from './connector-actions.tsx'
 import type { ConnectorActions } from './connector-actions.tsx'
-import { configText } from './connector-config.ts'
-import { connectorSentence, pluginName, stateText, stateTone } from './connector-state.ts'
-import { OffsetsView } from './offsets-view.tsx'
-import { Situation } from './trouble.tsx'
+import { connectorConfigText } from './connector-config.ts'
+import { connectorSentence, pluginName, connectorStateText, connectorStateTone } from './connector-state.ts'
+import { ConnectorOffsetsView } from './offsets-view.tsx'
+import { TroubleNote } from './trouble.tsx'
 import { useKafkaSide } from './use-kafka-side.ts'
 import type { KafkaSide } from './use-kafka-side.ts'
 import styles from './connect.module.css'
@@ -64,7 +64,7 @@ export function ConnectorPage({ route }: { readonly route: RouteOf<'connector'> 
             <>
               {view === 'tasks' && <TasksView {...{ connection, detail, kafka, actions }} />}
               {view === 'settings' && <SettingsView detail={detail} />}
-              {view === 'offsets' && <OffsetsView {...{ connection, detail, kafka, actions }} />}
+              {view === 'offsets' && <ConnectorOffsetsView {...{ connection, detail, kafka, actions }} />}
             </>
           )}
         </Loaded>
@@ -105,7 +105,7 @@ function TasksView({ connection, detail, kafka, actions }: ViewProps) {
   const trace = detail.traces.find(({ task }) => task === selected) ?? detail.traces[0]
   return (
     <div className={styles.body}>
-      <Situation {...{ connection, detail, trace, kafka, actions }} sentence={connectorSentence(detail, trace?.trace)} />
+      <TroubleNote {...{ connection, detail, trace, kafka, actions }} sentence={connectorSentence(detail, trace?.trace)} />
       {kafka.isSame === true && <Links connection={connection} detail={detail} />}
       <DataTable
         {...words.tasks}
@@ -153,8 +153,8 @@ const taskColumns = (connector: string, actions: ConnectorActions): readonly Col
   { id: 'task', title: words.columns.task, widthPx: 60, align: 'end', mono: true, value: row => row.task },
   {
     ...{ id: 'state', title: words.columns.state, widthPx: 120 },
-    value: row => stateText(row.state),
-    render: row => <Status tone={stateTone(row.state)}>{stateText(row.state)}</Status>,
+    value: row => connectorStateText(row.state),
+    render: row => <Status tone={connectorStateTone(row.state)}>{connectorStateText(row.state)}</Status>,
   },
   { id: 'worker', title: words.columns.worker, widthPx: 180, mono: true, value: row => row.worker },
   { id: 'error', title: words.columns.error, widthPx: 200, grows: true, value: row => row.cause },
@@ -185,7 +185,9 @@ const SettingsView = ({ detail: { name, config } }: Pick<ViewProps, 'detail'>) =
     rowKey={([setting]) => setting}
     storageKey="connector.settings"
     initialSorting={{ column: 'name', descending: false }}
-    tools={<Button onClick={() => void copyText(configText({ ...config, name }), words.copied)}>{words.copyJson}</Button>}
+    tools={
+      <Button onClick={() => void copyText(connectorConfigText({ ...config, name }), words.copied)}>{words.copyJson}</Button>
+    }
     empty={null}
   />
 )

@@ -6,8 +6,8 @@ import { texts } from './texts.ts'
 
 const words = texts.sentence
 
-export const stateText = (state: string): string => texts.states[state] ?? state
-export const stateTone = (state: string): Tone =>
+export const connectorStateText = (state: string): string => texts.states[state] ?? state
+export const connectorStateTone = (state: string): Tone =>
   state === 'FAILED' ? 'bad' : state === 'RUNNING' ? 'good' : state === 'UNASSIGNED' || state === 'RESTARTING' ? 'warn' : 'muted'
 
 const tasksIn = ({ tasks }: ConnectorSummary, state: string): number[] =>
@@ -24,7 +24,7 @@ export function connectorState(connector: ConnectorSummary): { readonly tone: To
   if (state !== 'FAILED' && failed.length > 0) return { tone: 'bad', text: texts.tasksFailed(failed) }
   if (state === 'RUNNING' && unassigned.length > 0) return { tone: 'warn', text: texts.tasksUnassigned(unassigned) }
   if (state === 'RUNNING' && tasks.length === 0) return { tone: 'warn', text: texts.noTasks }
-  return { tone: stateTone(state), text: stateText(state) }
+  return { tone: connectorStateTone(state), text: connectorStateText(state) }
 }
 
 /** Whether a sink's converter or transformation gave up on one record. `errors.tolerance` helps only then. */
@@ -49,7 +49,7 @@ const causes = {
       : undefined,
   resting({ connector: { name, state } }) {
     const rest = state === 'PAUSED' ? words.paused : state === 'STOPPED' ? words.stopped : ''
-    return state === 'RUNNING' ? undefined : { tone: 'muted', main: words.resting(name, stateText(state)), rest }
+    return state === 'RUNNING' ? undefined : { tone: 'muted', main: words.resting(name, connectorStateText(state)), rest }
   },
   'no tasks': ({ connector: { name, tasks } }) =>
     tasks.length === 0 ? { tone: 'warn', main: words.noTasks(name), rest: words.nothingMoves } : undefined,
@@ -73,7 +73,9 @@ export function connectSentence(all: readonly ConnectorSummary[], failed?: Conne
     return { ...sentence, rest: `${sentence.rest}${words.othersFailed(all.filter(hasFailed).length - 1)}`.trim() }
   }
   const waiting = all.map(it => connectorSentence(it)).find(({ tone }) => tone === 'warn')
-  const counts = Object.keys(texts.states).map(state => [all.filter(it => it.state === state).length, stateText(state)] as const)
+  const counts = Object.keys(texts.states).map(
+    state => [all.filter(it => it.state === state).length, connectorStateText(state)] as const,
+  )
   return waiting ?? { tone: 'good', main: words.good, rest: words.counts(counts.filter(([count]) => count > 0)) }
 }
 

@@ -28,17 +28,17 @@ function objectOf(text: string): object | undefined {
 }
 
 /** As people read and type it: `orders-3` and `1200` for a sink, JSON for a source. */
-export function offsetText(stored: ConnectorOffset, isSink: boolean): ConnectorOffset {
+export function connectorOffsetText(stored: ConnectorOffset, isSink: boolean): ConnectorOffset {
   const sink = isSink ? sinkOffset(stored) : undefined
   return sink === undefined ? stored : { partition: `${sink.topic}-${sink.partition}`, offset: String(sink.offset) }
 }
 
-export type TypedOffset =
+export type TypedConnectorOffset =
   | { readonly partition: string; readonly offset: string | null }
   | { readonly problems: Partial<ConnectorOffset> }
 
-/** The opposite of `offsetText`. An empty offset becomes null, which deletes it. */
-export function typedOffset(typed: ConnectorOffset, isSink: boolean): TypedOffset {
+/** The opposite of `connectorOffsetText`. An empty offset becomes null, which deletes it. */
+export function typedOffset(typed: ConnectorOffset, isSink: boolean): TypedConnectorOffset {
   const [partition, offset] = [typed.partition.trim(), typed.offset.trim()]
   if (!isSink) {
     if (objectOf(partition) === undefined) return { problems: { partition: words.notObject } }

@@ -14,7 +14,7 @@ import { DataTable } from '../../widgets/table/data-table.tsx'
 import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import type { ConnectorActions } from './connector-actions.tsx'
-import { offsetText, sinkOffset, typedOffset } from './offset-text.ts'
+import { connectorOffsetText, sinkOffset, typedOffset } from './offset-text.ts'
 import type { KafkaSide } from './use-kafka-side.ts'
 import styles from './connect.module.css'
 import { texts } from './texts.ts'
@@ -30,7 +30,7 @@ interface OffsetsViewProps {
 }
 
 /** Where a connector stands in its topics or in its source. */
-export function OffsetsView({ connection, detail, kafka, actions }: OffsetsViewProps) {
+export function ConnectorOffsetsView({ connection, detail, kafka, actions }: OffsetsViewProps) {
   const { name: connector } = detail
   const [isSink, isStopped] = [detail.type === 'sink', detail.state === 'STOPPED']
   const offsets = useCall('connect.offsets', { connection, connector }, { refreshMs })
@@ -87,7 +87,7 @@ export function OffsetsView({ connection, detail, kafka, actions }: OffsetsViewP
       {asked !== null && asked !== 'reset' && (
         <OffsetDialog
           {...{ connection, connector, isSink, onClose }}
-          before={asked === 'new' ? undefined : offsetText(asked, isSink)}
+          before={asked === 'new' ? undefined : connectorOffsetText(asked, isSink)}
           onSaved={offsets.reload}
         />
       )}
@@ -110,14 +110,14 @@ const columnsOf = ({ linked, isSink, disabledReason, ask }: ColumnTools): readon
     widthPx: 260,
     grows: true,
     mono: true,
-    value: row => offsetText(row, isSink).partition,
+    value: row => connectorOffsetText(row, isSink).partition,
   },
   {
     ...{ id: 'offset', title: words.columns.offset, widthPx: 260, grows: true, mono: true },
     value: row => (isSink ? sinkOffset(row)?.offset : undefined) ?? row.offset,
     render(row) {
       const sink = isSink ? sinkOffset(row) : undefined
-      if (sink === undefined || linked === null) return offsetText(row, isSink).offset
+      if (sink === undefined || linked === null) return connectorOffsetText(row, isSink).offset
       const { topic, ...at } = sink
       return (
         <PageLink route={{ kind: 'topic', connection: linked, topic, view: 'messages', at: { kind: 'record', ...at } }}>
@@ -131,7 +131,7 @@ const columnsOf = ({ linked, isSink, disabledReason, ask }: ColumnTools): readon
     render: row => (
       <Button
         {...{ tone: 'quiet', className: styles.inRow, disabledReason }}
-        aria-label={words.changeOf(offsetText(row, isSink).partition)}
+        aria-label={words.changeOf(connectorOffsetText(row, isSink).partition)}
         onClick={() => ask(row)}
       >
         {words.change}

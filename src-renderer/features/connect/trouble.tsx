@@ -1,7 +1,8 @@
 import { Copy } from 'lucide-react'
 import { useState } from 'react'
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { ConnectorDetail } from '../../../src-main/contract/views/connect.ts'
+import type { ConnectorConfig, ConnectorDetail } from '../../../src-main/contract/views/connect.ts'
+import { skipSettings } from './connector-config.ts'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import type { TopicDetail } from '../../../src-main/contract/views/topics.ts'
 import { useCall } from '../../bridge/use-call.ts'
@@ -15,7 +16,6 @@ import { CodeBlock } from '../../widgets/code-block.tsx'
 import { formatCount } from '../../widgets/format.ts'
 import styles from './connect.module.css'
 import type { ConnectorActions } from './connector-actions.tsx'
-import { skipSettings, type Config } from './connector-config.ts'
 import { causesOf, isAboutRecord } from './connector-state.ts'
 import { sinkOffset, type SinkOffset } from './offset-text.ts'
 import { texts } from './texts.ts'
@@ -36,7 +36,7 @@ interface SituationProps {
 }
 
 /** The sentence. After a failure also the record, what the worker says, and the ways on. */
-export function Situation({ connection, sentence, detail, trace, kafka, actions }: SituationProps) {
+export function TroubleNote({ connection, sentence, detail, trace, kafka, actions }: SituationProps) {
   if (detail === undefined || trace === undefined)
     return (
       <div className={styles.situation}>
@@ -126,7 +126,7 @@ function WaysOn({
 }: {
   readonly connection: string
   readonly connector: string
-  readonly preset: Config
+  readonly preset: ConnectorConfig
 }) {
   const lines = Object.entries(preset).map(([name, value]) => `${name}=${value}`)
   return (

@@ -15,7 +15,16 @@ import { useAction } from '../../widgets/use-action.ts'
 import { secretStorageText } from './connection-text.ts'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
-import { additionOf, blankDraft, changeOf, draftOf, problemsOf, testOf, type Draft, type DraftProblems } from './draft.ts'
+import {
+  additionOf,
+  blankDraft,
+  changeOf,
+  connectionDraftOf,
+  draftProblemsOf,
+  testOf,
+  type Draft,
+  type DraftProblems,
+} from './draft.ts'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
 import { SecurityFields, type FieldsProps } from './security-fields.tsx'
@@ -36,7 +45,7 @@ interface ConnectionDialogProps {
 
 /** Adds or changes a connection. Mistakes are shown after the first attempt to save or test. */
 export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: ConnectionDialogProps) {
-  const [draft, setDraft] = useState<Draft>(() => (view === undefined ? blankDraft : draftOf(view)))
+  const [draft, setDraft] = useState<Draft>(() => (view === undefined ? blankDraft : connectionDraftOf(view)))
   const [isChecked, setChecked] = useState(false)
   const [isPasting, setPasting] = useState(beginsPasting)
   const [storePasswords, setStorePasswords] = useState<readonly string[]>([])
@@ -48,7 +57,7 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
   const change = (patch: Partial<Draft>) => setDraft(before => ({ ...before, ...patch }))
   const isReachable = view === undefined || view.kind === 'foreign'
   const hasServices = view?.kind !== 'directory'
-  const found = isReachable ? problemsOf(draft, view?.secretsKept) : serviceProblems(draft, view?.secretsKept)
+  const found = isReachable ? draftProblemsOf(draft, view?.secretsKept) : serviceProblems(draft, view?.secretsKept)
   const problems = isChecked ? found : {}
   const ifValid = (run: () => void) => {
     setChecked(true)

@@ -68,7 +68,7 @@ export const blankDraft: Draft = {
   identityPool: '',
 }
 
-export function draftOf(view: ConnectionView): Draft {
+export function connectionDraftOf(view: ConnectionView): Draft {
   const { security } = view
   return {
     ...blankDraft,
@@ -91,12 +91,12 @@ export function draftOf(view: ConnectionView): Draft {
   }
 }
 
-export const usesTls = (draft: Pick<Draft, 'protocol'>): boolean => draft.protocol === 'tls' || draft.protocol === 'sasl-tls'
-export const usesSasl = (draft: Pick<Draft, 'protocol'>): boolean =>
+export const draftUsesTls = (draft: Pick<Draft, 'protocol'>): boolean => draft.protocol === 'tls' || draft.protocol === 'sasl-tls'
+export const draftUsesSasl = (draft: Pick<Draft, 'protocol'>): boolean =>
   draft.protocol === 'sasl-plaintext' || draft.protocol === 'sasl-tls'
 
 /** Splits a list of addresses at line breaks, commas and blanks. Drops listener names before `://`, which Kafka's tools print. */
-export const bootstrapOf = (text: string): string[] =>
+export const addressesIn = (text: string): string[] =>
   text
     .split(/[\s,;]+/)
     .filter(part => part !== '')
@@ -106,18 +106,18 @@ const hostAndPort = /^(\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):(\d{1,5})$/
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
 /** What is wrong with the draft, by field. Secrets that are already stored need not be typed again. */
-export function problemsOf(draft: Draft, kept: ConnectionView['secretsKept'] | undefined): DraftProblems {
+export function draftProblemsOf(draft: Draft, kept: ConnectionView['secretsKept'] | undefined): DraftProblems {
   const problems: { [Field in DraftField]?: string } = {}
   const bootstrap = bootstrapProblem(draft.bootstrap)
   if (bootstrap !== undefined) problems.bootstrap = bootstrap
-  if (usesSasl(draft) && needsPassword(draft)) {
+  if (draftUsesSasl(draft) && needsPassword(draft)) {
     const { user, password } = credentialWords(draft.mechanism)
     if (draft.username === '') problems.username = signIn.required(user)
     const isKept = kept?.password === true && !draft.password.isForgotten
     if (draft.password.text === '' && !isKept) problems.password = signIn.required(password)
   }
-  if (usesSasl(draft)) Object.assign(problems, signInProblems(draft))
-  if (usesTls(draft)) Object.assign(problems, pemProblems(draft, kept?.key === true && !draft.keyPem.isForgotten))
+  if (draftUsesSasl(draft)) Object.assign(problems, signInProblems(draft))
+  if (draftUsesTls(draft)) Object.assign(problems, pemProblems(draft, kept?.key === true && !draft.keyPem.isForgotten))
   return { ...problems, ...serviceProblems(draft, kept) }
 }
 
@@ -130,10 +130,10 @@ export function credentialWords(mechanism: Mechanism): { readonly user: string; 
 }
 
 const isEncrypted = (pem: string): boolean => /BEGIN ENCRYPTED PRIVATE KEY|Proc-Type:\s*4,ENCRYPTED/.test(pem)
-export const needsKeyPassword = (draft: Draft): boolean => usesTls(draft) && isEncrypted(draft.keyPem.text)
+export const needsKeyPassword = (draft: Draft): boolean => draftUsesTls(draft) && isEncrypted(draft.keyPem.text)
 
 function bootstrapProblem(text: string): string | undefined {
-  const addresses = bootstrapOf(text)
+  const addresses = addressesIn(text)
   if (addresses.length === 0) return texts.bootstrapMissing
   const bad = addresses.find(address => {
     const port = Number(hostAndPort.exec(address)?.[2] ?? 0)
@@ -158,8 +158,8 @@ type SecretsInput = NonNullable<InputOf<'connections.add'>['secrets']>
 
 function securityOf(draft: Draft): SecurityInput | null {
   if (draft.protocol === 'plaintext') return null
-  const isTls = usesTls(draft)
-  const isSasl = usesSasl(draft)
+  const isTls = draftUsesTls(draft)
+  const isSasl = draftUsesSasl(draft)
   return {
     protocol: draft.protocol,
     mechanism: isSasl ? draft.mechanism : null,
@@ -177,8 +177,8 @@ function securityOf(draft: Draft): SecurityInput | null {
 export function secretsOf(draft: Draft): SecretsInput | null {
   const secrets: { [Name in keyof SecretsInput]: SecretsInput[Name] } = {}
   const isUsed: Partial<Record<DraftField, boolean>> = {
-    password: usesSasl(draft) && needsPassword(draft),
-    keyPem: usesTls(draft),
+    password: draftUsesSasl(draft) && needsPassword(draft),
+    keyPem: draftUsesTls(draft),
     ...Object.fromEntries(
       services.flatMap(it => serviceSecrets(it).map(name => [name, draft[`${it}Url`].trim() !== ''] as const)),
     ),
@@ -194,13 +194,13 @@ export function secretsOf(draft: Draft): SecretsInput | null {
 }
 
 /** A connection without a name gets its first address as its name. */
-const nameOf = (draft: Draft): string => (draft.name.trim() || (bootstrapOf(draft.bootstrap)[0] ?? '')).slice(0, 100)
+const nameOf = (draft: Draft): string => (draft.name.trim() || (addressesIn(draft.bootstrap)[0] ?? '')).slice(0, 100)
 
 const servicesOf = (draft: Draft) => ({ registry: serviceOf('registry', draft), connect: serviceOf('connect', draft) })
 
 export const additionOf = (draft: Draft): InputOf<'connections.add'> => ({
   name: nameOf(draft),
-  bootstrap: bootstrapOf(draft.bootstrap),
+  bootstrap: addressesIn(draft.bootstrap),
   colour: draft.colour,
   readOnly: draft.readOnly,
   security: securityOf(draft),
@@ -215,11 +215,11 @@ export function changeOf(draft: Draft, view: ConnectionView): InputOf<'connectio
   if (view.kind === 'directory') return appearance
   const shared = { ...appearance, ...servicesOf(draft), ...(secrets === null ? {} : { secrets }) }
   if (view.kind === 'local') return shared
-  return { ...shared, bootstrap: bootstrapOf(draft.bootstrap), security: securityOf(draft), readOnly: draft.readOnly }
+  return { ...shared, bootstrap: addressesIn(draft.bootstrap), security: securityOf(draft), readOnly: draft.readOnly }
 }
 
 export const testOf = (draft: Draft, connection: string | null): InputOf<'connections.test'> => ({
-  bootstrap: bootstrapOf(draft.bootstrap),
+  bootstrap: addressesIn(draft.bootstrap),
   security: securityOf(draft),
   secrets: secretsOf(draft),
   connection,

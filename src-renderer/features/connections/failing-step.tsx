@@ -7,7 +7,7 @@ import { copyText } from '../../widgets/clipboard.ts'
 import { FailureText } from '../../widgets/states.tsx'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
-import { draftOf, testOf, usesSasl, usesTls } from './draft.ts'
+import { connectionDraftOf, testOf, draftUsesSasl, draftUsesTls } from './draft.ts'
 import { testSummary, type TestStep } from './test-steps.ts'
 import { texts } from './texts.ts'
 import { useTest } from './use-test.ts'
@@ -24,12 +24,13 @@ interface FailingStepProps {
 /** Tests a cluster that does not answer, and shows the step at which it fails. */
 export function FailingStep({ view, onEdit, onAgain }: FailingStepProps) {
   const test = useTest()
-  const draft = draftOf(view)
+  const draft = connectionDraftOf(view)
   const run = () => void test.run({ ...testOf(draft, view.id), registry: null, connect: null })
   const latest = useLatestValue(run)
   useEffect(() => latest.current(), [latest])
   const steps = test.steps?.filter(
-    ({ step, state }) => state === 'failed' || ((step !== 'tls' || usesTls(draft)) && (step !== 'sasl' || usesSasl(draft))),
+    ({ step, state }) =>
+      state === 'failed' || ((step !== 'tls' || draftUsesTls(draft)) && (step !== 'sasl' || draftUsesSasl(draft))),
   )
   const failed = steps?.find(({ state }) => state === 'failed')
   const again = () => {

@@ -1,7 +1,8 @@
 import { FileKey } from 'lucide-react'
-import { useRef, useState } from 'react'
+import { useState } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
+import { FileButton } from '../../common/file-button.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { FailureText } from '../../widgets/states.tsx'
@@ -12,6 +13,7 @@ import { fieldsOfStore } from './pasted-draft.ts'
 
 const words = dialogTexts.tls
 
+const endings = '.p12,.pfx,.jks,.keystore,.truststore,.pem,.crt,.cer,.cert,.key,.der'
 const bytesMax = 2 * 1024 * 1024
 
 interface KeyStoreButtonProps {
@@ -23,7 +25,6 @@ interface KeyStoreButtonProps {
 
 /** Reads certificates and keys from a PKCS12, JKS or PEM file into the fields. Asks for a password if the file needs one. */
 export function KeyStoreButton({ draft, passwords, change }: KeyStoreButtonProps) {
-  const input = useRef<HTMLInputElement>(null)
   const [file, setFile] = useState<File | undefined>()
   const [password, setPassword] = useState('')
   const [outcome, setOutcome] = useState<string | Failure | undefined>()
@@ -42,23 +43,10 @@ export function KeyStoreButton({ draft, passwords, change }: KeyStoreButtonProps
   }
   return (
     <div className={styles.store}>
-      <Button onClick={() => input.current?.click()}>
+      <FileButton label={words.store} accept={endings} onFile={chosen => void read(chosen, '')}>
         <FileKey aria-hidden />
         {words.readStore}
-      </Button>
-      <input
-        ref={input}
-        type="file"
-        aria-label={words.store}
-        className="visually-hidden"
-        tabIndex={-1}
-        accept=".p12,.pfx,.jks,.keystore,.truststore,.pem,.crt,.cer,.cert,.key,.der"
-        onChange={event => {
-          const [chosen] = event.target.files ?? []
-          event.target.value = ''
-          if (chosen !== undefined) void read(chosen, '')
-        }}
-      />
+      </FileButton>
       {file !== undefined && (
         <div className={styles.beside}>
           <TextField

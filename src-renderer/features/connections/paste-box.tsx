@@ -1,9 +1,10 @@
 import { ClipboardPaste } from 'lucide-react'
-import { useRef, useState } from 'react'
+import { useState } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { decodeText } from '../../../src-main/contract/text/decode-text.ts'
 import type { PastedConnection } from '../../../src-main/contract/views/pasted.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
+import { FileButton } from '../../common/file-button.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { TextArea } from '../../widgets/fields.tsx'
 import { FailureText } from '../../widgets/states.tsx'
@@ -76,7 +77,7 @@ export function PasteBox({ isOpen, onOpen, onPaste }: PasteBoxProps) {
       {failure !== undefined && <FailureText failure={failure} />}
       {clusters.length > 0 && <ClusterChoice clusters={clusters} onChoose={cluster => void read(cluster)} />}
       <div className={styles.pasteActions}>
-        <FileButton
+        <SettingsFile
           onText={loaded => {
             setText(loaded)
             setClusters([])
@@ -114,8 +115,7 @@ interface FileButtonProps {
 }
 
 /** Loads a file into the text field, so that it can be checked first. */
-function FileButton({ onText, onFailure }: FileButtonProps) {
-  const input = useRef<HTMLInputElement>(null)
+function SettingsFile({ onText, onFailure }: FileButtonProps) {
   const read = async (file: File) => {
     try {
       if (file.size > charactersMax * 2) throw new Error(words.tooLarge(file.name))
@@ -126,20 +126,9 @@ function FileButton({ onText, onFailure }: FileButtonProps) {
     }
   }
   return (
-    <>
-      <input
-        ref={input}
-        type="file"
-        hidden
-        aria-label={words.file}
-        onChange={event => {
-          const [file] = event.target.files ?? []
-          event.target.value = ''
-          if (file !== undefined) void read(file)
-        }}
-      />
-      <Button onClick={() => input.current?.click()}>{words.chooseFile}</Button>
-    </>
+    <FileButton label={words.file} onFile={file => void read(file)}>
+      {words.chooseFile}
+    </FileButton>
   )
 }
 

@@ -4,7 +4,15 @@ import { TextArea, TextField } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
-import { credentialWords, usesSasl, usesTls, type Draft, type DraftProblems, type Mechanism, type Protocol } from './draft.ts'
+import {
+  credentialWords,
+  draftUsesSasl,
+  draftUsesTls,
+  type Draft,
+  type DraftProblems,
+  type Mechanism,
+  type Protocol,
+} from './draft.ts'
 import { SecretField } from './secret-field.tsx'
 import { needsPassword, type SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
@@ -48,7 +56,7 @@ export function SecurityFields(props: FieldsProps) {
           options={protocols}
           onChange={protocol => change({ protocol })}
         />
-        {usesSasl(draft) && (
+        {draftUsesSasl(draft) && (
           <Select<Mechanism>
             label={words.mechanism}
             value={draft.mechanism}
@@ -60,9 +68,9 @@ export function SecurityFields(props: FieldsProps) {
           <span className="warn">{words.clearPassword}</span>
         )}
       </div>
-      {usesSasl(draft) && <span className="muted">{words.noKerberos}</span>}
-      {usesSasl(draft) && <SignInFields {...props} />}
-      {usesTls(draft) && <TlsFields {...props} />}
+      {draftUsesSasl(draft) && <span className="muted">{words.noKerberos}</span>}
+      {draftUsesSasl(draft) && <SignInFields {...props} />}
+      {draftUsesTls(draft) && <TlsFields {...props} />}
     </fieldset>
   )
 }

@@ -8,12 +8,14 @@ export const services = ['registry', 'connect'] as const
 export type Service = (typeof services)[number]
 
 const secretParts = ['Password', 'Token', 'KeyPem', 'ProxyPassword'] as const
-export type TextPart = 'Url' | 'Username' | 'CaPem' | 'CertificatePem' | 'ProxyUrl' | 'ProxyUsername'
+export type ServiceTextField = 'Url' | 'Username' | 'CaPem' | 'CertificatePem' | 'ProxyUrl' | 'ProxyUsername'
 export type SecretPart = (typeof secretParts)[number]
 
 /** The fields as typed. `…Url` has one or several addresses. */
 export type ServiceDraft = Readonly<
-  Record<`${Service}${TextPart}`, string> & Record<`${Service}Verify`, boolean> & Record<`${Service}${SecretPart}`, SecretDraft>
+  Record<`${Service}${ServiceTextField}`, string> &
+    Record<`${Service}Verify`, boolean> &
+    Record<`${Service}${SecretPart}`, SecretDraft>
 >
 
 export const serviceSecrets = (service: Service) => secretParts.map(part => `${service}${part}` as const)
@@ -52,19 +54,19 @@ export function serviceOf(service: Service, draft: Draft): InputOf<'connections.
   }
 }
 
-type Kept = ConnectionView['secretsKept'] | undefined
+type StoredSecrets = ConnectionView['secretsKept'] | undefined
 
-export const isKept = (kept: Kept, service: Service, part: SecretPart): boolean =>
+export const isKept = (kept: StoredSecrets, service: Service, part: SecretPart): boolean =>
   kept?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
 
-export const serviceProblems = (draft: Draft, kept: Kept): DraftProblems => ({
+export const serviceProblems = (draft: Draft, kept: StoredSecrets): DraftProblems => ({
   ...problemsOf('registry', draft, kept),
   ...problemsOf('connect', draft, kept),
 })
 
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
-function problemsOf(service: Service, draft: Draft, kept: Kept): DraftProblems {
+function problemsOf(service: Service, draft: Draft, kept: StoredSecrets): DraftProblems {
   const problems: DraftProblems = {}
   const urls = urlsOf(draft[`${service}Url`])
   if (urls.length === 0) return problems

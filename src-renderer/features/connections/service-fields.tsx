@@ -4,7 +4,7 @@ import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
 import { SecretField } from './secret-field.tsx'
 import type { FieldsProps } from './security-fields.tsx'
-import { isKept, type SecretPart, type Service, type TextPart } from './service-draft.ts'
+import { isKept, type SecretPart, type Service, type ServiceTextField } from './service-draft.ts'
 
 const shared = dialogTexts.service
 
@@ -12,7 +12,7 @@ interface ServiceProps extends Omit<FieldsProps, 'storePasswords'> {
   readonly service: Service
 }
 
-const textField = ({ service, draft, change, problems }: ServiceProps, part: TextPart) => ({
+const textField = ({ service, draft, change, problems }: ServiceProps, part: ServiceTextField) => ({
   label: dialogTexts[service].labels[part],
   value: draft[`${service}${part}`],
   onChange: (text: string) => change({ [`${service}${part}`]: text }),

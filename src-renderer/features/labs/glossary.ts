@@ -201,7 +201,7 @@ export const glossary: readonly GlossaryEntry[] = [
   },
 ]
 
-export interface TextPart {
+export interface GlossaryPart {
   readonly text: string
   /** Set only if this part is a term. */
   readonly entry?: GlossaryEntry
@@ -214,9 +214,9 @@ const formsPattern = [...byForm.keys()]
   .join('|')
 
 /** Splits a text at the terms of the glossary. Only the first occurrence of each term counts. */
-export function partsWithTerms(text: string): readonly TextPart[] {
+export function partsWithTerms(text: string): readonly GlossaryPart[] {
   const seen = new Set<GlossaryEntry>()
-  const parts: TextPart[] = []
+  const parts: GlossaryPart[] = []
   let from = 0
   for (const match of text.matchAll(new RegExp(`(?<![\\w.-])(?:${formsPattern})(?![\\w-]|\\.\\w)`, 'gi'))) {
     const entry = byForm.get(match[0].toLowerCase())

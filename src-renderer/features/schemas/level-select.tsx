@@ -2,7 +2,7 @@ import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
 import { Select } from '../../widgets/select.tsx'
 import { toast } from '../../widgets/toasts.ts'
-import { levelText } from './level-text.ts'
+import { compatibilityText } from './level-text.ts'
 import { texts } from './texts.ts'
 
 const words = texts.level
@@ -23,10 +23,10 @@ const same = 'same'
 /** Selects the compatibility level, which decides which schema changes are allowed from now on. */
 export function LevelSelect({ connection, subject, level, inherited, onChanged }: LevelSelectProps) {
   const readOnly = useReadOnlyReason(connection)
-  const own = levels.map(value => ({ value, label: levelText(value), hint: words.hints[value] }))
+  const own = levels.map(value => ({ value, label: compatibilityText(value), hint: words.hints[value] }))
   const isKnown = level === null || own.some(({ value }) => value === level)
   const options = [
-    ...(subject === null ? [] : [{ value: same, label: words.same(inherited === null ? '' : levelText(inherited)) }]),
+    ...(subject === null ? [] : [{ value: same, label: words.same(inherited === null ? '' : compatibilityText(inherited)) }]),
     ...(isKnown || level === null ? [] : [{ value: level, label: level }]),
     ...own,
   ]

@@ -1,7 +1,7 @@
 import { PageLink } from '../../navigation/page-link.tsx'
 import { formatCount } from '../../widgets/format.ts'
 import type { Column } from '../../widgets/table/column.ts'
-import { levelText } from './level-text.ts'
+import { compatibilityText } from './level-text.ts'
 import type { SubjectRow } from './subject-rows.ts'
 import { texts } from './texts.ts'
 import { useWanted } from './use-facts.ts'
@@ -40,13 +40,13 @@ export const subjectColumns = (connection: string, reader: KnownFacts['reader'])
   },
   {
     ...{ id: 'level', title: titles.level, widthPx: 140, isUnfiltered: true },
-    value: ({ level }) => (level === null ? null : levelText(level)),
+    value: ({ level }) => (level === null ? null : compatibilityText(level)),
     render: ({ facts, level }) =>
       level === null ? (
         ''
       ) : (
         <span className={facts?.level === null ? 'muted' : undefined}>
-          {levelText(level)}
+          {compatibilityText(level)}
           {facts?.level !== null && <span className="faint"> · {words.ownLevel}</span>}
         </span>
       ),

@@ -38,7 +38,7 @@ export const texts = {
   },
 
   cluster: {
-    title: 'Embedded cluster',
+    title: 'Local cluster',
     note: 'set at start with --brokers, --port and --data',
     state: 'State',
     brokers: 'Brokers',

@@ -33,7 +33,7 @@ interface BatchViewProps {
 }
 
 /** A batch with its header fields, their bytes and its records. */
-export function BatchView({ replica, segment, position, record, onRecord }: BatchViewProps) {
+export function BatchPanel({ replica, segment, position, record, onRecord }: BatchViewProps) {
   const [turned, setTurned] = useState({ position, page: Math.floor((record ?? 0) / pageRecords) })
   const page = turned.position === position ? turned.page : Math.floor((record ?? 0) / pageRecords)
   const answer = useCall('storage.batch', { ...replica, segment, position, fromRecord: page * pageRecords })

@@ -4,6 +4,7 @@ import type {
   PartitionCheckpoints,
   PartitionStorage,
   SeekExplanation,
+  SeekTarget,
   SegmentStorage,
 } from '../../../src-main/contract/views/storage.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
@@ -15,13 +16,12 @@ import { Shelf } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
 import { useLast } from '../../widgets/use-settled.ts'
 import { batchTexts } from './batch-texts.ts'
-import { BatchView } from './batch-view.tsx'
+import { BatchPanel } from './batch-view.tsx'
 import { ForecastView } from './forecast/forecast-view.tsx'
 import { OtherFiles } from './other-files.tsx'
 import { PartitionMap, type PartitionMapProps } from './partition-map.tsx'
 import type { Replica } from './replica.ts'
 import { SeekLadder } from './seek-ladder.tsx'
-import type { SeekTarget } from './seek-steps.ts'
 import { StateLegend } from './state-legend.tsx'
 import type { StorageTab } from './storage-bar.tsx'
 import styles from './storage.module.css'
@@ -42,7 +42,7 @@ export interface PartitionFilesProps extends Pick<PartitionMapProps, 'part' | 'e
 }
 
 /** The files of one replica: a map of them, how a broker searches in them, their indexes, and what will be deleted. */
-export function PartitionFiles(props: PartitionFilesProps) {
+export function PartitionFilesView(props: PartitionFilesProps) {
   const { connection, topic, part, state } = props
   return (
     <Loaded state={state} lines={8}>
@@ -140,7 +140,7 @@ function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { read
       {isDamaged ? (
         <p className={styles.note}>{batchTexts.batch.damaged}</p>
       ) : (
-        <BatchView {...{ replica, segment, position, record }} onRecord={next => onPart({ ...part, record: next })} />
+        <BatchPanel {...{ replica, segment, position, record }} onRecord={next => onPart({ ...part, record: next })} />
       )}
     </Shelf>
   )

@@ -1,13 +1,13 @@
 import type { CSSProperties } from 'react'
-import type { PartitionStorage, SeekExplanation } from '../../../src-main/contract/views/storage.ts'
+import type { PartitionStorage, SeekExplanation, SeekTarget } from '../../../src-main/contract/views/storage.ts'
+import { seekSteps } from './seek-steps.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
 import { formatTime } from '../../widgets/time.ts'
 import type { Replica } from './replica.ts'
-import { type Cell, recordsShown, seekRungs, seekSentence, type SeekSurroundings } from './seek-rungs.ts'
-import { seekSteps, type SeekTarget } from './seek-steps.ts'
+import { type RungCell, recordsShown, seekRungs, seekSentence, type SeekSurroundings } from './seek-rungs.ts'
 import { texts } from './texts.ts'
 import styles from './seek.module.css'
 
@@ -58,10 +58,10 @@ function useSurroundings(replica: Replica, found: SeekExplanation): Omit<SeekSur
   }
 }
 
-const weightOf = (cells: readonly Cell[]): number => cells.reduce((sum, { weight }) => sum + weight, 0)
+const weightOf = (cells: readonly RungCell[]): number => cells.reduce((sum, { weight }) => sum + weight, 0)
 
 /** One level, with a funnel from what was found to the next. The text beside it says the same. */
-function Rung({ cells }: { readonly cells: readonly Cell[] }) {
+function Rung({ cells }: { readonly cells: readonly RungCell[] }) {
   const at = cells.findIndex(({ kind }) => kind === 'found')
   const share = (count: number) => `${(weightOf(cells.slice(0, count)) / weightOf(cells)) * 100}%`
   return (

@@ -12,7 +12,7 @@ import { texts } from './texts.ts'
 const words = texts.seek
 
 /** A part of one level of a seek. The next level shows what is in the `found` one. */
-export interface Cell {
+export interface RungCell {
   readonly kind: 'plain' | 'found' | 'skipped' | 'rest' | 'entries'
   readonly label: string
   readonly note?: string
@@ -33,7 +33,7 @@ export const recordsShown = 8
 const [segmentsShown, skippedShown] = [6, 3]
 
 /** The cells of each step of a seek, by the title of the step. */
-export function seekRungs(found: SeekExplanation, around: SeekSurroundings): ReadonlyMap<string, readonly Cell[]> {
+export function seekRungs(found: SeekExplanation, around: SeekSurroundings): ReadonlyMap<string, readonly RungCell[]> {
   return new Map([
     [words.segment, segmentCells(around.segments, found.segment)],
     [words.timeIndex, indexCells(found.timeIndex)],
@@ -44,13 +44,13 @@ export function seekRungs(found: SeekExplanation, around: SeekSurroundings): Rea
   ])
 }
 
-const more = (count: number): Cell[] => (count > 0 ? [{ kind: 'rest', label: words.more(count), weight: 0.6 }] : [])
+const more = (count: number): RungCell[] => (count > 0 ? [{ kind: 'rest', label: words.more(count), weight: 0.6 }] : [])
 
-function segmentCells(segments: SeekSurroundings['segments'], chosen: number | null): Cell[] {
+function segmentCells(segments: SeekSurroundings['segments'], chosen: number | null): RungCell[] {
   const at = segments.findIndex(it => it.baseOffset === chosen)
   const first = Math.max(0, Math.min(at - segmentsShown / 2, segments.length - segmentsShown))
   const cells = segments.slice(first, first + segmentsShown).map(
-    ({ baseOffset, sizeBytes }): Cell => ({
+    ({ baseOffset, sizeBytes }): RungCell => ({
       ...{ kind: baseOffset === chosen ? 'found' : 'plain', weight: 1 },
       ...{ label: formatCount(baseOffset), note: formatBytes(sizeBytes) },
     }),
@@ -59,10 +59,10 @@ function segmentCells(segments: SeekSurroundings['segments'], chosen: number | n
 }
 
 /** Entry 0 stands for the start of the segment. */
-function indexCells(search: { readonly entry: number; readonly count: number } | null): Cell[] {
+function indexCells(search: { readonly entry: number; readonly count: number } | null): RungCell[] {
   if (search === null) return []
   const { entry, count } = search
-  const cells: Cell[] = [
+  const cells: RungCell[] = [
     { kind: 'entries', label: '', weight: entry - 1 },
     { kind: 'found', label: entry === 0 ? words.start : words.entry(entry), weight: Math.max(1, count) / 5 },
     { kind: 'entries', label: '', weight: count - entry },
@@ -70,9 +70,9 @@ function indexCells(search: { readonly entry: number; readonly count: number } |
   return cells.filter(it => it.weight > 0)
 }
 
-function batchCells(batches: readonly BatchView[], { batch, scannedBatches }: SeekExplanation): Cell[] {
+function batchCells(batches: readonly BatchView[], { batch, scannedBatches }: SeekExplanation): RungCell[] {
   if (batch === null) return []
-  const cellOf = (kind: Cell['kind'], { baseOffset, lastOffset, sizeBytes }: BatchView): Cell => ({
+  const cellOf = (kind: RungCell['kind'], { baseOffset, lastOffset, sizeBytes }: BatchView): RungCell => ({
     ...{ kind, note: formatBytes(sizeBytes), weight: 1 },
     label: baseOffset === lastOffset ? formatCount(baseOffset) : texts.map.range(baseOffset, lastOffset),
   })
@@ -88,7 +88,7 @@ function batchCells(batches: readonly BatchView[], { batch, scannedBatches }: Se
   ]
 }
 
-const recordCell = ({ offset, index }: StoredRecord, { record }: SeekExplanation): Cell => ({
+const recordCell = ({ offset, index }: StoredRecord, { record }: SeekExplanation): RungCell => ({
   kind: index === record?.index ? 'found' : 'plain',
   label: formatCount(offset),
   weight: 1,
@@ -96,7 +96,7 @@ const recordCell = ({ offset, index }: StoredRecord, { record }: SeekExplanation
 
 const previewBytes = 160
 
-function fieldCells({ bytes, fields }: RecordBytes): Cell[] {
+function fieldCells({ bytes, fields }: RecordBytes): RungCell[] {
   const shown = fields.filter(({ name, length }) => (name === 'key' || name === 'value') && length > 0)
   return shown.map(({ name, at, length }) => {
     const digits = bytes.slice(at * 2, (at + Math.min(length, previewBytes)) * 2).match(/../g) ?? []

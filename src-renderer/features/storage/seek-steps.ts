@@ -1,9 +1,7 @@
-import type { SeekExplanation } from '../../../src-main/contract/views/storage.ts'
+import type { SeekExplanation, SeekTarget } from '../../../src-main/contract/views/storage.ts'
 import { texts } from './texts.ts'
 
 const words = texts.seek
-
-export type SeekTarget = { readonly offset: number } | { readonly timestampMs: number }
 
 export interface SeekStep {
   readonly title: string

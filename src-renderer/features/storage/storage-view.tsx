@@ -1,6 +1,6 @@
 import { ChevronRight } from 'lucide-react'
 import { useState } from 'react'
-import type { PartitionStorage } from '../../../src-main/contract/views/storage.ts'
+import type { PartitionStorage, SeekTarget } from '../../../src-main/contract/views/storage.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
 import { sizeText } from '../../common/topic-amounts.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
@@ -10,16 +10,15 @@ import { changeTopicPage, openPage } from '../../navigation/tabs.ts'
 import { Page, Stack } from '../../widgets/layout.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../widgets/states.tsx'
 import { partsOutward } from './map-steps.ts'
-import { PartitionFiles } from './partition-files.tsx'
+import { PartitionFilesView } from './partition-files.tsx'
 import { partText } from './partition-map.tsx'
-import type { SeekTarget } from './seek-steps.ts'
 import { StateLegend } from './state-legend.tsx'
 import { StorageBar, type StorageTab } from './storage-bar.tsx'
 import styles from './storage.module.css'
 import type { StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
 import { TopicMap } from './topic-map.tsx'
-import { largestBytes, replicaDifferences, type ReplicaDifference, type TopicRow } from './topic-rows.ts'
+import { largestBytes, replicaDifferences, type ReplicaDifference, type ReplicaRow } from './topic-rows.ts'
 import type { Entry } from './use-map-view.ts'
 import { useTopicStorage, type TopicFiles } from './use-topic-storage.ts'
 
@@ -85,7 +84,7 @@ export function StorageView({ connection, topic, seek, part }: StorageViewProps)
             />
           )}
           {shown !== undefined && (
-            <PartitionFiles
+            <PartitionFilesView
               key={`${shown.partition} ${shown.broker ?? ''}`}
               {...shared}
               {...{ connection, topic, entry }}
@@ -183,7 +182,7 @@ function partitionSentence(partition: number, storage: PartitionStorage | undefi
   return { tone: 'muted', main: texts.view.holds(partition, segments.length, bytes), rest }
 }
 
-function stateCounts(rows: readonly TopicRow[]): Map<string, number> {
+function stateCounts(rows: readonly ReplicaRow[]): Map<string, number> {
   const counts = new Map<string, number>()
   for (const run of rows.flatMap(({ replicas }) => replicas[0]?.runs ?? []))
     counts.set(run.state, (counts.get(run.state) ?? 0) + run.count)
@@ -217,7 +216,7 @@ function Path({ part, onPart, onAll }: Pick<TopicFilesProps, 'part' | 'onPart' |
 
 const listedMax = 5
 
-function Differences({ rows }: { readonly rows: readonly TopicRow[] }) {
+function Differences({ rows }: { readonly rows: readonly ReplicaRow[] }) {
   const all = replicaDifferences(rows)
   if (all.length === 0) return null
   return (

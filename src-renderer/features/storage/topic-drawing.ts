@@ -7,7 +7,7 @@ import { stripPieces } from './strip-layout.ts'
 import type { StripItem, StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
 import { runItems } from './topic-rows.ts'
-import type { TopicRow } from './topic-rows.ts'
+import type { ReplicaRow } from './topic-rows.ts'
 
 /** The strip of the leader, then a thin one for each other replica. Few partitions get more room. */
 const leaderPx = { least: 15, most: 46 }
@@ -34,7 +34,7 @@ export interface TopicGeometry {
 }
 
 export function topicGeometry(of: {
-  readonly rows: readonly TopicRow[]
+  readonly rows: readonly ReplicaRow[]
   readonly widthPx: number
   readonly scrollPx: number
   /** From 0 for the large map to 1 for the small one. */
@@ -80,14 +80,14 @@ interface Marks {
 }
 
 /** Draws only the rows that are visible. */
-export function drawTopic(paint: Paint, rows: readonly TopicRow[], geometry: TopicGeometry, marks: Marks): void {
+export function drawTopic(paint: Paint, rows: readonly ReplicaRow[], geometry: TopicGeometry, marks: Marks): void {
   const { rowPx, topPx, scrollPx, heightPx } = geometry
   const first = Math.max(0, Math.floor(scrollPx / rowPx))
   const last = Math.min(rows.length - 1, Math.floor((scrollPx + heightPx) / rowPx))
   const hasScale = topPx > scalePx.large / 2
   if (hasScale) drawTickLines(paint, geometry, paint.heightPx)
   for (let index = first; index <= last; index += 1)
-    drawRow(paint, rows[index] as TopicRow, {
+    drawRow(paint, rows[index] as ReplicaRow, {
       geometry,
       y: topPx + index * rowPx - scrollPx,
       isCurrent: index === marks.current,
@@ -122,7 +122,7 @@ interface RowPosition {
   readonly marks: Marks
 }
 
-function drawRow(paint: Paint, { partition, replicas }: TopicRow, { geometry, y, isCurrent, marks }: RowPosition): void {
+function drawRow(paint: Paint, { partition, replicas }: ReplicaRow, { geometry, y, isCurrent, marks }: RowPosition): void {
   const { rowPx, smallness, stripPx, largest, leaderPx: height } = geometry
   const [leader, ...others] = replicas
   const isSmall = smallness > 0.5

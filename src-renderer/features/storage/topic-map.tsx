@@ -9,14 +9,14 @@ import { paintOn } from './paint.ts'
 import type { StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
 import { byteAt, drawTopic, partitionAt, topicGeometry, type TopicGeometry } from './topic-drawing.ts'
-import { largestBytes, type TopicRow } from './topic-rows.ts'
+import { largestBytes, type ReplicaRow } from './topic-rows.ts'
 import styles from './storage.module.css'
 import { prefersReducedMotion } from '../../widgets/reduced-motion.ts'
 
 const words = texts.topic
 
 export interface TopicMapProps {
-  readonly rows: readonly TopicRow[]
+  readonly rows: readonly ReplicaRow[]
   /** The partition that is shown in detail. The map is small then. */
   readonly opened: number | null
   /** The part of it that is visible there, in bytes. */
@@ -137,10 +137,10 @@ function useInSight(box: RefObject<HTMLDivElement | null>, geometry: TopicGeomet
   }, [box, latest, current, isOpened])
 }
 
-const rowText = (row: TopicRow | undefined): string =>
+const rowText = (row: ReplicaRow | undefined): string =>
   row === undefined ? '' : Object.values(describeRow(row)).flat().join(', ')
 
-function describeRow({ partition, replicas }: TopicRow): Pick<Tip, 'title' | 'lines'> {
+function describeRow({ partition, replicas }: ReplicaRow): Pick<Tip, 'title' | 'lines'> {
   return {
     title: words.partition(partition),
     lines:

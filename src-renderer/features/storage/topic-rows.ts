@@ -2,13 +2,13 @@ import type { ReplicaStorage } from '../../../src-main/contract/views/topic-stor
 import type { StripItem } from './strip-layout.ts'
 
 /** A partition with its replicas, the leader first. */
-export interface TopicRow {
+export interface ReplicaRow {
   readonly partition: number
   readonly replicas: readonly ReplicaStorage[]
 }
 
 /** One row for each partition, also for those that have not been read yet. */
-export function topicRows(partitionCount: number, replicas: Iterable<ReplicaStorage>): TopicRow[] {
+export function replicaRows(partitionCount: number, replicas: Iterable<ReplicaStorage>): ReplicaRow[] {
   const rows = Array.from({ length: partitionCount }, (_, partition) => ({ partition, replicas: [] as ReplicaStorage[] }))
   for (const replica of replicas) rows[replica.partition]?.replicas.push(replica)
   for (const row of rows)
@@ -19,7 +19,7 @@ export function topicRows(partitionCount: number, replicas: Iterable<ReplicaStor
 }
 
 /** The size of the largest replica. All rows are drawn on this scale. */
-export const largestBytes = (rows: readonly TopicRow[]): number =>
+export const largestBytes = (rows: readonly ReplicaRow[]): number =>
   rows.reduce((largest, { replicas }) => replicas.reduce((most, { sizeBytes }) => Math.max(most, sizeBytes), largest), 1)
 
 export function runItems({ runs }: ReplicaStorage): StripItem[] {
@@ -39,7 +39,7 @@ export type ReplicaDifference =
   | { readonly kind: 'size'; readonly partition: number; readonly brokerId: number; readonly bytes: number }
 
 /** Replicas that have no files, or clearly more or less than the leader, the largest difference first. */
-export function replicaDifferences(rows: readonly TopicRow[]): ReplicaDifference[] {
+export function replicaDifferences(rows: readonly ReplicaRow[]): ReplicaDifference[] {
   const all = rows.flatMap(({ partition, replicas }) => {
     const [leader, ...others] = replicas
     if (leader === undefined) return []

@@ -2,12 +2,12 @@ import { useRef, useState } from 'react'
 import type { ReplicaStorage } from '../../../src-main/contract/views/topic-storage.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import { useStream } from '../../bridge/use-stream.ts'
-import { topicRows } from './topic-rows.ts'
-import type { TopicRow } from './topic-rows.ts'
+import { replicaRows } from './topic-rows.ts'
+import type { ReplicaRow } from './topic-rows.ts'
 
 export interface TopicFiles {
   /** One for each partition, without replicas as long as those have not been read. */
-  readonly rows: readonly TopicRow[]
+  readonly rows: readonly ReplicaRow[]
   readonly isComplete: boolean
   /** Why there are no files to show. */
   readonly reason: string | null
@@ -25,7 +25,7 @@ export function useTopicStorage(
     { connection, topic },
     ({ replicas: changed, partitionCount, isComplete, reason }) => {
       for (const replica of changed) replicas.current.set(`${replica.partition} ${replica.brokerId}`, replica)
-      setData({ rows: topicRows(partitionCount, replicas.current.values()), isComplete, reason })
+      setData({ rows: replicaRows(partitionCount, replicas.current.values()), isComplete, reason })
     },
     () => replicas.current.clear(),
   )

@@ -3,7 +3,7 @@ import type { PointerEvent } from 'react'
 import type { TimeRange } from '../../charts/series.ts'
 import { useWidth } from '../../charts/use-width.ts'
 import type { AxisView } from '../../timeline/axis-view.ts'
-import type { Brush } from '../../timeline/brush.ts'
+import type { TimelineBrush } from '../../timeline/brush.ts'
 import type { AxisItem } from '../../timeline/track-marks.ts'
 import { useCanvas } from '../../timeline/use-axis-canvas.ts'
 import { useWithView } from '../../timeline/use-with-view.ts'
@@ -69,7 +69,7 @@ function Frame({ view, whole, widthPx }: Omit<OverviewStripProps, 'items'> & { r
 }
 
 /** A column for each step, with its problems at the bottom. */
-function paintDensity({ context, colour }: Brush, steps: readonly DensityStep[]): void {
+function paintDensity({ context, colour }: TimelineBrush, steps: readonly DensityStep[]): void {
   const most = steps.reduce((highest, { count }) => Math.max(highest, count), 1)
   const perLevel = (heightPx - 6) / Math.log2(1 + most)
   const height = (count: number) => Math.log2(1 + count) * perLevel

@@ -1,7 +1,7 @@
 import { firstAtOrAfter, type TimeRange } from '../../charts/series.ts'
 import { ticksThatFit, valueTicks } from '../../charts/ticks.ts'
 import { axisTicks } from '../../timeline/axis-ticks.ts'
-import type { Brush } from '../../timeline/brush.ts'
+import type { TimelineBrush } from '../../timeline/brush.ts'
 import { xOfTime, type TrackScale } from '../../timeline/track-marks.ts'
 import { formatCountShort } from '../../widgets/format.ts'
 import { aroundMs } from './around.ts'
@@ -20,7 +20,7 @@ const lagGapPx = 16
 
 /** The lines between the tracks, and the times. The time before the first event was recorded is grey. */
 export function paintGround(
-  { context, colour }: Brush,
+  { context, colour }: TimelineBrush,
   frame: Frame,
   { oldestMs, timeZone }: { readonly oldestMs: number | null; readonly timeZone: string },
 ): void {
@@ -43,7 +43,7 @@ export function paintGround(
   context.textAlign = 'start'
 }
 
-export function paintPeriod({ context, colour }: Brush, { scale, heightPx }: Frame, { fromMs, toMs }: TimeRange): void {
+export function paintPeriod({ context, colour }: TimelineBrush, { scale, heightPx }: Frame, { fromMs, toMs }: TimeRange): void {
   const [left, right] = [xOfTime(fromMs, scale), xOfTime(toMs, scale)]
   context.fillStyle = colour('--accent')
   context.globalAlpha = 0.12
@@ -53,7 +53,7 @@ export function paintPeriod({ context, colour }: Brush, { scale, heightPx }: Fra
 }
 
 /** Marks the selected moment, and the time around it in which causes and effects are listed. */
-export function paintSelected({ context, colour }: Brush, { scale, timesY }: Frame, atMs: number): void {
+export function paintSelected({ context, colour }: TimelineBrush, { scale, timesY }: Frame, atMs: number): void {
   const [left, right] = [xOfTime(atMs - aroundMs, scale), Math.min(scale.widthPx, xOfTime(atMs + aroundMs, scale))]
   context.fillStyle = colour('--accent')
   context.globalAlpha = 0.06
@@ -63,7 +63,7 @@ export function paintSelected({ context, colour }: Brush, { scale, timesY }: Fra
 }
 
 /** The lag as a filled line, with its values beside the present. */
-export function paintLag(brush: Brush, { scale, lagY, timesY }: Frame, parts: readonly LagPoints[]): void {
+export function paintLag(brush: TimelineBrush, { scale, lagY, timesY }: Frame, parts: readonly LagPoints[]): void {
   const { context, colour } = brush
   const lines = parts.map(part => lagLine(part, scale)).filter(line => line.length > 0)
   if (lines.length === 0) return
@@ -103,7 +103,7 @@ function lagLine(points: LagPoints, scale: TrackScale): readonly { readonly x: n
 /** A wide line of more points takes longer to draw than a frame. */
 const widePointsMax = 250
 
-function paintLagLine({ context, colour }: Brush, points: readonly (readonly [number, number])[], floor: number): void {
+function paintLagLine({ context, colour }: TimelineBrush, points: readonly (readonly [number, number])[], floor: number): void {
   context.beginPath()
   for (const [x, y] of points) context.lineTo(x, y)
   context.strokeStyle = colour('--behind')

@@ -8,7 +8,7 @@ import { rangeOf, timesOf } from '../../charts/time-view.ts'
 import { useWidth, useWindowHeight } from '../../charts/use-width.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisState, AxisView } from '../../timeline/axis-view.ts'
-import { textMeter, type Brush } from '../../timeline/brush.ts'
+import { textMeter, type TimelineBrush } from '../../timeline/brush.ts'
 import { eventsText, markText } from '../../timeline/mark-text.ts'
 import { paintMarks } from '../../timeline/paint.ts'
 import { texts as axisTexts } from '../../timeline/texts.ts'
@@ -42,7 +42,7 @@ export interface StageProps {
 }
 
 /** The picture: a track for each kind of event, and the lag, on one time axis. The list below has the same events for screen readers. */
-export function Stage(props: StageProps) {
+export function TimelineStage(props: StageProps) {
   const { view, tracks, selected, onSelect } = props
   const [box, fullPx] = useWidth()
   const widthPx = Math.max(1, fullPx - endPx)
@@ -113,7 +113,7 @@ function usePicture({ tracks, lag, oldestMs, selected }: StageProps, layout: Sta
   const widthOf = useMemo(() => textMeter(), [])
   const selectedIds = useMemo(() => new Set(selected.map(({ id }) => id)), [selected])
   const selectedMs = selected[0]?.atMs
-  const paint = (brush: Brush, { range, marked }: AxisState) => {
+  const paint = (brush: TimelineBrush, { range, marked }: AxisState) => {
     const scale = { range, widthPx, nowMs: Date.now() }
     const frame = { scale, ...layout }
     paintGround(brush, frame, { oldestMs, timeZone })

@@ -9,7 +9,7 @@ import { PageHead } from '../../diagnosis/headline.tsx'
 import { openPage } from '../../navigation/tabs.ts'
 import type { TimelineChoice, TimelineFilter } from '../../navigation/timeline-route.ts'
 import type { AxisView } from '../../timeline/axis-view.ts'
-import { endOf } from '../../timeline/event-list.ts'
+import { eventEndMs } from '../../timeline/event-list.ts'
 import type { TrackMark } from '../../timeline/track-marks.ts'
 import { useAxisView } from '../../timeline/use-axis-canvas.ts'
 import { Button } from '../../widgets/button.tsx'
@@ -22,7 +22,7 @@ import { EventList } from './event-list.tsx'
 import { FilterBar } from './filter-bar.tsx'
 import { OverviewStrip } from './overview-strip.tsx'
 import { RangeBar } from './range-bar.tsx'
-import { Stage } from './stage.tsx'
+import { TimelineStage } from './stage.tsx'
 import { tracksOf } from './stage-layout.ts'
 import { texts } from './texts.ts'
 import styles from './timeline.module.css'
@@ -119,7 +119,7 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   return (
     <>
       <PageHead {...sentence} rest="" note={sentence.rest || '\u00a0'} isOneLine />
-      <Stage
+      <TimelineStage
         {...{ view, tracks, lag, oldestMs, selected }}
         onSelect={onMark}
         onStep={step}
@@ -236,7 +236,7 @@ function VisibleEvents({ view, events, range, selected, onSelect }: VisibleEvent
   const marked = useStore(view.store, state => state.marked)
   const { fromMs, toMs } = marked ?? range
   const nowMs = useNow(refreshMs)
-  const visible = useMemo(() => events.filter(event => event.atMs <= toMs && endOf(event) >= fromMs), [events, fromMs, toMs])
+  const visible = useMemo(() => events.filter(event => event.atMs <= toMs && eventEndMs(event) >= fromMs), [events, fromMs, toMs])
   return (
     <EventList
       events={visible}

@@ -21,12 +21,12 @@ export function useLag(connection: string, group: string | null, { fromMs, toMs 
   const period = loadedPeriod({ fromMs: fromMs - sampleMs, toMs: toMs + sampleMs })
   const state = useCall('timeline.lag', { connection, group, ...period, max: samplesMax }, { refreshMs })
   // Stays on screen until that of another period is loaded.
-  const [kept, setKept] = useState<{ readonly answer: TimelineLag; readonly asOfMs: number } | undefined>(undefined)
-  if (state.data !== undefined && state.data !== kept?.answer) setKept({ answer: state.data, asOfMs: state.asOfMs })
+  const [cached, setCached] = useState<{ readonly answer: TimelineLag; readonly asOfMs: number } | undefined>(undefined)
+  if (state.data !== undefined && state.data !== cached?.answer) setCached({ answer: state.data, asOfMs: state.asOfMs })
   return useMemo(() => {
-    const points = (kept?.answer.samples ?? []).map(({ atMs, totalLag }) => ({ atMs, value: totalLag }))
-    return { points, parts: lagParts(points, kept?.asOfMs ?? 0) }
-  }, [kept])
+    const points = (cached?.answer.samples ?? []).map(({ atMs, totalLag }) => ({ atMs, value: totalLag }))
+    return { points, parts: lagParts(points, cached?.asOfMs ?? 0) }
+  }, [cached])
 }
 
 /** A period around the visible one that stays the same while the axis moves a little, so that little has to be loaded. */

@@ -81,7 +81,7 @@ export const firstHeld = (connection: string, { topic, partition, lastStableOffs
 })
 
 /** All that a transaction holds back, and why. */
-export const HeldPartitions = ({ connection, holder: { held, holdsOffsets } }: Pick<HeldProps, 'connection' | 'holder'>) => (
+export const HeldPartitionList = ({ connection, holder: { held, holdsOffsets } }: Pick<HeldProps, 'connection' | 'holder'>) => (
   <p className="muted">
     {words.what}{' '}
     {held.slice(0, partitionsShownMax).map(one => (

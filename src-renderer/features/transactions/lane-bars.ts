@@ -1,6 +1,6 @@
 import type { TransactionSpan } from './transaction-spans.ts'
 
-export interface TimeRange {
+export interface LanePeriod {
   readonly fromMs: number
   readonly toMs: number
 }
@@ -18,7 +18,7 @@ const barMinPx = 4
 const gapMinPx = 1
 const severity = { committed: 0, aborted: 1, open: 2 } as const
 
-export function laneBars(spans: readonly TransactionSpan[], { fromMs, toMs }: TimeRange, widthPx: number): LaneBar[] {
+export function laneBars(spans: readonly TransactionSpan[], { fromMs, toMs }: LanePeriod, widthPx: number): LaneBar[] {
   const xOf = (atMs: number) => ((Math.min(Math.max(atMs, fromMs), toMs) - fromMs) / (toMs - fromMs)) * widthPx
   const bars: LaneBar[] = []
   for (const span of spans) {
@@ -56,7 +56,7 @@ const longMs = 5_000
  */
 export function lanesOf(
   spans: readonly TransactionSpan[],
-  { fromMs, toMs }: TimeRange,
+  { fromMs, toMs }: LanePeriod,
   selectedId: string | null,
 ): { readonly lanes: readonly Lane[]; readonly hidden: number } {
   const byId = new Map<string, TransactionSpan[]>()

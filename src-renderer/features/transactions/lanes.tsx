@@ -2,7 +2,7 @@ import type { KeyboardEvent, ReactNode } from 'react'
 import { useWidth } from '../../charts/use-width.ts'
 import { formatDuration } from '../../widgets/format.ts'
 import { laneBars } from './lane-bars.ts'
-import type { Lane, LaneBar, TimeRange } from './lane-bars.ts'
+import type { Lane, LaneBar, LanePeriod } from './lane-bars.ts'
 import { texts } from './texts.ts'
 import type { TransactionSpan } from './transaction-spans.ts'
 import styles from './transactions.module.css'
@@ -34,7 +34,7 @@ export const LaneRow = ({ name, note, end, children }: LaneRowProps) => (
 
 interface TransactionLaneProps {
   readonly lane: Lane
-  readonly range: TimeRange
+  readonly range: LanePeriod
   readonly selectedKey: string | null
   readonly onSelect: (key: string) => void
 }

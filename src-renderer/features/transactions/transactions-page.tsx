@@ -14,7 +14,7 @@ import { toast } from '../../widgets/toasts.ts'
 import { holdersOf, offsetsTopic, type Holder } from './holders.ts'
 import { texts } from './texts.ts'
 import { partitionNames, transactionColumns } from './transaction-columns.tsx'
-import { TransactionsView, type TransactionChoice } from './transactions-view.tsx'
+import { TransactionsView, type TransactionSelection } from './transactions-view.tsx'
 import styles from './transactions.module.css'
 
 const words = texts.table
@@ -34,7 +34,7 @@ interface TransactionsPageProps {
 export function TransactionsPage({ connection, chosen }: TransactionsPageProps) {
   const state = useCall('transactions.list', { connection }, { refreshMs })
   const [abort, setAbort] = useState<Abort | null>(null)
-  const [choice, setChoice] = useState<TransactionChoice | null | undefined>(chosen)
+  const [choice, setChoice] = useState<TransactionSelection | null | undefined>(chosen)
   const readOnly = useReadOnlyReason(connection)
   const close = { connection, onClose: () => setAbort(null), onDone: () => void state.reload() }
   const asOfMs = state.data?.asOfMs ?? 0

@@ -14,9 +14,9 @@ import { EmptyState, FailureText, Skeleton, useNow } from '../../widgets/states.
 import { formatTime } from '../../widgets/time.ts'
 import { noSpans, withSteps, type CachedSpans } from './cached-spans.ts'
 import { HeldLanes } from './held-lanes.tsx'
-import { HeldPartitions, HolderHead, OtherHolders } from './holder-list.tsx'
+import { HeldPartitionList, HolderHead, OtherHolders } from './holder-list.tsx'
 import type { Holder } from './holders.ts'
-import { lanesOf, type Lane, type TimeRange } from './lane-bars.ts'
+import { lanesOf, type Lane, type LanePeriod } from './lane-bars.ts'
 import { TransactionLane } from './lanes.tsx'
 import { SpanPanel } from './span-panel.tsx'
 import { texts } from './texts.ts'
@@ -30,15 +30,15 @@ const stepMs = 500
 const pastAfterMs = 60_000
 
 /** A transaction, or the latest one of a transactional id at some time. */
-export type TransactionChoice = { readonly key: string } | { readonly transactionalId: string; readonly atMs: number }
+export type TransactionSelection = { readonly key: string } | { readonly transactionalId: string; readonly atMs: number }
 
 interface TransactionsViewProps {
   readonly connection: string
   readonly list: TransactionList
   readonly holders: readonly Holder[]
   /** Undefined until somebody chooses: then the transaction that holds consumers up is shown. */
-  readonly choice: TransactionChoice | null | undefined
-  readonly onChoose: (choice: TransactionChoice | null) => void
+  readonly choice: TransactionSelection | null | undefined
+  readonly onChoose: (choice: TransactionSelection | null) => void
   readonly onAbort: (holder: Holder) => void
   /** The table, below the picture. */
   readonly children: ReactNode
@@ -86,7 +86,7 @@ export function TransactionsView({ connection, list, holders, choice, onChoose, 
               </div>
             </div>
             <LaneNotes {...read} {...{ hidden, range }} isEmpty={lanes.length === 0 && holder === undefined} />
-            {holder !== undefined && holder.held.length > 0 && <HeldPartitions {...{ connection, holder }} />}
+            {holder !== undefined && holder.held.length > 0 && <HeldPartitionList {...{ connection, holder }} />}
             <OtherHolders
               {...{ connection, asOfMs, onAbort }}
               holders={holders.filter(it => it !== holder)}
@@ -114,7 +114,7 @@ function CalmHead({
   spans,
   range,
   isComplete,
-}: Pick<SpansState, 'spans'> & { readonly range: TimeRange; readonly isComplete: boolean }) {
+}: Pick<SpansState, 'spans'> & { readonly range: LanePeriod; readonly isComplete: boolean }) {
   const ended = spans.filter(({ endedAtMs }) => endedAtMs !== null && endedAtMs >= range.fromMs && endedAtMs <= range.toMs)
   const committed = ended.filter(({ outcome }) => outcome === 'committed').length
   const { nothing, partlyKnown, ended: endedText } = texts.held
@@ -132,7 +132,7 @@ function CalmHead({
 function usePeriod(
   connection: string,
   listed: readonly TransactionRow[],
-  choice: TransactionChoice | null,
+  choice: TransactionSelection | null,
   sinceMs: number | null,
 ) {
   const isPast = useConnection(connection)?.kind === 'directory'
@@ -163,7 +163,7 @@ const PeriodTools = ({ seconds, setSeconds, isPaused, togglePause }: ReturnType<
 )
 
 /** What the lanes leave out, and why. */
-function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: TimeRange; readonly isEmpty: boolean }) {
+function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: LanePeriod; readonly isEmpty: boolean }) {
   const { failure, isLoaded, droppedUntilMs, hidden, range, isEmpty } = props
   const timeZone = useTimeZone()
   return (
@@ -184,7 +184,7 @@ function LaneNotes(props: SpansState & { readonly hidden: number; readonly range
 }
 
 /** The end of the period that shows a past transaction, such as one that a link refers to; null for the present. */
-const pastOf = (choice: TransactionChoice | null): number | null =>
+const pastOf = (choice: TransactionSelection | null): number | null =>
   choice !== null && 'atMs' in choice && Date.now() - choice.atMs > pastAfterMs ? choice.atMs + pastAfterMs / 2 : null
 
 /** Shortly after the latest transaction began, since nothing happens now in an opened directory. */
@@ -204,7 +204,7 @@ const Legend = () => (
   </ul>
 )
 
-const chosenSpan = (spans: readonly TransactionSpan[], choice: TransactionChoice): TransactionSpan | undefined =>
+const chosenSpan = (spans: readonly TransactionSpan[], choice: TransactionSelection): TransactionSpan | undefined =>
   'key' in choice
     ? spans.find(span => span.key === choice.key)
     : spans.findLast(span => span.transactionalId === choice.transactionalId && span.startedAtMs <= choice.atMs)
@@ -221,16 +221,16 @@ interface SpansState {
   readonly failure: Failure | undefined
 }
 
-/** The transactions that were open at `fromMs` or later, kept up to date. */
+/** The transactions that were open at `fromMs` or later, cached up to date. */
 function useTransactionSpans(connection: string, fromMs: number): SpansState {
-  const [kept, setKept] = useState<CachedSpans | undefined>(undefined)
+  const [cached, setCached] = useState<CachedSpans | undefined>(undefined)
   const { failure } = useStream(
     'transactions.steps',
     { connection, fromMs },
-    more => setKept((before = noSpans) => (more.length === 0 ? before : withSteps(before, more))),
-    () => setKept(undefined),
+    more => setCached((before = noSpans) => (more.length === 0 ? before : withSteps(before, more))),
+    () => setCached(undefined),
   )
-  const { byKey, droppedUntilMs } = kept ?? noSpans
+  const { byKey, droppedUntilMs } = cached ?? noSpans
   const spans = useMemo(() => [...byKey.values()].sort((a, b) => a.startedAtMs - b.startedAtMs), [byKey])
-  return { spans, droppedUntilMs, isLoaded: kept !== undefined, failure }
+  return { spans, droppedUntilMs, isLoaded: cached !== undefined, failure }
 }

@@ -187,7 +187,7 @@ test('remembers the theme, and changes the time zone everywhere', async ({ page,
   await page.getByRole('option', { name: /Kolkata.*UTC\+05:30/ }).click()
   // In the settings and in the status bar.
   await expect(page.getByRole('button', { name: /Time zone: Asia\/(Kolkata|Calcutta)/ })).toHaveCount(2)
-  await expect(page.getByRole('region', { name: 'Embedded cluster' })).toContainText(serve.bootstrap.replaceAll(',', ', '))
+  await expect(page.getByRole('region', { name: 'Local cluster' })).toContainText(serve.bootstrap.replaceAll(',', ', '))
   await expectAccessible(page)
   await page.reload()
   await expect(page.locator('html')).toHaveClass(/light/)

@@ -162,7 +162,7 @@ test('shows hostile names as text on every other screen, and cuts no button in a
     [['local', 'trace', 'any', markup], () => panel().getByRole('button', { name: topic })],
     [['local', 'produce', topic], () => panel().getByRole('button', { name: 'Send record' })],
     [['connections'], () => panel().getByText(markup.slice(0, 90)).first()],
-    [['settings'], () => panel().getByRole('region', { name: 'Embedded cluster' })],
+    [['settings'], () => panel().getByRole('region', { name: 'Local cluster' })],
     [['labs'], () => panel().getByRole('region', { name: 'Look inside' })],
     // An address can contain names that do not exist.
     [['local', 'topic', markup, 'messages'], () => panel().getByRole('heading', { name: markup })],

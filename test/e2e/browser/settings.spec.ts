@@ -25,7 +25,7 @@ test.beforeEach(async ({ page }) => {
   await page.evaluate(() => location.assign('#/settings'))
 })
 
-const card = (page: Page) => page.getByRole('region', { name: 'Embedded cluster' })
+const card = (page: Page) => page.getByRole('region', { name: 'Local cluster' })
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Reset the local cluster' })
 const resetButton = (page: Page) => dialog(page).getByRole('button', { name: 'Reset the cluster' })
 const clusterId = () => JSON.parse(readFileSync(join(serve.dataFolder, 'cluster.json'), 'utf8')).clusterId
@@ -92,7 +92,7 @@ test('reports a directory that cannot be written, starts no broker, and succeeds
   await expect(dialog(page)).toContainText('no broker was started')
   await expect(dialog(page)).toContainText('then reset again')
   // The card is behind the dialog, which hides it from screen readers.
-  await expect(page.getByRole('region', { name: 'Embedded cluster', includeHidden: true })).toContainText('stopped')
+  await expect(page.getByRole('region', { name: 'Local cluster', includeHidden: true })).toContainText('stopped')
   rmdirSync(file)
   renameSync(aside, file)
   const messages = await messagesInCorner(page)

@@ -111,8 +111,8 @@ export const voterMutants: readonly Mutant[] = [
     name: 'confirms a change before it is committed',
     seed: 8,
     file: 'voter-change.ts',
-    find: 'if (isCommitted === true) return changed',
-    replace: 'if (isCommitted !== undefined) return changed',
+    find: 'if (isCommitted === true) return acceptedChange',
+    replace: 'if (isCommitted !== undefined) return acceptedChange',
   },
   {
     name: 'a new leader does not write its first voters',

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { BufferPool } from '../../../broker-core/client/producer/buffer-pool.ts'
+import { BatchMemoryPool } from '../../../broker-core/client/producer/buffer-pool.ts'
 
 it('gives the memory of one batch to the next that needs about as much', () => {
-  const pool = new BufferPool()
+  const pool = new BatchMemoryPool()
   const first = pool.take(16_000)
   expect(first.length).toBeGreaterThanOrEqual(16_000)
   pool.give(first)
@@ -14,7 +14,7 @@ it('gives the memory of one batch to the next that needs about as much', () => {
 })
 
 it('keeps a few megabytes at most', () => {
-  const pool = new BufferPool()
+  const pool = new BatchMemoryPool()
   const some = Array.from({ length: 10 }, () => pool.take(1_000_000))
   for (const buffer of some) pool.give(buffer)
   const again = Array.from({ length: 10 }, () => pool.take(1_000_000))

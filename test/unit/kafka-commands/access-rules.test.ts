@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { type RuleChoice, rulesIn } from '../../../src-main/kafka-commands/acl-rules.ts'
 import { ruleText } from '../../../src-main/kafka-commands/acl-words.ts'
 import { confirmations } from '../../../src-main/kafka-commands/ask.ts'
-import { isInternalTopic } from '../../../src-main/kafka-commands/streams-application-reset.ts'
+import { isTopicOfApplication } from '../../../src-main/kafka-commands/streams-application-reset.ts'
 import type { CommandIo } from '../../../src-main/kafka-commands/io.ts'
 
 const nothing: RuleChoice = {
@@ -53,5 +53,5 @@ describe('access rules', () => {
 it('internal topics of a Streams program are recognised by their names', () => {
   const names = ['shop-counts-changelog', 'shop-x-repartition', 'shop-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-00001-topic']
   const others = ['shop-orders', 'shopping-counts-changelog', 'counts-changelog']
-  expect([...names, ...others].filter(name => isInternalTopic(name, 'shop'))).toEqual(names)
+  expect([...names, ...others].filter(name => isTopicOfApplication(name, 'shop'))).toEqual(names)
 })

@@ -4,7 +4,7 @@ import { nodeCompression as compression } from '../../../broker-core/kafka/env/n
 import { encodeBatch } from '../../../broker-core/kafka/records/batch-writer.ts'
 import { readBatchHeader } from '../../../broker-core/kafka/records/batch-header.ts'
 import { OutputBuffer } from '../../../src-main/kafka-commands/output-buffer.ts'
-import { formatOf } from '../../../src-main/kafka-commands/record-formats.ts'
+import { recordFormatOf } from '../../../src-main/kafka-commands/record-formats.ts'
 import { walkRecords } from '../../../src-main/kafka-commands/walk-records.ts'
 
 type Written = readonly [key: string | null, value: string | null]
@@ -21,7 +21,7 @@ function batchAt(baseOffset: number, records: readonly Written[], codec: 'none' 
 async function printed(batches: readonly ReturnType<typeof batchAt>[], properties: Record<string, string>, fromOffset = 0) {
   const pieces: string[] = []
   const output = new OutputBuffer({ write: async data => void pieces.push(Buffer.from(data).toString()) })
-  const print = formatOf(undefined, new Map(Object.entries(properties)))
+  const print = recordFormatOf(undefined, new Map(Object.entries(properties)))
   for (const batch of batches) {
     const answer = { topic: 't', partition: 0, batches: [batch, batch], fromOffset, highWatermark: 100 }
     walkRecords(answer, { compression, isolation: 'read_uncommitted' }, record => {

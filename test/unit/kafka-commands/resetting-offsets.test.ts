@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { newOffset } from '../../../src-main/kafka-commands/groups-reset.ts'
 import { readResetRows } from '../../../src-main/kafka-commands/reset-file.ts'
-import { durationMs, timestampOf } from '../../../src-main/kafka-commands/reset-target.ts'
+import { durationMs, resetTimestampOf } from '../../../src-main/kafka-commands/reset-target.ts'
 
 const range = { topic: 'orders', partition: 0, startOffset: 10, endOffset: 20 }
 
@@ -42,7 +42,7 @@ describe('the new offsets of a group', () => {
     ['2020-01-01T02:00:00.000+02:00', Date.UTC(2020, 0, 1)],
     ['2020-01-01T02:00:00.000+02', Date.UTC(2020, 0, 1)],
     ['2019-12-31T16:00:00.000-0800', Date.UTC(2020, 0, 1)],
-  ])('the time %s', (text, expected) => expect(timestampOf(text)).toBe(expected))
+  ])('the time %s', (text, expected) => expect(resetTimestampOf(text)).toBe(expected))
 
   it('reads the files that --export writes, and names the line that is wrong', () => {
     expect(readResetRows('orders,0,1\r\n"orders",1,0\n', 'f.csv', ['g'])).toEqual([

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { FailureError } from '../../../src-main/contract/failure.ts'
-import { clusterHost, stateOf } from '../../../src-main/local-cluster/cluster-host.ts'
+import { clusterHost, clusterStateOf } from '../../../src-main/local-cluster/cluster-host.ts'
 import type { BrokerHandle, RunBroker } from '../../../src-main/local-cluster/broker-runner.ts'
 import { nodeProperties } from '../../../src-main/local-cluster/cluster-shape.ts'
 import type { AddedBroker } from '../../../src-main/local-cluster/cluster-shape.ts'
@@ -310,9 +310,9 @@ describe('a reset of the local cluster', () => {
 })
 
 it('the state of the cluster is the first of the listed states that a broker is in', () => {
-  expect(stateOf(['running', 'failed', 'stopped'])).toBe('running')
-  expect(stateOf(['failed', 'stopped'])).toBe('failed')
-  expect(stateOf([])).toBe('stopped')
+  expect(clusterStateOf(['running', 'failed', 'stopped'])).toBe('running')
+  expect(clusterStateOf(['failed', 'stopped'])).toBe('failed')
+  expect(clusterStateOf([])).toBe('stopped')
 })
 
 it('overrides never replace the properties that the host sets for each broker', () => {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { incompatibility } from '../../../src-main/schema-registry/compatibility.ts'
 import { problemsOfReading, readSchema } from '../../../src-main/schema-registry/read-schema.ts'
 import type { CompatibilityLevel } from '../../../src-main/schema-registry/settings.ts'
-import type { SchemaType } from '../../../src-main/schema-registry/storage/records.ts'
+import type { SchemaType } from '../../../src-main/contract/views/registry.ts'
 
 /**
  * Schemas of one kind, each compared with each. Rows are readers, columns are writers, and 1 means that the reader can read what

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { documentText } from '../../../src-main/formats/compatibility/protobuf/document-text.ts'
 import { parseDocument } from '../../../src-main/formats/decoders/protobuf/parse-document.ts'
 import { ProtoTokens } from '../../../src-main/formats/decoders/protobuf/proto-tokens.ts'
-import { oneOf, seededRandom, wholeNumber } from '../../../src-main/base/random.ts'
+import { oneOf, seededRandom, randomWholeNumber } from '../../../src-main/base/random.ts'
 
 const file = join(import.meta.dirname, '..', '..', 'fixtures', 'schema-registry', 'order.proto')
 const stored = (text: string): string => documentText(parseDocument(text))
@@ -27,10 +27,10 @@ it.each(seeds)('stores the same text whatever stands between the words (seed %i)
 it.each(seeds)('refuses a damaged file or stores a text that stays as it is (seed %i)', seed => {
   const random = seededRandom(seed)
   const damaged = [...tokens]
-  for (let changes = wholeNumber(random, 1, 4); changes > 0; changes -= 1)
+  for (let changes = randomWholeNumber(random, 1, 4); changes > 0; changes -= 1)
     damaged.splice(
-      wholeNumber(random, 0, damaged.length - 1),
-      wholeNumber(random, 0, 2),
+      randomWholeNumber(random, 0, damaged.length - 1),
+      randomWholeNumber(random, 0, 2),
       oneOf(random, [...tokens, '"', '[', '<']),
     )
   const text = damaged.join(' ')

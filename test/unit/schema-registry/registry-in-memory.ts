@@ -1,24 +1,24 @@
 import { targetOf } from '../../../src-main/schema-registry/http/request.ts'
 import type { Routes } from '../../../src-main/schema-registry/http/router.ts'
 import { serving } from '../../../src-main/schema-registry/http/serving.ts'
-import type { Refusal } from '../../../src-main/schema-registry/refusal.ts'
-import { changeOf } from '../../../src-main/schema-registry/storage/read-record.ts'
-import { recordOf, type StoredRecord } from '../../../src-main/schema-registry/storage/records.ts'
+import type { RegistryRefusal } from '../../../src-main/schema-registry/refusal.ts'
+import { changeInRecord } from '../../../src-main/schema-registry/storage/read-record.ts'
+import { recordOf, type RegistryRecord } from '../../../src-main/schema-registry/storage/records.ts'
 import { RegistryState } from '../../../src-main/schema-registry/storage/registry-state.ts'
 import type { RegistryView } from '../../../src-main/schema-registry/storage/registry-view.ts'
-import type { Decision } from '../../../src-main/schema-registry/storage/schema-writer.ts'
+import type { RegistryDecision } from '../../../src-main/schema-registry/storage/schema-writer.ts'
 
 /** A registry whose topic is an array. Every change goes through a record in it, as between two real registries. */
-export function registryInMemory(records: StoredRecord[] = []) {
+export function registryInMemory(records: RegistryRecord[] = []) {
   const state = new RegistryState()
-  const apply = (record: StoredRecord) => {
-    const change = changeOf(record)
+  const apply = (record: RegistryRecord) => {
+    const change = changeInRecord(record)
     if (change !== undefined) state.apply(change)
   }
   records.forEach(apply)
   const log = { upToDate: async <T>(ask: () => T): Promise<Awaited<T>> => await ask() }
   const writer = {
-    async write<T>(decide: (state: RegistryView) => Decision<T>) {
+    async write<T>(decide: (state: RegistryView) => RegistryDecision<T>) {
       const { changes, answer } = decide(state)
       for (const change of changes) {
         const record = recordOf(change)
@@ -39,7 +39,7 @@ export function registryInMemory(records: StoredRecord[] = []) {
       const request: Parameters<Routes[string]>[0] = { method, path, query, body: body as Record<string, unknown>, context }
       return await handler(request)
     } catch (error) {
-      return (error as Refusal).code ?? error
+      return (error as RegistryRefusal).code ?? error
     }
   }
   return { ask, records, serving: served, writer }

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readSchema } from '../../../src-main/schema-registry/read-schema.ts'
 import { tagsIn, withTags } from '../../../src-main/schema-registry/tags/schema-tags.ts'
-import { fieldAt, recordAt } from '../../../src-main/schema-registry/tags/tagged-part.ts'
+import { fieldEntity, recordAt } from '../../../src-main/schema-registry/tags/tagged-part.ts'
 import { registryInMemory } from './registry-in-memory.ts'
 
 const line = { type: 'record', name: 'Line', fields: [{ name: 'sku', type: 'string' }] }
@@ -14,7 +14,7 @@ const examples = [
   {
     type: 'AVRO',
     schema: JSON.stringify(order),
-    parts: [recordAt('shop.Order'), fieldAt('shop.Order.lines'), recordAt('shop.Line'), fieldAt('shop.Line.sku')],
+    parts: [recordAt('shop.Order'), fieldEntity('shop.Order.lines'), recordAt('shop.Line'), fieldEntity('shop.Line.sku')],
   },
   {
     type: 'JSON',
@@ -26,7 +26,7 @@ const examples = [
     parts: [
       recordAt('object'),
       ...['a.b', 'a.b.array.object.sku', 'gift.oneof.1.object.sku', 'definitions.Line.object.sku'].map(it =>
-        fieldAt(`object.${it}`),
+        fieldEntity(`object.${it}`),
       ),
     ],
   },
@@ -34,7 +34,13 @@ const examples = [
     type: 'PROTOBUF',
     schema:
       'syntax = "proto3"; package shop; message Order { oneof to { string mail = 2; } Line line = 1; message Line { string sku = 1; } }',
-    parts: [recordAt('Order'), fieldAt('Order.mail'), fieldAt('Order.line'), recordAt('Order.Line'), fieldAt('Order.Line.sku')],
+    parts: [
+      recordAt('Order'),
+      fieldEntity('Order.mail'),
+      fieldEntity('Order.line'),
+      recordAt('Order.Line'),
+      fieldEntity('Order.Line.sku'),
+    ],
   },
 ] as const
 
@@ -56,13 +62,13 @@ describe('tags in the text of a schema', () => {
 
   it('keep the other members of an option of Protobuf', () => {
     const schema = 'message A { optional string b = 1 [(confluent.field_meta).tags = "X", (confluent.field_meta).doc = "d"]; }'
-    const text = withTags({ type: 'PROTOBUF', schema }, [{ schemaEntity: fieldAt('.A.b'), tags: ['Y'] }], [])
+    const text = withTags({ type: 'PROTOBUF', schema }, [{ schemaEntity: fieldEntity('.A.b'), tags: ['Y'] }], [])
     expect(text.replace(/\s+/g, ' ')).toContain('[(confluent.field_meta) = { tags: [ "X", "Y" ], doc: "d" }]')
   })
 })
 
 describe('requests about tags', () => {
-  const personal = [{ schemaEntity: fieldAt('Line.sku'), tags: ['PII'] }]
+  const personal = [{ schemaEntity: fieldEntity('Line.sku'), tags: ['PII'] }]
   const tagged = { ...line, fields: [{ name: 'sku', type: 'string', 'confluent:tags': ['PII'] }] }
 
   it('make new versions, also back to an earlier text', async () => {

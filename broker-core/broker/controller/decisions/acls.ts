@@ -2,8 +2,8 @@ import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { createAcls } from '../../../kafka/protocol/messages/30-create-acls.ts'
 import type { deleteAcls } from '../../../kafka/protocol/messages/31-delete-acls.ts'
-import { aclFilter, type AclFields, filterProblem } from '../acl-filter.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import { aclFilter, type AclFields, aclFilterProblem } from '../acl-filter.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { refusal, refusalFields } from './decision.ts'
 
@@ -19,7 +19,7 @@ const permissionTypes = new Set([2, 3])
 export function decideCreateAcls(
   state: ControllerState,
   { creations }: RequestOf<typeof createAcls>,
-): Decision<ResponseOf<typeof createAcls>> {
+): ControllerDecision<ResponseOf<typeof createAcls>> {
   const present = [...state.image.accessControlEntries.values()]
   const known = new Set(present.map(keyOf))
   const records: MetadataRecord[] = []
@@ -58,11 +58,11 @@ function problemOf(creation: Creation): string | undefined {
 export function decideDeleteAcls(
   state: ControllerState,
   { filters }: RequestOf<typeof deleteAcls>,
-): Decision<ResponseOf<typeof deleteAcls>> {
+): ControllerDecision<ResponseOf<typeof deleteAcls>> {
   const entries = [...state.image.accessControlEntries.values()]
   const removed = new Set<string>()
   const filterResults = filters.map(filter => {
-    const problem = filterProblem(filter)
+    const problem = aclFilterProblem(filter)
     if (problem !== undefined) return { ...refusalFields(refusal('INVALID_REQUEST', problem)), matchingAcls: [] }
     const matching = entries.filter(aclFilter(filter))
     for (const { id } of matching) removed.add(id)

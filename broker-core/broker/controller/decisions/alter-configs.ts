@@ -1,16 +1,16 @@
 import { isPerBroker } from '../../../kafka/model/broker-config-table.ts'
-import { itemsOf } from '../../../kafka/model/config-value.ts'
+import { listItemsOf } from '../../../kafka/model/config-value.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
 import { topicConfig } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterConfigs } from '../../../kafka/protocol/messages/33-alter-configs.ts'
 import type { incrementalAlterConfigs } from '../../../kafka/protocol/messages/44-incremental-alter-configs.ts'
 import { configListType, configNameProblem, configProblemError, configsProblem } from '../config-rules.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { evolveImage } from '../image-draft.ts'
 import { configKey } from '../image.ts'
 import { noLeader, type MetadataRecord } from '../metadata-records.ts'
-import { partitionChangeRecord } from '../partition-change.ts'
+import { changeRecordFor } from '../partition-change.ts'
 import { topicNameProblem } from '../topic-names.ts'
 import { clusterWideConfig, minInsyncReplicasConfig } from '../topic-settings.ts'
 import { changeContext, hasElrFeature, isRefusal, partitionsWhere, refusal, refusalFields, type Refusal } from './decision.ts'
@@ -30,12 +30,12 @@ const operations = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 export function decideIncrementalAlterConfigs(
   state: ControllerState,
   request: Incremental,
-): Decision<ResponseOf<typeof incrementalAlterConfigs>> {
+): ControllerDecision<ResponseOf<typeof incrementalAlterConfigs>> {
   return decideAll(state, request.resources, request.validateOnly, (resource, present) => changedValues(state, resource, present))
 }
 
 /** AlterConfigs (33): settings that the request does not name return to their defaults. */
-export function decideAlterConfigs(state: ControllerState, request: Legacy): Decision<ResponseOf<typeof alterConfigs>> {
+export function decideAlterConfigs(state: ControllerState, request: Legacy): ControllerDecision<ResponseOf<typeof alterConfigs>> {
   return decideAll(state, request.resources, request.validateOnly, resource => {
     const values = new Map<string, string>()
     for (const { name, value } of resource.configs) {
@@ -55,7 +55,7 @@ function decideAll<R extends WithConfigs>(
   resources: readonly R[],
   validateOnly: boolean,
   next: (resource: R, present: ReadonlyMap<string, string>) => ReadonlyMap<string, string> | Refusal,
-): Decision<ResponseOf<typeof incrementalAlterConfigs>> {
+): ControllerDecision<ResponseOf<typeof incrementalAlterConfigs>> {
   const keys = resources.map(resource => configKey(resource.resourceType, resource.resourceName))
   const records: MetadataRecord[] = []
   const responses = resources.map(resource => {
@@ -154,8 +154,8 @@ function changedValues(
     if (!configListType(resource.resourceType, name)) {
       return refusal('INVALID_CONFIG', `Can't ${verb} to key ${name} because its type is not LIST.`)
     }
-    const before = itemsOf(present.get(name) ?? listDefault(state, resource, name))
-    const given = itemsOf(value)
+    const before = listItemsOf(present.get(name) ?? listDefault(state, resource, name))
+    const given = listItemsOf(value)
     const after =
       verb === 'APPEND'
         ? [...before, ...given.filter(item => !before.includes(item))]
@@ -222,7 +222,7 @@ function electionsAfter(state: ControllerState, records: readonly MetadataRecord
   const image = evolveImage(state.image, records, state.image)
   const elections: MetadataRecord[] = []
   for (const { topic, partition } of partitionsWhere(image, each => each.leader === noLeader)) {
-    const record = partitionChangeRecord(partition, changeContext({ image, defaults: state.defaults }, topic))
+    const record = changeRecordFor(partition, changeContext({ image, defaults: state.defaults }, topic))
     if (record !== undefined) elections.push(record)
   }
   return elections

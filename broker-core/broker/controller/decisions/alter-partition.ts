@@ -1,12 +1,12 @@
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterPartition } from '../../../kafka/protocol/messages/56-alter-partition.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { changedPartition } from '../image-parts.ts'
 import type { PartitionImage, TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
-import { partitionChangeRecord } from '../partition-change.ts'
-import { answer, brokerEpochProblem, changeContext } from './decision.ts'
+import { changeRecordFor } from '../partition-change.ts'
+import { replyOnly, brokerEpochProblem, changeContext } from './decision.ts'
 
 type Request = RequestOf<typeof alterPartition>
 type Response = ResponseOf<typeof alterPartition>
@@ -16,9 +16,9 @@ type PartitionAnswer = Response['topics'][number]['partitions'][number]
 /**
  * AlterPartition (56): REPL-04, REPL-05, KIP-841, KIP-903. A reassignment that becomes complete is finished by the same record.
  */
-export function decideAlterPartition(state: ControllerState, request: Request): Decision<Response> {
+export function decideAlterPartition(state: ControllerState, request: Request): ControllerDecision<Response> {
   const problem = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
-  if (problem !== undefined) return answer({ throttleTimeMs: 0, errorCode: errorCode('STALE_BROKER_EPOCH'), topics: [] })
+  if (problem !== undefined) return replyOnly({ throttleTimeMs: 0, errorCode: errorCode('STALE_BROKER_EPOCH'), topics: [] })
   const records: MetadataRecord[] = []
   const topics = request.topics.map(requested => {
     const topic = state.image.topicsById.get(requested.topicId)
@@ -44,7 +44,7 @@ function alterOne(
   const problem = problemWith(state, brokerId, partition, requested, isr)
   if (problem !== undefined) return refused(requested, problem)
   const leaderRecoveryState = requested.leaderRecoveryState === 1 ? 1 : 0
-  const record = partitionChangeRecord(partition, changeContext(state, topic), {
+  const record = changeRecordFor(partition, changeContext(state, topic), {
     isr: isr.map(member => member.brokerId),
     leaderRecoveryState,
   })

@@ -1,9 +1,9 @@
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { assignReplicasToDirs } from '../../../kafka/protocol/messages/73-assign-replicas-to-dirs.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { type MetadataRecord, partitionChange } from '../metadata-records.ts'
-import { answer, brokerEpochProblem } from './decision.ts'
+import { replyOnly, brokerEpochProblem } from './decision.ts'
 
 type Request = RequestOf<typeof assignReplicasToDirs>
 
@@ -11,9 +11,9 @@ type Request = RequestOf<typeof assignReplicasToDirs>
 export function decideAssignDirectories(
   state: ControllerState,
   request: Request,
-): Decision<ResponseOf<typeof assignReplicasToDirs>> {
+): ControllerDecision<ResponseOf<typeof assignReplicasToDirs>> {
   const problem = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
-  if (problem !== undefined) return answer({ throttleTimeMs: 0, errorCode: errorCode(problem), directories: [] })
+  if (problem !== undefined) return replyOnly({ throttleTimeMs: 0, errorCode: errorCode(problem), directories: [] })
   const known = state.image.brokers.get(request.brokerId)?.logDirectoryIds ?? []
   const records: MetadataRecord[] = []
   const directories = request.directories.map(({ id, topics }) => ({

@@ -2,7 +2,7 @@ import type { ControllerState } from '../controller.ts'
 import type { BrokerRegistration, PartitionImage, TopicImage } from '../image.ts'
 import type { BrokerRegistrationChangeRecord, MetadataRecord } from '../metadata-records.ts'
 import { noLeader } from '../metadata-records.ts'
-import { type ChangeContext, partitionChangeRecord, type WantedChange } from '../partition-change.ts'
+import { type ChangeContext, changeRecordFor, type WantedChange } from '../partition-change.ts'
 import { changeContext, partitionsWhere } from './decision.ts'
 
 export function registrationChange(
@@ -100,7 +100,7 @@ function pushChanges(
   let current: { topic: TopicImage; context: ChangeContext } | undefined
   for (const { topic, partition } of partitions) {
     if (current?.topic !== topic) current = { topic, context: contextOf(topic) }
-    const record = partitionChangeRecord(partition, current.context, wantedOf(partition))
+    const record = changeRecordFor(partition, current.context, wantedOf(partition))
     if (record !== undefined) records.push(record)
   }
 }

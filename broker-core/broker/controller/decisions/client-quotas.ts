@@ -1,6 +1,6 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterClientQuotas } from '../../../kafka/protocol/messages/49-alter-client-quotas.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { quotaEntityKey } from '../image.ts'
 import type { ClientQuotaRecord, MetadataRecord } from '../metadata-records.ts'
 import { isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
@@ -21,7 +21,7 @@ const userKeys: Readonly<Record<string, QuotaType>> = {
 const ipKeys: Readonly<Record<string, QuotaType>> = { connection_creation_rate: 'int' }
 
 /** AlterClientQuotas (49), QUO-07. Each entity succeeds or fails on its own. */
-export function decideClientQuotas(state: ControllerState, request: Request): Decision<Response> {
+export function decideClientQuotas(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
   const seen = new Set<string>()
   const entries = request.entries.map(entry => {

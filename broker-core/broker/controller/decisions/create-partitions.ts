@@ -1,6 +1,6 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { createPartitions } from '../../../kafka/protocol/messages/37-create-partitions.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
 import { manualAssignmentProblem } from './assignments.ts'
@@ -12,7 +12,7 @@ type Response = ResponseOf<typeof createPartitions>
 type RequestedTopic = Request['topics'][number]
 
 /** CreatePartitions (37), META-07. Each topic succeeds or fails on its own. */
-export function decideCreatePartitions(state: ControllerState, request: Request): Decision<Response> {
+export function decideCreatePartitions(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
   let partitionsLeft = partitionsPerRequestMax
   const names = request.topics.map(topic => topic.name)

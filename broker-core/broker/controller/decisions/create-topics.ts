@@ -5,7 +5,7 @@ import { topicConfigProblem, topicConfigsProblem } from '../../../kafka/model/to
 import { topicConfig, topicConfigs } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { createTopics } from '../../../kafka/protocol/messages/19-create-topics.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
@@ -23,7 +23,7 @@ type TopicAnswer = Response['topics'][number]
 export const partitionsPerRequestMax = 10_000
 
 /** CreateTopics (19), META-05. Each topic succeeds or fails on its own. */
-export function decideCreateTopics(state: ControllerState, request: Request): Decision<Response> {
+export function decideCreateTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
   const names = new NamesTaken(state.image, request.topics)
   const budget = { partitionsLeft: partitionsPerRequestMax }

@@ -1,7 +1,7 @@
 import { errorCode, errorMessage, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ChangeContext, Election } from '../partition-change.ts'
 import { hasDirectory } from '../broker-directories.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { elrFeature } from '../feature-levels.ts'
 import type { BrokerRegistration, MetadataImage, PartitionImage, TopicImage } from '../image.ts'
 import { allowsUncleanElection, minInsyncReplicasOf } from '../topic-settings.ts'
@@ -23,7 +23,7 @@ export const refusalFields = (of: Refusal): { errorCode: number; errorMessage: s
 })
 
 /** A reply without records. */
-export const answer = <Reply>(reply: Reply): Decision<Reply> => ({ records: [], reply })
+export const replyOnly = <Reply>(reply: Reply): ControllerDecision<Reply> => ({ records: [], reply })
 
 /** Whether the broker counts as alive in elections: registered, not fenced, not stopping. */
 export const isActiveBroker = (broker: BrokerRegistration | undefined): boolean =>

@@ -5,7 +5,7 @@ import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { createDelegationToken } from '../../../kafka/protocol/messages/38-create-delegation-token.ts'
 import type { expireDelegationToken } from '../../../kafka/protocol/messages/40-expire-delegation-token.ts'
 import type { renewDelegationToken } from '../../../kafka/protocol/messages/39-renew-delegation-token.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { MetadataImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 
@@ -33,7 +33,7 @@ export function decideCreateToken(
   request: RequestOf<typeof createDelegationToken>,
   requester: string,
   rules: TokenRules,
-): Decision<Created> {
+): ControllerDecision<Created> {
   const owner = request.ownerPrincipalName ? `${request.ownerPrincipalType || 'User'}:${request.ownerPrincipalName}` : requester
   const none = { ...createDelegationToken.response.zero, ...partsOf(owner), ...requesterPartsOf(requester) }
   if (request.renewers.some(({ principalType }) => principalType !== 'User'))
@@ -67,7 +67,7 @@ export function decideRenewToken(
   { hmac, renewPeriodMs }: RequestOf<typeof renewDelegationToken>,
   user: string,
   rules: TokenRules,
-): Decision<Renewed> {
+): ControllerDecision<Renewed> {
   const token = tokenWith(state, hmac, rules)
   const nowMs = rules.nowMs()
   const error = token === undefined ? 'DELEGATION_TOKEN_NOT_FOUND' : (expiryError(token, nowMs) ?? ownerError(token, user))
@@ -82,7 +82,7 @@ export function decideExpireToken(
   { expiryTimePeriodMs, hmac }: RequestOf<typeof expireDelegationToken>,
   user: string,
   rules: TokenRules,
-): Decision<ResponseOf<typeof expireDelegationToken>> {
+): ControllerDecision<ResponseOf<typeof expireDelegationToken>> {
   const token = tokenWith(state, hmac, rules)
   const nowMs = rules.nowMs()
   const error = token === undefined ? 'DELEGATION_TOKEN_NOT_FOUND' : ownerError(token, user)
@@ -97,7 +97,7 @@ export function decideExpireToken(
   return changed(token, Math.min(token.maxTimestamp, nowMs + expiryTimePeriodMs))
 }
 
-const changed = (token: DelegationToken, expirationTimestamp: number): Decision<Renewed> => ({
+const changed = (token: DelegationToken, expirationTimestamp: number): ControllerDecision<Renewed> => ({
   records: [{ ...token, type: 'DelegationTokenRecord', expirationTimestamp }],
   reply: { errorCode: 0, expiryTimestampMs: expirationTimestamp, throttleTimeMs: 0 },
 })

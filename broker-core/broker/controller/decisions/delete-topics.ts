@@ -1,7 +1,7 @@
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { deleteTopics } from '../../../kafka/protocol/messages/20-delete-topics.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { type Refusal, refusal, refusalFields } from './decision.ts'
@@ -15,7 +15,7 @@ interface RequestedTopic {
 }
 
 /** DeleteTopics (20), META-06: the name is free as soon as this is committed; brokers remove the data later. */
-export function decideDeleteTopics(state: ControllerState, request: Request): Decision<Response> {
+export function decideDeleteTopics(state: ControllerState, request: Request): ControllerDecision<Response> {
   const requested: RequestedTopic[] = [...request.topics, ...request.topicNames.map(name => ({ name, topicId: zeroUuid }))]
   const records: MetadataRecord[] = []
   const found = new Map<TopicImage | Refusal, RequestedTopic[]>()

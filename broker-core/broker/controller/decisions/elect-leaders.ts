@@ -1,9 +1,9 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { electLeaders } from '../../../kafka/protocol/messages/43-elect-leaders.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { PartitionImage, TopicImage } from '../image.ts'
 import { leaderUnchanged, type MetadataRecord } from '../metadata-records.ts'
-import { type Election, partitionChangeRecord } from '../partition-change.ts'
+import { type Election, changeRecordFor } from '../partition-change.ts'
 import { changeContext, isActiveBroker, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Request = RequestOf<typeof electLeaders>
@@ -13,7 +13,7 @@ type PartitionResult = Response['replicaElectionResults'][number]['partitionResu
 /**
  * ElectLeaders (43): LEAD-02 and LEAD-03. Without a list of partitions, the response contains only those that had an election.
  */
-export function decideElectLeaders(state: ControllerState, request: Request): Decision<Response> {
+export function decideElectLeaders(state: ControllerState, request: Request): ControllerDecision<Response> {
   const election: Election | undefined =
     request.electionType === 0 ? 'preferred' : request.electionType === 1 ? 'unclean' : undefined
   if (election === undefined) {
@@ -63,7 +63,7 @@ function electOne(
   const hasLeader = partition.leader >= 0
   if (election === 'preferred' && partition.leader === partition.replicas[0]) return refusal('ELECTION_NOT_NEEDED')
   if (election === 'unclean' && hasLeader) return refusal('ELECTION_NOT_NEEDED')
-  const record = partitionChangeRecord(partition, changeContext(state, topic, { election }))
+  const record = changeRecordFor(partition, changeContext(state, topic, { election }))
   const isElected = record !== undefined && record.leader !== leaderUnchanged && record.leader >= 0
   if (election === 'preferred') {
     return isElected && record.leader === partition.replicas[0] ? record : refusal('PREFERRED_LEADER_NOT_AVAILABLE')
@@ -87,7 +87,7 @@ export function balanceRecords(state: ControllerState): MetadataRecord[] {
     )
   }
   for (const { topic, partition } of partitionsWhere(state.image, isOff)) {
-    const record = partitionChangeRecord(partition, changeContext(state, topic, { election: 'preferred' }))
+    const record = changeRecordFor(partition, changeContext(state, topic, { election: 'preferred' }))
     if (record !== undefined && record.leader === partition.replicas[0]) records.push(record)
     if (records.length >= balanceChangesMax) break
   }

@@ -2,7 +2,7 @@ import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { updateFeatures } from '../../../kafka/protocol/messages/57-update-features.ts'
 import { elrFeature, kraftFeature, metadataFeature, supportedFeatures, unmetNeed } from '../feature-levels.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { FeatureRange } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { losesRecordsBelow } from '../metadata-version.ts'
@@ -23,7 +23,7 @@ const upgradeOnly = 1
 const unsafeDowngrade = 3
 
 /** UpdateFeatures (57), META-11: all or nothing, whatever the version of the request. */
-export function decideUpdateFeatures(state: ControllerState, request: Request): Decision<Response> {
+export function decideUpdateFeatures(state: ControllerState, request: Request): ControllerDecision<Response> {
   const names = request.featureUpdates.map(update => update.feature)
   const levels = levelsAfter(state, request)
   const results = request.featureUpdates.map(update => {

@@ -1,7 +1,7 @@
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { brokerHeartbeat } from '../../../kafka/protocol/messages/63-broker-heartbeat.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { metadataVersionOf } from '../feature-levels.ts'
 import { evolveImage } from '../image-draft.ts'
 import type { BrokerRegistration } from '../image.ts'
@@ -15,7 +15,7 @@ import {
   unfenceRecords,
 } from './broker-changes.ts'
 import { cordonMetadataVersion } from '../metadata-version.ts'
-import { answer, brokerEpochProblem } from './decision.ts'
+import { replyOnly, brokerEpochProblem } from './decision.ts'
 
 type Request = RequestOf<typeof brokerHeartbeat>
 type Response = ResponseOf<typeof brokerHeartbeat>
@@ -53,12 +53,12 @@ export function nextStanding(state: ControllerState, broker: BrokerRegistration,
 }
 
 /** BrokerHeartbeat (63). REPL-19 and REPL-20. */
-export function decideBrokerHeartbeat(state: ControllerState, request: Request): Decision<Response> {
+export function decideBrokerHeartbeat(state: ControllerState, request: Request): ControllerDecision<Response> {
   const problem = brokerEpochProblem(state.image, request.brokerId, request.brokerEpoch)
   const broker = state.image.brokers.get(request.brokerId)
   if (problem !== undefined || broker === undefined) {
     const error = problem ?? 'BROKER_ID_NOT_REGISTERED'
-    return answer({ throttleTimeMs: 0, errorCode: errorCode(error), isCaughtUp: false, isFenced: true, shouldShutDown: false })
+    return replyOnly({ throttleTimeMs: 0, errorCode: errorCode(error), isCaughtUp: false, isFenced: true, shouldShutDown: false })
   }
   const before = standingOf(broker)
   const next = nextStanding(state, broker, request)

@@ -1,8 +1,8 @@
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { allocateProducerIds } from '../../../kafka/protocol/messages/67-allocate-producer-ids.ts'
-import type { ControllerState, Decision } from '../controller.ts'
-import { answer, brokerEpochProblem } from './decision.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
+import { replyOnly, brokerEpochProblem } from './decision.ts'
 
 /** IDEM-01. */
 const blockSize = 1000
@@ -11,11 +11,11 @@ const blockSize = 1000
 export function decideAllocateProducerIds(
   state: ControllerState,
   request: RequestOf<typeof allocateProducerIds>,
-): Decision<ResponseOf<typeof allocateProducerIds>> {
+): ControllerDecision<ResponseOf<typeof allocateProducerIds>> {
   const { brokerId, brokerEpoch } = request
   const problem = brokerEpochProblem(state.image, brokerId, brokerEpoch)
   if (problem !== undefined)
-    return answer({ throttleTimeMs: 0, errorCode: errorCode(problem), producerIdStart: 0, producerIdLen: 0 })
+    return replyOnly({ throttleTimeMs: 0, errorCode: errorCode(problem), producerIdStart: 0, producerIdLen: 0 })
   const start = state.image.nextProducerId
   return {
     records: [{ type: 'ProducerIdsRecord', brokerId, brokerEpoch, nextProducerId: start + blockSize }],

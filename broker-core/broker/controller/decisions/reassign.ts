@@ -1,20 +1,20 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterPartitionReassignments } from '../../../kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import type { listPartitionReassignments } from '../../../kafka/protocol/messages/46-list-partition-reassignments.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { PartitionImage, TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
-import { partitionChangeRecord, type WantedChange } from '../partition-change.ts'
+import { changeRecordFor, type WantedChange } from '../partition-change.ts'
 import { allowsUncleanElection } from '../topic-settings.ts'
 import { manualAssignmentProblem } from './assignments.ts'
 import { directoryFor } from './create-topics.ts'
-import { answer, changeContext, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
+import { replyOnly, changeContext, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Request = RequestOf<typeof alterPartitionReassignments>
 type Response = ResponseOf<typeof alterPartitionReassignments>
 
 /** AlterPartitionReassignments (45): LEAD-09 to LEAD-11. Each partition succeeds or fails on its own. */
-export function decideReassignments(state: ControllerState, request: Request): Decision<Response> {
+export function decideReassignments(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
   const responses = request.topics.map(({ name, partitions }) => ({
     name,
@@ -46,7 +46,7 @@ function reassignOne(
     requested.replicas === null
       ? cancelled(state, topic, partition)
       : started(state, partition, requested.replicas, mayChangeFactor)
-  return isRefusal(wanted) ? wanted : partitionChangeRecord(partition, changeContext(state, topic), wanted)
+  return isRefusal(wanted) ? wanted : changeRecordFor(partition, changeContext(state, topic), wanted)
 }
 
 const isReassigning = (partition: PartitionImage): boolean =>
@@ -123,7 +123,7 @@ function cancelled(state: ControllerState, topic: TopicImage, partition: Partiti
 export function decideListReassignments(
   state: ControllerState,
   request: RequestOf<typeof listPartitionReassignments>,
-): Decision<ResponseOf<typeof listPartitionReassignments>> {
+): ControllerDecision<ResponseOf<typeof listPartitionReassignments>> {
   const requested = request.topics && new Map(request.topics.map(topic => [topic.name, new Set(topic.partitionIndexes)]))
   const byTopic = new Map<string, PartitionImage[]>()
   for (const { topic, partition } of partitionsWhere(state.image, isReassigning)) {
@@ -139,5 +139,5 @@ export function decideListReassignments(
       removingReplicas,
     })),
   }))
-  return answer({ throttleTimeMs: 0, errorCode: 0, errorMessage: null, topics })
+  return replyOnly({ throttleTimeMs: 0, errorCode: 0, errorMessage: null, topics })
 }

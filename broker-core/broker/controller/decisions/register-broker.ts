@@ -3,12 +3,12 @@ import { isSameEndpoint } from '../../../kafka/env/network.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { brokerRegistration } from '../../../kafka/protocol/messages/62-broker-registration.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { evolveImage } from '../image-draft.ts'
 import type { BrokerRegistration } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { withFeatureLevel } from './features.ts'
-import { answer } from './decision.ts'
+import { replyOnly } from './decision.ts'
 import { offlineDirectoryRecords, uncleanShutdownRecords, withoutBroker } from './broker-changes.ts'
 
 type Request = RequestOf<typeof brokerRegistration>
@@ -18,7 +18,7 @@ type Response = ResponseOf<typeof brokerRegistration>
  * BrokerRegistration (62): a new incarnation starts fenced, with the offset of its record as epoch. The same incarnation keeps
  * its epoch.
  */
-export function decideBrokerRegistration(state: ControllerState, request: Request): Decision<Response> {
+export function decideBrokerRegistration(state: ControllerState, request: Request): ControllerDecision<Response> {
   const { image } = state
   if (request.clusterId !== image.clusterId) return refuse('INCONSISTENT_CLUSTER_ID')
   if (request.brokerId < 0 || request.incarnationId === zeroUuid || request.listeners.length === 0)
@@ -70,8 +70,8 @@ function cleanRestartRecords(state: ControllerState, known: BrokerRegistration, 
   return [...lost, ...withoutBroker({ ...state, image }, known.brokerId)]
 }
 
-const refuse = (error: KafkaErrorName): Decision<Response> =>
-  answer({ throttleTimeMs: 0, errorCode: errorCode(error), brokerEpoch: -1 })
+const refuse = (error: KafkaErrorName): ControllerDecision<Response> =>
+  replyOnly({ throttleTimeMs: 0, errorCode: errorCode(error), brokerEpoch: -1 })
 
 const hasSamePorts = (known: BrokerRegistration, request: Request): boolean =>
   request.listeners.every(listener => known.endpoints.some(endpoint => isSameEndpoint(endpoint, listener)))

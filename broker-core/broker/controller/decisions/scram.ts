@@ -1,7 +1,7 @@
 import type { Digest, HashName } from '../../../kafka/env/digest.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { alterUserScramCredentials } from '../../../kafka/protocol/messages/51-alter-user-scram-credentials.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { scramKey } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
@@ -19,7 +19,7 @@ const iterationsMin = 4096
 const iterationsMax = 16_384
 
 /** AlterUserScramCredentials (51), SEC-07: each user's credentials change completely or not at all. */
-export function decideScramCredentials(state: ControllerState, request: Request): Decision<Response> {
+export function decideScramCredentials(state: ControllerState, request: Request): ControllerDecision<Response> {
   const users = new Set([...request.deletions, ...request.upsertions].map(each => each.name))
   const records: MetadataRecord[] = []
   const results = [...users].map(user => {

@@ -1,17 +1,17 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { unregisterBroker } from '../../../kafka/protocol/messages/64-unregister-broker.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import { withoutBroker } from './broker-changes.ts'
-import { answer, refusal, refusalFields } from './decision.ts'
+import { replyOnly, refusal, refusalFields } from './decision.ts'
 
 /** UnregisterBroker (64): removes the registration. As in Kafka, partitions keep naming the broker until they are reassigned. */
 export function decideUnregisterBroker(
   state: ControllerState,
   request: RequestOf<typeof unregisterBroker>,
-): Decision<ResponseOf<typeof unregisterBroker>> {
+): ControllerDecision<ResponseOf<typeof unregisterBroker>> {
   const broker = state.image.brokers.get(request.brokerId)
   if (broker === undefined) {
-    return answer({
+    return replyOnly({
       throttleTimeMs: 0,
       ...refusalFields(refusal('BROKER_ID_NOT_REGISTERED', `Broker ID ${request.brokerId} is not currently registered`)),
     })

@@ -61,7 +61,7 @@ export interface LeaveCommand {
 }
 
 /** An offset as a client commits it. */
-export interface OffsetToCommit {
+export interface OffsetInCommit {
   readonly topic: string
   readonly topicId: string
   readonly partition: number
@@ -79,7 +79,7 @@ export interface CommitOffsetsCommand extends MemberIdentity {
   readonly generationIdOrMemberEpoch: number
   /** The retention that versions 2 to 4 can set; -1 for the broker's. */
   readonly retentionTimeMs: number
-  readonly offsets: readonly OffsetToCommit[]
+  readonly offsets: readonly OffsetInCommit[]
   /** TxnOffsetCommit: the offsets are pending until the transaction ends (TXN-08). */
   readonly producer?: FactProducer
 }

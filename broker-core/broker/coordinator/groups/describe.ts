@@ -2,7 +2,7 @@ import { metadataFor, noBytes } from './classic/classic-group.ts'
 import { protocolTypeOf, stateNameOf } from './group-view.ts'
 import type { Group, GroupsState } from './state.ts'
 
-export interface DescribedGroup {
+export interface GroupReport {
   readonly groupId: string
   readonly state: string
   readonly protocolType: string
@@ -18,7 +18,7 @@ export interface DescribedGroup {
 }
 
 /** DescribeGroups; undefined when there is no such classic group (GRP-14, CG-12). */
-export function describeClassicGroup(state: GroupsState, groupId: string): DescribedGroup | undefined {
+export function describeClassicGroup(state: GroupsState, groupId: string): GroupReport | undefined {
   const group = state.groups.get(groupId)
   if (group?.type !== 'classic') return undefined
   const isStable = group.state === 'Stable'
@@ -39,7 +39,7 @@ export function describeClassicGroup(state: GroupsState, groupId: string): Descr
   }
 }
 
-export interface ListedGroup {
+export interface GroupListing {
   readonly groupId: string
   readonly protocolType: string
   readonly state: string
@@ -53,8 +53,8 @@ export interface GroupFilters {
 }
 
 /** ListGroups: state filter (KIP-518), type filter (KIP-848); both ignore case. */
-export function listGroupsIn(state: GroupsState, filters: GroupFilters): ListedGroup[] {
-  const listed: ListedGroup[] = []
+export function listGroupsIn(state: GroupsState, filters: GroupFilters): GroupListing[] {
+  const listed: GroupListing[] = []
   for (const group of state.groups.values()) {
     const line = listedGroup(group)
     if (filters.states.size > 0 && !filters.states.has(line.state.toLowerCase())) continue
@@ -64,7 +64,7 @@ export function listGroupsIn(state: GroupsState, filters: GroupFilters): ListedG
   return listed
 }
 
-const listedGroup = (group: Group): ListedGroup => ({
+const listedGroup = (group: Group): GroupListing => ({
   groupId: group.groupId,
   protocolType: protocolTypeOf(group) ?? '',
   state: stateNameOf(group),

@@ -11,7 +11,7 @@ import { type ConsumerContext, sessionTimeoutMs } from './consumer/context.ts'
 import { ConsumerDraft } from './consumer/draft.ts'
 import type { ConsumerFact } from './consumer/facts.ts'
 import { decideConsumerHeartbeat, refusedHeartbeat } from './consumer/heartbeat.ts'
-import { decideRevocationExpired, decideSessionExpired as decideConsumerExpired } from './consumer/leave.ts'
+import { decideRevocationExpired, decideConsumerSessionExpired } from './consumer/leave.ts'
 import { decideAnyJoin, groupForConsumer } from './consumer/migration.ts'
 import { decideMixedHeartbeat, decideMixedLeave, decideMixedSync } from './consumer/mixed.ts'
 import type { GroupFact } from './facts.ts'
@@ -73,7 +73,7 @@ function decide(state: GroupsState, command: GroupCommand, nowMs: number, contex
     case 'consumer-heartbeat':
       return decideConsumerHeartbeat(groupForConsumer(state, command, nowMs, context), command, nowMs, context)
     case 'consumer-session-expired':
-      return decideConsumerExpired(consumerGroupIn(state, command.groupId), command.memberId, nowMs, context)
+      return decideConsumerSessionExpired(consumerGroupIn(state, command.groupId), command.memberId, nowMs, context)
     case 'consumer-revocation-expired':
       return decideRevocationExpired(consumerGroupIn(state, command.groupId), command, nowMs, context)
     case 'expire-offsets':

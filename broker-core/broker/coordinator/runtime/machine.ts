@@ -21,7 +21,7 @@ export interface Machine<State, Command, Fact, Effect> {
 export interface Decision<Command, Fact, Effect = never> {
   readonly facts: readonly Fact[]
   /** Sent when these facts and all earlier ones are committed. */
-  readonly replies: readonly Reply[]
+  readonly replies: readonly TicketReply[]
   readonly timers: readonly TimerChange<Command>[]
   /** The part of `timers` that applies even if the log refuses the facts, because a member has been in contact. */
   readonly renewals?: readonly TimerChange<Command>[]
@@ -52,16 +52,16 @@ export interface FactProducer {
   readonly producerEpoch: number
 }
 
-/** Stands for a client that waits for a `Reply`. A request waits as long as its ticket is in the state. */
+/** Stands for a client that waits for a reply. A request waits as long as its ticket is in the state. */
 export type Ticket<Value> = number & { readonly [awaited]?: (value: Value) => void }
 declare const awaited: unique symbol
 
-export interface Reply {
+export interface TicketReply {
   readonly ticket: number
   readonly value: unknown
 }
 
-export const replyTo = <Value>(ticket: Ticket<Value>, value: Value): Reply => ({ ticket, value })
+export const replyTo = <Value>(ticket: Ticket<Value>, value: Value): TicketReply => ({ ticket, value })
 
 /**
  * Sets or cancels a timer. A timer runs its command once. Setting a key again replaces the earlier timer, even if that one has
@@ -72,7 +72,7 @@ export type TimerChange<Command> =
   | { readonly key: string; readonly cancel: true }
 
 /** Turns an error of the shard into a reply: NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, and so on. */
-export type Refusal<Value> = (error: KafkaErrorName) => Value
+export type RefusalOf<Value> = (error: KafkaErrorName) => Value
 
 export const nothing: Decision<never, never> = { facts: [], replies: [], timers: [], effects: [] }
 

@@ -8,7 +8,7 @@ import { CommitQueue } from './commit-queue.ts'
 import { FactBatches } from './fact-batches.ts'
 import { factsIn } from './fact-reader.ts'
 import { asCoordinatorError, fencedBy } from './log-refusals.ts'
-import type { Decision, Machine, PersistedFact, Refusal, Reply, Ticket } from './machine.ts'
+import type { Decision, Machine, PersistedFact, RefusalOf, TicketReply, Ticket } from './machine.ts'
 import { ShardTimers, type FiredTimer } from './shard-timers.ts'
 import { Waiters } from './waiters.ts'
 
@@ -97,12 +97,12 @@ export class Shard<State, Command, Fact, Effect> {
   }
 
   /** Runs a request. Resolves with its reply, or with the result of `refuse` for an error of the shard itself. */
-  ask<Value>(command: (ticket: Ticket<Value>) => Command, refuse: Refusal<Value>): Promise<Value> {
+  ask<Value>(command: (ticket: Ticket<Value>) => Command, refuse: RefusalOf<Value>): Promise<Value> {
     return this.#enqueue(refuse, ticket => ({ kind: 'command', ticket, command: command(ticket as Ticket<Value>) }))
   }
 
   /** Reads the state in its turn. The answer waits until everything that it read is committed. */
-  query<Value>(ask: (state: State, nowMs: number) => Value, refuse: Refusal<Value>): Promise<Value> {
+  query<Value>(ask: (state: State, nowMs: number) => Value, refuse: RefusalOf<Value>): Promise<Value> {
     const now = this.#ports.clock
     return this.#enqueue(refuse, ticket => ({ kind: 'query', ticket, ask: () => ask(this.#state, now.nowMs()) }))
   }
@@ -123,7 +123,7 @@ export class Shard<State, Command, Fact, Effect> {
     return this.#status === 'closed'
   }
 
-  #enqueue<Value>(refuse: Refusal<Value>, mail: (ticket: number) => Mail<Command>): Promise<Value> {
+  #enqueue<Value>(refuse: RefusalOf<Value>, mail: (ticket: number) => Mail<Command>): Promise<Value> {
     if (this.#status === 'closed') return Promise.resolve(refuse('NOT_COORDINATOR'))
     if (this.#status === 'loading') return Promise.resolve(refuse('COORDINATOR_LOAD_IN_PROGRESS'))
     if (this.#waiters.size >= this.#limits.waitingMax) return Promise.resolve(refuse('COORDINATOR_NOT_AVAILABLE'))
@@ -148,7 +148,7 @@ export class Shard<State, Command, Fact, Effect> {
     const mailbox = this.#mailbox
     this.#mailbox = []
     const nowMs = this.#ports.clock.nowMs()
-    const replies: Reply[] = []
+    const replies: TicketReply[] = []
     const effects: Effect[] = []
     const appendRefusal = this.#log.refusal()
     for (const mail of mailbox) {
@@ -171,7 +171,7 @@ export class Shard<State, Command, Fact, Effect> {
   #apply(
     decision: Decision<Command, Fact, Effect>,
     appendRefusal: KafkaErrorName | undefined,
-    replies: Reply[],
+    replies: TicketReply[],
     effects: Effect[],
   ): KafkaErrorName | undefined {
     const durable: PersistedFact[] = []
@@ -218,7 +218,7 @@ export class Shard<State, Command, Fact, Effect> {
     return true
   }
 
-  #awaitCommit(replies: readonly Reply[], effects: readonly Effect[]): void {
+  #awaitCommit(replies: readonly TicketReply[], effects: readonly Effect[]): void {
     if (replies.length === 0 && effects.length === 0) return
     this.#commits.push({
       offset: this.#log.logEndOffset - 1,
@@ -280,7 +280,7 @@ export class Shard<State, Command, Fact, Effect> {
     }
     logger.write('debug', 'coordinator.loaded', { partition, leaderEpoch, tookMs: Math.round(clock.monotonicMs() - startedMs) })
     const effects: Effect[] = []
-    const replies: Reply[] = []
+    const replies: TicketReply[] = []
     const decision = this.#machine.loaded(this.#state, clock.nowMs())
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
     this.#apply(decision, undefined, replies, effects)

@@ -1,6 +1,6 @@
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactLog, PartitionLeadership } from '../ports.ts'
-import type { Machine, Refusal, Ticket } from './machine.ts'
+import type { Machine, RefusalOf, Ticket } from './machine.ts'
 import { Shard, type ShardLimits, type ShardPorts } from './shard.ts'
 
 interface ShardsOptions<State, Command, Fact, Effect> {
@@ -46,12 +46,12 @@ export class Shards<State, Command, Fact, Effect> implements PartitionLeadership
    * Sends a command to the shard of `key`. NOT_COORDINATOR when another broker has it, and also without the topic: only then do
    * clients look for the coordinator again, which creates the topic.
    */
-  ask<Value>(key: string, command: (ticket: Ticket<Value>) => Command, refuse: Refusal<Value>): Promise<Value> {
+  ask<Value>(key: string, command: (ticket: Ticket<Value>) => Command, refuse: RefusalOf<Value>): Promise<Value> {
     const shard = this.#owner(key)
     return typeof shard === 'string' ? Promise.resolve(refuse(shard)) : shard.ask(command, refuse)
   }
 
-  query<Value>(key: string, ask: (state: State, nowMs: number) => Value, refuse: Refusal<Value>): Promise<Value> {
+  query<Value>(key: string, ask: (state: State, nowMs: number) => Value, refuse: RefusalOf<Value>): Promise<Value> {
     const shard = this.#owner(key)
     return typeof shard === 'string' ? Promise.resolve(refuse(shard)) : shard.query(ask, refuse)
   }

@@ -2,12 +2,12 @@ import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { Decision, Ticket } from '../runtime/machine.ts'
 import type { TopicPartitions, Transaction, TransactionVersion } from './transaction.ts'
 
-export interface ProducerIdentity {
+export interface ProducerIdAndEpoch {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-export interface InitReply extends ProducerIdentity {
+export interface InitReply extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
   /** Nothing has changed: repeat the command with a `freshProducerId`. */
   readonly needsProducerId?: true
@@ -19,11 +19,11 @@ export interface InitCommand {
   readonly transactionalId: string
   readonly timeoutMs: number
   /** The producer id and epoch that the client has (KIP-360). */
-  readonly expected: ProducerIdentity | undefined
+  readonly expected: ProducerIdAndEpoch | undefined
   readonly freshProducerId: number | undefined
 }
 
-export interface AddPartitionsCommand extends ProducerIdentity {
+export interface AddPartitionsCommand extends ProducerIdAndEpoch {
   readonly kind: 'add-partitions'
   readonly ticket: Ticket<KafkaErrorName>
   readonly transactionalId: string
@@ -31,7 +31,7 @@ export interface AddPartitionsCommand extends ProducerIdentity {
   readonly clientVersion: TransactionVersion
 }
 
-export interface VerifyCommand extends ProducerIdentity {
+export interface VerifyCommand extends ProducerIdAndEpoch {
   readonly kind: 'verify'
   /** One error for all partitions, or one for each in order. */
   readonly ticket: Ticket<KafkaErrorName | readonly KafkaErrorName[]>
@@ -39,12 +39,12 @@ export interface VerifyCommand extends ProducerIdentity {
   readonly topics: readonly TopicPartitions[]
 }
 
-export interface EndReply extends ProducerIdentity {
+export interface EndReply extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
   readonly needsProducerId?: true
 }
 
-export interface EndCommand extends ProducerIdentity {
+export interface EndCommand extends ProducerIdAndEpoch {
   readonly kind: 'end'
   readonly ticket: Ticket<EndReply>
   readonly transactionalId: string

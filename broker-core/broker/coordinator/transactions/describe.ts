@@ -39,16 +39,16 @@ export interface TransactionFilters {
   matches(transactionalId: string): boolean
 }
 
-export interface ListedTransaction {
+export interface TransactionListing {
   readonly transactionalId: string
   readonly producerId: number
   readonly status: TransactionStatus
 }
 
 /** ListTransactions: TXN-16. */
-export function listTransactionsIn(state: TransactionsState, filters: TransactionFilters, nowMs: number): ListedTransaction[] {
+export function listTransactionsIn(state: TransactionsState, filters: TransactionFilters, nowMs: number): TransactionListing[] {
   const { states, producerIds, openLongerThanMs } = filters
-  const listed: ListedTransaction[] = []
+  const listed: TransactionListing[] = []
   for (const { transactionalId, producerId, status, startMs } of state.values()) {
     if (states.size > 0 && !states.has(status)) continue
     if (producerIds.size > 0 && !producerIds.has(producerId)) continue

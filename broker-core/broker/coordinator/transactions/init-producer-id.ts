@@ -1,7 +1,7 @@
 import { unreachable } from '../../../kafka/base/assert.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import { answer, replyTo } from '../runtime/machine.ts'
-import type { InitCommand, InitReply, ProducerIdentity, TransactionDecision } from './commands.ts'
+import type { InitCommand, InitReply, ProducerIdAndEpoch, TransactionDecision } from './commands.ts'
 import { prepareFencedAbort } from './end.ts'
 import {
   epochMax,
@@ -64,7 +64,7 @@ function createId(command: InitCommand, nowMs: number): TransactionDecision {
 }
 
 /** TXN-03. The previous producer id counts too, if the client may not know that its epochs were used up. */
-function isKnownProducer(transaction: Transaction, expected: ProducerIdentity): boolean {
+function isKnownProducer(transaction: Transaction, expected: ProducerIdAndEpoch): boolean {
   if (expected.producerId === transaction.producerId) return true
   return expected.producerId === transaction.previousProducerId && expected.producerEpoch >= epochMax
 }
@@ -79,7 +79,7 @@ function fence(transaction: Transaction, { ticket, expected }: InitCommand, nowM
 }
 
 /** TXN-04. Also for a client that returns after an abort with the last possible epoch. */
-function mustRotate(transaction: Transaction, expected: ProducerIdentity | undefined): boolean {
+function mustRotate(transaction: Transaction, expected: ProducerIdAndEpoch | undefined): boolean {
   if (!isEpochExhausted(transaction)) return false
   if (expected === undefined || expected.producerEpoch === transaction.producerEpoch) return true
   return isEpochSpent(transaction) && expected.producerEpoch === transaction.previousEpoch

@@ -7,7 +7,7 @@ import type {
   TransactionFact,
   TransactionsState,
   AddPartitionsCommand,
-  ProducerIdentity,
+  ProducerIdAndEpoch,
   VerifyCommand,
 } from './commands.ts'
 import { decideComplete, decideEnd, prepareFencedAbort } from './end.ts'
@@ -73,7 +73,7 @@ function decide(
 }
 
 /** TXN-05: compares the requesting producer with the present one of the transactional id. */
-function producerRefusal(transaction: Transaction | undefined, identity: ProducerIdentity): KafkaErrorName | undefined {
+function producerRefusal(transaction: Transaction | undefined, identity: ProducerIdAndEpoch): KafkaErrorName | undefined {
   if (transaction === undefined || transaction.producerId !== identity.producerId) return 'INVALID_PRODUCER_ID_MAPPING'
   if (transaction.producerEpoch !== identity.producerEpoch) return 'PRODUCER_FENCED'
   return isEpochSpent(transaction) ? 'PRODUCER_FENCED' : undefined

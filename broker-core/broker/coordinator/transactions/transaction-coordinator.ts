@@ -9,7 +9,7 @@ import type {
   EndCommand,
   EndReply,
   InitReply,
-  ProducerIdentity,
+  ProducerIdAndEpoch,
   SendMarkers,
   TransactionCommand,
   TransactionFact,
@@ -20,7 +20,7 @@ import {
   describeTransactionIn,
   listTransactionsIn,
   type DescribedTransaction,
-  type ListedTransaction,
+  type TransactionListing,
   type TransactionFilters,
 } from './describe.ts'
 import { refusedEnd } from './end.ts'
@@ -39,7 +39,7 @@ interface InitProducerIdRequest {
   readonly producerEpoch: number
 }
 
-export interface ProducerIdReply extends ProducerIdentity {
+export interface ProducerIdReply extends ProducerIdAndEpoch {
   readonly error: KafkaErrorName
 }
 
@@ -60,7 +60,7 @@ export interface TransactionCoordinator {
   /** Includes an error when a partition led here is still loading. */
   listTransactions(
     filters: TransactionFilters,
-  ): Promise<{ readonly error: KafkaErrorName; readonly transactions: readonly ListedTransaction[] }>
+  ): Promise<{ readonly error: KafkaErrorName; readonly transactions: readonly TransactionListing[] }>
   close(): void
 }
 
@@ -181,7 +181,7 @@ function transactionQueries(shards: TransactionShards) {
         shards
           .all()
           .map(shard =>
-            shard.query<ListedTransaction[] | KafkaErrorName>((state, nowMs) => listTransactionsIn(state, filters, nowMs), same),
+            shard.query<TransactionListing[] | KafkaErrorName>((state, nowMs) => listTransactionsIn(state, filters, nowMs), same),
           ),
       )
       const isLoading = lists.includes('COORDINATOR_LOAD_IN_PROGRESS')

@@ -31,10 +31,10 @@ import {
   onCluster,
   refusalOf,
   refusedWhole,
-  type Rule,
+  type PermissionRule,
   rule,
   separated,
-  changed,
+  changedAnswer,
   topicRefused,
 } from './rule.ts'
 import { withClusterOperations } from './topics.ts'
@@ -73,7 +73,7 @@ const describeConfigsRule = rule(describeConfigs, ({ access, next, request }) =>
   const { allowed, answers } = separatedConfigs(access, operation.describeConfigs, request.resources)
   if (answers.length === 0) return next(request)
   const refused = answers.map(answer => ({ ...answer, configs: [] }))
-  return changed(next({ ...request, resources: allowed }), response => ({
+  return changedAnswer(next({ ...request, resources: allowed }), response => ({
     ...response,
     results: [...response.results, ...refused],
   }))
@@ -81,22 +81,22 @@ const describeConfigsRule = rule(describeConfigs, ({ access, next, request }) =>
 
 type Altering = typeof alterConfigs | typeof incrementalAlterConfigs
 
-const alteringRule = <A extends Altering>(api: A): Rule =>
+const alteringRule = <A extends Altering>(api: A): PermissionRule =>
   rule(api as typeof alterConfigs, ({ access, next, request }: Asked<typeof alterConfigs>) => {
     const { allowed, answers } = separatedConfigs(access, operation.alterConfigs, request.resources)
     if (answers.length === 0) return next(request)
     if (allowed.length === 0) return { throttleTimeMs: 0, responses: answers }
-    return changed(next({ ...request, resources: allowed }), response => ({
+    return changedAnswer(next({ ...request, resources: allowed }), response => ({
       ...response,
       responses: [...response.responses, ...answers],
     }))
   })
 
 const describeClusterRule = rule(describeCluster, ({ access, next, request }) =>
-  changed(next(request), response => withClusterOperations(access, response)),
+  changedAnswer(next(request), response => withClusterOperations(access, response)),
 )
 
-export const clusterRules: readonly Rule[] = [
+export const clusterRules: readonly PermissionRule[] = [
   ...[describeConfigsRule, alteringRule(alterConfigs), alteringRule(incrementalAlterConfigs), describeClusterRule],
   onCluster(describeAcls, 'describe'),
   onCluster(createAcls, 'alter', ({ creations }) => ({ throttleTimeMs: 0, results: creations.map(() => refusal) })),

@@ -8,7 +8,16 @@ import type { RequestOf } from '../../../kafka/protocol/api.ts'
 import { batchHeaderBytes, batchIsTransactional, batchMagic, currentMagic } from '../../../kafka/records/batch-header.ts'
 import { ConnectionMustClose } from '../../server/connection-must-close.ts'
 import { clusterName, operation, resource } from '../../server/access.ts'
-import { refusalOf, type Rule, rule, separated, changed, topicNameOf, topicRefused, transactionRefused } from './rule.ts'
+import {
+  refusalOf,
+  type PermissionRule,
+  rule,
+  separated,
+  changedAnswer,
+  topicNameOf,
+  topicRefused,
+  transactionRefused,
+} from './rule.ts'
 
 const refusedTopic = errorCode(topicRefused)
 
@@ -39,7 +48,7 @@ const produceRule = rule(produce, ({ access, context, image, next, request }) =>
   const topics = separated(request.topicData, mayWrite)
   if (topics.refused.length === 0) return next(request)
   if (topics.allowed.length === 0 || request.acks === 0) return answer(topics.refused, refusedTopic)
-  return changed(next({ ...request, topicData: topics.allowed }), response => ({
+  return changedAnswer(next({ ...request, topicData: topics.allowed }), response => ({
     ...response,
     responses: [...response.responses, ...refused(topics.refused, refusedTopic)],
   }))
@@ -70,7 +79,10 @@ const listOffsetsRule = rule(listOffsets, ({ access, next, request }) => {
       ...{ timestamp: -1, offset: -1, leaderEpoch: -1 },
     })),
   }))
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 const deleteRecordsRule = rule(deleteRecords, ({ access, next, request }) => {
@@ -80,7 +92,10 @@ const deleteRecordsRule = rule(deleteRecords, ({ access, next, request }) => {
     name,
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode: refusedTopic })),
   }))
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 /** Followers have the permission for the cluster; consumers need one for each topic. */
@@ -92,7 +107,10 @@ const offsetForLeaderEpochRule = rule(offsetForLeaderEpoch, ({ access, next, req
     topic,
     partitions: partitions.map(({ partition }) => ({ partition, errorCode: refusedTopic, leaderEpoch: -1, endOffset: -1 })),
   }))
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 const describeProducersRule = rule(describeProducers, ({ access, next, request }) => {
@@ -102,10 +120,13 @@ const describeProducersRule = rule(describeProducers, ({ access, next, request }
     name,
     partitions: partitionIndexes.map(partitionIndex => ({ partitionIndex, ...refusalOf(topicRefused), activeProducers: [] })),
   }))
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 /** Records and their positions. Fetch checks its partitions itself, because a session names them only once. */
-export const dataRules: readonly Rule[] = [
+export const dataRules: readonly PermissionRule[] = [
   ...[produceRule, listOffsetsRule, deleteRecordsRule, offsetForLeaderEpochRule, describeProducersRule],
 ]

@@ -20,10 +20,10 @@ import {
   groupRefused,
   refusalOf,
   refusedWhole,
-  type Rule,
+  type PermissionRule,
   rule,
   separated,
-  changed,
+  changedAnswer,
   topicNameOf,
   topicRefused,
   transactionRefused,
@@ -35,7 +35,7 @@ const refusedGroup = errorCode(groupRefused)
 const mayRead = (access: Access, group: string): boolean => access.may(operation.read, resource.group, group)
 
 /** A request of a member. */
-const ofMember = <A extends Api<{ groupId: string }>>(api: A): Rule =>
+const ofMember = <A extends Api<{ groupId: string }>>(api: A): PermissionRule =>
   rule(api, ({ access, next, request }: Asked<A>) =>
     mayRead(access, (request as { groupId: string }).groupId) ? next(request) : refusedWhole(api, groupRefused),
   )
@@ -54,7 +54,10 @@ const offsetCommitRule = rule(offsetCommit, ({ access, image, next, request }) =
   if (refused.length === 0) return next(request)
   const topics = refusedAll(refused, refusedTopic)
   if (allowed.length === 0) return { throttleTimeMs: 0, topics }
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 type FetchedTopic = ResponseOf<typeof offsetFetch>['groups'][number]['topics'][number]
@@ -109,7 +112,7 @@ async function oldOffsetFetch({ access, context, next, request }: Asked<typeof o
     return { ...none, errorCode: context.apiVersion < 2 ? 0 : refusedGroup, topics: context.apiVersion < 2 ? partitions : [] }
   }
   if (topics === null)
-    return await changed(next(request), response => ({
+    return await changedAnswer(next(request), response => ({
       ...response,
       topics: response.topics.filter(({ name }) => access.may(operation.describe, resource.topic, name, true)),
     }))
@@ -119,7 +122,7 @@ async function oldOffsetFetch({ access, context, next, request }: Asked<typeof o
     name,
     partitions: partitionIndexes.map(index => noOffset(index, refusedTopic)),
   }))
-  return await changed(next({ ...request, topics: allowed }), response => ({
+  return await changedAnswer(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [...response.topics, ...errors],
   }))
@@ -138,7 +141,7 @@ const findCoordinatorRule = rule(findCoordinator, ({ access, context, next, requ
   if (refused.length === 0) return next(request)
   const coordinators = refused.map(key => ({ key, ...nowhere, ...error }))
   if (allowed.length === 0) return { ...findCoordinator.response.zero, coordinators }
-  return changed(next({ ...request, coordinatorKeys: allowed }), response => ({
+  return changedAnswer(next({ ...request, coordinatorKeys: allowed }), response => ({
     ...response,
     coordinators: [...response.coordinators, ...coordinators],
   }))
@@ -156,7 +159,7 @@ const describeGroupsRule = rule(describeGroups, ({ access, context, next, reques
     ...(context.apiVersion < 6 ? { errorMessage: null } : {}),
     ...{ protocolData: '', members: [], authorizedOperations: operationsNotRequested },
   }))
-  return changed(next({ ...request, groups: allowed }), response => ({
+  return changedAnswer(next({ ...request, groups: allowed }), response => ({
     ...response,
     groups: [...response.groups.map(group => withOperations(access, group)), ...errors],
   }))
@@ -173,7 +176,7 @@ function withOperations<G extends { groupId: string; errorCode: number; authoriz
 
 const listGroupsRule = rule(listGroups, ({ access, next, request }) => {
   if (access.may(operation.describe, resource.cluster, 'kafka-cluster', true)) return next(request)
-  return changed(next(request), response => ({
+  return changedAnswer(next(request), response => ({
     ...response,
     groups: response.groups.filter(({ groupId }) => access.may(operation.describe, resource.group, groupId, true)),
   }))
@@ -183,7 +186,7 @@ const deleteGroupsRule = rule(deleteGroups, ({ access, next, request }) => {
   const { allowed, refused } = separated(request.groupsNames, group => access.may(operation.delete, resource.group, group))
   if (refused.length === 0) return next(request)
   const errors = refused.map(groupId => ({ groupId, ...refusalOf(groupRefused) }))
-  return changed(next({ ...request, groupsNames: allowed }), response => ({
+  return changedAnswer(next({ ...request, groupsNames: allowed }), response => ({
     ...response,
     results: [...response.results, ...errors],
   }))
@@ -197,7 +200,10 @@ const offsetDeleteRule = rule(offsetDelete, ({ access, next, request }) => {
     name,
     partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: refusedTopic })),
   }))
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 /** Members need to see the topics that they subscribe to. */
@@ -226,13 +232,13 @@ const consumerDescribeRule = rule(consumerGroupDescribe, ({ access, next, reques
     const errorMessage = 'The group has described topic(s) that the client is not authorized to describe.'
     return { ...group, errorCode: refusedTopic, errorMessage, members: [] }
   }
-  return changed(next({ ...request, groupIds: allowed }), response => ({
+  return changedAnswer(next({ ...request, groupIds: allowed }), response => ({
     ...response,
     groups: [...response.groups.map(seen), ...errors],
   }))
 })
 
-export const groupRules: readonly Rule[] = [
+export const groupRules: readonly PermissionRule[] = [
   ...[offsetCommitRule, offsetFetchRule, findCoordinatorRule, describeGroupsRule, listGroupsRule, deleteGroupsRule],
   ...[offsetDeleteRule, consumerHeartbeatRule, consumerDescribeRule],
   ...[joinGroupRule, ofMember(heartbeat), ofMember(leaveGroup), ofMember(syncGroup)],

@@ -11,10 +11,10 @@ import { allocateProducerIds } from '../../../kafka/protocol/messages/67-allocat
 import { controllerRegistration } from '../../../kafka/protocol/messages/70-controller-registration.ts'
 import { assignReplicasToDirs } from '../../../kafka/protocol/messages/73-assign-replicas-to-dirs.ts'
 import { updateRaftVoter } from '../../../kafka/protocol/messages/82-update-raft-voter.ts'
-import { onCluster, type Rule } from './rule.ts'
+import { onCluster, type PermissionRule } from './rule.ts'
 
 /** Requests of nodes on the controller listener. */
-export const nodeRules: readonly Rule[] = [
+export const nodeRules: readonly PermissionRule[] = [
   ...[onCluster(fetch, 'clusterAction'), onCluster(vote, 'clusterAction'), onCluster(beginQuorumEpoch, 'clusterAction')],
   ...[
     onCluster(endQuorumEpoch, 'clusterAction'),

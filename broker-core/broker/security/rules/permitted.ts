@@ -4,11 +4,12 @@ import { clusterRules } from './cluster.ts'
 import { dataRules } from './data.ts'
 import { groupRules } from './groups.ts'
 import { nodeRules } from './nodes.ts'
-import type { Rule } from './rule.ts'
+import type { PermissionRule } from './rule.ts'
 import { topicRules } from './topics.ts'
 import { transactionRules } from './transactions.ts'
 
-const byKey = (rules: readonly Rule[]): ReadonlyMap<number, Rule> => new Map(rules.map(rule => [rule.key, rule]))
+const byKey = (rules: readonly PermissionRule[]): ReadonlyMap<number, PermissionRule> =>
+  new Map(rules.map(rule => [rule.key, rule]))
 
 const ofClients = byKey([...dataRules, ...groupRules, ...transactionRules, ...topicRules, ...clusterRules])
 const ofNodes = byKey([...nodeRules, ...topicRules, ...clusterRules])

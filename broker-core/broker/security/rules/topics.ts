@@ -9,7 +9,7 @@ import { createPartitions } from '../../../kafka/protocol/messages/37-create-par
 import { describeTopicPartitions } from '../../../kafka/protocol/messages/75-describe-topic-partitions.ts'
 import { type Access, clusterName, operation, resource } from '../../server/access.ts'
 import { clusterOperations, operationsNotRequested, topicOperations } from '../../server/authorized-operations.ts'
-import { refusalOf, type Rule, rule, separated, changed, topicNameOf, topicRefused } from './rule.ts'
+import { refusalOf, type PermissionRule, rule, separated, changedAnswer, topicNameOf, topicRefused } from './rule.ts'
 
 const refusedTopic = errorCode(topicRefused)
 
@@ -43,7 +43,7 @@ const metadataRule = rule(metadata, ({ access, context, image, next, request }) 
     ...{ isInternal: name !== null && isInternalTopic(name), topicAuthorizedOperations: operationsNotRequested },
   }))
   const isSeen = ({ name }: { readonly name: string | null }) => !isAll || (name !== null && mayDescribe(access, name, true))
-  return changed(next(isAll ? request : { ...request, topics: creatable.allowed }), response => ({
+  return changedAnswer(next(isAll ? request : { ...request, topics: creatable.allowed }), response => ({
     ...withClusterOperations(access, response),
     topics: [...response.topics.filter(isSeen).map(topic => withOperations(access, topic)), ...refused],
   }))
@@ -68,7 +68,7 @@ const describeTopicPartitionsRule = rule(describeTopicPartitions, ({ access, nex
     topicAuthorizedOperations: operationsNotRequested,
   }))
   if (!isAll && allowed.length === 0) return { throttleTimeMs: 0, topics: errors, nextCursor: null }
-  return changed(next({ ...request, topics: allowed }), response => ({
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
     ...response,
     topics: [
       ...response.topics
@@ -88,7 +88,7 @@ const createTopicsRule = rule(createTopics, ({ access, next, request }) => {
   const none = { topicId: zeroUuid, topicConfigErrorCode: 0, numPartitions: -1, replicationFactor: -1, configs: [] }
   const errors = refused.map(({ name }) => ({ name, ...none, errorCode: refusedTopic, errorMessage: 'Authorization failed.' }))
   const answer = allowed.length === 0 ? { throttleTimeMs: 0, topics: [] } : next({ ...request, topics: allowed })
-  return changed<ResponseOf<typeof createTopics>>(answer, response => ({
+  return changedAnswer<ResponseOf<typeof createTopics>>(answer, response => ({
     ...response,
     topics: [...response.topics.map(topic => (maySeeConfigs(access, topic.name) ? topic : withoutConfigs(topic))), ...errors],
   }))
@@ -114,7 +114,7 @@ const deleteTopicsRule = rule(deleteTopics, ({ access, context, image, next, req
     const { allowed, refused } = separated(request.topicNames, mayDelete)
     if (refused.length === 0) return next(request)
     const errors = refused.map(name => answer(name, zeroUuid))
-    return changed(next({ ...request, topicNames: allowed }), response => ({
+    return changedAnswer(next({ ...request, topicNames: allowed }), response => ({
       ...response,
       responses: [...response.responses, ...errors],
     }))
@@ -129,7 +129,7 @@ const deleteTopicsRule = rule(deleteTopics, ({ access, context, image, next, req
     return answer(name ?? (known !== null && mayDescribe(access, known, true) ? known : null), topicId)
   })
   if (allowed.length === 0) return { throttleTimeMs: 0, responses: errors }
-  return changed(next({ ...request, topics: allowed }), response => ({
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
     ...response,
     responses: [...response.responses, ...errors],
   }))
@@ -140,9 +140,12 @@ const createPartitionsRule = rule(createPartitions, ({ access, next, request }) 
   if (refused.length === 0) return next(request)
   const errors = refused.map(({ name }) => ({ name, ...refusalOf(topicRefused) }))
   if (allowed.length === 0) return { throttleTimeMs: 0, results: errors }
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, results: [...response.results, ...errors] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    results: [...response.results, ...errors],
+  }))
 })
 
-export const topicRules: readonly Rule[] = [
+export const topicRules: readonly PermissionRule[] = [
   ...[metadataRule, describeTopicPartitionsRule, createTopicsRule, deleteTopicsRule, createPartitionsRule],
 ]

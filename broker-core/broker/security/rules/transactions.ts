@@ -13,10 +13,10 @@ import {
   groupRefused,
   mayWithCluster,
   refusedWhole,
-  type Rule,
+  type PermissionRule,
   rule,
   separated,
-  changed,
+  changedAnswer,
   topicNameOf,
   topicRefused,
   transactionRefused,
@@ -104,7 +104,10 @@ const offsetCommitRule = rule(txnOffsetCommit, ({ access, image, next, request }
   if (refused.length === 0) return next(request)
   const topics = errors(refused, refusedTopic)
   if (allowed.length === 0) return { throttleTimeMs: 0, topics }
-  return changed(next({ ...request, topics: allowed }), response => ({ ...response, topics: [...response.topics, ...topics] }))
+  return changedAnswer(next({ ...request, topics: allowed }), response => ({
+    ...response,
+    topics: [...response.topics, ...topics],
+  }))
 })
 
 const describeTransactionsRule = rule(describeTransactions, ({ access, next, request }) => {
@@ -115,7 +118,7 @@ const describeTransactionsRule = rule(describeTransactions, ({ access, next, req
     ...{ errorCode: errorCode(transactionRefused), transactionalId, transactionState: '' },
     ...{ transactionTimeoutMs: 0, transactionStartTimeMs: 0, producerId: 0, producerEpoch: 0, topics: [] },
   }))
-  return changed(next({ ...request, transactionalIds: allowed }), response => ({
+  return changedAnswer(next({ ...request, transactionalIds: allowed }), response => ({
     ...response,
     transactionStates: [
       ...response.transactionStates.map(state => ({
@@ -128,7 +131,7 @@ const describeTransactionsRule = rule(describeTransactions, ({ access, next, req
 })
 
 const listTransactionsRule = rule(listTransactions, ({ access, next, request }) =>
-  changed(next(request), response => ({
+  changedAnswer(next(request), response => ({
     ...response,
     transactionStates: response.transactionStates.filter(({ transactionalId }) =>
       access.may(operation.describe, resource.transactionalId, transactionalId, true),
@@ -136,7 +139,7 @@ const listTransactionsRule = rule(listTransactions, ({ access, next, request }) 
   })),
 )
 
-export const transactionRules: readonly Rule[] = [
+export const transactionRules: readonly PermissionRule[] = [
   ...[initProducerIdRule, addPartitionsRule, addOffsetsRule, endTxnRule, writeMarkersRule, offsetCommitRule],
   ...[describeTransactionsRule, listTransactionsRule],
 ]

@@ -31,4 +31,4 @@ export class SignInRefused extends Error {
   }
 }
 
-export const nothing = new Uint8Array(0)
+export const noChallenge = new Uint8Array(0)

@@ -1,4 +1,4 @@
-import { nothing, type ServerExchange, type SignedInUser, SignInRefused } from './exchange.ts'
+import { noChallenge, type ServerExchange, type SignedInUser, SignInRefused } from './exchange.ts'
 
 const separator = '\u0001'
 const header = /^n,(?:a=([^,]*))?,$/
@@ -21,7 +21,7 @@ export function oauthServer(check: (token: string) => Promise<SignedInUser>): Se
       try {
         const user = await check(token)
         if (authorizationId !== '' && authorizationId !== user.name) throw new Error('another authorization id')
-        return { answer: nothing, user }
+        return { answer: noChallenge, user }
       } catch (error) {
         refused = new SignInRefused(invalidToken, '', (error as Error).message)
         return { answer: new TextEncoder().encode(invalidToken) }

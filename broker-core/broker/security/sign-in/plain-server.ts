@@ -1,5 +1,5 @@
 import type { Digest } from '../../../kafka/env/digest.ts'
-import { nothing, type ServerExchange, SignInRefused } from './exchange.ts'
+import { noChallenge, type ServerExchange, SignInRefused } from './exchange.ts'
 
 const refusal = 'Authentication failed: Invalid username or password'
 
@@ -23,7 +23,7 @@ export function plainServer(passwordOf: (user: string) => string | undefined, di
           user,
           'another authorization id',
         )
-      return { answer: nothing, user: { name: user } }
+      return { answer: noChallenge, user: { name: user } }
     },
   }
 }

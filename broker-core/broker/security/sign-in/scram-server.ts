@@ -11,7 +11,7 @@ interface StoredPassword {
   readonly iterations: number
 }
 
-export interface ScramUser {
+export interface StoredScramUser {
   readonly password: StoredPassword
   readonly user: SignedInUser
 }
@@ -20,7 +20,7 @@ interface ScramServerOptions {
   readonly hash: HashName
   readonly mechanism: string
   /** `isToken`: the name is the id of a delegation token (KIP-48). */
-  find(name: string, isToken: boolean): ScramUser | undefined
+  find(name: string, isToken: boolean): StoredScramUser | undefined
   /** Random bytes of this broker. They make up the salts of unknown users, which stay the same then, like real ones. */
   readonly secret: Uint8Array
   readonly env: Pick<Env, 'random' | 'digest'>
@@ -94,7 +94,7 @@ interface Begun {
   readonly bare: string
   readonly name: string
   readonly isToken: boolean
-  readonly found: ScramUser | undefined
+  readonly found: StoredScramUser | undefined
   readonly password: StoredPassword
   readonly nonce: string
   readonly serverFirst: string

@@ -9,12 +9,12 @@ import { apiVersions } from '../../../kafka/protocol/messages/18-api-versions.ts
 import { saslAuthenticate } from '../../../kafka/protocol/messages/36-sasl-authenticate.ts'
 import type { InboundConnection } from '../../../kafka/wire/inbound-connection.ts'
 import { ConnectionMustClose } from '../../server/connection-must-close.ts'
-import type { Caller, Dispatch, Reply } from '../../server/dispatch.ts'
+import type { RequestOrigin, Dispatch, Reply } from '../../server/dispatch.ts'
 import type { SecurityEvents } from '../security-events.ts'
-import { nothing, type ServerExchange, type SignedInUser, SignInRefused } from './exchange.ts'
+import { noChallenge, type ServerExchange, type SignedInUser, SignInRefused } from './exchange.ts'
 
 /** A connection on a listener where clients sign in. */
-type SignInCaller = Caller & Pick<InboundConnection, 'signedIn' | 'finish'>
+type SignInCaller = RequestOrigin & Pick<InboundConnection, 'signedIn' | 'finish'>
 
 interface SignInRules {
   /** `sasl.enabled.mechanisms` */
@@ -53,7 +53,7 @@ const reauthPauseMs = 1_000
  * its turn among the requests of a connection, so the replies before it still leave.
  */
 export function signedInDispatch(dispatch: Dispatch, rules: SignInRules): Dispatch {
-  const sessions = new WeakMap<Caller, Session>()
+  const sessions = new WeakMap<RequestOrigin, Session>()
   return {
     served: dispatch.served,
     handle(frame, caller) {
@@ -143,7 +143,7 @@ class SignInStep {
   ): Reply | Promise<Reply> {
     const refused = (error: unknown) => this.#refused(error, refuse)
     try {
-      const step = this.session.exchange?.next(message) ?? { answer: nothing }
+      const step = this.session.exchange?.next(message) ?? { answer: noChallenge }
       if (!(step instanceof Promise)) return reply(step.answer, step.user === undefined ? 0 : this.#signedIn(step.user))
       return step.then(({ answer, user }) => reply(answer, user === undefined ? 0 : this.#signedIn(user))).catch(refused)
     } catch (error) {

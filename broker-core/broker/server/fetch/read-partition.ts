@@ -7,7 +7,7 @@ import { replyMemory } from '../../../kafka/wire/inbound-memory.ts'
 import type { Partition } from '../../replication/partition.ts'
 import type { CatchUpLimit } from '../../replication/ports.ts'
 import { type Access, clusterName, operation, resource } from '../access.ts'
-import { findReplica, leaderHint, noLeader, type PartitionDirectory } from '../partition-access.ts'
+import { findReplica, leaderHint, noLeaderHint, type PartitionDirectory } from '../partition-access.ts'
 import type { FetchEntry, FetchTarget } from './session-partitions.ts'
 import { preferredReplica } from './preferred-replica.ts'
 
@@ -68,7 +68,7 @@ const leaderSince = 16
 const zstdSince = 10
 
 /** Checks FETCH-01, 02, 06, 07 and reads what `budget` allows. */
-export function readPartition(
+export function readForFetch(
   directory: PartitionDirectory,
   reader: FetchReader,
   entry: FetchEntry,
@@ -232,7 +232,7 @@ function responseOf(
     lastStableOffset,
     logStartOffset,
     divergingEpoch: noDivergence,
-    currentLeader: noLeader,
+    currentLeader: noLeaderHint,
     snapshotId: noSnapshot,
     abortedTransactions,
     preferredReadReplica: -1,
@@ -249,7 +249,7 @@ function failed(directory: PartitionDirectory, reader: FetchReader, entry: Fetch
     lastStableOffset: -1,
     logStartOffset: -1,
     divergingEpoch: noDivergence,
-    currentLeader: namesLeader && reader.version >= leaderSince ? leaderHint(directory, entry.target) : noLeader,
+    currentLeader: namesLeader && reader.version >= leaderSince ? leaderHint(directory, entry.target) : noLeaderHint,
     snapshotId: noSnapshot,
     abortedTransactions: null,
     preferredReadReplica: -1,

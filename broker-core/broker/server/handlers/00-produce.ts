@@ -5,7 +5,7 @@ import type { Records, RequestOf, ResponseOf } from '../../../kafka/protocol/api
 import { produce } from '../../../kafka/protocol/messages/00-produce.ts'
 import { waitFor } from '../../replication/delayed/wait-for.ts'
 import type { Partition } from '../../replication/partition.ts'
-import { noRefusals, type Refusals, transactionAdmissions } from '../produce-admission.ts'
+import { noRefusals, type ProduceRefusals, transactionAdmissions } from '../produce-admission.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
 import { ConnectionMustClose } from '../connection-must-close.ts'
 import { handler, type Handler, type RequestContext } from '../handler.ts'
@@ -13,7 +13,7 @@ import {
   findReplica,
   leaderHint,
   nodeEndpoints,
-  noLeader,
+  noLeaderHint,
   type PartitionAddress,
   type PartitionDirectory,
 } from '../partition-access.ts'
@@ -55,7 +55,7 @@ function write(
   deps: ProduceDeps,
   request: Request,
   context: RequestContext,
-  refusals: Refusals,
+  refusals: ProduceRefusals,
 ): Promise<Response> | Response | undefined {
   const written: Written[] = []
   const responses = request.topicData.map(topic => ({
@@ -110,7 +110,7 @@ function writePartition(
     logStartOffset: outcome.logStartOffset,
     recordErrors: noRecordErrors,
     errorMessage: null,
-    currentLeader: noLeader,
+    currentLeader: noLeaderHint,
   }
   written.push({ replica, address, leaderEpoch: replica.leaderEpoch, lastOffset: outcome.lastOffset, response })
   return response
@@ -129,7 +129,7 @@ function refused(index: number, error: KafkaErrorName, deps?: ProduceDeps, addre
     logStartOffset: -1,
     recordErrors: noRecordErrors,
     errorMessage: errorMessage(error),
-    currentLeader: hint ? leaderHint(deps, address) : noLeader,
+    currentLeader: hint ? leaderHint(deps, address) : noLeaderHint,
   }
 }
 

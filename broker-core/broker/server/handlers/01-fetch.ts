@@ -11,7 +11,7 @@ import {
   isLimited,
   isQuiet,
   readableEnd,
-  readPartition,
+  readForFetch,
   type FetchPartitionResponse,
   type FetchReader,
   type PartitionRead,
@@ -119,7 +119,7 @@ function readAll(deps: FetchDeps, reader: FetchReader, turn: FetchTurn, minBytes
   for (const entry of turn.entries()) {
     if (turn.isIncremental && isSkipped(deps, reader, turn, entry)) continue
     const budget = { maxBytes: maxBytes - sizeBytes, atLeastOneBatch: sizeBytes === 0, limitedBytes }
-    const read = readPartition(deps, reader, entry, budget)
+    const read = readForFetch(deps, reader, entry, budget)
     sizeBytes += read.sizeBytes
     availableBytes += read.availableBytes
     if (reader.limit !== undefined && read.sizeBytes > 0) limitedBytes -= coveredBytes(deps, reader.limit, read)

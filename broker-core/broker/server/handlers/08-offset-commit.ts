@@ -1,4 +1,4 @@
-import type { CommitReply, OffsetToCommit } from '../../coordinator/groups/commands.ts'
+import type { CommitReply, OffsetInCommit } from '../../coordinator/groups/commands.ts'
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -32,8 +32,8 @@ export function offsetsToCommit(
   topics: TopicNames,
   wanted: readonly TopicRequest[],
   byId: boolean,
-): { readonly offsets: readonly OffsetToCommit[]; readonly errors: readonly (KafkaErrorName | undefined)[] } {
-  const offsets: OffsetToCommit[] = []
+): { readonly offsets: readonly OffsetInCommit[]; readonly errors: readonly (KafkaErrorName | undefined)[] } {
+  const offsets: OffsetInCommit[] = []
   const errors = wanted.map((address): KafkaErrorName | undefined => {
     const topic = findTopic(topics, address, byId)
     if (typeof topic === 'string') return topic

@@ -1,4 +1,4 @@
-import type { DescribedGroup } from '../../coordinator/groups/describe.ts'
+import type { GroupReport } from '../../coordinator/groups/describe.ts'
 import type { GroupCoordinator } from '../../coordinator/groups/group-coordinator.ts'
 import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -35,7 +35,7 @@ const nothing = {
   authorizedOperations: operationsNotRequested,
 }
 
-function toWire(groupId: string, group: DescribedGroup | KafkaErrorName | undefined, apiVersion: number): GroupResponse {
+function toWire(groupId: string, group: GroupReport | KafkaErrorName | undefined, apiVersion: number): GroupResponse {
   if (typeof group === 'string') return { ...nothing, groupId, errorCode: errorCode(group) }
   if (group === undefined) {
     if (apiVersion < notFoundSince) return { ...nothing, groupId, groupState: 'Dead' }

@@ -1,4 +1,4 @@
-import { aclFilter, filterProblem } from '../../controller/acl-filter.ts'
+import { aclFilter, aclFilterProblem } from '../../controller/acl-filter.ts'
 import type { MetadataImage } from '../../controller/image.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -19,7 +19,7 @@ export function describeAclsHandler(deps: { hasAuthorizer(): boolean; image(): M
   return handler(describeAcls, filter => {
     if (!deps.hasAuthorizer())
       return { throttleTimeMs: 0, ...securityDisabled, errorMessage: 'No Authorizer is configured on the broker', resources: [] }
-    const problem = filterProblem(filter)
+    const problem = aclFilterProblem(filter)
     if (problem !== undefined)
       return { throttleTimeMs: 0, errorCode: errorCode('INVALID_REQUEST'), errorMessage: problem, resources: [] }
     const found = new Map<string, Resource & { acls: Acl[] }>()

@@ -5,10 +5,10 @@ import { handler, type Handler } from '../handler.ts'
 
 interface DescribeLogDirsDeps {
   /** Reads the state of each directory. A port, because handlers do not use storage. */
-  directories(): readonly LogDirectoryView[]
+  directories(): readonly LogDirectoryReport[]
 }
 
-export interface LogDirectoryView {
+export interface LogDirectoryReport {
   readonly path: string
   readonly isOffline: boolean
   /** KIP-1066. */
@@ -50,7 +50,7 @@ function wantedBy(request: Request): (replica: ReplicaSize) => boolean {
   return replica => wanted.get(replica.topic)?.has(replica.partition) === true
 }
 
-function resultOf(directory: LogDirectoryView, isWanted: (replica: ReplicaSize) => boolean): Result {
+function resultOf(directory: LogDirectoryReport, isWanted: (replica: ReplicaSize) => boolean): Result {
   const byTopic = new Map<string, Result['topics'][number]['partitions'][number][]>()
   for (const replica of directory.isOffline ? [] : directory.replicas) {
     if (!isWanted(replica)) continue

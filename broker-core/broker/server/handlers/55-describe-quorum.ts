@@ -1,6 +1,6 @@
 import { zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { metadataTopic } from '../../consensus/ports.ts'
-import type { RaftNode, ReplicaProgress } from '../../consensus/raft-node.ts'
+import type { RaftNode, QuorumReplicaProgress } from '../../consensus/raft-node.ts'
 import { errorCode, errorMessage } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { describeQuorum } from '../../../kafka/protocol/messages/55-describe-quorum.ts'
@@ -54,7 +54,7 @@ function describe(raft: RaftNode, topic: string, partitionIndex: number, namesRe
   }
 }
 
-const replica = (of: ReplicaProgress, namesReplicas: boolean): Partition['currentVoters'][number] => ({
+const replica = (of: QuorumReplicaProgress, namesReplicas: boolean): Partition['currentVoters'][number] => ({
   replicaId: of.replicaId,
   replicaDirectoryId: (namesReplicas ? of.directoryId : undefined) ?? zeroUuid,
   logEndOffset: of.logEndOffset,

@@ -1,4 +1,4 @@
-import type { Controller, ControllerState, Decision } from '../../controller/controller.ts'
+import type { Controller, ControllerState, ControllerDecision } from '../../controller/controller.ts'
 import { errorCode, errorMessage } from '../../../kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { handler, type Handler } from '../handler.ts'
@@ -10,7 +10,7 @@ export const notController = { errorCode: errorCode('NOT_CONTROLLER'), errorMess
 export function decided<A extends Api>(
   api: A,
   controller: Controller,
-  decide: (state: ControllerState, request: RequestOf<A>) => Decision<ResponseOf<A>>,
+  decide: (state: ControllerState, request: RequestOf<A>) => ControllerDecision<ResponseOf<A>>,
   refuse: (request: RequestOf<A>) => ResponseOf<A>,
 ): Handler<A> {
   return handler(api, async request => (await controller.perform(state => decide(state, request))) ?? refuse(request))

@@ -8,7 +8,7 @@ import { rateWindow } from './rate-window.ts'
 import { Rate } from './rate.ts'
 
 /** What happens to a new connection. */
-export type Verdict =
+export type ConnectionVerdict =
   | { readonly kind: 'welcome' }
   /**
    * There are too many connections. It is closed when its first request shows that it is not from a broker, at the latest after
@@ -50,7 +50,7 @@ export class ConnectionCounts {
   }
 }
 
-const welcome: Verdict = { kind: 'welcome' }
+const welcome: ConnectionVerdict = { kind: 'welcome' }
 /** Kafka's default, which means no limit. */
 const unlimitedFrom = 2_147_483_647
 const refusedMs = 1_000
@@ -94,7 +94,7 @@ export class ConnectionLimits {
   }
 
   /** Decides about a connection from `address:port`. Report an accepted or delayed one to `opened` and `closed`. */
-  verdict(remoteAddress: string): Verdict {
+  verdict(remoteAddress: string): ConnectionVerdict {
     const { nowMs, quotas } = this.#options
     const limits = this.#current()
     const address = ipOf(remoteAddress)

@@ -11,7 +11,7 @@ import {
   batchRecordCount,
 } from '../../../kafka/records/batch-header.ts'
 import { openRecords, type RecordCursor } from '../../../kafka/records/record-reader.ts'
-import { batchesOf } from '../batch-blocks.ts'
+import { batchesOfSegment } from '../batch-blocks.ts'
 import type { LogConfig } from '../log-config.ts'
 import { transactionMarkerIn } from '../log-producers.ts'
 import { offsetIndexEntryBytes } from '../offset-index.ts'
@@ -153,7 +153,7 @@ export class CompactionRun {
     const transactions = new CleanedTransactions(this.#abortedIn(firstDirtyOffset, firstUncleanableOffset), () => undefined)
     for (const segment of [...this.#log.segments.from(firstDirtyOffset)]) {
       if (segment.baseOffset >= firstUncleanableOffset) return
-      for (const batch of batchesOf(segment, this.#env.crc32c)) {
+      for (const batch of batchesOfSegment(segment, this.#env.crc32c)) {
         if (batchLastOffset(batch, 0) < firstDirtyOffset) continue
         if (!this.#takeIntoMap(batch, transactions)) return
         yield undefined
@@ -206,7 +206,7 @@ export class CompactionRun {
       pendingBytes = 0
     }
     for (const source of group) {
-      for (const batch of batchesOf(source, this.#env.crc32c)) {
+      for (const batch of batchesOfSegment(source, this.#env.crc32c)) {
         const kept = this.#filter(batch, transactions)
         if (kept !== undefined) {
           pending.push(kept)

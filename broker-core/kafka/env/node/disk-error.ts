@@ -14,7 +14,7 @@ const kinds: Readonly<Record<string, DiskErrorKind>> = {
 }
 
 /** Runs a call of `node:fs` and converts its error to the port's. */
-export function mapped<T>(path: string, call: () => T): T {
+export function withDiskErrors<T>(path: string, call: () => T): T {
   try {
     return call()
   } catch (error) {
@@ -23,9 +23,9 @@ export function mapped<T>(path: string, call: () => T): T {
 }
 
 export function diskError(path: string, error: unknown): DiskError {
-  return new DiskError(kinds[codeOf(error) ?? ''] ?? 'io', path, error instanceof Error ? error.message : String(error))
+  return new DiskError(kinds[systemCodeOf(error) ?? ''] ?? 'io', path, error instanceof Error ? error.message : String(error))
 }
 
-export function codeOf(error: unknown): string | undefined {
+export function systemCodeOf(error: unknown): string | undefined {
   return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : undefined
 }

@@ -2,7 +2,7 @@ import { closeSync, constants, fstatSync, ftruncateSync, openSync, writeSync } f
 import { createServer, type Server } from 'node:net'
 import { threadId } from 'node:worker_threads'
 import type { DiskLock } from '../disk.ts'
-import { codeOf, diskError } from './disk-error.ts'
+import { systemCodeOf, diskError } from './disk-error.ts'
 
 /**
  * Node has no flock, and a file with a process id in it is a guess (ids are reused, and threads of one process share theirs), so the
@@ -26,7 +26,7 @@ function lockByOpening(path: string, platform: NodeJS.Platform): DiskLock | unde
     signHolder(fd)
     return { release: once(() => closeSync(fd)) }
   } catch (error) {
-    if (['EAGAIN', 'EWOULDBLOCK', 'EBUSY'].includes(codeOf(error) ?? '')) return undefined
+    if (['EAGAIN', 'EWOULDBLOCK', 'EBUSY'].includes(systemCodeOf(error) ?? '')) return undefined
     throw diskError(path, error)
   }
 }

@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { bytesAfter } from '../../base/bytes/bytes-after.ts'
 import type { Disk, DiskFile } from '../disk.ts'
-import { codeOf, diskError, mapped } from './disk-error.ts'
+import { systemCodeOf, diskError, withDiskErrors } from './disk-error.ts'
 import { lockFile } from './disk-lock.ts'
 
 const openFlags = {
@@ -19,24 +19,24 @@ export const nodeDisk: Disk = {
   open: (path, mode) =>
     diskFile(
       path,
-      mapped(path, () => fs.openSync(path, openFlags[mode], 0o644)),
+      withDiskErrors(path, () => fs.openSync(path, openFlags[mode], 0o644)),
     ),
   exists: path => fs.existsSync(path),
-  list: path => mapped(path, () => fs.readdirSync(path)),
+  list: path => withDiskErrors(path, () => fs.readdirSync(path)),
   isDirectory: path => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
-  sizeOf: path => mapped(path, () => fs.statSync(path).size),
-  modifiedMs: path => mapped(path, () => Math.round(fs.statSync(path).mtimeMs)),
+  sizeOf: path => withDiskErrors(path, () => fs.statSync(path).size),
+  modifiedMs: path => withDiskErrors(path, () => Math.round(fs.statSync(path).mtimeMs)),
   setModifiedMs(path, modifiedMs) {
-    mapped(path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000))
+    withDiskErrors(path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000))
   },
   makeDirectory(path) {
-    mapped(path, () => fs.mkdirSync(path, { recursive: true }))
+    withDiskErrors(path, () => fs.mkdirSync(path, { recursive: true }))
   },
   rename(from, to) {
-    mapped(from, () => fs.renameSync(from, to))
+    withDiskErrors(from, () => fs.renameSync(from, to))
   },
   remove(path) {
-    mapped(path, () => fs.rmSync(path, { force: true }))
+    withDiskErrors(path, () => fs.rmSync(path, { force: true }))
   },
   removeInBackground(path) {
     const removed = removals.then(() => fs.promises.rm(path, { recursive: true, force: true }))
@@ -45,10 +45,10 @@ export const nodeDisk: Disk = {
   },
   syncDirectory(path) {
     // Windows opens no directories, and its file system keeps renames in its own journal.
-    if (process.platform !== 'win32') mapped(path, () => syncDescriptor(path))
+    if (process.platform !== 'win32') withDiskErrors(path, () => syncDescriptor(path))
   },
   space: path =>
-    mapped(path, () => {
+    withDiskErrors(path, () => {
       const { bsize, blocks, bavail } = fs.statfsSync(nearestExisting(path))
       return { totalBytes: bsize * blocks, freeBytes: bsize * bavail }
     }),
@@ -75,27 +75,27 @@ function diskFile(path: string, fd: number): DiskFile {
   let isOpen = true
   return {
     path,
-    size: () => mapped(path, () => fs.fstatSync(fd).size),
-    readAt: (into, position) => mapped(path, () => readFully(fd, into, position)),
+    size: () => withDiskErrors(path, () => fs.fstatSync(fd).size),
+    readAt: (into, position) => withDiskErrors(path, () => readFully(fd, into, position)),
     writeAt(chunks, position) {
-      mapped(path, () => writeFully(fd, chunks, position))
+      withDiskErrors(path, () => writeFully(fd, chunks, position))
     },
     resize(sizeBytes) {
-      mapped(path, () => fs.ftruncateSync(fd, sizeBytes))
+      withDiskErrors(path, () => fs.ftruncateSync(fd, sizeBytes))
     },
     sync() {
-      mapped(path, () => fs.fdatasyncSync(fd))
+      withDiskErrors(path, () => fs.fdatasyncSync(fd))
     },
     syncInBackground: () =>
       new Promise((resolve, reject) => {
         fs.fdatasync(fd, error => {
           if (error === null || error === undefined) resolve()
-          else if (codeOf(error) === 'EBADF' && !isOpen) resolve()
+          else if (systemCodeOf(error) === 'EBADF' && !isOpen) resolve()
           else reject(diskError(path, error))
         })
       }),
     close() {
-      if (isOpen) mapped(path, () => fs.closeSync(fd))
+      if (isOpen) withDiskErrors(path, () => fs.closeSync(fd))
       isOpen = false
     },
   }

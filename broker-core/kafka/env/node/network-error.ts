@@ -1,5 +1,5 @@
 import { NetworkError, type NetworkErrorKind } from '../network.ts'
-import { codeOf } from './disk-error.ts'
+import { systemCodeOf } from './disk-error.ts'
 
 const kinds: Readonly<Record<string, NetworkErrorKind>> = {
   EADDRINUSE: 'address-in-use',
@@ -46,7 +46,7 @@ const tlsSentences = [
 /** Converts Node's error to the port's. When several addresses failed, the error of the first one counts. */
 export function networkError(error: unknown): NetworkError {
   if (error instanceof AggregateError && error.errors.length > 0) return networkError(error.errors[0])
-  const code = codeOf(error) ?? ''
+  const code = systemCodeOf(error) ?? ''
   const kind = kinds[code] ?? (isTlsCode(code) ? 'tls' : 'reset')
   const sentence = kind === 'tls' ? tlsSentences.find(it => it.pattern.test(code))?.sentence : undefined
   return new NetworkError(kind, sentence ?? (error instanceof Error ? error.message.trim() : String(error)))

@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto'
 import type * as net from 'node:net'
 import * as tls from 'node:tls'
 import { type ListenerTls, NetworkError, type ServerIdentity } from '../network.ts'
-import { codeOf } from './disk-error.ts'
+import { systemCodeOf } from './disk-error.ts'
 
 /** A client that stops in its handshake is closed after this time. */
 const handshakeTimeoutMs = 30_000
@@ -137,6 +137,6 @@ const sentences: readonly (readonly [pattern: RegExp, sentence: string])[] = [
 ]
 
 function sentenceOf(error: Error): string {
-  const text = `${codeOf(error) ?? ''} ${error.message}`
+  const text = `${systemCodeOf(error) ?? ''} ${error.message}`
   return sentences.find(([pattern]) => pattern.test(text))?.[1] ?? `the TLS handshake failed: ${error.message.trim()}`
 }

@@ -9,7 +9,7 @@ export function base64Text(bytes: Uint8Array): string {
 }
 
 /** Reads hex, and Base64 of either alphabet, with or without padding. Undefined for other text. */
-export function base64Bytes(text: string): Buffer | undefined {
+export function protobufBytes(text: string): Buffer | undefined {
   if (hex.test(text)) return Buffer.from(text.slice(2), 'hex')
   const digits = text.replace(/=+$/, '')
   return /^[A-Za-z0-9+/_-]*$/.test(digits) && digits.length % 4 !== 1 ? Buffer.from(digits, 'base64') : undefined

@@ -1,7 +1,7 @@
 import { avroDecimalText } from '../avro/avro-decimal.ts'
 import { DecodeError } from '../decoder.ts'
 import { fractionText, instantText } from '../instant-text.ts'
-import { base64Bytes } from './protobuf-base64.ts'
+import { protobufBytes } from './protobuf-base64.ts'
 import { defaultText } from './protobuf-defaults.ts'
 import type { MessageType } from './proto-types.ts'
 
@@ -93,7 +93,7 @@ function any(text: FieldText, { types }: MessageType, read: ReadInner): string |
 }
 
 /** The bytes of a field's JSON. */
-const bytesIn = (json = '""'): Buffer => base64Bytes(json.slice(1, -1)) ?? Buffer.alloc(0)
+const bytesIn = (json = '""'): Buffer => protobufBytes(json.slice(1, -1)) ?? Buffer.alloc(0)
 
 /** Shows the message with a number instead of its bytes. In older files, it has no precision, and the scale has another field number. */
 function decimal(text: FieldText, type: MessageType): string | undefined {

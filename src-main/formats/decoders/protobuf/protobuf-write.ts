@@ -5,7 +5,7 @@ import { ProtobufOutput } from './protobuf-output.ts'
 import { nullValueName } from './protobuf-defaults.ts'
 import { scalarWireType, type ScalarType } from './proto-scalars.ts'
 import type { EnumType, FieldType, MessageType } from './proto-types.ts'
-import { base64Bytes } from './protobuf-base64.ts'
+import { protobufBytes } from './protobuf-base64.ts'
 
 const depthMax = 100
 
@@ -216,7 +216,7 @@ function realNumber(json: AvroJson, type: 'float' | 'double'): number {
 }
 
 function bytesIn(json: AvroJson): Buffer {
-  const bytes = typeof json === 'string' ? base64Bytes(json) : undefined
+  const bytes = typeof json === 'string' ? protobufBytes(json) : undefined
   if (bytes === undefined) throw new Error(`${shownJson(json)} is not bytes: write them in Base64, or as "0x…"`)
   return bytes
 }

@@ -11,7 +11,7 @@ import { avroJson, avroType } from '../avro/avro-schema.ts'
 import type { AvroNames } from '../avro/avro-schema.ts'
 import { writeAvro } from '../avro/avro-write.ts'
 import { DecodeError } from '../decoder.ts'
-import { hex, int64, uuid } from '../binary.ts'
+import { hex, int64Decoder, uuidDecoder } from '../binary.ts'
 import { json, squeeze } from '../json.ts'
 import { jsonCheck } from './json-check.ts'
 import { protobufMisfit } from '../protobuf/protobuf-misfit.ts'
@@ -88,7 +88,7 @@ const hasNoSchema = (found: Exclude<SchemaAnswer, RegisteredSchema>): boolean =>
 
 /** Decoders to try for a value without a schema that begins with a zero byte. */
 const numberOrUuid = (bytes: Uint8Array): Decoder | undefined =>
-  bytes[0] === 0 ? [uuid, int64].find(decoder => decoder.recognise(bytes, true) !== undefined) : undefined
+  bytes[0] === 0 ? [uuidDecoder, int64Decoder].find(decoder => decoder.recognise(bytes, true) !== undefined) : undefined
 
 function newFramedDecoder(framing: Framing, registered: RegisteredSchema, elsewhere?: FindMessage): Decoder {
   const { type } = registered

@@ -19,16 +19,16 @@ export function tokenSource(
   fetchToken: (signIn: OauthSignIn) => Promise<FreshToken> = newToken,
   nowMs: () => number = Date.now,
 ): () => Promise<string> {
-  let kept: { readonly token: string; readonly untilMs: number } | undefined
+  let cached: { readonly token: string; readonly untilMs: number } | undefined
   let underWay: Promise<string> | undefined
   const renew = async (): Promise<string> => {
     const askedAtMs = nowMs()
     const fresh = await fetchToken(signIn)
-    kept = { token: fresh.token, untilMs: askedAtMs + renewAfter * lifetimeMs(fresh, askedAtMs) }
+    cached = { token: fresh.token, untilMs: askedAtMs + renewAfter * lifetimeMs(fresh, askedAtMs) }
     return fresh.token
   }
   return () => {
-    if (kept !== undefined && nowMs() < kept.untilMs) return Promise.resolve(kept.token)
+    if (cached !== undefined && nowMs() < cached.untilMs) return Promise.resolve(cached.token)
     underWay ??= renew().finally(() => (underWay = undefined))
     return underWay
   }

@@ -13,11 +13,11 @@ import type { LabWithPage } from '../lab-entry.ts'
 import { WithTerms } from '../with-terms.tsx'
 import styles from './consumer-lab.module.css'
 import { ReadingStrips } from './reading-strips.tsx'
-import { Stage } from './stage.tsx'
+import { GroupStage } from './stage.tsx'
 import { newsText, texts } from './texts.ts'
-import { useLabRun, type LabRun, type LabSettings } from './use-lab-run.ts'
+import { useLabRun, type LabRun, type ConsumerLabInput } from './use-lab-run.ts'
 
-const defaults: LabSettings = {
+const defaults: ConsumerLabInput = {
   protocol: 'classic',
   assignor: 'range',
   isStatic: false,
@@ -49,7 +49,7 @@ function ConsumerLab() {
           {story !== undefined && (
             <>
               <div inert={ended !== null}>
-                <Stage item={story.item} protocol={settings.protocol} />
+                <GroupStage item={story.item} protocol={settings.protocol} />
               </div>
               <div className={styles.below}>
                 <ReadingStrips story={story} isRunning={ended === null} />
@@ -112,7 +112,7 @@ function History({ story }: { readonly story: NonNullable<LabRun['story']> }) {
 const clock = (atMs: number): string => `${Math.floor(atMs / 60_000)}:${String(Math.floor(atMs / 1_000) % 60).padStart(2, '0')}`
 
 /** The repeated and missed records of the latest run with each way of committing. */
-type CommitOutcomes = Partial<Record<LabSettings['commit'], Outcome>>
+type CommitOutcomes = Partial<Record<ConsumerLabInput['commit'], Outcome>>
 
 interface Outcome {
   readonly repeated: number
@@ -130,7 +130,7 @@ interface CommitsProps {
 function Commits({ run, earlier, onLeave }: CommitsProps) {
   const { settings, story } = run
   const present = story === undefined ? undefined : outcomeOf(story.item)
-  const choose = (commit: LabSettings['commit']) => {
+  const choose = (commit: ConsumerLabInput['commit']) => {
     if (present !== undefined) onLeave({ ...earlier, [settings.commit]: present })
     run.start({ ...settings, commit })
   }
@@ -176,7 +176,7 @@ const memberCounts = [1, 2, 3, 4, 5, 6, 8, 10, 15, 20]
 /** Changing one of these settings starts a new run, because an existing group cannot change them. */
 function SettingsBar({ run }: { readonly run: LabRun }) {
   const { settings } = run
-  const change = (some: Partial<LabSettings>) => run.start({ ...settings, ...some })
+  const change = (some: Partial<ConsumerLabInput>) => run.start({ ...settings, ...some })
   return (
     <LabBar place={texts.title}>
       <Select

@@ -5,7 +5,7 @@ import { prefersReducedMotion } from '../../../widgets/reduced-motion.ts'
 import styles from './consumer-lab.module.css'
 import { stripMs, type LabStory, type Stretch } from './lab-story.ts'
 import { memberColour } from './member-colour.ts'
-import { memberName, texts } from './texts.ts'
+import { labMemberName, texts } from './texts.ts'
 
 /** A smaller lag is normal, and does not fill the chart. */
 const [lagTopMin, lagNoticed] = [100, 20]
@@ -84,11 +84,11 @@ function nameAtEdge(strip: readonly Stretch[], edgeMs: number): string {
   const member = strip.find(
     ({ fromMs, toMs }) => fromMs < edgeMs - namedGapMs && (toMs ?? Infinity) > edgeMs + namedGapMs,
   )?.member
-  return member === undefined || member === null ? '' : memberName(member)
+  return member === undefined || member === null ? '' : labMemberName(member)
 }
 
 function stretchText({ fromMs, toMs, member }: Stretch): string {
-  if (member !== null) return memberName(member)
+  if (member !== null) return labMemberName(member)
   return toMs !== null && toMs - fromMs >= namedGapMs ? texts.gap(toMs - fromMs) : ''
 }
 

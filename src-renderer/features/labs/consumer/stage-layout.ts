@@ -6,7 +6,7 @@ export interface Spot {
   readonly y: number
 }
 
-export interface StageLayout {
+export interface GroupStageLayout {
   readonly heightPx: number
   readonly cardWidthPx: number
   readonly cardHeightPx: number
@@ -34,7 +34,7 @@ const actionsPx = 34
 const roomyFromPx = 176
 
 /** The positions of all cards and partitions. Partitions are not children of the cards, so that they can move from one to another. */
-export function stageLayout(members: readonly LabMemberView[], partitions: number, widthPx: number): StageLayout {
+export function groupStageLayout(members: readonly LabMemberView[], partitions: number, widthPx: number): GroupStageLayout {
   const chipPx = partitions <= 24 ? 26 : 22
   const pitch = chipPx + 4
   const fitting = Math.max(1, Math.min(cardsInRowMax, Math.floor((widthPx + gapPx) / (cardWidthMinPx + gapPx))))

@@ -8,18 +8,24 @@ import { Menu, type MenuEntry } from '../../../widgets/menu.tsx'
 import { act } from './act.ts'
 import styles from './stage.module.css'
 import { memberColour } from './member-colour.ts'
-import { stageLayout, type Spot } from './stage-layout.ts'
-import { memberName, stateText, texts } from './texts.ts'
-import type { LabSettings } from './use-lab-run.ts'
+import { groupStageLayout, type Spot } from './stage-layout.ts'
+import { labMemberName, memberStateText, texts } from './texts.ts'
+import type { ConsumerLabInput } from './use-lab-run.ts'
 
 /** Members as cards, and partitions as chips that move to the member that reads them. */
-export function Stage({ item, protocol }: { readonly item: ConsumerLabItem; readonly protocol: LabSettings['protocol'] }) {
+export function GroupStage({
+  item,
+  protocol,
+}: {
+  readonly item: ConsumerLabItem
+  readonly protocol: ConsumerLabInput['protocol']
+}) {
   const [box, widthPx] = useWidth()
   const partitions = item.partitions.length
   // There are ten items per second, and few of them change the layout.
   const seen = JSON.stringify(item.members.map(({ member, state, partitions: own }) => [member, state, own]))
   // oxlint-disable-next-line react-hooks/exhaustive-deps -- `seen` stands for the members
-  const layout = useMemo(() => stageLayout(item.members, partitions, widthPx), [seen, partitions, widthPx])
+  const layout = useMemo(() => groupStageLayout(item.members, partitions, widthPx), [seen, partitions, widthPx])
   const readers = new Map(
     item.members.filter(isReading).flatMap(({ member, partitions: own }) => own.map(one => [one, member] as const)),
   )
@@ -33,7 +39,7 @@ export function Stage({ item, protocol }: { readonly item: ConsumerLabItem; read
               member={member.member}
               state={member.state}
               isSlow={member.isSlow}
-              text={stateText(member, item.atMs)}
+              text={memberStateText(member, item.atMs)}
               generation={member.generation < 0 ? '' : texts.generation[protocol](member.generation)}
               partitions={member.partitions.join(', ')}
               spot={layout.cards[index] as Spot}
@@ -119,7 +125,7 @@ const placed = ({ x, y }: Spot): CSSProperties => ({ transform: `translate(${x}p
 
 const MemberCard = memo((props: MemberCardProps) => {
   const { member, state, text, generation, partitions, isRoomy } = props
-  const name = memberName(member)
+  const name = labMemberName(member)
   const actions = actionsFor(state, props.isSlow)
   const place: CSSProperties = { ...placed(props.spot), width: props.widthPx, height: props.heightPx }
   return (

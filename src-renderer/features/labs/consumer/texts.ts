@@ -2,7 +2,7 @@ import type { ConsumerLabNews, LabMemberView, SharedAnew } from '../../../../src
 import type { labCommits } from '../../../../src-main/contract/lab-choices.ts'
 import { plural } from '../../../widgets/format.ts'
 
-export const memberName = (member: number): string => `m${member}`
+export const labMemberName = (member: number): string => `m${member}`
 
 /** Kafka's defaults for the two limits, which the lab shortens. Both are on the page about groups in the rules, and in ConsumerConfig. */
 const defaults = { session: 'Kafka’s default is 45 s.', poll: 'Kafka’s default is 5 minutes.' }
@@ -38,7 +38,7 @@ export const texts = {
   now: 'now',
   minuteAgo: '1 min ago',
   strip: (partition: number, lag: number, member: number | null) =>
-    `Partition ${partition}: ${member === null ? 'read by nobody' : `read by ${memberName(member)}`}, lag ${lag}`,
+    `Partition ${partition}: ${member === null ? 'read by nobody' : `read by ${labMemberName(member)}`}, lag ${lag}`,
 
   commits: 'Commit offsets',
   commit: {
@@ -62,7 +62,7 @@ export const texts = {
     start: ['Start again', 'With the same name'],
   },
   generation: { classic: (of: number) => `generation ${of}`, consumer: (of: number) => `epoch ${of}` },
-  actionsOf: (member: number) => `Actions for ${memberName(member)}`,
+  actionsOf: (member: number) => `Actions for ${labMemberName(member)}`,
   again: 'Start again',
   ended: {
     hidden: 'The lab was stopped because this page was not visible.',
@@ -71,7 +71,7 @@ export const texts = {
 } as const
 
 /** What a card says below its name. */
-export function stateText({ state, isSlow, partitions, givenUpAtMs }: LabMemberView, nowMs: number): string {
+export function memberStateText({ state, isSlow, partitions, givenUpAtMs }: LabMemberView, nowMs: number): string {
   const left = Math.ceil(((givenUpAtMs ?? nowMs) - nowMs) / 1_000)
   switch (state) {
     case 'joining':
@@ -99,7 +99,7 @@ export function newsText(news: ConsumerLabNews): string {
     return `${plural(news.records, 'record')} skipped: committed before ${news.records === 1 ? 'it was' : 'they were'} processed.`
   if (news.kind === 'late')
     return `${plural(news.records, 'skipped record')} processed after all, by a member that had lost the partition.`
-  const name = memberName(news.member)
+  const name = labMemberName(news.member)
   switch (news.kind) {
     case 'joined':
       return `${name} joined the group.`

@@ -7,23 +7,23 @@ import { continued } from './lab-story.ts'
 import type { LabStory } from './lab-story.ts'
 import { texts } from './texts.ts'
 
-export type LabSettings = InputOf<'labs.consumer'>
+export type ConsumerLabInput = InputOf<'labs.consumer'>
 
 /** The run ends if the tab is hidden for this long. Soon afterwards the stream would be closed, and later silently start a new run. */
 const tabHiddenMs = 2_500
 const windowHiddenMs = 60_000
 
 export interface LabRun {
-  readonly settings: LabSettings
+  readonly settings: ConsumerLabInput
   /** Undefined until the first members start. */
   readonly story: LabStory | undefined
   /** Why the run ended, or null while it is running. */
   readonly ended: string | null
-  start(settings: LabSettings): void
+  start(settings: ConsumerLabInput): void
 }
 
 /** The current run of the lab, which ends if the page is hidden for too long. */
-export function useLabRun(first: LabSettings): LabRun {
+export function useLabRun(first: ConsumerLabInput): LabRun {
   const [settings, setSettings] = useState(first)
   const [ended, setEnded] = useState<string | null>(null)
   const [story, setStory] = useState<LabStory>()

@@ -14,7 +14,7 @@ import styles from './experiment-page.module.css'
 import { Prediction } from './prediction.tsx'
 import { Results } from './results.tsx'
 import { texts } from './texts.ts'
-import { Timeline } from './timeline.tsx'
+import { StepTimeline } from './timeline.tsx'
 import { useRuns, type Run } from './use-runs.ts'
 
 interface PageProps {
@@ -58,7 +58,7 @@ export function ExperimentPage({ experiment, all, expected, onOpen }: PageProps)
         <div className={styles.stage}>
           {latest?.failure !== undefined && <FailureText failure={latest.failure} />}
           {answer === undefined && !isBusy && <Prediction choices={experiment.choices} onPredict={predict} />}
-          <Timeline
+          <StepTimeline
             label={texts.steps(experiment.variants[latest?.variant ?? 0]?.title ?? '')}
             actors={experiment.actors}
             steps={latest?.steps.slice(0, playback.shown) ?? []}

@@ -18,7 +18,7 @@ interface TimelineProps {
 const moves: Readonly<Record<string, number>> = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }
 
 /** A line for each actor, and the steps from left to right. The arrow keys select a step. */
-export function Timeline({ label, actors, steps, waiting, selected, onSelect }: TimelineProps) {
+export function StepTimeline({ label, actors, steps, waiting, selected, onSelect }: TimelineProps) {
   const list = useRef<HTMLOListElement>(null)
   const count = steps.length
   useEffect(() => {

@@ -4,12 +4,12 @@ import { TimeChart } from '../../../charts/time-chart.tsx'
 import { formatDuration, formatRate } from '../../../widgets/format.ts'
 import { Section } from '../../../widgets/layout.tsx'
 import styles from './producer-lab.module.css'
-import { lineOf, shownRange, useRunState } from './run-state.ts'
+import { chartLineOf, shownRange, useRunState } from './run-state.ts'
 import { type Situation, situationOf, situations } from './settings.ts'
-import { latencyText, texts } from './texts.ts'
+import { labLatencyText, texts } from './texts.ts'
 
 const words = texts.latency
-const formatLatency = (ms: number): string => (Number.isInteger(ms) ? formatDuration(ms) : latencyText(ms))
+const formatLatency = (ms: number): string => (Number.isInteger(ms) ? formatDuration(ms) : labLatencyText(ms))
 
 /** How long records take, with a mark for each change of the settings. */
 export function LatencyChart() {
@@ -23,9 +23,9 @@ export function LatencyChart() {
         name: words.median,
         colour: 'var(--behind)',
         isArea: true,
-        points: lineOf(history, it => it.latencyMs?.median ?? null),
+        points: chartLineOf(history, it => it.latencyMs?.median ?? null),
       },
-      { id: 'p99', name: words.p99, colour: 'var(--others)', points: lineOf(history, it => it.latencyMs?.p99 ?? null) },
+      { id: 'p99', name: words.p99, colour: 'var(--others)', points: chartLineOf(history, it => it.latencyMs?.p99 ?? null) },
     ],
     [history],
   )
@@ -69,7 +69,7 @@ export function Tried() {
           <tr key={name} data-present={name === present}>
             <td>{name === 'own' ? texts.tried.own : texts.situations[name][0]}</td>
             <td>{formatRate(requestsPerSecond)}</td>
-            <td>{latencyMs === null ? texts.figures.none : latencyText(latencyMs.median)}</td>
+            <td>{latencyMs === null ? texts.figures.none : labLatencyText(latencyMs.median)}</td>
             <td>{batchFill === null ? texts.figures.none : texts.laneFill(batchFill)}</td>
           </tr>
         ))}

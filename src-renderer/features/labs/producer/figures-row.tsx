@@ -2,9 +2,9 @@ import type { ProducerFigures } from '../../../../src-main/contract/views/lab-pr
 import { SmallLine } from '../../../charts/small-line.tsx'
 import { formatBytes, formatRate } from '../../../widgets/format.ts'
 import { Figure } from '../../../widgets/layout.tsx'
-import { lineOf, shownRange, useRunState } from './run-state.ts'
+import { chartLineOf, shownRange, useRunState } from './run-state.ts'
 import styles from './producer-lab.module.css'
-import { latencyText, texts } from './texts.ts'
+import { labLatencyText, texts } from './texts.ts'
 
 const words = texts.figures
 
@@ -26,7 +26,7 @@ const tiles: readonly Tile[] = [
   },
   {
     label: words.latency,
-    value: it => (it.latencyMs === null ? words.none : latencyText(it.latencyMs.median)),
+    value: it => (it.latencyMs === null ? words.none : labLatencyText(it.latencyMs.median)),
     note: it => (it.latencyMs === null ? '' : words.p99(it.latencyMs.p99)),
     line: it => it.latencyMs?.median ?? null,
   },
@@ -66,7 +66,7 @@ export function FiguresRow() {
         <div key={label}>
           <Figure label={label} value={latest === undefined ? words.none : value(latest)} note={latest && note(latest)} />
           <SmallLine
-            points={lineOf(history, line)}
+            points={chartLineOf(history, line)}
             range={shownRange(history)}
             colour="var(--written)"
             widthPx={160}

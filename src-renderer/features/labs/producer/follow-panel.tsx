@@ -2,7 +2,7 @@ import { ChevronLeft, ChevronRight, X } from 'lucide-react'
 import { useScreenKeys } from '../../../widgets/keys.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { type FollowStep, stepsOf } from './follow-steps.ts'
-import { followRecord, showStep, stopFollowing, useFollowing } from './use-following.ts'
+import { followRecord, showStep, stopFollowing, useRecordFollowing } from './use-following.ts'
 import styles from './producer-lab.module.css'
 import { texts } from './texts.ts'
 
@@ -10,7 +10,7 @@ const words = texts.following
 
 /** Shows step by step what happens to one record. */
 export function FollowPanel() {
-  const { record, step } = useFollowing()
+  const { record, step } = useRecordFollowing()
   const steps = record === undefined ? [] : stepsOf(record)
   const shown = steps[step]
   const totalMs = record?.acknowledged?.atMs

@@ -11,17 +11,25 @@ import { FollowPanel } from './follow-panel.tsx'
 import { stepsOf } from './follow-steps.ts'
 import { runAgain, useRunState } from './run-state.ts'
 import { Scene, type Spotlight } from './scene.tsx'
-import { type Situation, situationOf, situations, type LabSettings, type SliderName, sliderSteps, stepOf } from './settings.ts'
+import {
+  type Situation,
+  situationOf,
+  situations,
+  type ProducerLabInput,
+  type SliderName,
+  sliderSteps,
+  stepOf,
+} from './settings.ts'
 import styles from './producer-lab.module.css'
 import { texts } from './texts.ts'
-import { type Following, followRecord, useFollowing } from './use-following.ts'
+import { type RecordFollowing, followRecord, useRecordFollowing } from './use-following.ts'
 import { changeSettings, useRun } from './use-run.ts'
 import { type CSSProperties, memo, type ReactNode, useId } from 'react'
 
 /** Shows a real producer writing to a real topic, and the effect of its settings. */
 function ProducerLab() {
   useRun()
-  const following = useFollowing()
+  const following = useRecordFollowing()
   const item = useRunState(state => state.item)
   return (
     <>
@@ -88,7 +96,7 @@ function Head() {
   )
 }
 
-function spotlightOf({ record, step }: Following): Spotlight | undefined {
+function spotlightOf({ record, step }: RecordFollowing): Spotlight | undefined {
   const stage = record === undefined ? undefined : stepsOf(record)[step]?.stage
   return stage === undefined ? undefined : { stage, partition: record?.placed?.partition }
 }
@@ -96,7 +104,7 @@ function spotlightOf({ record, step }: Following): Spotlight | undefined {
 function Tools() {
   const settings = useRunState(state => state.settings)
   const isRunning = useRunState(state => state.phase === 'running')
-  const isFollowing = useFollowing(state => state.isOpen)
+  const isFollowing = useRecordFollowing(state => state.isOpen)
   const chosen = situationOf(settings)
   const words = texts.situations
   return (
@@ -205,7 +213,10 @@ type ChoiceName = 'keys' | 'compression' | 'acks' | 'partitioner'
 
 function Choice<N extends ChoiceName>({ name }: { readonly name: N }) {
   const value = useRunState(state => state.settings[name])
-  const options = Object.entries(texts.choices[name]).map(([option, label]) => ({ value: option as LabSettings[N], label }))
+  const options = Object.entries(texts.choices[name]).map(([option, label]) => ({
+    value: option as ProducerLabInput[N],
+    label,
+  }))
   return (
     <Control name={name}>
       <Segmented

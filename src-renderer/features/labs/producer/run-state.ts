@@ -1,7 +1,7 @@
 import { create } from 'zustand'
 import type { ProducerFigures, ProducerLabItem } from '../../../../src-main/contract/views/lab-producer.ts'
 import type { ChartPoint, TimeRange } from '../../../charts/series.ts'
-import { type LabSettings, type Situation, situationOf, slowSettings } from './settings.ts'
+import { type ProducerLabInput, type Situation, situationOf, slowSettings } from './settings.ts'
 
 interface FiguresPoint {
   readonly atMs: number
@@ -14,7 +14,7 @@ export interface RunState {
   readonly phase: 'starting' | 'running' | 'ended'
   /** Why the run ended. */
   readonly reason: string
-  readonly settings: LabSettings
+  readonly settings: ProducerLabInput
   readonly item: ProducerLabItem | undefined
   readonly history: readonly FiguresPoint[]
   /** The times when settings were changed, which are marked in the charts. */
@@ -35,7 +35,7 @@ export const nothingYet = { phase: 'starting', reason: '', item: undefined, hist
 
 export const useRunState = create<RunState>(() => ({ run: 1, settings: slowSettings, tried: {}, ...nothingYet }))
 
-export function withItem(state: RunState, item: ProducerLabItem, nowMs: number): Partial<RunState> {
+export function withLabItem(state: RunState, item: ProducerLabItem, nowMs: number): Partial<RunState> {
   const last = state.history.at(-1)?.atMs ?? Number.NEGATIVE_INFINITY
   if (nowMs - last < pointEveryMs) return { phase: 'running', item }
   const isKept = (atMs: number) => atMs > nowMs - historyMs
@@ -48,7 +48,7 @@ export function withItem(state: RunState, item: ProducerLabItem, nowMs: number):
   }
 }
 
-export const lineOf = (history: RunState['history'], valueOf: (figures: ProducerFigures) => number | null): ChartPoint[] =>
+export const chartLineOf = (history: RunState['history'], valueOf: (figures: ProducerFigures) => number | null): ChartPoint[] =>
   history.map(({ atMs, figures }) => ({ atMs, value: valueOf(figures) }))
 
 export function shownRange(history: RunState['history']): TimeRange {

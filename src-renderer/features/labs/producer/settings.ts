@@ -1,9 +1,9 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
 
-export type LabSettings = InputOf<'labs.produce'>
+export type ProducerLabInput = InputOf<'labs.produce'>
 
 /** Slow enough to see every record. */
-export const slowSettings: LabSettings = {
+export const slowSettings: ProducerLabInput = {
   recordsPerSecond: 10,
   recordBytes: 200,
   keys: 'many',
@@ -18,7 +18,7 @@ export const slowSettings: LabSettings = {
 }
 
 /** Kafka's defaults, with many records. */
-const busySettings: LabSettings = {
+const busySettings: ProducerLabInput = {
   ...slowSettings,
   recordsPerSecond: 2_000,
   batchSize: 16_384,
@@ -32,14 +32,14 @@ export const situations = {
   hurried: { ...busySettings, lingerMs: 0 },
   patient: { ...busySettings, lingerMs: 100 },
   distant: { ...busySettings, recordsPerSecond: 1_000, batchSize: 2_000, inFlightMax: 1, answerDelayMs: 100 },
-} as const satisfies Record<string, LabSettings>
+} as const satisfies Record<string, ProducerLabInput>
 export type Situation = keyof typeof situations
 
-export const situationOf = (settings: LabSettings): Situation | undefined =>
+export const situationOf = (settings: ProducerLabInput): Situation | undefined =>
   (Object.keys(situations) as Situation[]).find(name => isSame(situations[name], settings))
 
-const isSame = (one: LabSettings, other: LabSettings): boolean =>
-  (Object.keys(one) as (keyof LabSettings)[]).every(name => one[name] === other[name])
+const isSame = (one: ProducerLabInput, other: ProducerLabInput): boolean =>
+  (Object.keys(one) as (keyof ProducerLabInput)[]).every(name => one[name] === other[name])
 
 /** The values of each slider: round numbers, closer together where a small change matters. */
 export const sliderSteps = {
@@ -49,7 +49,7 @@ export const sliderSteps = {
   lingerMs: [0, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000],
   inFlightMax: [1, 2, 3, 4, 5],
   answerDelayMs: [0, 10, 20, 50, 100, 200, 500, 1_000, 2_000],
-} as const satisfies Partial<Record<keyof LabSettings, readonly number[]>>
+} as const satisfies Partial<Record<keyof ProducerLabInput, readonly number[]>>
 export type SliderName = keyof typeof sliderSteps
 
 /** The index of the nearest step. */

@@ -47,7 +47,7 @@ export const texts = {
 
   carries: (requests: number, records: number) =>
     `${formatRate(requests).replace('/s', ' requests/s')} carry ${formatRate(records).replace('/s', ' records/s')}.`,
-  takes: (ms: number) => `A record takes about ${latencyText(ms)}.`,
+  takes: (ms: number) => `A record takes about ${labLatencyText(ms)}.`,
   ownSettings: 'These are your own settings.',
   change: 'Change something',
 
@@ -71,7 +71,7 @@ export const texts = {
     failed: (perSecond: number) => `${formatRate(perSecond)} lost`,
     acknowledged: 'acknowledged',
     beforeCompression: 'before compression',
-    p99: (ms: number) => `median; p99 ${latencyText(ms)}`,
+    p99: (ms: number) => `median; p99 ${labLatencyText(ms)}`,
     recordsEach: (count: number) => `${count < 10 ? count.toFixed(1) : formatCount(count)} records each`,
     toBrokers: 'to 3 brokers',
     ratio: (ratio: number) => `${Math.round(ratio * 100)}% of the bytes`,
@@ -193,10 +193,10 @@ export const texts = {
 } as const
 
 /** Times below 10 ms have one decimal place. */
-export const latencyText = (ms: number): string => (ms < 10 ? `${ms.toFixed(1)} ms` : formatDuration(ms))
+export const labLatencyText = (ms: number): string => (ms < 10 ? `${ms.toFixed(1)} ms` : formatDuration(ms))
 
 /** Times below 1 ms are shown in microseconds, since a stage may be that fast. */
-const shortTime = (ms: number): string => (ms < 1 ? `${Math.max(1, Math.round(ms * 1_000))} µs` : latencyText(ms))
+const shortTime = (ms: number): string => (ms < 1 ? `${Math.max(1, Math.round(ms * 1_000))} µs` : labLatencyText(ms))
 
 type Reached<Stage extends keyof FollowedRecord> = NonNullable<FollowedRecord[Stage]>
 

@@ -5,27 +5,27 @@ import { toast } from '../../../widgets/toasts.ts'
 import { stepsOf } from './follow-steps.ts'
 import { texts } from './texts.ts'
 
-export interface Following {
+export interface RecordFollowing {
   readonly isOpen: boolean
   readonly record: FollowedRecord | undefined
   /** The index of the step that is shown. */
   readonly step: number
 }
 
-const notFollowing: Following = { isOpen: false, record: undefined, step: 0 }
-export const useFollowing = create<Following>(() => notFollowing)
+const notFollowing: RecordFollowing = { isOpen: false, record: undefined, step: 0 }
+export const useRecordFollowing = create<RecordFollowing>(() => notFollowing)
 
 let current = new AbortController()
 
 export function stopFollowing(): void {
   current.abort()
-  useFollowing.setState(notFollowing)
+  useRecordFollowing.setState(notFollowing)
 }
 
 /** Does nothing if the record has not reached this step. */
 export function showStep(step: number): void {
-  const { record } = useFollowing.getState()
-  if (record !== undefined && step >= 0 && step < stepsOf(record).length) useFollowing.setState({ step })
+  const { record } = useRecordFollowing.getState()
+  if (record !== undefined && step >= 0 && step < stepsOf(record).length) useRecordFollowing.setState({ step })
 }
 
 /** Sends a record and shows its first step. The other steps appear when the record reaches them. */
@@ -33,11 +33,11 @@ export async function followRecord(): Promise<void> {
   current.abort()
   const own = new AbortController()
   current = own
-  useFollowing.setState({ step: 0 })
+  useRecordFollowing.setState({ step: 0 })
   try {
     for await (const record of bridge.stream('labs.followRecord', {}, own.signal)) {
       if (own.signal.aborted) return
-      useFollowing.setState({ isOpen: true, record })
+      useRecordFollowing.setState({ isOpen: true, record })
     }
   } catch (error) {
     if (!own.signal.aborted) toast({ level: 'error', title: texts.notFollowed, detail: failureOf(error).message })

@@ -1,8 +1,8 @@
 import { useEffect } from 'react'
 import { useIsActiveTab } from '../../../bridge/active.ts'
 import { bridge, failureOf, useLink } from '../../../bridge/bridge.ts'
-import { nothingYet, runAgain, useRunState, withItem } from './run-state.ts'
-import type { LabSettings } from './settings.ts'
+import { nothingYet, runAgain, useRunState, withLabItem } from './run-state.ts'
+import type { ProducerLabInput } from './settings.ts'
 import { texts } from './texts.ts'
 
 /** The run ends if its tab is hidden for this long. */
@@ -57,7 +57,7 @@ async function readRun(signal: AbortSignal): Promise<void> {
     for await (const item of bridge.stream('labs.produce', settings, either)) {
       if (either.aborted) return
       const { phase, settings: wanted } = useRunState.getState()
-      useRunState.setState(state => withItem(state, item, Date.now()))
+      useRunState.setState(state => withLabItem(state, item, Date.now()))
       // The settings were changed while the brokers started.
       if (phase === 'starting' && wanted !== settings) void sendSettings()
     }
@@ -67,7 +67,7 @@ async function readRun(signal: AbortSignal): Promise<void> {
 }
 
 /** Takes effect at once, without a new run. If the run has ended, starts a new one. */
-export function changeSettings(change: Partial<LabSettings>): void {
+export function changeSettings(change: Partial<ProducerLabInput>): void {
   const { settings, changes, phase } = useRunState.getState()
   const nowMs = Date.now()
   const isSameChange = nowMs - (changes.at(-1) ?? Number.NEGATIVE_INFINITY) < oneChangeMs
@@ -82,7 +82,7 @@ async function sendSettings(): Promise<void> {
   if (isSending) return
   isSending = true
   try {
-    let sent: LabSettings | undefined
+    let sent: ProducerLabInput | undefined
     while (sent !== useRunState.getState().settings) {
       sent = useRunState.getState().settings
       await bridge.call('labs.changeProducer', sent)

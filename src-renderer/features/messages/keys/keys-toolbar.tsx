@@ -1,6 +1,7 @@
 import { useState, type ReactNode } from 'react'
 import { FileDown, RotateCw } from 'lucide-react'
-import type { KeyMoments, Moment } from '../../../navigation/key-moments.ts'
+import type { Moment } from '../../../../src-main/contract/views/keys.ts'
+import type { KeyMoments } from '../../../navigation/key-moments.ts'
 import { IconButton } from '../../../widgets/button.tsx'
 import { Select, type SelectOption } from '../../../widgets/select.tsx'
 import { texts as messages } from '../texts.ts'

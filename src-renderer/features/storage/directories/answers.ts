@@ -1,7 +1,7 @@
 import type { DirectoryEntry, LogDirectoryView } from '../../../../src-main/contract/views/directories.ts'
 import { sumOf } from './directory-content.ts'
 import type { TopicUse } from './directory-content.ts'
-import { isInternal } from './space-layout.ts'
+import { isInternalSpace } from './space-layout.ts'
 
 /** What people look for in log directories. */
 export interface Answers {
@@ -65,7 +65,7 @@ function fullestOf(directories: readonly LogDirectoryView[]): Answers['fullest']
 /** Undefined for a single partition. Compares single replicas, since some partitions can have more of them here than others. */
 export function skewOf({ topic, partitions }: TopicUse): Skew | undefined {
   // Their records belong to one partition by design.
-  if (isInternal(topic)) return undefined
+  if (isInternalSpace(topic)) return undefined
   const sizes = partitions.map(({ partition, replicas }) => ({
     partition,
     sizeBytes: Math.max(...replicas.map(replica => replica.sizeBytes)),

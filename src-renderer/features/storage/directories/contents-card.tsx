@@ -13,15 +13,15 @@ import { texts } from './texts.ts'
 import styles from './directories.module.css'
 
 const words = texts.table
-export type Tab = keyof typeof words.tabs
+export type ContentsTab = keyof typeof words.tabs
 
 export interface ContentsCardProps {
   readonly connection: string
   readonly topics: readonly TopicUse[]
   readonly entries: readonly DirectoryEntry[]
   readonly directories: readonly LogDirectoryView[]
-  readonly tab: Tab
-  readonly onTab: (tab: Tab) => void
+  readonly tab: ContentsTab
+  readonly onTab: (tab: ContentsTab) => void
 }
 
 /** Lists of the topics, of all other files and of problems. */
@@ -29,7 +29,11 @@ export function ContentsCard({ connection, topics, entries, directories, tab, on
   const others = useMemo(() => entries.filter(({ kind }) => kind !== 'partition'), [entries])
   const problems = useMemo(() => problemRows(directories, entries), [directories, entries])
   const counts = { topics: topics.length, others: others.length, problems: problems.length }
-  const tabs = (Object.keys(words.tabs) as Tab[]).map(value => ({ value, label: words.tabs[value], count: counts[value] }))
+  const tabs = (Object.keys(words.tabs) as ContentsTab[]).map(value => ({
+    value,
+    label: words.tabs[value],
+    count: counts[value],
+  }))
   const topicColumns = useMemo(() => columnsOfTopics(connection, topics), [connection, topics])
   const otherColumns = useMemo(() => columnsOfOthers(directories), [directories])
   const common = { name: words.tabs[tab], rowNoun: words.rowNouns[tab], storageKey: `directories-${tab}` }

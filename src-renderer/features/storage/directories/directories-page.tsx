@@ -9,7 +9,7 @@ import { Bar, Grow, Page, Title } from '../../../widgets/layout.tsx'
 import { Status } from '../../../widgets/marks.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../../widgets/states.tsx'
 import { answersIn, type Answers } from './answers.ts'
-import { ContentsCard, type Tab } from './contents-card.tsx'
+import { ContentsCard, type ContentsTab } from './contents-card.tsx'
 import styles from './directories.module.css'
 import { sumOf, topicUses } from './directory-content.ts'
 import { SpaceMap } from './space-map.tsx'
@@ -42,7 +42,7 @@ export function DirectoriesPage({ connection }: { readonly connection: string })
 function Directories({ connection, state }: { readonly connection: string; readonly state: DirectoriesState }) {
   const { directories, entries, isComplete } = state
   const [chosen, choose] = useState<number | null>(null)
-  const [tab, setTab] = useState<Tab>('topics')
+  const [tab, setTab] = useState<ContentsTab>('topics')
   const shown = useMemo(
     () => (chosen === null ? entries : entries.filter(({ directory }) => directory === chosen)),
     [entries, chosen],
@@ -82,7 +82,8 @@ function Directories({ connection, state }: { readonly connection: string; reado
 }
 
 /** Leftover files are listed by topic, whole replicas among the other files. */
-const soonest = ({ removable }: Answers): Tab => (removable.strayBytes > 0 || removable.deletedBytes > 0 ? 'others' : 'topics')
+const soonest = ({ removable }: Answers): ContentsTab =>
+  removable.strayBytes > 0 || removable.deletedBytes > 0 ? 'others' : 'topics'
 
 const words = texts.answers
 

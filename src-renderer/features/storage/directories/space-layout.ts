@@ -4,7 +4,7 @@ import type { PartitionUse, TopicUse } from './directory-content.ts'
 import { texts } from './texts.ts'
 
 /** An area of the map: a topic or the other files, with their parts inside. */
-export interface Area {
+export interface SpaceArea {
   readonly x: number
   readonly y: number
   readonly width: number
@@ -39,7 +39,7 @@ export function spaceAreas(
   topics: readonly TopicUse[],
   others: readonly DirectoryEntry[],
   { widthPx, heightPx }: { readonly widthPx: number; readonly heightPx: number },
-): Area[] {
+): SpaceArea[] {
   const root: Part = { name: '', sizeBytes: 0, tone: '', parts: [...topics.map(topicPart), ...otherPart(others)] }
   const sized = hierarchy(root, part => part.parts)
     .sum(({ parts, sizeBytes }) => (parts === undefined ? sizeBytes : 0))
@@ -61,13 +61,13 @@ export function spaceAreas(
 }
 
 const internalTopic = /^__(consumer_offsets|transaction_state|share_group_state)$/
-export const isInternal = (topic: string): boolean => internalTopic.test(topic)
+export const isInternalSpace = (topic: string): boolean => internalTopic.test(topic)
 
 /** So many of the largest topics have a colour of their own. */
 const colouredMax = 6
 
 const topicPart = ({ topic, partitions }: TopicUse, index: number): Part => {
-  const tone = isInternal(topic) ? 'internal' : index < colouredMax ? `topic-${index}` : 'topic'
+  const tone = isInternalSpace(topic) ? 'internal' : index < colouredMax ? `topic-${index}` : 'topic'
   return {
     ...{ name: topic, sizeBytes: 0, tone, topic },
     parts: partitions.map(partition => ({
@@ -102,5 +102,5 @@ const otherName = ({ name, kind, topic, partition }: DirectoryEntry): string =>
   topic === null || kind === 'partition' ? name : `${topic}-${partition} (${texts.map.states[kind] ?? kind})`
 
 /** The smallest area at a point. */
-export const areaAt = (areas: readonly Area[], x: number, y: number): Area | undefined =>
+export const areaAt = (areas: readonly SpaceArea[], x: number, y: number): SpaceArea | undefined =>
   areas.findLast(area => x >= area.x && x < area.x + area.width && y >= area.y && y < area.y + area.height)

@@ -9,7 +9,7 @@ import { drawBox, drawOutline, drawText, paintOn } from '../paint.ts'
 import type { Paint } from '../paint.ts'
 import type { TopicUse } from './directory-content.ts'
 import { areaAt, spaceAreas } from './space-layout.ts'
-import type { Area } from './space-layout.ts'
+import type { SpaceArea } from './space-layout.ts'
 import { areaBeside, isArrow } from './space-steps.ts'
 import { texts } from './texts.ts'
 import styles from './directories.module.css'
@@ -31,7 +31,7 @@ export function SpaceMap({ topics, others, nameOf, onOpen }: SpaceMapProps) {
   const [box, widthPx] = useWidth()
   const canvas = useRef<HTMLCanvasElement>(null)
   const theme = useTheme()
-  const [pointed, setPointed] = useState<{ readonly area: Area; readonly x: number; readonly y: number } | null>(null)
+  const [pointed, setPointed] = useState<{ readonly area: SpaceArea; readonly x: number; readonly y: number } | null>(null)
   const [chosen, choose] = useState<string | null>(null)
   const areas = useMemo(() => spaceAreas(topics, others, { widthPx, heightPx }), [topics, others, widthPx])
   /** By name, since the areas change while directories are read. */
@@ -43,7 +43,7 @@ export function SpaceMap({ topics, others, nameOf, onOpen }: SpaceMapProps) {
     if (pointed !== null) drawOutline(paint, pointed.area, 'text', 1.5)
     if (selected !== undefined) drawOutline(paint, selected, 'accent', 2.5)
   }, [areas, pointed, selected, theme])
-  const open = (area: Area | undefined) => {
+  const open = (area: SpaceArea | undefined) => {
     if (area?.topic !== undefined) onOpen(area.topic, area.partition?.partition)
   }
   const onKey = (event: KeyboardEvent) => {
@@ -97,17 +97,17 @@ export function SpaceMap({ topics, others, nameOf, onOpen }: SpaceMapProps) {
   )
 }
 
-const areaId = ({ topic, name }: Area): string => `${topic ?? ''} ${name}`
+const areaId = ({ topic, name }: SpaceArea): string => `${topic ?? ''} ${name}`
 
 interface Description {
   readonly title: string
   readonly lines: readonly string[]
 }
 
-const tipOf = (area: Area | undefined, said: Description | undefined) =>
+const tipOf = (area: SpaceArea | undefined, said: Description | undefined) =>
   area === undefined || said === undefined ? null : { ...said, x: area.x + area.width / 2, y: area.y + area.height / 2 }
 
-function describe({ topic, partition, name, sizeBytes }: Area, nameOf: (directory: number) => string): Description {
+function describe({ topic, partition, name, sizeBytes }: SpaceArea, nameOf: (directory: number) => string): Description {
   const title = topic === undefined || partition === undefined ? name : words.partition(topic, partition.partition)
   const replicas = partition?.replicas.map(it => words.replica(nameOf(it.directory), it.sizeBytes)) ?? []
   const leftover = partition === undefined || partition.leftoverBytes === 0 ? [] : [words.leftover(partition.leftoverBytes)]
@@ -116,7 +116,7 @@ function describe({ topic, partition, name, sizeBytes }: Area, nameOf: (director
 
 const labelledMin = { width: 22, height: 14 }
 
-function drawArea(paint: Paint, area: Area): void {
+function drawArea(paint: Paint, area: SpaceArea): void {
   const { x, y, width, height, isGroup, name, sizeBytes, tone } = area
   if (isGroup) {
     paint.context.fillStyle = paint.colour('raised')
@@ -149,7 +149,7 @@ function drawArea(paint: Paint, area: Area): void {
 }
 
 /** Text on hatched areas would be hard to read. */
-function drawPlate({ context, colour }: Paint, { x, y, width, height }: Area, isTall: boolean): void {
+function drawPlate({ context, colour }: Paint, { x, y, width, height }: SpaceArea, isTall: boolean): void {
   const [plateWidth, plateHeight] = [Math.min(width - 4, 128), isTall ? 32 : 14]
   context.fillStyle = colour('raised')
   context.fillRect(x + (width - plateWidth) / 2, y + (height - plateHeight) / 2, plateWidth, plateHeight)

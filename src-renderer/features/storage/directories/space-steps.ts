@@ -1,4 +1,4 @@
-import type { Area } from './space-layout.ts'
+import type { SpaceArea } from './space-layout.ts'
 
 const directions = {
   ArrowLeft: { x: -1, y: 0 },
@@ -10,7 +10,11 @@ const directions = {
 export const isArrow = (key: string): key is keyof typeof directions => key in directions
 
 /** The nearest area in the direction of an arrow key, which may have a little to the side. The same one at the edge of the map. */
-export function areaBeside(areas: readonly Area[], from: Area | undefined, key: keyof typeof directions): Area | undefined {
+export function areaBeside(
+  areas: readonly SpaceArea[],
+  from: SpaceArea | undefined,
+  key: keyof typeof directions,
+): SpaceArea | undefined {
   const parts = areas.filter(area => !area.isGroup)
   if (from === undefined) return parts[0]
   const { x, y } = directions[key]
@@ -24,10 +28,10 @@ export function areaBeside(areas: readonly Area[], from: Area | undefined, key: 
   return distances.toSorted((a, b) => a.distance - b.distance)[0]?.area ?? from
 }
 
-const middleOf = ({ x, y, width, height }: Area) => ({ x: x + width / 2, y: y + height / 2 })
+const middleOf = ({ x, y, width, height }: SpaceArea) => ({ x: x + width / 2, y: y + height / 2 })
 
 /** Whether an area begins behind the edge of the other one. */
-function isAhead(area: Area, from: Area, { x, y }: { readonly x: number; readonly y: number }): boolean {
+function isAhead(area: SpaceArea, from: SpaceArea, { x, y }: { readonly x: number; readonly y: number }): boolean {
   if (x > 0) return area.x >= from.x + from.width - 1
   if (x < 0) return area.x + area.width <= from.x + 1
   return y > 0 ? area.y >= from.y + from.height - 1 : area.y + area.height <= from.y + 1

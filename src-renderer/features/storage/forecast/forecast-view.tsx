@@ -15,7 +15,7 @@ import { Lanes } from './lanes.tsx'
 import { MaintenanceButtons, type FinishedTask } from './maintenance-buttons.tsx'
 import { nextPassText } from './next-pass.ts'
 import { keptText, nextSteps, rollText } from './next-steps.ts'
-import { Outcome } from './outcome.tsx'
+import { MaintenanceOutcome } from './outcome.tsx'
 import { texts } from './texts.ts'
 import { TopicLanes } from './topic-lanes.tsx'
 import type { TypedSettings } from './tried-settings.ts'
@@ -66,7 +66,7 @@ export function ForecastView({ replica, partitionCount }: ForecastViewProps) {
             />
             <Shelf>
               <Section title={texts.partition(replica.partition)} aside={aside}>
-                {finished !== null && <Outcome finished={finished} onClose={() => setFinished(null)} />}
+                {finished !== null && <MaintenanceOutcome finished={finished} onClose={() => setFinished(null)} />}
                 <div className={styles.columns}>
                   <div className={styles.column}>
                     <StepsList forecast={tried ?? now} asOfMs={asOfMs} checks={checks} />

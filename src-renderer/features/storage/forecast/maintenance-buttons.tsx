@@ -15,10 +15,10 @@ import type { PassResult } from './use-pass.ts'
 const words = texts.maintenance
 
 const calls = { roll: 'storage.roll', retention: 'storage.applyRetention', compaction: 'storage.compact' } as const
-export type MaintenanceTask = keyof typeof calls
+export type MaintenanceButton = keyof typeof calls
 
 export interface FinishedTask {
-  readonly task: MaintenanceTask
+  readonly task: MaintenanceButton
   readonly run: MaintenanceRun
   /** How many records it was expected to remove. Null if that was not known. */
   readonly forecastRecords: number | null
@@ -36,7 +36,7 @@ export function MaintenanceButtons({ of, forecast, pass, onDone }: MaintenanceBu
   const [asking, setAsking] = useState<'retention' | 'compaction' | null>(null)
   const { deletion, segments } = forecast
   const expected = { roll: null, retention: deletion.records, compaction: removedBy(pass) }
-  const start = async (task: MaintenanceTask) => {
+  const start = async (task: MaintenanceButton) => {
     const { connection, topic, partition } = of
     const run = await bridge.call(calls[task], { connection, topic, partition })
     onDone({ task, run, forecastRecords: expected[task] })

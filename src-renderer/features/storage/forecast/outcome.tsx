@@ -12,7 +12,7 @@ import styles from './comparison.module.css'
 const words = texts.outcome
 
 /** What a task did to each replica, before and after. */
-export function Outcome({ finished, onClose }: { readonly finished: FinishedTask; readonly onClose: () => void }) {
+export function MaintenanceOutcome({ finished, onClose }: { readonly finished: FinishedTask; readonly onClose: () => void }) {
   const { task, run } = finished
   const timeZone = useTimeZone()
   return (

@@ -1,4 +1,8 @@
-import type { ControllerDefaults, ControllerState, Decision } from '../../../../broker-core/broker/controller/controller.ts'
+import type {
+  ControllerDefaults,
+  ControllerState,
+  ControllerDecision,
+} from '../../../../broker-core/broker/controller/controller.ts'
 import { decideBrokerHeartbeat } from '../../../../broker-core/broker/controller/decisions/heartbeat.ts'
 import { decideBrokerRegistration } from '../../../../broker-core/broker/controller/decisions/register-broker.ts'
 import { decideCreateTopics } from '../../../../broker-core/broker/controller/decisions/create-topics.ts'
@@ -73,7 +77,10 @@ export class ControllerWorld {
     this.records.push(...decoded)
   }
 
-  perform<Request, Reply>(decide: (state: ControllerState, request: Request) => Decision<Reply>, request: Request): Reply {
+  perform<Request, Reply>(
+    decide: (state: ControllerState, request: Request) => ControllerDecision<Reply>,
+    request: Request,
+  ): Reply {
     const { records, reply } = decide(this.state(), request)
     this.apply(records)
     return reply

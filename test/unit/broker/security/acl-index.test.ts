@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { AclIndex, type AclEntry, type Verdict } from '../../../../broker-core/broker/security/acl-index.ts'
+import { AclIndex, type AclEntry, type AclVerdict } from '../../../../broker-core/broker/security/acl-index.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'
 
 const names = ['a', 'ab', 'abc', 'b', 'ba', '*']
@@ -9,7 +9,7 @@ const operations = [2, 3, 4, 6, 7, 8, 10, 11]
 const implied: Readonly<Record<number, readonly number[]>> = { 8: [3, 4, 6, 7], 10: [11] }
 
 /** Looks at every entry, as the rules are written (SEC-10 to SEC-12). */
-function naive(entries: readonly AclEntry[], principal: string, host: string, wanted: number, name: string): Verdict {
+function naive(entries: readonly AclEntry[], principal: string, host: string, wanted: number, name: string): AclVerdict {
   const applies = entries.filter(({ patternType, resourceName }) =>
     patternType === 4 ? name.startsWith(resourceName) : resourceName === name || resourceName === '*',
   )
@@ -29,7 +29,7 @@ function naive(entries: readonly AclEntry[], principal: string, host: string, wa
 it('SEC-10 to SEC-12: decides like a search through all entries', () => {
   const random = seededRandom(30)
   const pick = <T>(items: readonly T[]): T => items[Math.floor(random.fraction() * items.length)] as T
-  const seen = new Set<Verdict>()
+  const seen = new Set<AclVerdict>()
   for (let round = 0; round < 300; round++) {
     const entries = Array.from({ length: Math.floor(random.fraction() * 6) }, (_, id): AclEntry => {
       const patternType = pick([3, 4])

@@ -27,12 +27,12 @@ function frame<A extends Api>(api: A, version: number, request: RequestOf<A>): U
   return joined(encodeRequest(api, version, { correlationId: 77, clientId: 'test' }, request))
 }
 
-function dispatchOf(more: readonly Handler[] = [], door: 'broker' | 'controller' = 'broker') {
+function dispatchOf(more: readonly Handler[] = [], listenerKind: 'broker' | 'controller' = 'broker') {
   const bugs: unknown[] = []
   const deps = { served: () => dispatch.served, image: () => imageOf([]), nodeId: 1, supportedFeatures: [] }
   const dispatch: Dispatch = createDispatch({
     handlers: [...more, apiVersionsHandler(deps)],
-    listenerKind: door,
+    listenerKind,
     logger: { write: () => {} },
     bug: error => bugs.push(error),
   })
@@ -44,8 +44,8 @@ const sent = (reply: Reply | Promise<Reply>) => joined(reply as readonly Uint8Ar
 describe('dispatch', () => {
   it('WIRE-12: ApiVersions lists exactly the handlers of its listener, Produce from version 0 on (WIRE-11)', () => {
     const handlers = [handler(produce, () => undefined), handler(alterPartition, () => undefined)]
-    const listed = (door: 'broker' | 'controller') => {
-      const { dispatch } = dispatchOf(handlers, door)
+    const listed = (listenerKind: 'broker' | 'controller') => {
+      const { dispatch } = dispatchOf(handlers, listenerKind)
       const reply = sent(dispatch.handle(frame(apiVersions, 3, softwareNames), caller))
       const { correlationId, body } = decodeResponse(apiVersions, 3, reply)
       expect(correlationId).toBe(77)

@@ -5,12 +5,12 @@ import { describeLogDirs } from '../../../../broker-core/kafka/protocol/messages
 import { describeCluster } from '../../../../broker-core/kafka/protocol/messages/60-describe-cluster.ts'
 import {
   describeLogDirsHandler,
-  type LogDirectoryView,
+  type LogDirectoryReport,
 } from '../../../../broker-core/broker/server/handlers/35-describe-log-dirs.ts'
 import { describeClusterHandler } from '../../../../broker-core/broker/server/handlers/60-describe-cluster.ts'
 import { brokerOf, contextOf, imageOf } from './images.ts'
 
-const directory = (more: Partial<LogDirectoryView> = {}): LogDirectoryView => ({
+const directory = (more: Partial<LogDirectoryReport> = {}): LogDirectoryReport => ({
   path: '/data/1',
   isOffline: false,
   isCordoned: false,
@@ -22,7 +22,7 @@ const directory = (more: Partial<LogDirectoryView> = {}): LogDirectoryView => ({
   ],
   ...more,
 })
-function describeDirs(directories: readonly LogDirectoryView[], topics: { topic: string; partitions: number[] }[] | null) {
+function describeDirs(directories: readonly LogDirectoryReport[], topics: { topic: string; partitions: number[] }[] | null) {
   return describeLogDirsHandler({ directories: () => directories }).handle({ topics }, contextOf(4)) as ResponseOf<
     typeof describeLogDirs
   >

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { orderMaker, Pace, type ProducerLabSettings } from '../../../../src-main/labs/producer/load.ts'
+import { orderMaker, LoadPace, type ProducerLabSettings } from '../../../../src-main/labs/producer/load.ts'
 
 const settings: ProducerLabSettings = {
   ...{ recordsPerSecond: 10, recordBytes: 200, keys: 'many', batchSize: 1_000, lingerMs: 0, compression: 'none' },
@@ -7,7 +7,7 @@ const settings: ProducerLabSettings = {
 }
 
 it('sends as many records as the rate says, and does not make up for a long pause', () => {
-  const pace = new Pace(0)
+  const pace = new LoadPace(0)
   const due = Array.from({ length: 100 }, (_, tick) => pace.due((tick + 1) * 10, 50))
   expect(due.reduce((sum, count) => sum + count, 0)).toBe(51)
   expect(Math.max(...due)).toBe(1)

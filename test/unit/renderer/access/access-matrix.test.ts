@@ -2,14 +2,14 @@ import { expect, it } from 'vitest'
 import { AclIndex } from '../../../../broker-core/broker/security/acl-index.ts'
 import { operationNames, patternNames, permissionNames } from '../../../../broker-core/client/admin/acls.ts'
 import type { AccessRuleView } from '../../../../src-main/contract/views/access.ts'
-import { type Cell, matrixRow, principalsOf, topicColumns } from '../../../../src-renderer/features/access/access-matrix.ts'
+import { type MatrixCell, matrixRow, principalsOf, matrixTopics } from '../../../../src-renderer/features/access/access-matrix.ts'
 import { ruleFor } from '../../../../src-renderer/features/access/rule-text.ts'
 import { operationsOf, userRules } from '../../../../src-renderer/features/access/user-rules.ts'
 
 const rule = (principal: string, operation: string, resource: string, resourceType = 'TOPIC') =>
   ruleFor({ principal: `User:${principal}`, operation, resourceType, resource })
 
-const textOf = ({ grants, refusals }: Cell): string =>
+const textOf = ({ grants, refusals }: MatrixCell): string =>
   [
     ...grants.map(it => `${it.isDenied ? 'no ' : ''}${it.operation} ${it.resources.join('+')}${it.usedCount ? ' used' : ''}`),
     ...(refusals === 0 ? [] : [`refused ${refusals}`]),
@@ -23,7 +23,7 @@ it('a row says what is left after prefixes, wildcards and denials, what was used
   ]
   const refusal = { clientId: '', host: '', count: 3, firstMs: 0, lastMs: 0, isDenied: true }
   const seen = { used: [rule('shop', 'READ', 'orders')], refused: [{ ...rule('shop', 'WRITE', 'payments'), ...refusal }] }
-  const { groups, others, topics } = matrixRow('User:shop', topicColumns(['orders', 'payments']), rules, seen)
+  const { groups, others, topics } = matrixRow('User:shop', matrixTopics(['orders', 'payments']), rules, seen)
   expect([...topics, groups, others].map(textOf)).toEqual([
     'READ orders used, WRITE orders',
     'DESCRIBE payments, no WRITE payments, refused 3',
@@ -36,7 +36,7 @@ it('a row says what is left after prefixes, wildcards and denials, what was used
 it('many topics are folded by what their names begin with, the rest into one column, and none is lost', () => {
   const families = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
   const names = families.flatMap((family, index) => Array.from({ length: 9 - index }, (_, at) => `${family}.${at}`))
-  expect(topicColumns(names).map(({ title, topics }) => `${title} ${topics.length}`)).toEqual([
+  expect(matrixTopics(names).map(({ title, topics }) => `${title} ${topics.length}`)).toEqual([
     ...['a.* 9', 'b.* 8', 'c.* 7', 'd.* 6', 'e.* 5'],
     `others ${4 + 3 + 2}`,
   ])

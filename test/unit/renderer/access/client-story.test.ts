@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { ClientView, RehearsalView } from '../../../../src-main/contract/views/local-cluster.ts'
-import { storyOf } from '../../../../src-renderer/features/access/client-story.ts'
+import { clientStoryOf } from '../../../../src-renderer/features/access/client-story.ts'
 
 const running: RehearsalView = { mishap: { kind: 'wrong-host-name' }, sinceMs: 10_000, untilMs: null }
 const ended: RehearsalView = { ...running, untilMs: 20_000 }
@@ -19,5 +19,5 @@ it.each<[Partial<ClientView>, RehearsalView | null, number, RegExp]>([
   [{ refusal: { ...refusal, step: 'permission', lastMs: 59_000 }, connections: 1 }, ended, 60_000, /keeps trying/],
 ])('%j', (client, rehearsal, nowMs, text) => {
   const before = { host: '127.0.0.1', clientId: 'shop', user: 'app', connections: 0, lastSignInMs: 5_000, refusal: null }
-  expect(storyOf({ ...before, ...client }, rehearsal, nowMs).text).toMatch(text)
+  expect(clientStoryOf({ ...before, ...client }, rehearsal, nowMs).text).toMatch(text)
 })

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest'
 import { quotaCommand } from '../../../../src-renderer/features/access/commands.ts'
-import { changeOf, draftOf, limitIn } from '../../../../src-renderer/features/access/quota-draft.ts'
+import { quotaChangeOf, quotaDraftOf, limitIn } from '../../../../src-renderer/features/access/quota-draft.ts'
 
 it('a change has only the limits that differ, and its command says the same', () => {
   const before = {
     entity: [{ type: 'user', name: 'a b' } as const, { type: 'client-id', name: null } as const],
     limits: { producer_byte_rate: 5, consumer_byte_rate: 6, request_percentage: 7 },
   }
-  const draft = draftOf(before)
-  expect(changeOf(draft, before).isReady).toBe(false)
-  const { entity, isReady, limits } = changeOf(
+  const draft = quotaDraftOf(before)
+  expect(quotaChangeOf(draft, before).isReady).toBe(false)
+  const { entity, isReady, limits } = quotaChangeOf(
     { ...draft, limits: { ...draft.limits, producer_byte_rate: '1 MB/s', consumer_byte_rate: '' } },
     before,
   )

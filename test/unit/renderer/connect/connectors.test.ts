@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { ConnectorField, ConnectorSummary } from '../../../../src-main/contract/views/connect.ts'
 import {
-  configText,
+  connectorConfigText,
   fieldGroups,
   plainConfig,
   readConfig,
@@ -14,7 +14,7 @@ import {
   failedConnector,
   workersOf,
 } from '../../../../src-renderer/features/connect/connector-state.ts'
-import { offsetText, typedOffset } from '../../../../src-renderer/features/connect/offset-text.ts'
+import { connectorOffsetText, typedOffset } from '../../../../src-renderer/features/connect/offset-text.ts'
 
 const connector = (name: string, state: string, ...tasks: string[]): ConnectorSummary => ({
   ...{ name, state, type: 'sink', className: 'a.B', worker: 'w0', cause: null, topics: [], topicPattern: null, group: null },
@@ -69,7 +69,7 @@ describe('the settings of a connector', () => {
   it('survive the way through the text', () => {
     const configs = fc.dictionary(fc.string(), fc.string({ unit: fc.constantFrom(...'a1 "\\\n={é') }), { noNullPrototype: true })
     fc.assert(
-      fc.property(configs, config => void expect(readConfig(configText(config))).toEqual({ config })),
+      fc.property(configs, config => void expect(readConfig(connectorConfigText(config))).toEqual({ config })),
       { seed: 27 },
     )
   })
@@ -101,7 +101,7 @@ describe('the settings of a connector', () => {
 describe('a typed offset', () => {
   it('of a sink is a partition and a number', () => {
     const stored = { partition: '{"kafka_topic":"eu-orders-2","kafka_partition":3}', offset: '{"kafka_offset":1200}' }
-    expect(offsetText(stored, true)).toEqual({ partition: 'eu-orders-2-3', offset: '1200' })
+    expect(connectorOffsetText(stored, true)).toEqual({ partition: 'eu-orders-2-3', offset: '1200' })
     expect(typedOffset({ partition: 'eu-orders-2-3', offset: '1,200' }, true)).toEqual(stored)
     expect(typedOffset({ partition: 'orders-3', offset: ' ' }, true)).toMatchObject({ offset: null })
     expect(typedOffset({ partition: 'orders-3', offset: '-1' }, true)).toHaveProperty('problems.offset')
@@ -109,7 +109,7 @@ describe('a typed offset', () => {
 
   it('of a source keeps every digit', () => {
     const stored = { partition: '{"server":"a"}', offset: '{"lsn":9007199254740993}' }
-    expect(typedOffset(offsetText(stored, false), false)).toEqual(stored)
+    expect(typedOffset(connectorOffsetText(stored, false), false)).toEqual(stored)
     expect(typedOffset({ ...stored, offset: '12' }, false)).toHaveProperty('problems.offset')
   })
 })

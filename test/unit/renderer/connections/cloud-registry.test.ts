@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { addConnection } from '../../../../src-main/contract/calls/app.ts'
+import { newConnection } from '../../../../src-main/contract/calls/app.ts'
 import { readConnection } from '../../../../src-main/workbench/connections/pasted/read-connection.ts'
 import { additionOf, blankDraft } from '../../../../src-renderer/features/connections/draft.ts'
 import { fieldsOf } from '../../../../src-renderer/features/connections/pasted-draft.ts'
@@ -11,7 +11,7 @@ bearer.auth.token=t0
 bearer.auth.logical.cluster=lsrc-1
 bearer.auth.identity.pool.id=pool-2`
   const pasted = await readConnection(text, () => Promise.reject(new Error('no files')))
-  expect(addConnection.parse(additionOf({ ...blankDraft, ...fieldsOf(pasted), name: 'cloud' }))).toMatchObject({
+  expect(newConnection.parse(additionOf({ ...blankDraft, ...fieldsOf(pasted), name: 'cloud' }))).toMatchObject({
     registry: { logicalCluster: 'lsrc-1', identityPool: 'pool-2' },
     secrets: { registryToken: 't0' },
   })

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest'
 import type { ConnectionTestStep, ConnectionView } from '../../../../src-main/contract/views/app.ts'
-import { addConnection, testConnection, updateConnection } from '../../../../src-main/contract/calls/app.ts'
+import { newConnection, connectionToTest, changedConnection } from '../../../../src-main/contract/calls/app.ts'
 import { secretsText, securityText } from '../../../../src-renderer/features/connections/connection-text.ts'
 import {
   additionOf,
   blankDraft,
-  bootstrapOf,
+  addressesIn,
   changeOf,
-  draftOf,
-  problemsOf,
+  connectionDraftOf,
+  draftProblemsOf,
   secretsOf,
   testOf,
 } from '../../../../src-renderer/features/connections/draft.ts'
@@ -55,7 +55,7 @@ describe('the draft of a connection', () => {
     ['PLAINTEXT://a:1,SASL_SSL://[::1]:2', ['a:1', '[::1]:2']],
     ['', []],
   ])('reads the addresses in “%s”', (text, addresses) => {
-    expect(bootstrapOf(text)).toEqual(addresses)
+    expect(addressesIn(text)).toEqual(addresses)
   })
 
   it.each<[string, Partial<Draft>, keyof Draft]>([
@@ -68,17 +68,17 @@ describe('the draft of a connection', () => {
     ['a client certificate without its key', { certificatePem: pem }, 'keyPem'],
     ['a registry that is no address', { registryUrl: 'r:8081' }, 'registryUrl'],
   ])('reports %s at its field', (_case, patch, field) => {
-    expect(Object.keys(problemsOf({ ...secure, ...patch }, undefined))).toEqual([field])
+    expect(Object.keys(draftProblemsOf({ ...secure, ...patch }, undefined))).toEqual([field])
   })
 
   it('accepts a complete connection, also with a stored password', () => {
-    expect(problemsOf(secure, undefined)).toEqual({})
-    expect(problemsOf({ ...secure, password: secret('') }, kept)).toEqual({})
-    expect(problemsOf({ ...secure, password: { text: '', isForgotten: true } }, kept)).toHaveProperty('password')
+    expect(draftProblemsOf(secure, undefined)).toEqual({})
+    expect(draftProblemsOf({ ...secure, password: secret('') }, kept)).toEqual({})
+    expect(draftProblemsOf({ ...secure, password: { text: '', isForgotten: true } }, kept)).toHaveProperty('password')
   })
 
   it('produces input that the main process accepts', () => {
-    expect(addConnection.parse(additionOf(secure))).toMatchObject({
+    expect(newConnection.parse(additionOf(secure))).toMatchObject({
       name: 'staging',
       bootstrap: ['b1:9093', 'b2:9093'],
       readOnly: true,
@@ -87,8 +87,8 @@ describe('the draft of a connection', () => {
       registry: null,
       connect: null,
     })
-    expect(testConnection.parse(testOf(secure, 'x'))).toMatchObject({ connection: 'x', secrets: { password: 'p' } })
-    expect(updateConnection.parse(changeOf(draftOf(view), view))).toEqual({
+    expect(connectionToTest.parse(testOf(secure, 'x'))).toMatchObject({ connection: 'x', secrets: { password: 'p' } })
+    expect(changedConnection.parse(changeOf(connectionDraftOf(view), view))).toEqual({
       connection: 'x',
       name: 'staging',
       colour: 'info',
@@ -111,14 +111,18 @@ describe('the draft of a connection', () => {
   })
 
   it('sends only what can change for the local cluster and for directories', () => {
-    expect(Object.keys(changeOf(draftOf(view), { ...view, kind: 'local' }))).toEqual([
+    expect(Object.keys(changeOf(connectionDraftOf(view), { ...view, kind: 'local' }))).toEqual([
       'connection',
       'name',
       'colour',
       'registry',
       'connect',
     ])
-    expect(Object.keys(changeOf(draftOf(view), { ...view, kind: 'directory' }))).toEqual(['connection', 'name', 'colour'])
+    expect(Object.keys(changeOf(connectionDraftOf(view), { ...view, kind: 'directory' }))).toEqual([
+      'connection',
+      'name',
+      'colour',
+    ])
   })
 
   it('asks for what OAUTHBEARER and AWS_MSK_IAM need, and restores their settings', () => {
@@ -128,33 +132,33 @@ describe('the draft of a connection', () => {
       tokenUrl: 'https://login.example.org/token',
       extensions: 'logicalCluster=lkc-1, identityPoolId=pool-2',
     }
-    const sent = addConnection.parse(additionOf(oauth))
+    const sent = newConnection.parse(additionOf(oauth))
     expect(sent).toMatchObject({
       security: { username: 'anna', oauth: { command: null, extensions: { logicalCluster: 'lkc-1', identityPoolId: 'pool-2' } } },
       secrets: { password: 'p' },
     })
-    const again = draftOf({ ...view, security: sent.security })
-    expect(addConnection.parse(additionOf(again)).security).toEqual(sent.security)
-    expect(Object.keys(problemsOf({ ...oauth, tokenUrl: 'login', extensions: 'x' }, undefined))).toEqual([
+    const again = connectionDraftOf({ ...view, security: sent.security })
+    expect(newConnection.parse(additionOf(again)).security).toEqual(sent.security)
+    expect(Object.keys(draftProblemsOf({ ...oauth, tokenUrl: 'login', extensions: 'x' }, undefined))).toEqual([
       'tokenUrl',
       'extensions',
     ])
 
     const command: Draft = { ...oauth, tokenFrom: 'command', username: '', password: secret('') }
-    expect(Object.keys(problemsOf(command, undefined))).toEqual(['command'])
+    expect(Object.keys(draftProblemsOf(command, undefined))).toEqual(['command'])
     const msk: Draft = { ...command, mechanism: 'AWS_MSK_IAM' }
-    expect(problemsOf(msk, undefined)).toEqual({})
-    expect(addConnection.parse(additionOf(msk)).security).toMatchObject({
+    expect(draftProblemsOf(msk, undefined)).toEqual({})
+    expect(newConnection.parse(additionOf(msk)).security).toMatchObject({
       username: null,
       aws: { credentials: 'profile', profile: null },
     })
-    expect(Object.keys(problemsOf({ ...msk, awsCredentials: 'keys' }, undefined))).toEqual(['username', 'password'])
+    expect(Object.keys(draftProblemsOf({ ...msk, awsCredentials: 'keys' }, undefined))).toEqual(['username', 'password'])
   })
 
   it('sends the password of a private key only if the key is encrypted', () => {
     const keyPem = secret('-----BEGIN ENCRYPTED PRIVATE KEY-----')
     const withKey: Draft = { ...secure, certificatePem: pem, keyPem }
-    expect(Object.keys(problemsOf(withKey, undefined))).toEqual(['keyPassword'])
+    expect(Object.keys(draftProblemsOf(withKey, undefined))).toEqual(['keyPassword'])
     expect(secretsOf({ ...withKey, keyPassword: 'k' })).toEqual({ password: 'p', keyPem: keyPem.text, keyPassword: 'k' })
   })
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { addConnection, testConnection } from '../../../../src-main/contract/calls/app.ts'
+import { newConnection, connectionToTest } from '../../../../src-main/contract/calls/app.ts'
 import {
   additionOf,
   blankDraft,
-  draftOf,
-  problemsOf,
+  connectionDraftOf,
+  draftProblemsOf,
   secretsOf,
   testOf,
 } from '../../../../src-renderer/features/connections/draft.ts'
@@ -34,20 +34,28 @@ describe('the draft of a schema registry', () => {
   })
 
   it('produces input that the main process accepts, with all settings', () => {
-    expect(problemsOf(whole, undefined)).toEqual({})
-    const { registry, secrets } = addConnection.parse(additionOf(whole))
+    expect(draftProblemsOf(whole, undefined)).toEqual({})
+    const { registry, secrets } = newConnection.parse(additionOf(whole))
     expect(registry).toEqual({
       ...{ url: 'https://r1:8081,https://r2/path', username: null, caPem: pem, certificatePem: pem, verify: false },
       proxy: { url: 'http://proxy:3128', username: 'me' },
     })
     expect(secrets).toEqual({ registryToken: 't0', registryKeyPem: pem, registryProxyPassword: 'x' })
-    expect(testConnection.parse(testOf(whole, null)).registry).toEqual(registry)
+    expect(connectionToTest.parse(testOf(whole, null)).registry).toEqual(registry)
     const view = {
       id: 'x',
       kind: 'foreign',
       secretsKept: { password: false, key: false, registryPassword: false, where: 'session' },
     } as const
-    const again = draftOf({ ...view, name: 'x', bootstrap: ['b:9092'], readOnly: true, colour: null, security: null, registry })
+    const again = connectionDraftOf({
+      ...view,
+      name: 'x',
+      bootstrap: ['b:9092'],
+      readOnly: true,
+      colour: null,
+      security: null,
+      registry,
+    })
     expect(serviceOf('registry', again)).toEqual(registry)
   })
 
@@ -57,7 +65,7 @@ describe('the draft of a schema registry', () => {
     ['a certificate without its key', { registryCertificatePem: pem }, 'registryKeyPem'],
     ['a proxy without http', { registryProxyUrl: 'proxy:3128' }, 'registryProxyUrl'],
   ])('reports %s at its field', (_case, patch, field) => {
-    expect(Object.keys(problemsOf({ ...plain, ...patch }, undefined))).toEqual([field])
+    expect(Object.keys(draftProblemsOf({ ...plain, ...patch }, undefined))).toEqual([field])
   })
 
   it('sends no secrets without an address', () => {

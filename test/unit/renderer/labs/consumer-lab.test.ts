@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import type { ConsumerLabItem, ConsumerLabNews, LabMemberView } from '../../../../src-main/contract/views/lab-consumer.ts'
 import { continued } from '../../../../src-renderer/features/labs/consumer/lab-story.ts'
 import type { LabStory } from '../../../../src-renderer/features/labs/consumer/lab-story.ts'
-import { stageLayout } from '../../../../src-renderer/features/labs/consumer/stage-layout.ts'
-import { newsText, stateText } from '../../../../src-renderer/features/labs/consumer/texts.ts'
+import { groupStageLayout } from '../../../../src-renderer/features/labs/consumer/stage-layout.ts'
+import { newsText, memberStateText } from '../../../../src-renderer/features/labs/consumer/texts.ts'
 
 const partition = { lag: 0, repeated: 0, missed: 0 }
 const item = (atMs: number, changes: ConsumerLabItem['changes'] = []): ConsumerLabItem => ({
@@ -40,7 +40,7 @@ it('shows which member read a partition, and when none did', () => {
 
 it('puts every partition in a card or on the shelf', () => {
   const silent = member(1, [0, 1], { state: 'killed' })
-  const layout = stageLayout([silent, member(2, [1])], 3, 1_000)
+  const layout = groupStageLayout([silent, member(2, [1])], 3, 1_000)
   const [first, second] = layout.cards.map(({ x }) => x)
   expect(
     layout.chips.map(({ x, y }) => (y === layout.shelfY ? 'shelf' : x >= (second ?? 0) ? 'm2' : x >= (first ?? 0) && 'm1')),
@@ -58,7 +58,7 @@ it.each([
     const own = Array.from({ length: partitions }, (__, one) => one).filter(one => one % members === index)
     return member(index + 1, own)
   })
-  const { cards, chips, cardWidthPx, chipPx, heightPx } = stageLayout(views, partitions, widthPx)
+  const { cards, chips, cardWidthPx, chipPx, heightPx } = groupStageLayout(views, partitions, widthPx)
   expect(Math.max(0, ...cards.map(({ x }) => x + cardWidthPx))).toBeLessThanOrEqual(widthPx)
   expect(Math.max(...chips.map(({ x }) => x + chipPx))).toBeLessThanOrEqual(widthPx + chipPx)
   expect(Math.max(...chips.map(({ y }) => y + chipPx))).toBeLessThanOrEqual(heightPx)
@@ -84,7 +84,7 @@ it('explains what a rebalance changed, and for how long it interrupted reading',
 
 it('counts down to the time when the group removes a member', () => {
   const killed = member(1, [0], { state: 'killed', givenUpAtMs: 7_000 })
-  expect([stateText(killed, 1_000), stateText(killed, 6_100), stateText(killed, 7_200)]).toEqual([
+  expect([memberStateText(killed, 1_000), memberStateText(killed, 6_100), memberStateText(killed, 7_200)]).toEqual([
     ...['killed · noticed in 6 s', 'killed · noticed in 1 s', 'killed'],
   ])
 })

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { routeFromHash, routeId, routeToHash } from '../../../../src-renderer/navigation/route.ts'
-import type { Moment } from '../../../../src-renderer/navigation/key-moments.ts'
+import type { Moment } from '../../../../src-main/contract/views/keys.ts'
 import type { Route } from '../../../../src-renderer/navigation/pages.ts'
 
 const name = fc.string({ minLength: 1, maxLength: 30 })

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { SeekExplanation } from '../../../../src-main/contract/views/storage.ts'
+import type { SeekExplanation, SeekTarget } from '../../../../src-main/contract/views/storage.ts'
 import { seekSteps } from '../../../../src-renderer/features/storage/seek-steps.ts'
-import type { SeekTarget } from '../../../../src-renderer/features/storage/seek-steps.ts'
 
 const found: SeekExplanation = {
   segmentCount: 5,

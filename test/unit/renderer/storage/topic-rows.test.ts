@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { ReplicaStorage } from '../../../../src-main/contract/views/topic-storage.ts'
-import { replicaDifferences, topicRows } from '../../../../src-renderer/features/storage/topic-rows.ts'
+import { replicaDifferences, replicaRows } from '../../../../src-renderer/features/storage/topic-rows.ts'
 
 const replica = (partition: number, brokerId: number, sizeBytes: number, more: Partial<ReplicaStorage> = {}): ReplicaStorage => ({
   ...{ partition, brokerId, sizeBytes, isLeader: brokerId === 1, hasFiles: true, segmentCount: 1, runs: [] },
@@ -9,12 +9,12 @@ const replica = (partition: number, brokerId: number, sizeBytes: number, more: P
 
 describe('the partitions of a topic', () => {
   it('have the leader first, also those that have not been read', () => {
-    const rows = topicRows(3, [replica(0, 2, 5), replica(0, 1, 5), replica(2, 1, 5)])
+    const rows = replicaRows(3, [replica(0, 2, 5), replica(0, 1, 5), replica(2, 1, 5)])
     expect(rows.map(({ replicas }) => replicas.map(({ brokerId }) => brokerId))).toEqual([[1, 2], [], [1]])
   })
 
   it('name replicas that are missing or differ clearly, but not those that are a moment behind', () => {
-    const rows = topicRows(2, [
+    const rows = replicaRows(2, [
       ...[replica(0, 1, 50_000_000), replica(0, 2, 49_900_000), replica(0, 3, 40_000_000)],
       ...[replica(1, 1, 5_000), replica(1, 2, 100), replica(1, 3, 0, { hasFiles: false })],
     ])

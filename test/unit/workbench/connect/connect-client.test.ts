@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { FailureError } from '../../../../src-main/contract/failure.ts'
 import { offsetsChange, saveConnector, sendChange } from '../../../../src-main/workbench/connect/change-connectors.ts'
-import { connectClient, orFailure } from '../../../../src-main/workbench/connect/connect-client.ts'
+import { connectClient, orConnectFailure } from '../../../../src-main/workbench/connect/connect-client.ts'
 import { listConnectors } from '../../../../src-main/workbench/connect/read-connectors.ts'
 import { mockRegistry } from '../../../helpers/mock-registry.ts'
 
@@ -24,7 +24,7 @@ it.each([
   [500, '{"error_code":500,"message":"s3cret"}', 'REFUSED', 'the worker refused it (500)'],
 ])('explains the answer %i %s, and keeps its words out of the message', async (status, body, code, message) => {
   const client = await clientOf(() => [status, body])
-  const failure = await orFailure('list', () => listConnectors(client, signal)).then(
+  const failure = await orConnectFailure('list', () => listConnectors(client, signal)).then(
     () => undefined,
     (error: FailureError) => error.failure,
   )

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { secretHider, withSecrets, withoutSecrets } from '../../../../src-main/workbench/connect/hidden-secrets.ts'
+import { secretHider, withSecrets, withHiddenSecrets } from '../../../../src-main/workbench/connect/hidden-secrets.ts'
 
 const none = new Set<string>()
 
@@ -17,7 +17,7 @@ describe('the secrets of a connector', () => {
     ['declared.by.the.plugin', 's3cret'],
   ])('are hidden in %s, in errors too, and put back', (name, value) => {
     const [config, passwords] = [{ [name]: value, topics: 'orders' }, new Set(['declared.by.the.plugin'])]
-    const shown = withoutSecrets(config, passwords)
+    const shown = withHiddenSecrets(config, passwords)
     expect(shown).toEqual({ [name]: '[hidden]', topics: 'orders' })
     expect(withSecrets(shown, config)).toEqual(config)
     expect(secretHider(config, passwords)(`Invalid value ${value} for orders`)).toBe('Invalid value [hidden] for orders')
@@ -33,7 +33,7 @@ describe('the secrets of a connector', () => {
       ...{ 'database.password': '${file:/etc/db.properties:password}', 'connection.url': 'jdbc:h2:x;password=${env:PW}' },
       'use.default.credentials': 'true',
     }
-    expect(withoutSecrets(config, none)).toEqual(config)
+    expect(withHiddenSecrets(config, none)).toEqual(config)
   })
 
   it('are never saved as [hidden], such as from a copy of another connector', () => {

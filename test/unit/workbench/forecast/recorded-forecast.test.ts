@@ -4,11 +4,7 @@ import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { openLogDirectory as openAsBroker } from '../../../../broker-core/broker/storage/log-directory.ts'
 import type { Log } from '../../../../broker-core/broker/storage/log.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
-import {
-  compactionForecast,
-  storageForecast as forecastInput,
-  topicForecast as topicInput,
-} from '../../../../src-main/contract/calls/storage.ts'
+import { compactionForecast, storageForecastRequest, topicForecastRequest } from '../../../../src-main/contract/calls/storage.ts'
 import type { CompactionForecastItem } from '../../../../src-main/contract/views/forecast.ts'
 import { directoryNetwork } from '../../../../src-main/log-files/directory-network.ts'
 import { openDirectoryFiles } from '../../../../src-main/log-files/opened-directory.ts'
@@ -83,12 +79,15 @@ describe.each<[RecordedBy, 'clean' | 'killed']>([
       const request = await compactionRequest(compactionForecast.parse({ connection: 'opened', ...at, set: settings }), sources)
       await forecastCompaction(request, { env, signal, emit: item => items.push(item) })
       const retained = { ...settings, 'retention.ms': '1000' }
-      const { tried } = await storageForecast(forecastInput.parse({ connection: 'opened', ...at, set: retained }), sources)
+      const { tried } = await storageForecast(
+        storageForecastRequest.parse({ connection: 'opened', ...at, set: retained }),
+        sources,
+      )
       forecasts.push({ ...at, compaction: items.at(-1)?.result, deletion: tried?.deletion })
     }
     expect(forecasts.length).toBeGreaterThan(2)
     const ofMetadata = { connection: 'opened', topic: '__cluster_metadata', partition: 0 }
-    expect(await storageForecast(forecastInput.parse(ofMetadata), sources)).toMatchObject({ now: null, brokerId: null })
+    expect(await storageForecast(storageForecastRequest.parse(ofMetadata), sources)).toMatchObject({ now: null, brokerId: null })
     const broker = openedByBroker(path)
     const before = topics.map(at => sizeOf(broker.log(at.topic, at.partition)))
     broker.runCompaction()
@@ -117,7 +116,7 @@ describe('a whole topic', () => {
     const groups = () => Promise.resolve([{ ...group, committed }])
     const sources = { ...sourcesOf(recording.clean), nowMs, groups }
     const retained = { 'cleanup.policy': 'delete', 'retention.ms': '60000' }
-    const order = topicInput.parse({ connection: 'opened', topic: 'orders', set: retained })
+    const order = topicForecastRequest.parse({ connection: 'opened', topic: 'orders', set: retained })
     const byFiles = await topicForecast(order, sources)
     const byOffsets = await topicForecast(order, { ...sources, files: undefined })
 

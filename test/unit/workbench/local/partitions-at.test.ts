@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { namesOf, onlyInSyncAt } from '../../../../src-main/workbench/local/partitions-at.ts'
+import { partitionLabels, onlyInSyncAt } from '../../../../src-main/workbench/local/partitions-at.ts'
 
 const partition = (number: number, replicas: readonly number[], isr: readonly number[]) => ({
   topic: 't',
@@ -26,6 +26,6 @@ it("LEAD-06: the data of a broker's disk is lost for partitions without another 
 
 it('names a few partitions and counts the rest', () => {
   const partitions = [0, 1, 2, 3, 4].map(number => ({ topic: 't', partition: number }))
-  expect(namesOf(partitions.slice(0, 2))).toBe('t-0, t-1')
-  expect(namesOf(partitions)).toBe('t-0, t-1, t-2 and 2 more')
+  expect(partitionLabels(partitions.slice(0, 2))).toBe('t-0, t-1')
+  expect(partitionLabels(partitions)).toBe('t-0, t-1, t-2 and 2 more')
 })

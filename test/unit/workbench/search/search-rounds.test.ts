@@ -1,9 +1,9 @@
 import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { SearchRounds } from '../../../../src-main/workbench/search/search-rounds.ts'
-import type { Position } from '../../../../src-main/workbench/search/search-rounds.ts'
+import type { SearchPosition } from '../../../../src-main/workbench/search/search-rounds.ts'
 
-interface Stored extends Position {
+interface Stored extends SearchPosition {
   readonly isWanted: boolean
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { TimelineEvent, TimelineKind } from '../../../../src-main/contract/views/timeline.ts'
 import { concerning } from '../../../../src-main/workbench/timeline/concerning.ts'
 import { eventsInWindow, passes } from '../../../../src-main/workbench/timeline/events-in-window.ts'
-import type { WindowRequest } from '../../../../src-main/workbench/timeline/events-in-window.ts'
+import type { EventWindowRequest } from '../../../../src-main/workbench/timeline/events-in-window.ts'
 import { anyEvent, eventAt } from './some-events.ts'
 
 const kinds: readonly TimelineKind[] = ['election', 'topic', 'rebalance']
@@ -34,7 +34,7 @@ const orders = fc.record({
 })
 
 /** Asks for each millisecond of the period whether the event was going on. */
-function isIn(event: TimelineEvent, { fromMs, toMs }: WindowRequest): boolean {
+function isIn(event: TimelineEvent, { fromMs, toMs }: EventWindowRequest): boolean {
   for (let ms = fromMs; ms <= toMs; ms++) {
     const isOver = event.isOpen ? false : ms > (event.untilMs ?? event.atMs)
     if (ms >= event.atMs && !isOver) return true
@@ -49,7 +49,7 @@ describe('the events of a period', () => {
         const all = drawn.map(({ lastsMs, isOpen, ...it }, id) =>
           eventAt(it.atMs, { ...it, id, isOpen, untilMs: lastsMs === null || isOpen ? null : it.atMs + lastsMs }),
         )
-        const wanted: WindowRequest = { ...anyEvent, ...order }
+        const wanted: EventWindowRequest = { ...anyEvent, ...order }
         const found = eventsInWindow(all, wanted)
         const right = all
           .filter(it => isIn(it, wanted))

@@ -1,11 +1,11 @@
 import type { TimelineEvent } from '../../../../src-main/contract/views/timeline.ts'
-import type { TimelineFilter, WindowRequest } from '../../../../src-main/workbench/timeline/events-in-window.ts'
+import type { WantedEvents, EventWindowRequest } from '../../../../src-main/workbench/timeline/events-in-window.ts'
 import { newEvent } from '../../../../src-main/workbench/timeline/reported-event.ts'
 import type { ReportedEvent } from '../../../../src-main/workbench/timeline/reported-event.ts'
 
 export const noon = Date.parse('2026-11-21T12:00:00Z')
 
-export const anyEvent: TimelineFilter = {
+export const anyEvent: WantedEvents = {
   kinds: null,
   topic: null,
   partition: null,
@@ -16,7 +16,7 @@ export const anyEvent: TimelineFilter = {
   text: '',
 }
 
-export const everything: WindowRequest = { ...anyEvent, fromMs: 0, toMs: noon * 2, max: 5_000, steps: 1 }
+export const everything: EventWindowRequest = { ...anyEvent, fromMs: 0, toMs: noon * 2, max: 5_000, steps: 1 }
 
 export const eventAt = (atMs: number, part: Partial<TimelineEvent> = {}): TimelineEvent => ({
   id: atMs,

@@ -1,5 +1,5 @@
 import type { KafkaErrorName } from '../../../../kafka/model/kafka-errors.ts'
-import { type Decision, type Reply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
+import { type Decision, type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupCommand } from '../commands.ts'
 import type { GroupFact } from '../facts.ts'
 import {
@@ -25,7 +25,7 @@ export class ClassicDraft {
   #group: ClassicGroup
   #stored = false
   #removed = false
-  readonly #replies: Reply[] = []
+  readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<GroupCommand>[] = []
 
   constructor(group: ClassicGroup, nowMs: number, isNew = false) {

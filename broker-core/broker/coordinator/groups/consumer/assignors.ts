@@ -1,5 +1,5 @@
 import { unreachable } from '../../../../kafka/base/assert.ts'
-import type { Target } from './consumer-group.ts'
+import type { TargetAssignment } from './consumer-group.ts'
 
 export interface AssignableTopic {
   readonly topicId: string
@@ -12,18 +12,18 @@ export interface AssignableMember {
   /** Topic ids. */
   readonly topics: ReadonlySet<string>
   /** Its present target, so that as few partitions as possible move. */
-  readonly present: Target
+  readonly present: TargetAssignment
 }
 
-export type AssignorName = 'uniform' | 'range'
-export const assignorNames: readonly AssignorName[] = ['uniform', 'range']
+export type ServerAssignorName = 'uniform' | 'range'
+export const assignorNames: readonly ServerAssignorName[] = ['uniform', 'range']
 
 /** CG-04: assigns every partition of every subscribed topic to exactly one subscriber. */
 export function assign(
-  name: AssignorName,
+  name: ServerAssignorName,
   members: readonly AssignableMember[],
   topics: ReadonlyMap<string, AssignableTopic>,
-): Map<string, Target> {
+): Map<string, TargetAssignment> {
   switch (name) {
     case 'uniform':
       return uniform(members, topics)
@@ -50,7 +50,10 @@ function give(building: Building, memberId: string, topicId: string, partition: 
  * For each topic a contiguous range per subscriber, in the same order for all topics, so that partitions with equal numbers stay
  * together.
  */
-function range(members: readonly AssignableMember[], topics: ReadonlyMap<string, AssignableTopic>): Map<string, Target> {
+function range(
+  members: readonly AssignableMember[],
+  topics: ReadonlyMap<string, AssignableTopic>,
+): Map<string, TargetAssignment> {
   const building = startBuilding(members)
   const ordered = members.toSorted((a, b) => compare(a.instanceId ?? a.memberId, b.instanceId ?? b.memberId))
   for (const { partitionCount, topicId } of topics.values()) {
@@ -74,7 +77,10 @@ const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
  * First everyone keeps the partitions that are still theirs. Free partitions go to the member with the fewest. Then partitions
  * move from the member with the most to one with at least two fewer, until there is none.
  */
-function uniform(members: readonly AssignableMember[], topics: ReadonlyMap<string, AssignableTopic>): Map<string, Target> {
+function uniform(
+  members: readonly AssignableMember[],
+  topics: ReadonlyMap<string, AssignableTopic>,
+): Map<string, TargetAssignment> {
   const building = startBuilding(members)
   const load = new Map(members.map(({ memberId }) => [memberId, 0]))
   const owner = new Map<string, Map<number, string>>()
@@ -190,7 +196,7 @@ function nextTransfer(
   return undefined
 }
 
-function withoutEmpty(building: Building): Map<string, Target> {
+function withoutEmpty(building: Building): Map<string, TargetAssignment> {
   for (const topics of building.values()) {
     for (const [topicId, partitions] of topics) if (partitions.size === 0) topics.delete(topicId)
   }

@@ -8,7 +8,7 @@ export type MemberState = (typeof memberStates)[number]
 /** For each partition the member epoch in which it was assigned; by topic id. */
 export type Owned = ReadonlyMap<string, ReadonlyMap<number, number>>
 /** Partitions by topic id. */
-export type Target = ReadonlyMap<string, ReadonlySet<number>>
+export type TargetAssignment = ReadonlyMap<string, ReadonlySet<number>>
 
 /** What a member asked for. */
 export interface MemberMetadata {
@@ -62,7 +62,7 @@ export interface ConsumerGroup {
   /** In order of joining. */
   readonly members: ReadonlyMap<string, ConsumerMember>
   readonly staticMembers: ReadonlyMap<string, string>
-  readonly targets: ReadonlyMap<string, Target>
+  readonly targets: ReadonlyMap<string, TargetAssignment>
   readonly regexes: ReadonlyMap<string, ResolvedRegex>
 }
 
@@ -74,7 +74,7 @@ export const leaveEpoch = -1
 export const staticLeaveEpoch = -2
 
 export const nothingOwned: Owned = new Map()
-export const noTarget: Target = new Map()
+export const noTarget: TargetAssignment = new Map()
 
 export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   type: 'consumer',

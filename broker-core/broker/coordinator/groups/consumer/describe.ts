@@ -6,7 +6,7 @@ import {
   type ConsumerMember,
   noTarget,
   type Owned,
-  type Target,
+  type TargetAssignment,
 } from './consumer-group.ts'
 import type { ConsumerContext } from './context.ts'
 import { preferredAssignor } from './target.ts'
@@ -37,7 +37,7 @@ export interface DescribedConsumerGroup {
 
 /** ConsumerGroupDescribe: CG-12. Deleted topics have no name and are left out. */
 export function describeConsumerGroup(group: ConsumerGroup, context: ConsumerContext): DescribedConsumerGroup {
-  const named = (owned: Owned | Target): readonly DescribedPartitions[] => partitionsOf(owned, context.metadata)
+  const named = (owned: Owned | TargetAssignment): readonly DescribedPartitions[] => partitionsOf(owned, context.metadata)
   return {
     state: consumerGroupState(group),
     epoch: group.epoch,
@@ -59,7 +59,10 @@ export function describeConsumerGroup(group: ConsumerGroup, context: ConsumerCon
   }
 }
 
-function partitionsOf(owned: Owned | Target, metadata: Pick<CoordinatorMetadata, 'topicById'>): readonly DescribedPartitions[] {
+function partitionsOf(
+  owned: Owned | TargetAssignment,
+  metadata: Pick<CoordinatorMetadata, 'topicById'>,
+): readonly DescribedPartitions[] {
   return [...owned].flatMap(([topicId, partitions]) => {
     const topic = metadata.topicById(topicId)
     return topic === undefined

@@ -1,5 +1,5 @@
 import { assert } from '../../../../kafka/base/assert.ts'
-import { type Reply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
+import { type TicketReply, replyTo, type Ticket, type TimerChange } from '../../runtime/machine.ts'
 import type { GroupDecision } from '../classic/draft.ts'
 import type { GroupCommand } from '../commands.ts'
 import type { GroupFact } from '../facts.ts'
@@ -17,7 +17,7 @@ import type { ConsumerFact } from './facts.ts'
 export class ConsumerDraft {
   #group: ConsumerGroup
   readonly #facts: GroupFact[] = []
-  readonly #replies: Reply[] = []
+  readonly #replies: TicketReply[] = []
   readonly #timers: TimerChange<GroupCommand>[] = []
   readonly #renewals: TimerChange<GroupCommand>[] = []
 

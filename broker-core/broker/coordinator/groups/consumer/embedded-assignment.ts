@@ -4,11 +4,11 @@ import { decodeVersioned, encodeVersioned } from '../../../../kafka/protocol/mes
 import { consumerProtocolAssignment } from '../../../../kafka/protocol/embedded/consumer-protocol.ts'
 import type { CoordinatorMetadata } from '../../ports.ts'
 import type { TopicIdPartitions } from './commands.ts'
-import type { Owned, Target } from './consumer-group.ts'
+import type { Owned, TargetAssignment } from './consumer-group.ts'
 
 /** An assignment in the format of the classic consumer protocol, in the version of the member's own subscription. */
 export function embeddedAssignment(
-  owned: Owned | Target,
+  owned: Owned | TargetAssignment,
   subscription: Uint8Array | undefined,
   metadata: Pick<CoordinatorMetadata, 'topicById'>,
 ): Uint8Array {

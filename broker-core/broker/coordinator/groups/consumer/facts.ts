@@ -1,4 +1,4 @@
-import type { MemberMetadata, MemberProgress, ResolvedRegex, Target } from './consumer-group.ts'
+import type { MemberMetadata, MemberProgress, ResolvedRegex, TargetAssignment } from './consumer-group.ts'
 
 interface OfGroup {
   readonly groupId: string
@@ -13,7 +13,7 @@ export type ConsumerFact =
   | (OfGroup & { readonly kind: 'consumer-epoch'; readonly epoch: number | undefined; readonly metadataHash: bigint })
   | (OfMember & { readonly kind: 'consumer-member'; readonly member: MemberMetadata | undefined })
   | (OfGroup & { readonly kind: 'consumer-target-epoch'; readonly epoch: number | undefined; readonly timestampMs: number })
-  | (OfMember & { readonly kind: 'consumer-target'; readonly target: Target | undefined })
+  | (OfMember & { readonly kind: 'consumer-target'; readonly target: TargetAssignment | undefined })
   | (OfMember & { readonly kind: 'consumer-current'; readonly progress: MemberProgress | undefined })
   | (OfGroup & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
   /** Soft state: a classic member was asked to join again, and has limited time. */

@@ -16,7 +16,7 @@ import { advance } from './advance.ts'
 import { membersPerGroupMax } from '../settings.ts'
 import { type ConsumerContext, heartbeatIntervalMs, sessionTimeoutMs } from './context.ts'
 import { ConsumerDraft } from './draft.ts'
-import { decideLeave } from './leave.ts'
+import { decideConsumerLeave } from './leave.ts'
 import { isWithin, listed, sameOwned } from './reconcile.ts'
 import { refreshEpoch, updateTarget } from './target.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
@@ -51,7 +51,7 @@ export function decideConsumerHeartbeat(
   const isLeaving = command.memberEpoch === leaveEpoch || command.memberEpoch === staticLeaveEpoch
   if (isLeaving) {
     if (group === undefined) return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))
-    return decideLeave(group, command, nowMs, context)
+    return decideConsumerLeave(group, command, nowMs, context)
   }
   if (found.isRefused === true || (group === undefined && command.memberEpoch !== joinEpoch))
     return answer(command.ticket, refusedHeartbeat('GROUP_ID_NOT_FOUND'))

@@ -8,7 +8,7 @@ import { downgrade, mayDowngrade } from './downgrade.ts'
 import { refreshEpoch } from './target.ts'
 
 /** CG-01: for good with epoch -1, temporarily with -2. */
-export function decideLeave(
+export function decideConsumerLeave(
   group: ConsumerGroup,
   command: ConsumerHeartbeatCommand,
   nowMs: number,
@@ -58,7 +58,7 @@ export function fence(draft: ConsumerDraft, memberId: string, nowMs: number, con
 }
 
 /** CG-06 */
-export function decideSessionExpired(
+export function decideConsumerSessionExpired(
   group: ConsumerGroup | undefined,
   memberId: string,
   nowMs: number,
@@ -79,5 +79,5 @@ export function decideRevocationExpired(
 ): GroupDecision {
   const member = group?.members.get(command.memberId)
   if (group === undefined || member?.state !== 'unrevoked' || member.epoch !== command.memberEpoch) return nothing
-  return decideSessionExpired(group, command.memberId, nowMs, context)
+  return decideConsumerSessionExpired(group, command.memberId, nowMs, context)
 }

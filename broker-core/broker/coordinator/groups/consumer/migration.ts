@@ -6,7 +6,7 @@ import type { JoinCommand } from '../commands.ts'
 import { groupTombstones, isEmptyGroup } from '../group-view.ts'
 import type { GroupsState } from '../state.ts'
 import type { ConsumerHeartbeatCommand, TopicIdPartitions } from './commands.ts'
-import { joinEpoch, type Owned, type Target } from './consumer-group.ts'
+import { joinEpoch, type Owned, type TargetAssignment } from './consumer-group.ts'
 import type { ConsumerContext } from './context.ts'
 import { ConsumerDraft } from './draft.ts'
 import { partitionsInAssignment } from './embedded-assignment.ts'
@@ -78,7 +78,7 @@ function upgrade(group: ClassicGroup, nowMs: number, context: ConsumerContext): 
   }
   draft.emit({ kind: 'consumer-epoch', groupId, epoch: generationId, metadataHash: 0n })
   for (const { member, partitions } of members) {
-    const target: Target = new Map(partitions.map(({ topicId, partitions: ids }) => [topicId, new Set(ids)]))
+    const target: TargetAssignment = new Map(partitions.map(({ topicId, partitions: ids }) => [topicId, new Set(ids)]))
     draft.emit({ kind: 'consumer-target', groupId, memberId: member.memberId, target })
   }
   draft.emit({ kind: 'consumer-target-epoch', groupId, epoch: generationId, timestampMs: nowMs })

@@ -1,9 +1,9 @@
 import type { TopicIdPartitions } from './commands.ts'
-import type { MemberProgress, Owned, Target } from './consumer-group.ts'
+import type { MemberProgress, Owned, TargetAssignment } from './consumer-group.ts'
 
 interface Reconciliation {
   readonly progress: MemberProgress
-  readonly target: Target
+  readonly target: TargetAssignment
   readonly targetEpoch: number
   /** The partitions that the member reported; null when it did not. */
   readonly reported: readonly TopicIdPartitions[] | null
@@ -57,7 +57,10 @@ function moved(before: MemberProgress, next: Omit<MemberProgress, 'previousEpoch
 }
 
 /** Partitions of the target that are free, and whether others are still taken. */
-function free({ isTaken, target }: Reconciliation, kept: Owned): { readonly added: Target; readonly isWaiting: boolean } {
+function free(
+  { isTaken, target }: Reconciliation,
+  kept: Owned,
+): { readonly added: TargetAssignment; readonly isWaiting: boolean } {
   const added = new Map<string, Set<number>>()
   let isWaiting = false
   for (const [topicId, partitions] of target) {
@@ -97,7 +100,7 @@ export function sameOwned(left: Owned, right: Owned): boolean {
   return true
 }
 
-export function sameTarget(left: Target | undefined, right: Target): boolean {
+export function sameTarget(left: TargetAssignment | undefined, right: TargetAssignment): boolean {
   if (left === undefined || left.size !== right.size) return false
   for (const [topicId, partitions] of left) {
     const others = right.get(topicId)
@@ -110,7 +113,7 @@ export function sameTarget(left: Target | undefined, right: Target): boolean {
 export const listed = (owned: Owned): readonly TopicIdPartitions[] =>
   [...owned].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions.keys()].toSorted((a, b) => a - b) }))
 
-function intersection(owned: Owned, target: Target): Owned {
+function intersection(owned: Owned, target: TargetAssignment): Owned {
   return filtered(owned, (topicId, partition) => target.get(topicId)?.has(partition) === true)
 }
 
@@ -127,7 +130,7 @@ function filtered(owned: Owned, keeps: (topicId: string, partition: number) => b
   return result
 }
 
-function union(kept: Owned, added: Target, epoch: number): Owned {
+function union(kept: Owned, added: TargetAssignment, epoch: number): Owned {
   const result = new Map(kept)
   for (const [topicId, partitions] of added) {
     const all = new Map(result.get(topicId))

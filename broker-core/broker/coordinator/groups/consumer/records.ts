@@ -20,7 +20,7 @@ import {
   type MemberState,
   memberStates,
   type Owned,
-  type Target,
+  type TargetAssignment,
 } from './consumer-group.ts'
 import type { ConsumerFact } from './facts.ts'
 
@@ -128,7 +128,7 @@ export function consumerFactOf(decoded: GroupRecord): ConsumerFact | undefined {
     }
     case 'ConsumerGroupTargetAssignmentMember': {
       const { key, value } = decoded
-      const target: Target | undefined =
+      const target: TargetAssignment | undefined =
         value === null
           ? undefined
           : new Map(value.topicPartitions.map(({ topicId, partitions }) => [topicId, new Set(partitions)]))

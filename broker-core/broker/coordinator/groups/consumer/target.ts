@@ -1,4 +1,4 @@
-import { type AssignableMember, type AssignableTopic, assign, type AssignorName, assignorNames } from './assignors.ts'
+import { type AssignableMember, type AssignableTopic, assign, type ServerAssignorName, assignorNames } from './assignors.ts'
 import { noTarget, subscribedTopicsIn, topicsOfMember } from './consumer-group.ts'
 import { assignmentIntervalMs, type ConsumerContext } from './context.ts'
 import type { ConsumerDraft } from './draft.ts'
@@ -110,7 +110,7 @@ export function updateTarget(draft: ConsumerDraft, context: ConsumerContext, now
 }
 
 /** The assignor that most members request, otherwise the broker's first one. */
-export function preferredAssignor({ group }: Pick<ConsumerDraft, 'group'>, { settings }: ConsumerContext): AssignorName {
+export function preferredAssignor({ group }: Pick<ConsumerDraft, 'group'>, { settings }: ConsumerContext): ServerAssignorName {
   const votes = new Map<string, number>()
   for (const { serverAssignor } of group.members.values()) {
     if (serverAssignor !== null) votes.set(serverAssignor, (votes.get(serverAssignor) ?? 0) + 1)

@@ -46,7 +46,7 @@ export type MetadataRecordType = keyof typeof metadataRecordSchemas
 export type MetadataRecordData<N extends MetadataRecordType> = MessageOf<(typeof metadataRecordSchemas)[N]>
 
 /** One record with the version in which it is (or was) written; a union distinguished by `type`. */
-export type MetadataRecord = {
+export type VersionedMetadataRecord = {
   [N in MetadataRecordType]: { readonly type: N; readonly version: number; readonly data: MetadataRecordData<N> }
 }[MetadataRecordType]
 
@@ -58,7 +58,7 @@ const typesByKey: ReadonlyMap<number, MetadataRecordType> = new Map(
 const frameVersion = 1
 
 /** The record's value in the log: unsigned varints frame version 1, type and version, then the message. There are no keys. */
-export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
+export function encodeVersionedRecord(record: VersionedMetadataRecord): Uint8Array {
   const schema = schemas[record.type] as Message<unknown>
   const to = new Writer()
   to.unsignedVarint(frameVersion)
@@ -72,7 +72,7 @@ export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
  * Reads a record's value. Byte fields are views on it. Throws WireFormatError for unknown types and versions, and for bytes left
  * over: a metadata log that is not completely understood must not be used.
  */
-export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
+export function decodeVersionedRecord(value: Uint8Array): VersionedMetadataRecord {
   const from = new Reader(value)
   const frame = from.unsignedVarint()
   if (frame !== frameVersion) from.fail(`metadata record in frame version ${frame}`)
@@ -82,5 +82,5 @@ export function decodeMetadataRecord(value: Uint8Array): MetadataRecord {
   if (type === undefined) throw new WireFormatError(`metadata record of unknown type ${key}`)
   const data = messageLayout(schemas[type] as Message<unknown>, version).read(from)
   if (from.remaining() > 0) from.fail(`${from.remaining()} bytes after a ${type}`)
-  return { type, version, data } as MetadataRecord
+  return { type, version, data } as VersionedMetadataRecord
 }

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type AssignableMember, assign } from '../../../../../broker-core/broker/coordinator/groups/consumer/assignors.ts'
-import type { Target } from '../../../../../broker-core/broker/coordinator/groups/consumer/consumer-group.ts'
+import type { TargetAssignment } from '../../../../../broker-core/broker/coordinator/groups/consumer/consumer-group.ts'
 
 const topicIds = ['t0', 't1', 't2', 't3']
 
@@ -14,7 +14,7 @@ const topicsOf = (counts: readonly number[]) =>
   new Map(topicIds.map((topicId, index) => [topicId, { topicId, partitionCount: counts[index] ?? 0 }]))
 const membersOf = (
   subscriptions: readonly (readonly string[])[],
-  present: ReadonlyMap<string, Target> = new Map(),
+  present: ReadonlyMap<string, TargetAssignment> = new Map(),
 ): AssignableMember[] =>
   subscriptions.map((topics, index) => ({
     memberId: `m${index}`,
@@ -22,8 +22,9 @@ const membersOf = (
     topics: new Set(topics),
     present: present.get(`m${index}`) ?? new Map(),
   }))
-const sizeOf = (target: Target | undefined): number => [...(target?.values() ?? [])].reduce((sum, ids) => sum + ids.size, 0)
-const moves = (from: ReadonlyMap<string, Target>, to: ReadonlyMap<string, Target>): number => {
+const sizeOf = (target: TargetAssignment | undefined): number =>
+  [...(target?.values() ?? [])].reduce((sum, ids) => sum + ids.size, 0)
+const moves = (from: ReadonlyMap<string, TargetAssignment>, to: ReadonlyMap<string, TargetAssignment>): number => {
   let kept = 0
   for (const [memberId, target] of to) {
     for (const [topicId, ids] of target) for (const id of ids) if (from.get(memberId)?.get(topicId)?.has(id)) kept++
