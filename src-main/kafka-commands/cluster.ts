@@ -1,7 +1,6 @@
 import { describeCluster, unregisterBroker } from '../../broker-core/client/admin/cluster.ts'
-import { runAction } from './actions.ts'
+import { command, runAction, type CommandContext } from './command.ts'
 import { row, widthOf } from './columns.ts'
-import { command, type CommandContext } from './command.ts'
 import { UsageFailure } from './failure.ts'
 import { byLetter, flag, text, whole } from './options.ts'
 import { expectDone } from './outcome.ts'

@@ -1,7 +1,8 @@
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import type { ConnectionChoice } from './connect.ts'
+import { UsageFailure } from './failure.ts'
 import type { CommandIo } from './io.ts'
-import { byLetter, flag, type Options, type ParsedWords, text } from './options.ts'
+import { byLetter, flag, text, type Options, type ParsedWords } from './options.ts'
 
 /** The definition of a command. */
 export interface Command<O extends Options = Options> {
@@ -51,3 +52,17 @@ export const sharedOptions = {
 
 /** Infers the types of the options for `run`. */
 export const command = <O extends Options>(definition: Command<O>): Command<O> => definition
+
+/** Runs an action that is given as a plain word: `cluster cluster-id`. */
+export async function runAction<O extends Options>(
+  context: CommandContext<O>,
+  actions: Readonly<Record<string, (context: CommandContext<O>) => Promise<number | void>>>,
+): Promise<number | void> {
+  const [name = '', ...others] = context.rest
+  const action = Object.hasOwn(actions, name) ? actions[name] : undefined
+  if (action === undefined || others.length > 0)
+    throw new UsageFailure(
+      `${name === '' ? 'too few arguments' : `no action ${context.rest.join(' ')}`}: choose one of ${Object.keys(actions).join(', ')}`,
+    )
+  return action(context)
+}

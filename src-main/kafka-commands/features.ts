@@ -9,8 +9,7 @@ import {
 } from '../../broker-core/broker/controller/feature-levels.ts'
 import { metadataVersionNamed, metadataVersions } from '../../broker-core/broker/controller/metadata-version.ts'
 import { updateFeatures } from '../../broker-core/kafka/protocol/messages/57-update-features.ts'
-import { runAction } from './actions.ts'
-import { command, type CommandContext } from './command.ts'
+import { command, runAction, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { flag, text, texts, whole } from './options.ts'
 

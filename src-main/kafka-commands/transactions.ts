@@ -7,9 +7,8 @@ import {
   listTransactions,
 } from '../../broker-core/client/admin/transactions.ts'
 import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
-import { runAction } from './actions.ts'
+import { command, runAction, type CommandContext } from './command.ts'
 import { tabbedTable } from './columns.ts'
-import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { partitionsOf } from './get-offsets.ts'
 import { text, whole } from './options.ts'

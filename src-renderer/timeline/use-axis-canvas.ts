@@ -1,13 +1,10 @@
-import { useEffect, useMemo, useRef } from 'react'
-import type { RefObject } from 'react'
+import { useEffect, useLayoutEffect, useMemo, useRef, type RefObject } from 'react'
 import { useIsActiveTab } from '../bridge/active.ts'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
 import { browserFrames } from '../charts/axis-glide.ts'
 import { useTheme } from '../preferences/use-appearance.ts'
-import { AxisView } from './axis-view.ts'
-import type { AxisState } from './axis-view.ts'
-import { brushOf } from './brush.ts'
-import type { TimelineBrush } from './brush.ts'
+import { AxisView, type AxisState } from './axis-view.ts'
+import { brushOf, type TimelineBrush } from './brush.ts'
 
 const [tickMinMs, tickMaxMs] = [100, 1_000]
 
@@ -92,4 +89,14 @@ function draw(canvas: HTMLCanvasElement | null, paint: (brush: TimelineBrush) =>
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0)
   context.clearRect(0, 0, context.canvas.width, context.canvas.height)
   paint(brushOf(context))
+}
+
+/**
+ * Runs a function after each render and whenever the view changes. What moves with the axis changes its elements this way: React would
+ * need too much of each frame.
+ */
+export function useWithView(view: AxisView, apply: (state: AxisState) => void): void {
+  const latest = useLatestValue(apply)
+  useLayoutEffect(() => latest.current(view.store.getState()))
+  useEffect(() => view.store.subscribe(state => latest.current(state)), [view, latest])
 }

@@ -8,16 +8,17 @@ import { ConfigError } from '../config/config-error.ts'
 import { protocolOf, type SecurityProtocol } from '../config/security-protocol.ts'
 import type { TokenRules } from '../controller/decisions/delegation-tokens.ts'
 import type { MetadataImage } from '../controller/image.ts'
+import type { Access } from '../server/access.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
-import type { Dispatch } from '../server/dispatch.ts'
+import type { Dispatch, RequestOrigin } from '../server/dispatch.ts'
 import type { TokenGate } from '../server/handlers/38-create-delegation-token.ts'
-import { type Authorizer, authorizerOf } from './authorizer.ts'
+import { authorizerOf, type Authorizer } from './authorizer.ts'
 import { peerTls, serverIdentity, tlsRules } from './certificates.ts'
 import { mechanismsOf, peerCredentials } from './mechanisms.ts'
 import { principalMapping } from './principal-mapping.ts'
 import { securityLog, type SecurityLog } from './security-events.ts'
 import { listenerSetting } from './settings.ts'
-import { type StoredScramUser, storedPassword } from './sign-in/scram-server.ts'
+import { storedPassword, type StoredScramUser } from './sign-in/scram-server.ts'
 import { signedInDispatch } from './sign-in/signed-in-dispatch.ts'
 import type { PermissionReport, UsedPermission } from './usage.ts'
 
@@ -236,6 +237,25 @@ function delegationTokens(config: BrokerConfig, image: () => MetadataImage, env:
         password: storedPassword(hash, toBase64(keyOf(tokenId)), { salt, iterations }, env),
         user: { name: token.owner.slice(token.owner.indexOf(':') + 1), isByToken: true, expiresAtMs: token.expirationTimestamp },
       }
+    },
+  }
+}
+
+type AccessOf = (caller: RequestOrigin, clientId: string | null) => Access | undefined
+
+/** For a dispatch: what each connection may do, decided once for each until something changes. The authorizer may come later. */
+export function accessChecks(security: Pick<BrokerSecurity, 'authorizer'>): { readonly accessOf: AccessOf } {
+  const known = new WeakMap<RequestOrigin, { readonly principal: string; readonly access: Access }>()
+  return {
+    accessOf(caller, clientId) {
+      const { authorizer } = security
+      if (authorizer === undefined) return undefined
+      const { principal, remoteAddress } = caller
+      const present = known.get(caller)
+      if (present?.principal === principal) return present.access
+      const access = authorizer.accessOf({ principal, remoteAddress, clientId })
+      known.set(caller, { principal, access })
+      return access
     },
   }
 }

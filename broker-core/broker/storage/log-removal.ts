@@ -1,8 +1,9 @@
+import { cleanedSuffix, deletedSuffix, swapSuffix } from '../../kafka/model/file-names.ts'
+import type { LogContext } from './log-context.ts'
 import { advanceLogStartOffset, assertOpen, type LogState } from './log-state.ts'
 import { roll } from './log-writing.ts'
 import { countToDelete } from './retention.ts'
 import { deleteSegmentFiles, loadSegment, startSegment } from './segment-files.ts'
-import { replaceSegmentFiles } from './segment-replacement.ts'
 import type { Segment } from './segment.ts'
 
 export function truncateTo(log: LogState, offset: number): void {
@@ -112,4 +113,30 @@ function drop(log: LogState, segments: readonly Segment[]): void {
   log.generation++
   log.segments.remove(segments)
   for (const segment of segments) deleteSegmentFiles(log.context, segment, log.config.fileDeleteDelayMs)
+}
+
+/**
+ * DISK-37: replaces the files of `old` by those of `fresh`, which are written and synced as `.cleaned`. After a crash, loading
+ * the log finishes or undoes the renames, so that the old or the new state is complete (DISK-30).
+ */
+function replaceSegmentFiles(
+  context: LogContext,
+  directory: string,
+  old: readonly Segment[],
+  fresh: Segment,
+  deleteDelayMs: number,
+): void {
+  const { files } = context
+  const finalPath = (path: string, suffix: string) => path.slice(0, -suffix.length)
+  const written = fresh.filePaths.filter(path => files.exists(path))
+  const swaps = written.map(path => finalPath(path, cleanedSuffix) + swapSuffix)
+  for (const [index, path] of written.entries()) files.rename(path, swaps[index]!)
+  files.syncDirectory(directory)
+  for (const path of old.flatMap(segment => segment.filePaths)) {
+    if (!files.exists(path)) continue
+    files.rename(path, path + deletedSuffix)
+    context.removeLater(path + deletedSuffix, deleteDelayMs)
+  }
+  for (const path of swaps) files.rename(path, finalPath(path, swapSuffix))
+  files.syncDirectory(directory)
 }

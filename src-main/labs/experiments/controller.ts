@@ -3,8 +3,7 @@ import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { kafkaClient } from './kafka-client.ts'
-import { brokerName, killBroker, partitionState, errorCodeOf, until } from './on-brokers.ts'
+import { brokerName, errorCodeOf, kafkaClient, killBroker, partitionState, until } from './on-brokers.ts'
 
 const brokerIds = [1, 2, 3] as const
 

@@ -1,9 +1,17 @@
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { brokerName, killBroker, partitionState, startBrokerOnStage, storedRecords, until } from './on-brokers.ts'
-import { replicaEnds } from './replica-ends.ts'
-import { largeValue, slowDownFollowers } from './slow-followers.ts'
+import {
+  brokerName,
+  killBroker,
+  largeValue,
+  partitionState,
+  replicaEnds,
+  slowDownFollowers,
+  startBrokerOnStage,
+  storedRecords,
+  until,
+} from './on-brokers.ts'
 
 const topic = 'orders'
 const orders: readonly string[] = ['Order 1', 'Order 2', 'Order 3']

@@ -2,8 +2,7 @@ import { electLeaders } from '../../../broker-core/client/admin/reassignments.ts
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { kafkaClient } from './kafka-client.ts'
-import { brokerName, killBroker, partitionState, startBrokerOnStage, until } from './on-brokers.ts'
+import { brokerName, kafkaClient, killBroker, partitionState, startBrokerOnStage, until } from './on-brokers.ts'
 
 const topic = 'orders'
 

@@ -6,7 +6,7 @@ import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { LabRecord, PictureTile } from '../../contract/views/labs.ts'
 import type { Stage } from './experiment.ts'
-import { kafkaClient } from './kafka-client.ts'
+import { kafkaClient } from './on-brokers.ts'
 
 /** One record as the log has it, transaction markers and aborted records included. */
 export interface LogEntry {

@@ -2,8 +2,16 @@ import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
 import { logEntries } from './log-entries.ts'
-import { brokerName, killBroker, partitionState, errorCodeOf, startBrokerOnStage, storedRecords, until } from './on-brokers.ts'
-import { replicaEnds } from './replica-ends.ts'
+import {
+  brokerName,
+  errorCodeOf,
+  killBroker,
+  partitionState,
+  replicaEnds,
+  startBrokerOnStage,
+  storedRecords,
+  until,
+} from './on-brokers.ts'
 
 const topic = 'orders'
 

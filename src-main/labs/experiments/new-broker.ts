@@ -2,8 +2,7 @@ import { alterReassignments } from '../../../broker-core/client/admin/reassignme
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { kafkaClient } from './kafka-client.ts'
-import { brokerName, until } from './on-brokers.ts'
+import { brokerName, kafkaClient, until } from './on-brokers.ts'
 
 const topic = 'orders'
 const partitionCount = 6

@@ -1,7 +1,11 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { KafkaClientError } from '../../../broker-core/client/node/index.ts'
-import type { TopicDescription } from '../../../broker-core/client/node/index.ts'
+import { createClient } from '../../../broker-core/client/connect-cluster.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { KafkaClientError, type TopicDescription } from '../../../broker-core/client/node/index.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { listOffsets } from '../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
 import { FailureError } from '../../contract/failure.ts'
+import { emptyAtOnce } from '../lab-room.ts'
 import type { Stage } from './experiment.ts'
 
 /** Far longer than any step takes. A run that waits longer fails, and says what it was waiting for. */
@@ -91,4 +95,53 @@ export async function startBrokerOnStage(stage: Stage, brokerId: number, text: s
   stage.signal.throwIfAborted()
   await stage.brokers.broker(brokerId).start()
   stage.tell({ actor: brokerName(brokerId), text, tone: 'good', isDown: false })
+}
+
+const clients = new WeakMap<AbortSignal, KafkaClient>()
+
+/** The run's client for requests that the admin client does not offer. It is closed when the run ends. */
+export function kafkaClient({ bootstrap, signal, atEnd }: Stage): KafkaClient {
+  const known = clients.get(signal)
+  if (known !== undefined) return known
+  const env = nodeEnv({ logger: { write: () => undefined } })
+  const client = createClient({ bootstrap, clientId: 'lab', requestTimeoutMs: 2_000 }, env)
+  clients.set(signal, client)
+  atEnd(() => client.close())
+  return client
+}
+
+/** Any replica answers requests with this replica id, not only the leader. Kafka's own debugging tools use it. */
+const debuggingReplica = -2
+const latest = -1
+
+/** Returns a function that gives a broker's log end of partition 0: the offset that its next record will get. */
+export function replicaEnds(stage: Stage, topic: string): (brokerId: number) => Promise<number> {
+  const client = kafkaClient(stage)
+  const partitions = [{ partitionIndex: 0, currentLeaderEpoch: -1, timestamp: latest }]
+  const question = {
+    ...listOffsets.request.zero,
+    replicaId: debuggingReplica,
+    topics: [{ name: topic, partitions }],
+  }
+  return brokerId =>
+    until(stage, `the log end of broker ${brokerId}`, async () => {
+      await client.refresh([])
+      const answer = await client.send(listOffsets, question, { to: 'broker', nodeId: brokerId }).catch(() => undefined)
+      const found = answer?.topics[0]?.partitions[0]
+      return found?.errorCode === 0 ? found.offset : undefined
+    })
+}
+
+/** Followers copy a record of this size at once, and smaller ones after 10 seconds. */
+export const largeValue = 'x'.repeat(10_000)
+const lateProperties = { 'replica.fetch.min.bytes': String(largeValue.length), 'replica.fetch.wait.max.ms': '10000' }
+
+/**
+ * Keeps small records on the leader alone for a while, so that the experiment does not depend on luck. Call it before anything is
+ * stored, since it empties the brokers. They are back to normal after the run.
+ */
+export async function slowDownFollowers(stage: Stage): Promise<void> {
+  stage.tell({ actor: 'Broker 1', text: 'The brokers restart, with slow followers', tone: 'warn' })
+  stage.brokers.setProperties(lateProperties)
+  await emptyAtOnce(stage.brokers)
 }

@@ -2,8 +2,7 @@ import { alterReassignments } from '../../../broker-core/client/admin/reassignme
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { kafkaClient } from './kafka-client.ts'
-import { brokerName, killBroker, partitionState, storedRecords, until } from './on-brokers.ts'
+import { brokerName, kafkaClient, killBroker, partitionState, storedRecords, until } from './on-brokers.ts'
 
 const topic = 'orders'
 const orders: readonly string[] = ['Order 1', 'Order 2', 'Order 3']

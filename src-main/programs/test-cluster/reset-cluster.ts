@@ -1,15 +1,12 @@
-import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import type { ConfigChange } from '../../../broker-core/client/admin/configs.ts'
-import { alterConfigs, describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { alterConfigs, describeTopicConfigs, type ConfigChange } from '../../../broker-core/client/admin/configs.ts'
 import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
-import type { TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
-import { deleteTopics, listTopics } from '../../../broker-core/client/admin/topics.ts'
+import { createTopics, deleteTopics, listTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { abortHangingTransaction, describeProducers } from '../../../broker-core/client/admin/transactions.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
-import { createAll } from './create-all.ts'
 
 export interface Reset {
   readonly client: KafkaClient
@@ -110,4 +107,20 @@ async function emptyTopic(
 
 async function change(client: KafkaClient, topic: string, changes: readonly ConfigChange[]): Promise<void> {
   if (changes.length > 0) await alterConfigs(client, { type: 'topic', name: topic }, changes)
+}
+
+/** A topic that a running producer creates again each time would otherwise never be as the options say. */
+const attemptsMax = 20
+
+/** Creates topics as the options ask for, also if a running program has created some of them in the meantime. */
+export async function createAll(client: KafkaClient, topics: readonly TopicToCreate[]): Promise<void> {
+  let missing = topics
+  for (let attempt = 1; missing.length > 0; attempt += 1) {
+    const refused = (await createTopics(client, missing)).filter(it => it.error !== 'NONE')
+    const taken = refused.filter(it => it.error === 'TOPIC_ALREADY_EXISTS').map(it => it.name)
+    const [other] = refused.filter(it => !taken.includes(it.name) || attempt === attemptsMax)
+    if (other !== undefined) throw new Error(`could not create topic ${other.name}: ${other.message ?? other.error}`)
+    await deleteTopics(client, taken)
+    missing = missing.filter(topic => taken.includes(topic.name))
+  }
 }

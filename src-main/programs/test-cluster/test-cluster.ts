@@ -16,7 +16,7 @@ import { removeForgottenData, temporaryData } from '../../local-cluster/temporar
 import type { TemporaryData } from '../../local-cluster/temporary-data.ts'
 import type { WebServer } from '../web/web-server.ts'
 import type { Cluster, ClusterOptions, TopicOptions } from './index.ts'
-import { createAll } from './create-all.ts'
+import { createAll } from './reset-cluster.ts'
 
 export type TestCluster = Omit<Cluster, typeof Symbol.asyncDispose>
 

@@ -1,14 +1,13 @@
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
-import { alterGroupOffsets, committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
+import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
-import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
-import type { OffsetSpec } from '../../../broker-core/client/admin/offsets.ts'
+import { listOffsets, type OffsetSpec } from '../../../broker-core/client/admin/offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { ParsedOf } from '../../contract/contract.ts'
-import type { ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { brokerRefusal, notFound, refused } from '../../base/failures.ts'
 import { inTurns } from '../../base/in-turns.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../reading/next-record-time.ts'
 import { keyOf } from '../sampling/probe.ts'
 import { resetRow } from './reset-plan.ts'
@@ -174,4 +173,26 @@ export async function deleteGroup(client: KafkaClient, group: string, signal: Ab
   const [outcome] = await deleteGroups(client, [group], { signal })
   if (outcome !== undefined && outcome.error !== 'NONE') throw brokerRefusal(outcome.error, outcome.message, { group })
   return null
+}
+
+/** Deletes the group's committed offsets for a topic. Throws REFUSED while members are subscribed to it. */
+export async function deleteOffsets(
+  client: KafkaClient,
+  { group, topic, partitions }: ParsedOf<'groups.deleteOffsets'>,
+  signal: AbortSignal,
+): Promise<DeletedOffsets> {
+  const committed = await committedOffsets(client, group, { signal })
+  const matching = committed.filter(
+    it => it.topic === topic && it.offset >= 0 && (partitions === null || partitions.includes(it.partition)),
+  )
+  if (matching.length === 0) throw notFound(`the group has no committed offsets for ${topic}`)
+  const outcomes = await deleteGroupOffsets(client, group, matching, { signal })
+  const failed = outcomes.find(it => it.error !== 'NONE')
+  if (failed?.error === 'GROUP_SUBSCRIBED_TO_TOPIC')
+    throw refused(
+      `the offsets cannot be deleted while members of the group are subscribed to ${topic}`,
+      'Stop these members first, or let them unsubscribe from the topic.',
+    )
+  if (failed !== undefined) throw brokerRefusal(failed.error, failed.message, { topic, group })
+  return { topic, partitions: matching.map(({ partition, offset }) => ({ partition, offset })) }
 }

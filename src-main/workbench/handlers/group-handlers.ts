@@ -1,7 +1,6 @@
 import type { ClusterSources } from './cluster-handlers.ts'
-import { deleteOffsets } from '../groups/delete-offsets.ts'
+import { applyReset, deleteGroup, deleteOffsets, planReset } from '../groups/resets.ts'
 import { groupDetail, groupSummary } from '../groups/group-views.ts'
-import { applyReset, deleteGroup, planReset } from '../groups/resets.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { lagsOverTime } from '../sampling/lags-over-time.ts'
 import { inOneThenSingly } from '../../base/watch.ts'

@@ -3,9 +3,7 @@ import type { FetchedChunk } from '../../../broker-core/client/reading/read-rang
 import type { RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { prepareChunk } from '../search/prepare-chunk.ts'
-import { recordFilter } from '../search/record-filter.ts'
-import type { Filter } from '../search/record-filter.ts'
+import { prepareChunk, recordFilter, type Filter } from '../search/record-filter.ts'
 
 /** Decides which records of a topic match, while its keys are read. */
 export interface KeyFilter {

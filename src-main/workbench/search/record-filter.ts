@@ -1,3 +1,7 @@
+import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import type { FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
+import type { Compression } from '../../../broker-core/kafka/env/codec.ts'
+import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { parseTime } from '../../contract/text/typed-time.ts'
@@ -9,6 +13,7 @@ import { exactValues, pathTree } from '../../formats/json/exact-fields.ts'
 import { fieldPicker } from '../../formats/json/json-fields.ts'
 import { compares, parsePath, valuesAt, type PathOperator } from '../../formats/json/json-path.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
+import { recordsOfBatch } from '../reading/batch-records.ts'
 import { comparesExactly, comparesShown, losesDigits, needsText } from './exact-compare.ts'
 import { sandboxedExpression } from './javascript-filter.ts'
 import { requiredText } from './required-text.ts'
@@ -260,4 +265,14 @@ function withoutEscapes(text: string): string {
       return written
     }
   })
+}
+
+/** Loads the schemas that the records of a chunk refer to. Does nothing without a registry. */
+export async function prepareChunk(decoding: Decoding, chunk: FetchedChunk, compression: Compression): Promise<void> {
+  if (!decoding.needsSchemas) return
+  for (const batch of chunk.batches) {
+    if (isDamaged(batch) || batchIsControl(batch.bytes, 0)) continue
+    for (const records of recordsOfBatch(batch, { compression, from: chunk.from }))
+      await decoding.prepare(records.filter(({ damage }) => damage === undefined))
+  }
 }

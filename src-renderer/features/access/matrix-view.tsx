@@ -3,12 +3,14 @@ import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
 import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { Button } from '../../widgets/button.tsx'
 import { classes } from '../../widgets/classes.ts'
+import { Dialog } from '../../widgets/dialog.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
-import { type MatrixCell, type Grant, type MatrixRow, matrixRow, principalsOf, matrixTopics } from './access-matrix.ts'
+import { matrixRow, matrixTopics, principalsOf, type Grant, type MatrixCell, type MatrixRow } from './access-matrix.ts'
 import styles from './access.module.css'
+import { ruleKey } from './rule-text.ts'
 import { texts } from './texts.ts'
-import { UserDialog } from './user-dialog.tsx'
+import { inShort, resourceName, userRules, type UserRules } from './user-rules.ts'
 
 const words = texts.matrix
 const rowsAtOnce = 30
@@ -178,4 +180,90 @@ const Legend = () => (
     <span className={classes(styles.grant, styles.unused)}>{texts.operation('READ')}</span>
     {words.unusedSince}
   </p>
+)
+
+const rowsMax = 100
+
+interface UserProps {
+  readonly principal: string
+  readonly isSuperUser: boolean
+  readonly rules: readonly AccessRuleView[]
+  readonly topics: readonly string[]
+  readonly onClose: () => void
+}
+
+/** What one user may do with each resource, and which rules decide it. */
+function UserDialog({ isSuperUser, onClose, principal, rules, topics }: UserProps) {
+  const [search, setSearch] = useState('')
+  const own = useMemo(() => userRules(rules, principal), [rules, principal])
+  const answers = useMemo(() => answersOf(own, topics, search.trim()), [own, topics, search])
+  return (
+    <Dialog
+      title={texts.user.title(principal)}
+      isOpen
+      onClose={onClose}
+      widthPx={820}
+      note={answers.length > rowsMax ? texts.user.more(answers.length - rowsMax) : undefined}
+    >
+      {isSuperUser ? (
+        <p>{texts.user.superUser}</p>
+      ) : (
+        <>
+          <TextField
+            label={texts.user.search}
+            hint={texts.user.searchHint}
+            type="search"
+            value={search}
+            onChange={setSearch}
+            mono
+          />
+          {answers.length === 0 ? <p>{texts.user.nothing}</p> : <Answers answers={answers.slice(0, rowsMax)} />}
+        </>
+      )}
+    </Dialog>
+  )
+}
+
+/** The resources that exist or that rules name. A name that was typed gets an answer also if there is nothing of that name yet. */
+function answersOf(own: UserRules, topics: readonly string[], search: string) {
+  const named = own.all.map(rule => ({ type: rule.resourceType, title: resourceName(rule), name: rule.resource }))
+  const typed = search === '' ? [] : ['TOPIC', 'GROUP'].map(type => ({ type, title: search, name: search }))
+  const all = [...topics.map(name => ({ type: 'TOPIC', title: name, name })), ...named, ...typed]
+  return (
+    [...new Map(all.filter(({ title }) => title.includes(search)).map(it => [`${it.type} ${it.title}`, it])).values()]
+      // A prefix stands for the names that no exact rule is about.
+      .map(it => ({ ...it, ...own.verdict(it.type, it.title === it.name ? it.name : `${it.name}\0`) }))
+      .filter(({ rules }) => search !== '' || rules.length > 0)
+  )
+}
+
+const Answers = ({ answers }: { readonly answers: ReturnType<typeof answersOf> }) => (
+  <table className={styles.table} aria-label={texts.user.table}>
+    <thead>
+      <tr>
+        {[texts.user.resource, texts.user.may, texts.user.because].map(title => (
+          <th key={title} scope="col">
+            {title}
+          </th>
+        ))}
+      </tr>
+    </thead>
+    <tbody>
+      {answers.map(({ allowed, rules, title, type }) => (
+        <tr key={`${type} ${title}`}>
+          <th scope="row">
+            <code>{title}</code>
+            <div>{texts.resource(type)}</div>
+          </th>
+          <td>{(inShort(allowed, type)[0] === 'ALL' ? ['ALL'] : allowed).map(texts.operation).join(', ') || texts.user.none}</td>
+          <td className="muted">
+            {rules.length === 0 && texts.user.noRule}
+            {rules.map(rule => (
+              <div key={ruleKey(rule)}>{texts.user.rule(rule, resourceName(rule))}</div>
+            ))}
+          </td>
+        </tr>
+      ))}
+    </tbody>
+  </table>
 )

@@ -1,7 +1,10 @@
 import { ChevronRight } from 'lucide-react'
-import { useState } from 'react'
+import { useRef, useState } from 'react'
+import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { PartitionStorage, SeekTarget } from '../../../src-main/contract/views/storage.ts'
+import type { ReplicaStorage } from '../../../src-main/contract/views/topic-storage.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
+import { useStream } from '../../bridge/use-stream.ts'
 import { sizeText } from '../../common/topic-amounts.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
 import type { Sentence } from '../../diagnosis/sentence.ts'
@@ -18,9 +21,8 @@ import styles from './storage.module.css'
 import type { StripView } from './strip-layout.ts'
 import { texts } from './texts.ts'
 import { TopicMap } from './topic-map.tsx'
-import { largestBytes, replicaDifferences, type ReplicaDifference, type ReplicaRow } from './topic-rows.ts'
+import { largestBytes, replicaDifferences, replicaRows, type ReplicaDifference, type ReplicaRow } from './topic-rows.ts'
 import type { Entry } from './use-map-view.ts'
-import { useTopicStorage, type TopicFiles } from './use-topic-storage.ts'
 
 const words = texts.view
 
@@ -236,3 +238,30 @@ const differenceText = (one: ReplicaDifference): string =>
   one.kind === 'missing'
     ? texts.topic.missing(one.partition, one.brokerId)
     : texts.topic.size(one.partition, one.brokerId, one.bytes)
+
+interface TopicFiles {
+  /** One for each partition, without replicas as long as those have not been read. */
+  readonly rows: readonly ReplicaRow[]
+  readonly isComplete: boolean
+  /** Why there are no files to show. */
+  readonly reason: string | null
+}
+
+/** The files of all partitions, as they are read. Undefined until the number of partitions is known. */
+function useTopicStorage(
+  connection: string,
+  topic: string,
+): { readonly data: TopicFiles | undefined; readonly failure: Failure | undefined } {
+  const replicas = useRef(new Map<string, ReplicaStorage>())
+  const [data, setData] = useState<TopicFiles | undefined>(undefined)
+  const { failure } = useStream(
+    'storage.topic',
+    { connection, topic },
+    ({ replicas: changed, partitionCount, isComplete, reason }) => {
+      for (const replica of changed) replicas.current.set(`${replica.partition} ${replica.brokerId}`, replica)
+      setData({ rows: replicaRows(partitionCount, replicas.current.values()), isComplete, reason })
+    },
+    () => replicas.current.clear(),
+  )
+  return { data, failure }
+}

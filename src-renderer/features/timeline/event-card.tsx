@@ -10,7 +10,6 @@ import { IconButton } from '../../widgets/button.tsx'
 import { formatDuration, plural } from '../../widgets/format.ts'
 import { formatTime } from '../../widgets/time.ts'
 import { aroundMs, neighboursOf, type Neighbour } from './around.ts'
-import { EventLine } from './event-line.tsx'
 import { KindLabel, Swatch } from './kind-label.tsx'
 import { lagGrowth, type LagPoints } from './lag-points.ts'
 import { texts } from './texts.ts'
@@ -157,5 +156,25 @@ function Around({ selected, events, lag, onSelect }: AroundProps) {
         )}
       </ol>
     </>
+  )
+}
+
+interface EventLineProps {
+  readonly events: readonly [TimelineEvent, ...TimelineEvent[]]
+  readonly time: string
+  readonly onSelect: (events: readonly TimelineEvent[]) => void
+}
+
+/** A line of a short list. A click selects its events. */
+function EventLine({ events, time, onSelect }: EventLineProps) {
+  const text = eventsText(events)
+  return (
+    <li>
+      <span className="mono faint">{time}</span>
+      <Swatch event={events[0]} />
+      <button type="button" className={styles.line} title={text} onClick={() => onSelect(events)}>
+        {text}
+      </button>
+    </li>
   )
 }

@@ -3,8 +3,7 @@ import type { createPartitions } from '../../../kafka/protocol/messages/37-creat
 import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
-import { manualAssignmentProblem } from './assignments.ts'
-import { newPartitionRecord, partitionsPerRequestMax, placeable } from './create-topics.ts'
+import { manualAssignmentProblem, newPartitionRecord, partitionsPerRequestMax, placeable } from './create-topics.ts'
 import { isActiveBroker, isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Request = RequestOf<typeof createPartitions>

@@ -1,18 +1,17 @@
+import { uuidFromRandom, zeroUuid } from '../../../kafka/base/bytes/uuid.ts'
 import { resourceTypes } from '../../../kafka/model/config-values.ts'
-import { zeroUuid, uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import { topicConfigProblem, topicConfigsProblem } from '../../../kafka/model/topic-config-checks.ts'
 import { topicConfig, topicConfigs } from '../../../kafka/model/topic-configs.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { createTopics } from '../../../kafka/protocol/messages/19-create-topics.ts'
-import type { ControllerState, ControllerDecision } from '../controller.ts'
+import type { ControllerDecision, ControllerState } from '../controller.ts'
 import type { BrokerRegistration, MetadataImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
-import { clusterWideConfig } from '../topic-settings.ts'
 import { foldedTopicName, topicNameProblem } from '../topic-names.ts'
-import { manualAssignmentProblem } from './assignments.ts'
-import { isActiveBroker, isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
+import { clusterWideConfig } from '../topic-settings.ts'
+import { isActiveBroker, isRefusal, refusal, refusalFields, type Refusal } from './decision.ts'
 
 type Request = RequestOf<typeof createTopics>
 type Response = ResponseOf<typeof createTopics>
@@ -248,3 +247,24 @@ const refused = (name: string, why: Refusal): TopicAnswer => ({
   replicationFactor: -1,
   configs: [],
 })
+
+/**
+ * META-05 and LEAD-11: why a partition cannot be assigned to this list of brokers. `factor` is the number of replicas of the
+ * partitions before it.
+ */
+export function manualAssignmentProblem(
+  image: MetadataImage,
+  brokerIds: readonly number[],
+  factor: number | undefined,
+): string | undefined {
+  if (brokerIds.length === 0) return 'The manual partition assignment includes an empty replica list.'
+  const unknown = brokerIds.find(brokerId => !image.brokers.has(brokerId))
+  if (unknown !== undefined)
+    return `The manual partition assignment includes broker ${unknown}, but no such broker is registered.`
+  const repeated = brokerIds.find((brokerId, index) => brokerIds.indexOf(brokerId) !== index)
+  if (repeated !== undefined) return `The manual partition assignment includes the broker ${repeated} more than once.`
+  if (factor !== undefined && brokerIds.length !== factor) {
+    return `The manual partition assignment includes a partition with ${brokerIds.length} replica(s), but this is not consistent with previous partitions, which have ${factor} replica(s).`
+  }
+  return undefined
+}

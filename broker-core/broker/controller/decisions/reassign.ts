@@ -6,8 +6,7 @@ import type { PartitionImage, TopicImage } from '../image.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { changeRecordFor, type WantedChange } from '../partition-change.ts'
 import { allowsUncleanElection } from '../topic-settings.ts'
-import { manualAssignmentProblem } from './assignments.ts'
-import { directoryFor } from './create-topics.ts'
+import { directoryFor, manualAssignmentProblem } from './create-topics.ts'
 import { replyOnly, changeContext, isRefusal, partitionsWhere, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Request = RequestOf<typeof alterPartitionReassignments>

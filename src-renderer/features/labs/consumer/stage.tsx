@@ -1,14 +1,15 @@
 import { Plus } from 'lucide-react'
 import { memo, useMemo, type CSSProperties } from 'react'
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { labMembersMax } from '../../../../src-main/contract/lab-choices.ts'
 import type { ConsumerLabItem, LabMemberState, LabMemberView } from '../../../../src-main/contract/views/lab-consumer.ts'
+import { bridge } from '../../../bridge/bridge.ts'
 import { useWidth } from '../../../charts/use-width.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { Menu, type MenuEntry } from '../../../widgets/menu.tsx'
-import { act } from './act.ts'
-import styles from './stage.module.css'
 import { memberColour } from './member-colour.ts'
 import { groupStageLayout, type Spot } from './stage-layout.ts'
+import styles from './stage.module.css'
 import { labMemberName, memberStateText, texts } from './texts.ts'
 import type { ConsumerLabInput } from './use-lab-run.ts'
 
@@ -176,4 +177,9 @@ function actionsFor(state: LabMemberState, isSlow: boolean): readonly Action[] {
   if (state === 'stopping') return []
   if (state === 'killed' || state === 'stopped') return ['start']
   return [state === 'paused' ? 'resume' : 'pause', isSlow ? 'fast' : 'slow', 'stop', 'kill']
+}
+
+/** The stream of the run shows the effect. If the call fails, the run has ended, which the page also shows. */
+function act(action: InputOf<'labs.consumerAct'>): void {
+  bridge.call('labs.consumerAct', action).catch(() => undefined)
 }

@@ -1,5 +1,6 @@
+import { Play } from 'lucide-react'
 import { useEffect, useState } from 'react'
-import type { ExperimentOutcome, ExperimentView } from '../../../../src-main/contract/views/labs.ts'
+import type { ExperimentOutcome, ExperimentView, Picture } from '../../../../src-main/contract/views/labs.ts'
 import { PageHead } from '../../../diagnosis/headline.tsx'
 import { firstAndRest } from '../../../diagnosis/sentence.ts'
 import { Button } from '../../../widgets/button.tsx'
@@ -11,11 +12,11 @@ import { texts as labTexts } from '../texts.ts'
 import { useAnswered } from '../use-answered.ts'
 import { WithTerms } from '../with-terms.tsx'
 import styles from './experiment-page.module.css'
+import { PictureView } from './picture.tsx'
 import { Prediction } from './prediction.tsx'
-import { Results } from './results.tsx'
 import { texts } from './texts.ts'
 import { StepTimeline } from './timeline.tsx'
-import { useRuns, type Run } from './use-runs.ts'
+import { useRuns, type Run, type TimedStep } from './use-runs.ts'
 
 interface PageProps {
   readonly experiment: ExperimentView
@@ -187,3 +188,55 @@ function usePlayback(run: Run | undefined): Playback {
   const skip = () => setShown({ id: runId, shown: count })
   return { shown: current, skip, isOver: run !== undefined && run.state !== 'running' && current >= count }
 }
+
+interface ResultsProps {
+  readonly experiment: ExperimentView
+  /** Newest last. */
+  readonly runs: readonly Run[]
+  /** The step of the newest run whose picture is shown. */
+  readonly step: number
+  readonly isBusy: boolean
+  /** Undefined until the first run has been shown. */
+  readonly onRun: ((variant: number) => void) | undefined
+}
+
+/** All settings one below the other, each with what its run left behind. */
+function Results({ experiment, runs, step, isBusy, onRun }: ResultsProps) {
+  const variants = onRun === undefined ? experiment.variants.slice(0, 1) : experiment.variants
+  return (
+    <div className={styles.results}>
+      {variants.map(({ title, setting }, variant) => {
+        const run = runs.find(it => it.variant === variant)
+        const isLatest = run !== undefined && run === runs.at(-1)
+        return (
+          <section key={title} className={styles.result} aria-label={texts.picture(title)} data-latest={isLatest}>
+            <div>
+              <h3>{title}</h3>
+              {onRun !== undefined && (
+                <Button
+                  tone={run === undefined ? 'plain' : 'quiet'}
+                  aria-label={`${run === undefined ? texts.run : texts.again}: ${title}`}
+                  onClick={() => onRun(variant)}
+                >
+                  <Play aria-hidden />
+                  {run === undefined ? texts.run : texts.again}
+                </Button>
+              )}
+            </div>
+            <div>
+              {run === undefined ? (
+                <p className="muted">{setting}</p>
+              ) : (
+                <PictureView picture={pictureAt(run.steps, isLatest ? step : run.steps.length - 1)} />
+              )}
+              {run?.outcome !== undefined && !(isLatest && isBusy) && <p>{run.outcome.text}</p>}
+            </div>
+          </section>
+        )
+      })}
+    </div>
+  )
+}
+
+const pictureAt = (steps: readonly TimedStep[], index: number): Picture =>
+  steps.slice(0, index + 1).findLast(step => step.picture !== undefined)?.picture ?? []
