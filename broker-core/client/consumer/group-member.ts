@@ -1,13 +1,12 @@
 import type { TopicPartition } from '../../kafka/model/ids.ts'
-import { KafkaClientError } from '../client-error.ts'
 import { Canceller } from '../canceller.ts'
-import { ClassicMembership } from './classic-membership.ts'
-import type { MemberSettings } from './member-settings.ts'
-import { ConsumerMembership } from './consumer-membership.ts'
-import type { MemberIdentity, Membership } from './membership.ts'
+import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
+import { ClassicMembership } from './classic-membership.ts'
 import type { ConsumerEvents } from './consumer-events.ts'
-import { PollSteps } from './poll-steps.ts'
+import { ConsumerMembership } from './consumer-membership.ts'
+import type { MemberSettings } from './member-settings.ts'
+import type { MemberStanding, GroupMembership } from './membership.ts'
 
 /** What the consumer does when its partitions change. Called during `poll`. */
 export interface PartitionOwner {
@@ -17,14 +16,14 @@ export interface PartitionOwner {
 }
 
 interface Present {
-  readonly membership: Membership
+  readonly membership: GroupMembership
   readonly cancel: Canceller
 }
 
-const noMember: MemberIdentity = { memberId: '', generation: -1, assignor: '', isLeader: false }
+const noMember: MemberStanding = { memberId: '', generation: -1, assignor: '', isLeader: false }
 
 /** A consumer's membership in its group. It starts at a poll, and again after the consumer has left. */
-export class GroupMember {
+export class ConsumerGroupMember {
   readonly #client: KafkaClient
   readonly #settings: MemberSettings
   /** A separate connection, because JoinGroup waits for the other members. */
@@ -53,7 +52,7 @@ export class GroupMember {
     this.#wake = wake
   }
 
-  identity(): MemberIdentity {
+  identity(): MemberStanding {
     return this.#present?.membership.identity() ?? noMember
   }
 
@@ -107,5 +106,50 @@ export class GroupMember {
     // A waiting JoinGroup would delay the request to leave.
     this.#client.closeConnections(this.#connectionName)
     return present
+  }
+}
+
+interface Step {
+  readonly act: () => Promise<void>
+  resolve(): void
+  reject(reason: unknown): void
+}
+
+/**
+ * The steps of a rebalance, which run during `poll`. Only then has the program processed its previous records, so that their
+ * offsets can be committed.
+ */
+class PollSteps {
+  readonly #wake: () => void
+  #steps: Step[] = []
+
+  constructor(wake: () => void) {
+    this.#wake = wake
+  }
+
+  /** Adds a step. Resolves after a poll has run it. */
+  add(act: () => Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#steps.push({ act, resolve, reject })
+      this.#wake()
+    })
+  }
+
+  async run(): Promise<void> {
+    for (let step = this.#steps.shift(); step !== undefined; step = this.#steps.shift()) {
+      try {
+        await step.act()
+        step.resolve()
+      } catch (error) {
+        // The rebalance continues, and the caller of `poll` gets the listener's error.
+        step.resolve()
+        throw error
+      }
+    }
+  }
+
+  /** Removes all steps, because the membership has ended. */
+  drop(): void {
+    this.#steps = []
   }
 }

@@ -1,8 +1,8 @@
 import type { Clock } from '../../kafka/env/clock.ts'
-import { type Appended, type ProducerBatch } from './producer-batch.ts'
-import { BufferPool } from './buffer-pool.ts'
+import { BatchMemoryPool } from './buffer-pool.ts'
+import { PartitionBatches, type SendConditions } from './partition-batches.ts'
 import type { QueueLengths } from './partitioners.ts'
-import { PartitionBatches } from './partition-batches.ts'
+import type { Appended, ProducerBatch } from './producer-batch.ts'
 
 export interface AccumulatorLimits {
   readonly batchSize: number
@@ -10,7 +10,7 @@ export interface AccumulatorLimits {
   readonly isIdempotent: boolean
 }
 
-export interface AppendResult {
+export interface AccumulatorResult {
   readonly batch: ProducerBatch
   /** The previous batch, if the record did not fit into it. It can now be sent. */
   readonly full: ProducerBatch | undefined
@@ -22,9 +22,10 @@ export class Accumulator {
   readonly #limits: AccumulatorLimits
   readonly #topics = new Map<string, PartitionBatches[]>()
   readonly #busy = new Set<PartitionBatches>()
-  readonly #pool = new BufferPool()
+  readonly #pool = new BatchMemoryPool()
   #heldBytes = 0
   #batches = 0
+  #flushes: { readonly upTo: number; readonly done: () => void }[] = []
 
   constructor(limits: AccumulatorLimits) {
     this.#limits = limits
@@ -39,7 +40,7 @@ export class Accumulator {
     return this.#heldBytes + bytes <= this.#limits.bufferMemory || this.#heldBytes === 0
   }
 
-  append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AppendResult {
+  append(topic: string, partition: number, appended: Appended, clock: Pick<Clock, 'monotonicMs'>): AccumulatorResult {
     const batches = this.#partition(topic, partition)
     this.#heldBytes += appended.bytes
     const open = batches.openBatch(appended.bytes, this.#limits.batchSize)
@@ -66,17 +67,46 @@ export class Accumulator {
     }
   }
 
+  oldestWaitingMs(): number {
+    let oldestMs = Number.POSITIVE_INFINITY
+    for (const partition of this.busy()) oldestMs = Math.min(oldestMs, partition.waitingSinceMs())
+    return oldestMs
+  }
+
+  hasWaiting(): boolean {
+    for (const partition of this.busy()) if (partition.waitingCount() > 0) return true
+    return false
+  }
+
+  dueAtMs(conditions: SendConditions): number {
+    let dueAtMs = Number.POSITIVE_INFINITY
+    for (const partition of this.busy()) dueAtMs = Math.min(dueAtMs, partition.dueAtMs(conditions))
+    return dueAtMs
+  }
+
   isIdle(): boolean {
     return this.busy().next().done === true
   }
 
-  /** The number of the newest batch. */
-  lastNumber(): number {
-    return this.#batches
+  /** Calls `done` from `endFlushes`, when all batches that exist now are settled. */
+  flush(done: () => void): void {
+    this.#flushes.push({ upTo: this.#batches, done })
+  }
+
+  isFlushing(): boolean {
+    return this.#flushes.length > 0
+  }
+
+  endFlushes(): void {
+    this.#flushes = this.#flushes.filter(({ upTo, done }) => {
+      const isOpen = !this.#isSettledUpTo(upTo)
+      if (!isOpen) done()
+      return isOpen
+    })
   }
 
   /** Whether all batches up to this number are settled. */
-  isSettledUpTo(number: number): boolean {
+  #isSettledUpTo(number: number): boolean {
     for (const partition of this.busy()) if (partition.oldestNumber() <= number) return false
     return true
   }

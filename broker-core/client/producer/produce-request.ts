@@ -1,12 +1,12 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
 import { partitionName } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
-import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { withContext, KafkaClientError } from '../client-error.ts'
+import { KafkaClientError, withContext } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
-import type { TransactionVersion } from './producer-identity.ts'
+import type { UsedTransactionVersion } from './producer-identity.ts'
 
 /** A batch that is ready to be sent. */
 export interface EncodedBatch {
@@ -46,7 +46,7 @@ export interface ProduceTarget {
     readonly transactionalId: string | null
   }
   readonly nodeId: number
-  readonly transactionVersion: TransactionVersion
+  readonly transactionVersion: UsedTransactionVersion
 }
 
 /** Sends one request with one batch per partition to their common leader, and reports each result. Throws only for bugs. */
@@ -164,3 +164,5 @@ function detailOf(result: PartitionReply | undefined): string | null {
   const which = first?.batchIndexErrorMessage ? `record ${first.batchIndex}: ${first.batchIndexErrorMessage}` : null
   return which ?? result?.errorMessage ?? null
 }
+
+export const notNumbered = { producerId: -1, producerEpoch: -1, baseSequence: -1 }

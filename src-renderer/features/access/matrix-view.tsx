@@ -1,14 +1,16 @@
 import { useMemo, useState } from 'react'
 import type { AccessRuleView } from '../../../src-main/contract/views/access.ts'
-import type { LocalPermissions } from '../../../src-main/contract/views/cluster.ts'
+import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
 import { Button } from '../../widgets/button.tsx'
 import { classes } from '../../widgets/classes.ts'
+import { Dialog } from '../../widgets/dialog.tsx'
 import { TextField } from '../../widgets/fields.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
-import { type Cell, type Grant, type MatrixRow, matrixRow, principalsOf, topicColumns } from './access-matrix.ts'
+import { matrixRow, matrixTopics, principalsOf, type Grant, type MatrixCell, type MatrixRow } from './access-matrix.ts'
 import styles from './access.module.css'
+import { ruleKey } from './rule-text.ts'
 import { texts } from './texts.ts'
-import { UserDialog } from './user-dialog.tsx'
+import { inShort, resourceName, userRules, type UserRules } from './user-rules.ts'
 
 const words = texts.matrix
 const rowsAtOnce = 30
@@ -33,7 +35,7 @@ export function MatrixView({ administrator, rules, seen, topics, users }: Matrix
   const [asked, setAsked] = useState<string | null>(null)
   const everybody = useMemo(() => principalsOf(rules, users), [rules, users])
   const principals = useMemo(() => narrowed(everybody, search), [everybody, search])
-  const columns = useMemo(() => topicColumns(narrowed(topics, search)), [topics, search])
+  const columns = useMemo(() => matrixTopics(narrowed(topics, search)), [topics, search])
   const rows = useMemo(
     () => principals.slice(0, rowsMax).map(principal => matrixRow(principal, columns, rules, seen)),
     [principals, rowsMax, columns, rules, seen],
@@ -119,7 +121,7 @@ function UserRow({ isSuperUser, onAsk, row, seen, sizes }: RowProps) {
   const { groups, others, principal, topics } = row
   const clients = seen?.clients.filter(({ user }) => `User:${user}` === principal) ?? []
   const connections = clients.reduce((sum, client) => sum + client.connections, 0)
-  const cell = (of: Cell, size?: number) =>
+  const cell = (of: MatrixCell, size?: number) =>
     isSuperUser ? <span className="muted">{words.all}</span> : <Grants cell={of} size={size} />
   return (
     <tr>
@@ -142,7 +144,7 @@ function UserRow({ isSuperUser, onAsk, row, seen, sizes }: RowProps) {
 }
 
 /** `size` is the number of topics in the column; undefined for a column of other resources. */
-const Grants = ({ cell, size }: { readonly cell: Cell; readonly size: number | undefined }) => (
+const Grants = ({ cell, size }: { readonly cell: MatrixCell; readonly size: number | undefined }) => (
   <div className={styles.grants}>
     {cell.grants.map(grant => (
       <GrantMark key={`${grant.isDenied} ${grant.operation}`} {...{ grant, size }} />
@@ -178,4 +180,90 @@ const Legend = () => (
     <span className={classes(styles.grant, styles.unused)}>{texts.operation('READ')}</span>
     {words.unusedSince}
   </p>
+)
+
+const rowsMax = 100
+
+interface UserProps {
+  readonly principal: string
+  readonly isSuperUser: boolean
+  readonly rules: readonly AccessRuleView[]
+  readonly topics: readonly string[]
+  readonly onClose: () => void
+}
+
+/** What one user may do with each resource, and which rules decide it. */
+function UserDialog({ isSuperUser, onClose, principal, rules, topics }: UserProps) {
+  const [search, setSearch] = useState('')
+  const own = useMemo(() => userRules(rules, principal), [rules, principal])
+  const answers = useMemo(() => answersOf(own, topics, search.trim()), [own, topics, search])
+  return (
+    <Dialog
+      title={texts.user.title(principal)}
+      isOpen
+      onClose={onClose}
+      widthPx={820}
+      note={answers.length > rowsMax ? texts.user.more(answers.length - rowsMax) : undefined}
+    >
+      {isSuperUser ? (
+        <p>{texts.user.superUser}</p>
+      ) : (
+        <>
+          <TextField
+            label={texts.user.search}
+            hint={texts.user.searchHint}
+            type="search"
+            value={search}
+            onChange={setSearch}
+            mono
+          />
+          {answers.length === 0 ? <p>{texts.user.nothing}</p> : <Answers answers={answers.slice(0, rowsMax)} />}
+        </>
+      )}
+    </Dialog>
+  )
+}
+
+/** The resources that exist or that rules name. A name that was typed gets an answer also if there is nothing of that name yet. */
+function answersOf(own: UserRules, topics: readonly string[], search: string) {
+  const named = own.all.map(rule => ({ type: rule.resourceType, title: resourceName(rule), name: rule.resource }))
+  const typed = search === '' ? [] : ['TOPIC', 'GROUP'].map(type => ({ type, title: search, name: search }))
+  const all = [...topics.map(name => ({ type: 'TOPIC', title: name, name })), ...named, ...typed]
+  return (
+    [...new Map(all.filter(({ title }) => title.includes(search)).map(it => [`${it.type} ${it.title}`, it])).values()]
+      // A prefix stands for the names that no exact rule is about.
+      .map(it => ({ ...it, ...own.verdict(it.type, it.title === it.name ? it.name : `${it.name}\0`) }))
+      .filter(({ rules }) => search !== '' || rules.length > 0)
+  )
+}
+
+const Answers = ({ answers }: { readonly answers: ReturnType<typeof answersOf> }) => (
+  <table className={styles.table} aria-label={texts.user.table}>
+    <thead>
+      <tr>
+        {[texts.user.resource, texts.user.may, texts.user.because].map(title => (
+          <th key={title} scope="col">
+            {title}
+          </th>
+        ))}
+      </tr>
+    </thead>
+    <tbody>
+      {answers.map(({ allowed, rules, title, type }) => (
+        <tr key={`${type} ${title}`}>
+          <th scope="row">
+            <code>{title}</code>
+            <div>{texts.resource(type)}</div>
+          </th>
+          <td>{(inShort(allowed, type)[0] === 'ALL' ? ['ALL'] : allowed).map(texts.operation).join(', ') || texts.user.none}</td>
+          <td className="muted">
+            {rules.length === 0 && texts.user.noRule}
+            {rules.map(rule => (
+              <div key={ruleKey(rule)}>{texts.user.rule(rule, resourceName(rule))}</div>
+            ))}
+          </td>
+        </tr>
+      ))}
+    </tbody>
+  </table>
 )

@@ -1,4 +1,4 @@
-import { type ReactNode, useMemo, useState } from 'react'
+import { useMemo, useState, type ReactNode } from 'react'
 import { typedDuration } from '../../../src-main/contract/text/amounts.ts'
 import type { TokenView } from '../../../src-main/contract/views/access.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -16,11 +16,10 @@ import { formatTime } from '../../widgets/time.ts'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { tokenCreation, tokenExpiry, tokenLogin, tokenRenewal } from './commands.ts'
-import { Preview } from './preview.tsx'
+import { CommandPreview } from './preview.tsx'
 import { texts } from './texts.ts'
-import { type AccessCluster, refreshMs, settling } from './use-access.ts'
-
-const words = texts.tokens
+import { tokenTexts as words } from './token-texts.ts'
+import { refreshMs, settling, type AccessCluster } from './use-access.ts'
 
 function columnsIn(timeZone: string): readonly Column<TokenView>[] {
   const time = (id: 'expiresMs' | 'endsMs', title: string): Column<TokenView> => ({
@@ -40,7 +39,7 @@ function columnsIn(timeZone: string): readonly Column<TokenView>[] {
 type Open = { readonly kind: 'add' } | { readonly kind: 'renew' | 'remove'; readonly token: TokenView }
 
 /** Delegation tokens. Their secrets go to the clipboard and are never shown. */
-export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
+export function TokensPanel({ cluster }: { readonly cluster: AccessCluster }) {
   const { connection, readOnly, signedInServer: server } = cluster
   const state = useCall('access.tokens', { connection }, { refreshMs })
   const [open, setOpen] = useState<Open | null>(null)
@@ -92,7 +91,7 @@ export function TokensView({ cluster }: { readonly cluster: AccessCluster }) {
           run={() => remove(open.token)}
         >
           <p>{words.removeHint(open.token.tokenId, open.token.owner)}</p>
-          <Preview commands={[tokenExpiry(server)]} />
+          <CommandPreview commands={[tokenExpiry(server)]} />
         </ConfirmDialog>
       )}
     </>
@@ -197,7 +196,7 @@ function PeriodDialog({ action, children, command, label, onClose, run, title }:
         value={typed}
         onChange={setTyped}
       />
-      <Preview commands={[command(periodMs ?? null)]} />
+      <CommandPreview commands={[command(periodMs ?? null)]} />
     </Dialog>
   )
 }

@@ -1,5 +1,9 @@
-import { useEffect, useState } from 'react'
-import { bridge } from '../../bridge/bridge.ts'
+import { useEffect, useRef, useState } from 'react'
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import type { Failure } from '../../../src-main/contract/failure.ts'
+import type { ConnectorConfig, ConnectorField } from '../../../src-main/contract/views/connect.ts'
+import { changedNames, connectorConfigText, plainConfig, readConfig } from './connector-config.ts'
+import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { openPage } from '../../navigation/tabs.ts'
@@ -11,9 +15,6 @@ import { SubTabs } from '../../widgets/tabs.tsx'
 import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { ConfigForm } from './config-form.tsx'
-import { changedNames, configText, plainConfig, readConfig } from './connector-config.ts'
-import type { Config } from './connector-config.ts'
-import { useConfigCheck } from './use-config-check.ts'
 import styles from './connect.module.css'
 import { texts } from './texts.ts'
 
@@ -24,7 +25,7 @@ interface ConnectorDialogProps {
   readonly connection: string
   /** Null creates one. */
   readonly connector: string | null
-  readonly preset: Config | undefined
+  readonly preset: ConnectorConfig | undefined
   readonly onSaved: () => Promise<unknown>
   readonly onClose: () => void
 }
@@ -41,10 +42,10 @@ export function ConnectorDialog(props: ConnectorDialogProps) {
   )
 }
 
-type EditorProps = ConnectorDialogProps & { readonly stored: Config }
+type EditorProps = ConnectorDialogProps & { readonly stored: ConnectorConfig }
 
 function useEditing({ connection, connector, preset, stored, onSaved, onClose }: EditorProps) {
-  const [config, setConfig] = useState<Config>({ ...stored, ...preset })
+  const [config, setConfig] = useState<ConnectorConfig>({ ...stored, ...preset })
   /** Null in the form. */
   const [text, setText] = useState<string | null>(null)
   const [wasAsked, setAsked] = useState(false)
@@ -72,7 +73,7 @@ function useEditing({ connection, connector, preset, stored, onSaved, onClose }:
     if ('config' in read) setConfig(connector === null ? read.config : { name: connector, ...read.config })
   }
   const show = (mode: 'form' | 'text') => {
-    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : configText(config)))
+    if (mode === 'text') setText(text ?? (Object.keys(config).length === 0 ? '' : connectorConfigText(config)))
     else if (text !== null && 'problem' in readConfig(text)) setAsked(true)
     else setText(null)
   }
@@ -83,7 +84,7 @@ function useEditing({ connection, connector, preset, stored, onSaved, onClose }:
 type Editing = ReturnType<typeof useEditing>
 
 /** What the worker need not be asked about. */
-function problemOf(text: string | null, config: Config, connector: string | null): string | undefined {
+function problemOf(text: string | null, config: ConnectorConfig, connector: string | null): string | undefined {
   const read = text === null ? { config } : readConfig(text)
   if ('problem' in read) return read.problem
   const { name = '', 'connector.class': plugin } = config
@@ -165,4 +166,41 @@ function Verdict({ wasAsked, problem, checker, isChecked, saving, changed }: Edi
   if (objections > 0) return wasAsked ? say('bad', words.problems(objections)) : null
   if (changed.length > 0) return say('muted', `${isChecked ? `${words.fine} ` : ''}${words.changed(changed)}`)
   return isChecked && problem === undefined ? say('good', words.fine) : null
+}
+
+interface CheckState {
+  /** Of the last check that succeeded. */
+  readonly fields: readonly ConnectorField[]
+  /** The request that `fields` answer, as JSON. */
+  readonly checked: string
+  readonly isRunning: boolean
+  readonly failure: Failure | undefined
+}
+
+interface ConfigChecker extends CheckState {
+  /** Replaces a check that is still running. Resolves with whether the worker has no objections. */
+  readonly run: (request: InputOf<'connect.validate'>) => Promise<boolean>
+}
+
+/** Never call it for each key that is typed: a connector's checks sign in to its database, which locks accounts after wrong passwords. */
+function useConfigCheck(): ConfigChecker {
+  const [state, setState] = useState<CheckState>({ fields: [], checked: '', isRunning: false, failure: undefined })
+  const running = useRef<AbortController | undefined>(undefined)
+  useEffect(() => () => running.current?.abort(), [])
+  const run = async (request: InputOf<'connect.validate'>) => {
+    running.current?.abort()
+    const abort = new AbortController()
+    running.current = abort
+    setState(before => ({ ...before, isRunning: true }))
+    try {
+      const { fields } = await bridge.call('connect.validate', request, abort.signal)
+      if (abort.signal.aborted) return false
+      setState({ fields, checked: JSON.stringify(request), isRunning: false, failure: undefined })
+      return fields.every(({ errors }) => errors.length === 0)
+    } catch (error) {
+      if (!abort.signal.aborted) setState(before => ({ ...before, isRunning: false, failure: failureOf(error) }))
+      return false
+    }
+  }
+  return { ...state, run }
 }

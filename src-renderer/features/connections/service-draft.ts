@@ -1,19 +1,21 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectionView, RegistrySettings } from '../../../src-main/contract/views/app.ts'
+import { dialogTexts } from './dialog-texts.ts'
 import type { Draft, DraftProblems, SecretDraft } from './draft.ts'
-import { texts } from './texts.ts'
 
 /** The REST services beside a cluster. They have the same fields, whose names begin with that of the service. */
 export const services = ['registry', 'connect'] as const
 export type Service = (typeof services)[number]
 
 const secretParts = ['Password', 'Token', 'KeyPem', 'ProxyPassword'] as const
-export type TextPart = 'Url' | 'Username' | 'CaPem' | 'CertificatePem' | 'ProxyUrl' | 'ProxyUsername'
+export type ServiceTextField = 'Url' | 'Username' | 'CaPem' | 'CertificatePem' | 'ProxyUrl' | 'ProxyUsername'
 export type SecretPart = (typeof secretParts)[number]
 
 /** The fields as typed. `…Url` has one or several addresses. */
 export type ServiceDraft = Readonly<
-  Record<`${Service}${TextPart}`, string> & Record<`${Service}Verify`, boolean> & Record<`${Service}${SecretPart}`, SecretDraft>
+  Record<`${Service}${ServiceTextField}`, string> &
+    Record<`${Service}Verify`, boolean> &
+    Record<`${Service}${SecretPart}`, SecretDraft>
 >
 
 export const serviceSecrets = (service: Service) => secretParts.map(part => `${service}${part}` as const)
@@ -52,32 +54,33 @@ export function serviceOf(service: Service, draft: Draft): InputOf<'connections.
   }
 }
 
-type Kept = ConnectionView['secretsKept'] | undefined
+type StoredSecrets = ConnectionView['secretsKept'] | undefined
 
-export const isKept = (kept: Kept, service: Service, part: SecretPart): boolean =>
+export const isKept = (kept: StoredSecrets, service: Service, part: SecretPart): boolean =>
   kept?.[`${service}${part === 'KeyPem' ? 'Key' : part}`] === true
 
-export const serviceProblems = (draft: Draft, kept: Kept): DraftProblems => ({
+export const serviceProblems = (draft: Draft, kept: StoredSecrets): DraftProblems => ({
   ...problemsOf('registry', draft, kept),
   ...problemsOf('connect', draft, kept),
 })
 
 const pemStart = /-----BEGIN [A-Z0-9 ]+-----/
 
-function problemsOf(service: Service, draft: Draft, kept: Kept): DraftProblems {
+function problemsOf(service: Service, draft: Draft, kept: StoredSecrets): DraftProblems {
   const problems: DraftProblems = {}
   const urls = urlsOf(draft[`${service}Url`])
   if (urls.length === 0) return problems
-  if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url))) problems[`${service}Url`] = texts.service.addressError
+  if (!urls.every(url => /^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/.test(url)))
+    problems[`${service}Url`] = dialogTexts.service.addressError
   for (const field of [`${service}CaPem`, `${service}CertificatePem`] as const)
-    if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = texts.tls.notPem
+    if (draft[field] !== '' && !pemStart.test(draft[field])) problems[field] = dialogTexts.tls.notPem
   const key = draft[`${service}KeyPem`]
   const isKeyKept = isKept(kept, service, 'KeyPem') && !key.isForgotten
-  if (key.text !== '' && !pemStart.test(key.text)) problems[`${service}KeyPem`] = texts.tls.notPem
+  if (key.text !== '' && !pemStart.test(key.text)) problems[`${service}KeyPem`] = dialogTexts.tls.notPem
   else if (draft[`${service}CertificatePem`] !== '' && key.text === '' && !isKeyKept)
-    problems[`${service}KeyPem`] = texts.tls.keyMissing
+    problems[`${service}KeyPem`] = dialogTexts.tls.keyMissing
   const proxy = draft[`${service}ProxyUrl`].trim()
-  if (proxy !== '' && !/^https?:\/\/[^\s/?#@]+\/?$/.test(proxy)) problems[`${service}ProxyUrl`] = texts.service.proxyError
+  if (proxy !== '' && !/^https?:\/\/[^\s/?#@]+\/?$/.test(proxy)) problems[`${service}ProxyUrl`] = dialogTexts.service.proxyError
   return problems
 }
 

@@ -1,25 +1,31 @@
-import { useEffect, useState } from 'react'
-import type { PartitionCheckpoints, PartitionStorage, SeekExplanation } from '../../../src-main/contract/views/storage.ts'
+import { useEffect, useMemo, useState } from 'react'
+import type {
+  BatchWindow,
+  PartitionCheckpoints,
+  PartitionStorage,
+  SeekExplanation,
+  SeekTarget,
+  SegmentStorage,
+} from '../../../src-main/contract/views/storage.ts'
 import { useCall, type CallState } from '../../bridge/use-call.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
-import { formatCount } from '../../widgets/format.ts'
 import { Button } from '../../widgets/button.tsx'
+import { formatCount } from '../../widgets/format.ts'
 import { Shelf } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
-import { BatchView } from './batch-view.tsx'
+import { useLast } from '../../widgets/use-settled.ts'
+import { batchTexts } from './batch-texts.ts'
+import { BatchPanel } from './batch-view.tsx'
 import { ForecastView } from './forecast/forecast-view.tsx'
 import { OtherFiles } from './other-files.tsx'
-import { PartitionMap } from './partition-map.tsx'
-import type { PartitionMapProps } from './partition-map.tsx'
+import { PartitionMap, type PartitionMapProps } from './partition-map.tsx'
 import type { Replica } from './replica.ts'
 import { SeekLadder } from './seek-ladder.tsx'
-import type { SeekTarget } from './seek-steps.ts'
-import type { StorageTab } from './storage-bar.tsx'
 import { StateLegend } from './state-legend.tsx'
-import { texts } from './texts.ts'
-import { useSegment } from './use-segment.ts'
+import type { StorageTab } from './storage-bar.tsx'
 import styles from './storage.module.css'
+import { texts } from './texts.ts'
 
 const words = texts.view
 
@@ -36,7 +42,7 @@ export interface PartitionFilesProps extends Pick<PartitionMapProps, 'part' | 'e
 }
 
 /** The files of one replica: a map of them, how a broker searches in them, their indexes, and what will be deleted. */
-export function PartitionFiles(props: PartitionFilesProps) {
+export function PartitionFilesView(props: PartitionFilesProps) {
   const { connection, topic, part, state } = props
   return (
     <Loaded state={state} lines={8}>
@@ -132,9 +138,9 @@ function SelectedBatch({ replica, part, isDamaged, onPart }: FilesProps & { read
   return (
     <Shelf>
       {isDamaged ? (
-        <p className={styles.note}>{texts.batch.damaged}</p>
+        <p className={styles.note}>{batchTexts.batch.damaged}</p>
       ) : (
-        <BatchView {...{ replica, segment, position, record }} onRecord={next => onPart({ ...part, record: next })} />
+        <BatchPanel {...{ replica, segment, position, record }} onRecord={next => onPart({ ...part, record: next })} />
       )}
     </Shelf>
   )
@@ -177,4 +183,33 @@ function Legend({ storage: { segments } }: { readonly storage: PartitionStorage 
   const counts = new Map<string, number>()
   for (const { state } of segments) counts.set(state, (counts.get(state) ?? 0) + 1)
   return <StateLegend counts={counts} />
+}
+
+/** Sealed segments can change too, since compaction replaces them. */
+const refreshMs = 5_000
+const batchesShown = 500
+
+interface ShownSegment {
+  readonly segment: SegmentStorage
+  readonly window: BatchWindow
+}
+
+/** A segment and its batches from a position on. The previous ones stay on screen until both are loaded. */
+function useSegment(replica: Replica, baseOffset: number, at: number) {
+  const input = { ...replica, segment: baseOffset }
+  const segment = useCall('storage.segment', input, { refreshMs })
+  const window = useCall('storage.batches', { ...input, at, count: batchesShown }, { refreshMs })
+  const ready = useMemo(
+    () => (segment.data === undefined || window.data === undefined ? undefined : { segment: segment.data, window: window.data }),
+    [segment.data, window.data],
+  )
+  return {
+    data: useLast<ShownSegment>(ready),
+    failure: segment.failure ?? window.failure,
+    asOfMs: Math.min(segment.asOfMs, window.asOfMs),
+    reload: () => {
+      void segment.reload()
+      void window.reload()
+    },
+  }
 }

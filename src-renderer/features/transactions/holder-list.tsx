@@ -10,7 +10,7 @@ import { Status } from '../../widgets/marks.tsx'
 import { ageText, futureText, holderName, holderSentence } from './holder-text.ts'
 import type { Holder } from './holders.ts'
 import { texts } from './texts.ts'
-import styles from './transactions.module.css'
+import styles from './held.module.css'
 
 const words = texts.held
 const shownMax = 4
@@ -81,7 +81,7 @@ export const firstHeld = (connection: string, { topic, partition, lastStableOffs
 })
 
 /** All that a transaction holds back, and why. */
-export const HeldPartitions = ({ connection, holder: { held, holdsOffsets } }: Pick<HeldProps, 'connection' | 'holder'>) => (
+export const HeldPartitionList = ({ connection, holder: { held, holdsOffsets } }: Pick<HeldProps, 'connection' | 'holder'>) => (
   <p className="muted">
     {words.what}{' '}
     {held.slice(0, partitionsShownMax).map(one => (

@@ -1,10 +1,9 @@
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { createPartitions } from '../../../kafka/protocol/messages/37-create-partitions.ts'
-import type { ControllerState, Decision } from '../controller.ts'
+import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
 import { placeReplicas } from '../placement.ts'
-import { manualAssignmentProblem } from './assignments.ts'
-import { newPartitionRecord, partitionsPerRequestMax, placeable } from './create-topics.ts'
+import { manualAssignmentProblem, newPartitionRecord, partitionsPerRequestMax, placeable } from './create-topics.ts'
 import { isActiveBroker, isRefusal, type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Request = RequestOf<typeof createPartitions>
@@ -12,7 +11,7 @@ type Response = ResponseOf<typeof createPartitions>
 type RequestedTopic = Request['topics'][number]
 
 /** CreatePartitions (37), META-07. Each topic succeeds or fails on its own. */
-export function decideCreatePartitions(state: ControllerState, request: Request): Decision<Response> {
+export function decideCreatePartitions(state: ControllerState, request: Request): ControllerDecision<Response> {
   const records: MetadataRecord[] = []
   let partitionsLeft = partitionsPerRequestMax
   const names = request.topics.map(topic => topic.name)

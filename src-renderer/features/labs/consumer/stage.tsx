@@ -1,26 +1,32 @@
-import { memo, useMemo } from 'react'
-import type { CSSProperties } from 'react'
 import { Plus } from 'lucide-react'
+import { memo, useMemo, type CSSProperties } from 'react'
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
 import { labMembersMax } from '../../../../src-main/contract/lab-choices.ts'
-import type { ConsumerLabItem, LabMemberView } from '../../../../src-main/contract/views/lab-consumer.ts'
+import type { ConsumerLabItem, LabMemberState, LabMemberView } from '../../../../src-main/contract/views/lab-consumer.ts'
+import { bridge } from '../../../bridge/bridge.ts'
 import { useWidth } from '../../../charts/use-width.ts'
-import { act } from './act.ts'
-import styles from './consumer-lab.module.css'
+import { Button } from '../../../widgets/button.tsx'
+import { Menu, type MenuEntry } from '../../../widgets/menu.tsx'
 import { memberColour } from './member-colour.ts'
-import { MemberCard, placed } from './member-card.tsx'
-import { stageLayout } from './stage-layout.ts'
-import type { Spot } from './stage-layout.ts'
-import { stateText, texts } from './texts.ts'
-import type { LabSettings } from './use-lab-run.ts'
+import { groupStageLayout, type Spot } from './stage-layout.ts'
+import styles from './stage.module.css'
+import { labMemberName, memberStateText, texts } from './texts.ts'
+import type { ConsumerLabInput } from './use-lab-run.ts'
 
 /** Members as cards, and partitions as chips that move to the member that reads them. */
-export function Stage({ item, protocol }: { readonly item: ConsumerLabItem; readonly protocol: LabSettings['protocol'] }) {
+export function GroupStage({
+  item,
+  protocol,
+}: {
+  readonly item: ConsumerLabItem
+  readonly protocol: ConsumerLabInput['protocol']
+}) {
   const [box, widthPx] = useWidth()
   const partitions = item.partitions.length
   // There are ten items per second, and few of them change the layout.
   const seen = JSON.stringify(item.members.map(({ member, state, partitions: own }) => [member, state, own]))
   // oxlint-disable-next-line react-hooks/exhaustive-deps -- `seen` stands for the members
-  const layout = useMemo(() => stageLayout(item.members, partitions, widthPx), [seen, partitions, widthPx])
+  const layout = useMemo(() => groupStageLayout(item.members, partitions, widthPx), [seen, partitions, widthPx])
   const readers = new Map(
     item.members.filter(isReading).flatMap(({ member, partitions: own }) => own.map(one => [one, member] as const)),
   )
@@ -34,7 +40,7 @@ export function Stage({ item, protocol }: { readonly item: ConsumerLabItem; read
               member={member.member}
               state={member.state}
               isSlow={member.isSlow}
-              text={stateText(member, item.atMs)}
+              text={memberStateText(member, item.atMs)}
               generation={member.generation < 0 ? '' : texts.generation[protocol](member.generation)}
               partitions={member.partitions.join(', ')}
               spot={layout.cards[index] as Spot}
@@ -102,3 +108,78 @@ const Chip = memo(({ partition, x, y, sizePx, member }: ChipProps) => (
     {partition}
   </span>
 ))
+
+interface MemberCardProps {
+  readonly member: number
+  readonly state: LabMemberState
+  readonly isSlow: boolean
+  readonly text: string
+  readonly generation: string
+  readonly partitions: string
+  readonly spot: Spot
+  readonly widthPx: number
+  readonly heightPx: number
+  readonly isRoomy: boolean
+}
+
+const placed = ({ x, y }: Spot): CSSProperties => ({ transform: `translate(${x}px, ${y}px)` })
+
+const MemberCard = memo((props: MemberCardProps) => {
+  const { member, state, text, generation, partitions, isRoomy } = props
+  const name = labMemberName(member)
+  const actions = actionsFor(state, props.isSlow)
+  const place: CSSProperties = { ...placed(props.spot), width: props.widthPx, height: props.heightPx }
+  return (
+    <section
+      className={styles.card}
+      data-state={state}
+      style={{ ...place, '--member': memberColour(member) } as CSSProperties}
+      aria-label={`${name}: ${text}${partitions === '' ? '' : `, ${texts.partitions.toLowerCase()} ${partitions}`}`}
+    >
+      {isRoomy ? (
+        <div className={styles.cardHead}>
+          <strong>{name}</strong>
+          <span className={styles.state} title={text}>
+            {text}
+          </span>
+          {state === 'running' && <span className={styles.generation}>{generation}</span>}
+        </div>
+      ) : (
+        <Menu entries={actions.map(kind => menuEntry(kind, member))}>
+          <button type="button" className={styles.cardHead} aria-label={texts.actionsOf(member)} title={text}>
+            <strong>{name}</strong>
+            {state !== 'running' && <span className={styles.state}>{state}</span>}
+          </button>
+        </Menu>
+      )}
+      {isRoomy && (
+        <div className={styles.actions}>
+          {actions.map(kind => (
+            <Button key={kind} tone="quiet" title={texts.actions[kind][1]} onClick={() => act({ kind, member })}>
+              {texts.actions[kind][0]}
+            </Button>
+          ))}
+        </div>
+      )}
+    </section>
+  )
+})
+
+type Action = keyof typeof texts.actions
+
+const menuEntry = (kind: Action, member: number): MenuEntry => ({
+  label: texts.actions[kind][0],
+  hint: texts.actions[kind][1],
+  run: () => act({ kind, member }),
+})
+
+function actionsFor(state: LabMemberState, isSlow: boolean): readonly Action[] {
+  if (state === 'stopping') return []
+  if (state === 'killed' || state === 'stopped') return ['start']
+  return [state === 'paused' ? 'resume' : 'pause', isSlow ? 'fast' : 'slow', 'stop', 'kill']
+}
+
+/** The stream of the run shows the effect. If the call fails, the run has ended, which the page also shows. */
+function act(action: InputOf<'labs.consumerAct'>): void {
+  bridge.call('labs.consumerAct', action).catch(() => undefined)
+}

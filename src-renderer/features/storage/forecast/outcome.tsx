@@ -7,12 +7,12 @@ import { Status } from '../../../widgets/marks.tsx'
 import { formatTime } from '../../../widgets/time.ts'
 import type { FinishedTask } from './maintenance-buttons.tsx'
 import { texts } from './texts.ts'
-import styles from './forecast.module.css'
+import styles from './comparison.module.css'
 
 const words = texts.outcome
 
 /** What a task did to each replica, before and after. */
-export function Outcome({ finished, onClose }: { readonly finished: FinishedTask; readonly onClose: () => void }) {
+export function MaintenanceOutcome({ finished, onClose }: { readonly finished: FinishedTask; readonly onClose: () => void }) {
   const { task, run } = finished
   const timeZone = useTimeZone()
   return (

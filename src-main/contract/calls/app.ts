@@ -1,0 +1,175 @@
+import { z } from 'zod'
+import { noteCharsMax } from '../limits.ts'
+import type {
+  AppInfo,
+  AuditEntry,
+  ConnectionTestStep,
+  ConnectionView,
+  Notice,
+  Preferences,
+  SchemaFolderView,
+} from '../views/app.ts'
+import type { ConnectionHealth } from '../views/cluster.ts'
+import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
+import type { TopicMarks } from '../views/topics.ts'
+import { call, connection, nothing, onConnection, onTopic, stream } from './common.ts'
+import { connectSettings } from './connect.ts'
+import { registry, registryPort } from './registry.ts'
+import { aws, mechanism, oauth, pem } from './sign-in.ts'
+
+const preferencesPatch = z.object({
+  theme: z.enum(['system', 'light', 'dark']).optional(),
+  density: z.enum(['compact', 'comfortable']).optional(),
+  timeZone: z.string().min(1).max(64).optional(),
+  /** Merged by key; null removes one. */
+  window: z.record(z.string().min(1).max(200), z.string().max(65_536).nullable()).optional(),
+  /** The absolute path of a folder with .avsc, .avpr, .proto and .json files, which is then watched; null for none. */
+  schemaFolder: z.string().min(1).max(4_096).nullable().optional(),
+  /** Null means 8081, or the next free port. */
+  registryPort: registryPort.nullable().optional(),
+})
+
+const hostAndPort = z
+  .string()
+  .max(300)
+  .regex(/^(\[[0-9A-Fa-f:.]+\]|[^\s:,/]+):\d{1,5}$/, 'must look like host:port')
+
+/** How to connect to the brokers. Secrets are in `secrets`. */
+export const security = z.object({
+  protocol: z.enum(['plaintext', 'tls', 'sasl-plaintext', 'sasl-tls']),
+  mechanism: mechanism.nullable().default(null),
+  /** For OAUTHBEARER this is the client id, for AWS_MSK_IAM the access key. */
+  username: z.string().min(1).max(1_000).nullable().default(null),
+  /** Trusted certificate authorities, instead of the system's. */
+  caPem: pem.nullable().default(null),
+  certificatePem: pem.nullable().default(null),
+  /**
+   * The host name that the certificates must have, if it differs from the actual hosts. SNI still uses the name of each broker.
+   */
+  serverName: z.string().min(1).max(253).nullable().default(null),
+  /** False accepts any certificate. Only for tests, which the window points out. */
+  verify: z.boolean().default(true),
+  /** False accepts a trusted certificate with any name. Default: true. */
+  verifyName: z.boolean().optional(),
+  oauth: oauth.nullable().optional(),
+  aws: aws.nullable().optional(),
+})
+
+/** Encrypted with the system's keychain. Without one, kept in memory until the app ends. The window can never read them. */
+const secrets = z.object({
+  password: z.string().max(10_000).nullable().optional(),
+  keyPem: pem.nullable().optional(),
+  /** Decrypts `keyPem`, which is stored without it. */
+  keyPassword: z.string().max(10_000).nullable().optional(),
+  /** For temporary AWS keys. */
+  sessionToken: z.string().max(10_000).nullable().optional(),
+  registryPassword: z.string().max(10_000).nullable().optional(),
+  registryToken: z.string().max(20_000).nullable().optional(),
+  registryKeyPem: pem.nullable().optional(),
+  registryProxyPassword: z.string().max(10_000).nullable().optional(),
+  connectPassword: z.string().max(10_000).nullable().optional(),
+  connectToken: z.string().max(20_000).nullable().optional(),
+  connectKeyPem: pem.nullable().optional(),
+  connectProxyPassword: z.string().max(10_000).nullable().optional(),
+})
+
+export const newConnection = z.object({
+  name: z.string().min(1).max(100),
+  bootstrap: z.array(hostAndPort).min(1).max(100),
+  readOnly: z.boolean().default(true),
+  colour: z.string().max(32).nullable().default(null),
+  security: security.nullable().default(null),
+  secrets: secrets.nullable().default(null),
+  registry: registry.nullable().default(null),
+  connect: connectSettings.nullable().optional(),
+  /** If false, the connection is dropped when the app ends. */
+  isKept: z.boolean().default(true),
+})
+
+export const changedConnection = z.object({
+  connection,
+  name: z.string().min(1).max(100).optional(),
+  readOnly: z.boolean().optional(),
+  colour: z.string().max(32).nullable().optional(),
+  bootstrap: z.array(hostAndPort).min(1).max(100).optional(),
+  security: security.nullable().optional(),
+  /** Replaces the given secrets. Null deletes one. */
+  secrets: secrets.nullable().optional(),
+  registry: registry.nullable().optional(),
+  connect: connectSettings.nullable().optional(),
+})
+
+export const connectionToTest = z.object({
+  bootstrap: z.array(hostAndPort).min(1).max(100),
+  security: security.nullable().default(null),
+  secrets: secrets.nullable().default(null),
+  /** Missing secrets are taken from this connection. */
+  connection: connection.nullable().default(null),
+  /** If given, these are tested as the last steps. */
+  registry: registry.nullable().optional(),
+  connect: connectSettings.nullable().optional(),
+})
+
+const watchHealth = z.object({
+  connections: z.array(connection).max(1_000),
+})
+
+/** Changes only what is given. An empty note deletes it. */
+const setMarks = onTopic.extend({ isFavourite: z.boolean().optional(), note: z.string().max(noteCharsMax).optional() })
+
+const readSettings = z.object({
+  text: z.string().max(200_000),
+  /** One of the `clusters` that an earlier answer named. */
+  cluster: z.string().max(10_000).optional(),
+})
+
+const readKeyStore = z.object({
+  /** In base64. */
+  content: z.string().max(6_000_000),
+  /** Passwords to try. */
+  passwords: z.array(z.string().max(10_000)).max(10).default([]),
+})
+
+const audit = z.object({
+  /** Null means all other clusters. */
+  connection: connection.nullable().default(null),
+})
+
+export const propertyName = z.string().min(1).max(200)
+
+export const appCalls = {
+  'app.info': call<AppInfo>()(nothing),
+  /** The notices since the app was started (at most 200), then new ones. */
+  'app.notices': stream<Notice>()(nothing),
+  /** Opens the system's dialog. Null if it was cancelled. Only the desktop program has one. */
+  'app.chooseFolder': call<string | null>()(nothing),
+  'settings.read': call<Preferences>()(nothing),
+  'settings.write': call<Preferences>()(preferencesPatch),
+  /** The schema folder: its current content, then every change. */
+  'schemas.watch': stream<SchemaFolderView>()(nothing),
+
+  /** The whole list, initially and after every change. */
+  'connections.watch': stream<readonly ConnectionView[]>()(nothing),
+  'connections.add': call<ConnectionView>()(newConnection),
+  'connections.update': call<ConnectionView>()(changedConnection),
+  'connections.remove': call<null>()(onConnection),
+  /**
+   * Changes to other clusters, and resets of the local one: first the stored entries (at most 1,000, also from earlier runs),
+   * then new ones.
+   */
+  'connections.audit': stream<AuditEntry>()(audit),
+  'connections.test': call<readonly ConnectionTestStep[]>()(connectionToTest),
+  /**
+   * Client settings in any common format: properties, YAML, JSON, command-line arguments, source code. Files that they refer to
+   * are read.
+   */
+  'connections.readSettings': call<PastedConnection>()(readSettings),
+  /** PKCS12, JKS or PEM. */
+  'connections.readKeyStore': call<KeyStoreContents>()(readKeyStore),
+
+  /** Each cluster as soon as it answers or fails, then every five seconds. One that refuses the sign-in is not asked again. */
+  'health.watch': stream<readonly ConnectionHealth[]>()(watchHealth),
+  /** Favourites and notes of topics, initially and after every change. */
+  'marks.watch': stream<TopicMarks>()(onConnection),
+  'marks.set': call<null>()(setMarks),
+} as const

@@ -1,0 +1,131 @@
+import { z } from 'zod'
+import type { Histogram, ScanItem, TailItem } from '../views/search.ts'
+import type { TraceItem } from '../views/trace.ts'
+import { call, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+import { decoder, fields, start } from './records.ts'
+
+const reading = {
+  /** Null means all partitions. */
+  partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
+  isolation: z.enum(['read-committed', 'read-uncommitted']).default('read-committed'),
+  keyDecoder: decoder.default('auto'),
+  valueDecoder: decoder.default('auto'),
+  fields,
+  /** Fills `RecordRow.batch`. */
+  batchFacts: z.boolean().default(false),
+}
+
+const text = z.string().min(1).max(10_000)
+
+export const filter = z.discriminatedUnion('kind', [
+  z.object({
+    kind: z.literal('text'),
+    text,
+    /** Where to look. */
+    in: z.enum(['key', 'value', 'headers', 'any']).default('any'),
+    caseSensitive: z.boolean().default(false),
+    /** True if the text must match completely, not only a part. */
+    isWhole: z.boolean().optional(),
+  }),
+  /** A regular expression of JavaScript, with no flag other than `i`. */
+  z.object({
+    kind: z.literal('regex'),
+    pattern: text,
+    in: z.enum(['key', 'value', 'headers', 'any']).default('any'),
+    caseSensitive: z.boolean().default(false),
+  }),
+  /** Exactly these bytes as the key, in base64. */
+  z.object({ kind: z.literal('exactKey'), key: z.base64().max(1_500_000) }),
+  /** A header with this name and, if given, this text. */
+  z.object({ kind: z.literal('header'), name: text, value: z.string().max(10_000).nullable().default(null) }),
+  /** A field of a value decoded as JSON, such as `lines[0].price`. Compared as numbers or times if both sides are. */
+  z.object({
+    kind: z.literal('path'),
+    path: text,
+    operator: z.enum(['=', '!=', '<', '<=', '>', '>=', 'contains', 'exists']),
+    operand: z.string().max(10_000).default(''),
+    /** For times without a time zone, on both sides. Default: UTC. */
+    timeZone: z.string().min(1).max(64).optional(),
+  }),
+  /**
+   * A JavaScript expression with `key, value, headers, offset, partition, timestamp`. It runs in isolation, with a time limit.
+   * Integers above 2^53 are BigInts, which compare and calculate exactly with numbers and digits.
+   */
+  z.object({ kind: z.literal('javascript'), expression: z.string().min(1).max(20_000) }),
+])
+
+/** Reads all records of a range, until the range is finished, `hitsMax` are found, or it is cancelled. */
+const scanRecords = onTopic.extend({
+  ...reading,
+  filter,
+  /** Where to start in each partition. `newest` scans backwards from the end in slices, so that the newest hits come first. */
+  start: start.default({ kind: 'oldest' }),
+  /** Excludes records at or after this time. Null means up to the current end. */
+  untilMs: timestampMs.nullable().default(null),
+  /**
+   * Reads exactly these ranges, in the direction of `start`: the `remaining` ranges of a scan that ended early. Null means
+   * everything between `start` and `untilMs`.
+   */
+  ranges: z
+    .array(z.object({ partition, fromOffset: offset, toOffset: offset }))
+    .max(20_000)
+    .nullable()
+    .default(null),
+  hitsMax: z.number().int().min(1).max(100_000).default(1_000),
+})
+
+const testFilter = z.object({
+  filter,
+  connection: z.string().min(1).max(64),
+  topic: onTopic.shape.topic,
+  partition,
+  offset,
+  keyDecoder: decoder.default('auto'),
+  valueDecoder: decoder.default('auto'),
+})
+
+const tailRecords = onTopic.extend({
+  ...reading,
+  /**
+   * The maximum number of rows per second. If there are more, only some are sent, and the item contains the number of the others.
+   */
+  rowsPerSecondMax: z.number().int().min(1).max(10_000).default(200),
+  filter: filter.nullable().default(null),
+  /** Continues an earlier live view: the `next` of its last item. Null starts with new records. */
+  from: z.array(offset).min(1).max(10_000).readonly().nullable().default(null),
+})
+
+const histogram = onTopic.extend({
+  partitions: reading.partitions,
+  /** Null means the whole topic. */
+  fromMs: timestampMs.nullable().default(null),
+  toMs: timestampMs.nullable().default(null),
+  buckets: z.number().int().min(1).max(500).default(120),
+})
+
+/** Searches all topics for a text. */
+const followTrace = onConnection.extend({
+  text: z.string().min(1).max(10_000),
+  /** `key` finds keys that are equal to the text. The others find texts that contain it. */
+  in: z.enum(['headers', 'key', 'any']),
+  /** Null means from the start. */
+  fromMs: timestampMs.nullable().default(null),
+  /** Null means up to the current end. */
+  untilMs: timestampMs.nullable().default(null),
+  /** Null means all except internal topics. */
+  topics: z.array(topicName).max(100_000).readonly().nullable().default(null),
+  recordsMax: z.number().int().min(1).max(10_000).default(500),
+})
+
+export const searchCalls = {
+  /** Reads all records of a range and returns those that match. Ends after the range, or with its signal. */
+  'records.scan': stream<ScanItem>()(scanRecords),
+  /** Tests a filter with one record. Throws BAD_INPUT for an invalid filter. */
+  'records.testFilter': call<boolean>()(testFilter),
+  /** New records as they arrive. */
+  'records.tail': stream<TailItem>()(tailRecords),
+  'records.histogram': call<Histogram>()(histogram),
+
+  /** All records of all topics that have one text: a trace id, a correlation id, a key. Ends by itself, or with its signal. */
+  'trace.follow': stream<TraceItem>()(followTrace),
+} as const
