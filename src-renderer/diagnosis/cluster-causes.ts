@@ -1,4 +1,5 @@
-import type { ClusterOverview, LocalClusterView } from '../../src-main/contract/views/cluster.ts'
+import type { ClusterOverview } from '../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
 import { troubleTones } from '../common/cluster-state.ts'
 import { isLate } from '../common/late-group.ts'
@@ -36,7 +37,7 @@ const clusterCauses = {
   'broker down': brokerDown,
   'disk failed': ({ overview }) => {
     const brokers = withFailedDisk(overview)
-    return ifAny(brokers.length, () => ({ tone: 'bad', ...words.diskFailed(namesOf(brokers)) }))
+    return ifAny(brokers.length, () => ({ tone: troubleTones.underReplicated, ...words.diskFailed(namesOf(brokers)) }))
   },
   'replica out of sync': ({ overview }) =>
     ifAny(overview?.health.underReplicated, count => ({ tone: troubleTones.underReplicated, ...words.underReplicated(count) })),

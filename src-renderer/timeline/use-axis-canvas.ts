@@ -1,13 +1,10 @@
-import { useEffect, useMemo, useRef } from 'react'
-import type { RefObject } from 'react'
+import { useEffect, useLayoutEffect, useMemo, useRef, type RefObject } from 'react'
 import { useIsActiveTab } from '../bridge/active.ts'
 import { useLatestValue } from '../bridge/use-latest-value.ts'
 import { browserFrames } from '../charts/axis-glide.ts'
 import { useTheme } from '../preferences/use-appearance.ts'
-import { AxisView } from './axis-view.ts'
-import type { AxisState } from './axis-view.ts'
-import { brushOf } from './brush.ts'
-import type { Brush } from './brush.ts'
+import { AxisView, type AxisState } from './axis-view.ts'
+import { brushOf, type TimelineBrush } from './brush.ts'
 
 const [tickMinMs, tickMaxMs] = [100, 1_000]
 
@@ -44,7 +41,7 @@ export interface CanvasSize {
 export function useAxisCanvas(
   view: AxisView,
   size: CanvasSize,
-  paint: (brush: Brush, state: AxisState) => void,
+  paint: (brush: TimelineBrush, state: AxisState) => void,
 ): RefObject<HTMLCanvasElement | null> {
   const { canvas, schedule } = useCanvas(size, brush => paint(brush, view.store.getState()))
   useEffect(() => view.store.subscribe(() => schedule.current()), [view, schedule])
@@ -52,7 +49,7 @@ export function useAxisCanvas(
 }
 
 /** A canvas that is painted again when the component renders. */
-export function useCanvas({ widthPx, heightPx }: CanvasSize, paint: (brush: Brush) => void) {
+export function useCanvas({ widthPx, heightPx }: CanvasSize, paint: (brush: TimelineBrush) => void) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const latest = useLatestValue(paint)
   // Renders again when the theme changes.
@@ -86,10 +83,20 @@ function fit(canvas: HTMLCanvasElement | null, widthPx: number, heightPx: number
   canvas.height = Math.round(heightPx * devicePixelRatio)
 }
 
-function draw(canvas: HTMLCanvasElement | null, paint: (brush: Brush) => void): void {
+function draw(canvas: HTMLCanvasElement | null, paint: (brush: TimelineBrush) => void): void {
   const context = canvas?.getContext('2d')
   if (context === null || context === undefined) return
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0)
   context.clearRect(0, 0, context.canvas.width, context.canvas.height)
   paint(brushOf(context))
+}
+
+/**
+ * Runs a function after each render and whenever the view changes. What moves with the axis changes its elements this way: React would
+ * need too much of each frame.
+ */
+export function useWithView(view: AxisView, apply: (state: AxisState) => void): void {
+  const latest = useLatestValue(apply)
+  useLayoutEffect(() => latest.current(view.store.getState()))
+  useEffect(() => view.store.subscribe(state => latest.current(state)), [view, latest])
 }

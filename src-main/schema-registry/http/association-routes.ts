@@ -1,15 +1,22 @@
 import { randomUUID } from 'node:crypto'
-import { associate, type Associated, dissociate } from '../associations/associate.ts'
-import { type AssociationFilter, invalidAssociation, matching, type Resource } from '../associations/association.ts'
+import { associate, dissociate, type Associated, type Wish } from '../associations/associate.ts'
+import {
+  invalidAssociation,
+  invalidAssociation as invalid,
+  matching,
+  type AssociationFilter,
+  type AssociatedResource,
+} from '../associations/association.ts'
+import { checkRules } from '../check-rules.ts'
 import { latestOf } from '../find.ts'
 import type { ParsedVersions } from '../parsed-versions.ts'
-import { errorCode, Refusal } from '../refusal.ts'
-import type { SchemaVersion } from '../storage/records.ts'
+import { registryCodes, RegistryRefusal } from '../refusal.ts'
+import type { StoredVersion } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
-import type { Decision, SchemaWriter } from '../storage/schema-writer.ts'
-import { askedIn, associationTypeOf, filterOf, itemsOf, type Members, resourceOf, wishesOf } from './association-requests.ts'
-import { flag, pageOf, subjectOf } from './given.ts'
-import { MultiStatus, type RegistryRequest, type Routes } from './router.ts'
+import type { RegistryDecision, SchemaWriter } from '../storage/schema-writer.ts'
+import { inContext } from '../subject-name.ts'
+import { checkNotGlobal, queryFlag, requestedPart, schemaOf, servedSubject, subjectOf } from './given.ts'
+import { contextName, MultiStatus, type RegistryRequest, type Routes } from './router.ts'
 import { versionView } from './views.ts'
 
 interface Parts {
@@ -23,9 +30,9 @@ const nothing: Associated = { associations: [], versions: new Map() }
 /** Routes that tie topics to subjects. */
 export function associationRoutes(parts: Parts): Routes {
   const list = (request: RegistryRequest, filter: AssociationFilter) =>
-    pageOf(matching(parts.state.associations(), { ...filterOf(request), ...filter }), request)
+    requestedPart(matching(parts.state.associations(), { ...filterOf(request), ...filter }), request)
   const put = async (request: RegistryRequest, body: Members, isCreation: boolean) => {
-    const resource = resourceOf(body, flag(request, 'dryRun'))
+    const resource = resourceOf(body, queryFlag(request, 'dryRun'))
     return resourceView(resource, await written(parts, request, resource, itemsOf(body, 'associations'), isCreation))
   }
   return {
@@ -45,8 +52,8 @@ export function associationRoutes(parts: Parts): Routes {
     'DELETE /associations/resources/{resourceId}': request =>
       decided(parts, request, now => {
         const found = matching(now.associations(), { ...filterOf(request), ...request.path, lifecycles: [] })
-        if (found.length > 0) return dissociate(now, found, flag(request, 'cascadeLifecycle'))
-        throw new Refusal(errorCode.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
+        if (found.length > 0) return dissociate(now, found, queryFlag(request, 'cascadeLifecycle'))
+        throw new RegistryRefusal(registryCodes.associationNotFound, `Association for '${request.path['resourceId']}' not found.`)
       }),
     'POST /associations:batchGet': request => eachOf(request, members => described(parts.state, request, members)),
     'POST /associations:batchMutate': request => eachOf(request, members => mutated(parts, request, members)),
@@ -57,15 +64,21 @@ export function associationRoutes(parts: Parts): Routes {
 const decided = async <T>(
   { state, writer }: Parts,
   request: RegistryRequest,
-  decide: (now: RegistryView) => Decision<T>,
-): Promise<T> => (flag(request, 'dryRun') ? decide(state).answer : await writer.write(decide))
+  decide: (now: RegistryView) => RegistryDecision<T>,
+): Promise<T> => (queryFlag(request, 'dryRun') ? decide(state).answer : await writer.write(decide))
 
-async function written(parts: Parts, request: RegistryRequest, resource: Resource, all: readonly Members[], isCreation: boolean) {
+async function written(
+  parts: Parts,
+  request: RegistryRequest,
+  resource: AssociatedResource,
+  all: readonly Members[],
+  isCreation: boolean,
+) {
   const given = { resource, isCreation, nowMs: Date.now(), newGuid: randomUUID }
   const answer = await decided(parts, request, now =>
     associate(now, parts.parsed, { ...given, wishes: wishesOf(now, request, all) }),
   )
-  return flag(request, 'dryRun') ? nothing : answer
+  return queryFlag(request, 'dryRun') ? nothing : answer
 }
 
 /** The requests of a batch succeed or fail one by one. */
@@ -75,7 +88,7 @@ async function eachOf(request: RegistryRequest, answer: (members: Members) => ob
     try {
       results.push({ result: await answer(members) })
     } catch (error) {
-      if (!(error instanceof Refusal)) throw error
+      if (!(error instanceof RegistryRefusal)) throw error
       results.push({ error: { error_code: error.code, message: error.message } })
     }
   }
@@ -86,16 +99,16 @@ function described(state: RegistryView, request: RegistryRequest, members: Membe
   const asked = askedIn(members)
   const associations = matching(state.associations(), asked)
   const latest = associations.flatMap(({ associationType, subject }) => {
-    const version = flag(request, 'includeSchemas') ? latestOf(state, subject) : undefined
+    const version = queryFlag(request, 'includeSchemas') ? latestOf(state, subject) : undefined
     return version === undefined ? [] : [[associationType, version] as const]
   })
   return resourceView(associations[0] ?? asked, { associations, versions: new Map(latest) })
 }
 
 async function mutated(parts: Parts, request: RegistryRequest, members: Members): Promise<object> {
-  const resource = resourceOf(members, flag(request, 'dryRun'))
+  const resource = resourceOf(members, queryFlag(request, 'dryRun'))
   const { resourceId } = resource
-  const versions = new Map<string, SchemaVersion>()
+  const versions = new Map<string, StoredVersion>()
   for (const operation of itemsOf(members, 'associations')) {
     const { opType, cascadeLifecycle } = operation
     if (opType === 'CREATE' || opType === 'UPSERT')
@@ -106,7 +119,7 @@ async function mutated(parts: Parts, request: RegistryRequest, members: Members)
       await decided(parts, request, now => dissociate(now, matching(now.associations(), filter), cascadeLifecycle === true))
     } else throw invalidAssociation('opType', "must be 'CREATE', 'UPSERT' or 'DELETE'")
   }
-  if (flag(request, 'dryRun')) return resourceView(resource, nothing)
+  if (queryFlag(request, 'dryRun')) return resourceView(resource, nothing)
   // The writer has the state that the changes went into, also if they have only just created the topic.
   const associations = await parts.writer.write(now => ({ changes: [], answer: matching(now.associations(), { resourceId }) }))
   return resourceView(resource, { associations, versions })
@@ -122,4 +135,102 @@ function resourceView(
   })
   const resource = { resourceName, resourceNamespace, resourceId: resourceId || undefined, resourceType }
   return associations.length === 0 ? resource : { ...resource, associations }
+}
+
+type Members = Readonly<Record<string, unknown>>
+
+const nameCharactersMax = 256
+const itemsMax = 1_000
+
+const textOf = (given: unknown): string | undefined => (typeof given === 'string' && given !== '' ? given : undefined)
+
+/** A list of objects in a request. Refuses an empty one. */
+function itemsOf(members: Members, name: string): readonly Members[] {
+  const given = members[name]
+  if (!Array.isArray(given) || given.length === 0) throw invalid(name, 'cannot be null or empty')
+  if (given.length > itemsMax) throw invalid(name, `cannot have more than ${itemsMax} entries`)
+  if (given.some(it => typeof it !== 'object' || it === null)) throw invalid(name, 'must be a list of objects')
+  return given as Members[]
+}
+
+function nameOf(members: Members, property: string): string {
+  const name = textOf(members[property])
+  if (name === undefined) throw invalid(property, 'cannot be null or empty')
+  if (name.length > nameCharactersMax) throw invalid(property, `exceeds max length of ${nameCharactersMax}`)
+  const [illegal] = /[^\p{L}\p{Nd}_-]/u.exec(name) ?? []
+  if (illegal !== undefined) throw invalid(property, `illegal character '${illegal}'`)
+  return name
+}
+
+function resourceOf(members: Members, isDryRun: boolean): AssociatedResource {
+  const [resourceName, resourceNamespace] = [nameOf(members, 'resourceName'), nameOf(members, 'resourceNamespace')]
+  const resourceId = textOf(members['resourceId']) ?? ''
+  if (resourceId === '' && !isDryRun) throw invalid('resourceId', 'cannot be null or empty')
+  if (resourceId.length > nameCharactersMax) throw invalid('resourceId', `exceeds max length of ${nameCharactersMax}`)
+  if ((textOf(members['resourceType']) ?? 'topic') !== 'topic') throw invalid('resourceType', "must be 'topic'")
+  return { resourceName, resourceNamespace, resourceId, resourceType: 'topic' }
+}
+
+function associationTypeOf(members: Members): string {
+  const type = textOf(members['associationType']) ?? 'value'
+  if (type !== 'key' && type !== 'value') throw invalid('associationType', "must be either 'key' or 'value'")
+  return type
+}
+
+function wishesOf(state: RegistryView, request: RegistryRequest, all: readonly Members[]): readonly Wish[] {
+  const wishes = all.map(members => wishOf(state, request, members))
+  const twice = wishes.find((wish, index) => wishes.findIndex(it => it.associationType === wish.associationType) < index)
+  if (twice !== undefined) throw invalid('associationType', `Duplicate association type: ${twice.associationType}`)
+  return wishes
+}
+
+function wishOf(state: RegistryView, request: RegistryRequest, members: Members): Wish {
+  const { lifecycle = null, frozen, schema: given } = members
+  if (lifecycle !== null && lifecycle !== 'STRONG' && lifecycle !== 'WEAK')
+    throw invalid('lifecycle', "must be 'STRONG' or 'WEAK'")
+  const schema = typeof given === 'object' && given !== null ? schemaOf({ ...request, body: given as Members }) : undefined
+  checkRules(schema?.ruleSet)
+  return {
+    ...{ associationType: associationTypeOf(members), subject: subjectIn(state, request, members['subject']), schema },
+    lifecycle: lifecycle ?? undefined,
+    frozen: typeof frozen === 'boolean' ? frozen : undefined,
+    isNormalized: members['normalize'] === true,
+  }
+}
+
+function subjectIn(state: RegistryView, request: RegistryRequest, given: unknown): string | undefined {
+  if (given === undefined || given === null) return undefined
+  const name = textOf(given)
+  if (name === undefined || /\p{Cc}/u.test(name)) throw invalid('subject', 'must not be empty')
+  const context = request.query.get('context')
+  const subject = servedSubject(state, {
+    ...request,
+    path: { subject: context === null ? name : inContext(name, contextName(context)) },
+  })
+  checkNotGlobal(subject)
+  return subject
+}
+
+const filterOf = ({ query }: RegistryRequest): AssociationFilter => ({
+  resourceType: query.get('resourceType') || 'topic',
+  types: query.getAll('associationType'),
+  lifecycles: query.getAll('lifecycle'),
+})
+
+/** One question of a batch, for a resource by its id or by its name. */
+function askedIn(members: Members): AssociationFilter {
+  const [resourceId, resourceName, resourceNamespace] = ['resourceId', 'resourceName', 'resourceNamespace'].map(it =>
+    textOf(members[it]),
+  )
+  if (resourceId === undefined && resourceName === undefined)
+    throw invalid('resourceId', 'either resourceId or resourceName must be specified')
+  if (resourceName !== undefined && resourceNamespace === undefined)
+    throw invalid('resourceNamespace', 'resourceNamespace is required when resourceName is specified')
+  const { associationTypes: types, lifecycle } = members
+  return {
+    ...(resourceId === undefined ? { resourceName, resourceNamespace } : { resourceId }),
+    resourceType: textOf(members['resourceType']) ?? 'topic',
+    types: Array.isArray(types) ? types : [],
+    lifecycles: typeof lifecycle === 'string' ? [lifecycle] : [],
+  }
 }

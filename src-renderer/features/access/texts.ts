@@ -1,8 +1,8 @@
 import type { AccessRuleView, QuotaView } from '../../../src-main/contract/views/access.ts'
-import type { ClientView, PermissionView } from '../../../src-main/contract/views/cluster.ts'
+import type { ClientView, PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatCount, plural } from '../../widgets/format.ts'
 
-const nameOf = (principal: string): string =>
+export const principalName = (principal: string): string =>
   principal === 'User:*'
     ? 'everybody'
     : principal === 'User:ANONYMOUS'
@@ -22,7 +22,7 @@ const entityNames = { user: 'user', 'client-id': 'client ID', ip: 'address' }
 /** All texts about users and rules. */
 export const texts = {
   page: 'Access',
-  nameOf,
+  nameOf: principalName,
   operation,
   resource: (type: string): string => resources[type] ?? type.toLowerCase(),
   summary: (users: number, topics: number) => `${plural(users, 'user')}, ${plural(topics, 'topic')}`,
@@ -86,7 +86,7 @@ export const texts = {
   refusals: {
     label: 'Refusals',
     title: (principal: string, name: string, type: string, resource: string) =>
-      `${nameOf(principal)} may not ${operation(name)} ${type === 'TOPIC' ? '' : `the ${resources[type] ?? type} `}${type === 'CLUSTER' ? '' : resource}`.trim(),
+      `${principalName(principal)} may not ${operation(name)} ${type === 'TOPIC' ? '' : `the ${resources[type] ?? type} `}${type === 'CLUSTER' ? '' : resource}`.trim(),
     detail: (count: number, since: string, client: string) => `Refused ${plural(count, 'time')} since ${since}: ${client}.`,
     client: (id: string, host: string) => (id === '' ? `a client at ${host}` : `client ${id} at ${host}`),
     proposal: 'The smallest rule that is enough',
@@ -125,7 +125,7 @@ export const texts = {
   },
 
   user: {
-    title: (principal: string) => `What may ${nameOf(principal)} do?`,
+    title: (principal: string) => `What may ${principalName(principal)} do?`,
     superUser: 'Everything. It is a super user, so no rule applies to it.',
     search: 'Resource',
     searchHint: 'Type any name to ask about it, also one that does not exist yet.',
@@ -207,45 +207,6 @@ export const texts = {
     removed: 'Quota deleted',
   },
 
-  tokens: {
-    noun: 'token',
-    table: 'Delegation tokens',
-    ...{
-      id: 'Token ID',
-      owner: 'Owner',
-      requester: 'Requested by',
-      renewers: 'Renewers',
-      expires: 'Expires',
-      ends: 'Renewable until',
-    },
-    missing: 'Delegation tokens are not available here',
-    why: {
-      disabled: 'The brokers need the property delegation.token.secret.key for them. A local cluster gets it when you secure it.',
-      'not-signed-in': 'Brokers only tell a user who signs in with a password or a certificate, and this connection does not.',
-    },
-    none: 'No delegation tokens',
-    noneHint: 'With a token, a job signs in as its owner for a while, without knowing the password.',
-    add: 'Add token',
-    addAction: 'Create token',
-    ownerHint: 'The user whose permissions it has. Empty: the user of this connection.',
-    renewersHint: 'Who may renew and delete it besides the owner, with commas between them.',
-    life: 'Renewable for',
-    period: 'Valid from now for',
-    periodHint: 'Such as 12 h or 7 d. Empty: as long as the brokers allow.',
-    periodWrong: 'Enter a time such as 12 h or 7 d.',
-    created: 'Token created',
-    copy: 'Copy sign-in for Java',
-    copied: 'Sign-in copied, with the secret of the token',
-    renew: 'Renew…',
-    renewTitle: 'Renew this token',
-    renewAction: 'Renew token',
-    renewed: 'Token renewed',
-    removeTitle: 'Delete this token?',
-    removeAction: 'Delete token',
-    removeHint: (tokenId: string, owner: string) => `Nobody can sign in as ${nameOf(owner)} with ${tokenId} any more.`,
-    removed: 'Token deleted',
-  },
-
   rehearse: {
     hint: 'See how your applications take what happens in production. The brokers only pretend: nothing is stored, and one click undoes it.',
     mishaps: {
@@ -273,7 +234,7 @@ export const texts = {
     whose: 'Whose password',
     which: 'Which permission',
     permission: ({ operation: name, principal, resource, resourceType }: PermissionView) =>
-      `${nameOf(principal)}: ${operation(name)} ${resource === '*' ? 'any topic' : `${resources[resourceType]} ${resource}`}`,
+      `${principalName(principal)}: ${operation(name)} ${resource === '*' ? 'any topic' : `${resources[resourceType]} ${resource}`}`,
     undo: 'Undo',
     running: (title: string) => `A rehearsal is running: ${title.toLowerCase()}.`,
     clients: 'What applications did',
@@ -294,10 +255,10 @@ export const texts = {
     title: 'Learn what an application needs',
     user: 'User of the application',
     begin: 'Allow everything and learn',
-    running: (principal: string) => `${nameOf(principal)} may do everything for now.`,
+    running: (principal: string) => `${principalName(principal)} may do everything for now.`,
     noted: (count: number) => `Use the application. It has needed ${plural(count, 'permission')} so far.`,
     finish: 'Finish',
-    result: (principal: string) => `What ${nameOf(principal)} needs`,
+    result: (principal: string) => `What ${principalName(principal)} needs`,
     nothing: 'It did nothing while it was watched. Learn again, and use the application meanwhile.',
     incomplete: 'There was more than the brokers note, so these rules may not be enough.',
     formats: 'Format',

@@ -1,16 +1,16 @@
-import { useEffect } from 'react'
 import { Check, RefreshCw, X } from 'lucide-react'
+import { useEffect } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { Button } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { FailureText } from '../../widgets/states.tsx'
-import { draftOf, testOf, usesSasl, usesTls } from './draft.ts'
-import { testSummary } from './test-steps.ts'
-import type { TestStep } from './test-steps.ts'
-import { useTest } from './use-test.ts'
 import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
+import { connectionDraftOf, testOf, draftUsesSasl, draftUsesTls } from './draft.ts'
+import { testSummary, type TestStep } from './test-steps.ts'
 import { texts } from './texts.ts'
+import { useTest } from './use-test.ts'
 
 const words = texts.failing
 
@@ -24,12 +24,13 @@ interface FailingStepProps {
 /** Tests a cluster that does not answer, and shows the step at which it fails. */
 export function FailingStep({ view, onEdit, onAgain }: FailingStepProps) {
   const test = useTest()
-  const draft = draftOf(view)
+  const draft = connectionDraftOf(view)
   const run = () => void test.run({ ...testOf(draft, view.id), registry: null, connect: null })
   const latest = useLatestValue(run)
   useEffect(() => latest.current(), [latest])
   const steps = test.steps?.filter(
-    ({ step, state }) => state === 'failed' || ((step !== 'tls' || usesTls(draft)) && (step !== 'sasl' || usesSasl(draft))),
+    ({ step, state }) =>
+      state === 'failed' || ((step !== 'tls' || draftUsesTls(draft)) && (step !== 'sasl' || draftUsesSasl(draft))),
   )
   const failed = steps?.find(({ state }) => state === 'failed')
   const again = () => {
@@ -72,7 +73,7 @@ const Path = ({ steps }: { readonly steps: readonly TestStep[] }) => (
       <li key={step} data-state={state}>
         <i aria-hidden>{state === 'ok' ? <Check size={13} /> : state === 'failed' && <X size={13} />}</i>
         {title}
-        <span className="visually-hidden">: {texts.test.states[state]}</span>
+        <span className="visually-hidden">: {dialogTexts.test.states[state]}</span>
       </li>
     ))}
   </ol>
@@ -81,5 +82,5 @@ const Path = ({ steps }: { readonly steps: readonly TestStep[] }) => (
 const ticketText = ({ name, bootstrap }: ConnectionView, steps: readonly TestStep[]): string =>
   [
     `${name} (${bootstrap.join(', ')})`,
-    ...steps.map(it => `${it.title}: ${texts.test.states[it.state]} ${it.detail}`.trim()),
+    ...steps.map(it => `${it.title}: ${dialogTexts.test.states[it.state]} ${it.detail}`.trim()),
   ].join('\n')

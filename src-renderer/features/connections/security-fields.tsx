@@ -1,13 +1,24 @@
+import { useState } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { TextArea, TextField } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
-import { usesSasl, usesTls } from './draft.ts'
-import type { Draft, DraftProblems, Mechanism, Protocol } from './draft.ts'
-import { SignInFields } from './sign-in-fields.tsx'
-import { TlsFields } from './tls-fields.tsx'
 import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
+import {
+  credentialWords,
+  draftUsesSasl,
+  draftUsesTls,
+  type Draft,
+  type DraftProblems,
+  type Mechanism,
+  type Protocol,
+} from './draft.ts'
+import { SecretField } from './secret-field.tsx'
+import { needsPassword, type SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
+import { TlsFields } from './tls-fields.tsx'
 
-const words = texts.security
+const words = dialogTexts.security
 
 export interface FieldsProps {
   readonly draft: Draft
@@ -45,7 +56,7 @@ export function SecurityFields(props: FieldsProps) {
           options={protocols}
           onChange={protocol => change({ protocol })}
         />
-        {usesSasl(draft) && (
+        {draftUsesSasl(draft) && (
           <Select<Mechanism>
             label={words.mechanism}
             value={draft.mechanism}
@@ -57,9 +68,167 @@ export function SecurityFields(props: FieldsProps) {
           <span className="warn">{words.clearPassword}</span>
         )}
       </div>
-      {usesSasl(draft) && <span className="muted">{words.noKerberos}</span>}
-      {usesSasl(draft) && <SignInFields {...props} />}
-      {usesTls(draft) && <TlsFields {...props} />}
+      {draftUsesSasl(draft) && <span className="muted">{words.noKerberos}</span>}
+      {draftUsesSasl(draft) && <SignInFields {...props} />}
+      {draftUsesTls(draft) && <TlsFields {...props} />}
     </fieldset>
+  )
+}
+
+const tokenSources: readonly { readonly value: SignInDraft['tokenFrom']; readonly label: string; readonly hint: string }[] = [
+  { value: 'endpoint', label: dialogTexts.signIn.fromEndpoint, hint: dialogTexts.signIn.fromEndpointHint },
+  { value: 'command', label: dialogTexts.signIn.fromCommand, hint: dialogTexts.signIn.fromCommandHint },
+]
+const keySources: readonly { readonly value: SignInDraft['awsCredentials']; readonly label: string; readonly hint: string }[] = [
+  { value: 'profile', label: dialogTexts.signIn.fromProfile, hint: dialogTexts.signIn.fromProfileHint },
+  { value: 'environment', label: dialogTexts.signIn.fromEnvironment, hint: dialogTexts.signIn.fromEnvironmentHint },
+  { value: 'keys', label: dialogTexts.signIn.fromHere, hint: dialogTexts.signIn.fromHereHint },
+]
+
+/** The fields for signing in with the chosen mechanism. */
+function SignInFields(props: FieldsProps) {
+  const { draft } = props
+  return (
+    <>
+      {draft.mechanism === 'OAUTHBEARER' && <OauthFields {...props} />}
+      {draft.mechanism === 'AWS_MSK_IAM' && <AwsFields {...props} />}
+      {needsPassword(draft) && <UserFields {...props} />}
+    </>
+  )
+}
+
+function UserFields({ draft, change, problems, kept }: FieldsProps) {
+  const fields = credentialWords(draft.mechanism)
+  return (
+    <div className={styles.pair}>
+      <TextField
+        label={fields.user}
+        value={draft.username}
+        onChange={username => change({ username })}
+        error={problems.username}
+      />
+      <SecretField
+        label={fields.password}
+        value={draft.password}
+        isKept={kept?.password === true}
+        onChange={password => change({ password })}
+        error={problems.password}
+      />
+      {draft.mechanism === 'AWS_MSK_IAM' && (
+        <SecretField
+          label={dialogTexts.signIn.sessionToken}
+          value={draft.sessionToken}
+          isKept={kept?.sessionToken === true}
+          onChange={sessionToken => change({ sessionToken })}
+        />
+      )}
+    </div>
+  )
+}
+
+function OauthFields({ draft, change, problems }: FieldsProps) {
+  return (
+    <>
+      <div className={styles.choices}>
+        <Select
+          label={dialogTexts.signIn.tokenFrom}
+          value={draft.tokenFrom}
+          options={tokenSources}
+          onChange={tokenFrom => change({ tokenFrom })}
+        />
+      </div>
+      {draft.tokenFrom === 'command' ? (
+        <TextArea
+          label={dialogTexts.signIn.command}
+          rows={2}
+          value={draft.command}
+          onChange={command => change({ command })}
+          placeholder="gcloud auth print-access-token"
+          hint={dialogTexts.signIn.commandHint}
+          error={problems.command}
+        />
+      ) : (
+        <div className={styles.pair}>
+          <TextField
+            label={dialogTexts.signIn.endpoint}
+            mono
+            value={draft.tokenUrl}
+            onChange={tokenUrl => change({ tokenUrl })}
+            placeholder="https://login.example.com/oauth2/token"
+            error={problems.tokenUrl}
+          />
+          <TextField
+            label={dialogTexts.signIn.scope}
+            value={draft.scope}
+            onChange={scope => change({ scope })}
+            placeholder={dialogTexts.signIn.none}
+          />
+        </div>
+      )}
+      <MoreOfOauth draft={draft} change={change} problems={problems} />
+    </>
+  )
+}
+
+/** Rarely needed, so it is folded. */
+function MoreOfOauth({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
+  const isSet = draft.extensions !== '' || draft.tokenCaPem !== ''
+  const [isOpen, setOpen] = useState(isSet)
+  return (
+    <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
+      <summary>{draft.tokenFrom === 'endpoint' ? dialogTexts.signIn.moreEndpoint : dialogTexts.signIn.more}</summary>
+      <div className={styles.pair}>
+        <TextField
+          label={dialogTexts.signIn.extensions}
+          mono
+          value={draft.extensions}
+          onChange={extensions => change({ extensions })}
+          placeholder={dialogTexts.signIn.none}
+          hint={dialogTexts.signIn.extensionsHint}
+          error={problems.extensions}
+        />
+        {draft.tokenFrom === 'endpoint' && (
+          <TextArea
+            label={dialogTexts.signIn.endpointCertificates}
+            rows={2}
+            value={draft.tokenCaPem}
+            onChange={tokenCaPem => change({ tokenCaPem })}
+            placeholder={dialogTexts.tls.systemCertificates}
+          />
+        )}
+      </div>
+    </details>
+  )
+}
+
+function AwsFields({ draft, change, problems }: FieldsProps) {
+  return (
+    <div className={styles.pair}>
+      <div className={styles.beside}>
+        <Select
+          label={dialogTexts.signIn.keysFrom}
+          value={draft.awsCredentials}
+          options={keySources}
+          onChange={awsCredentials => change({ awsCredentials })}
+        />
+        {draft.awsCredentials === 'profile' && (
+          <TextField
+            label={dialogTexts.signIn.profile}
+            hideLabel
+            value={draft.awsProfile}
+            onChange={awsProfile => change({ awsProfile })}
+            placeholder="default"
+          />
+        )}
+      </div>
+      <TextField
+        label={dialogTexts.signIn.region}
+        hideLabel
+        value={draft.awsRegion}
+        onChange={awsRegion => change({ awsRegion })}
+        placeholder={dialogTexts.signIn.regionPlaceholder}
+        error={problems.awsRegion}
+      />
+    </div>
   )
 }

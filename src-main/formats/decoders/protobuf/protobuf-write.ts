@@ -3,8 +3,9 @@ import { DecodeError } from '../decoder.ts'
 import { ordinaryForm } from './protobuf-known-write.ts'
 import { ProtobufOutput } from './protobuf-output.ts'
 import { nullValueName } from './protobuf-defaults.ts'
-import { scalarWireType, type FieldType, type MessageType, type ScalarType, type EnumType } from './proto-types.ts'
-import { base64Bytes } from './protobuf-base64.ts'
+import { scalarWireType, type ScalarType } from './proto-scalars.ts'
+import type { EnumType, FieldType, MessageType } from './proto-types.ts'
+import { protobufBytes } from './protobuf-base64.ts'
 
 const depthMax = 100
 
@@ -215,7 +216,7 @@ function realNumber(json: AvroJson, type: 'float' | 'double'): number {
 }
 
 function bytesIn(json: AvroJson): Buffer {
-  const bytes = typeof json === 'string' ? base64Bytes(json) : undefined
+  const bytes = typeof json === 'string' ? protobufBytes(json) : undefined
   if (bytes === undefined) throw new Error(`${shownJson(json)} is not bytes: write them in Base64, or as "0x…"`)
   return bytes
 }

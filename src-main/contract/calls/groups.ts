@@ -1,0 +1,85 @@
+import { z } from 'zod'
+import type { GroupDetail, GroupLagLine, GroupList, LagHistory, LagItem, RebalanceEvent, Stand } from '../views/groups.ts'
+import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
+import { call, offset, onConnection, onGroup, partition, stream, timestampMs, topicName } from './common.ts'
+
+/** Without times, the last 15 minutes. Otherwise the history on disk, reduced to 2,000 samples. */
+const lagHistory = onGroup.extend({
+  fromMs: timestampMs.nullable().default(null),
+  toMs: timestampMs.nullable().default(null),
+})
+
+/** Without times, the last 15 minutes, in steps of a second. Otherwise the history on disk. */
+const lagLines = onConnection.extend({
+  fromMs: timestampMs.nullable().default(null),
+  toMs: timestampMs.nullable().default(null),
+  max: z.number().int().min(2).max(2_000).default(500),
+})
+
+const stands = onConnection.extend({
+  group: z.string().max(10_000).nullable().default(null),
+  fromMs: timestampMs,
+  toMs: timestampMs,
+})
+
+const target = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('earliest') }),
+  z.object({ kind: z.literal('latest') }),
+  z.object({ kind: z.literal('offset'), offset }),
+  /** The first record at or after this time, or the end if there is none. */
+  z.object({ kind: z.literal('time'), timestampMs }),
+  /** The time this long before now. */
+  z.object({ kind: z.literal('duration'), beforeMs: z.number().int().min(0).max(3_155_760_000_000) }),
+  /** Relative to the committed offset, limited to the offsets of the partition. */
+  z.object({ kind: z.literal('shift'), by: z.number().int().min(-Number.MAX_SAFE_INTEGER).max(Number.MAX_SAFE_INTEGER) }),
+  /** One offset per partition, as exported. */
+  z.object({
+    kind: z.literal('offsets'),
+    offsets: z
+      .array(z.object({ topic: topicName, partition, offset }))
+      .min(1)
+      .max(100_000),
+  }),
+])
+
+/** What to reset: all committed offsets of the group, or some of them. */
+const scope = z
+  .array(z.object({ topic: topicName, partitions: z.array(partition).min(1).max(10_000).nullable() }))
+  .min(1)
+  .max(1_000)
+  .nullable()
+  .default(null)
+
+const planReset = onGroup.extend({ target, scope })
+
+/** Deletes the committed offsets for a topic or some of its partitions. */
+const deleteOffsets = onGroup.extend({
+  topic: topicName,
+  partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
+})
+
+/** The moves of a plan. The current committed offsets must still equal `from`. */
+const applyReset = onGroup.extend({
+  moves: z
+    .array(z.object({ topic: topicName, partition, from: offset.nullable(), to: offset }))
+    .min(1)
+    .max(100_000),
+})
+
+export const groupsCalls = {
+  'groups.list': call<GroupList>()(onConnection),
+  'groups.detail': call<GroupDetail>()(onGroup),
+  'groups.lagHistory': call<LagHistory>()(lagHistory),
+  /** The lag of the 50 groups with the highest. */
+  'groups.lagLines': call<readonly GroupLagLine[]>()(lagLines),
+  /** Where groups stood still. */
+  'groups.stands': call<readonly Stand[]>()(stands),
+  'groups.planReset': call<ResetPlan>()(planReset),
+  'groups.applyReset': call<ResetResult>()(applyReset),
+  'groups.delete': call<null>()(onGroup),
+  /** Refused while members are subscribed to the topic. */
+  'groups.deleteOffsets': call<DeletedOffsets>()(deleteOffsets),
+  'groups.lag': stream<LagItem>()(onGroup),
+  /** First one item with the last rebalances of the group, then each new one. */
+  'groups.rebalances': stream<readonly RebalanceEvent[]>()(onGroup),
+} as const

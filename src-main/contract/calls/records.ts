@@ -1,0 +1,234 @@
+import { z } from 'zod'
+import { decodersInMenu, isValidChain } from '../decoders.ts'
+import { otherEncodings } from '../text/decode-text.ts'
+import type {
+  BytesChunk,
+  FieldAnswer,
+  Produced,
+  ProduceProgress,
+  RecordDetail,
+  RecordPage,
+  RecordSession,
+  TextChunk,
+  UsualTypes,
+} from '../views/records.ts'
+import type { InferredSchemas, TopicSchemas } from '../views/registry.ts'
+import type { RecordLocation } from '../views/storage.ts'
+import { call, connection, offset, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
+
+const decoderName = z.enum(['auto', ...decodersInMenu])
+
+/** A schema of the schema folder, with the name from `schemas.watch`: `schema:shop.Payment`. */
+type SchemaChoice = `schema:${string}`
+const schemaPattern = /^schema:[^>]{1,400}$/
+const schemaChoice = z.custom<SchemaChoice>(
+  value => typeof value === 'string' && schemaPattern.test(value),
+  'must look like schema:NAME',
+)
+
+/**
+ * Steps that convert the bytes before the last decoder: `base64>gunzip>json`, `skip-5>zstd>schema:shop.Order`. At most 8 steps.
+ * `skip-N` drops the first N bytes, `unhex` reads hex digits, `unquote` reads a JSON string. The output of each step is limited
+ * to 64 MiB.
+ */
+export type DecoderChain = `${string}>${string}`
+const chain = z.custom<DecoderChain>(
+  value => typeof value === 'string' && isValidChain(value),
+  'must be a decoder, schema:NAME, or steps and a decoder such as base64>gunzip>json',
+)
+
+export const decoder = z.union([decoderName, schemaChoice, chain])
+
+/**
+ * Payload columns: JSON paths into the decoded value (`total`, `lines[0].price`), into the key (`key:customer.id`), or a header
+ * (`header:trace-id`).
+ */
+export const fields = z.array(z.string().min(1).max(400)).max(16).readonly().default([])
+
+export const start = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('newest') }),
+  z.object({ kind: z.literal('oldest') }),
+  /** The same offset in all chosen partitions, limited to their range, or one per partition. */
+  z.object({ kind: z.literal('offset'), offset }),
+  z.object({ kind: z.literal('offsets'), offsets: z.array(z.object({ partition, offset })).min(1).max(10_000) }),
+  z.object({ kind: z.literal('time'), timestampMs }),
+])
+
+const openRecords = onTopic.extend({
+  /** Null means all partitions. */
+  partitions: z.array(partition).min(1).max(10_000).nullable(),
+  start,
+  isolation: z.enum(['read-committed', 'read-uncommitted']),
+  showControl: z.boolean().default(false),
+  /** Excludes records at or after this time; null for no end. */
+  untilMs: timestampMs.nullable().default(null),
+  fields,
+  /** Fills `RecordRow.batch`. */
+  batchFacts: z.boolean().default(false),
+  keyDecoder: decoder.default('auto'),
+  valueDecoder: decoder.default('auto'),
+  /** Includes the first page in the answer, with at most this many rows. Null leaves it out. */
+  firstRows: z.number().int().min(1).max(1_000).nullable().default(null),
+})
+
+const session = z.string().min(1).max(64)
+
+export const pageOfRecords = z.object({
+  session,
+  from: z.array(offset).min(1).max(10_000).readonly(),
+  direction: z.enum(['forward', 'backward']),
+  /** The maximum number of rows. There are fewer if the previews reach `bytesMax`, but at least one. */
+  count: z.number().int().min(1).max(1_000).default(200),
+  bytesMax: z.number().int().min(1_024).max(16_777_216).default(2_097_152),
+})
+
+const oneRecord = { connection, topic: topicName, partition, offset }
+
+const recordLocation = z.object(oneRecord)
+
+const recordDetail = z.object({ ...oneRecord, keyDecoder: decoder.default('auto'), valueDecoder: decoder.default('auto') })
+
+const part = z.union([z.enum(['key', 'value']), z.object({ header: z.number().int().min(0).max(100_000) })])
+
+/** At most 1 MiB per answer. */
+const recordBytes = z.object({
+  ...oneRecord,
+  part,
+  from: z.number().int().min(0).max(2_147_483_647),
+  length: z.number().int().min(1).max(1_048_576),
+})
+
+const recordText = recordBytes.extend({ decoder: decoder.default('auto') })
+
+/** Either a position in the text that the inspector shows, or a range of bytes, both ends included. */
+const recordField = z.object({
+  ...oneRecord,
+  part,
+  decoder: decoder.default('auto'),
+  at: z.union([
+    z.object({ char: z.number().int().min(0).max(2_147_483_647) }),
+    z.object({ from: z.number().int().min(0).max(2_147_483_647), to: z.number().int().min(0).max(2_147_483_647) }),
+  ]),
+})
+
+/** A message of a Protobuf schema, with the indexes that it had in an earlier record, if there was one. */
+const message = z.object({
+  name: z.string().min(1).max(1_000),
+  indexes: z.array(z.number().int().min(0).max(1_000_000)).min(1).max(100).readonly().optional(),
+})
+
+/** Text that the user typed. The main process encodes it. Null is a null key or a tombstone. */
+const typed = z
+  .object({
+    /** Numbers and UUIDs have the same names as the decoders. `msgpack`, `cbor`, `schema` and `registry` expect JSON. */
+    encoding: z.enum([
+      'text',
+      'json',
+      'hex',
+      'base64',
+      'int32',
+      'int64',
+      'float32',
+      'float64',
+      'uuid',
+      'msgpack',
+      'cbor',
+      'schema',
+      'registry',
+      ...otherEncodings,
+    ]),
+    text: z.string().max(16_777_216),
+    /** For the encoding `schema`. */
+    schema: schemaChoice.optional(),
+    /** For the encoding `registry`: the value is encoded with the latest schema of this subject, in the Confluent wire format. */
+    subject: z.string().min(1).max(1_000).optional(),
+    /** For a subject with a Protobuf schema. Default: its first message. */
+    message: message.optional(),
+  })
+  .nullable()
+
+const produceOne = onTopic.extend({
+  /** Null uses the default partitioner (murmur2 of the key, otherwise the least recently used partition). */
+  partition: partition.nullable().default(null),
+  key: typed.default(null),
+  value: typed.default(null),
+  headers: z
+    .array(z.object({ name: z.string().max(65_536), value: typed }))
+    .max(1_000)
+    .default([]),
+  /** Null means now. */
+  timestampMs: timestampMs.nullable().default(null),
+  acks: z.union([z.literal('all'), z.literal(1), z.literal(0)]).default('all'),
+  compression: z.enum(['none', 'gzip', 'snappy', 'lz4', 'zstd']).default('none'),
+})
+
+/**
+ * Key, value and header values may contain placeholders such as `{{counter}}` and `{{random 1 100}}`. They are listed in
+ * `contract/placeholders.ts`.
+ */
+const produceMany = produceOne.omit({ timestampMs: true }).extend({
+  /** The number of records, or of lines with a file. Null means one record, or all lines. */
+  count: z.number().int().min(1).max(1_000_000_000).nullable().default(null),
+  /** Null means as fast as possible. */
+  ratePerSecond: z.number().min(0.01).max(1_000_000).nullable().default(null),
+  /** The same seed results in the same random values. Null means different ones each time. */
+  seed: z.number().int().min(0).max(4_294_967_295).nullable().default(null),
+  /**
+   * Creates one record for each line that is not empty. `{{line}}` is the text of the line. An absolute path, or a name in the
+   * exports folder.
+   */
+  file: z.string().min(1).max(4_096).nullable().default(null),
+  /** Sends all records in one transaction. `ask` leaves it open until `records.endProduce`. Cancelling aborts it. */
+  transaction: z
+    .object({ outcome: z.enum(['commit', 'abort', 'ask']) })
+    .nullable()
+    .default(null),
+})
+
+const endProduce = z.object({ run: z.string().min(1).max(64), outcome: z.enum(['commit', 'abort']) })
+
+const sample = z.object({ connection, subject: z.string().min(1).max(10_000), message: message.optional() })
+
+const inferSchemas = onTopic.extend({
+  part: z.enum(['key', 'value']).default('value'),
+  /** The number of records to use, which are the newest. */
+  records: z.number().int().min(1).max(1_000).default(200),
+})
+
+/** Renders a template without sending anything. */
+const previewTemplate = z.object({
+  text: z.string().max(1_048_576),
+  count: z.number().int().min(1).max(100).default(3),
+  seed: z.number().int().min(0).max(4_294_967_295).nullable().default(null),
+})
+
+export const recordsCalls = {
+  /**
+   * Opens a session, which keeps readers and buffers. It ends with `records.close`. Of the others, the newest 1,024 can be used; an older
+   * one fails with NOT_FOUND, and has to be opened again at a cut.
+   */
+  'records.open': call<RecordSession>()(openRecords),
+  'records.page': call<RecordPage>()(pageOfRecords),
+  'records.close': call<null>()(z.object({ session: session })),
+  'records.detail': call<RecordDetail>()(recordDetail),
+  'records.bytes': call<BytesChunk>()(recordBytes),
+  /** The position of the record in the files of its replicas. */
+  'records.location': call<RecordLocation>()(recordLocation),
+  'records.text': call<TextChunk>()(recordText),
+  /** The innermost field at a position of the text, or around some bytes. */
+  'records.field': call<FieldAnswer>()(recordField),
+  'records.produce': call<Produced>()(produceOne),
+  /** Subjects that records of the topic use, after its name or as its newest records say; null: the connection has no registry. */
+  'records.topicSchemas': call<TopicSchemas | null>()(onTopic),
+  /** JSON that fits the newest schema of a subject, to be changed and sent. */
+  'records.sample': call<string>()(sample),
+  /** Schemas that the newest JSON records of a topic fit; null: there are none. */
+  'records.inferSchemas': call<InferredSchemas | null>()(inferSchemas),
+  'records.usualTypes': call<UsualTypes>()(inferSchemas),
+  /** Sends many records from a template or a file. Ends after the last one, or with its signal. */
+  'records.produceMany': stream<ProduceProgress>()(produceMany),
+  /** Commits or aborts the transaction of a run in the state `waiting`. */
+  'records.endProduce': call<null>()(endProduce),
+  /** The result of a template: one text per record. */
+  'records.previewTemplate': call<readonly string[]>()(previewTemplate),
+} as const
