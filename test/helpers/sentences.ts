@@ -1,4 +1,4 @@
-import type { LocalClusterView } from '../../src-main/contract/views/cluster.ts'
+import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
 import { clusterSentence } from '../../src-renderer/diagnosis/cluster-causes.ts'
 import { groupSentence } from '../../src-renderer/diagnosis/group-causes.ts'
