@@ -24,8 +24,10 @@ export function chartRows(series: readonly ChartSeries[], range: TimeRange, rows
     const last = firstAtOrAfter(points, range.toMs)
     for (let at = Math.max(0, firstAtOrAfter(points, range.fromMs) - 1); at <= last && at < points.length; at += 1) {
       const { atMs, value } = points[at] as ChartPoint
-      const step = stepOf(atMs)
-      if (!times.has(step)) times.set(step, atMs)
+      // A long gap that begins right after a value must not be lost in the step of that value.
+      const isPushed = value === null && values.has(stepOf(atMs)) && stepOf(points[at + 1]?.atMs ?? atMs) > stepOf(atMs) + 1
+      const step = stepOf(atMs) + (isPushed ? 1 : 0)
+      if (!times.has(step)) times.set(step, isPushed ? range.fromMs + step * stepMs : atMs)
       const known = values.get(step)
       // A gap is as wide as its steps without any value.
       values.set(step, value === null ? (known ?? null) : Math.max(value, known ?? value))

@@ -115,7 +115,7 @@ const columns: readonly Column<GroupSummary>[] = [
   {
     id: 'lagMs',
     title: words.lagInTime,
-    widthPx: 92,
+    widthPx: 104,
     align: 'end',
     mono: true,
     value: ({ lagMs }) => lagMs,

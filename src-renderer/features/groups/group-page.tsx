@@ -9,6 +9,7 @@ import { closeTab } from '../../navigation/tabs.ts'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { RecentStrip } from '../../timeline/recent-strip.tsx'
 import { Button, IconButton } from '../../widgets/button.tsx'
+import { classes } from '../../widgets/classes.ts'
 import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
 import { Chip, Status } from '../../widgets/marks.tsx'
 import { Menu, type MenuEntry } from '../../widgets/menu.tsx'
@@ -23,6 +24,7 @@ import { OffsetsView } from './offsets-view.tsx'
 import { RebalancesView, useRebalances } from './rebalances-view.tsx'
 import { ResetDialog } from './reset/reset-dialog.tsx'
 import { PausedShopBanner } from './shop-readers.tsx'
+import styles from './groups.module.css'
 import { texts } from './texts.ts'
 import { partitionName } from '../../common/partition-name.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
@@ -133,7 +135,7 @@ function HeadFacts({ detail }: { readonly detail: GroupDetail }) {
         <Status tone={stateTone(summary.state)}>{stateText(summary.state)}</Status>
       </Chip>
       <Chip>{words.protocol(summary.type)}</Chip>
-      <span className="muted cut">{facts.join(' · ')}</span>
+      <span className={classes('muted cut', styles.facts)}>{facts.join(' · ')}</span>
     </>
   )
 }

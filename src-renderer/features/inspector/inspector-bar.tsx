@@ -1,4 +1,4 @@
-import { Binary, Search, WrapText, X } from 'lucide-react'
+import { Binary, ChevronDown, Search, WrapText, X } from 'lucide-react'
 import type { CodeEditor } from '../../editor/monaco.ts'
 import type { RecordDetail, DecodedPart } from '../../../src-main/contract/views/records.ts'
 import { isSameRecord, markForCompare, useComparePair, type RecordId } from '../../common/compare-pair.ts'
@@ -109,6 +109,7 @@ function RecordButtons({ record, detail, choices }: InspectorBarProps) {
       <Menu align="end" entries={detail === undefined ? [] : copyEntries(record, detail)}>
         <Button tone="quiet" disabledReason={waiting}>
           {words.copy}
+          <ChevronDown aria-hidden />
         </Button>
       </Menu>
       <Button

@@ -29,7 +29,7 @@ export const texts = {
     compareWithMarked: 'Compare with marked',
     compareHint: 'Compare with another record',
     markedHint: 'Marked: now choose another record',
-    copy: 'Copy ▾',
+    copy: 'Copy',
     resend: 'Edit and resend',
     resendFailed: 'The record could not be opened for editing',
   },

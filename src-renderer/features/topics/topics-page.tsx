@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'react'
 import type { ReactNode } from 'react'
-import { Plus } from 'lucide-react'
+import { ChevronDown, Plus } from 'lucide-react'
 import type { TopicList } from '../../bridge/topic-list.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { retryTopics, useTopics } from '../../bridge/use-topics.ts'
@@ -156,7 +156,7 @@ function MarkedTools({ chosen, readOnly, onAction, onClear }: MarkedToolsProps) 
         {words.clear}
       </Button>
       <Menu entries={multipleTopicActions(chosen, readOnly, onAction)} align="end">
-        <Button>{words.actions(chosen.length)} ▾</Button>
+        <Button>{words.actions(chosen.length)}<ChevronDown aria-hidden /></Button>
       </Menu>
     </>
   )

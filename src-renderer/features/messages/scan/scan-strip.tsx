@@ -59,7 +59,7 @@ function Figures({ state }: { readonly state: ScanState }) {
     formatDuration(all.tookMs),
   ]
   return (
-    <span className={classes(styles.figures, 'muted')}>
+    <span className={classes(styles.figures, 'muted')} title={figures.filter(Boolean).join(' · ')}>
       {figures.filter(Boolean).join(' · ')}
       {all.undecodable > 0 && (
         <span className="warn" title={state.firstProblem ?? ''}>

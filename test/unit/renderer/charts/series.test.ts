@@ -65,3 +65,8 @@ it('does not move a line that begins after the range to the time of another line
     [600_000, null, 3_000],
   ])
 })
+
+it('leaves a gap where nobody watched, also if it begins right after a value', () => {
+  const points = [...line('a', [5, null], 1, 1_500).points, { atMs: 9_000, value: 7 }]
+  expect(chartRows([{ ...line('a', []), points }], range, 10).map(row => row.s0)).toEqual([5, null, 7])
+})
