@@ -1,7 +1,7 @@
 import { registryCodes, RegistryRefusal } from './refusal.ts'
 import type { StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-view.ts'
-import { type CompatibilityLevel, defaultLevel, defaultMode, type Mode, type RegistrySettings } from './settings.ts'
+import { type CompatibilityLevel, defaultLevel, defaultMode, type Mode, type SubjectSettings } from './settings.ts'
 import { bareSubject, contextOfSubject, contextScope, defaultContext, globalContext, inContext } from './subject-name.ts'
 
 export const subjectNotFound = (subject: string): RegistryRefusal =>
@@ -76,7 +76,7 @@ export function schemasWithId(state: RegistryView, id: number, subject: string):
 export function settingsFor(
   state: RegistryView,
   subject: string | null,
-): RegistrySettings & { readonly compatibilityLevel: CompatibilityLevel } {
+): SubjectSettings & { readonly compatibilityLevel: CompatibilityLevel } {
   const found = scopesOf(subject)
     .map(it => state.settingsOf(it))
     .find(it => it !== undefined)

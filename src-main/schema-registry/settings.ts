@@ -22,7 +22,7 @@ export const defaultLevel: CompatibilityLevel = 'BACKWARD'
 export const defaultMode: Mode = 'READWRITE'
 
 /** What can be set for a subject, a context or everything. */
-export interface RegistrySettings {
+export interface SubjectSettings {
   /** Another subject that answers instead of this one. */
   readonly alias?: string
   readonly aliasForDeks?: string
@@ -53,7 +53,7 @@ const flag = (given: unknown): boolean | undefined =>
   given === true || given === 'true' ? true : given === false || given === 'false' ? false : undefined
 
 /** How each setting is read, in the order in which answers and records have them. */
-const readers: { readonly [Name in keyof Required<RegistrySettings>]: (given: unknown) => RegistrySettings[Name] | undefined } = {
+const readers: { readonly [Name in keyof Required<SubjectSettings>]: (given: unknown) => SubjectSettings[Name] | undefined } = {
   alias: text,
   aliasForDeks: text,
   normalize: flag,
@@ -70,10 +70,10 @@ const readers: { readonly [Name in keyof Required<RegistrySettings>]: (given: un
 }
 
 /** The settings with those of `given` changed: null removes one, and what is not mentioned stays. */
-export function changedSettings(old: RegistrySettings, given: Readonly<Record<string, unknown>>): RegistrySettings {
+export function changedSettings(old: SubjectSettings, given: Readonly<Record<string, unknown>>): SubjectSettings {
   const members = Object.entries(readers).flatMap(([name, read]) => {
-    const value = given[name] === undefined ? old[name as keyof RegistrySettings] : read(given[name])
+    const value = given[name] === undefined ? old[name as keyof SubjectSettings] : read(given[name])
     return value === undefined ? [] : [[name, value]]
   })
-  return Object.fromEntries(members) as RegistrySettings
+  return Object.fromEntries(members) as SubjectSettings
 }

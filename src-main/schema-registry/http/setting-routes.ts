@@ -11,7 +11,7 @@ import {
   type Mode,
   modeOf,
   modes,
-  type RegistrySettings,
+  type SubjectSettings,
 } from '../settings.ts'
 import type { RegistryChange } from '../storage/records.ts'
 import type { RegistryView } from '../storage/registry-view.ts'
@@ -91,7 +91,7 @@ function scopeOf(request: RegistryRequest): string | null {
 
 const hasDefault = (scope: string | null): boolean => scope === null || scope === globalContext
 
-const ownSettings = (state: RegistryView, scope: string | null): RegistrySettings | undefined => {
+const ownSettings = (state: RegistryView, scope: string | null): SubjectSettings | undefined => {
   const found = state.settingsOf(scope)
   if (found === undefined && !hasDefault(scope)) return undefined
   return { ...found, compatibilityLevel: found?.compatibilityLevel ?? defaultLevel }
@@ -117,7 +117,7 @@ function settingsIn(body: RegistryRequest['body']): Readonly<Record<string, unkn
   return { ...given, compatibilityLevel: level }
 }
 
-function updatedView({ compatibilityLevel, ...settings }: RegistrySettings): object {
+function updatedView({ compatibilityLevel, ...settings }: SubjectSettings): object {
   return { ...settings, ...(compatibilityLevel === undefined ? {} : { compatibility: compatibilityLevel }) }
 }
 

@@ -2,7 +2,7 @@ import type { SchemaType } from '../../contract/views/registry.ts'
 import type { Association, AssociationKey } from '../associations/association.ts'
 import { md5Of } from '../guid.ts'
 import type { Metadata, RuleSet } from '../metadata.ts'
-import type { Mode, RegistrySettings } from '../settings.ts'
+import type { Mode, SubjectSettings } from '../settings.ts'
 
 export interface Reference {
   readonly name: string
@@ -39,7 +39,7 @@ export type RegistryChange =
   /** Removes deleted versions of a subject, a context or, for null, everything. */
   | { readonly kind: 'subject cleared'; readonly subject: string | null }
   /** A null subject means all subjects. Null settings or modes are no longer set. */
-  | { readonly kind: 'settings'; readonly subject: string | null; readonly settings: RegistrySettings | null }
+  | { readonly kind: 'settings'; readonly subject: string | null; readonly settings: SubjectSettings | null }
   | { readonly kind: 'mode'; readonly subject: string | null; readonly mode: Mode | null }
   /** A context is listed until it is deleted, also without subjects. */
   | { readonly kind: 'context'; readonly context: string; readonly isListed: boolean }

@@ -1,6 +1,6 @@
 import type { Association } from '../associations/association.ts'
 import { guidOf, isOlderGuid, olderGuidOf } from '../guid.ts'
-import type { Mode, RegistrySettings } from '../settings.ts'
+import type { Mode, SubjectSettings } from '../settings.ts'
 import { contextOfSubject, isInScope } from '../subject-name.ts'
 import type { RegistryChange, SchemaContent, StoredVersion } from './records.ts'
 
@@ -17,7 +17,7 @@ export class RegistryState {
   readonly #subjects = new Map<string, Map<number, StoredVersion>>()
   readonly #contexts = new Map<string, Ids>()
   readonly #listed = new Set<string>()
-  readonly #settings = new Map<string | null, RegistrySettings>()
+  readonly #settings = new Map<string | null, SubjectSettings>()
   readonly #modes = new Map<string | null, Mode>()
   readonly #associations = new Map<string | null, Association>()
   #characters = 0
@@ -161,7 +161,7 @@ export class RegistryState {
   }
 
   /** Undefined if there are none for this subject. */
-  settingsOf(subject: string | null): RegistrySettings | undefined {
+  settingsOf(subject: string | null): SubjectSettings | undefined {
     return this.#settings.get(subject)
   }
 

@@ -39,7 +39,7 @@ export function describeClassicGroup(state: GroupsState, groupId: string): Group
   }
 }
 
-export interface GroupListing {
+export interface GroupInList {
   readonly groupId: string
   readonly protocolType: string
   readonly state: string
@@ -53,8 +53,8 @@ export interface GroupFilters {
 }
 
 /** ListGroups: state filter (KIP-518), type filter (KIP-848); both ignore case. */
-export function listGroupsIn(state: GroupsState, filters: GroupFilters): GroupListing[] {
-  const listed: GroupListing[] = []
+export function listGroupsIn(state: GroupsState, filters: GroupFilters): GroupInList[] {
+  const listed: GroupInList[] = []
   for (const group of state.groups.values()) {
     const line = listedGroup(group)
     if (filters.states.size > 0 && !filters.states.has(line.state.toLowerCase())) continue
@@ -64,7 +64,7 @@ export function listGroupsIn(state: GroupsState, filters: GroupFilters): GroupLi
   return listed
 }
 
-const listedGroup = (group: Group): GroupListing => ({
+const listedGroup = (group: Group): GroupInList => ({
   groupId: group.groupId,
   protocolType: protocolTypeOf(group) ?? '',
   state: stateNameOf(group),

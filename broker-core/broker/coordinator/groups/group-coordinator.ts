@@ -23,7 +23,7 @@ import type { ConsumerHeartbeatCommand, ConsumerHeartbeatReply } from './consume
 import type { ConsumerContext } from './consumer/context.ts'
 import { type DescribedConsumerGroup, describeConsumerGroup } from './consumer/describe.ts'
 import { refusedHeartbeat, requestRefusal } from './consumer/heartbeat.ts'
-import { type GroupReport, describeClassicGroup, type GroupFilters, listGroupsIn, type GroupListing } from './describe.ts'
+import { type GroupReport, describeClassicGroup, type GroupFilters, listGroupsIn, type GroupInList } from './describe.ts'
 import type { GroupFact } from './facts.ts'
 import { groupMachine } from './machine.ts'
 import { fetchOffsetsIn, type FetchedOffsets, type OffsetsToFetch } from './offsets/fetch.ts'
@@ -63,7 +63,7 @@ export interface GroupCoordinator {
   /** Undefined when there is no such classic group. */
   describeGroup(groupId: string): Promise<GroupReport | KafkaErrorName | undefined>
   /** The groups of all partitions led here, with an error when one of them is still loading. */
-  listGroups(filters: GroupFilters): Promise<{ readonly error: KafkaErrorName; readonly groups: readonly GroupListing[] }>
+  listGroups(filters: GroupFilters): Promise<{ readonly error: KafkaErrorName; readonly groups: readonly GroupInList[] }>
   /** WriteTxnMarkers for one partition of the offsets topic: commits or drops pending offsets and writes the marker. */
   endTransaction(partition: number, end: TransactionEnd): Promise<KafkaErrorName>
   consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<ConsumerHeartbeatReply>
@@ -104,7 +104,7 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     ...offsetRequests(shards),
     async listGroups(filters) {
       const lists = await Promise.all(
-        shards.all().map(shard => shard.query<GroupListing[] | KafkaErrorName>(state => listGroupsIn(state, filters), same)),
+        shards.all().map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), same)),
       )
       const groups = lists.flatMap(list => (typeof list === 'string' ? [] : list))
       const error = lists.find(list => list === 'COORDINATOR_LOAD_IN_PROGRESS')
