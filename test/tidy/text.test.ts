@@ -3,7 +3,14 @@ import { sourceFiles, type SourceFile } from './source-files.ts'
 
 const product = ['broker-core', 'src-main', 'src-renderer']
 const everything = [...product, 'test']
-const linesMax = 500
+
+/** Returns `path: lines` for each file with more lines. */
+function longerThan(linesMax: number, files: readonly SourceFile[]): readonly string[] {
+  return files.flatMap(({ path, text }) => {
+    const lines = text.split('\n').length - 1
+    return lines > linesMax ? [`${path}: ${lines}`] : []
+  })
+}
 
 /** Returns `path:line: text` for each line that matches and is not excused. */
 function linesMatching(
@@ -20,10 +27,15 @@ function linesMatching(
 }
 
 describe('text', () => {
-  it(`no file is longer than ${linesMax} lines, schema tables aside`, () => {
-    const isTable = (path: string) => path.startsWith('broker-core/kafka/protocol/') || path.startsWith('test/tidy/')
-    const long = sourceFiles(everything).filter(file => !isTable(file.path) && file.text.split('\n').length > linesMax + 1)
-    expect(long.map(file => `${file.path}: ${file.text.split('\n').length}`)).toEqual([])
+  it('each source of the product has fewer than 300 lines, wire schemas aside', () => {
+    const files = sourceFiles(product, /\.(ts|tsx|mjs|css)$/)
+    const isSchema = (file: SourceFile) => /^broker-core\/kafka\/protocol\/(messages|persisted)\//.test(file.path)
+    const others = files.filter(file => !isSchema(file))
+    expect(longerThan(299, others)).toEqual([])
+  })
+
+  it('no test is longer than 500 lines', () => {
+    expect(longerThan(500, sourceFiles(['test']))).toEqual([])
   })
 
   it('broker-core takes time, chance and timers from its ports', () => {
