@@ -51,6 +51,12 @@ const failedSeeds: readonly FailedSeed[] = [
     faultsMs: 10_000,
     found: 'a slow controller carried out a move after everything was restored: the admin had given it up, and checked only once',
   },
+  {
+    seed: 42,
+    workload: 'churn',
+    faultsMs: 30_000,
+    found: 'a broker without a controller closed the connection of an admin (META-02), which was taken for a damaged request',
+  },
 ]
 
 describe('seeds that once failed', () => {

@@ -108,7 +108,10 @@ export function createSimCluster(world: SimWorld, options: SimClusterOptions = {
         write(level: LogLevel, event: string, fields: LogFields = {}) {
           options.watch?.(id, event, fields)
           // All clients and brokers here send sound requests, so one that is refused was damaged on the way.
-          if (event === 'connection.closing') failures.push(`broker ${id} refused a request: ${String(fields['reason'])}`)
+          // META-02: a broker that is cut off from the controller closes connections too.
+          const reason = String(fields['reason'])
+          if (event === 'connection.closing' && !reason.startsWith('no controller answers'))
+            failures.push(`broker ${id} refused a request: ${reason}`)
           note(id, level, `${event} ${JSON.stringify(fields)}`)
         },
       }

@@ -29,7 +29,7 @@ export function forwardedHandler<A extends Api>(api: A, controller: ControllerCh
       if (hasUser) return await inEnvelope(api, request, context, controller, timeoutMs)
       return await controller.send<A>(api, request, { version: context.apiVersion, timeoutMs, isMisdirected: isNotController })
     } catch (error) {
-      if (error instanceof ControllerUnavailable) throw new ConnectionMustClose(`${api.name}: ${error.message}`)
+      if (error instanceof ControllerUnavailable) throw new ConnectionMustClose(`no controller answers: ${error.message}`)
       throw error
     }
   })
