@@ -2,7 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { joinOnStage } from './members.ts'
+import { isSettled, joinOnStage } from './members.ts'
+import type { Member } from './members.ts'
 import { until } from './on-brokers.ts'
 
 const topic = 'orders'
@@ -10,6 +11,8 @@ const arrivals = 24
 const arrivesEveryMs = 120
 /** Half as long again as the time between two orders: one at a time cannot keep up, two at a time can. */
 const workMs = 180
+/** Both times are multiples of it. */
+const tickMs = 60
 /** Orders between two steps. */
 const perStep = 6
 /** With this lag at the end, it is still growing. Two workers have one or two orders in hand. */
@@ -55,35 +58,24 @@ export const growingLag = experiment({
 
   async run(stage: Stage, { partitions, members, atOnce }: Settings): Promise<readonly [arrived: number, done: number]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 1 }])
-    const done = new Map<string, string[]>()
-    const consumers = ['Ada', 'Ben'].slice(0, members).map(name => {
-      const own: string[] = []
-      done.set(name, own)
-      const properties = { 'max.poll.records': atOnce, 'enable.auto.commit': false }
-      const member = joinOnStage(stage, name, topic, properties, async records => {
-        if (records.length === 0) return
-        await pause(workMs)
-        own.push(...records.map(({ value }) => value ?? ''))
-        await member.consumer.commitSync()
-      })
-      return member
-    })
-    await until(stage, 'the partitions to be shared out', () => {
-      const shares = consumers.map(member => member.partitions().length)
-      const isShared = shares.reduce((sum, share) => sum + share, 0) === partitions
-      return (isShared && consumers.every(member => member.generation() === consumers[0]?.generation())) || undefined
-    })
-    const arrived: string[] = []
+    const workers = ['Ada', 'Ben'].slice(0, members).map(name => startWorker(stage, name, atOnce))
+    const group = workers.map(({ member }) => member)
+    await until(stage, 'the partitions to be shared out', () => isSettled(group, partitions) || undefined)
+    const arrived: Order[] = []
     const producer = stage.producer({ 'linger.ms': 0 })
-    const startMs = performance.now()
-    while (arrived.length < arrivals) {
-      stage.signal.throwIfAborted()
-      arrived.push(String(arrived.length + 1))
-      await producer.send({ topic, partition: arrived.length % partitions, value: arrived.at(-1) as string })
-      await pause(Math.max(0, startMs + arrived.length * arrivesEveryMs - performance.now()))
-      if (arrived.length % perStep === 0) tellProgress(stage, arrived, done)
+    for (let atMs = 0; atMs < arrivals * arrivesEveryMs; atMs += tickMs) {
+      if (atMs % arrivesEveryMs === 0) {
+        const order = { value: String(arrived.length + 1), partition: (arrived.length + 1) % partitions }
+        arrived.push(order)
+        await producer.send({ topic, ...order })
+      }
+      // The clock stands while a consumer waits for its broker, so that a busy machine shows the same result.
+      await until(stage, 'the next orders', () => workers.every(worker => !worker.isFetching(arrived)) || undefined)
+      await pause(tickMs)
+      for (const worker of workers) worker.tick()
+      if ((atMs + tickMs) % (perStep * arrivesEveryMs) === 0) tellProgress(stage, arrived, workers)
     }
-    return [arrived.length, [...done.values()].flat().length]
+    return [arrived.length, workers.flatMap(({ done }) => done).length]
   },
 
   conclude([arrived, done]) {
@@ -93,12 +85,51 @@ export const growingLag = experiment({
   },
 })
 
-function tellProgress(stage: Stage, arrived: readonly string[], done: ReadonlyMap<string, readonly string[]>): void {
-  const finished = [...done.values()].flat()
-  const waiting = arrived.filter(order => !finished.includes(order))
+interface Order {
+  readonly value: string
+  readonly partition: number
+}
+
+interface Worker {
+  readonly member: Member
+  readonly done: readonly string[]
+  /** Whether its hands are empty, although one of these orders waits for it. */
+  isFetching(arrived: readonly Order[]): boolean
+  /** Lets `tickMs` of its work pass. */
+  tick(): void
+}
+
+function startWorker(stage: Stage, name: string, atOnce: number): Worker {
+  const done: string[] = []
+  let work: { readonly orders: readonly string[]; leftMs: number; finish(): void } | undefined
+  const properties = { 'max.poll.records': atOnce, 'enable.auto.commit': false }
+  const member = joinOnStage(stage, name, topic, properties, async records => {
+    if (records.length === 0) return
+    await new Promise<void>(finish => (work = { orders: records.map(({ value }) => value ?? ''), leftMs: workMs, finish }))
+    await member.consumer.commitSync()
+  })
+  const waits = ({ value, partition }: Order) => member.partitions().includes(partition) && !done.includes(value)
+  return {
+    member,
+    done,
+    isFetching: arrived => work === undefined && arrived.some(waits),
+    tick() {
+      if (work === undefined) return
+      work.leftMs -= tickMs
+      if (work.leftMs > 0) return
+      done.push(...work.orders)
+      work.finish()
+      work = undefined
+    },
+  }
+}
+
+function tellProgress(stage: Stage, arrived: readonly Order[], workers: readonly Worker[]): void {
+  const finished = workers.flatMap(({ done }) => done)
+  const waiting = arrived.map(({ value }) => value).filter(order => !finished.includes(order))
   const picture: Picture = [
     { label: 'Lag', note: String(waiting.length), tiles: waiting.map(text => ({ text, colour: 1 })) },
-    ...[...done].map(([name, orders]) => ({ label: `${name} has done`, tiles: orders.map(text => ({ text, colour: 2 })) })),
+    ...workers.map(({ member, done }) => ({ label: `${member.name} has done`, tiles: done.map(text => ({ text, colour: 2 })) })),
   ]
   stage.tell({ actor: 'Customers', text: `${arrived.length} orders have arrived: the lag is ${waiting.length}`, picture })
 }

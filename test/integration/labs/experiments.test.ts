@@ -67,8 +67,8 @@ const expected: Readonly<Record<string, readonly Expected[]>> = {
     [1, 'once'],
   ],
   'growing-lag': [
-    [0, 'no'],
-    [1, 'yes'],
+    [0, 'no', 'the lag is 8'],
+    [1, 'yes', 'the lag is 1'],
     [2, 'yes'],
   ],
   delivery: [
