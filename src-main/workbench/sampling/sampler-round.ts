@@ -1,0 +1,202 @@
+import { setMaxListeners } from 'node:events'
+import type { ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import type { Failure } from '../../contract/failure.ts'
+import type { ClusterEvent, RateSample } from '../../contract/views/cluster.ts'
+import { toFailure } from '../../base/failures.ts'
+import { inTurns } from '../../base/in-turns.ts'
+import type { Feed, Watched } from '../../base/watch.ts'
+import { clusterChanges, clusterStopped } from './cluster-changes.ts'
+import type { EndOffsets } from './end-offsets.ts'
+import { groupLagTracker } from './group-lag.ts'
+import type { GroupLagTracker } from './group-lag.ts'
+import type { PartitionKey, Probe, SampledGroup } from './probe.ts'
+import type { RebalanceTracker } from './rebalance-tracker.ts'
+import { roundFailure } from './round-failure.ts'
+import type { UnreadRecords } from './unread-records.ts'
+import { silentBrokersFailure, groupsOfSilentBrokers } from './silent-brokers.ts'
+
+export const everyMs = 1_000
+const historyMs = 900_000
+export const rateSamplesMax = historyMs / everyMs
+/** Groups described at the same time. */
+const describedAtOnce = 8
+const roundTimeoutMs = 15_000
+/** Limit for the numbers in all lag histories together: 16 MB. */
+const lagNumbersMax = 2_000_000
+
+/** The latest sample of a cluster, taken at `asOfMs`. While that is 0, only `cluster` may be known. */
+export interface ClusterSample {
+  readonly asOfMs: number
+  /** Why the last round failed, or null. The other fields are from the last successful round. */
+  readonly failure: Failure | null
+  readonly cluster: ClusterMetadata
+  /** The leader of the metadata quorum. Without a quorum, the controller that the cluster metadata names. */
+  readonly controllerId: number
+  readonly groups: readonly SampledGroup[]
+  /** Why `groups` are from an earlier round, or null. */
+  readonly groupsFailure: Failure | null
+  readonly recordsInPerSecond: number | null
+}
+
+export interface SamplerOptions {
+  readonly probe: Probe
+  readonly nowMs: () => number
+  /** True while the user has stopped the cluster. It then does not answer, which is no fault. */
+  readonly isStopped?: () => boolean
+}
+
+export type OnSample = (atMs: number, groups: ReadonlyMap<string, GroupLagTracker>) => void
+
+/** The state of one sampler. Only its rounds change it. */
+export interface SamplerState {
+  readonly now: Watched<ClusterSample>
+  readonly rates: Feed<RateSample>
+  readonly events: Feed<ClusterEvent>
+  readonly rebalances: RebalanceTracker
+  readonly ends: EndOffsets
+  readonly unread: UnreadRecords
+  readingTimes: Promise<void> | undefined
+  readonly trackers: Map<string, GroupLagTracker>
+  readonly listeners: Set<OnSample>
+  describing: Promise<void> | undefined
+  /** Callbacks that the next round calls and removes. */
+  readonly waiting: Set<() => void>
+  /** Ends the pause between two rounds early. */
+  sampleNow: AbortController
+}
+
+/** One round: asks the cluster, and puts the answers or the failure into the state. */
+export async function sampleOnce(
+  state: SamplerState,
+  { probe, nowMs, isStopped }: SamplerOptions,
+  stop: AbortSignal,
+): Promise<void> {
+  const { now, ends, rates } = state
+  const signal = AbortSignal.any([stop, AbortSignal.timeout(roundTimeoutMs)])
+  // Every request of the round adds a listener. This disables Node's warning about a leak.
+  setMaxListeners(0, signal)
+  try {
+    const [cluster, sampled, controllerId] = await Promise.all([
+      probe.metadata(signal).then(cluster => {
+        // The first round takes long with thousands of topics, whose names can be shown before.
+        if (now.value.asOfMs === 0 && now.value.failure === null) now.set({ ...now.value, cluster })
+        return cluster
+      }),
+      probe.groups(signal).catch((error: unknown) => {
+        signal.throwIfAborted()
+        return toFailure(error)
+      }),
+      probe.controllerId(signal),
+    ])
+    const answered = await probe.ends(partitionsOf(cluster), signal)
+    const atMs = nowMs()
+    // If the groups could not be read, the pause of the sample is still valid.
+    const kept = 'code' in sampled ? now.value.groups : groupsOfSilentBrokers(now.value.groups, sampled)
+    const groups = 'code' in sampled ? kept : kept.length === 0 ? sampled.groups : [...sampled.groups, ...kept].sort(byGroup)
+    ends.add(atMs, cluster, answered, groups)
+    if (!('code' in sampled)) {
+      const round = { atMs, groups: sampled.groups, end: ends.end, probe }
+      await state.unread.askStarts({ ...round, signal })
+      updateLags(state, atMs, sampled.groups, kept)
+      // Not awaited, because one broker that does not answer must not delay the rounds.
+      state.readingTimes ??= state.unread.readTimes({ ...round, signal: stop }).finally(() => (state.readingTimes = undefined))
+    }
+    rates.push({ atMs, brokers: ends.byBroker(), ...totalsOf([...state.trackers.values()]) })
+    publish(state, atMs, {
+      asOfMs: atMs,
+      failure: null,
+      cluster,
+      controllerId: controllerId ?? cluster.controllerId,
+      groups,
+      groupsFailure: 'code' in sampled ? sampled : silentBrokersFailure(sampled),
+      recordsInPerSecond: ends.total(),
+    })
+    if (!('code' in sampled)) state.describing ??= describeGroups(state, probe, { atMs, sampled: sampled.groups, stop })
+  } catch (error) {
+    if (stop.aborted) return
+    const failure = isStopped?.() === true ? clusterStopped : signal.aborted ? tooSlow : roundFailure(error)
+    publish(state, nowMs(), { ...now.value, failure })
+  }
+}
+
+/** How fast all groups together read, and how far they are behind. */
+export function totalsOf(
+  groups: readonly (GroupLagTracker | undefined)[],
+): Required<Pick<RateSample, 'recordsOutPerSecond' | 'lagTotal'>> {
+  return {
+    recordsOutPerSecond: total(groups.map(group => group?.now?.committedPerSecond ?? null)),
+    lagTotal: total(groups.map(group => group?.now?.totalLag ?? null)),
+  }
+}
+
+/** The sum of the known numbers; null if none is known. */
+function total(numbers: readonly (number | null)[]): number | null {
+  const known = numbers.filter(number => number !== null)
+  return known.length === 0 ? null : known.reduce((sum, number) => sum + number, 0)
+}
+
+const tooSlow: Failure = {
+  code: 'UNREACHABLE',
+  message: `the cluster did not answer all requests within ${roundTimeoutMs / 1_000} s`,
+  retriable: true,
+}
+
+const byGroup = (a: SampledGroup, b: SampledGroup): number => (a.group < b.group ? -1 : 1)
+
+/** The first round has nothing to compare with, so it creates no events. */
+function publish({ now, events }: SamplerState, atMs: number, next: ClusterSample): void {
+  if (now.value.asOfMs > 0)
+    for (const change of clusterChanges(now.value, next))
+      events.push({ id: events.pushed + 1, atMs, sinceMs: now.value.asOfMs, ...change })
+  now.set(next)
+}
+
+/**
+ * Describes groups without delaying the rounds, because one coordinator that does not answer must not slow everything else down.
+ */
+async function describeGroups(
+  state: SamplerState,
+  probe: Probe,
+  about: { readonly atMs: number; readonly sampled: readonly SampledGroup[]; readonly stop: AbortSignal },
+): Promise<void> {
+  const signal = AbortSignal.any([about.stop, AbortSignal.timeout(roundTimeoutMs)])
+  setMaxListeners(0, signal)
+  try {
+    await inTurns(state.rebalances.due(about.sampled), describedAtOnce, async group => {
+      const description = await probe.describeGroup(group, signal).catch(() => undefined)
+      if (description !== undefined) state.rebalances.add(about.atMs, group.group, description)
+    })
+  } finally {
+    state.describing = undefined
+  }
+}
+
+function updateLags(
+  { trackers, ends, unread, listeners }: SamplerState,
+  atMs: number,
+  sampled: readonly SampledGroup[],
+  kept: readonly SampledGroup[],
+): void {
+  const names = new Set([...sampled, ...kept].map(it => it.group))
+  for (const name of trackers.keys()) if (!names.has(name)) trackers.delete(name)
+  const known = { ...ends, unread }
+  for (const it of sampled) {
+    const tracker = trackers.get(it.group) ?? groupLagTracker(it.group, samplesFor(sampled))
+    trackers.set(it.group, tracker)
+    if (it.error === null) tracker.add(atMs, it.committed, known)
+  }
+  for (const listener of listeners) listener(atMs, trackers)
+}
+
+/** Keeps fewer samples for each group when there are many groups or partitions. */
+function samplesFor(groups: readonly SampledGroup[]): number {
+  const numbers = groups.reduce((sum, it) => sum + it.committed.length + 6, 1)
+  return Math.max(60, Math.min(rateSamplesMax, Math.floor(lagNumbersMax / numbers)))
+}
+
+function partitionsOf(cluster: ClusterMetadata): PartitionKey[] {
+  const all: PartitionKey[] = []
+  for (const topic of cluster.topics.values())
+    for (const { partition, leaderId } of topic.partitions) if (leaderId >= 0) all.push({ topic: topic.name, partition })
+  return all
+}
