@@ -41,6 +41,7 @@ export interface ClusterSampler {
   memberCount(group: string): number | null
   end(topic: string, partition: number): number | undefined
   topicRate(topic: string): number | null
+  readonly topicRates: EndOffsets['topicRates']
   group(group: string): GroupLagTracker | undefined
   /** Yields the history first, then every new sample. */
   lag(group: string, signal: AbortSignal): AsyncGenerator<LagItem, void>
@@ -83,6 +84,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     memberCount: group => state.rebalances.memberCount(group),
     end: (topic, partition) => ends.end({ topic, partition }),
     topicRate: topic => ends.topicRate(topic),
+    topicRates: () => ends.topicRates(),
     group: group => trackers.get(group),
     lag: (group, signal) =>
       lagItems({ signal: AbortSignal.any([signal, abort.signal]), tracker: () => trackers.get(group), now }),
@@ -104,14 +106,15 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
 }
 
 async function repeatRounds(state: SamplerState, options: SamplerOptions, signal: AbortSignal): Promise<void> {
-  while (!signal.aborted) {
+  // The first round also opens the connections, and there are no rates before the second.
+  for (let factor = 1; !signal.aborted; factor = pauseFactor) {
     state.sampleNow = new AbortController()
     const startMs = performance.now()
     await sampleOnce(state, options, signal)
     for (const wake of [...state.waiting]) wake()
     const tookMs = performance.now() - startMs
     await pause(
-      Math.min(pauseMaxMs, Math.max(everyMs - tookMs, tookMs * pauseFactor)),
+      Math.min(pauseMaxMs, Math.max(everyMs - tookMs, tookMs * factor)),
       AbortSignal.any([signal, state.sampleNow.signal]),
     )
   }

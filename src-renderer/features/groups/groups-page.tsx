@@ -3,6 +3,7 @@ import { RefreshCw } from 'lucide-react'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
+import { isShareGroup } from '../../diagnosis/member-name.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { Page } from '../../widgets/layout.tsx'
@@ -32,10 +33,13 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
   const hasMany = (state.data?.groups.length ?? 0) > manyGroups
   if (hasMany !== isLong) setLong(hasMany)
   const [dialog, setDialog] = useState<OpenDialog | null>(null)
+  const lines = useCall('groups.lagLines', { connection, max: 120 }, { refreshMs: refreshManyMs }).data
+  const columns = useMemo(() => groupColumns(lines ?? []), [lines])
   const readOnly = useReadOnlyReason(connection)
   const rowMenu = useMemo(() => groupMenu(connection, readOnly, setDialog), [connection, readOnly])
   return (
     <Page label={words.page}>
+      <h1 className="visually-hidden">{words.page}</h1>
       <Loaded state={state}>
         {list => (
           <>
@@ -44,7 +48,7 @@ export function GroupsPage({ connection }: { readonly connection: string }) {
               name={words.page}
               rowNoun={words.rowNoun}
               rows={list.groups}
-              columns={groupColumns}
+              columns={columns}
               rowKey={groupKey}
               storageKey="groups"
               initialSorting={{ column: 'totalLag', descending: true }}
@@ -94,10 +98,14 @@ const groupKey = ({ group }: GroupSummary) => group
 
 const groupMenu =
   (connection: string, readOnly: string | undefined, start: (dialog: OpenDialog) => void) =>
-  ({ group }: GroupSummary): readonly MenuEntry[] => [
+  ({ group, type }: GroupSummary): readonly MenuEntry[] => [
     { label: words.open, hint: 'Enter', run: () => openPage({ kind: 'group', connection, group }) },
     { label: words.copyId, run: () => void copyText(group, words.copiedId) },
     { kind: 'separator' },
-    { label: words.reset, run: () => start({ kind: 'reset', group }) },
+    {
+      label: words.reset,
+      disabledReason: isShareGroup({ type }) ? texts.group.notForShare : undefined,
+      run: () => start({ kind: 'reset', group }),
+    },
     { label: words.delete, tone: 'danger', disabledReason: readOnly, run: () => start({ kind: 'delete', group }) },
   ]

@@ -3,7 +3,7 @@ import type { LocalBrokerState, LocalBrokerView, LocalClusterView } from '../../
 import { formatDuration } from '../../widgets/format.ts'
 import { recoveryPercent, recoveryText } from '../../widgets/storage-problems.ts'
 import type { Tone } from '../../widgets/tone.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.brokers
 

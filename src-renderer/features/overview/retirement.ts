@@ -1,7 +1,7 @@
 import type { BrokerView } from '../../../src-main/contract/views/cluster.ts'
 import type { RetireProgress } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatBytes } from '../../widgets/format.ts'
-import { texts } from './texts.ts'
+import { texts } from './broker-texts.ts'
 
 const words = texts.retirement
 

@@ -11,7 +11,7 @@ import {
 } from 'react'
 import type { PartitionStorage, SeekExplanation } from '../../../src-main/contract/views/storage.ts'
 import { pointIn, useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
-import { useWidth } from '../../charts/use-width.ts'
+import { useWidth } from '../../widgets/use-width.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { useTheme, useTimeZone } from '../../preferences/use-appearance.ts'
 import { IconButton } from '../../widgets/button.tsx'

@@ -5,7 +5,7 @@ import type { TimelineEvent, TimelineKind } from '../../../src-main/contract/vie
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
 import { rangeOf, timesOf } from '../../charts/time-view.ts'
-import { useWidth, useWindowHeight } from '../../charts/use-width.ts'
+import { useWidth, useWindowHeight } from '../../widgets/use-width.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisState, AxisView } from '../../timeline/axis-view.ts'
 import { textMeter, type TimelineBrush } from '../../timeline/brush.ts'

@@ -1,7 +1,6 @@
 import { array, assert, integer, option, property } from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chartRows } from '../../../../src-renderer/charts/chart-rows.ts'
-import { ranked } from '../../../../src-renderer/charts/series.ts'
 import type { ChartSeries } from '../../../../src-renderer/charts/series.ts'
 
 const range = { fromMs: 0, toMs: 10_000 }
@@ -58,7 +57,11 @@ describe('chartRows', () => {
   })
 })
 
-it('ranks series by their greatest value within the range', () => {
-  const late = line('late', [99], 1, 20_000)
-  expect(ranked([late, line('b', [2]), line('a', [1, 5])], range).map(({ id }) => id)).toEqual(['a', 'b', 'late'])
+it('does not move a line that begins after the range to the time of another line', () => {
+  const rows = chartRows([line('a', [1, 2], 6_000, 5_000), line('late', [3_000], 1, 600_000)], range, 10)
+  expect(rows.map(row => [row.atMs, row.s0, row.s1])).toEqual([
+    [5_000, 1, null],
+    [11_000, 2, null],
+    [600_000, null, 3_000],
+  ])
 })
