@@ -156,7 +156,10 @@ function MarkedTools({ chosen, readOnly, onAction, onClear }: MarkedToolsProps) 
         {words.clear}
       </Button>
       <Menu entries={multipleTopicActions(chosen, readOnly, onAction)} align="end">
-        <Button>{words.actions(chosen.length)}<ChevronDown aria-hidden /></Button>
+        <Button>
+          {words.actions(chosen.length)}
+          <ChevronDown aria-hidden />
+        </Button>
       </Menu>
     </>
   )
