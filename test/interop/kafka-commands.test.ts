@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { GroupMember } from '../helpers/group-member.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { type CommandLine, readCommandLines } from './kafka-commands/command-lines.ts'
 import { type Answer, startKafkaTools } from './kafka-commands/kafka-tools.ts'
@@ -77,6 +78,25 @@ if (!records)
     await run('replica-verification', words, '', { write, signal: ending.signal })
     expect(lines.at(-1)).toMatch(/: max lag is 0 for partition purged-0 at offset 5 among 1 partitions\n$/)
     expect(lines.filter(line => /match/.test(line))).toEqual([])
+  })
+
+if (!records)
+  it('streams-application-reset refuses while a killed program is still a member, and removes it with --force', async () => {
+    const run = (name: string, line: string, input = '') => runOurs([name, ...scene.server, ...line.split(' ')], input)
+    for (const topic of ['clicks', 'counter-store-changelog']) await run('topics', `--create --topic ${topic} --partitions 1`)
+    await run('console-producer', '--topic clicks', 'a\nb\n')
+    const program = join(import.meta.dirname, 'kafkajs-member.mjs')
+    const member = new GroupMember(process.execPath, [program, scene.server[1] ?? '', 'counter', 'clicks', '300000'])
+    onTestFinished(() => member.kill())
+    const lag = async () => JSON.parse((await run('lag', '--group counter --json')).stdout || '[]') as unknown
+    await expect.poll(lag).toMatchObject([{ lag: 0 }])
+    await member.kill()
+
+    const reset = (more: string) => run('streams-application-reset', `--application-id counter --input-topics clicks${more}`)
+    expect(await reset('')).toMatchObject({ status: 1, stderr: expect.stringContaining("'counter' is still active") })
+    expect(await reset(' --force')).toMatchObject({ status: 0, stderr: '' })
+    expect(await lag()).toMatchObject([{ lag: 2 }])
+    await expect.poll(async () => (await run('topics', '--list')).stdout).not.toContain('counter-store-changelog')
   })
 
 if (!records)
