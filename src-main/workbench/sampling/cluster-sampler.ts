@@ -2,7 +2,6 @@ import { noMetadata } from '../../../broker-core/client/metadata/cluster-metadat
 import type { Failure } from '../../contract/failure.ts'
 import type { ClusterEvent, RateSample } from '../../contract/views/cluster.ts'
 import type { LagItem } from '../../contract/views/groups.ts'
-import type { TopicRates } from '../../contract/views/topics.ts'
 import { feed, watched } from '../../base/watch.ts'
 import type { Feed, Watched } from '../../base/watch.ts'
 import { endOffsets, type EndOffsets } from './end-offsets.ts'
@@ -42,7 +41,7 @@ export interface ClusterSampler {
   memberCount(group: string): number | null
   end(topic: string, partition: number): number | undefined
   topicRate(topic: string): number | null
-  topicRates(): TopicRates
+  readonly topicRates: EndOffsets['topicRates']
   group(group: string): GroupLagTracker | undefined
   /** Yields the history first, then every new sample. */
   lag(group: string, signal: AbortSignal): AsyncGenerator<LagItem, void>
