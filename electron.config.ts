@@ -1,3 +1,4 @@
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import react from '@vitejs/plugin-react'
 import { defineConfig } from 'electron-vite'
 import { build, type Plugin } from 'vite'
@@ -27,31 +28,56 @@ const escaped = (character: string): string => `\\u${character.charCodeAt(0).toS
 const define = { brokerbenchVersion: JSON.stringify(packageJson.version) }
 
 /**
- * Builds the code of a broker's thread as one file, which shares no chunks with other entries. Each broker loads all of its code anew,
- * and finding fifty files took a third of that time. CommonJS, because Node 20 can save what V8 compiled only of such files.
+ * Builds the code of a broker's thread and that of a worker process as one file each, which share no chunks with other entries. Each of
+ * them loads all of its code anew, and finding fifty files took a third of that time. CommonJS, because Node 20 can save what V8 compiled
+ * only of such files.
  */
-const brokerCodeInOneFile = {
-  name: 'broker-code-in-one-file',
+const codeInOneFile = {
+  name: 'code-in-one-file',
   async closeBundle() {
-    await build({
-      configFile: false,
-      logLevel: 'warn',
-      define,
-      plugins: [onlyAscii],
-      ssr: { noExternal: ['re2js'] },
-      build: {
-        ssr: 'src-main/local-cluster/broker-worker.ts',
-        outDir: 'out/main',
-        emptyOutDir: false,
-        target: 'node20',
-        minify: false,
-        rollupOptions: {
-          checks,
-          output: { format: 'cjs', entryFileNames: 'broker-code.cjs', codeSplitting: false, comments: { jsdoc: false } },
+    await buildInOneFile('src-main/local-cluster/broker-worker.ts', 'broker-code.cjs')
+    await buildInOneFile('src-main/workbench/workers/serve-worker.ts', 'worker-code.cjs')
+  },
+}
+
+async function buildInOneFile(source: string, name: string): Promise<void> {
+  await build({
+    configFile: false,
+    logLevel: 'warn',
+    define,
+    plugins: [onlyAscii],
+    // The others are native, or loaded on first use.
+    ssr: { noExternal: true, external: ['undici'] },
+    build: {
+      ssr: source,
+      outDir: 'out/main',
+      emptyOutDir: false,
+      target: 'node20',
+      minify: false,
+      license: { fileName: 'more-licenses.md' },
+      rollupOptions: {
+        checks,
+        output: {
+          format: 'cjs',
+          entryFileNames: name,
+          codeSplitting: false,
+          dynamicImportInCjs: false,
+          comments: { jsdoc: false },
         },
       },
-    })
-  },
+    },
+  })
+  addLicenses('out/main/more-licenses.md', `out/main/${licenses.fileName}`)
+}
+
+/** Moves the licences from one file to the other, unless they are there already. */
+function addLicenses(from: string, to: string): void {
+  const sectionsOf = (path: string) =>
+    readFileSync(path, 'utf8')
+      .split(/^(?=## \S+ - \d)/m)
+      .map(section => section.trim())
+  writeFileSync(to, `${[...new Set([...sectionsOf(to), ...sectionsOf(from).slice(1)])].join('\n\n')}\n`)
+  rmSync(from)
 }
 
 /** `npm start` prints what the build prints, and nobody who starts the app wants to know which plugin was slow. */
@@ -67,7 +93,7 @@ const licenses = { fileName: 'licenses.md' }
 export default defineConfig({
   main: {
     define,
-    plugins: [brokerCodeInOneFile],
+    plugins: [codeInOneFile],
     build: {
       outDir: 'out/main',
       target: 'node20',

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { getEnvironmentData } from 'node:worker_threads'
-import { runWithCompiledCode } from './compiled-code.ts'
+import { runWithCompiledCode } from '../base/compiled-code.ts'
 
 /** Entry of one broker's thread: runs `broker-worker.ts`, which the build puts into one file together with all that it imports. */
 const folder = (getEnvironmentData('compiledFolder') as string | undefined) ?? join(import.meta.dirname, '..', 'compiled')

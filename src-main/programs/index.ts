@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { Menu, app } from 'electron'
 import { programRequest } from './desktop/program-request.ts'
 import type { ProgramRequest } from './desktop/program-request.ts'
@@ -21,7 +22,7 @@ if (process.argv.includes(workerEntry)) await work()
 else await run(requested())
 
 async function work(): Promise<never> {
-  await import('../workbench/workers/worker.ts')
+  await import(pathToFileURL(workerEntry).href)
   return await new Promise<never>(() => undefined)
 }
 

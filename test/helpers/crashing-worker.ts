@@ -17,7 +17,7 @@ export async function buildCrashingWorkers(): Promise<CrashingWorkers> {
   const cache = join(root, 'node_modules', '.cache')
   mkdirSync(cache, { recursive: true })
   const folder = mkdtempSync(join(cache, 'brokerbench-worker-'))
-  const source = join(root, 'src-main', 'workbench', 'workers', 'worker.ts')
+  const source = join(import.meta.dirname, 'source-worker.ts')
   const entry = await buildTool(source, folder, 'worker.mjs', [
     {
       name: 'crashing-decoder',

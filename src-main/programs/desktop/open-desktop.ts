@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path'
+import { getEnvironmentData } from 'node:worker_threads'
 import { app, dialog, safeStorage, utilityProcess } from 'electron'
 import { z } from 'zod'
 import { complain } from '../../base/process-end.ts'
@@ -67,7 +68,8 @@ function isRealKeychain(): boolean {
 
 /** Starts worker processes as Electron utility processes, because the packaged program cannot run as plain Node. */
 const startUtilityWorker: StartWorker = entryPath => {
-  const child = utilityProcess.fork(entryPath, [], { serviceName: 'Brokerbench records', stdio: 'ignore' })
+  const env = { ...process.env, BROKERBENCH_COMPILED_FOLDER: String(getEnvironmentData('compiledFolder')) }
+  const child = utilityProcess.fork(entryPath, [], { serviceName: 'Brokerbench records', stdio: 'ignore', env })
   const gone = new Promise<string>(resolve => {
     child.once('exit', code => resolve(`it ended by itself (status ${code})`))
   })

@@ -1,5 +1,23 @@
+import { join } from 'node:path'
+import { runWithCompiledCode } from '../../base/compiled-code.ts'
+import type { ToWorker } from './messages.ts'
 import { parentPort } from './parent-port.ts'
-import { serveWorker } from './serve-worker.ts'
+import type { ParentPort } from './parent-port.ts'
 
-/** Entry of a worker process. */
-serveWorker(parentPort())
+/** By then, V8 has compiled what the first call needed. */
+const saveAfterCallMs = 1_000
+
+/** Entry of a worker process: runs `serve-worker.ts`, which the build puts into one file together with all that it imports. */
+const folder = process.env['BROKERBENCH_COMPILED_FOLDER'] ?? join(import.meta.dirname, '..', 'compiled')
+const { exports, save } = runWithCompiledCode(join(import.meta.dirname, 'worker-code.cjs'), folder)
+const { serveWorker } = exports as { serveWorker(parent: ParentPort): void }
+const parent = parentPort()
+serveWorker(parent)
+if (save !== undefined) saveAfterFirstCall(save)
+
+function saveAfterFirstCall(save: () => void): void {
+  let timer: NodeJS.Timeout | undefined
+  parent.onMessage(message => {
+    if ((message as ToWorker).kind === 'port') timer ??= setTimeout(save, saveAfterCallMs).unref()
+  })
+}

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { runWithCompiledCode } from '../../../src-main/local-cluster/compiled-code.ts'
+import { runWithCompiledCode } from '../../../src-main/base/compiled-code.ts'
 
 function program() {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))

@@ -14,8 +14,8 @@ interface CompiledRun {
 }
 
 /**
- * Runs a CommonJS file with what V8 compiled of it in an earlier thread, if `folder` has that. It spares a broker a third of the
- * processor time of its start.
+ * Runs a CommonJS file with what V8 compiled of it in an earlier thread or process, if `folder` has that. It spares a broker a
+ * third of the processor time of its start.
  *
  * A saved file begins with a digest of the source and of the rest, since V8 notices neither damage nor a changed source of the same
  * length. Each version of V8 and each set of its flags has a file of its own.
