@@ -19,16 +19,20 @@ const refreshMs = 30_000
 export interface HistogramStripProps {
   readonly context: Pick<ReadContext, 'connection' | 'topic' | 'partitions'>
   readonly isShown: boolean
+  /** Counting begins after the first page, which it would delay. */
+  readonly isLoadingRows: boolean
   /** The time range that is being read, which is highlighted. */
   readonly chosen: { readonly fromMs: number; readonly untilMs: number } | null
   readonly onChoose: (fromMs: number, untilMs: number) => void
 }
 
 /** Shows the number of records over time, estimated from offsets. Dragging, or the arrow keys and Enter, selects a time range. */
-export function HistogramStrip({ context, isShown, chosen, onChoose }: HistogramStripProps) {
+export function HistogramStrip({ context, isShown, isLoadingRows, chosen, onChoose }: HistogramStripProps) {
   const { connection, topic } = context
   const partitions = context.partitions === null ? null : [...context.partitions]
-  const input = { connection, topic, partitions, buckets: bucketCount }
+  const [hasBegun, setBegun] = useState(false)
+  if (!hasBegun && !isLoadingRows) setBegun(true)
+  const input = hasBegun ? { connection, topic, partitions, buckets: bucketCount } : null
   const { data, failure } = useCall('records.histogram', input, isShown ? { refreshMs } : {})
   const hasGaps = useTopicSummary(connection, topic)?.hasGaps
   const counted = useMemo(() => data && { ...data, hasGaps: hasGaps === true || data.isEstimate === true }, [data, hasGaps])
