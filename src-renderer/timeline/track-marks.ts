@@ -120,7 +120,7 @@ export function markBoxes(marks: readonly TrackMark[], scale: TrackScale, labels
     if (end < -markPx) continue
     const sinceMs = mark.items[0]?.event?.sinceMs ?? null
     const sinceX = sinceMs === null || mark.isBar ? null : xOfTime(sinceMs, scale)
-    if (mark.isBar) boxes.push({ mark, sinceX, x: start, widthPx: Math.max(2, end - start) })
+    if (mark.isBar) boxes.push({ mark, sinceX, x: start, widthPx: Math.max(2, Math.min(end, scale.widthPx) - start) })
     else boxes.push({ mark, sinceX, x: start - markPx / 2, widthPx: markPx })
   }
   return withLabels(boxes, scale.widthPx, labels)

@@ -100,3 +100,9 @@ describe('a click', () => {
     expect(found).toEqual([0, 0, 200_000, 200_000, 0, undefined])
   })
 })
+
+it('ends a bar at the right edge, where the values of the lag stand', () => {
+  expect(boxesOf([item(500_000, 600_000)])).toMatchObject([{ x: 500, widthPx: 100 }])
+  const later = markBoxes(trackMarks([item(500_000, 900_000)], msPerPx), { ...scale, nowMs: 900_000 }, labels)
+  expect(later).toMatchObject([{ x: 500, widthPx: 100 }])
+})
