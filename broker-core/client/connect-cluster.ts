@@ -8,7 +8,7 @@ import { type ErrorContext, KafkaClientError } from './client-error.ts'
 import { type ClientEnv, type ClientOptions, clientSettings } from './client-options.ts'
 import { BrokerPool, sharedConnection } from './connections/broker-pool.ts'
 import { CoordinatorCache, coordinatorContext } from './connections/coordinator-cache.ts'
-import { failureOf } from './connections/failure-of.ts'
+import { asClientError } from './connections/as-client-error.ts'
 import { requestVersion } from './connections/request-version.ts'
 import type { CoordinatorType, Destination, KafkaClient, RequestBody, RetryOptions, SendOptions } from './kafka-client.ts'
 import type { BrokerNode, TopicMetadata } from './metadata/cluster-metadata.ts'
@@ -165,7 +165,7 @@ class Client implements KafkaClient {
       this.#pool.answered(endpoint, options.connectionName ?? sharedConnection, throttleTimeOf(response))
       return response
     } catch (error) {
-      throw this.#isClosed ? new KafkaClientError('CLOSED') : failureOf(error, context)
+      throw this.#isClosed ? new KafkaClientError('CLOSED') : asClientError(error, context)
     }
   }
 

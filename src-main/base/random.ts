@@ -1,7 +1,7 @@
 /** Uniform in [0, 1). The same seed gives the same numbers (mulberry32). */
-export type Random = () => number
+export type NextFraction = () => number
 
-export function seededRandom(seed: number): Random {
+export function seededRandom(seed: number): NextFraction {
   let state = seed >>> 0
   return () => {
     state = (state + 0x6d2b79f5) >>> 0
@@ -12,7 +12,7 @@ export function seededRandom(seed: number): Random {
 }
 
 /** A random whole number from `from` to `to`, both included. */
-export const randomWholeNumber = (random: Random, from: number, to: number): number =>
+export const randomWholeNumber = (random: NextFraction, from: number, to: number): number =>
   from + Math.floor(random() * (to - from + 1))
 
-export const oneOf = <T>(random: Random, items: readonly T[]): T => items[Math.floor(random() * items.length)] as T
+export const pickOne = <T>(random: NextFraction, items: readonly T[]): T => items[Math.floor(random() * items.length)] as T

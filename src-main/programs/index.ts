@@ -36,8 +36,8 @@ async function run(request: ProgramRequest): Promise<void> {
     const { startDesktop } = await import('./desktop/desktop-app.ts')
     return startDesktop(mainFolder, request)
   }
-  const { runCommand } = await import('./desktop/run-command.ts')
-  await runCommand(mainFolder, request)
+  const { runWithoutWindow } = await import('./desktop/run-command.ts')
+  await runWithoutWindow(mainFolder, request)
 }
 
 /** Leaves out what Electron would load before it is ready, and the window does not need. */

@@ -87,7 +87,7 @@ export function clusterActions({ connection, isLocal, isWritable }: Target, hasC
   ]
 }
 
-export function topicActions({ connection, isWritable }: Target, topic: string, isFavourite: boolean): Action[] {
+export function topicPaletteActions({ connection, isWritable }: Target, topic: string, isFavourite: boolean): Action[] {
   const route = { kind: 'topic', connection, topic, view: 'messages' } as const
   const partitions = { ...route, view: 'partitions' } as const
   return [

@@ -22,7 +22,7 @@ import {
   linkAction,
   pageButtons,
   to,
-  topicActions,
+  topicPaletteActions,
   windowActions,
 } from './palette-actions.ts'
 import type { Action } from './palette-actions.ts'
@@ -161,7 +161,7 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
     ...places,
     [
       words.actionsOfTopics,
-      topics.flatMap(({ name, internal }) => (internal ? [] : topicActions(target, name, marks.favourites.has(name)))),
+      topics.flatMap(({ name, internal }) => (internal ? [] : topicPaletteActions(target, name, marks.favourites.has(name)))),
     ],
     [words.actionsOfGroups, groups.flatMap(({ group }) => groupActions(target, group))],
     [words.actionsOfConnectors, connectors.flatMap(connector => connectorActions(target, connector))],

@@ -1,6 +1,6 @@
 import { Fragment } from 'react'
 import { Dialog } from '../widgets/dialog.tsx'
-import { useKeyList } from '../widgets/keys.ts'
+import { useScreenShortcuts } from '../widgets/keys.ts'
 import type { ScreenKey } from '../widgets/keys.ts'
 import { setHelpOpen, useOverlays } from './overlays.ts'
 import styles from './app.module.css'
@@ -21,7 +21,7 @@ const keyText = ({ key, mod }: ScreenKey) =>
 
 export function ShortcutHelp() {
   const isOpen = useOverlays(state => state.isHelpOpen)
-  const screens = useKeyList(state => state.screens)
+  const screens = useScreenShortcuts(state => state.screens)
   const keys = screens.toReversed().flat()
   return (
     <Dialog title={words.title} isOpen={isOpen} onClose={() => setHelpOpen(false)} widthPx={420}>

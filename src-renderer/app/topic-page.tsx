@@ -29,7 +29,7 @@ import { Chip } from '../widgets/marks.tsx'
 import { Banner } from '../widgets/states.tsx'
 import { SubTabs } from '../widgets/tabs.tsx'
 import { TopicKeys } from './topic-keys.tsx'
-import { TopicSchemas } from './topic-schemas.tsx'
+import { TopicSubjects } from './topic-schemas.tsx'
 import { SplitBelow } from './split-below.tsx'
 import { texts } from './texts.ts'
 import styles from './app.module.css'
@@ -60,7 +60,7 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
         <Title>{topic}</Title>
         <FavouriteStar connection={connection} topic={topic} isOn={favourites.has(topic)} />
         <TopicFacts connection={connection} detail={detail.data} />
-        <TopicSchemas connection={connection} topic={topic} />
+        <TopicSubjects connection={connection} topic={topic} />
         <Grow />
         <SubTabs label={words.viewsLabel} tabs={views} value={view} onChange={next => openPage({ ...route, view: next })} />
         <Button

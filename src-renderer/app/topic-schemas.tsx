@@ -9,7 +9,7 @@ const words = texts.topic
 const shownMax = 2
 
 /** The subjects that producers of a topic use, as far as their names say so. */
-export function TopicSchemas({ connection, topic }: { readonly connection: string; readonly topic: string }) {
+export function TopicSubjects({ connection, topic }: { readonly connection: string; readonly topic: string }) {
   const hasRegistry = (useConnection(connection)?.registry ?? null) !== null
   const subjects = useCall('registry.subjects', hasRegistry ? { connection } : null).data
   const own = (subjects ?? []).filter(subject => topicOfSubject(subject, name => name === topic) !== undefined)

@@ -2,7 +2,7 @@ import type { Failure } from '../../src-main/contract/failure.ts'
 import type { TopicListPart, TopicSummary } from '../../src-main/contract/views/topics.ts'
 
 /** The topics of a connection, sorted by name. A topic that did not change stays the same object. */
-export interface TopicList {
+export interface WatchedTopics {
   readonly topics: readonly TopicSummary[]
   readonly asOfMs: number
   readonly missing: readonly string[]
@@ -14,7 +14,7 @@ export interface TopicList {
 
 export interface TopicListBuilder {
   add(part: TopicListPart): void
-  current(): TopicList
+  current(): WatchedTopics
 }
 
 /** Puts the messages of `topics.watch` together. */

@@ -2,14 +2,14 @@ import { useCallback, useSyncExternalStore } from 'react'
 import { bridge, failureOf, useLink } from './bridge.ts'
 import { isTransient, retryForMs } from './retry.ts'
 import { topicListBuilder } from './topic-list.ts'
-import type { TopicList } from './topic-list.ts'
+import type { WatchedTopics } from './topic-list.ts'
 
 const retryAfterMs = 1_500
 /** The list comes in many messages. It is drawn at most this often. */
 const drawEveryMs = 250
 
 interface Watch {
-  now: TopicList | undefined
+  now: WatchedTopics | undefined
   readonly listeners: Set<() => void>
   abort: AbortController
 }
@@ -17,17 +17,17 @@ interface Watch {
 const watches = new Map<string, Watch>()
 
 /** The topics of a connection, kept up to date. All components share one stream. Undefined before the first answer. */
-export const useTopics = (connection: string | null): TopicList | undefined => useTopicList(connection, list => list)
+export const useTopics = (connection: string | null): WatchedTopics | undefined => useTopicList(connection, list => list)
 
 /** Only the topics themselves. A component with this hook is not redrawn by answers in which no topic changed. */
-export const useTopicSummaries = (connection: string | null): TopicList['topics'] | undefined =>
+export const useTopicSummaries = (connection: string | null): WatchedTopics['topics'] | undefined =>
   useTopicList(connection, list => list?.topics)
 
 /** One topic. Its counts are the same as in every other list at that moment. */
-export const useTopicSummary = (connection: string, topic: string): TopicList['topics'][number] | undefined =>
+export const useTopicSummary = (connection: string, topic: string): WatchedTopics['topics'][number] | undefined =>
   useTopicList(connection, list => list?.topics.find(({ name }) => name === topic))
 
-function useTopicList<T>(connection: string | null, part: (list: TopicList | undefined) => T): T {
+function useTopicList<T>(connection: string | null, part: (list: WatchedTopics | undefined) => T): T {
   const subscribe = useCallback(
     (listener: () => void) => (connection === null ? () => undefined : subscribed(connection, listener)),
     [connection],
@@ -86,7 +86,7 @@ async function follow(connection: string, watch: Watch): Promise<void> {
   }
 }
 
-const nothing: TopicList = { topics: [], asOfMs: 0, missing: [], failure: undefined, isWhole: false }
+const nothing: WatchedTopics = { topics: [], asOfMs: 0, missing: [], failure: undefined, isWhole: false }
 
 async function readAll(connection: string, watch: Watch): Promise<void> {
   const list = topicListBuilder()
@@ -105,7 +105,7 @@ async function readAll(connection: string, watch: Watch): Promise<void> {
   }
 }
 
-function publish(watch: Watch, now: TopicList): void {
+function publish(watch: Watch, now: WatchedTopics): void {
   watch.now = now
   for (const listener of watch.listeners) listener()
 }

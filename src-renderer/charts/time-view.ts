@@ -7,17 +7,17 @@ export const shortestMs = 10
 
 export const spanOf = ({ fromMs, toMs }: TimeRange): number => toMs - fromMs
 
-export const rangeOf = ({ fromMs, toMs }: TimeRange): AxisRange => ({ from: fromMs, to: toMs })
-const limitsOf = (limits: TimeRange): AxisLimits => ({ ...rangeOf(limits), shortest: shortestMs })
+export const axisRangeOf = ({ fromMs, toMs }: TimeRange): AxisRange => ({ from: fromMs, to: toMs })
+const limitsOf = (limits: TimeRange): AxisLimits => ({ ...axisRangeOf(limits), shortest: shortestMs })
 export const timesOf = ({ from, to }: AxisRange): TimeRange => ({ fromMs: from, toMs: to })
 
 /** A `factor` below 1 zooms in. The time `aroundMs` keeps its position on screen. */
 export const zoomedTime = (range: TimeRange, limits: TimeRange, factor: number, aroundMs?: number): TimeRange =>
-  timesOf(zoomedRange(rangeOf(range), limitsOf(limits), factor, aroundMs))
+  timesOf(zoomedRange(axisRangeOf(range), limitsOf(limits), factor, aroundMs))
 
 export const pannedTime = (range: TimeRange, limits: TimeRange, byMs: number): TimeRange =>
-  timesOf(pannedRange(rangeOf(range), limitsOf(limits), byMs))
+  timesOf(pannedRange(axisRangeOf(range), limitsOf(limits), byMs))
 
 /** Moves a range into the limits, and shortens it only if it is longer than they are. */
 export const withinLimits = (range: TimeRange, limits: TimeRange): TimeRange =>
-  timesOf(rangeWithin(rangeOf(range), limitsOf(limits)))
+  timesOf(rangeWithin(axisRangeOf(range), limitsOf(limits)))

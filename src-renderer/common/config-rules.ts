@@ -1,4 +1,4 @@
-import type { ConfigDefinition, ConfigEntry } from '../../src-main/contract/views/topics.ts'
+import type { ConfigDefinition, ConfigEntryView } from '../../src-main/contract/views/topics.ts'
 import { texts } from './texts.ts'
 import { plainSetting } from './typed-setting.ts'
 
@@ -64,7 +64,7 @@ export function boundsText({ type, minimum, maximum }: ConfigRule): string {
 }
 
 /** The definition of the property if there is one. Of properties that only the broker knows, we check the type. */
-export const ruleOf = (entry: ConfigEntry, definitions: readonly ConfigDefinition[] | undefined): ConfigRule =>
+export const ruleOf = (entry: ConfigEntryView, definitions: readonly ConfigDefinition[] | undefined): ConfigRule =>
   definitions?.find(definition => definition.name === entry.name) ?? {
     name: entry.name,
     type: entry.type,

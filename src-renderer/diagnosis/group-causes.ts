@@ -2,7 +2,7 @@ import type { GroupDetail, GroupPartition, RebalanceEvent } from '../../src-main
 import type { HeldPartition } from '../../src-main/contract/views/transactions.ts'
 import { partitionName } from '../common/partition-name.ts'
 import { texts } from './group-texts.ts'
-import { isShareGroup, memberName, readersOf } from './member-name.ts'
+import { isShareGroup, memberName, readerNames } from './member-name.ts'
 import { firstCause } from './sentence.ts'
 import type { Cause, Sentence } from './sentence.ts'
 
@@ -57,7 +57,7 @@ export const groupCauses = {
   'reads without members': ({ detail: { members, summary } }) =>
     members.length === 0 ? texts.noMembers(summary.committedPerSecond ?? 0) : undefined,
   'partition without reader': ({ detail }) => {
-    const unread = detail.partitions.filter(it => behind(it) > 0 && readersOf(detail, it).length === 0)
+    const unread = detail.partitions.filter(it => behind(it) > 0 && readerNames(detail, it).length === 0)
     return unread.length === 0 ? undefined : texts.noReader(unread.map(partitionName), sumOf(unread))
   },
   'member stands still': standsStill,
@@ -181,5 +181,7 @@ function hotPartition({ detail }: GroupFacts): Sentence | undefined {
   const { partitions, summary } = detail
   const worst = mostBehind(partitions)
   const share = behind(worst) / Math.max(1, summary.totalLag ?? 0)
-  return isMost(share, partitions.length) ? texts.hotPartition(partitionName(worst), share, readersOf(detail, worst)) : undefined
+  return isMost(share, partitions.length)
+    ? texts.hotPartition(partitionName(worst), share, readerNames(detail, worst))
+    : undefined
 }

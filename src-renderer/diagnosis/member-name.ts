@@ -15,7 +15,10 @@ export function memberName(members: readonly GroupMember[], memberId: string | n
 export const isShareGroup = ({ type }: Pick<GroupSummary, 'type'>): boolean => type === 'share'
 
 /** The names of the members that read a partition: one at most, except in a share group. */
-export function readersOf({ summary, members }: GroupDetail, { topic, partition, memberId }: GroupPartition): readonly string[] {
+export function readerNames(
+  { summary, members }: GroupDetail,
+  { topic, partition, memberId }: GroupPartition,
+): readonly string[] {
   if (!isShareGroup(summary)) return memberId === null ? [] : [memberName(members, memberId)]
   return members
     .filter(({ assigned }) => assigned.some(it => it.topic === topic && it.partitions.includes(partition)))

@@ -1,7 +1,7 @@
 import { createStore } from 'zustand/vanilla'
 import type { StoreApi } from 'zustand/vanilla'
 import { AxisGlide, type Frames } from '../charts/axis-glide.ts'
-import { pannedTime, rangeOf, spanOf, timesOf, withinLimits, zoomedTime } from '../charts/time-view.ts'
+import { pannedTime, axisRangeOf, spanOf, timesOf, withinLimits, zoomedTime } from '../charts/time-view.ts'
 import type { TimeRange } from '../charts/series.ts'
 
 export interface AxisState {
@@ -105,7 +105,7 @@ export class AxisView {
 
   #approach(range: TimeRange, isLive = this.#endsNow(range)): void {
     this.store.setState({ isLive, isAll: false })
-    this.#glide.start(rangeOf(this.store.getState().range), rangeOf(range))
+    this.#glide.start(axisRangeOf(this.store.getState().range), axisRangeOf(range))
   }
 
   #presentMs(): number {

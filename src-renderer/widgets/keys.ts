@@ -14,7 +14,7 @@ export interface ScreenKey {
   readonly inFields?: boolean
 }
 
-export const useKeyList = create<{ readonly screens: readonly (readonly ScreenKey[])[] }>(() => ({ screens: [] }))
+export const useScreenShortcuts = create<{ readonly screens: readonly (readonly ScreenKey[])[] }>(() => ({ screens: [] }))
 
 /** Registers shortcuts while the component is mounted and its tab is active. The last registered one takes precedence. */
 export function useScreenKeys(keys: readonly ScreenKey[]): void {
@@ -24,8 +24,8 @@ export function useScreenKeys(keys: readonly ScreenKey[]): void {
   useEffect(() => {
     if (!isActive) return undefined
     const own = latest.current.map((key, index) => ({ ...key, run: () => latest.current[index]?.run() }))
-    useKeyList.setState(({ screens }) => ({ screens: [...screens, own] }))
-    return () => useKeyList.setState(({ screens }) => ({ screens: screens.filter(screen => screen !== own) }))
+    useScreenShortcuts.setState(({ screens }) => ({ screens: [...screens, own] }))
+    return () => useScreenShortcuts.setState(({ screens }) => ({ screens: screens.filter(screen => screen !== own) }))
   }, [latest, names, isActive])
 }
 
@@ -36,7 +36,7 @@ const isField = (target: EventTarget | null): boolean =>
 export function runScreenKey(event: KeyboardEvent): boolean {
   if (event.defaultPrevented) return false
   const mod = event.ctrlKey || event.metaKey
-  const found = useKeyList
+  const found = useScreenShortcuts
     .getState()
     .screens.toReversed()
     .flat()

@@ -1,7 +1,7 @@
 import { SearchSelect } from './search-select.tsx'
 import type { SearchOption } from './search-select.tsx'
 import { texts } from './texts.ts'
-import { allZones, offsetText, zoneRows, zoneText } from './time-zones.ts'
+import { allZones, utcOffsetText, zoneRows, zoneText } from './time-zones.ts'
 
 const words = texts.timeZone
 
@@ -40,6 +40,6 @@ const zoneOptions = (): readonly SearchOption[] => [
   ...zoneRows(allZones(), Date.now()).map(row => ({
     value: row.zone,
     label: zoneText(row.zone),
-    hint: `${row.clock} · ${offsetText(row.offsetMinutes)}`,
+    hint: `${row.clock} · ${utcOffsetText(row.offsetMinutes)}`,
   })),
 ]

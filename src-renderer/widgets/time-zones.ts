@@ -35,7 +35,7 @@ export function zoneText(zone: string): string {
 }
 
 /** For example `UTC+05:30`. */
-export function offsetText(minutes: number): string {
+export function utcOffsetText(minutes: number): string {
   const size = Math.abs(minutes)
   const digits = (number: number) => String(number).padStart(2, '0')
   return `UTC${minutes < 0 ? '−' : '+'}${digits(Math.floor(size / 60))}:${digits(size % 60)}`

@@ -5,7 +5,7 @@ import { pause } from '../cancel.ts'
 import { type ErrorContext, KafkaClientError } from '../client-error.ts'
 import type { ClientEnv, ClientSettings } from '../client-options.ts'
 import { brokerOpener } from './broker-opener.ts'
-import { failureOf } from './failure-of.ts'
+import { asClientError } from './as-client-error.ts'
 
 export const sharedConnection = 'general'
 
@@ -72,7 +72,7 @@ export class BrokerPool {
     } catch (error) {
       if (this.#isClosed) throw new KafkaClientError('CLOSED')
       this.#failures.set(nameOf(endpoint), this.#env.clock.monotonicMs())
-      throw failureOf(error, context)
+      throw asClientError(error, context)
     }
   }
 

@@ -1,7 +1,7 @@
 import { KafkaClientError } from '../client-error.ts'
 import { type ClientOptions, parseBootstrap } from '../client-options.ts'
 import type { Logger } from '../warnings.ts'
-import { made, type PropertyRule, type Rules, text, type Values, wholeNumber } from './read-properties.ts'
+import { made, type PropertyRule, type Rules, textProperty, type Values, wholeNumber } from './read-properties.ts'
 
 /** Properties of every client of the library. */
 export interface ClientProperties {
@@ -42,7 +42,7 @@ const isLogger = (given: unknown): given is Logger | null =>
 
 export const clientRules: Rules<ClientProperties> = {
   'bootstrap.servers': addresses,
-  'client.id': text(''),
+  'client.id': textProperty(''),
   'request.timeout.ms': wholeNumber(30_000, 1),
   'default.api.timeout.ms': wholeNumber(60_000, 1),
   'metadata.max.age.ms': wholeNumber(300_000, 1),

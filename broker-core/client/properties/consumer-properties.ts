@@ -5,14 +5,14 @@ import type { AssignorName } from '../consumer/assignors.ts'
 import { type Deserializer, deserializers } from '../serializers.ts'
 import { type ClientProperties, clientRules, propertiesWithoutEffect } from './client-properties.ts'
 import {
-  flag,
+  booleanProperty,
   isFunction,
   made,
   oneOf,
   readProperties,
   type PropertyRule,
   type Rules,
-  text,
+  textProperty,
   textOrNull,
   type Values,
   wholeNumber,
@@ -111,7 +111,7 @@ export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
     'key.deserializer': deserializer,
     'value.deserializer': deserializer,
     'auto.offset.reset': reset,
-    'enable.auto.commit': flag(true),
+    'enable.auto.commit': booleanProperty(true),
     'auto.commit.interval.ms': wholeNumber(5_000),
     'isolation.level': oneOf('read_uncommitted', ['read_uncommitted', 'read_committed']),
     'max.poll.records': wholeNumber(500, 1),
@@ -126,9 +126,9 @@ export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {
     'partition.assignment.strategy': assignors,
     'session.timeout.ms': wholeNumber(45_000, 1),
     'heartbeat.interval.ms': wholeNumber(3_000, 1),
-    'allow.auto.create.topics': flag(true),
-    'client.rack': text(''),
-    'exclude.internal.topics': flag(true),
+    'allow.auto.create.topics': booleanProperty(true),
+    'client.rack': textProperty(''),
+    'exclude.internal.topics': booleanProperty(true),
   }
 }
 

@@ -6,7 +6,7 @@ import { defaultSerializer, type Serializer } from '../serializers.ts'
 import type { ProducerInterceptor } from '../producer/producer-types.ts'
 import { type ClientProperties, clientRules, propertiesWithoutEffect } from './client-properties.ts'
 import {
-  flag,
+  booleanProperty,
   isFunction,
   made,
   oneOf,
@@ -96,13 +96,13 @@ export function producerRules<K, V>(): Rules<ProducerProperties<K, V>> {
     'delivery.timeout.ms': wholeNumber(120_000),
     retries: wholeNumber(2_147_483_647),
     'max.in.flight.requests.per.connection': wholeNumber(5, 1),
-    'enable.idempotence': flag(true),
+    'enable.idempotence': booleanProperty(true),
     'transactional.id': textOrNull,
     'transaction.timeout.ms': wholeNumber(60_000),
     'partitioner.class': made<Partitioner<K, V> | null>(null, isPartitioner, 'a function, such as partitioners.roundRobin()'),
-    'partitioner.adaptive.partitioning.enable': flag(true),
+    'partitioner.adaptive.partitioning.enable': booleanProperty(true),
     'partitioner.availability.timeout.ms': wholeNumber(0),
-    'partitioner.ignore.keys': flag(false),
+    'partitioner.ignore.keys': booleanProperty(false),
     'interceptor.classes': made<readonly ProducerInterceptor<K, V>[]>([], isList, 'a list of interceptors'),
   }
 }

@@ -62,7 +62,7 @@ export function wholeNumber(fallback: number, min = 0, max = int32Max): Property
   }
 }
 
-export function flag(fallback: boolean): PropertyRule<boolean> {
+export function booleanProperty(fallback: boolean): PropertyRule<boolean> {
   return {
     fallback,
     read(given) {
@@ -82,7 +82,7 @@ export function oneOf<T extends string>(fallback: T, names: readonly T[]): Prope
   }
 }
 
-export function text(fallback: string): PropertyRule<string> {
+export function textProperty(fallback: string): PropertyRule<string> {
   return { fallback, read: given => (typeof given === 'string' ? { value: given } : { expected: 'a text' }) }
 }
 

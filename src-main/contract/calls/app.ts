@@ -12,7 +12,7 @@ import type {
 import type { ConnectionHealth } from '../views/cluster.ts'
 import type { KeyStoreContents, PastedConnection } from '../views/pasted.ts'
 import type { TopicMarks } from '../views/topics.ts'
-import { call, connection, nothing, onConnection, onTopic, stream } from './common.ts'
+import { call, connection, noInput, onConnection, onTopic, stream } from './common.ts'
 import { connectSettings } from './connect.ts'
 import { registry, registryPort } from './registry.ts'
 import { aws, mechanism, oauth, pem } from './sign-in.ts'
@@ -138,18 +138,18 @@ const audit = z.object({
 export const propertyName = z.string().min(1).max(200)
 
 export const appCalls = {
-  'app.info': call<AppInfo>()(nothing),
+  'app.info': call<AppInfo>()(noInput),
   /** The notices since the app was started (at most 200), then new ones. */
-  'app.notices': stream<Notice>()(nothing),
+  'app.notices': stream<Notice>()(noInput),
   /** Opens the system's dialog. Null if it was cancelled. Only the desktop program has one. */
-  'app.chooseFolder': call<string | null>()(nothing),
-  'settings.read': call<Preferences>()(nothing),
+  'app.chooseFolder': call<string | null>()(noInput),
+  'settings.read': call<Preferences>()(noInput),
   'settings.write': call<Preferences>()(preferencesPatch),
   /** The schema folder: its current content, then every change. */
-  'schemas.watch': stream<SchemaFolderView>()(nothing),
+  'schemas.watch': stream<SchemaFolderView>()(noInput),
 
   /** The whole list, initially and after every change. */
-  'connections.watch': stream<readonly ConnectionView[]>()(nothing),
+  'connections.watch': stream<readonly ConnectionView[]>()(noInput),
   'connections.add': call<ConnectionView>()(newConnection),
   'connections.update': call<ConnectionView>()(changedConnection),
   'connections.remove': call<null>()(onConnection),

@@ -17,7 +17,7 @@ export const topicName = z
   .regex(/^[A-Za-z0-9._-]+$/, 'may only contain letters, digits, dots, underscores and hyphens')
 const groupId = z.string().max(10_000)
 export const configValues = z.record(z.string().min(1).max(249), z.string().max(65_536))
-export const nothing = z.object({}).optional()
+export const noInput = z.object({}).optional()
 export const onConnection = z.object({ connection })
 export const onTopic = z.object({ connection, topic: topicName })
 export const onGroup = z.object({ connection, group: groupId })

@@ -3,7 +3,7 @@ import { labAssignors, labCommits, labMembersMax, labPartitionsMax } from '../la
 import type { ConsumerLabItem } from '../views/lab-consumer.ts'
 import type { FollowedRecord, ProducerLabItem } from '../views/lab-producer.ts'
 import type { ExperimentItem, ExperimentView, PracticeClusterView } from '../views/labs.ts'
-import { call, nothing, stream } from './common.ts'
+import { call, noInput, stream } from './common.ts'
 
 const runExperiment = z.object({
   experiment: z.string().min(1).max(100),
@@ -56,7 +56,7 @@ const producerLabSettings = z.object({
 
 export const labsCalls = {
   /** The brokers that labs run on. They start with this question, and end a while after the last one who asks has gone. */
-  'labs.cluster': stream<PracticeClusterView>()(nothing),
+  'labs.cluster': stream<PracticeClusterView>()(noInput),
   /** A consumer group to play with, until the stream is closed: what it does, about ten times a second. */
   'labs.consumer': stream<ConsumerLabItem>()(consumerLabSettings),
   'labs.consumerAct': call<null>()(consumerLabAction),
@@ -65,8 +65,8 @@ export const labsCalls = {
   /** At once, while the program goes on. */
   'labs.changeProducer': call<null>()(producerLabSettings),
   /** The program sends one more record; tells how far it is until it is acknowledged. */
-  'labs.followRecord': stream<FollowedRecord>()(nothing),
-  'labs.experiments': call<readonly ExperimentView[]>()(nothing),
+  'labs.followRecord': stream<FollowedRecord>()(noInput),
+  'labs.experiments': call<readonly ExperimentView[]>()(noInput),
   /** Does it on the practice cluster. Ends with the outcome; an earlier run of any lab ends first. */
   'labs.runExperiment': stream<ExperimentItem>()(runExperiment),
 } as const

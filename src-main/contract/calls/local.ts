@@ -10,7 +10,7 @@ import type {
 } from '../views/local-cluster.ts'
 import { permission, userName } from './access.ts'
 import { propertyName } from './app.ts'
-import { brokerId, call, nothing, stream, throttle } from './common.ts'
+import { brokerId, call, noInput, stream, throttle } from './common.ts'
 
 const onBroker = z.object({ brokerId })
 
@@ -64,17 +64,17 @@ const rehearse = z.object({
 
 export const localCalls = {
   /** The state of the local cluster, initially and after every change. */
-  'local.watch': stream<LocalClusterView>()(nothing),
+  'local.watch': stream<LocalClusterView>()(noInput),
   /** The size of the data directory; null without a local cluster. */
-  'local.dataSize': call<DataDirectorySize | null>()(nothing),
+  'local.dataSize': call<DataDirectorySize | null>()(noInput),
   /** Server properties of the local cluster; null if there is none. */
-  'local.properties': call<LocalProperties | null>()(nothing),
+  'local.properties': call<LocalProperties | null>()(noInput),
   /**
    * Saved permanently; each broker uses them after its next start. Throws BAD_INPUT for values with which no broker can start.
    */
   'local.setProperties': call<null>()(setLocalProperties),
   /** The listener with TLS and sign-in; null while the local cluster has none. */
-  'local.security': call<LocalSecurity | null>()(nothing),
+  'local.security': call<LocalSecurity | null>()(noInput),
   /** Opens that listener beside the plain one, which keeps working. Repeat it to add names to the certificate. */
   'local.secure': call<LocalSecurity>()(secureLocal),
   /** Closes the plain listener of a secured cluster to applications, or opens it again. */
@@ -84,11 +84,11 @@ export const localCalls = {
   /** The settings of a user for one kind of client, with the password: for the clipboard, never for a log. */
   'local.clientSettings': call<{ readonly text: string }>()(clientSettings),
   /** What users needed permission for since the brokers started, and the smallest set of permissions for that. */
-  'local.permissions': call<LocalPermissions>()(nothing),
+  'local.permissions': call<LocalPermissions>()(noInput),
   /** Lets these users do everything from now on, so that one sees what they need. An empty list ends it; what was noted stays. */
   'local.learnPermissions': call<LocalPermissions>()(learnPermissions),
-  'local.start': call<null>()(nothing),
-  'local.stop': call<null>()(nothing),
+  'local.start': call<null>()(noInput),
+  'local.stop': call<null>()(noInput),
   'local.startBroker': call<null>()(onBroker),
   'local.stopBroker': call<null>()(onBroker),
   /** Ends the broker's thread immediately, as a crash would. */

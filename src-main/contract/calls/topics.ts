@@ -2,7 +2,7 @@ import { z } from 'zod'
 import type { ReassignmentPlan, ReassignmentView } from '../views/reassignments.ts'
 import type {
   ConfigDefinition,
-  ConfigEntry,
+  ConfigEntryView,
   NamedOutcome,
   TopicConsumers,
   TopicCreated,
@@ -109,7 +109,7 @@ export const topicsCalls = {
   'topics.delete': call<readonly NamedOutcome[]>()(deleteTopics),
   'topics.addPartitions': call<null>()(addPartitions),
   'topics.empty': call<null>()(emptyTopic),
-  'topics.config': call<readonly ConfigEntry[]>()(onTopic),
+  'topics.config': call<readonly ConfigEntryView[]>()(onTopic),
   'topics.alterConfig': call<null>()(alterTopicConfig),
   'topics.configDefinitions': call<readonly ConfigDefinition[]>()(onConnection),
   /** The result for each partition: whether its preferred replica is now the leader. */

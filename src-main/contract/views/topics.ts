@@ -95,7 +95,7 @@ export interface NamedOutcome {
 export type ConfigSource = 'topic' | 'broker' | 'broker-default' | 'static' | 'default' | 'group' | 'unknown'
 type ConfigType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password' | 'unknown'
 
-export interface ConfigEntry {
+export interface ConfigEntryView {
   readonly name: string
   /** Null if it is sensitive or not set. */
   readonly value: string | null

@@ -4,7 +4,7 @@ import type { KnownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import type { SecondStart } from './only-program.ts'
 import { parseOpenTarget } from '../../workbench/connections/open-target.ts'
-import { connectionHash, pageOf } from './shown-connection.ts'
+import { connectionHash, pageOfTarget } from './shown-connection.ts'
 
 export interface SecondStartContext {
   readonly running: RunningApp
@@ -26,7 +26,7 @@ export async function answerSecondStart({ open, connection, options }: SecondSta
     )
   if (open === null) return
   try {
-    window.show(connectionHash(await connections.idOf(open), pageOf(parseOpenTarget(open))))
+    window.show(connectionHash(await connections.idOf(open), pageOfTarget(parseOpenTarget(open))))
   } catch (error) {
     running.notices.add('error', `${open} was not opened`, messageOf(error))
   }

@@ -20,7 +20,7 @@ import { servePage } from './page.ts'
 import { offerPorts } from './page-ports.ts'
 import { openProgramMemory } from './program-memory.ts'
 import type { WindowRequest } from './program-request.ts'
-import { connectionHash, pageOf } from './shown-connection.ts'
+import { connectionHash, pageOfTarget } from './shown-connection.ts'
 import type { LastStep } from './updates.ts'
 import { confinePages } from './window.ts'
 
@@ -161,5 +161,5 @@ const programName = ({ open, args }: WindowRequest, dataDirectory: string): stri
 async function firstHash({ open, connection }: WindowRequest): Promise<string | undefined> {
   if (open === undefined) return connection === undefined ? undefined : connectionHash(connection)
   const { openedConnection } = await import('../../workbench/connections/connections.ts')
-  return connectionHash(openedConnection, pageOf(parseOpenTarget(open)))
+  return connectionHash(openedConnection, pageOfTarget(parseOpenTarget(open)))
 }

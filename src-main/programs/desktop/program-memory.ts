@@ -62,5 +62,5 @@ export function openProgramMemory(path: string, onProblem: (problem: string) => 
   }
 }
 
-export const withRecent = (recent: readonly string[], connection: string): string[] =>
+export const withRecentConnection = (recent: readonly string[], connection: string): string[] =>
   [connection, ...recent.filter(id => id !== connection)].slice(0, recentMax)

@@ -5,7 +5,7 @@ import type { ProgramRequest } from './program-request.ts'
 import { reopenInput } from './standard-input.ts'
 
 /** Runs a command that needs no window. Never resolves, so that Electron does not look for a display. */
-export async function runCommand(mainFolder: string, request: Exclude<ProgramRequest, { kind: 'window' }>): Promise<never> {
+export async function runWithoutWindow(mainFolder: string, request: Exclude<ProgramRequest, { kind: 'window' }>): Promise<never> {
   if (request.kind === 'help') return end(usage)
   if (request.kind === 'version') return end(`${versionOf(mainFolder)}\n`)
   // Its worker processes run the same program, so they need the switch as well.

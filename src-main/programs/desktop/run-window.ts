@@ -8,10 +8,10 @@ import type { SecondStarts } from './claim-program.ts'
 import { knownConnections } from './known-connections.ts'
 import type { MainWindow } from './main-window.ts'
 import { refreshMenus } from './program-menu.ts'
-import { withRecent, type ProgramMemory } from './program-memory.ts'
+import { withRecentConnection, type ProgramMemory } from './program-memory.ts'
 import type { WindowRequest } from './program-request.ts'
 import { showTray } from './tray.ts'
-import type { WindowFiles } from './window.ts'
+import type { WindowAssets } from './window.ts'
 import { newestVersion, systemInstaller } from './installer.ts'
 import { newUpdates, type LastStep, type Updates } from './updates.ts'
 import type { ProgramLog } from '../../base/program-log.ts'
@@ -20,7 +20,7 @@ export interface WindowParts {
   readonly running: RunningApp
   readonly window: MainWindow
   readonly memory: ProgramMemory
-  readonly files: WindowFiles
+  readonly files: WindowAssets
   readonly request: WindowRequest
   readonly facts: PackageFacts
   /** The settings are in it. */
@@ -54,7 +54,7 @@ export function runWindow(parts: WindowParts): void {
   })
   window.onConnection(id => {
     if (id === localConnection) return
-    memory.change({ recent: withRecent(memory.value.recent, id) })
+    memory.change({ recent: withRecentConnection(memory.value.recent, id) })
     refresh()
   })
   refresh()

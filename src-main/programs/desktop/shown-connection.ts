@@ -9,5 +9,5 @@ export function connectionIn(address: string): string | undefined {
 export const connectionHash = (connection: string, page = 'overview'): string => `#/${encodeURIComponent(connection)}/${page}`
 
 /** A link may name a topic. */
-export const pageOf = (target: OpenTarget): string =>
+export const pageOfTarget = (target: OpenTarget): string =>
   target.kind === 'cluster' && target.topic !== undefined ? `topic/${encodeURIComponent(target.topic)}/messages` : 'overview'

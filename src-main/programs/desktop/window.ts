@@ -9,13 +9,13 @@ import { openingArea, smallest } from './window-area.ts'
 /** Background colours until the page is painted. They match the renderer's design tokens. */
 const background = { dark: '#0b0d11', light: '#f2f3f5' }
 
-export interface WindowFiles {
+export interface WindowAssets {
   readonly preload: string
   readonly icon: string | undefined
 }
 
 export interface WindowStart extends WindowName {
-  readonly files: WindowFiles
+  readonly files: WindowAssets
   readonly memory: ProgramMemory
   /** The hash of the page to show first, for example `#/local/topics`. */
   readonly hash: string

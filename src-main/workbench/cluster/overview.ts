@@ -7,7 +7,7 @@ import type { PartitionMetadata, TopicMetadata } from '../../../broker-core/clie
 import type { ConnectionView } from '../../contract/views/app.ts'
 import type { BrokerView, ClusterHealth, ClusterOverview, QuorumView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
-import type { TopicFacts } from '../sampling/topic-facts.ts'
+import type { CachedTopicFacts } from '../sampling/topic-facts.ts'
 import { isInternal } from '../sampling/internal-topics.ts'
 
 const factsMaxAgeMs = 5_000
@@ -15,7 +15,7 @@ const factsMaxAgeMs = 5_000
 export interface OverviewSources {
   readonly connection: ConnectionView
   readonly client: KafkaClient
-  readonly facts: TopicFacts
+  readonly facts: CachedTopicFacts
   readonly nowMs: () => number
   readonly signal: AbortSignal
 }
@@ -110,7 +110,7 @@ function quorumView(quorum: QuorumDescription): QuorumView {
   return { leaderId, leaderEpoch, highWatermark, voters: quorum.voters.map(member), observers: quorum.observers.map(member) }
 }
 
-export function healthOf(topics: Iterable<TopicMetadata>, facts: Pick<TopicFacts, 'config'>): ClusterHealth {
+export function healthOf(topics: Iterable<TopicMetadata>, facts: Pick<CachedTopicFacts, 'config'>): ClusterHealth {
   const health = { underReplicated: 0, underMinIsr: 0, offline: 0, notPreferred: 0 }
   for (const topic of topics) {
     const minIsr = Number(facts.config(topic.name, 'min.insync.replicas') ?? 1)

@@ -5,13 +5,13 @@ import type { ClusterSampler } from '../sampling/cluster-sampler.ts'
 import { kafkaProbe } from '../sampling/kafka-probe.ts'
 import type { LagStore } from '../sampling/lag-store.ts'
 import { topicFacts } from '../sampling/topic-facts.ts'
-import type { TopicFacts } from '../sampling/topic-facts.ts'
+import type { CachedTopicFacts } from '../sampling/topic-facts.ts'
 
 /** What is kept for a connection that is in use. */
 export interface ConnectionMonitor {
   readonly client: KafkaClient
   readonly sampler: ClusterSampler
-  readonly facts: TopicFacts
+  readonly facts: CachedTopicFacts
   readonly lagStore: LagStore
 }
 

@@ -1,5 +1,5 @@
 import { badInput } from '../../base/failures.ts'
-import { oneOf, randomWholeNumber, type Random } from '../../base/random.ts'
+import { pickOne, randomWholeNumber, type NextFraction } from '../../base/random.ts'
 import { placeholders } from '../../contract/placeholders.ts'
 
 /** The values that templates can use for one record. */
@@ -7,7 +7,7 @@ export interface RecordContext {
   /** The number of the record in its run, starting at 0. */
   readonly index: number
   readonly nowMs: number
-  readonly random: Random
+  readonly random: NextFraction
   /** The line of the input file, if there is one. */
   readonly line: string
 }
@@ -68,7 +68,7 @@ const plain =
   argument =>
     argument.length === 0 ? render : undefined
 
-const listed = (items: readonly string[]): Maker => plain(({ random }) => oneOf(random, items))
+const listed = (items: readonly string[]): Maker => plain(({ random }) => pickOne(random, items))
 
 const words = (text: string): readonly string[] => text.trim().split(/\s+/)
 
@@ -109,7 +109,7 @@ const makers: Readonly<Record<string, Maker>> = {
   },
   pick(_argument, whole) {
     const choices = whole.split('|').map(choice => choice.trim())
-    return whole === '' ? undefined : ({ random }) => oneOf(random, choices)
+    return whole === '' ? undefined : ({ random }) => pickOne(random, choices)
   },
   uuid: plain(({ random }) => uuidOf(random)),
   hex: repeated(2, '0123456789abcdef'),
@@ -119,7 +119,7 @@ const makers: Readonly<Record<string, Maker>> = {
   epoch: plain(({ nowMs }) => String(nowMs)),
   firstName: listed(firstNames),
   lastName: listed(lastNames),
-  email: plain(({ random }) => `${ascii(oneOf(random, firstNames))}.${ascii(oneOf(random, lastNames))}@example.org`),
+  email: plain(({ random }) => `${ascii(pickOne(random, firstNames))}.${ascii(pickOne(random, lastNames))}@example.org`),
   city: listed(cities),
   country: listed(countries),
   word: listed(plainWords),
@@ -140,7 +140,7 @@ function repeated(perUnit: number, alphabet: string): Maker {
 }
 
 /** A UUID of version 4. */
-function uuidOf(random: Random): string {
+function uuidOf(random: NextFraction): string {
   const digits = Array.from({ length: 32 }, () => randomWholeNumber(random, 0, 15).toString(16))
   digits[12] = '4'
   digits[16] = '89ab'[randomWholeNumber(random, 0, 3)] as string
@@ -150,15 +150,15 @@ function uuidOf(random: Random): string {
 const ascii = (name: string): string =>
   name.normalize('NFD').replace(/\p{M}/gu, '').replaceAll('ø', 'o').replaceAll('ł', 'l').toLowerCase()
 
-function sentence(random: Random, count: number): string {
-  const text = Array.from({ length: count }, () => oneOf(random, plainWords)).join(' ')
+function sentence(random: NextFraction, count: number): string {
+  const text = Array.from({ length: count }, () => pickOne(random, plainWords)).join(' ')
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
 }
 
 /** The texts for `records.previewTemplate`, one per record. */
 export function previewTemplate(
   request: { readonly text: string; readonly count: number },
-  about: { readonly random: Random; readonly nowMs: number },
+  about: { readonly random: NextFraction; readonly nowMs: number },
 ): string[] {
   const template = compileTemplate(request.text, 'text', Math.floor(previewedCharsMax / request.count))
   return Array.from({ length: request.count }, (_, index) => template({ ...about, index, line: 'a line of the file' }))

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/random.ts'
+import type { NextFraction } from '../../base/random.ts'
 import { encode } from '@msgpack/msgpack'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
 
@@ -48,7 +48,7 @@ export interface Payment {
 }
 
 /** Creates the next order. `number` is increased for each one and gives the ids. */
-export function shopEvents(number: number, nowMs: number, fraction: Random): ShopEvents {
+export function shopEvents(number: number, nowMs: number, fraction: NextFraction): ShopEvents {
   const customerIndex = pick(customerCount, fraction)
   const [name, city, locale] = customers[customerIndex % customers.length] as (typeof customers)[number]
   const customer = `C-${1_000 + customerIndex}`
@@ -72,14 +72,14 @@ export function shopEvents(number: number, nowMs: number, fraction: Random): Sho
   return { records, payment: { key: utf8(order), order, amountCents: Math.round(total * 100), method, atMs: nowMs } }
 }
 
-function orderLines(fraction: Random) {
+function orderLines(fraction: NextFraction) {
   return Array.from({ length: 1 + pick(3, fraction) }, () => {
     const [sku, title, price] = goods[pick(goods.length, fraction)] as (typeof goods)[number]
     return { sku, title, price, quantity: 1 + pick(2, fraction) }
   })
 }
 
-function pageViews(customer: string, nowMs: number, fraction: Random): ShopRecord[] {
+function pageViews(customer: string, nowMs: number, fraction: NextFraction): ShopRecord[] {
   return Array.from({ length: 1 + pick(2, fraction) }, () => ({
     topic: 'page-views',
     key: utf8(customer),
@@ -93,7 +93,7 @@ function pageViews(customer: string, nowMs: number, fraction: Random): ShopRecor
   }))
 }
 
-function shipment(order: string, about: { nowMs: number; fraction: Random }): ShopRecord {
+function shipment(order: string, about: { nowMs: number; fraction: NextFraction }): ShopRecord {
   const carrier = ['dhl', 'ups', 'gls'][pick(3, about.fraction)] ?? 'dhl'
   const parcel = `${carrier.toUpperCase()}${100_000_000 + pick(899_999_999, about.fraction)}`
   return {
@@ -122,6 +122,6 @@ function profile(it: {
   return { topic: 'profiles', key: utf8(customer), value, timestamp: nowMs }
 }
 
-const pick = (count: number, fraction: Random): number => Math.floor(fraction() * count)
-const hex = (digits: number, fraction: Random): string =>
+const pick = (count: number, fraction: NextFraction): number => Math.floor(fraction() * count)
+const hex = (digits: number, fraction: NextFraction): string =>
   Array.from({ length: digits }, () => pick(16, fraction).toString(16)).join('')

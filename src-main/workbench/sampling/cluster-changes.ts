@@ -3,7 +3,7 @@ import type { Failure } from '../../contract/failure.ts'
 import type { ClusterEvent } from '../../contract/views/cluster.ts'
 
 /** The state of a cluster in one round of the sampler. */
-export interface ClusterState {
+export interface ClusterInRound {
   readonly failure: Failure | null
   readonly cluster: ClusterMetadata
   readonly controllerId: number
@@ -18,7 +18,7 @@ const separateEventsMax = 10
 export const clusterStopped: Failure = { code: 'UNREACHABLE', message: 'the cluster was stopped', retriable: true }
 
 /** Returns the events between two rounds. Large numbers of partition changes are combined. */
-export function clusterChanges(before: ClusterState, after: ClusterState): ClusterChange[] {
+export function clusterChanges(before: ClusterInRound, after: ClusterInRound): ClusterChange[] {
   if (after.failure !== null) {
     const { message } = after.failure
     const text = after.failure === clusterStopped ? message : `the cluster cannot be reached: ${message}`
@@ -32,7 +32,7 @@ function change(kind: ClusterChange['kind'], text: string, about: Partial<Cluste
   return { kind, text, reason: null, topic: null, partition: null, brokerId: null, count: 1, ...about }
 }
 
-function brokerChanges(before: ClusterState, after: ClusterState): ClusterChange[] {
+function brokerChanges(before: ClusterInRound, after: ClusterInRound): ClusterChange[] {
   const was = before.cluster.brokers
   const is = after.cluster.brokers
   const gone = [...was.keys()].filter(brokerId => !is.has(brokerId))

@@ -11,7 +11,7 @@ import { transactionalTopics } from './transactional-topics.ts'
 /**
  * Properties of topics that lists show in addition to the metadata. They change slowly, so they are requested rarely and kept.
  */
-export interface TopicFacts {
+export interface CachedTopicFacts {
   startOffset(topic: string, partition: number): number | undefined
   /** The size of a replica; undefined if the broker did not answer. */
   sizeBytes(topic: string, partition: number, brokerId: number): number | undefined
@@ -36,7 +36,7 @@ const topicsPerRequest = 1_000
 /** The values are kept for at least this many times the duration of a request, so that a slow cluster is asked less often. */
 const pauseFactor = 19
 
-export function topicFacts(client: () => KafkaClient, nowMs: () => number, hasConfigs = true): TopicFacts {
+export function topicFacts(client: () => KafkaClient, nowMs: () => number, hasConfigs = true): CachedTopicFacts {
   let starts: ByPartition = new Map()
   let sizes = new Map<number, ByPartition>()
   let configs = new Map<string, ReadonlyMap<string, string | null>>()

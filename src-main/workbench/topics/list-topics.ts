@@ -1,11 +1,11 @@
 import { isElsewhere } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { PartitionMetadata, TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicSummary } from '../../contract/views/topics.ts'
-import type { TopicFacts } from '../sampling/topic-facts.ts'
+import type { CachedTopicFacts } from '../sampling/topic-facts.ts'
 import { isInternal } from '../sampling/internal-topics.ts'
 
 export interface TopicNumbers {
-  readonly facts: Pick<TopicFacts, 'startOffset' | 'sizeBytes' | 'config' | 'hasTransactions'>
+  readonly facts: Pick<CachedTopicFacts, 'startOffset' | 'sizeBytes' | 'config' | 'hasTransactions'>
   end(topic: string, partition: number): number | undefined
   topicRate(topic: string): number | null
 }

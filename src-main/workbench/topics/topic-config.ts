@@ -3,7 +3,7 @@ import type { ConfigValue } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { inMilliseconds } from '../../../broker-core/kafka/model/config-values.ts'
 import { topicConfigs as definitions } from '../../../broker-core/kafka/model/topic-configs.ts'
-import type { ConfigDefinition, ConfigEntry, ConfigSource } from '../../contract/views/topics.ts'
+import type { ConfigDefinition, ConfigEntryView, ConfigSource } from '../../contract/views/topics.ts'
 
 const sources: Readonly<Record<ConfigValue['source'], ConfigSource>> = {
   unknown: 'unknown',
@@ -18,7 +18,7 @@ const sources: Readonly<Record<ConfigValue['source'], ConfigSource>> = {
 }
 
 /** All effective values. Those that are set on the topic come first. */
-export async function readTopicConfig(client: KafkaClient, topic: string, signal: AbortSignal): Promise<ConfigEntry[]> {
+export async function readTopicConfig(client: KafkaClient, topic: string, signal: AbortSignal): Promise<ConfigEntryView[]> {
   const configs = await describeTopicConfigs(client, topic, { documentation: true, signal })
   const entries = configs.map(config => ({
     name: config.name,

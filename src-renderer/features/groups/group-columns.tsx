@@ -129,7 +129,7 @@ const columns: readonly Column<GroupSummary>[] = [
     title: words.trend,
     widthPx: 122,
     value: group => lagTrend(movingLag(group), group.lagGrowthPerSecond, group.lagMs).text,
-    render: group => <Trend totalLag={movingLag(group)} growthPerSecond={group.lagGrowthPerSecond} lagMs={group.lagMs} />,
+    render: group => <LagTrend totalLag={movingLag(group)} growthPerSecond={group.lagGrowthPerSecond} lagMs={group.lagMs} />,
   },
   {
     id: 'catchUp',
@@ -152,7 +152,7 @@ function Worst({ group: { worstLag, pastEnd } }: { readonly group: GroupSummary 
   return worstLag === null || worstLag.lag === 0 ? unknownText : worstText(worstLag)
 }
 
-export function Trend(props: {
+export function LagTrend(props: {
   readonly totalLag: number | null
   readonly growthPerSecond: number | null
   readonly lagMs: number | null

@@ -5,13 +5,13 @@ import { formatCount, formatDuration, formatRate } from '../../widgets/format.ts
 import { Figure, Figures, Scroll } from '../../widgets/layout.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
-import { Trend } from './group-columns.tsx'
+import { LagTrend } from './group-columns.tsx'
 import { LagCard } from './lag-card.tsx'
 import { partitionGrowth } from './lag-feed.ts'
 import type { LagFeed } from './lag-feed.ts'
 import { lagTone, movingLag } from './lag-text.ts'
 import { MemberCards } from './members-view.tsx'
-import { partitionColumns, partitionRows, sharePartitionColumns } from './partition-columns.tsx'
+import { partitionLagColumns, partitionRows, sharePartitionColumns } from './partition-columns.tsx'
 import { useGroupSentence } from './use-group-sentence.ts'
 import type { GroupFacts } from '../../diagnosis/group-causes.ts'
 import { isShareGroup } from '../../diagnosis/member-name.ts'
@@ -63,7 +63,7 @@ export function LagView({ connection, detail, feed, rebalances }: LagViewProps) 
               name={texts.partitions.name}
               rowNoun={texts.partitions.rowNoun}
               rows={rows}
-              columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionColumns}
+              columns={isShareGroup(detail.summary) ? sharePartitionColumns : partitionLagColumns}
               rowKey={partitionName}
               storageKey="group-partitions"
               isFitted={!isLong}
@@ -110,7 +110,7 @@ function LagFigures({ detail, feed }: Pick<LagViewProps, 'detail' | 'feed'>) {
         swatch={{ colour: 'behind', isArea: true }}
         value={formatCount(totalLag)}
         tone={lagTone(totalLag, lagMs)}
-        note={growth !== null && <Trend totalLag={movingLag(summary)} growthPerSecond={growth} lagMs={lagMs} />}
+        note={growth !== null && <LagTrend totalLag={movingLag(summary)} growthPerSecond={growth} lagMs={lagMs} />}
       />
       <Figure
         label={words.oldest}

@@ -7,7 +7,7 @@ import type { Column } from '../../widgets/table/column.ts'
 import { LagCount } from './lag-count.tsx'
 import { catchUpText, hasReaders, lagTone, normalLagMs } from './lag-text.ts'
 import { partitionName } from '../../common/partition-name.ts'
-import { readersOf } from '../../diagnosis/member-name.ts'
+import { readerNames } from '../../diagnosis/member-name.ts'
 import { texts } from './texts.ts'
 
 const words = texts.partitions
@@ -40,7 +40,7 @@ export const partitionRows = (
   return partitions
     .toSorted((a, b) => trouble(b) - trouble(a))
     .map(it => {
-      const readers = readersOf(detail, it)
+      const readers = readerNames(detail, it)
       const growthPerSecond = growth.get(`${it.topic}/${it.partition}`) ?? null
       const isCatchingUp = it.lag !== null && growthPerSecond !== null && growthPerSecond < -catchingUpPerSecond
       return {
@@ -83,7 +83,7 @@ const offsetColumn = (id: 'committed' | 'endOffset' | 'startOffset', title: stri
   render: row => formatCount(row[id]),
 })
 
-export const partitionColumns: readonly Column<PartitionRow>[] = [
+export const partitionLagColumns: readonly Column<PartitionRow>[] = [
   {
     id: 'partition',
     title: words.partition,
@@ -138,7 +138,7 @@ export const partitionColumns: readonly Column<PartitionRow>[] = [
 ]
 
 /** A share group commits nothing, and any of several members may have a record. */
-export const sharePartitionColumns = partitionColumns.map(column =>
+export const sharePartitionColumns = partitionLagColumns.map(column =>
   column.id === 'committed'
     ? { ...column, title: words.firstOpen, hint: words.firstOpenHint }
     : column.id === 'member'

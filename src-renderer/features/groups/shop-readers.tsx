@@ -6,7 +6,7 @@ import { Button } from '../../widgets/button.tsx'
 import { Banner, FailureText } from '../../widgets/states.tsx'
 import { texts } from './texts.ts'
 
-export interface ShopReaders {
+export interface ShopReadersSwitch {
   /** Undefined if the group does not belong to a running sample shop. */
   readonly isReading: boolean | undefined
   readonly failure: Failure | undefined
@@ -15,7 +15,7 @@ export interface ShopReaders {
 }
 
 /** The consumers of the sample shop, if the group belongs to it. They can be paused. */
-export function useShopReaders(connection: string, group: string): ShopReaders {
+export function useShopReaders(connection: string, group: string): ShopReadersSwitch {
   const { data: shop } = useLatest('sampleShop.watch', { connection })
   const [state, setState] = useState<{ failure: Failure | undefined; isChanging: boolean }>(idle)
   const change = async (isReading: boolean) => {
@@ -33,7 +33,7 @@ export function useShopReaders(connection: string, group: string): ShopReaders {
 
 const idle = { failure: undefined, isChanging: false }
 
-export const ShopSwitch = ({ shop }: { readonly shop: ShopReaders }) => (
+export const ShopSwitch = ({ shop }: { readonly shop: ShopReadersSwitch }) => (
   <>
     {shop.failure !== undefined && <FailureText failure={shop.failure} />}
     <Button disabled={shop.isChanging} onClick={() => shop.change(shop.isReading !== true)}>

@@ -45,7 +45,7 @@ const digits = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padSta
 
 export const byteHex = (byte: number): string => digits[byte] ?? '??'
 export const byteCharacter = (byte: number): string => (byte >= 0x20 && byte < 0x7f ? String.fromCharCode(byte) : '·')
-export const offsetText = (at: number): string => at.toString(16).padStart(8, '0')
+export const hexPositionText = (at: number): string => at.toString(16).padStart(8, '0')
 
 /** The byte that a key moves the cursor to, or undefined for other keys. */
 export function byteTarget(key: string, isFar: boolean, at: number, pageRows: number, totalBytes: number): number | undefined {

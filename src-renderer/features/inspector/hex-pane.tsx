@@ -5,7 +5,7 @@ import { copyText } from '../../widgets/clipboard.ts'
 import { classes } from '../../widgets/classes.ts'
 import { FailureState } from '../../widgets/states.tsx'
 import type { RecordId } from '../../common/compare-pair.ts'
-import { byteCharacter, byteHex, byteTarget, bytesPerRow, hexWindow, offsetText, rowPx, scrollTopFor } from './hex-layout.ts'
+import { byteCharacter, byteHex, byteTarget, bytesPerRow, hexWindow, hexPositionText, rowPx, scrollTopFor } from './hex-layout.ts'
 import { HexSelection } from './hex-selection.tsx'
 import type { PartName } from './read-part.ts'
 import type { ChosenField, FieldLink } from './use-field-link.ts'
@@ -159,7 +159,7 @@ const HexRow = memo(function HexRow({ start, bytes, first, last, caret, field }:
   return (
     <div role="row" aria-rowindex={start / bytesPerRow + 1} className={styles.row}>
       <span role="rowheader" className="faint">
-        {offsetText(start)}
+        {hexPositionText(start)}
       </span>
       <span role="gridcell" className={styles.bytes}>
         {pairs.map((pair, index) => (

@@ -8,7 +8,7 @@ import { Button, IconButton } from '../../widgets/button.tsx'
 import { Bar, Grow } from '../../widgets/layout.tsx'
 import { Menu } from '../../widgets/menu.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
-import { copyEntries, editAndResend } from './record-actions.ts'
+import { recordCopyEntries, editAndResend } from './record-actions.ts'
 import { texts } from './texts.ts'
 import { DecoderMenu } from '../../common/decoder-menu.tsx'
 import { decoderTitle } from '../../common/decoder-titles.ts'
@@ -106,7 +106,7 @@ function RecordButtons({ record, detail, choices }: InspectorBarProps) {
       >
         {records.length === 1 && !isMarked ? words.compareWithMarked : words.compare}
       </Button>
-      <Menu align="end" entries={detail === undefined ? [] : copyEntries(record, detail)}>
+      <Menu align="end" entries={detail === undefined ? [] : recordCopyEntries(record, detail)}>
         <Button tone="quiet" disabledReason={waiting}>
           {words.copy}
           <ChevronDown aria-hidden />

@@ -16,7 +16,7 @@ export function segmentStrip({ segmentBytes, position, sizeBytes, index }: FileP
 }
 
 /** The path of the segment, or of its directory if only that is known. */
-export function filePath({ directory, file }: RecordCopy): string | null {
+export function segmentPath({ directory, file }: RecordCopy): string | null {
   if (directory === null || file === null) return directory
   const separator = directory.includes('\\') ? '\\' : '/'
   return `${directory}${separator}${file.segment}`

@@ -10,7 +10,7 @@ import { FailureState, Skeleton } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import type { RecordId } from '../../common/compare-pair.ts'
-import { batchSteps, filePath, segmentStrip } from './location-text.ts'
+import { batchSteps, segmentPath, segmentStrip } from './location-text.ts'
 import { texts } from './texts.ts'
 import styles from './location-view.module.css'
 
@@ -58,7 +58,7 @@ function Location({ location, record }: { readonly location: RecordLocation; rea
         isFitted
         selectedKey={String(shown?.brokerId)}
         onSelect={copy => choose(copy.brokerId)}
-        rowMenu={copy => [{ label: words.copyPath, run: () => void copyText(filePath(copy) ?? '', words.copiedPath) }]}
+        rowMenu={copy => [{ label: words.copyPath, run: () => void copyText(segmentPath(copy) ?? '', words.copiedPath) }]}
         empty={<p className={styles.nothing}>{words.none}</p>}
       />
       {reason !== null && <p className={styles.nothing}>{`${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`}</p>}

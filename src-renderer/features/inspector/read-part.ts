@@ -3,7 +3,7 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { FailureError } from '../../../src-main/contract/failure.ts'
 import type { RecordId } from '../../common/compare-pair.ts'
-import type { RecordBytes } from './envelope.ts'
+import type { KeyValueHeaders } from './envelope.ts'
 import { texts } from './texts.ts'
 
 export type PartName = InputOf<'records.bytes'>['part']
@@ -43,7 +43,7 @@ function joined(chunks: readonly Uint8Array[], length: number): Uint8Array {
 }
 
 /** The bytes of key, value and headers. */
-export async function readRecordBytes(record: RecordId, detail: RecordDetail): Promise<RecordBytes> {
+export async function readRecordBytes(record: RecordId, detail: RecordDetail): Promise<KeyValueHeaders> {
   const headers: { name: string; value: Uint8Array | null }[] = []
   for (const [index, { name, value }] of detail.headers.entries())
     headers.push({ name, value: value === null ? null : await bytesOf(record, { header: index }, value.sizeBytes) })

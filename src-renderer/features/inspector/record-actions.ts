@@ -9,7 +9,7 @@ import type { MenuEntry } from '../../widgets/menu.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { base64Of, draftText, exactText, hexOf } from '../../common/bytes-text.ts'
 import type { RecordId } from '../../common/compare-pair.ts'
-import { envelope } from './envelope.ts'
+import { recordAsJson } from './envelope.ts'
 import { readPart, readRecordBytes } from './read-part.ts'
 import type { PartName } from './read-part.ts'
 import { texts } from './texts.ts'
@@ -17,7 +17,7 @@ import { texts } from './texts.ts'
 const words = texts.copy
 
 /** The copy menu of a record. Keys and values are copied as they were written, not as they are formatted here. */
-export function copyEntries(record: RecordId, detail: RecordDetail): MenuEntry[] {
+export function recordCopyEntries(record: RecordId, detail: RecordDetail): MenuEntry[] {
   const { key, value } = detail
   const of = (part: 'key' | 'value', shown: RecordDetail['value'], as: (bytes: Uint8Array) => string, what: string) => ({
     label: what,
@@ -35,7 +35,7 @@ export function copyEntries(record: RecordId, detail: RecordDetail): MenuEntry[]
     of('key', key, text(key), words.key),
     {
       label: words.json,
-      run: () => void copying(async () => envelope(detail, await readRecordBytes(record, detail)), words.record),
+      run: () => void copying(async () => recordAsJson(detail, await readRecordBytes(record, detail)), words.record),
     },
     { kind: 'separator' },
     of('value', value, hexOf, words.valueHex),

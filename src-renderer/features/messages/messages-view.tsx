@@ -30,7 +30,7 @@ import type { StartChoice } from './toolbar/start-choice.ts'
 import { useLive } from './live/use-live.ts'
 import { useBatchFacts } from './grid/use-message-columns.ts'
 import { useReading } from './reading/use-reading.ts'
-import type { Reading } from './reading/use-reading.ts'
+import type { MessageReading } from './reading/use-reading.ts'
 import { useSession } from './reading/use-session.ts'
 import type { OpenSession } from './reading/use-session.ts'
 import { texts } from './texts.ts'
@@ -173,7 +173,7 @@ function useSavedView(
 
 interface ShownView extends Pick<SavedView, 'choice' | 'filter' | 'isInspecting'> {
   readonly selected: RecordRow | null
-  readonly reading: Reading
+  readonly reading: MessageReading
   readonly following: Following
   readonly session: OpenSession
 }

@@ -8,7 +8,7 @@ const words = texts.features
 export const levelText = ({ level, name }: FeatureLevel): string => name ?? String(level)
 
 /** The supported levels, such as `17 – 30`, or a single one. */
-export function rangeText({ supported, isMixed }: Pick<FeatureView, 'supported' | 'isMixed'>): string {
+export function levelsText({ supported, isMixed }: Pick<FeatureView, 'supported' | 'isMixed'>): string {
   if (supported === null) return isMixed ? words.noneInCommon : unknownText
   const [min, max] = [levelText(supported.min), levelText(supported.max)]
   return min === max ? min : `${min} – ${max}`

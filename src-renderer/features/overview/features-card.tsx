@@ -4,7 +4,7 @@ import { Card } from '../../widgets/layout.tsx'
 import { FailureState, MissingBanner, Skeleton, StaleBanner } from '../../widgets/states.tsx'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
-import { featureNote, levelText, rangeText } from './feature-texts.ts'
+import { featureNote, levelText, levelsText } from './feature-texts.ts'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
 
@@ -73,10 +73,10 @@ const columns: readonly Column<FeatureView>[] = [
     title: words.columns.supported,
     widthPx: 128,
     hint: words.supportedHint,
-    value: rangeText,
+    value: levelsText,
     render: row => (
       <span className={row.isMixed ? 'warn' : 'muted'} title={featureNote(row)}>
-        {rangeText(row)}
+        {levelsText(row)}
       </span>
     ),
   },

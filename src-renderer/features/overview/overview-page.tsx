@@ -23,7 +23,7 @@ import { FirstStepsCard } from './first-steps-card.tsx'
 import { FlowCard } from './flow-card.tsx'
 import { LocalBanner, runningCount, useStart } from './local-cluster.tsx'
 import { LocalBrokers } from './local-brokers.tsx'
-import { SampleShop } from './sample-shop.tsx'
+import { SampleShopCard } from './sample-shop.tsx'
 import { ratesNow, useRates } from './use-rates.ts'
 import styles from './overview.module.css'
 import { texts } from './texts.ts'
@@ -119,7 +119,7 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
       <RecentStrip connection={view.id} isCard />
       <div className={styles.lines}>
         <ConnectLine key={bootstrap} connection={view.id} bootstrap={bootstrap} />
-        <SampleShop connection={view.id} />
+        <SampleShopCard connection={view.id} />
       </div>
       {overview !== undefined && !isStopped && <ClusterDetails overview={overview} isStale={isStale} />}
     </>

@@ -19,7 +19,7 @@ import { ConfirmDialog } from '../../widgets/confirm.tsx'
 const words = texts.shop
 
 /** Starts a demo that produces and consumes messages, and removes it again. */
-export function SampleShop({ connection }: { readonly connection: string }) {
+export function SampleShopCard({ connection }: { readonly connection: string }) {
   const { data, failure } = useLatest('sampleShop.watch', { connection })
   const isStopped = useIsStopped(connection)
   if (data === undefined && failure === undefined) return null

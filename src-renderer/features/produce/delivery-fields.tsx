@@ -5,7 +5,7 @@ import { TextField } from '../../widgets/fields.tsx'
 import { Section } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { formatTime } from '../../widgets/time.ts'
-import type { Acks, Compression, ProduceForm } from './produce-form.ts'
+import type { Acks, CompressionChoice, ProduceForm } from './produce-form.ts'
 import { timestampOf } from './timestamp-text.ts'
 import { texts } from './texts.ts'
 import styles from './produce.module.css'
@@ -59,7 +59,7 @@ export function DeliveryFields({ connection, topic, form, onChange, hasTimestamp
           />
         </Labelled>
         <Labelled label={words.compression}>
-          <Select<Compression>
+          <Select<CompressionChoice>
             label={words.compression}
             value={form.compression}
             options={compressionOptions}

@@ -4,7 +4,7 @@ import { texts } from './texts.ts'
 export type TransactionChoice = 'none' | 'commit' | 'abort' | 'ask'
 
 /** The fields as typed. */
-export interface ManyOptions {
+export interface RunFields {
   readonly count: string
   readonly rate: string
   readonly transaction: TransactionChoice
@@ -12,7 +12,7 @@ export interface ManyOptions {
   readonly seed: string
 }
 
-export const firstOptions: ManyOptions = { count: '1000', rate: '100', transaction: 'none', file: '', seed: '' }
+export const firstRunFields: RunFields = { count: '1000', rate: '100', transaction: 'none', file: '', seed: '' }
 
 export interface OptionProblems {
   readonly count?: string
@@ -20,7 +20,7 @@ export interface OptionProblems {
   readonly seed?: string
 }
 
-export function optionProblems({ count, rate, seed, file }: ManyOptions): OptionProblems {
+export function optionProblems({ count, rate, seed, file }: RunFields): OptionProblems {
   const isAllLines = count.trim() === '' && file.trim() !== ''
   return {
     ...(isAllLines || isWhole(count, 1, 1_000_000_000) ? {} : { count: texts.run.badCount }),
@@ -31,7 +31,7 @@ export function optionProblems({ count, rate, seed, file }: ManyOptions): Option
 
 type Many = Pick<InputOf<'records.produceMany'>, 'count' | 'ratePerSecond' | 'transaction' | 'file' | 'seed'>
 
-export const manyInput = ({ count, rate, transaction, file, seed }: ManyOptions): Many => ({
+export const manyInput = ({ count, rate, transaction, file, seed }: RunFields): Many => ({
   count: count.trim() === '' ? null : numberOf(count),
   ratePerSecond: rate.trim() === '' ? null : numberOf(rate),
   transaction: transaction === 'none' ? null : { outcome: transaction },

@@ -6,7 +6,7 @@ import { TextField } from '../../widgets/fields.tsx'
 import { Section } from '../../widgets/layout.tsx'
 import { Select } from '../../widgets/select.tsx'
 import { Labelled } from './delivery-fields.tsx'
-import { firstOptions, manyInput, optionProblems, type ManyOptions, type TransactionChoice } from './many-options.ts'
+import { firstRunFields, manyInput, optionProblems, type RunFields, type TransactionChoice } from './many-options.ts'
 import { recordInput, usingLines, type ProduceForm } from './produce-form.ts'
 import type { ProduceRun } from './use-produce-run.ts'
 import { texts } from './texts.ts'
@@ -35,11 +35,11 @@ const transactionOptions: readonly { readonly value: TransactionChoice; readonly
 
 /** Produces many records from the template. The options are their number, rate, transaction and a file with values. */
 export function ManyPanel({ connection, topic, form, onForm, run, readOnlyReason }: ManyPanelProps) {
-  const [options, setOptions] = useState<ManyOptions>(firstOptions)
-  const change = (next: ManyOptions) => {
+  const [options, setOptions] = useState<RunFields>(firstRunFields)
+  const change = (next: RunFields) => {
     const isNewFile = options.file === '' && next.file !== ''
     // Otherwise a file would be cut off, and the record in the form would be sent once for each of its lines.
-    setOptions(isNewFile && next.count === firstOptions.count ? { ...next, count: '' } : next)
+    setOptions(isNewFile && next.count === firstRunFields.count ? { ...next, count: '' } : next)
     if (isNewFile) onForm(usingLines(form))
   }
   const reason = readOnlyReason ?? Object.values(optionProblems(options))[0]
@@ -79,13 +79,13 @@ export function ManyPanel({ connection, topic, form, onForm, run, readOnlyReason
 }
 
 interface ManyFieldsProps {
-  readonly options: ManyOptions
-  readonly onChange: (options: ManyOptions) => void
+  readonly options: RunFields
+  readonly onChange: (options: RunFields) => void
 }
 
 function ManyFields({ options, onChange }: ManyFieldsProps) {
   const problems = optionProblems(options)
-  const set = (change: Partial<ManyOptions>) => onChange({ ...options, ...change })
+  const set = (change: Partial<RunFields>) => onChange({ ...options, ...change })
   return (
     <>
       <div className={styles.delivery}>

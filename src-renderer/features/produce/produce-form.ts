@@ -10,7 +10,7 @@ import { timestampOf, typedTimestamp } from './timestamp-text.ts'
 type ProduceInput = InputOf<'records.produce'>
 export type Encoding = NonNullable<ProduceInput['key']>['encoding']
 export type Acks = NonNullable<ProduceInput['acks']>
-export type Compression = NonNullable<ProduceInput['compression']>
+export type CompressionChoice = NonNullable<ProduceInput['compression']>
 
 /** A key, value or header value in the form. */
 export interface PartField {
@@ -50,12 +50,12 @@ export interface ProduceForm {
   /** Empty for the current time. */
   readonly timestamp: string
   readonly acks: Acks
-  readonly compression: Compression
+  readonly compression: CompressionChoice
 }
 
 const emptyPart: PartField = { encoding: 'text', text: '', isNull: false, schema: '', subject: '', message: null }
 
-export const emptyForm: ProduceForm = {
+export const emptyProduceForm: ProduceForm = {
   key: { ...emptyPart, isNull: true },
   value: emptyPart,
   headers: [],
@@ -113,7 +113,7 @@ export function formOfDraft(form: ProduceForm, draft: ProduceDraft): ProduceForm
 
 /** A new record in the format of an existing one. */
 export function formLike(draft: ProduceDraft): ProduceForm {
-  const form = formOfDraft(emptyForm, draft)
+  const form = formOfDraft(emptyProduceForm, draft)
   const fresh = ({ original: _original, ...part }: PartField): PartField => part
   return { ...form, key: fresh(form.key), value: fresh(form.value) }
 }

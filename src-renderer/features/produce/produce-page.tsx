@@ -12,7 +12,7 @@ import { DeliveryFields } from './delivery-fields.tsx'
 import { ManyPanel } from './many-panel.tsx'
 import { KeyInput, ValueInput } from './part-input.tsx'
 import {
-  emptyForm,
+  emptyProduceForm,
   problemsOf,
   produceInput,
   type ProduceForm,
@@ -63,7 +63,7 @@ export function ProducePage({ connection, topic }: { readonly connection: string
     <Page label={texts.page(topic)}>
       <ProduceBar {...{ connection, topic, mode }} onMode={setMode} />
       <PageHead {...sentence} isOneLine>
-        <Button tone="quiet" onClick={() => setForm(emptyForm)}>
+        <Button tone="quiet" onClick={() => setForm(emptyProduceForm)}>
           {texts.clear}
         </Button>
         {mode === 'one' && (

@@ -3,14 +3,14 @@ import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { type ProduceDraft, takeProduceDraft, useProduceDraft } from '../../common/produce-draft.ts'
 import { localSchemas, resendDraft } from '../../common/resend-draft.ts'
-import { emptyForm, formLike, formOfDraft, type ProduceForm, withSubjects } from './produce-form.ts'
+import { emptyProduceForm, formLike, formOfDraft, type ProduceForm, withSubjects } from './produce-form.ts'
 
 /**
  * The form. It has a draft for this topic if there is one, and otherwise begins as a copy of the newest record. Where the topic has a
  * subject that this record does not use, the subject is selected instead. Somebody who has begun to write keeps what is there.
  */
 export function useProduceForm(connection: string, topic: string) {
-  const [form, setForm] = useState<ProduceForm>(emptyForm)
+  const [form, setForm] = useState<ProduceForm>(emptyProduceForm)
   const waiting = useProduceDraft(connection, topic)
   useEffect(() => {
     if (waiting === undefined) return
@@ -24,9 +24,9 @@ export function useProduceForm(connection: string, topic: string) {
     const begin = async () => {
       const newest = await newestRecord(connection, topic).catch(() => undefined)
       if (isGone) return
-      const first = newest === undefined ? emptyForm : formLike(newest)
+      const first = newest === undefined ? emptyProduceForm : formLike(newest)
       setStart(first)
-      setForm(before => (before === emptyForm ? first : before))
+      setForm(before => (before === emptyProduceForm ? first : before))
     }
     void begin()
     return () => {
@@ -34,7 +34,7 @@ export function useProduceForm(connection: string, topic: string) {
     }
   }, [connection, topic])
 
-  const isUntouched = form === emptyForm || form === start
+  const isUntouched = form === emptyProduceForm || form === start
   const subjects = useCall('records.topicSchemas', isUntouched ? { connection, topic } : null).data
   useEffect(() => {
     if (isUntouched && start !== undefined && subjects)

@@ -4,7 +4,7 @@ import { createStore, type StoreApi } from 'zustand/vanilla'
 import type { TimelineEvent, TimelineKind } from '../../../src-main/contract/views/timeline.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
 import { useAxisPointer, type Point } from '../../charts/axis-pointer.ts'
-import { rangeOf, timesOf } from '../../charts/time-view.ts'
+import { axisRangeOf, timesOf } from '../../charts/time-view.ts'
 import { useWidth, useWindowHeight } from '../../widgets/use-width.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import type { AxisState, AxisView } from '../../timeline/axis-view.ts'
@@ -54,7 +54,7 @@ export function TimelineStage(props: StageProps) {
   const [hover] = useState(hoverStore)
   const handlers = useAxisPointer(box, {
     widthPx,
-    range: () => rangeOf(view.store.getState().range),
+    range: () => axisRangeOf(view.store.getState().range),
     pan: (from, byMs) => view.drag(timesOf(from), byMs),
     zoom: (factor, atMs) => {
       view.zoom(factor, atMs)

@@ -7,7 +7,7 @@ import { FailureText } from '../../widgets/states.tsx'
 import { texts as common } from '../../widgets/texts.ts'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
-import { wholeNumber } from './create-form.ts'
+import { typedWholeNumber } from './create-form.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
 
@@ -26,7 +26,7 @@ const totalMax = 10_000
 /** The controller validates the change before it is made. */
 export function AddPartitionsDialog({ connection, topic, count, onClose, onDone }: AddPartitionsProps) {
   const [text, setText] = useState(String(count + 1))
-  const total = wholeNumber(text)
+  const total = typedWholeNumber(text)
   const error = totalError(total, count)
   const { run, isRunning, failure } = useAction(async () => {
     if (error !== undefined || total === undefined) return

@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView } from '../../../src-main/contract/views/topics.ts'
 
 /** New values by property. Null restores the inherited value. */
 export type ConfigChanges = Readonly<Record<string, string | null>>
@@ -11,7 +11,7 @@ export interface ChangeLine {
 }
 
 /** The changes that have an effect, ordered by name. */
-export function changeLines(entries: readonly ConfigEntry[], changes: ConfigChanges): ChangeLine[] {
+export function changeLines(entries: readonly ConfigEntryView[], changes: ConfigChanges): ChangeLine[] {
   const lines = entries.flatMap(entry => {
     const change = changes[entry.name]
     if (change === undefined || !isChange(entry, change)) return []
@@ -22,7 +22,7 @@ export function changeLines(entries: readonly ConfigEntry[], changes: ConfigChan
 }
 
 /** Setting the value that a topic already inherits is a change too: it will no longer follow the inherited value. */
-function isChange(entry: ConfigEntry, change: string | null): boolean {
+function isChange(entry: ConfigEntryView, change: string | null): boolean {
   return change === null ? entry.source === 'topic' : entry.source !== 'topic' || entry.value !== change
 }
 
@@ -34,7 +34,7 @@ export function alterInput(lines: readonly ChangeLine[]): { set: Record<string, 
 }
 
 /** Properties that still have another value after the change was applied. */
-export function notApplied(entries: readonly ConfigEntry[], lines: readonly ChangeLine[]): string[] {
+export function notApplied(entries: readonly ConfigEntryView[], lines: readonly ChangeLine[]): string[] {
   return lines
     .filter(line => {
       const entry = entries.find(one => one.name === line.name)

@@ -1,4 +1,4 @@
-import type { ConfigEntry } from '../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView } from '../../../src-main/contract/views/topics.ts'
 import { classes } from '../../widgets/classes.ts'
 import { Chip } from '../../widgets/marks.tsx'
 import type { Column } from '../../widgets/table/column.ts'
@@ -11,7 +11,7 @@ const words = texts.config
 
 /** A property with its pending change: undefined if there is none, null for a reset. */
 export interface ConfigRow {
-  readonly entry: ConfigEntry
+  readonly entry: ConfigEntryView
   readonly change: string | null | undefined
 }
 
@@ -59,7 +59,7 @@ export const configColumns = ({ edit, fixed }: ConfigTools): readonly Column<Con
     widthPx: 140,
     value: ({ entry }) => rawText(entry, entry.inherited),
     hint: words.inheritedHint,
-    render: ({ entry }) => <span className="muted">{valueText(entry, entry.inherited)}</span>,
+    render: ({ entry }) => <span className="muted">{configEntryText(entry, entry.inherited)}</span>,
   },
   { id: 'type', title: words.columns.type, widthPx: 76, value: ({ entry }) => entry.type },
   {
@@ -72,17 +72,17 @@ export const configColumns = ({ edit, fixed }: ConfigTools): readonly Column<Con
   },
 ]
 
-export const valueText = (entry: ConfigEntry, value: string | null): string =>
+export const configEntryText = (entry: ConfigEntryView, value: string | null): string =>
   entry.sensitive ? hiddenValue : readableValue(entry.name, value)
 
-const rawText = (entry: ConfigEntry, value: string | null): string => (entry.sensitive ? hiddenValue : rawValue(value))
+const rawText = (entry: ConfigEntryView, value: string | null): string => (entry.sensitive ? hiddenValue : rawValue(value))
 
 function valueCell({ entry, change }: ConfigRow) {
-  const now = valueText(entry, entry.value)
+  const now = configEntryText(entry, entry.value)
   if (change !== undefined)
     return (
       <span>
-        <span className={styles.old}>{now}</span> <b className="warn">{valueText(entry, change ?? entry.inherited)}</b>
+        <span className={styles.old}>{now}</span> <b className="warn">{configEntryText(entry, change ?? entry.inherited)}</b>
       </span>
     )
   return <span className={classes(entry.source === 'topic' && styles.override, entry.value === null && 'faint')}>{now}</span>

@@ -1,5 +1,5 @@
 import type { GroupLoss, TopicForecast } from '../../../src-main/contract/views/forecast.ts'
-import type { ConfigEntry, PartitionView } from '../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView, PartitionView } from '../../../src-main/contract/views/topics.ts'
 import { readableDuration } from '../../common/config-value-text.ts'
 import { formatBytes, formatCount, formatCountShort } from '../../widgets/format.ts'
 import type { ChangeLine } from './config-changes.ts'
@@ -21,7 +21,7 @@ export interface RetentionChange {
 }
 
 /** Undefined if no additional records become too old. */
-export function retentionChange(lines: readonly ChangeLine[], entries: readonly ConfigEntry[]): RetentionChange | undefined {
+export function retentionChange(lines: readonly ChangeLine[], entries: readonly ConfigEntryView[]): RetentionChange | undefined {
   const now = valuesOf(entries)
   const then = new Map([...now, ...lines.map(line => [line.name, line.after ?? ''] as const)])
   const [before, after] = [now, then].map(deletedAfterMs) as [number, number]
@@ -29,7 +29,7 @@ export function retentionChange(lines: readonly ChangeLine[], entries: readonly 
   return { name: lines.some(line => line.name === 'retention.ms') ? 'retention.ms' : 'cleanup.policy', retentionMs: after }
 }
 
-const valuesOf = (entries: readonly ConfigEntry[]) => new Map(entries.map(({ name, value }) => [name, value ?? '']))
+const valuesOf = (entries: readonly ConfigEntryView[]) => new Map(entries.map(({ name, value }) => [name, value ?? '']))
 
 /** Infinity if records are never deleted because of their age. */
 function deletedAfterMs(configs: ReadonlyMap<string, string>): number {
@@ -81,7 +81,7 @@ function unreadText(groups: readonly GroupLoss[]): string[] {
 /** Estimates the effect from the current partitions. Undefined if there is nothing to say. */
 export function effectOf(
   line: ChangeLine,
-  entries: readonly ConfigEntry[],
+  entries: readonly ConfigEntryView[],
   partitions: readonly PartitionView[],
 ): Effect | undefined {
   switch (line.name) {

@@ -16,7 +16,7 @@ export interface CreateForm {
   readonly configs: Readonly<Record<string, string>>
 }
 
-export const emptyForm: CreateForm = { name: '', partitions: '3', replicationFactor: '', configs: {} }
+export const emptyCreateForm: CreateForm = { name: '', partitions: '3', replicationFactor: '', configs: {} }
 
 export interface FormErrors {
   readonly name?: string
@@ -50,13 +50,13 @@ export function formErrors(form: CreateForm, known: readonly string[], definitio
 }
 
 function countError(text: string, max: number): string | undefined {
-  const count = wholeNumber(text)
+  const count = typedWholeNumber(text)
   if (count === undefined) return numbers.whole
   if (count < 1) return numbers.atLeastOne
   return count > max ? numbers.atMost(max) : undefined
 }
 
-export const wholeNumber = (text: string): number | undefined =>
+export const typedWholeNumber = (text: string): number | undefined =>
   /^\d{1,15}$/.test(text.trim()) ? Number(text.trim()) : undefined
 
 export const hasErrors = (errors: FormErrors): boolean =>
@@ -91,8 +91,8 @@ export function createInput(form: CreateForm): {
   configs: Record<string, string>
 } {
   return {
-    partitions: wholeNumber(form.partitions) ?? 1,
-    replicationFactor: wholeNumber(form.replicationFactor) ?? null,
+    partitions: typedWholeNumber(form.partitions) ?? 1,
+    replicationFactor: typedWholeNumber(form.replicationFactor) ?? null,
     configs: Object.fromEntries(Object.entries(form.configs).map(([name, text]) => [name, plainSetting(name, text)])),
   }
 }

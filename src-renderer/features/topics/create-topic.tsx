@@ -16,7 +16,7 @@ import { toast } from '../../widgets/toasts.ts'
 import { ConfigList } from './config-list.tsx'
 import {
   createInput,
-  emptyForm,
+  emptyCreateForm,
   errorsFromFailure,
   formErrors,
   hasErrors,
@@ -29,7 +29,7 @@ import type { CreateForm, FormErrors, Preset } from './create-form.ts'
 import { ReplicaLayout } from './replica-layout.tsx'
 import { checkTopicName } from './topic-name.ts'
 import { usePreview } from './use-preview.ts'
-import type { Preview } from './use-preview.ts'
+import type { CreationPreview } from './use-preview.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
 
@@ -50,7 +50,7 @@ export function CreateTopicDialog(props: CreateTopicProps) {
   const detail = useCall('topics.detail', like === null ? null : { connection, topic: like })
   const config = useCall('topics.config', like === null ? null : { connection, topic: like })
   const failure = detail.failure ?? config.failure
-  if (like === null) return <CreateForm {...props} initial={emptyForm} />
+  if (like === null) return <CreateForm {...props} initial={emptyCreateForm} />
   if (detail.data === undefined || config.data === undefined)
     return (
       <Dialog title={words.title} isOpen onClose={props.onClose} widthPx={680}>
@@ -139,7 +139,7 @@ function CreateForm(props: CreateTopicProps & { readonly initial: CreateForm }) 
 }
 
 /** Sends the replica layout that was shown, so that the topic gets exactly this one. */
-async function createTopic(connection: string, form: CreateForm, replicas: Preview['replicas']): Promise<void> {
+async function createTopic(connection: string, form: CreateForm, replicas: CreationPreview['replicas']): Promise<void> {
   const assignment = replicas?.map(partition => [...partition]) ?? null
   const created = await bridge.call('topics.create', { connection, topic: form.name, ...createInput(form), assignment })
   toast({

@@ -1,9 +1,9 @@
 import { useState } from 'react'
-import type { ConfigEntry } from '../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView } from '../../../src-main/contract/views/topics.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Dialog } from '../../widgets/dialog.tsx'
 import { Facts } from '../../widgets/layout.tsx'
-import { valueText } from './config-columns.tsx'
+import { configEntryText } from './config-columns.tsx'
 import { ConfigField } from './config-field.tsx'
 import { boundsText, configError } from '../../common/config-rules.ts'
 import { plainSetting } from '../../common/typed-setting.ts'
@@ -14,7 +14,7 @@ import { texts } from './config-texts.ts'
 const words = texts.config
 
 export interface EditConfigProps {
-  readonly entry: ConfigEntry
+  readonly entry: ConfigEntryView
   readonly rule: ConfigRule
   /** The pending change, if there is one. */
   readonly change: string | null | undefined
@@ -36,7 +36,7 @@ export function EditConfigDialog({ entry, rule, change, onClose, onChange }: Edi
       onSubmit={() => note(true)}
       note={
         entry.source === 'topic' && (
-          <Button onClick={() => onChange(null, true)}>{words.resetTo(valueText(entry, entry.inherited))}</Button>
+          <Button onClick={() => onChange(null, true)}>{words.resetTo(configEntryText(entry, entry.inherited))}</Button>
         )
       }
       actions={
@@ -61,8 +61,8 @@ export function EditConfigDialog({ entry, rule, change, onClose, onChange }: Edi
       />
       <Facts
         facts={[
-          [words.now, words.nowFrom(valueText(entry, entry.value), words.sources[entry.source])],
-          [words.columns.inherited, valueText(entry, entry.inherited)],
+          [words.now, words.nowFrom(configEntryText(entry, entry.value), words.sources[entry.source])],
+          [words.columns.inherited, configEntryText(entry, entry.inherited)],
           [words.allowed, rule.choices === null ? boundsText(rule) : rule.choices.join(', ')],
         ]}
       />

@@ -13,7 +13,7 @@ import {
   leaderText,
   missingText,
 } from './partition-texts.ts'
-import { recordsOf, stableText } from './partition-texts.ts'
+import { offsetCountOf, stableText } from './partition-texts.ts'
 import type { PartitionWidths } from './partition-widths.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
@@ -57,7 +57,7 @@ export const partitionColumns = (connection: string, widths: PartitionWidths): r
     hint: words.stableHint,
     render: stableCell,
   },
-  { ...number('records', titles.records, { widthPx: widths.records, value: recordsOf }), hint: words.recordsHint },
+  { ...number('records', titles.records, { widthPx: widths.records, value: offsetCountOf }), hint: words.recordsHint },
   {
     ...number('size', titles.size, { widthPx: 80, value: row => row.sizeBytes }),
     hint: words.sizeHint,

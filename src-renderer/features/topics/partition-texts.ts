@@ -49,7 +49,7 @@ export function behindText({ followers }: PartitionView): string {
   return behind.map(({ brokerId, lagRecords }) => `${brokerId}: ${formatCountShort(lagRecords)}`).join('  ')
 }
 
-export const recordsOf = ({ startOffset, endOffset }: PartitionView): number | null =>
+export const offsetCountOf = ({ startOffset, endOffset }: PartitionView): number | null =>
   startOffset === null || endOffset === null ? null : endOffset - startOffset
 
 /** An open transaction keeps consumers with read committed from reading to the end. */

@@ -1,6 +1,6 @@
 import type { PartitionView } from '../../../src-main/contract/views/topics.ts'
 import { formatCount } from '../../widgets/format.ts'
-import { isHeldBack, missingReplicas, leaderText, recordsOf } from './partition-texts.ts'
+import { isHeldBack, missingReplicas, leaderText, offsetCountOf } from './partition-texts.ts'
 
 /** Column widths in pixels that fit the contents. */
 export interface PartitionWidths {
@@ -49,7 +49,7 @@ export function partitionWidths(rows: readonly PartitionView[]): PartitionWidths
       digits(row => (isHeldBack(row) ? row.lastStableOffset : 0)),
       94,
     ),
-    records: fittedPx(digits(recordsOf), 86),
+    records: fittedPx(digits(offsetCountOf), 86),
   }
 }
 

@@ -12,7 +12,7 @@ import { Select } from '../../widgets/select.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
-import { wholeNumber } from './create-form.ts'
+import { typedWholeNumber } from './create-form.ts'
 import { MoveTable } from './move-table.tsx'
 import { throttleBytes } from '../../common/throttle.ts'
 import { bytesOf, moveLines, movesOf } from './reassignment-moves.ts'
@@ -114,7 +114,7 @@ function useReassignForm(connection: string, detail: TopicDetail, byHand: boolea
   const chosen = upIds.filter(id => !excluded.has(id))
   const factorError = startFrom === 'even' ? factorProblem(factor, chosen.length) : undefined
   const canPlan = startFrom === 'even' && chosen.length > 0 && factorError === undefined
-  const planInput = { connection, topics: [detail.name], brokers: chosen, replicationFactor: wholeNumber(factor) ?? null }
+  const planInput = { connection, topics: [detail.name], brokers: chosen, replicationFactor: typedWholeNumber(factor) ?? null }
   const plan = useCall('topics.planReassignment', canPlan ? planInput : null)
   const lines = useMemo(
     () => moveLines(detail.partitions, startFrom === 'even' ? plan.data : undefined, typed, upIds),
@@ -153,7 +153,7 @@ const noBrokers: readonly BrokerView[] = []
 
 function factorProblem(text: string, brokerCount: number): string | undefined {
   if (text.trim() === '') return brokerCount === 0 ? words.chooseBroker : undefined
-  const factor = wholeNumber(text)
+  const factor = typedWholeNumber(text)
   if (factor === undefined || factor < 1) return words.wholeFromOne
   return factor > brokerCount ? words.needsBrokers(factor, brokerCount) : undefined
 }

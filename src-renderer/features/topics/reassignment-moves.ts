@@ -106,7 +106,7 @@ export function moveProgress({ moves, ongoing, partitions, isFresh }: MoveState)
 }
 
 /** From 0 to 1, or null while the sizes are unknown. A partition without data to copy counts as finished. */
-export function fractionOf({ phase, doneBytes, totalBytes }: MoveProgress): number | null {
+export function movedFraction({ phase, doneBytes, totalBytes }: MoveProgress): number | null {
   if (phase === 'not as planned') return 0
   if (phase !== 'moving') return 1
   if (doneBytes === null || totalBytes === null) return null

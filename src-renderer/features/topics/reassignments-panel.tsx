@@ -9,7 +9,7 @@ import { formatBytes } from '../../widgets/format.ts'
 import { PartitionBadge, Status } from '../../widgets/marks.tsx'
 import { Banner } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
-import { fractionOf, moveProgress } from './reassignment-moves.ts'
+import { movedFraction, moveProgress } from './reassignment-moves.ts'
 import type { Move, MoveProgress } from './reassignment-moves.ts'
 import styles from './topics.module.css'
 import { texts } from './texts.ts'
@@ -112,7 +112,7 @@ function Actions(props: ReassignmentsPanelProps & { readonly moving: number; rea
 const tones = { moving: 'info', done: 'good', 'not as planned': 'warn', 'reading back': 'muted' } as const
 
 function ProgressLine({ progress }: { readonly progress: MoveProgress }) {
-  const fraction = fractionOf(progress)
+  const fraction = movedFraction(progress)
   const percent = fraction === null ? undefined : Math.round(fraction * 100)
   return (
     <>

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import type { Failure } from '../../../src-main/contract/failure.ts'
-import type { ConfigEntry } from '../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView } from '../../../src-main/contract/views/topics.ts'
 import { readableValue } from '../../common/config-value-text.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Dialog } from '../../widgets/dialog.tsx'
@@ -20,7 +20,7 @@ const words = texts.review
 export interface ReviewConfigProps {
   readonly connection: string
   readonly topic: string
-  readonly entries: readonly ConfigEntry[]
+  readonly entries: readonly ConfigEntryView[]
   readonly lines: readonly ChangeLine[]
   readonly onClose: () => void
   readonly onDiscard: (name: string) => void
@@ -156,7 +156,7 @@ const readBackEveryMs = 200
 interface ConfigReview {
   readonly connection: string
   readonly topic: string
-  readonly entries: readonly ConfigEntry[]
+  readonly entries: readonly ConfigEntryView[]
   readonly lines: readonly ChangeLine[]
 }
 

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'react'
 import type { ReactNode } from 'react'
 import { ChevronDown, Plus } from 'lucide-react'
-import type { TopicList } from '../../bridge/topic-list.ts'
+import type { WatchedTopics } from '../../bridge/topic-list.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { retryTopics, useTopics } from '../../bridge/use-topics.ts'
 import { useReadOnlyReason } from '../../common/connections.ts'
@@ -45,8 +45,8 @@ export function TopicsPage({ connection }: { readonly connection: string }) {
 
 interface TopicsStateProps {
   readonly connection: string
-  readonly now: TopicList | undefined
-  readonly children: (topics: TopicList['topics']) => ReactNode
+  readonly now: WatchedTopics | undefined
+  readonly children: (topics: WatchedTopics['topics']) => ReactNode
 }
 
 /** Shows the list, or why it is missing, outdated or incomplete. It is also refreshed automatically. */

@@ -6,17 +6,17 @@ import type { CreateForm, FormErrors } from './create-form.ts'
 const askAfterMs = 350
 
 /** The cluster's answer to the form: errors by field, and the planned replicas. */
-export interface Preview {
+export interface CreationPreview {
   /** The form as text. An answer to an earlier form is not shown. */
   readonly key: string
   readonly errors: FormErrors
   readonly replicas: readonly (readonly number[])[] | null
 }
 
-const noPreview: Preview = { key: '', errors: noErrors, replicas: null }
+const noPreview: CreationPreview = { key: '', errors: noErrors, replicas: null }
 
 /** Validates the form with the cluster, a moment after the last change, if `isSendable`. */
-export function usePreview(connection: string, form: CreateForm, isSendable: boolean): Preview {
+export function usePreview(connection: string, form: CreateForm, isSendable: boolean): CreationPreview {
   const key = isSendable ? JSON.stringify(form) : ''
   const [preview, setPreview] = useState(noPreview)
   useEffect(() => {
@@ -36,7 +36,7 @@ export function usePreview(connection: string, form: CreateForm, isSendable: boo
   return preview.key === key ? preview : noPreview
 }
 
-async function previewOf(connection: string, form: CreateForm, signal: AbortSignal): Promise<Omit<Preview, 'key'>> {
+async function previewOf(connection: string, form: CreateForm, signal: AbortSignal): Promise<Omit<CreationPreview, 'key'>> {
   const input = createInput(form)
   try {
     const request = { connection, topic: form.name, ...input, validateOnly: true }

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { documentText } from '../../../src-main/formats/compatibility/protobuf/document-text.ts'
 import { parseDocument } from '../../../src-main/formats/decoders/protobuf/parse-document.ts'
 import { ProtoTokens } from '../../../src-main/formats/decoders/protobuf/proto-tokens.ts'
-import { oneOf, seededRandom, randomWholeNumber } from '../../../src-main/base/random.ts'
+import { pickOne, seededRandom, randomWholeNumber } from '../../../src-main/base/random.ts'
 
 const file = join(import.meta.dirname, '..', '..', 'fixtures', 'schema-registry', 'order.proto')
 const stored = (text: string): string => documentText(parseDocument(text))
@@ -20,7 +20,7 @@ const seeds = Array.from({ length: 40 }, (_, seed) => seed)
 
 it.each(seeds)('stores the same text whatever stands between the words (seed %i)', seed => {
   const random = seededRandom(seed)
-  const between = () => oneOf(random, [' ', '\n', '\r\n\t', ' // "a" { \n', '/* ; } */', ' /**/ '])
+  const between = () => pickOne(random, [' ', '\n', '\r\n\t', ' // "a" { \n', '/* ; } */', ' /**/ '])
   expect(stored(tokens.map(token => token + between()).join(''))).toBe(stored(tokens.join(' ')))
 })
 
@@ -31,7 +31,7 @@ it.each(seeds)('refuses a damaged file or stores a text that stays as it is (see
     damaged.splice(
       randomWholeNumber(random, 0, damaged.length - 1),
       randomWholeNumber(random, 0, 2),
-      oneOf(random, [...tokens, '"', '[', '<']),
+      pickOne(random, [...tokens, '"', '[', '<']),
     )
   const text = damaged.join(' ')
   let kept: string

@@ -6,7 +6,7 @@ import { EmptyState } from '../../../widgets/states.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { DataTable } from '../../../widgets/table/data-table.tsx'
 import { recordTime } from '../../../widgets/time.ts'
-import { movesOf, partitionKey, recordsMoved } from './reset-form.ts'
+import { changedRows, partitionKey, recordsMoved } from './reset-form.ts'
 import { texts } from '../texts.ts'
 import { texts as resetTexts } from './texts.ts'
 import styles from './reset.module.css'
@@ -68,7 +68,7 @@ function RecordTime({ row }: { readonly row: ResetRow }) {
 
 /** Lists what will change for each partition. */
 export function PlanGrid({ plan }: { readonly plan: ResetPlan }) {
-  const moves = movesOf(plan)
+  const moves = changedRows(plan)
   const { back, ahead } = recordsMoved(moves)
   return (
     <section aria-label={words.plan} className={styles.plan}>

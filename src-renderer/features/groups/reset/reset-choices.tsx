@@ -9,7 +9,7 @@ import { Select } from '../../../widgets/select.tsx'
 import type { ResetForm, ScopeKind } from './reset-form.ts'
 import { partitionKey } from './reset-form.ts'
 import type { TargetKind, TargetText } from './target-text.ts'
-import { TopicChoice } from './topic-choice.tsx'
+import { TopicPicker } from './topic-choice.tsx'
 import { texts } from './texts.ts'
 import styles from './reset.module.css'
 
@@ -42,7 +42,7 @@ export function ResetChoices({ connection, form, onForm, detail, target }: Choic
         <span className="muted">{scopeWords(form, detail)}</span>
       </div>
       {form.scope === 'topics' && (
-        <TopicChoice
+        <TopicPicker
           connection={connection}
           own={[...new Set((detail?.partitions ?? []).map(it => it.topic))]}
           chosen={form.topics}

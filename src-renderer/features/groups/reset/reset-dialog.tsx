@@ -10,7 +10,7 @@ import { Button } from '../../../widgets/button.tsx'
 import { Dialog } from '../../../widgets/dialog.tsx'
 import { FailureText, useNow, Banner } from '../../../widgets/states.tsx'
 import { useSettled } from '../../../widgets/use-settled.ts'
-import { firstForm, formFor, movesOf, planInput } from './reset-form.ts'
+import { firstForm, formFor, changedRows, planInput } from './reset-form.ts'
 import { PlanGrid } from './plan-grid.tsx'
 import { ResetChoices } from './reset-choices.tsx'
 import { ResetOutcome } from './reset-outcome.tsx'
@@ -110,7 +110,7 @@ interface PlanActionsProps {
 
 function PlanActions({ connection, plan, isComplete, action, onClose }: PlanActionsProps) {
   const readOnly = useReadOnlyReason(connection)
-  const moves = useMemo(() => (plan.data === undefined ? [] : movesOf(plan.data)), [plan.data])
+  const moves = useMemo(() => (plan.data === undefined ? [] : changedRows(plan.data)), [plan.data])
   const reason = readOnly ?? whyNot(plan, isComplete, moves.length)
   return (
     <>

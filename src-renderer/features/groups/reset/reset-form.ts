@@ -83,4 +83,4 @@ export function recordsMoved(moves: readonly ResetRow[]): { readonly back: numbe
 }
 
 /** The rows whose offset will change. */
-export const movesOf = (plan: ResetPlan): readonly ResetRow[] => plan.rows.filter(row => row.to !== row.from)
+export const changedRows = (plan: ResetPlan): readonly ResetRow[] => plan.rows.filter(row => row.to !== row.from)

@@ -17,7 +17,7 @@ interface TopicChoiceProps {
 }
 
 /** Chooses among all topics of the cluster, those of the group first. */
-export function TopicChoice({ connection, own, chosen, onChoose }: TopicChoiceProps) {
+export function TopicPicker({ connection, own, chosen, onChoose }: TopicChoiceProps) {
   const [text, setText] = useState('')
   const { data, failure } = useCall('topics.list', { connection })
   const all = useMemo(() => data?.topics.map(topic => topic.name) ?? [], [data])

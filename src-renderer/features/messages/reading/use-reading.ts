@@ -16,7 +16,7 @@ export interface ReadingInput {
   readonly kept: SavedView | undefined
 }
 
-export interface Reading {
+export interface MessageReading {
   readonly context: ReadContext
   /** Increases with every `readAgain`. */
   readonly round: number
@@ -33,7 +33,7 @@ export interface Reading {
 const nowIn = (_round: number): number => Date.now()
 
 /** The range and options for reading. While a new range is being typed, the last valid one stays. */
-export function useReading({ connection, topic, decoders, choice, at, kept }: ReadingInput): Reading {
+export function useReading({ connection, topic, decoders, choice, at, kept }: ReadingInput): MessageReading {
   const firstPartitions = at?.kind === 'record' ? [at.partition] : null
   const [partitions, onPartitions] = useState<readonly number[] | null>(kept === undefined ? firstPartitions : kept.partitions)
   const [isolation, onIsolation] = useState<ReadContext['isolation']>(kept?.isolation ?? 'read-committed')

@@ -3,7 +3,7 @@ import { Button } from '../../../widgets/button.tsx'
 import { formatCount } from '../../../widgets/format.ts'
 import { partitionColour, PartitionBadge } from '../../../widgets/marks.tsx'
 import { partitionRanges } from './scan-state.ts'
-import type { PartitionRange, ScanState } from './scan-state.ts'
+import type { ScannedRange, ScanState } from './scan-state.ts'
 import { texts } from '../texts.ts'
 import { texts as scanTexts } from './texts.ts'
 import styles from './scan.module.css'
@@ -50,7 +50,7 @@ function Ranges({ state }: { readonly state: ScanState }) {
   )
 }
 
-function RangeRow({ range }: { readonly range: PartitionRange }) {
+function RangeRow({ range }: { readonly range: ScannedRange }) {
   const size = Math.max(1, range.toOffset - range.fromOffset)
   const percent = (offsets: number) => `${(offsets / size) * 100}%`
   return (

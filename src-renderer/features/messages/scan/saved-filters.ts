@@ -50,7 +50,7 @@ const isRecent = (value: unknown): value is RecentFilter =>
   typeof (value as RecentFilter).topic === 'string' &&
   isFilterDraft((value as RecentFilter).draft)
 
-export const draftText = (draft: FilterDraft): string => {
+export const savedFilterText = (draft: FilterDraft): string => {
   const filter = filterOf(draft)
   return filter === null ? '' : filterText(filter)
 }
@@ -92,7 +92,7 @@ export const withPin = (kept: SavedFilters, name: string, topic: string, isPinne
 })
 
 /** A filter that was used before moves to the front. */
-export const withRecent = (kept: SavedFilters, topic: string, draft: FilterDraft): SavedFilters =>
+export const withRecentFilter = (kept: SavedFilters, topic: string, draft: FilterDraft): SavedFilters =>
   bounded({
     ...kept,
     recent: [{ topic, draft }, ...kept.recent.filter(one => one.topic !== topic || !isSame(one.draft, draft))],

@@ -7,7 +7,16 @@ import { Checkbox, TextField } from '../../../widgets/fields.tsx'
 import { Menu } from '../../../widgets/menu.tsx'
 import type { MenuEntry } from '../../../widgets/menu.tsx'
 import type { FilterDraft } from './filter-draft.ts'
-import { draftText, isSavedFilters, noFilters, pinnedOf, recentOf, withPin, withSaved, withoutSaved } from './saved-filters.ts'
+import {
+  savedFilterText,
+  isSavedFilters,
+  noFilters,
+  pinnedOf,
+  recentOf,
+  withPin,
+  withSaved,
+  withoutSaved,
+} from './saved-filters.ts'
 import type { SavedFilters } from './saved-filters.ts'
 import { texts } from './texts.ts'
 import styles from './scan.module.css'
@@ -34,7 +43,7 @@ export function SavedMenu({ topicKey, draft, onRun }: SavedMenuProps) {
   const entries: MenuEntry[] = [
     {
       label: words.save,
-      disabledReason: draftText(draft) === '' ? words.isEmpty : undefined,
+      disabledReason: savedFilterText(draft) === '' ? words.isEmpty : undefined,
       run: () => ask('save'),
     },
     {
@@ -44,11 +53,11 @@ export function SavedMenu({ topicKey, draft, onRun }: SavedMenuProps) {
     },
     ...titled(
       words.saved,
-      kept.saved.map(({ name, draft: saved }) => ({ label: name, hint: short(draftText(saved)), run: () => onRun(saved) })),
+      kept.saved.map(({ name, draft: saved }) => ({ label: name, hint: short(savedFilterText(saved)), run: () => onRun(saved) })),
     ),
     ...titled(
       words.recent,
-      recent.map(one => ({ label: short(draftText(one)), run: () => onRun(one) })),
+      recent.map(one => ({ label: short(savedFilterText(one)), run: () => onRun(one) })),
     ),
   ]
   return (
@@ -100,7 +109,7 @@ function SaveDialog({ draft, onClose, onSave }: SaveDialogProps) {
         </Button>
       }
     >
-      <code className={styles.quoted}>{draftText(draft)}</code>
+      <code className={styles.quoted}>{savedFilterText(draft)}</code>
       <TextField label={words.filterName} value={name} onChange={setName} maxLength={80} autoFocus />
       <Checkbox label={words.pin} checked={isPinned} onChange={setPinned} />
     </Dialog>
@@ -125,8 +134,8 @@ function ManageDialog({ topicKey, kept, keep, onClose }: ManageDialogProps) {
             <span className="cut" title={filter.name}>
               {filter.name}
             </span>
-            <code className="cut muted" title={draftText(filter.draft)}>
-              {draftText(filter.draft)}
+            <code className="cut muted" title={savedFilterText(filter.draft)}>
+              {savedFilterText(filter.draft)}
             </code>
             <Checkbox
               label={words.pinnedHere}

@@ -15,9 +15,9 @@ import type { FilterDraft, ScanFilter } from './filter-draft.ts'
 import { FilterFields } from './filter-fields.tsx'
 import { KindChoice } from './kind-choice.tsx'
 import { SavedMenu, useSavedFilters } from './saved-menu.tsx'
-import { draftText, pinnedOf, withRecent } from './saved-filters.ts'
+import { savedFilterText, pinnedOf, withRecentFilter } from './saved-filters.ts'
 import { rememberedRunning, rememberRunning, useScanDraft } from './scan-draft.ts'
-import { firstOptions, isScanOptions, optionEntries, rangeText, scanInput, scanRange } from './scan-options.ts'
+import { firstScanOptions, isScanOptions, optionEntries, rangeText, scanInput, scanRange } from './scan-options.ts'
 import { isWholeTopic, overWholeTopic, rangeTitle } from './scan-range.ts'
 import { useScanRequest } from './scan-request.ts'
 import { cancelScan, clearScan, scanKey, startScan, useScanRuns } from './scan-runs.ts'
@@ -126,7 +126,7 @@ function useScanStarter({ context, fields }: ScanBarProps, key: string, setDraft
     if (filter === null) return
     setDraft(draft)
     rememberRunning(key, draft)
-    keep(withRecent(kept, key, draft))
+    keep(withRecentFilter(kept, key, draft))
     const request = scanInput(context, filter, options, fields)
     startScan(isWhole ? overWholeTopic(request) : request)
   }
@@ -157,7 +157,7 @@ function useResult(key: string, onResult: ScanBarProps['onResult']): void {
   }, [rows, isRunning, highlight, isNewestFirst, key, latest])
 }
 
-const useScanOptions = () => useRemembered('scan.options', firstOptions, isScanOptions)
+const useScanOptions = () => useRemembered('scan.options', firstScanOptions, isScanOptions)
 
 function OptionsMenu({ context }: { readonly context: ReadContext }) {
   const [options, setOptions] = useScanOptions()
@@ -186,7 +186,7 @@ function Pins({ topicKey, onRun }: { readonly topicKey: string; readonly onRun: 
   return (
     <div className={styles.pins} role="group" aria-label={texts.savedFilters.pinned}>
       {pinned.map(({ name, draft }) => (
-        <Button key={name} className={styles.pin} title={draftText(draft)} onClick={() => onRun(draft)}>
+        <Button key={name} className={styles.pin} title={savedFilterText(draft)} onClick={() => onRun(draft)}>
           <span className="cut">{name}</span>
         </Button>
       ))}
@@ -201,7 +201,7 @@ function InterruptedScan({ scanKey: key, onRun }: { readonly scanKey: string; re
   return (
     <div className={styles.strip} role="group" aria-label={texts.scanState.name}>
       <span className="warn cut" role="status">
-        {words.cutOff(draftText(draft))}
+        {words.cutOff(savedFilterText(draft))}
       </span>
       <Button className={styles.small} onClick={() => onRun(draft)}>
         {words.again}

@@ -15,7 +15,7 @@ export interface ScanOptions {
   readonly hitsMax: number
 }
 
-export const firstOptions: ScanOptions = { from: 'view', hitsMax: 1_000 }
+export const firstScanOptions: ScanOptions = { from: 'view', hitsMax: 1_000 }
 
 export const isScanOptions = (value: unknown): value is ScanOptions =>
   typeof value === 'object' &&

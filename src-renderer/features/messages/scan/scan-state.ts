@@ -149,7 +149,7 @@ export function canContinueScan(state: ScanState): boolean {
 }
 
 /** The searched part of a partition, for a bar drawn to scale. `open` has the ranges that are still to be searched. */
-export interface PartitionRange {
+export interface ScannedRange {
   readonly partition: number
   readonly fromOffset: number
   readonly toOffset: number
@@ -157,7 +157,7 @@ export interface PartitionRange {
   readonly open: readonly OffsetRange[]
 }
 
-export function partitionRanges(state: ScanState): PartitionRange[] {
+export function partitionRanges(state: ScanState): ScannedRange[] {
   const open = groupBy(state.remaining ?? state.whole, range => range.partition)
   return [...groupBy(state.whole, range => range.partition)]
     .map(([partition, ranges]) => {

@@ -9,14 +9,14 @@ import { Menu } from '../../../widgets/menu.tsx'
 import type { MenuEntry } from '../../../widgets/menu.tsx'
 import { Select } from '../../../widgets/select.tsx'
 import type { PartFormat, RowFormats } from '../grid/row-formats.ts'
-import type { Reading } from '../reading/use-reading.ts'
+import type { MessageReading } from '../reading/use-reading.ts'
 import { texts } from '../texts.ts'
 import styles from '../messages.module.css'
 
 const words = texts.view
 
 export interface ViewFieldsProps {
-  readonly reading: Reading
+  readonly reading: MessageReading
   readonly partitionCount: number
   readonly decoders: DecoderChoices
   readonly onDecoders: (decoders: DecoderChoices) => void

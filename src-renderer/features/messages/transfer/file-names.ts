@@ -21,7 +21,7 @@ export function fileName(topic: string, format: FileFormat, timeText: string): s
 }
 
 /** Guesses the format from the file extension. */
-export function formatOf(path: string): ImportFormat {
+export function importFormatOf(path: string): ImportFormat {
   const name = path.toLowerCase()
   if (/\.(csv|tsv|tab)$/.test(name)) return 'csv'
   if (/\.(txt|log)$/.test(name)) return 'text'

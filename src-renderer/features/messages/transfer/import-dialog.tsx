@@ -10,7 +10,7 @@ import { FailureText, Skeleton } from '../../../widgets/states.tsx'
 import { useSettled } from '../../../widgets/use-settled.ts'
 import { FileChoice } from '../../../common/file-choice.tsx'
 import { FolderHint } from './file-export.tsx'
-import { importFormats, formatOf, type ImportFormat } from './file-names.ts'
+import { importFormats, importFormatOf, type ImportFormat } from './file-names.ts'
 import { EncodingSelect, ImportChoices } from './import-choices.tsx'
 import { ImportPreviewView } from './import-preview.tsx'
 import { TransferActions } from './transfer-actions.tsx'
@@ -186,7 +186,7 @@ interface ImportForm {
 
 const emptyImport: ImportForm = { path: '', format: null, keepPartition: true, keepTimestamp: true, choices: {} }
 
-const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? formatOf(path.trim())
+const chosenFormat = ({ path, format }: ImportForm): ImportFormat => format ?? importFormatOf(path.trim())
 
 /** A new file or format resets the choices, because they depend on it. */
 const withFile = (form: ImportForm, change: Partial<Pick<ImportForm, 'path' | 'format'>>): ImportForm => ({

@@ -5,7 +5,7 @@ import { useTopicSummary } from '../../../bridge/use-topics.ts'
 import { TimeAxis } from '../../../charts/axes.tsx'
 import { AxisHandle } from '../../../charts/axis-handle.tsx'
 import type { TimeRange } from '../../../charts/series.ts'
-import { rangeOf, spanOf } from '../../../charts/time-view.ts'
+import { axisRangeOf, spanOf } from '../../../charts/time-view.ts'
 import { useWidth } from '../../../widgets/use-width.ts'
 import { readableValue } from '../../../common/config-value-text.ts'
 import { PageHead } from '../../../diagnosis/headline.tsx'
@@ -118,7 +118,7 @@ function Lane({ range, changed, onOldest, ...question }: LaneProps) {
   const forecast = answer?.tried ?? answer?.now ?? null
   const oldestMs = forecast?.oldestMs ?? Number.POSITIVE_INFINITY
   useEffect(() => onOldest(partition, oldestMs), [partition, oldestMs, onOldest])
-  const pieces = forecast === null ? [] : stripPieces(segmentTimes(forecast, range.toMs), rangeOf(range), widthPx)
+  const pieces = forecast === null ? [] : stripPieces(segmentTimes(forecast, range.toMs), axisRangeOf(range), widthPx)
   return (
     <div
       ref={box}

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   pannedTime,
-  rangeOf,
+  axisRangeOf,
   timesOf,
   shortestMs,
   spanOf,
@@ -34,7 +34,7 @@ describe('the visible period', () => {
     const before = { fromMs: 400_000, toMs: 600_000 }
     const after = zoomedTime(before, limits, 0.5, 450_000)
     expect(after).toEqual({ fromMs: 425_000, toMs: 525_000 })
-    const half = timesOf(rangeBetween(rangeOf(before), rangeOf(after), 0.5))
+    const half = timesOf(rangeBetween(axisRangeOf(before), axisRangeOf(after), 0.5))
     expect((450_000 - half.fromMs) / spanOf(half)).toBeCloseTo(0.25)
   })
 

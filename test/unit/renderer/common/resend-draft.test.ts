@@ -1,7 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import type { LocalSchema } from '../../../../src-main/contract/views/app.ts'
 import type { DecodedPart } from '../../../../src-main/contract/views/records.ts'
-import { emptyForm, formOfDraft, problemsOf, produceInput } from '../../../../src-renderer/features/produce/produce-form.ts'
+import {
+  emptyProduceForm,
+  formOfDraft,
+  problemsOf,
+  produceInput,
+} from '../../../../src-renderer/features/produce/produce-form.ts'
 import { resendDraft } from '../../../../src-renderer/common/resend-draft.ts'
 
 const schemas: LocalSchema[] = [{ name: 'Order', type: 'AVRO', file: 'orders.avsc', topic: 'orders', part: 'value' }]
@@ -16,8 +21,8 @@ const read = (shown: DecodedPart, choice: 'auto' | 'schema:Other' = 'auto') => (
 })
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
 const formWith = (bytes: Uint8Array, shown: DecodedPart, choice?: 'schema:Other') =>
-  formOfDraft(emptyForm, { partition: 0, key: null, value: resendDraft(bytes, read(shown, choice), schemas), headers: [] })
-const sentValue = (form: typeof emptyForm) => produceInput('local', 'orders', form, 'UTC').value
+  formOfDraft(emptyProduceForm, { partition: 0, key: null, value: resendDraft(bytes, read(shown, choice), schemas), headers: [] })
+const sentValue = (form: typeof emptyProduceForm) => produceInput('local', 'orders', form, 'UTC').value
 
 describe('a record that is edited and sent again', () => {
   it('is shown as formatted JSON, but sent byte for byte if nothing changed', () => {
@@ -35,7 +40,7 @@ describe('a record that is edited and sent again', () => {
   it('uses the schema that decoded it, from the folder or the registry', () => {
     const avro = Uint8Array.of(2, 0xff)
     const text = '{"id":1}'
-    const changed = (form: typeof emptyForm) => ({ ...form, value: { ...form.value, text: '{"id":2}' } })
+    const changed = (form: typeof emptyProduceForm) => ({ ...form, value: { ...form.value, text: '{"id":2}' } })
     const byTopic = formWith(avro, part('avro', text, 'Avro, schema orders.avsc'))
     expect(sentValue(byTopic)).toEqual({ encoding: 'base64', text: 'Av8=' })
     expect(sentValue(changed(byTopic))).toEqual({ encoding: 'schema', text: '{"id":2}', schema: 'schema:Order' })

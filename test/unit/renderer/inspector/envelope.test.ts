@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { BatchFacts, RecordDetail } from '../../../../src-main/contract/views/records.ts'
-import { envelope } from '../../../../src-renderer/features/inspector/envelope.ts'
+import { recordAsJson } from '../../../../src-renderer/features/inspector/envelope.ts'
 import { compressionText, recordFacts } from '../../../../src-renderer/features/inspector/record-facts.ts'
 
 const utf8 = (text: string) => new TextEncoder().encode(text)
@@ -40,7 +40,7 @@ const detail: RecordDetail = {
 
 describe('a record as JSON', () => {
   it('keeps JSON character by character, quotes text, and encodes other bytes', () => {
-    const text = envelope(detail, {
+    const text = recordAsJson(detail, {
       key: utf8('A "1"'),
       value: utf8('{"n":9007199254740993,"n":1.50}\n'),
       headers: [
@@ -62,7 +62,7 @@ describe('a record as JSON', () => {
   })
 
   it('treats text that only starts like JSON as text', () => {
-    const text = envelope(detail, { key: null, value: utf8('{"cut":'), headers: [] })
+    const text = recordAsJson(detail, { key: null, value: utf8('{"cut":'), headers: [] })
     expect(JSON.parse(text)).toMatchObject({ value: '{"cut":', headers: [] })
   })
 })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { FilePosition } from '../../../../src-main/contract/views/storage.ts'
-import { batchSteps, filePath, segmentStrip } from '../../../../src-renderer/features/inspector/location-text.ts'
+import { batchSteps, segmentPath, segmentStrip } from '../../../../src-renderer/features/inspector/location-text.ts'
 
 const file: FilePosition = {
   segment: 'orders-3/00000000000000000040.log',
@@ -44,10 +44,10 @@ describe('the location of a record', () => {
 
   it("has a path in the style of the broker's system", () => {
     const copy = { brokerId: 1, isLeader: true, directory: '/data/broker-1', file, missing: null }
-    expect(filePath(copy)).toBe('/data/broker-1/orders-3/00000000000000000040.log')
-    expect(filePath({ ...copy, directory: 'C:\\data', file: { ...file, segment: 'orders-3\\0.log' } })).toBe(
+    expect(segmentPath(copy)).toBe('/data/broker-1/orders-3/00000000000000000040.log')
+    expect(segmentPath({ ...copy, directory: 'C:\\data', file: { ...file, segment: 'orders-3\\0.log' } })).toBe(
       'C:\\data\\orders-3\\0.log',
     )
-    expect(filePath({ ...copy, file: null })).toBe('/data/broker-1')
+    expect(segmentPath({ ...copy, file: null })).toBe('/data/broker-1')
   })
 })

@@ -18,7 +18,7 @@ import {
   pinnedOf,
   recentOf,
   withPin,
-  withRecent,
+  withRecentFilter,
   withSaved,
   withoutSaved,
 } from '../../../../src-renderer/features/messages/scan/saved-filters.ts'
@@ -104,7 +104,7 @@ describe('saved filters', () => {
   })
 
   it('have recent ones per topic, each once, with the latest first', () => {
-    const kept = [filled, other, filled].reduce((before, draft) => withRecent(before, 'local orders', draft), noFilters)
+    const kept = [filled, other, filled].reduce((before, draft) => withRecentFilter(before, 'local orders', draft), noFilters)
     expect(recentOf(kept, 'local orders')).toEqual([filled, other])
     expect(recentOf(kept, 'local payments')).toEqual([])
   })

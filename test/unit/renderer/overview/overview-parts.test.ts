@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { FeatureView } from '../../../../src-main/contract/views/cluster.ts'
 import type { RetireProgress } from '../../../../src-main/contract/views/local-cluster.ts'
 import { brokerActions, whyNot } from '../../../../src-renderer/features/overview/broker-actions.ts'
-import { featureNote, levelText, rangeText } from '../../../../src-renderer/features/overview/feature-texts.ts'
+import { featureNote, levelText, levelsText } from '../../../../src-renderer/features/overview/feature-texts.ts'
 import { quorumRows } from '../../../../src-renderer/features/overview/quorum-rows.ts'
 import { throttleBytes } from '../../../../src-renderer/common/throttle.ts'
 import { retireFraction, retireSteps, retireText } from '../../../../src-renderer/features/overview/retirement.ts'
@@ -107,9 +107,9 @@ describe('features', () => {
   }
   it('show levels by their release, and unknown ones as numbers', () => {
     expect([levelText(feature.finalized), levelText(level(99))]).toEqual(['4.3-IV0', '99'])
-    expect(rangeText(feature)).toBe('7 – 4.3-IV0')
-    expect(rangeText({ supported: { min: level(1), max: level(1) }, isMixed: false })).toBe('1')
-    expect([false, true].map(isMixed => rangeText({ supported: null, isMixed }))).toEqual(['—', 'none in common'])
+    expect(levelsText(feature)).toBe('7 – 4.3-IV0')
+    expect(levelsText({ supported: { min: level(1), max: level(1) }, isMixed: false })).toBe('1')
+    expect([false, true].map(isMixed => levelsText({ supported: null, isMixed }))).toEqual(['—', 'none in common'])
   })
   it('have a note with the numbers, and with the differences between brokers', () => {
     expect(featureNote(feature)).toBe('metadata.version: level 30, supported 7 to 30')

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { ackText } from '../../../../src-renderer/features/produce/ack-text.ts'
-import { firstOptions, manyInput, optionProblems } from '../../../../src-renderer/features/produce/many-options.ts'
+import { firstRunFields, manyInput, optionProblems } from '../../../../src-renderer/features/produce/many-options.ts'
 import {
-  emptyForm,
+  emptyProduceForm,
   formLike,
   formOfDraft,
   partProblem,
@@ -28,24 +28,24 @@ const part = (text: string, encoding: 'text' | 'json' | 'hex' | 'schema' = 'text
 
 describe('the produce form', () => {
   it('sends a null key until one is typed, and an empty value as no bytes', () => {
-    expect(produceInput('local', 'orders', emptyForm, 'UTC')).toMatchObject({
+    expect(produceInput('local', 'orders', emptyProduceForm, 'UTC')).toMatchObject({
       partition: null,
       key: null,
       value: { encoding: 'text', text: '' },
       timestampMs: null,
     })
-    const form = { ...emptyForm, key: withText(emptyForm.key, 'A-1'), partition: '2' }
+    const form = { ...emptyProduceForm, key: withText(emptyProduceForm.key, 'A-1'), partition: '2' }
     expect(produceInput('local', 'orders', form, 'UTC')).toMatchObject({ partition: 2, key: { encoding: 'text', text: 'A-1' } })
   })
 
   it('keeps the text of a tombstone without sending it', () => {
-    const form = { ...emptyForm, value: { ...part('kept'), isNull: true } }
+    const form = { ...emptyProduceForm, value: { ...part('kept'), isNull: true } }
     expect(produceInput('local', 'orders', form, 'UTC').value).toBeNull()
     expect(withText(form.value, 'typed').isNull).toBe(false)
   })
 
   it('fills in a draft, in encodings that input fields do not change', () => {
-    const form = formOfDraft(emptyForm, {
+    const form = formOfDraft(emptyProduceForm, {
       partition: 4,
       key: null,
       value: { encoding: 'text', text: 'a\r\nb' },
@@ -60,7 +60,7 @@ describe('the produce form', () => {
   })
 
   it('gives every header a different id', () => {
-    const two = withHeader(withHeader(emptyForm))
+    const two = withHeader(withHeader(emptyProduceForm))
     expect(two.headers.map(header => header.id)).toEqual([1, 2])
   })
 
@@ -71,7 +71,7 @@ describe('the produce form', () => {
     expect(partProblem(part('0x7b ff:00', 'hex'))).toBeUndefined()
     expect(partProblem(part('7bf', 'hex'))).toMatch(/Not hex/)
     expect(partProblem(part('{}', 'schema'))).toBe('Choose a schema')
-    expect(problemsOf({ ...emptyForm, timestamp: 'yesterday' }, 'UTC')).toEqual({ timestamp: expect.any(String) })
+    expect(problemsOf({ ...emptyProduceForm, timestamp: 'yesterday' }, 'UTC')).toEqual({ timestamp: expect.any(String) })
   })
 })
 
@@ -94,7 +94,7 @@ describe('a typed timestamp', () => {
 
 describe('the options for many records', () => {
   it('accept separators in numbers, and leave out empty fields', () => {
-    const options = { ...firstOptions, count: '1,000_000', rate: '', file: ' lines.txt ', transaction: 'ask' as const }
+    const options = { ...firstRunFields, count: '1,000_000', rate: '', file: ' lines.txt ', transaction: 'ask' as const }
     expect(manyInput(options)).toEqual({
       count: 1_000_000,
       ratePerSecond: null,
@@ -105,13 +105,13 @@ describe('the options for many records', () => {
   })
 
   it('report values out of range, and need no number for all lines of a file', () => {
-    expect(optionProblems({ ...firstOptions, count: '0', rate: '0.001', seed: '-1' })).toEqual({
+    expect(optionProblems({ ...firstRunFields, count: '0', rate: '0.001', seed: '-1' })).toEqual({
       count: expect.any(String),
       rate: expect.any(String),
       seed: expect.any(String),
     })
-    expect(optionProblems({ ...firstOptions, count: '' })).toEqual({ count: expect.any(String) })
-    expect(optionProblems({ ...firstOptions, count: '', file: 'x' })).toEqual({})
+    expect(optionProblems({ ...firstRunFields, count: '' })).toEqual({ count: expect.any(String) })
+    expect(optionProblems({ ...firstRunFields, count: '', file: 'x' })).toEqual({})
   })
 })
 
@@ -157,10 +157,10 @@ describe('a warning about a value', () => {
   })
 
   it('comes after what prevents sending, and before where the record goes', () => {
-    const odd = { ...emptyForm, value: part('{"id":1,}') }
+    const odd = { ...emptyProduceForm, value: part('{"id":1,}') }
     expect(recordSentence(odd, 'Not hex', usual).note).toBe('Not hex')
     expect(recordSentence(odd, undefined, usual).main).toBe('This begins like JSON.')
-    const forms = [emptyForm, { ...emptyForm, key: part('A-1') }, { ...emptyForm, partition: '2' }]
+    const forms = [emptyProduceForm, { ...emptyProduceForm, key: part('A-1') }, { ...emptyProduceForm, partition: '2' }]
     expect(forms.map(form => recordSentence(form, undefined, usual).rest)).toEqual([
       'It goes to any partition.',
       'Its key decides the partition.',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import type { ConfigEntry } from '../../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView } from '../../../../src-main/contract/views/topics.ts'
 import { alterInput, changeLines, notApplied } from '../../../../src-renderer/features/topics/config-changes.ts'
 
-const entry = (name: string, value: string, source: ConfigEntry['source'], inherited = value): ConfigEntry => ({
+const entry = (name: string, value: string, source: ConfigEntryView['source'], inherited = value): ConfigEntryView => ({
   ...{ name, value, source, inherited, readOnly: false, sensitive: false, type: 'string', documentation: null },
 })
 const entries = [entry('a', '1', 'topic', '0'), entry('b', '2', 'default'), entry('c', '3', 'topic', '0')]

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ConfigEntry, PartitionView } from '../../../../src-main/contract/views/topics.ts'
+import type { ConfigEntryView, PartitionView } from '../../../../src-main/contract/views/topics.ts'
 import type { ChangeLine } from '../../../../src-renderer/features/topics/config-changes.ts'
 import {
   ageEffect,
@@ -9,7 +9,7 @@ import {
   retentionChange,
 } from '../../../../src-renderer/features/topics/config-effects.ts'
 
-const entries = (values: Readonly<Record<string, string>>): ConfigEntry[] =>
+const entries = (values: Readonly<Record<string, string>>): ConfigEntryView[] =>
   Object.entries(values).map(([name, value]) => ({
     ...{
       name,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import {
-  emptyForm,
+  emptyCreateForm,
   errorsFromFailure,
   formErrors,
   hasErrors,
@@ -25,7 +25,11 @@ describe('the form of a new topic', () => {
   it('sends only changed properties', () => {
     expect(hasErrors(formErrors(form, [], definitions))).toBe(false)
     expect(createInput(form)).toEqual({ partitions: 6, replicationFactor: null, configs: { 'retention.ms': '5' } })
-    expect(createInput({ ...emptyForm, replicationFactor: ' 3 ' })).toEqual({ partitions: 3, replicationFactor: 3, configs: {} })
+    expect(createInput({ ...emptyCreateForm, replicationFactor: ' 3 ' })).toEqual({
+      partitions: 3,
+      replicationFactor: 3,
+      configs: {},
+    })
   })
 
   it('reports every invalid field', () => {

@@ -3,7 +3,7 @@ import { throttleBytes } from '../../../../src-renderer/common/throttle.ts'
 import type { PartitionView } from '../../../../src-main/contract/views/topics.ts'
 import {
   bytesOf,
-  fractionOf,
+  movedFraction,
   moveLines,
   moveProgress,
   movesOf,
@@ -79,11 +79,11 @@ describe('progress of a reassignment', () => {
     expect(phase([], [1, 3], true)).toBe('done')
     expect(phase([], [1, 2], true)).toBe('not as planned')
     const [cancelled] = moveProgress({ moves, ongoing: [], partitions, isFresh: true })
-    expect(cancelled === undefined ? null : fractionOf(cancelled)).toBe(0)
+    expect(cancelled === undefined ? null : movedFraction(cancelled)).toBe(0)
   })
 
   it('includes reassignments that were started elsewhere', () => {
     const [only] = moveProgress({ moves: [], ongoing: [going], partitions, isFresh: true })
-    expect([only?.from, only?.to, only === undefined ? null : fractionOf(only)]).toEqual([null, [1, 3], 0.25])
+    expect([only?.from, only?.to, only === undefined ? null : movedFraction(only)]).toEqual([null, [1, 3], 0.25])
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { allZones, offsetText, zoneRows, zoneText } from '../../../../src-renderer/widgets/time-zones.ts'
+import { allZones, utcOffsetText, zoneRows, zoneText } from '../../../../src-renderer/widgets/time-zones.ts'
 
 describe('time zones', () => {
   it('include all that the system knows, with UTC first', () => {
@@ -20,7 +20,7 @@ describe('time zones', () => {
   it('have the current time and offset, in winter and in summer', () => {
     const zones = ['UTC', 'Europe/Berlin', 'Asia/Kolkata', 'America/St_Johns']
     const winter = zoneRows(zones, Date.UTC(2026, 0, 15, 12))
-    expect(winter.map(row => [row.clock, offsetText(row.offsetMinutes)])).toEqual([
+    expect(winter.map(row => [row.clock, utcOffsetText(row.offsetMinutes)])).toEqual([
       ['12:00', 'UTC+00:00'],
       ['13:00', 'UTC+01:00'],
       ['17:30', 'UTC+05:30'],

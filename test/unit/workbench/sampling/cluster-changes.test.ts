@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { ClusterMetadata, PartitionMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import { clusterChanges, clusterStopped } from '../../../../src-main/workbench/sampling/cluster-changes.ts'
-import type { ClusterState } from '../../../../src-main/workbench/sampling/cluster-changes.ts'
+import type { ClusterInRound } from '../../../../src-main/workbench/sampling/cluster-changes.ts'
 
 const partition = (number: number, more: Partial<PartitionMetadata> = {}): PartitionMetadata => ({
   partition: number,
@@ -20,7 +20,11 @@ const topic = (name: string, partitions: readonly PartitionMetadata[], topicId =
   error: 'NONE' as const,
   partitions,
 })
-function seen(topics: readonly ReturnType<typeof topic>[], brokers = [1, 2, 3], more: Partial<ClusterState> = {}): ClusterState {
+function seen(
+  topics: readonly ReturnType<typeof topic>[],
+  brokers = [1, 2, 3],
+  more: Partial<ClusterInRound> = {},
+): ClusterInRound {
   const cluster: ClusterMetadata = {
     clusterId: 'c',
     controllerId: 1,
@@ -29,7 +33,7 @@ function seen(topics: readonly ReturnType<typeof topic>[], brokers = [1, 2, 3], 
   }
   return { failure: null, cluster, controllerId: 1, ...more }
 }
-const texts = (before: ClusterState, after: ClusterState) => clusterChanges(before, after).map(it => `${it.kind}: ${it.text}`)
+const texts = (before: ClusterInRound, after: ClusterInRound) => clusterChanges(before, after).map(it => `${it.kind}: ${it.text}`)
 const calm = seen([topic('orders', [partition(0), partition(1)])])
 
 describe('events of a cluster', () => {

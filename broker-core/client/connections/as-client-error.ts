@@ -4,7 +4,7 @@ import { AuthenticationFailed, ConnectionBusy, ConnectionLost, RequestTimeout } 
 import { type ClientErrorCode, type ErrorContext, KafkaClientError } from '../client-error.ts'
 
 /** Converts a connection error into a KafkaClientError. Returns other errors unchanged. */
-export function failureOf(error: unknown, context: ErrorContext): unknown {
+export function asClientError(error: unknown, context: ErrorContext): unknown {
   const code = codeOf(error)
   if (code === undefined) return error
   return new KafkaClientError(code, context, reasonOf(error, code), error)
