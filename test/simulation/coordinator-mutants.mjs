@@ -173,7 +173,7 @@ export const coordinatorMutants = [
     put: `  if (member === undefined) return undefined
   if (member.classic`,
     workload: 'ledger',
-    about: 'group heirs-consumer',
+    about: 'after it was replaced',
   },
   {
     name: 'forgets fencing: a member of a consumer group can commit with an epoch from before its assignment',

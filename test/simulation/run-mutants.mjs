@@ -45,7 +45,7 @@ for (const mutant of chosen) {
     result.status === 0
       ? `SURVIVES ${seeds} seeds`
       : seed === undefined
-        ? `breaks: ${result.stderr.slice(0, 200)}`
+        ? `fails, but not for the expected reason: ${result.stderr.slice(0, 200)}`
         : `found by seed ${seed}: ${violation.split('\n')[0].slice(0, 150)}`
   say(`${mutant.name} (${seconds} s): ${verdict}`)
 }
