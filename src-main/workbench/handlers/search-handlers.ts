@@ -15,6 +15,7 @@ import { WorkerLost } from '../workers/worker-watch.ts'
 import { continuedScan } from '../search/continued-scan.ts'
 import { continuedTail } from '../search/continued-tail.ts'
 import { histogram } from '../search/histogram.ts'
+import { histogramCache } from '../search/histogram-cache.ts'
 import { checkExpression } from '../search/javascript-filter.ts'
 
 export type SearchHandlers = Pick<
@@ -44,6 +45,7 @@ export interface SearchSources {
 export function searchHandlers({ clusters, connections, monitors, workers, pathOf, files }: SearchSources): SearchHandlers {
   const enterJob = atMost(jobsMax, `${jobsMax} searches, imports and exports are already running`)
   const enterTail = atMost(tailsMax, `${tailsMax} live views are already open`)
+  const histograms = histogramCache(Date.now)
   return {
     'records.scan': (request, { signal }) => inside(enterJob, () => scanned(workers, request, signal)),
     async 'records.testFilter'(request, { signal }) {
@@ -54,7 +56,7 @@ export function searchHandlers({ clusters, connections, monitors, workers, pathO
     async 'records.histogram'(request, { signal }) {
       // Leaders forget transactions after a day. The count of the topic must not be called records then either.
       const { noteMarker } = monitors.of(request.connection).facts
-      const answer = await histogram(clusters.client(request.connection), request, signal, noteMarker)
+      const answer = await histogram(clusters.client(request.connection), request, signal, noteMarker, histograms)
       // A scan is likely to follow.
       workers.prepare()
       return answer

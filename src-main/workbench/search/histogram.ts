@@ -13,6 +13,7 @@ import type { ReadLimits } from '../reading/partition-source.ts'
 import { chosenPartitions } from '../reading/session-start.ts'
 import { sampledCounts, sampleTimes, timesRise } from '../reading/sampled-times.ts'
 import type { SampledTime } from '../reading/sampled-times.ts'
+import type { HistogramCache } from './histogram-cache.ts'
 
 /** Limits the offset look-ups, one for each bucket of each partition. A topic with many partitions gets fewer buckets. */
 const questionsMax = 4_000
@@ -32,6 +33,7 @@ export async function histogram(
   request: ParsedOf<'records.histogram'>,
   signal: AbortSignal,
   onMarker: (topic: TopicMetadata) => void,
+  cache: HistogramCache = (_key, count) => count(),
 ): Promise<Histogram> {
   const topic = await client.topic(request.topic, { signal })
   const partitions = chosenPartitions(request.partitions, topic.partitions.length)
@@ -46,21 +48,25 @@ export async function histogram(
     return answers
   }
   const [starts, ends] = await Promise.all([ask('earliest'), ask('latest')])
-  const endOffsets = ends.map(it => Math.max(0, it.offset))
+  const offsetsOf = (answers: readonly OffsetAnswer[]) => answers.map(it => Math.max(0, it.offset))
+  const log = { partitions, starts: offsetsOf(starts), endOffsets: offsetsOf(ends), signal, ask, onMarker: () => onMarker(topic) }
+  const key = JSON.stringify([request, topic.topicId, log.starts, log.endOffsets, [...missing]])
+  return await cache(key, () => counted(client, request, log, missing))
+}
+
+/** `missing` has what could not be read until now, and `ask` adds to it. */
+async function counted(
+  client: KafkaClient,
+  request: ParsedOf<'records.histogram'>,
+  log: Omit<EdgeOffsets, 'nowMs' | 'sampled'>,
+  missing: Set<string>,
+): Promise<Histogram> {
+  const { partitions, starts, endOffsets, signal, ask } = log
   const parts = partitions
-    .map((partition, at) => ({ partition, start: Math.max(0, starts[at]?.offset ?? 0), end: endOffsets[at] ?? 0 }))
+    .map((partition, at) => ({ partition, start: starts[at] ?? 0, end: endOffsets[at] ?? 0 }))
     .filter(({ start, end }) => start < end)
   const checked = await sampleTimes(client, request.topic, parts, { samples: samples.toCheck, signal })
-  const range = await timeRange(client, request, {
-    sampled: [...checked.values()].flat(),
-    partitions,
-    starts: starts.map(it => Math.max(0, it.offset)),
-    endOffsets,
-    signal,
-    nowMs: Date.now(),
-    onMarker: () => onMarker(topic),
-    ask,
-  })
+  const range = await timeRange(client, request, { ...log, sampled: [...checked.values()].flat(), nowMs: Date.now() })
   if (range === undefined || 'reason' in range)
     return { fromMs: 0, toMs: 0, bucketMs: 0, counts: [], total: 0, missing: [...missing], ...range }
   const bucketCount = Math.max(1, Math.min(request.buckets, Math.floor(questionsMax / partitions.length)))
@@ -78,7 +84,7 @@ export async function histogram(
   const estimates = [...drawn.values()].map(times => sampledCounts(times, buckets))
   const counts = bucketCounts(risingSums(edges)).map((count, at) => estimates.reduce((sum, it) => sum + (it[at] ?? 0), count))
   const total = counts.reduce((sum, count) => sum + count, 0)
-  const others = range.hasOtherTimes ? sumOf(endOffsets) - sumOf(starts.map(it => Math.max(0, it.offset))) - total : 0
+  const others = range.hasOtherTimes ? sumOf(endOffsets) - sumOf(starts) - total : 0
   if (others > 0) missing.add(`${others} ${others === 1 ? 'record has an invalid timestamp' : 'records have invalid timestamps'}`)
   return {
     fromMs: range.fromMs,

@@ -103,7 +103,7 @@ export function MessagesView(props: MessagesViewProps) {
         <HistogramStrip
           context={context}
           isShown={isShown}
-          isLoadingRows={session.isLoading}
+          isLoadingRows={isReading && session.isLoading}
           chosen={chosenSpan(choice, context)}
           onChoose={(timestampMs, untilMs) => choose({ ...choice, kind: 'between', timestampMs, untilMs })}
         />

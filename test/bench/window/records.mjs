@@ -6,6 +6,7 @@ const seekWithinMs = 150
 const seekGoalMs = 80
 const seeks = 11
 const scans = 3
+const tabsSavedWithinMs = 1_500
 export const topic = 'millions'
 
 /** `isBrief` leaves out the JavaScript filters, and on Apache Kafka the seeks. */
@@ -17,6 +18,10 @@ export async function measureRecords(browser, cluster, figures, filled, isBrief)
   if (!cluster.isForeign || !isBrief) await measureSeeks(page, figures, filled, cluster)
   await measureScans(page, figures, filled, cluster)
   if (!isBrief) await measureExpressions(page, figures, filled, cluster)
+  // Otherwise every later window would restore this tab, and run its search again.
+  await strip(page).getByRole('button', { name: 'Close scan' }).click()
+  await page.waitForFunction(() => !location.hash.includes('/search/'))
+  await page.waitForTimeout(tabsSavedWithinMs)
   await page.context().close()
 }
 

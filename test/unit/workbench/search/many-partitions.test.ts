@@ -4,6 +4,7 @@ import { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.
 import { contract } from '../../../../src-main/contract/contract.ts'
 import { kafkaSource } from '../../../../src-main/workbench/reading/kafka-source.ts'
 import { histogram } from '../../../../src-main/workbench/search/histogram.ts'
+import { histogramCache } from '../../../../src-main/workbench/search/histogram-cache.ts'
 import { scriptedCluster } from '../../client/scripted-cluster.ts'
 import type { ScriptedCluster } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
@@ -58,4 +59,22 @@ it('the histogram notices transactions that the leaders have forgotten', async (
   logOf(7).end(5, true)
   await histogram(client, request, signal, ({ name }) => marked.push(name))
   expect(marked).toEqual(['t'])
+})
+
+it('the histogram is counted again only when the log has changed, or after five minutes', async () => {
+  const request = contract['records.histogram'].input.parse({ connection: 'c', topic: 't', partitions: [7], buckets: 10 })
+  let nowMs = 0
+  const cache = histogramCache(() => nowMs)
+  const reads = async () => {
+    const before = cluster.count(fetch)
+    await histogram(client, request, signal, () => undefined, cache)
+    return cluster.count(fetch) > before
+  }
+  expect([await reads(), await reads()]).toEqual([true, false])
+  logOf(7).append(['d'])
+  expect([await reads(), await reads()]).toEqual([true, false])
+  logOf(7).startOffset = 1
+  expect([await reads(), await reads()]).toEqual([true, false])
+  nowMs += 300_000
+  expect(await reads()).toBe(true)
 })
