@@ -57,3 +57,22 @@ export interface PlotBox {
   readonly width: number
   readonly height: number
 }
+
+const [shortestMs, fittedMaxMs] = [30_000, 900_000]
+
+/**
+ * The last `spanMs` before `toMs`, or less if the first point is later, so that the first minutes after a start fill the chart. Longer
+ * periods than the usual one stay as they were chosen.
+ */
+export function newestRange(toMs: number, spanMs: number, firstMs: number): TimeRange {
+  const knownMs = spanMs > fittedMaxMs ? spanMs : Math.max(shortestMs, toMs - firstMs)
+  return { fromMs: toMs - Math.min(spanMs, knownMs), toMs }
+}
+
+/** Gives a line whose colour an earlier one has the first of `palette` that no line has. */
+export function withOwnColours(lines: readonly ChartSeries[], palette: readonly string[]): readonly ChartSeries[] {
+  const free = palette.filter(colour => lines.every(line => line.colour !== colour))
+  return lines.map((line, at) =>
+    lines.findIndex(({ colour }) => colour === line.colour) === at ? line : { ...line, colour: free.shift() ?? line.colour },
+  )
+}

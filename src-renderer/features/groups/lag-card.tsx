@@ -3,7 +3,7 @@ import { Download } from 'lucide-react'
 import { useCall } from '../../bridge/use-call.ts'
 import { ChartLegend, linesMax, noChoice, type SeriesChoice } from '../../charts/chart-legend.tsx'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
-import { type ChartSeries, type TimeRange, type ChartPoint } from '../../charts/series.ts'
+import { newestRange, withOwnColours, type ChartSeries, type TimeRange, type ChartPoint } from '../../charts/series.ts'
 import { useShownRange } from '../../charts/shown-range.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
 import { useWindowHeight } from '../../widgets/use-width.ts'
@@ -33,6 +33,9 @@ const words = texts.lag
 /** The sentence, the figures and six partitions. */
 const otherPartsPx = 470
 
+/** For partitions of different topics that have the same number. */
+const palette = Array.from({ length: 8 }, (_, partition) => partitionColour(partition))
+
 type Unit = 'count' | 'time'
 const isUnit = (value: unknown): value is Unit => value === 'count' || value === 'time'
 
@@ -53,7 +56,8 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
   const stored = useStoredLag(connection, group, spanMs, zoom)
   const merged = useMemo(() => mergedLag(stored.data ?? null, feed.history), [stored.data, feed.history])
   const nowMs = merged.moments.at(-1)?.atMs ?? 0
-  const range = useMemo(() => zoom ?? { fromMs: nowMs - spanMs, toMs: nowMs }, [zoom, nowMs, spanMs])
+  const firstMs = merged.moments[0]?.atMs ?? 0
+  const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
   const [choice, setChoice] = useState(noChoice)
   const { listed, drawn, worstFirst, allCount } = useSeries(merged, { unit, range, choice })
   const marks = useRebalanceMarks(connection, group, range)
@@ -119,7 +123,13 @@ function useSeries(merged: MergedLag, { unit, range, choice }: SeriesOptions) {
     const total =
       all.length === 1
         ? all.map(one => ({ ...one, isArea: true }))
-        : [totalSeries(merged), ...all.filter(({ id }) => worst.has(id))]
+        : [
+            totalSeries(merged),
+            ...withOwnColours(
+              all.filter(({ id }) => worst.has(id)),
+              palette,
+            ),
+          ]
     const listed: readonly ChartSeries[] = unit === 'count' ? total : ageSeries(merged)
     return { worstFirst, allCount: all.length, listed, drawn: listed.filter(({ id }) => !hidden.has(id)) }
   }, [merged, unit, range, choice])

@@ -2,7 +2,7 @@ import { useMemo, useRef } from 'react'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
-import type { ChartSeries } from '../../charts/series.ts'
+import { newestRange, type ChartSeries } from '../../charts/series.ts'
 import { useShownRange } from '../../charts/shown-range.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
 import { ZoomOverview } from '../../charts/zoom-overview.tsx'
@@ -17,7 +17,6 @@ const words = texts.flow
 
 /** The rates of brokers are not stored, so that there is nothing older. */
 const keptMs = 900_000
-const shortestMs = 30_000
 /** How much of the lag is shown on both sides of a click. */
 const aroundMs = 45_000
 
@@ -31,12 +30,8 @@ interface FlowCardProps {
 export function FlowCard({ connection, samples, groups = [] }: FlowCardProps) {
   const { spanMs, zoom, setZoom } = useShownRange()
   const newestMs = samples.at(-1)?.atMs
-  // Right after the start there is less to show than asked for.
-  const knownMs = Math.max(shortestMs, (newestMs ?? 0) - (samples[0]?.atMs ?? 0))
-  const whole = useMemo(() => {
-    const toMs = newestMs ?? 0
-    return { fromMs: toMs - Math.min(spanMs, keptMs, knownMs), toMs }
-  }, [newestMs, spanMs, knownMs])
+  const firstMs = samples[0]?.atMs ?? 0
+  const whole = useMemo(() => newestRange(newestMs ?? 0, Math.min(spanMs, keptMs), firstMs), [newestMs, spanMs, firstMs])
   const charts = useRef<HTMLDivElement>(null)
   const now = flowOf(samples.slice(-6))
   const [rates, lag] = useMemo(() => flowSeries(samples), [samples])

@@ -23,11 +23,12 @@ export function spaceOf(topics: readonly Sized[]) {
     return { main, rest: '', parts: [] }
   }
   const parts = shares.filter(it => it.share >= shareMin)
-  if (known.length === 1) return { main: `${largest.name} takes ${formatBytes(bytes)}.`, rest: 'Copies are not counted.', parts }
-  const all = known.length === topics.length ? 'All in the list' : `The ${formatCount(known.length)} with a known size`
+  if (known.length === 1)
+    return { main: `${largest.name} takes ${formatBytes(bytes)}.`, rest: 'Replicas are not counted.', parts }
+  const all = known.length === topics.length ? 'These topics' : `The ${formatCount(known.length)} with a known size`
   return {
     main: `${largest.name} takes ${largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)}% of the space.`,
-    rest: `${all} hold ${formatBytes(bytes)}, without copies.`,
+    rest: `${all} hold ${formatBytes(bytes)}, not counting replicas.`,
     parts,
   }
 }

@@ -113,7 +113,7 @@ test('tells what happened in the part of a chart that was dragged over, and goes
   await expectAccessible(page, shown)
   const box = await chart.boundingBox()
   if (box === null) throw new Error('the chart has no size')
-  await page.mouse.move(box.x + box.width * 0.6, box.y + 100)
+  await page.mouse.move(box.x + box.width * 0.02, box.y + 100)
   await page.mouse.down()
   // Up to now: on a quick machine, there is no lag before the last seconds.
   await page.mouse.move(box.x + box.width * 0.94, box.y + 120, { steps: 3 })

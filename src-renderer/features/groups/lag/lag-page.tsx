@@ -2,7 +2,7 @@ import { useMemo, useRef, useState } from 'react'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { PictureButton, RangeTools } from '../../../charts/chart-tools.tsx'
-import { greatestValue, type ChartSeries, type TimeRange } from '../../../charts/series.ts'
+import { greatestValue, newestRange, type ChartSeries, type TimeRange } from '../../../charts/series.ts'
 import { useShownRange } from '../../../charts/shown-range.ts'
 import { useWindowHeight } from '../../../widgets/use-width.ts'
 import { openPage } from '../../../navigation/tabs.ts'
@@ -33,7 +33,8 @@ export function LagPage({ connection }: { readonly connection: string }) {
   const { spanMs, zoom } = useShownRange()
   const { lines, nowMs, state } = useLagLines(connection, spanMs, zoom)
   const groups = useCall('groups.list', { connection }, { refreshMs: 5_000 }).data?.groups ?? []
-  const range = useMemo(() => zoom ?? { fromMs: nowMs - spanMs, toMs: nowMs }, [zoom, nowMs, spanMs])
+  const firstMs = Math.min(nowMs, ...lines.map(({ records }) => records[0]?.atMs ?? nowMs))
+  const range = useMemo(() => zoom ?? newestRange(nowMs, spanMs, firstMs), [zoom, nowMs, spanMs, firstMs])
   const [chosen, setChosen] = useState<ReadonlySet<string> | null>(null)
   const shown = useMemo(() => chosen ?? worstGroups(lines, range), [chosen, lines, range])
   const series = useMemo(() => groupSeries(lines, shown, unit), [lines, shown, unit])

@@ -1,7 +1,7 @@
 import { array, assert, integer, option, property } from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { chartRows } from '../../../../src-renderer/charts/chart-rows.ts'
-import type { ChartSeries } from '../../../../src-renderer/charts/series.ts'
+import { newestRange, withOwnColours, type ChartSeries } from '../../../../src-renderer/charts/series.ts'
 
 const range = { fromMs: 0, toMs: 10_000 }
 const line = (id: string, values: readonly (number | null)[], stepMs = 10, startMs = 0): ChartSeries => ({
@@ -69,4 +69,19 @@ it('does not move a line that begins after the range to the time of another line
 it('leaves a gap where nobody watched, also if it begins right after a value', () => {
   const points = [...line('a', [5, null], 1, 1_500).points, { atMs: 9_000, value: 7 }]
   expect(chartRows([{ ...line('a', []), points }], range, 10).map(row => row.s0)).toEqual([5, null, 7])
+})
+
+it.each([
+  ['all that was asked for', 900_000, 0, 4_100_000],
+  ['from the first point', 900_000, 4_880_000, 4_880_000],
+  ['half a minute at least', 900_000, 4_999_000, 4_970_000],
+  ['an hour as chosen', 3_600_000, 4_880_000, 1_400_000],
+])('the newest range is %s', (_, spanMs, firstMs, fromMs) => {
+  expect(newestRange(5_000_000, spanMs, firstMs)).toEqual({ fromMs, toMs: 5_000_000 })
+})
+
+it('gives lines of the same colour those that are free, as long as there are any', () => {
+  const lines = ['a', 'a', 'b', 'a'].map(id => line(id, []))
+  const colours = withOwnColours(lines, ['var(--a)', 'var(--b)', 'var(--c)']).map(({ colour }) => colour)
+  expect(colours).toEqual(['var(--a)', 'var(--c)', 'var(--b)', 'var(--a)'])
 })

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest'
 import { spaceOf } from '../../../../src-renderer/features/topics/topic-space.tsx'
 
 it.each([
-  [[300, 700, 0], 't1 takes 70% of the space. All in the list hold 1 kB, without copies.', ['t1', 't0']],
-  [[300, 100, null], 't0 takes 75% of the space. The 2 with a known size hold 400 B, without copies.', ['t0', 't1']],
-  [[300], 't0 takes 300 B. Copies are not counted.', ['t0']],
+  [[300, 700, 0], 't1 takes 70% of the space. These topics hold 1 kB, not counting replicas.', ['t1', 't0']],
+  [[300, 100, null], 't0 takes 75% of the space. The 2 with a known size hold 400 B, not counting replicas.', ['t0', 't1']],
+  [[300], 't0 takes 300 B. Replicas are not counted.', ['t0']],
   [[0, 0], 'Nothing is stored yet. ', []],
   [[0, null], 'The sizes are not known. ', []],
 ])('says who takes the space: %j', (sizes, sentence, names) => {
