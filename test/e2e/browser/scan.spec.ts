@@ -301,8 +301,10 @@ test('starts the search that a link names, and keeps the next one in the address
   await box(page).getByRole('textbox').fill('A-777')
   await scanButton(page).click()
   await expect(page).toHaveURL(/\/search\/A-777$/)
+  // A scan that a reload interrupts is not started again.
+  await expect(found(page, '1')).toBeVisible()
+  await expect(strip(page)).toContainText('done')
   // No page of records is loaded here, for which the histogram could wait.
   await page.reload()
-  await expect(found(page, '1')).toBeVisible()
   await expect(page.getByRole('slider', { name: 'Records over time' })).toBeVisible()
 })
