@@ -10,6 +10,7 @@ import { type Browser, chromium, expect, test } from '@playwright/test'
 import { versionOf } from '../../../src-main/base/package-version.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { brokerRows } from '../workbench.ts'
 
 test.skip(process.platform !== 'linux', 'the unpacked build of other systems is started by the release workflow')
@@ -61,11 +62,20 @@ test('prints its version and serves a cluster without a display', async () => {
   const env = { DISPLAY: '', WAYLAND_DISPLAY: '' }
   expect(run(['--version'], env).trim()).toContain(versionOf(join(projectFolder, 'out', 'main')))
   expect(run(['--help'], env)).toContain('open HOST:PORT')
-  const args = [...ownArguments(output), 'serve', '--no-ui', '--ephemeral', '--ready-json', '--brokers', '1']
+  const args = [...ownArguments(output), 'serve', '--ephemeral', '--ready-json', '--brokers', '1']
   const child = spawn(program, args, { stdio: ['pipe', 'pipe', 'ignore'], env: { ...process.env, ...env } })
   const ended = new Promise(resolve => child.once('exit', resolve))
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string]
-  expect(JSON.parse(line)).toMatchObject({ bootstrap: expect.stringMatching(/^127\.0\.0\.1:\d+$/) })
+  const ready = JSON.parse(line) as { readonly bootstrap: string; readonly workbench: string }
+  expect(ready.bootstrap).toMatch(/^127\.0\.0\.1:\d+$/)
+  // A worker writes the record. Here, that is the same program once more.
+  const calls = await connectWorkbench(ready.workbench)
+  const topic = { connection: 'local', topic: 'orders' }
+  await calls.call('topics.create', { ...topic, partitions: 1, replicationFactor: 1 })
+  expect(await calls.call('records.produce', { ...topic, value: { encoding: 'text', text: 'first' } })).toMatchObject({
+    offset: 0,
+  })
+  calls.close()
   child.kill('SIGTERM')
   expect(await ended).toBe(0)
 })
