@@ -2,6 +2,13 @@ import { formatCount, formatDuration, formatRate, plural } from '../widgets/form
 import type { Tone } from '../widgets/marks.tsx'
 import type { Sentence } from './sentence.ts'
 
+/** The record at which a group stands, and how many wait in its partition. */
+interface StoppedAt {
+  readonly partition: string
+  readonly offset: number
+  readonly waiting: number
+}
+
 const says = (tone: Tone, main: string, rest: string): Sentence => ({ tone, main, rest })
 const wait = (records: number): string => `${plural(records, 'record')} ${records === 1 ? 'waits' : 'wait'}`
 const perSecond = (rate: number): string => formatRate(rate).replace('/s', rate === 1 ? ' record/s' : ' records/s')
@@ -71,27 +78,19 @@ export const texts = {
     ),
   noCommits: (sinceMs: number, lag: number) =>
     says('bad', `No member has committed for ${formatDuration(sinceMs)}.`, `${wait(lag)}.`),
-  standsStill: (
-    member: string,
-    sinceMs: number,
-    at: { readonly partition: string; readonly offset: number; readonly waiting: number },
-  ) =>
+  standsStill: (member: string, sinceMs: number, at: StoppedAt) =>
     says(
       'bad',
       `${member} has not committed for ${formatDuration(sinceMs)}.`,
       `It stands at ${at.partition} @ ${formatCount(at.offset)}, where ${wait(at.waiting)}.`,
     ),
-  standsInPartition: (
-    member: string,
-    sinceMs: number,
-    at: { readonly partition: string; readonly offset: number; readonly waiting: number },
-  ) =>
+  standsInPartition: (member: string, sinceMs: number, at: StoppedAt) =>
     says(
       'bad',
       `${member} has not committed in ${at.partition} for ${formatDuration(sinceMs)}.`,
       `It stands at offset ${formatCount(at.offset)}, where ${wait(at.waiting)}.`,
     ),
-  notAcknowledged: (sinceMs: number, at: { readonly partition: string; readonly offset: number; readonly waiting: number }) =>
+  notAcknowledged: (sinceMs: number, at: StoppedAt) =>
     says(
       'bad',
       `${at.partition} @ ${formatCount(at.offset)} has not been accepted for ${formatDuration(sinceMs)}.`,

@@ -120,7 +120,6 @@ function ManyFields({ options, onChange }: ManyFieldsProps) {
         />
       </div>
       <div className={styles.file}>
-        {' '}
         <FileChoice onPath={file => set({ file })}>
           <TextField
             label={words.file}

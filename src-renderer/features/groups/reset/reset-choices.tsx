@@ -1,8 +1,8 @@
-import { useRef, useState } from 'react'
+import { useState } from 'react'
 import type { ReactNode } from 'react'
 import { decodeText } from '../../../../src-main/contract/text/decode-text.ts'
 import type { GroupDetail, GroupPartition } from '../../../../src-main/contract/views/groups.ts'
-import { Button } from '../../../widgets/button.tsx'
+import { FileButton } from '../../../common/file-button.tsx'
 import { Checkbox, TextArea, TextField } from '../../../widgets/fields.tsx'
 import { PartitionBadge } from '../../../widgets/marks.tsx'
 import { Select } from '../../../widgets/select.tsx'
@@ -162,14 +162,12 @@ async function textOfFile(file: File): Promise<{ readonly text: string } | { rea
 }
 
 function FileField({ form, onForm, target }: FieldProps) {
-  const picker = useRef<HTMLInputElement>(null)
   const [problem, setProblem] = useState<string | null>(null)
   const setText = (text: string) => {
     setProblem(null)
     onForm({ ...form, texts: { ...form.texts, offsets: text } })
   }
-  const read = async (file: File | undefined) => {
-    if (file === undefined) return
+  const read = async (file: File) => {
     const text = await textOfFile(file)
     setText('text' in text ? text.text : '')
     if ('problem' in text) setProblem(text.problem)
@@ -185,15 +183,9 @@ function FileField({ form, onForm, target }: FieldProps) {
         error={problem ?? (target.kind === 'error' ? target.message : undefined)}
         hint={words.linesHint}
       />
-      <input
-        ref={picker}
-        type="file"
-        hidden
-        accept=".csv,text/csv,text/plain"
-        aria-label={words.file}
-        onChange={event => void read(event.target.files?.[0])}
-      />
-      <Button onClick={() => picker.current?.click()}>{words.chooseFile}</Button>
+      <FileButton label={words.file} accept=".csv,text/csv,text/plain" onFile={file => void read(file)}>
+        {words.chooseFile}
+      </FileButton>
     </div>
   )
 }
