@@ -1,12 +1,10 @@
 import { randomInt } from 'node:crypto'
-import { createServer, type AddressInfo, type Server } from 'node:net'
+import { createServer, type Server } from 'node:net'
 
 /** Loopback ports that are all free at this moment. */
 export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(Array.from({ length: count }, listenAnywhere))
-  const ports = servers.map(server => (server.address() as AddressInfo).port)
-  await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))))
-  return ports
+  const first = await freePortRun(count)
+  return Array.from({ length: count }, (_, index) => first + index)
 }
 
 /**
@@ -32,8 +30,6 @@ function isFree(port: number): Promise<boolean> {
     () => false,
   )
 }
-
-const listenAnywhere = () => listen(0)
 
 function listen(port: number): Promise<Server> {
   return new Promise((resolve, reject) => {
