@@ -5,8 +5,12 @@ import { _electron as electron, type ElectronApplication, type Page } from '@pla
 import { freePortRun } from '../../helpers/free-ports.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../../helpers/serve-process.ts'
 
+type MainAction<A, R> = (electron: typeof Electron.CrossProcessExports, argument: A) => R
+
 export interface Desktop {
-  readonly app: ElectronApplication
+  readonly app: Pick<ElectronApplication, 'waitForEvent' | 'windows'>
+  /** Runs `action` once in the main process. It sees only its arguments. */
+  inMain<R, A = undefined>(action: MainAction<A, R>, argument?: A): Promise<Awaited<R>>
   readonly page: Page
   readonly port: number
   readonly dataFolder: string
@@ -37,6 +41,7 @@ export async function startDesktop(options: { executablePath?: string } = {}): P
   const page = await app.firstWindow()
   return {
     app,
+    inMain: (action, argument) => inMain(app, action, argument),
     page,
     port,
     dataFolder,
@@ -50,4 +55,26 @@ export async function startDesktop(options: { executablePath?: string } = {}): P
       rmSync(profileFolder, { recursive: true, force: true })
     },
   }
+}
+
+let calls = 0
+
+/**
+ * The debugger holds the answer to `evaluate` weakly, and loses it if garbage is collected at that moment. Therefore the main process
+ * keeps each result, and is asked for it again. The action waits for a turn of its own, because the debugger interrupts running code.
+ */
+async function inMain<R, A>(app: ElectronApplication, action: MainAction<A, R>, argument: A | undefined): Promise<Awaited<R>> {
+  calls += 1
+  const call = { id: `testCall${calls}`, source: `(${String(action)})`, argument: argument as unknown }
+  for (;;)
+    try {
+      return (await app.evaluate((electron, { id, source, argument: given }) => {
+        const results = globalThis as unknown as Record<string, Promise<unknown> | undefined>
+        const run = process.getBuiltinModule('vm').runInThisContext(source) as MainAction<unknown, unknown>
+        results[id] ??= new Promise(resolve => setImmediate(resolve)).then(() => run(electron, given))
+        return results[id]
+      }, call)) as Awaited<R>
+    } catch (error) {
+      if (!String(error).includes('promise was garbage collected')) throw error
+    }
 }

@@ -9,12 +9,24 @@ import { startDesktop, type Desktop } from './desktop.ts'
 let desktop: Desktop
 test.beforeAll(async () => {
   desktop = await startDesktop()
+  // After a failure the app is started anew, and the next test must find it ready too.
+  await expect(desktop.page.getByRole('heading', { name: 'Three brokers run' })).toBeVisible()
 })
 test.afterAll(() => desktop.close())
 
 test('opens on three running brokers', async () => {
   await expect(brokerRows(desktop.page)).toHaveCount(3)
-  await expect(desktop.page.getByRole('heading', { name: 'Three brokers run' })).toBeVisible()
+})
+
+test('answers a test once, also when garbage is collected at that moment', async () => {
+  const count = () =>
+    desktop.inMain(() => {
+      process.getBuiltinModule('v8').setFlagsFromString('--expose-gc')
+      const collect = process.getBuiltinModule('vm').runInNewContext('gc') as () => void
+      for (let later = Promise.resolve(), turn = 0; turn < 8; turn += 1) later = later.then(() => collect())
+      return (process.env['COUNTED'] = `${process.env['COUNTED'] ?? ''}+`)
+    })
+  expect([await count(), await count()]).toEqual(['+', '++'])
 })
 
 test('has a schema registry without any settings', async () => {
@@ -36,13 +48,13 @@ test('creates a topic, produces, seeks by time and shows the record in Electron'
 })
 
 test('copies the link to a page, and opens a link that is pasted into the palette', async () => {
-  const { app, page } = desktop
+  const { page } = desktop
   const choose = async (text: string, option: RegExp) => {
     await page.getByRole('button', { name: 'Go to or do' }).click()
     await page.getByRole('dialog', { name: 'Command palette' }).getByRole('combobox').fill(text)
     await page.getByRole('option', { name: option }).click()
   }
-  const copied = () => app.evaluate(({ clipboard }) => clipboard.readText())
+  const copied = () => desktop.inMain(({ clipboard }) => clipboard.readText())
   await choose('copy link', /^Copy link to this page/)
   await expect.poll(copied).toMatch(/^#\/local\/topic\/window-orders\/messages\/start\/time\/from\/\d+$/)
   await page.getByRole('button', { name: 'Close window-orders' }).click()
@@ -58,7 +70,7 @@ test('has no access to Node, and neither navigates away nor opens a window', asy
     ['require', 'process', 'module', 'global', 'Buffer'].filter(name => name in globalThis),
   )
   expect(globals).toEqual([])
-  const preferences = await app.evaluate(({ BrowserWindow }) => {
+  const preferences = await desktop.inMain(({ BrowserWindow }) => {
     const contents = BrowserWindow.getAllWindows()[0]?.webContents as unknown as {
       getLastWebPreferences(): Record<string, unknown>
     }
@@ -126,7 +138,7 @@ test.describe('security checklist', () => {
   })
 
   test('6, 8, 9, 10, 11: keeps the security settings of Chromium, and enables nothing experimental', async () => {
-    const preferences = await desktop.app.evaluate(({ BrowserWindow }) => {
+    const preferences = await desktop.inMain(({ BrowserWindow }) => {
       const contents = BrowserWindow.getAllWindows()[0]?.webContents as unknown as {
         getLastWebPreferences(): Record<string, unknown>
       }
@@ -139,8 +151,8 @@ test.describe('security checklist', () => {
   })
 
   test('12: creates neither a webview nor a frame with content', async () => {
-    const { app, page } = desktop
-    const contentsBefore = await app.evaluate(({ webContents }) => webContents.getAllWebContents().length)
+    const { page } = desktop
+    const contentsBefore = await desktop.inMain(({ webContents }) => webContents.getAllWebContents().length)
     const frames = await page.evaluate(async () => {
       for (const [tag, address] of [
         ['webview', 'https://example.invalid/'],
@@ -156,7 +168,7 @@ test.describe('security checklist', () => {
       return inside
     })
     expect(frames).toEqual([0])
-    expect(await app.evaluate(({ webContents }) => webContents.getAllWebContents().length)).toBe(contentsBefore)
+    expect(await desktop.inMain(({ webContents }) => webContents.getAllWebContents().length)).toBe(contentsBefore)
   })
 
   test('15, 16: opens only the project’s pages and the licences in other programs, and pins the same Electron for tests and packages', () => {
@@ -174,7 +186,7 @@ test.describe('security checklist', () => {
 
   test('17: gives the port of the main process to no other page, even with the same preload script', async () => {
     const preload = join(projectFolder, 'out', 'preload', 'preload.cjs')
-    const answer = await desktop.app.evaluate(async ({ BrowserWindow }, file) => {
+    const answer = await desktop.inMain(async ({ BrowserWindow }, file) => {
       const stranger = new BrowserWindow({
         show: false,
         webPreferences: { preload: file, sandbox: true, contextIsolation: true },
@@ -237,39 +249,39 @@ test.describe('as a program', () => {
     await expect(page.getByRole('dialog', { name: 'Keyboard shortcuts' })).toBeVisible()
     await page.keyboard.press('Escape')
     await press('CmdOrCtrl+Shift+C')
-    const copied = () => desktop.app.evaluate(({ clipboard }) => clipboard.readText())
+    const copied = () => desktop.inMain(({ clipboard }) => clipboard.readText())
     await expect.poll(copied).toContain(`127.0.0.1:${desktop.port},`)
   })
 
   test('shows the window of the running app when started again, and opens what was asked for', async () => {
-    const { app } = desktop
-    await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.minimize())
+    await desktop.inMain(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.minimize())
     expect(await desktop.startAgain('open', `localhost:${desktop.port}`)).toContain('it runs already')
     await title(`Overview – localhost:${desktop.port} – Brokerbench`)
-    expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().map(window => window.isMinimized()))).toEqual([
-      false,
-    ])
+    expect(
+      await desktop.inMain(({ BrowserWindow }) => BrowserWindow.getAllWindows().map(window => window.isMinimized())),
+    ).toEqual([false])
     await desktop.startAgain('open', `127.0.0.1:${desktop.port}`)
     await title('Overview – Local – Brokerbench')
   })
 
   test('shows its log and the licences of all its parts', async () => {
-    const shown = await desktop.app.evaluateHandle(({ dialog, shell }) => {
+    await desktop.inMain(({ dialog, shell }) => {
       const paths: string[] = []
+      Object.assign(globalThis, { shownPaths: paths })
       dialog.showMessageBox = () => Promise.resolve({ response: 1, checkboxChecked: false })
       shell.showItemInFolder = path => void paths.push(path)
       shell.openPath = path => Promise.resolve(paths.push(path)).then(() => '')
-      return paths
     })
+    const shown = () => desktop.inMain(() => Reflect.get(globalThis, 'shownPaths') as string[])
     for (const label of ['Show Logs', 'Licences', 'About Brokerbench']) await clickMenu(label)
-    await expect.poll(() => shown.jsonValue()).toHaveLength(process.platform === 'darwin' ? 2 : 3)
-    const [log, licences] = (await shown.jsonValue()).map(path => readFileSync(path, 'utf8'))
+    await expect.poll(shown).toHaveLength(process.platform === 'darwin' ? 2 : 3)
+    const [log, licences] = (await shown()).map(path => readFileSync(path, 'utf8'))
     expect(log).toMatch(/Brokerbench \d\S+ starts/)
     for (const part of ['Brokerbench', 'electron-updater', 'monaco-editor', 'undici']) expect(licences).toContain(`## ${part}`)
   })
 
   test('says why a folder cannot be opened', async () => {
-    await desktop.app.evaluate(
+    await desktop.inMain(
       ({ dialog }, folder) => {
         dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [folder] })
       },
@@ -283,7 +295,7 @@ test.describe('as a program', () => {
 
   test('takes the schema folder from the dialog of the system', async () => {
     const folder = join(projectFolder, 'assets')
-    await desktop.app.evaluate(({ dialog }, chosen) => {
+    await desktop.inMain(({ dialog }, chosen) => {
       dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [chosen] })
     }, folder)
     await clickMenu('Settings')
@@ -307,11 +319,11 @@ test.describe('as a program', () => {
 
   test('opens another window with a place and tabs of its own', async () => {
     const { app } = desktop
-    const [first] = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().map(window => window.getPosition()))
+    const [first] = await desktop.inMain(({ BrowserWindow }) => BrowserWindow.getAllWindows().map(window => window.getPosition()))
     const [page] = await Promise.all([app.waitForEvent('window'), clickMenu('New Window')])
     await expect(page).toHaveTitle('Overview – Local – Brokerbench')
     await expect(page.getByRole('navigation', { name: 'Open tabs' }).getByText('window-orders', { exact: true })).toHaveCount(0)
-    const places = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().map(window => window.getPosition()))
+    const places = await desktop.inMain(({ BrowserWindow }) => BrowserWindow.getAllWindows().map(window => window.getPosition()))
     expect(places).toHaveLength(2)
     expect(places).toContainEqual(first)
     expect(new Set(places.map(String)).size).toBe(2)
@@ -323,7 +335,7 @@ test.describe('as a program', () => {
   test('asks before it closes the window, keeps the cluster running, and restores the position of the window', async () => {
     const { app } = desktop
     const area = { x: 40, y: 30, width: 1100, height: 700 }
-    const asked = await app.evaluate(async ({ BrowserWindow, dialog }, bounds) => {
+    const asked = await desktop.inMain(async ({ BrowserWindow, dialog }, bounds) => {
       const [window] = BrowserWindow.getAllWindows()
       window?.setBounds(bounds)
       return await new Promise<string>(resolve => {
@@ -338,19 +350,21 @@ test.describe('as a program', () => {
     await expect.poll(() => app.windows().length).toBe(0)
     const [page] = await Promise.all([app.waitForEvent('window'), desktop.startAgain()])
     await expect(brokerRows(page)).toHaveCount(3)
-    expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getBounds())).toEqual(area)
+    expect(await desktop.inMain(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getBounds())).toEqual(area)
   })
 })
 
 const clickMenu = (label: string): Promise<void> =>
-  desktop.app.evaluate(({ Menu }, name) => {
+  desktop.inMain(({ Menu }, name) => {
     const items = Menu.getApplicationMenu()?.items.flatMap(({ submenu }) => submenu?.items ?? [])
-    items?.find(item => item.label === name)?.click()
+    const item = items?.find(it => it.label === name)
+    if (item === undefined) throw new Error(`no menu has ${name}`)
+    item.click()
   }, label)
 
 /** Presses the shortcut of a menu item in the window. */
 async function press(accelerator: string): Promise<void> {
-  await desktop.app.evaluate(({ BrowserWindow }, keys) => {
+  await desktop.inMain(({ BrowserWindow }, keys) => {
     const parts = keys.replace('CmdOrCtrl', process.platform === 'darwin' ? 'Cmd' : 'Ctrl').split('+')
     const keyCode = parts.pop() as string
     const modifiers = parts.map(part => ({ Ctrl: 'control', Cmd: 'meta', Shift: 'shift' })[part]) as 'control'[]
