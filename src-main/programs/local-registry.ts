@@ -3,7 +3,7 @@ import type { Watched } from '../base/watch.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { messageOf } from '../base/process-end.ts'
 import { openSchemaRegistry } from '../schema-registry/schema-registry.ts'
-import type { RegistryOptions } from '../schema-registry/schema-registry.ts'
+import type { RegistryOptions, SchemaRegistry } from '../schema-registry/schema-registry.ts'
 
 /** The schema registry beside the local cluster. */
 export interface LocalRegistry {
@@ -29,26 +29,7 @@ export async function openLocalRegistry(
   const { promise: ready, resolve, reject } = deferred<void>()
   // Avoids an unhandled rejection if nobody waits for `ready`.
   ready.catch(() => undefined)
-  void retry(
-    async () => {
-      let isConnected = false
-      let signsIn = false
-      for await (const { state, brokers, bootstrap, onlySecured } of cluster.read(end.signal)) {
-        const isDown = brokers.every(broker => broker.state !== 'running')
-        if (signsIn !== (onlySecured !== undefined) && !isDown) isConnected = false
-        signsIn = onlySecured !== undefined
-        if (isConnected && isDown) {
-          isConnected = false
-          await registry.disconnect()
-        } else if (!isConnected && state === 'running') {
-          await registry.connect(bootstrap)
-          isConnected = true
-          resolve()
-        }
-      }
-    },
-    { signal: end.signal, onFailure: reject },
-  )
+  void followCluster(registry, cluster, { signal: end.signal, onConnected: resolve, onFailure: reject })
   return {
     url: registry.url,
     ready,
@@ -75,14 +56,36 @@ export async function openLocalRegistryAt(
   return undefined
 }
 
-/** Repeats `work` after a failure, because the brokers may only have been slow. */
-async function retry(
-  work: () => Promise<void>,
-  { signal, onFailure }: { readonly signal: AbortSignal; readonly onFailure: (error: Error) => void },
-): Promise<void> {
+interface Following {
+  readonly signal: AbortSignal
+  readonly onConnected: () => void
+  readonly onFailure: (error: Error) => void
+}
+
+/** Does not wait for a connection, because one that began before the plain listener was closed takes a minute to fail. */
+async function followCluster(registry: SchemaRegistry, cluster: Watched<LocalClusterView>, following: Following): Promise<void> {
+  let current: { readonly signsIn: boolean; readonly end: AbortController } | undefined
+  for await (const { state, brokers, onlySecured } of cluster.read(following.signal)) {
+    const signsIn = onlySecured !== undefined
+    if (current !== undefined && (current.signsIn !== signsIn || brokers.every(broker => broker.state !== 'running'))) {
+      current.end.abort()
+      current = undefined
+      await registry.disconnect().catch(following.onFailure)
+    }
+    if (current !== undefined || state !== 'running' || following.signal.aborted) continue
+    current = { signsIn, end: new AbortController() }
+    const signal = AbortSignal.any([following.signal, current.end.signal])
+    void connectPatiently(() => registry.connect(cluster.value.bootstrap), { ...following, signal })
+  }
+}
+
+/** Tries again after a failure, because the brokers may only have been slow. */
+async function connectPatiently(connect: () => Promise<void>, { signal, onConnected, onFailure }: Following): Promise<void> {
   while (!signal.aborted)
     try {
-      await work()
+      await connect()
+      if (!signal.aborted) onConnected()
+      return
     } catch (error) {
       if (signal.aborted) return
       onFailure(new Error(`the schema registry cannot read its schemas: ${messageOf(error)}`, { cause: error }))

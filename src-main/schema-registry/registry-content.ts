@@ -1,5 +1,6 @@
 import { type OpenRegistry, emptyServing } from './empty-serving.ts'
 import { type Serving, serving } from './http/serving.ts'
+import { RegistryRefusal } from './refusal.ts'
 import type { RegistryOptions, SchemaRegistry } from './schema-registry.ts'
 import { RegistryState } from './storage/registry-state.ts'
 import { type ClientName, SchemaLog, schemasTopic } from './storage/schema-log.ts'
@@ -14,7 +15,7 @@ export function registryContent(
   serve: (serving: Serving | undefined) => void,
 ): Pick<SchemaRegistry, 'connect' | 'disconnect'> {
   let opened: { close(): Promise<unknown> } | undefined
-  let waiting: LazyRegistry | undefined
+  let waiting: Admin | undefined
   let connected: ClientName | undefined
   const disconnect = async () => {
     const old = [opened, waiting]
@@ -25,19 +26,22 @@ export function registryContent(
     await Promise.all(old.map(it => it?.close()))
   }
   const connect = async (bootstrap: string): Promise<void> => {
-    await disconnect()
+    const closed = disconnect()
     const client = { ...signIn?.(), 'bootstrap.servers': bootstrap, 'client.id': 'schema-registry' }
     connected = client
-    const lazy = isLazy ? await lazyRegistry(client, () => open(client)) : undefined
-    // The cluster may have been stopped in the meantime.
-    if (connected !== client) return await lazy?.close()
-    waiting = lazy
+    await closed
+    // The cluster may have been stopped or changed in the meantime.
+    if (connected !== client) return
+    waiting = isLazy ? new Admin(client) : undefined
+    const lazy = waiting && (await lazyRegistry(waiting, () => open(client)))
+    if (connected !== client) return
     if (lazy?.isEmpty === true) serve(lazy.serving)
     else await open(client)
   }
   const open = async (client: ClientName): Promise<OpenRegistry> => {
     // Close what a failed attempt may have left open.
     await opened?.close()
+    if (connected !== client) throw new RegistryRefusal(503, 'The schema registry connects to its cluster again.')
     const state = new RegistryState()
     const log = new SchemaLog(client, state, () => {
       // The topic was deleted and perhaps recreated, so the schemas in memory are outdated.
@@ -69,12 +73,10 @@ interface LazyRegistry {
   readonly isEmpty: boolean
   /** Opens the registry when it is needed. */
   readonly serving: Serving
-  close(): Promise<void>
 }
 
 /** Leaves the cluster as it is until the first change. */
-async function lazyRegistry(client: ClientName, open: () => Promise<OpenRegistry>): Promise<LazyRegistry> {
-  const admin = new Admin(client)
+async function lazyRegistry(admin: Admin, open: () => Promise<OpenRegistry>): Promise<LazyRegistry> {
   let opening: Promise<OpenRegistry> | undefined
   const openOnce = () => {
     opening ??= open().catch((error: unknown) => {
@@ -85,14 +87,8 @@ async function lazyRegistry(client: ClientName, open: () => Promise<OpenRegistry
     return opening
   }
   const hasTopic = () => admin.describeTopics([schemasTopic]).then(() => true, unlessMissing)
-  try {
-    const { clusterId } = await admin.describeCluster()
-    const serving = emptyServing({ clusterId: clusterId ?? '', hasTopic, open: openOnce })
-    return { isEmpty: !(await hasTopic()), serving, close: () => admin.close() }
-  } catch (error) {
-    await admin.close()
-    throw error
-  }
+  const { clusterId } = await admin.describeCluster()
+  return { isEmpty: !(await hasTopic()), serving: emptyServing({ clusterId: clusterId ?? '', hasTopic, open: openOnce }) }
 }
 
 function unlessMissing(error: unknown): boolean {

@@ -144,7 +144,7 @@ it('the closed plain listener refuses applications by name, while brokers, windo
   await produce(plain)
   expect(await bench.call('local.closePlain', { isClosed: true })).toMatchObject({ isPlainClosed: true })
   await expect
-    .poll(() => produce(plain).then(() => [], clients), { timeout: 5_000 })
+    .poll(() => produce(plain).then(() => [], clients))
     .toContainEqual(
       expect.objectContaining({
         clientId: 'old',
@@ -152,7 +152,7 @@ it('the closed plain listener refuses applications by name, while brokers, windo
       }),
     )
   await produce()
-  await expect.poll(() => register('closed'), { timeout: 10_000 }).toBe(200)
+  await expect.poll(() => register('closed')).toBe(200)
   expect((await bench.call('cluster.snippets', { connection: 'local' }))[0]?.code).toContain('SASL_SSL')
   expect(JSON.stringify(await bench.call('cluster.overview', { connection: 'local' }))).not.toContain(
     bench.host.shape.security?.own.password,

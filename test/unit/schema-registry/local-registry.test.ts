@@ -1,8 +1,11 @@
+import { once } from 'node:events'
+import { createServer, type Socket } from 'node:net'
 import { expect, it, onTestFinished } from 'vitest'
 import { watched } from '../../../src-main/base/watch.ts'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
-import { openLocalRegistryAt } from '../../../src-main/programs/local-registry.ts'
+import { openLocalRegistry, openLocalRegistryAt } from '../../../src-main/programs/local-registry.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
+import { startCluster } from '../../helpers/in-process-cluster.ts'
 
 const stopped: LocalClusterView = {
   ...{
@@ -28,4 +31,25 @@ it('takes the next port when one is in use, and does without a registry when all
   expect(await open([port, port + 1])).toBeUndefined()
   // Until its cluster runs it asks to come again.
   expect((await fetch(`http://127.0.0.1:${port}/subjects`)).status).toBe(503)
+})
+
+it('gives up a connection that gets no answer when the plain listener is closed meanwhile', async () => {
+  const sockets: Socket[] = []
+  const silent = createServer(socket => void sockets.push(socket.resume()))
+  const port = await freePortRun(1)
+  await once(silent.listen(port, '127.0.0.1'), 'listening')
+  const cluster = await startCluster({ brokers: 1 })
+  const running = { ...stopped, state: 'running', brokers: [{ state: 'running' }] } as unknown as LocalClusterView
+  const view = watched<LocalClusterView>({ ...running, bootstrap: `127.0.0.1:${port}` })
+  const registry = await openLocalRegistry(0, view, { isLazy: true })
+  onTestFinished(async () => {
+    await registry.close()
+    await cluster.close()
+    silent.close()
+  })
+  await expect.poll(() => sockets.length).toBeGreaterThan(0)
+  view.set({ ...running, bootstrap: `127.0.0.1:${cluster.bootstrap[0]?.port}`, onlySecured: '' })
+  await registry.ready
+  expect(await (await fetch(`${registry.url}/subjects`)).json()).toEqual([])
+  await expect.poll(() => sockets.filter(socket => !socket.closed)).toEqual([])
 })
