@@ -245,7 +245,7 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
     const { topics } = await call('topics.list', { connection })
     return topics.find(topic => topic.name === 'orders')?.recordsInPerSecond ?? 0
   }
-  await expect.poll(rate, { timeout: 20_000 }).toBeGreaterThan(0)
+  await expect.poll(rate).toBeGreaterThan(0)
   const shown = async (isolation: 'read-committed' | 'read-uncommitted') => {
     const session = await call('records.open', {
       connection,
@@ -256,11 +256,11 @@ export async function walkSampleShop({ call, stream, connection }: WorkbenchInPr
     })
     return await call('records.page', { session: session.session, from: session.anchor, direction: 'backward', count: 1_000 })
   }
-  await expect.poll(async () => (await shown('read-committed')).rows.length, { timeout: 15_000 }).toBeGreaterThan(0)
+  await expect.poll(async () => (await shown('read-committed')).rows.length).toBeGreaterThan(0)
   const paid = await shown('read-committed')
   expect(paid.rows.every(row => row.transaction === null && row.value?.decoder === 'avro')).toBe(true)
   await call('sampleShop.stop', { connection })
   // Other brokers may learn of the deletion a little later.
   const left = async () => (await call('topics.list', { connection })).topics.map(topic => topic.name)
-  await expect.poll(left, { timeout: 15_000 }).not.toContain('orders')
+  await expect.poll(left).not.toContain('orders')
 }

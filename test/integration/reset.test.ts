@@ -34,7 +34,7 @@ async function rebalance(groupId: string, topic: string): Promise<void> {
   const client = createClient({ bootstrap: bench.host.bootstrap, clientId: 'app-1' }, nodeEnv())
   const properties = { 'group.id': groupId, 'heartbeat.interval.ms': 100, 'fetch.max.wait.ms': 100 }
   const member = startConsuming(client, properties, [topic])
-  await expect.poll(() => member.status().assignment.length, { timeout: 30_000 }).toBeGreaterThan(0)
+  await expect.poll(() => member.status().assignment.length).toBeGreaterThan(0)
   await member.leave()
   await client.close()
 }
@@ -51,7 +51,7 @@ it('a reset leaves a new, empty cluster, keeps files that do not belong to the c
   await rebalance('readers', 'gone')
   await bench.call('local.restartBroker', { brokerId: 2 })
   // Each of them once, with its reason and exactly what it is about.
-  await expect.poll(happened, { timeout: 30_000 }).toEqual(
+  await expect.poll(happened).toEqual(
     expect.arrayContaining([
       { text: 'Topic gone was created with 2 partitions', reason: null, subject: 'gone' },
       { text: 'Broker 2 joined the cluster', reason: null, subject: 2 },
@@ -81,7 +81,7 @@ it('a reset leaves a new, empty cluster, keeps files that do not belong to the c
   const value = { encoding: 'text', text: 'x' } as const
   const sent = await bench.call('records.produce', { connection, topic: 'new', partition: 0, key: null, value })
   expect(sent.offset).toBe(0)
-  await expect.poll(happened, { timeout: 30_000 }).toContainEqual(expect.objectContaining({ subject: 'new' }))
+  await expect.poll(happened).toContainEqual(expect.objectContaining({ subject: 'new' }))
   expect((await happened()).map(it => it.subject)).not.toContain('gone')
   expect(await audited()).toMatchObject({ call: 'local.reset', connectionName: 'Local', outcome: 'failed' })
 })

@@ -8,7 +8,7 @@ import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
 
 const connection = 'local'
-const patience = { timeout: 30_000, interval: 200 }
+const patience = { interval: 200 }
 
 /** The newest item of a stream that begins with the present state. */
 async function firstOf<T>(stream: (signal: AbortSignal) => AsyncIterable<T>): Promise<T> {

@@ -76,7 +76,7 @@ it('keeps schemas in the cluster and gives out no id twice, with two registries,
     await third.ask('POST', '/subjects/recreated/versions', recordNamed('Recreated'))
     return await third.ask('GET', '/subjects')
   }
-  await expect.poll(registerAgain, { timeout: 60_000 }).toEqual(['recreated'])
+  await expect.poll(registerAgain).toEqual(['recreated'])
   const configs = await admin.describeConfigs({ type: 'topic', name: '_schemas' })
   expect(configs.find(it => it.name === 'cleanup.policy')?.value).toBe('compact')
 })
@@ -96,7 +96,7 @@ it('answers while the disk of its topic is full, and loses nothing by it or by a
 
   isFull = true
   const refused = register('C')
-  await expect.poll(() => cluster.complaints.some(line => line.includes('no-space')), { timeout: 60_000 }).toBe(true)
+  await expect.poll(() => cluster.complaints.some(line => line.includes('no-space'))).toBe(true)
   expect(await ask('GET', '/schemas/ids/2')).toMatchObject(recordNamed('B'))
 
   isFull = false

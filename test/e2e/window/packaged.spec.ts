@@ -49,7 +49,7 @@ test('has its fuses set', async () => {
 
 test('cannot be used as Node, neither with an environment variable nor with a switch', () => {
   const script = "process.stdout.write('ran as Node')"
-  const asNode = run(['-e', script], { ELECTRON_RUN_AS_NODE: '1' })
+  const asNode = run(['-e', script], { ELECTRON_RUN_AS_NODE: '1' }, 5_000)
   const [marker, preload] = [join(output, 'preloaded'), join(output, 'preload.cjs')]
   writeFileSync(preload, `require('node:fs').writeFileSync(${JSON.stringify(marker)}, '')`)
   const inspected = run(['--inspect=127.0.0.1:0', '--version'], { NODE_OPTIONS: `--require ${preload}` })
@@ -177,11 +177,11 @@ function debuggerAddress(child: ChildProcess): Promise<string> {
   })
 }
 
-/** The output of the program within a few seconds. It is ended then, because it may have opened its window. */
-function run(args: readonly string[], env: NodeJS.ProcessEnv): string {
+/** The output of the program within `timeout`. It is ended then, because it may have opened its window. */
+function run(args: readonly string[], env: NodeJS.ProcessEnv, timeout = 60_000): string {
   const profileFolder = newDataFolder()
   const all = [...ownArguments(profileFolder), ...args, '--data', join(profileFolder, 'data')]
-  const answer = spawnSync(program, all, { encoding: 'utf8', timeout: 5_000, env: { ...process.env, ...env } })
+  const answer = spawnSync(program, all, { encoding: 'utf8', timeout, env: { ...process.env, ...env } })
   rmSync(profileFolder, { recursive: true, force: true })
   return `${answer.stdout}${answer.stderr}`
 }
