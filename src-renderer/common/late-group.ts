@@ -1,7 +1,28 @@
 import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
+import { plural } from '../widgets/format.ts'
+import type { Tone } from '../widgets/marks.tsx'
 
 /** From here on a group does more than wait for its next commit, and somebody should look at it. */
 const lateMs = 60_000
 
 export const isLate = ({ totalLag, lagMs }: Pick<GroupSummary, 'totalLag' | 'lagMs'>): boolean =>
   (totalLag ?? 0) > 0 && (lagMs ?? 0) >= lateMs
+
+/** Highlights a lag that needs attention. */
+export function lagTone(lag: number | null, lagMs: number | null): Tone | undefined {
+  if (lag === null || lag === 0) return undefined
+  if (lag < 0) return 'bad'
+  if (lagMs !== null) return lagMs >= lateMs ? 'warn' : undefined
+  return lag >= 1_000 ? 'warn' : undefined
+}
+
+/** Such a group may be late or not, so nothing may be called "all good" yet. */
+export const hasUnknownAge = ({ totalLag, lagMs }: Pick<GroupSummary, 'totalLag' | 'lagMs'>): boolean =>
+  (totalLag ?? 0) > 0 && lagMs === null
+
+export const unknownAgeText = ({ group, totalLag }: Pick<GroupSummary, 'group' | 'totalLag'>): string =>
+  `${group} is ${plural(totalLag ?? 0, 'record')} behind, and it is not known for how long.`
+
+/** Of those whose age is unknown, the group with the most unread records. */
+export const mostUnknown = <G extends Pick<GroupSummary, 'totalLag' | 'lagMs'>>(groups: readonly G[]): G | undefined =>
+  groups.filter(hasUnknownAge).sort((a, b) => (b.totalLag ?? 0) - (a.totalLag ?? 0))[0]

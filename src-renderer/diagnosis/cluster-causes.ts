@@ -2,7 +2,7 @@ import type { ClusterOverview } from '../../src-main/contract/views/cluster.ts'
 import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
 import { troubleTones } from '../common/cluster-state.ts'
-import { isLate } from '../common/late-group.ts'
+import { isLate, mostUnknown, unknownAgeText } from '../common/late-group.ts'
 import type { Tone } from '../widgets/marks.tsx'
 import { texts as words } from './cluster-texts.ts'
 import { firstCause } from './sentence.ts'
@@ -48,6 +48,12 @@ const clusterCauses = {
       ? undefined
       : { tone: 'warn', ...words.late(worst.group, worst.totalLag ?? 0, late.length - 1) }
   },
+  'age unknown': ({ overview, groups = [] }) => {
+    const group = mostUnknown(groups)
+    return overview === undefined || group === undefined
+      ? undefined
+      : { tone: 'good', main: words.inSync, rest: unknownAgeText(group) }
+  },
   'all good': ({ overview, rows, groups = [] }) =>
     overview === undefined ? undefined : { tone: 'good', ...words.good(rows.length, readersText(groups)) },
 } as const satisfies Readonly<Record<string, Cause<ClusterFacts>>>
@@ -76,11 +82,11 @@ function brokerDown(facts: ClusterFacts): Sentence | undefined {
 /** Most clients commit every 5 s, so younger records may well have been read. */
 const keepsUpMs = 10_000
 
-/** Nothing if there are no groups, or if it is unknown how old their unread records are. */
+/** Nothing if no group has a known lag. */
 function readersText(groups: readonly GroupSummary[]): string {
   const known = groups.filter(group => group.totalLag !== null && (group.pastEnd ?? null) === null)
   const behind = known.filter(group => group.totalLag !== 0)
-  if (known.length === 0 || behind.some(group => group.lagMs === null)) return ''
+  if (known.length === 0) return ''
   const [worst] = behind.toSorted((a, b) => (b.lagMs ?? 0) - (a.lagMs ?? 0))
   const lagMs = worst?.lagMs ?? 0
   return worst === undefined || lagMs < keepsUpMs

@@ -46,6 +46,7 @@ export const texts = {
         ? ''
         : `So ${others === 1 ? 'is another group' : `are ${formatCount(others)} other groups`}, by a minute or more.`,
   }),
+  inSync: 'All replicas are in sync.',
   good: (count: number, readers: string) => ({
     main: 'All good.',
     rest: `${inWords(count)} ${count === 1 ? 'broker runs' : 'brokers run'}${readers === '' ? '' : `, and ${readers}`}.`,

@@ -1,5 +1,5 @@
 import type { TopicConsumer, TopicDetail } from '../../src-main/contract/views/topics.ts'
-import { isLate } from '../common/late-group.ts'
+import { isLate, mostUnknown, unknownAgeText } from '../common/late-group.ts'
 import { formatDuration, plural } from '../widgets/format.ts'
 import type { Tone } from '../widgets/marks.tsx'
 import { firstCause } from './sentence.ts'
@@ -61,6 +61,10 @@ const topicCauses = {
     consumers?.length === 0
       ? says('muted', 'No group reads this topic.', 'Consumers that commit no offsets are not seen.')
       : undefined,
+  'age unknown': ({ consumers = [] }) => {
+    const group = mostUnknown(consumers)
+    return group === undefined ? undefined : says('good', 'All replicas are in sync.', unknownAgeText(group))
+  },
   'all good': ({ detail, consumers }) =>
     consumers === undefined
       ? undefined

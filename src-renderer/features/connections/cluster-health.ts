@@ -3,7 +3,7 @@ import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { ClusterFigures, ConnectionHealth } from '../../../src-main/contract/views/cluster.ts'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { clusterState } from '../../common/cluster-state.ts'
-import { isLate } from '../../common/late-group.ts'
+import { hasUnknownAge, isLate } from '../../common/late-group.ts'
 import { firstCause } from '../../diagnosis/sentence.ts'
 import type { Sentence } from '../../diagnosis/sentence.ts'
 import { formatDuration } from '../../widgets/format.ts'
@@ -38,7 +38,8 @@ const withoutAddress = (message: string): string => message.replace(/^\S+:\d+:? 
 
 /** "All good" would say too much while nothing is known about the groups. */
 function groupsState({ sampled }: ClusterFigures): Pick<ClusterRow, 'tone' | 'text'> {
-  if (sampled === null) return { tone: 'good', text: words.inSync }
+  if (sampled === null || (sampled.slowest !== null && hasUnknownAge(sampled.slowest)))
+    return { tone: 'good', text: words.inSync }
   const { slowest } = sampled
   return slowest !== null && isLate(slowest)
     ? { tone: 'warn', text: words.late(slowest.group, formatDuration(slowest.lagMs)) }

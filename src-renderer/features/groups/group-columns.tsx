@@ -6,7 +6,6 @@ import type { Column } from '../../widgets/table/column.ts'
 import {
   catchUpOrder,
   groupCatchUpText,
-  lagTone,
   lagTrend,
   memberCountOf,
   movingLag,
@@ -15,6 +14,7 @@ import {
   trendTone,
   worstText,
 } from './lag-text.ts'
+import { lagTone } from '../../common/late-group.ts'
 import { texts } from './texts.ts'
 
 const words = texts.groups.columns

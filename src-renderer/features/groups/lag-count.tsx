@@ -1,5 +1,5 @@
 import { formatCount } from '../../widgets/format.ts'
-import { lagTone } from './lag-text.ts'
+import { lagTone } from '../../common/late-group.ts'
 import { texts } from './texts.ts'
 
 /** The number of records from the committed offset to the end of the partition. */

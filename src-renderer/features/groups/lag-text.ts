@@ -82,14 +82,6 @@ export const stateTone = (state: string): Tone => stateTones[state] ?? 'info'
 export const stateText = (state: string): string =>
   state.replaceAll(/(?<=[a-z])([A-Z])/g, (_whole, letter: string) => ` ${letter.toLowerCase()}`)
 
-/** Highlights a lag that needs attention. */
-export function lagTone(lag: number | null, lagMs: number | null): Tone | undefined {
-  if (lag === null || lag === 0) return undefined
-  if (lag < 0) return 'bad'
-  if (lagMs !== null) return lagMs >= 60_000 ? 'warn' : undefined
-  return lag >= 1_000 ? 'warn' : undefined
-}
-
 /** Null if the coordinator does not say. Empty groups have none. */
 export const memberCountOf = (group: GroupSummary): number | null =>
   group.memberCount ?? (group.state === 'Empty' || group.state === 'Dead' ? 0 : null)

@@ -2,7 +2,7 @@ import { useMemo } from 'react'
 import type { TopicConsumer } from '../../../src-main/contract/views/topics.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { openPage } from '../../navigation/tabs.ts'
-import { classes } from '../../widgets/classes.ts'
+import { lagTone } from '../../common/late-group.ts'
 import { formatCount, formatDuration } from '../../widgets/format.ts'
 import { Page } from '../../widgets/layout.tsx'
 import { Status } from '../../widgets/marks.tsx'
@@ -63,11 +63,12 @@ const columnsOf = (connection: string): readonly Column<TopicConsumer>[] => [
     value: row => row.state,
     render: row => <Status tone={row.state === 'Stable' ? 'good' : row.state === 'Empty' ? 'muted' : 'warn'}>{row.state}</Status>,
   },
-  { id: 'type', title: words.columns.type, widthPx: 100, value: row => row.type },
+  { id: 'type', title: words.columns.type, widthPx: 100, spare: 1, value: row => row.type },
   {
     id: 'partitions',
     title: words.columns.partitions,
     widthPx: 90,
+    spare: 2,
     align: 'end',
     mono: true,
     value: row => row.partitions.length,
@@ -81,12 +82,13 @@ const columnsOf = (connection: string): readonly Column<TopicConsumer>[] => [
     mono: true,
     value: row => row.totalLag,
     hint: words.lagHint,
-    render: row => <span className={classes((row.totalLag ?? 0) > 0 && 'warn')}>{formatCount(row.totalLag)}</span>,
+    render: row => <span className={lagTone(row.totalLag, row.lagMs)}>{formatCount(row.totalLag)}</span>,
   },
   {
     id: 'worst',
     title: words.columns.worst,
     widthPx: 190,
+    spare: 3,
     align: 'end',
     mono: true,
     value: row => row.worstLag,

@@ -48,7 +48,7 @@ it.skipIf(missing !== undefined)('says what is going on in a share group of Apac
     )
   const listed = async () => (await call('groups.list', { connection })).groups
   await expect.poll(listed, calmly).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
-  expect(await saidOfTopic(bench, topic)).toMatch(/^All good\. 1 group reads it/)
+  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^All good\. 1 group reads it/)
 
   await member.close()
   await write(20)

@@ -19,7 +19,7 @@ const fails = (name: string, more: Partial<Failure> = {}) =>
     figures: null,
     failure: { code: 'UNREACHABLE', message: 'refuses connections', ...more },
   })
-const sampled = (lagMs: number) => ({
+const sampled = (lagMs: number | null) => ({
   recordsInPerSecond: 1,
   rates: [],
   slowest: { group: 'billing', totalLag: 9, lagMs } as GroupSummary,
@@ -28,6 +28,7 @@ const sampled = (lagMs: number) => ({
 it('calls a cluster all good only if its groups are known too', () => {
   const rows = [answers('a'), answers('a', { sampled: sampled(500) }), answers('a', { sampled: sampled(720_000) })]
   expect(rows.map(row => row.text)).toEqual(['All replicas in sync', 'All good', 'billing is 12 min behind'])
+  expect(answers('a', { sampled: sampled(null) }).text).toBe('All replicas in sync')
 })
 
 it.each([

@@ -29,7 +29,12 @@ it.each([
     'b is 7,560 records behind. So is another group, by a minute or more.',
   ],
   [{}, three, [group('a', 50_000, 59_000)], 'All good. Three brokers run, and a is 59 s behind.'],
-  [{}, three, [group('a', 50_000, null)], 'All good. Three brokers run.'],
+  [
+    {},
+    three,
+    [group('a', 50_000, null)],
+    'All replicas are in sync. a is 50,000 records behind, and it is not known for how long.',
+  ],
 ] as const)('says the worst first: %o', (health, rows, groups, text) => {
   const sentence = clusterSentence({ overview: overview(health), local: undefined, rows, groups })
   expect(`${sentence?.main} ${sentence?.rest}`).toBe(text)

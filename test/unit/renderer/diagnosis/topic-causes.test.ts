@@ -26,7 +26,7 @@ it.each([
   [
     detail(partition()),
     [{ ...consumer('a', 3, 0), lagMs: null }],
-    'All good. 1 group reads it. All replicas of 1 partition are in sync.',
+    'All replicas are in sync. a is 3 records behind, and it is not known for how long.',
   ],
   [detail(partition({ endOffset: 0 })), [], 'Nothing has been written yet. '],
   [detail(partition()), [], 'No group reads this topic. Consumers that commit no offsets are not seen.'],
