@@ -79,9 +79,10 @@ function Subjects({ connection, list, reload, withDeleted, onWithDeleted }: Subj
     <>
       <Bar>
         <Title>{words.title}</Title>
-        <span className="muted cut grow" title={words.address}>
+        <span className="muted cut" title={words.address}>
           {list.url}
         </span>
+        <span className="grow" />
         <span className="muted">{words.columns.level}</span>
         <LevelSelect connection={connection} subject={null} level={list.level} inherited={null} onChanged={reload} />
         <IconButton label={words.refresh} onClick={refresh}>

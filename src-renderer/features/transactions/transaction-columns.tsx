@@ -58,12 +58,13 @@ export const transactionColumns = (asOfMs: number): readonly Column<TransactionR
     id: 'epoch',
     title: words.epoch,
     widthPx: 66,
+    spare: 2,
     align: 'end',
     mono: true,
     value: it => it.producerEpoch,
     render: it => formatCount(it.producerEpoch),
   },
-  { id: 'coordinator', title: words.coordinator, widthPx: 98, align: 'end', value: it => it.coordinatorId },
+  { id: 'coordinator', title: words.coordinator, widthPx: 98, spare: 1, align: 'end', value: it => it.coordinatorId },
 ]
 
 const namesShown = 4
