@@ -4,6 +4,7 @@ import { row, widthOf } from './columns.ts'
 import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import { flag, perhapsText, text, texts, whole } from './options.ts'
+import { resetOptions } from './reset-target.ts'
 import { capitalized } from './words.ts'
 
 const options = {
@@ -22,17 +23,7 @@ const options = {
   verbose: flag('with --describe: more columns'),
   topic: texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: a topic, or some of its partitions'),
   'all-topics': flag('all topics that the group has offsets of'),
-  'to-earliest': flag('to the oldest record'),
-  'to-latest': flag('to the end'),
-  'to-current': flag('to the committed offset'),
-  'to-offset': whole('OFFSET', 'to this offset'),
-  'shift-by': whole('COUNT', 'by so many records, forward or back'),
-  'to-datetime': text('TIME', 'to the first record from then on: 2026-01-31T08:00:00.000, in UTC or with a zone such as +02:00'),
-  'by-duration': text('PnDTnHnMnS', 'to the first record of the last so many days, hours, …: PT2H30M'),
-  'from-file': text('FILE', 'to the offsets in a CSV file, as --export writes them'),
-  execute: flag('commit the new offsets'),
-  'dry-run': flag('only print them'),
-  export: flag('print them as CSV'),
+  ...resetOptions,
   timeout: whole('MS', 'accepted, and makes no difference'),
 }
 

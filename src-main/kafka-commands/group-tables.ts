@@ -1,4 +1,4 @@
-import { type GroupType, listGroups } from '../../broker-core/client/admin/groups.ts'
+import { deleteGroups, type GroupType, listGroups } from '../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { row, widthOf } from './columns.ts'
 import type { CommandContext } from './command.ts'
@@ -35,6 +35,39 @@ export async function printGroups(type: GroupType, { given, io, connect }: Conte
 
 export async function namedGroups(client: KafkaClient, type: GroupType, given: Context['given']): Promise<readonly string[]> {
   return given['all-groups'] ? (await groupsOfType(client, type)).map(it => it.groupId) : [...new Set(given.group)].sort()
+}
+
+export const quoted = (names: readonly string[]): string => names.map(name => `'${name}'`).join(', ')
+
+/** Kafka's two tools differ in these words. */
+const deletionWords = {
+  share: { other: 'is not a share group', end: '' },
+  streams: { other: 'does not exist or is not a streams group', end: '.' },
+}
+
+/** Prints what became of each group, and returns those that were deleted. */
+export async function deleteGroupsOfType(
+  client: KafkaClient,
+  type: keyof typeof deletionWords,
+  named: readonly string[],
+  io: Context['io'],
+): Promise<readonly string[]> {
+  const known = (await groupsOfType(client, type)).map(it => it.groupId)
+  const { other, end } = deletionWords[type]
+  // The request would delete a group of any type.
+  const outcomes = await deleteGroups(
+    client,
+    named.filter(it => known.includes(it)),
+  )
+  const others = named.filter(it => !known.includes(it)).map(groupId => ({ groupId, message: `Group '${groupId}' ${other}.` }))
+  const failed = [...others, ...outcomes.filter(it => it.error !== 'NONE')]
+  const done = outcomes.flatMap(it => (it.error === 'NONE' ? [it.groupId] : []))
+  if (failed.length === 0) await io.write(`Deletion of requested ${type} groups (${quoted(done)}) was successful.\n`)
+  else io.complain(`Error: Deletion of some ${type} groups failed:`)
+  for (const { groupId, message } of failed) io.complain(`* Group '${groupId}' could not be deleted due to: ${message}`)
+  if (failed.length > 0 && done.length > 0)
+    await io.write(`These ${type} groups were deleted successfully: ${quoted(done)}${end}\n`)
+  return done
 }
 
 /** What `--describe` is to show. */

@@ -1,16 +1,29 @@
 import { deleteGroupOffsets } from '../../broker-core/client/admin/group-offsets.ts'
+import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { row, widthOf } from './columns.ts'
+import type { CommandContext } from './command.ts'
 import { chosenGroups, type GroupsContext } from './consumer-groups.ts'
 import { UsageFailure } from './failure.ts'
-import { placesOf } from './groups-reset.ts'
+import type { groupOptions } from './group-tables.ts'
+import { type GroupScope, placesOf } from './groups-reset.ts'
 
-/** `consumer-groups --delete-offsets`: prints the result for each partition. */
+/** `consumer-groups --delete-offsets`. */
 export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
-  const { given, io } = context
+  const { given } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
   const client = await context.connect({ topics: null, writes: true })
-  for (const group of await chosenGroups(client, context)) {
-    const outcomes = await deleteGroupOffsets(client, group, placesOf(client, given.topic))
+  const partitionsOf = () => Promise.resolve(placesOf(client, given.topic))
+  await deleteOffsets(client, { groups: await chosenGroups(client, context), partitionsOf }, context)
+}
+
+/** Prints the result for each partition. */
+export async function deleteOffsets(
+  client: KafkaClient,
+  scope: GroupScope,
+  { given, io }: CommandContext<typeof groupOptions>,
+): Promise<void> {
+  for (const group of scope.groups) {
+    const outcomes = await deleteGroupOffsets(client, group, await scope.partitionsOf(group))
     const failed = outcomes.filter(it => it.error !== 'NONE')
     if (given.json) {
       await io.write(`${JSON.stringify(outcomes, null, 2)}\n`)

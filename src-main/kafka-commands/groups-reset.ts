@@ -6,43 +6,66 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { partitionName, type TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { decodeText } from '../contract/text/decode-text.ts'
 import { row, widthOf } from './columns.ts'
+import type { CommandContext } from './command.ts'
 import { chosenGroups, type GroupsContext } from './consumer-groups.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
+import type { CommandIo } from './io.ts'
 import { expectDone } from './outcome.ts'
 import { readResetRows } from './reset-file.ts'
-import { resetTarget, type ResetTarget } from './reset-target.ts'
+import { type resetOptions, resetTarget, type ResetTarget } from './reset-target.ts'
 
 interface NewOffset extends TopicPartition {
   readonly group: string
   readonly offset: number
 }
 
-/** `consumer-groups --reset-offsets`: prints the new offsets, and commits them with `--execute`. */
+type ResetContext = CommandContext<typeof resetOptions>
+
+/** What a command works on. */
+export interface GroupScope {
+  readonly groups: readonly string[]
+  /** Of the columns with names. Without it, they are as wide as needed. */
+  readonly namesWidth?: number
+  partitionsOf(group: string): Promise<readonly TopicPartition[]>
+}
+
+/** `consumer-groups --reset-offsets`. */
 export async function resetOffsets(context: GroupsContext): Promise<void> {
-  const { given, io } = context
+  const { given } = context
   if (given.execute && given['dry-run']) throw new UsageFailure('Option [reset-offsets] only accepts one of [dry-run], [execute]')
   const target = resetTarget(given, Date.now())
   const hasScope = given.topic.length > 0 || given['all-topics']
   if (target.to !== 'file' && !hasScope)
     throw new UsageFailure('One of the reset scopes should be defined: --all-topics, --topic.')
   const client = await context.connect({ topics: null, writes: given.execute })
-  const groups = await chosenGroups(client, context)
+  const partitionsOf = async (group: string) =>
+    given['all-topics'] ? await partitionsWithOffsets(client, group) : placesOf(client, given.topic)
+  await resetGroups(client, { groups: await chosenGroups(client, context), partitionsOf }, target, context)
+}
+
+export const partitionsWithOffsets = async (client: KafkaClient, group: string): Promise<readonly TopicPartition[]> =>
+  (await committedOffsets(client, group)).filter(it => it.offset >= 0)
+
+/** Prints the new offsets, and commits them with `--execute`. Returns the groups that have new offsets. */
+export async function resetGroups(
+  client: KafkaClient,
+  scope: GroupScope,
+  target: ResetTarget,
+  { given, io }: ResetContext,
+): Promise<readonly string[]> {
   const planned: NewOffset[] = []
-  for (const group of groups) {
-    if (await isIdle(client, group)) planned.push(...(await plan(client, group, groups, target, context)))
+  for (const group of scope.groups) {
+    const state = await groupStateOf(client, group)
+    // Members would overwrite the new offsets with their own commits.
+    if (state === 'Empty' || state === 'Dead') planned.push(...(await plan(client, group, scope, target, io)))
+    else
+      io.complain(`Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`)
   }
-  if (given.execute) for (const group of groups) await commit(client, group, planned)
+  if (given.execute) for (const group of scope.groups) await commit(client, group, planned)
   else if (!given['dry-run'])
     io.complain('Nothing was changed: --execute commits these offsets, --dry-run only shows them without this line.')
-  await io.write(outputOf(planned, groups, given))
-
-  /** Members would overwrite the new offsets with their own commits. */
-  async function isIdle(client: KafkaClient, group: string): Promise<boolean> {
-    const state = await groupStateOf(client, group)
-    if (state === 'Empty' || state === 'Dead') return true
-    io.complain(`Error: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.`)
-    return false
-  }
+  await io.write(outputOf(planned, scope, given))
+  return [...new Set(planned.map(it => it.group))]
 }
 
 export async function groupStateOf(client: KafkaClient, group: string): Promise<string> {
@@ -57,18 +80,17 @@ export async function groupStateOf(client: KafkaClient, group: string): Promise<
 async function plan(
   client: KafkaClient,
   group: string,
-  groups: readonly string[],
+  scope: GroupScope,
   target: ResetTarget,
-  { given, io }: GroupsContext,
+  io: CommandIo,
 ): Promise<readonly NewOffset[]> {
   if (target.to === 'file') {
-    const rows = readResetRows(decodeText(io.readFile(target.path)).text, target.path, groups)
+    const rows = readResetRows(decodeText(io.readFile(target.path)).text, target.path, scope.groups)
     const own = rows.filter(it => it.group === group)
     const ranges = await offsetRanges(client, own)
     return own.map((it, index) => ({ ...it, offset: within(ranges[index], it.offset) }))
   }
-  const committed = await committedOffsets(client, group)
-  const places = given['all-topics'] ? committed.filter(it => it.offset >= 0) : placesOf(client, given.topic)
+  const [places, committed] = await Promise.all([scope.partitionsOf(group), committedOffsets(client, group)])
   return plannedOffsets(client, { group, places, target, committed })
 }
 
@@ -151,17 +173,17 @@ async function commit(client: KafkaClient, group: string, planned: readonly NewO
   for (const outcome of await alterGroupOffsets(client, group, own)) expectDone(outcome)
 }
 
-function outputOf(planned: readonly NewOffset[], groups: readonly string[], given: GroupsContext['given']): string {
+function outputOf(planned: readonly NewOffset[], { groups, namesWidth }: GroupScope, given: ResetContext['given']): string {
   if (given.json) return `${JSON.stringify(planned, null, 2)}\n`
   if (given.export) {
     const cells = (it: NewOffset) => [...(groups.length > 1 ? [it.group] : []), it.topic, it.partition, it.offset]
     return planned.map(it => `${cells(it).join(',')}\n`).join('')
   }
-  return offsetsTable(planned)
+  return offsetsTable(planned, namesWidth)
 }
 
-export function offsetsTable(planned: readonly NewOffset[]): string {
-  const widths = [widthOf(planned.map(it => it.group)), widthOf(planned.map(it => it.topic)), 10]
+export function offsetsTable(planned: readonly NewOffset[], namesWidth?: number): string {
+  const widths = [namesWidth ?? widthOf(planned.map(it => it.group)), namesWidth ?? widthOf(planned.map(it => it.topic)), 10]
   const head = row(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
   return `\n${head}${planned.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`
 }

@@ -1,5 +1,21 @@
 import { isoDuration } from '../contract/text/amounts.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
+import { flag, text, whole } from './options.ts'
+
+/** What `consumer-groups` and `streams-groups` take with `--reset-offsets`. */
+export const resetOptions = {
+  'to-earliest': flag('to the oldest record'),
+  'to-latest': flag('to the end'),
+  'to-current': flag('to the committed offset'),
+  'to-offset': whole('OFFSET', 'to this offset'),
+  'shift-by': whole('COUNT', 'by so many records, forward or back'),
+  'to-datetime': text('TIME', 'to the first record from then on: 2026-01-31T08:00:00.000, in UTC or with a zone such as +02:00'),
+  'by-duration': text('PnDTnHnMnS', 'to the first record of the last so many days, hours, …: PT2H30M'),
+  'from-file': text('FILE', 'to the offsets in a CSV file, as --export writes them'),
+  execute: flag('commit the new offsets'),
+  'dry-run': flag('only print them'),
+  export: flag('print them as CSV'),
+}
 
 /** The new offsets that `--reset-offsets` sets. */
 export type ResetTarget =
@@ -24,8 +40,8 @@ const readers: { readonly [Name in keyof ResetOptions]: (value: NonNullable<Rese
   {
     'to-offset': offset => ({ to: 'offset', offset }),
     'shift-by': by => ({ to: 'shift', by }),
-    'by-duration': (text, nowMs) => ({ to: 'time', timestampMs: nowMs - durationMs(text) }),
-    'to-datetime': text => ({ to: 'time', timestampMs: resetTimestampOf(text) }),
+    'by-duration': (value, nowMs) => ({ to: 'time', timestampMs: nowMs - durationMs(value) }),
+    'to-datetime': value => ({ to: 'time', timestampMs: resetTimestampOf(value) }),
     'to-earliest': () => ({ to: 'earliest' }),
     'to-latest': () => ({ to: 'latest' }),
     'to-current': () => ({ to: 'current' }),
@@ -44,18 +60,18 @@ export function resetTarget(options: ResetOptions, nowMs: number): ResetTarget {
 }
 
 /** Parses an ISO 8601 date with a time. Without a time zone it is UTC, as in Kafka's tool. */
-export function resetTimestampOf(text: string): number {
-  const written = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(text.trim())
+export function resetTimestampOf(value: string): number {
+  const written = /^(\d{4}-\d\d-\d\dT\d\d:\d\d(?::\d\d(?:\.\d{1,3})?)?)(Z|[+-]\d\d(?::?\d\d)?)?$/.exec(value.trim())
   const [, time = '', zone = 'Z'] = written ?? []
   const minutes = zone === 'Z' ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).replace(':', '') || '00'}`
   const timestampMs = written === null ? Number.NaN : Date.parse(`${time}${minutes}`)
-  if (Number.isNaN(timestampMs)) throw new CommandFailure(`${text} is no time: it has to look like 2026-01-31T08:00:00.000`)
+  if (Number.isNaN(timestampMs)) throw new CommandFailure(`${value} is no time: it has to look like 2026-01-31T08:00:00.000`)
   return timestampMs
 }
 
 /** Parses a duration such as `P1DT2H30M`, like Java. It may be negative. */
-export function durationMs(text: string): number {
-  const ms = isoDuration(text)
-  if (ms === undefined) throw new CommandFailure(`${text} is no duration: it has to look like P1DT2H30M`)
+export function durationMs(value: string): number {
+  const ms = isoDuration(value)
+  if (ms === undefined) throw new CommandFailure(`${value} is no duration: it has to look like P1DT2H30M`)
   return ms
 }

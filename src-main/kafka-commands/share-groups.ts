@@ -1,13 +1,20 @@
 import { describeGroup, type GroupDescription } from '../../broker-core/client/admin/describe-group.ts'
 import { groupByTopic } from '../../broker-core/client/admin/group-by-topic.ts'
-import { deleteGroups } from '../../broker-core/client/admin/groups.ts'
 import { alterShareOffsets, deleteShareOffsets, shareOffsets } from '../../broker-core/client/admin/share-offsets.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { expectShareGroups } from '../../broker-core/client/share/share-membership.ts'
 import { missing, widthOf } from './columns.ts'
 import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
-import { type TextColumn, describedPart, groupOptions, groupsOfType, namedGroups, printGroups, table } from './group-tables.ts'
+import {
+  type TextColumn,
+  deleteGroupsOfType,
+  describedPart,
+  groupOptions,
+  namedGroups,
+  printGroups,
+  table,
+} from './group-tables.ts'
 import { inOrder, offsetsTable, placesOf, plannedOffsets, groupStateOf } from './groups-reset.ts'
 import { flag, text, texts } from './options.ts'
 import { resetTimestampOf } from './reset-target.ts'
@@ -129,21 +136,8 @@ function membersText({ groupId, members }: GroupDescription, isVerbose: boolean)
 }
 
 async function remove(context: Context): Promise<void> {
-  const { given, io } = context
   const client = await connected(context, true)
-  const [named, known] = [await namedGroups(client, 'share', given), await groupsOfType(client, 'share')]
-  const isKnown = (groupId: string): boolean => known.some(it => it.groupId === groupId)
-  // The request would delete a group of any type.
-  const outcomes = await deleteGroups(client, named.filter(isKnown))
-  const others = named
-    .filter(it => !isKnown(it))
-    .map(groupId => ({ groupId, message: `Group '${groupId}' is not a share group.` }))
-  const failed = [...others, ...outcomes.filter(it => it.error !== 'NONE')]
-  const done = outcomes.flatMap(it => (it.error === 'NONE' ? [`'${it.groupId}'`] : [])).join(', ')
-  if (failed.length === 0) return io.write(`Deletion of requested share groups (${done}) was successful.\n`)
-  io.complain('Error: Deletion of some share groups failed:')
-  for (const { groupId, message } of failed) io.complain(`* Group '${groupId}' could not be deleted due to: ${message}`)
-  if (done !== '') await io.write(`These share groups were deleted successfully: ${done}\n`)
+  await deleteGroupsOfType(client, 'share', await namedGroups(client, 'share', context.given), context.io)
 }
 
 async function resetOffsets(context: Context): Promise<void> {

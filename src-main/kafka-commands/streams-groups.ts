@@ -1,51 +1,66 @@
 import { committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { offsetRanges } from '../../broker-core/client/admin/offsets.ts'
-import {
-  partitionsOfTasks,
-  type StreamsGroup,
-  streamsGroupOf,
-  type StreamsTasks,
-} from '../../broker-core/client/admin/streams-group.ts'
-import { KafkaClientError } from '../../broker-core/client/client-error.ts'
+import { partitionsOfTasks, type StreamsGroup, type StreamsTasks } from '../../broker-core/client/admin/streams-group.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { missing, widthOf } from './columns.ts'
-import { command } from './command.ts'
-import { CommandFailure, UsageFailure } from './failure.ts'
+import { command, type CommandContext } from './command.ts'
+import { UsageFailure } from './failure.ts'
 import { type TextColumn, describedPart, groupOptions, namedGroups, printGroups, table } from './group-tables.ts'
 import { inOrder } from './groups-reset.ts'
+import { flag, texts } from './options.ts'
+import { resetOptions } from './reset-target.ts'
+import { deleteStreamsGroups, deleteStreamsOffsets, describedGroup, resetStreamsOffsets } from './streams-changes.ts'
+
+const options = {
+  ...groupOptions,
+  delete: flag('delete groups without members'),
+  'reset-offsets': flag('plan new offsets, and with --execute commit them; the group must have no members'),
+  'delete-offsets': flag('forget the offsets of input topics'),
+  'input-topic': texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: an input topic, or some of its partitions'),
+  'all-input-topics': flag('all input topics that the group has offsets of'),
+  ...resetOptions,
+  'delete-internal-topic': texts('TOPIC', 'with --reset-offsets --execute: also delete this internal topic of the group'),
+  'delete-all-internal-topics': flag('with --delete, or --reset-offsets --execute: also delete all its internal topics'),
+}
+
+export type StreamsContext = CommandContext<typeof options>
+
+const actions = {
+  list: (context: StreamsContext) => printGroups('streams', context),
+  describe,
+  delete: deleteStreamsGroups,
+  'reset-offsets': resetStreamsOffsets,
+  'delete-offsets': deleteStreamsOffsets,
+}
 
 export const streamsGroups = command({
-  summary: 'Lists and describes streams groups.',
-  options: groupOptions,
+  summary: 'Lists, describes and deletes streams groups, and resets or deletes their offsets.',
+  options,
   example: '--describe --group shop --members',
   errorPrefix: 'Error: Executing streams group command failed due to ',
-  removedOptions: {
-    'reset-offsets': 'is not here: streams-application-reset sets offsets and deletes internal topics',
-    'delete-offsets': 'is not here: consumer-groups --delete-offsets works for streams groups too',
-    delete: 'is not here: consumer-groups --delete works for streams groups too',
-  },
   async run(context) {
-    const { given, io } = context
-    if (given.list === given.describe) throw new UsageFailure('Command must include exactly one action: --list, --describe')
-    if (given.list) return printGroups('streams', context)
-    const part = describedPart(given)
-    const client = await context.connect()
-    for (const groupId of await namedGroups(client, 'streams', given)) {
-      const group = await described(client, groupId)
-      if (group.members.length === 0) io.complain(`Streams group '${groupId}' has no active members.`)
-      if (given.json) await io.write(`${JSON.stringify(group, null, 2)}\n`)
-      else if (part === 'state' || group.members.length > 0) await io.write(await tables[part](client, group, given.verbose))
-    }
+    const { given } = context
+    const names = Object.keys(actions) as (keyof typeof actions)[]
+    const [action, ...others] = names.filter(name => given[name])
+    if (action === undefined || others.length > 0)
+      throw new UsageFailure(
+        'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, or --delete-offsets.',
+      )
+    await actions[action](context)
   },
 })
 
-const described = (client: KafkaClient, groupId: string): Promise<StreamsGroup> =>
-  client
-    .retry(() => streamsGroupOf(client, groupId))
-    .catch((error: unknown) => {
-      if (!(error instanceof KafkaClientError) || error.code !== 'UNSUPPORTED_VERSION') throw error
-      throw new CommandFailure('This cluster has no streams groups. consumer-groups shows its Kafka Streams programs.')
-    })
+async function describe(context: StreamsContext): Promise<void> {
+  const { given, io } = context
+  const part = describedPart(given)
+  const client = await context.connect()
+  for (const groupId of await namedGroups(client, 'streams', given)) {
+    const group = await describedGroup(client, groupId)
+    if (group.members.length === 0) io.complain(`Streams group '${groupId}' has no active members.`)
+    if (given.json) await io.write(`${JSON.stringify(group, null, 2)}\n`)
+    else if (part === 'state' || group.members.length > 0) await io.write(await tables[part](client, group, given.verbose))
+  }
+}
 
 const tables = { offsets: offsetsTable, members: membersTable, state: stateTable }
 
