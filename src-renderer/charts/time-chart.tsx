@@ -8,6 +8,7 @@ import {
   type KeyboardEvent,
   type MouseEvent,
   type PointerEvent,
+  type RefObject,
 } from 'react'
 import { ComposedChart, Line, Tooltip, XAxis, YAxis } from 'recharts'
 import { useTimeZone } from '../preferences/use-appearance.ts'
@@ -58,6 +59,7 @@ export function TimeChart(props: TimeChartProps) {
   const pointed = useRef<number | null>(null)
   const onPoint = useCallback((atMs: number | null) => void (pointed.current = atMs), [])
   const { chosen, handlers } = useDrag({ range, plotPx, onZoom, onOpen, pointedMs: () => pointed.current })
+  const resting = useRestingPointer(box, props.series, range)
   return (
     <div
       ref={box}
@@ -67,6 +69,7 @@ export function TimeChart(props: TimeChartProps) {
       aria-label={label}
       aria-roledescription="chart"
       {...handlers}
+      {...resting}
     >
       {widthPx > 0 && <Drawing {...props} {...{ widthPx, heightPx, plotPx, onPoint }} />}
       {chosen !== null && (
@@ -74,6 +77,22 @@ export function TimeChart(props: TimeChartProps) {
       )}
     </div>
   )
+}
+
+/** Recharts keeps showing the same row while the lines move on under a pointer that rests, so it is told the place again. */
+function useRestingPointer(box: RefObject<HTMLElement | null>, series: readonly ChartSeries[], { fromMs, toMs }: TimeRange) {
+  const place = useRef<MouseEventInit | null>(null)
+  useEffect(() => {
+    if (place.current === null) return
+    box.current?.querySelector('svg')?.dispatchEvent(new window.MouseEvent('mousemove', { ...place.current, bubbles: true }))
+  }, [box, series, fromMs, toMs])
+  const forget = () => void (place.current = null)
+  return {
+    onMouseMove: ({ clientX, clientY }: MouseEvent) => void (place.current = { clientX, clientY }),
+    onMouseLeave: forget,
+    // The keys take over.
+    onKeyDown: forget,
+  }
 }
 
 interface DrawingProps extends TimeChartProps {
