@@ -105,18 +105,17 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
   }
 }
 
+/** The first round also opens the connections, and there are no rates before the second. So the first pause is short. */
+export const pauseAfter = (tookMs: number, isFirst: boolean): number =>
+  Math.min(pauseMaxMs, Math.max(everyMs - tookMs, tookMs * (isFirst ? 1 : pauseFactor)))
+
 async function repeatRounds(state: SamplerState, options: SamplerOptions, signal: AbortSignal): Promise<void> {
-  // The first round also opens the connections, and there are no rates before the second.
-  for (let factor = 1; !signal.aborted; factor = pauseFactor) {
+  for (let isFirst = true; !signal.aborted; isFirst = false) {
     state.sampleNow = new AbortController()
     const startMs = performance.now()
     await sampleOnce(state, options, signal)
     for (const wake of [...state.waiting]) wake()
-    const tookMs = performance.now() - startMs
-    await pause(
-      Math.min(pauseMaxMs, Math.max(everyMs - tookMs, tookMs * factor)),
-      AbortSignal.any([signal, state.sampleNow.signal]),
-    )
+    await pause(pauseAfter(performance.now() - startMs, isFirst), AbortSignal.any([signal, state.sampleNow.signal]))
   }
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { noMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
 import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
 import { NetworkError } from '../../../../broker-core/kafka/env/network.ts'
-import { startSampler } from '../../../../src-main/workbench/sampling/cluster-sampler.ts'
+import { pauseAfter, startSampler } from '../../../../src-main/workbench/sampling/cluster-sampler.ts'
 import type { Probe, SampledGroup } from '../../../../src-main/workbench/sampling/probe.ts'
 
 const partition = {
@@ -46,6 +46,15 @@ function probe(changes: Partial<Probe> = {}): Probe {
 }
 
 describe('the sampler', () => {
+  it.each([
+    [20, false, 980],
+    [800, false, 7_200],
+    [800, true, 800],
+    [30_000, true, 15_000],
+  ])('pauses after a round of %i ms (the first: %s) for %i ms', (tookMs, isFirst, pauseMs) => {
+    expect(pauseAfter(tookMs, isFirst)).toBe(pauseMs)
+  })
+
   it('has end offsets, groups and lag after one round', async () => {
     const sampler = startSampler({ probe: probe(), nowMs: () => 5_000 })
     await sampler.nextRound(2_000)
