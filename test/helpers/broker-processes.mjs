@@ -1,11 +1,11 @@
 // A cluster whose brokers are separate processes (`brokerbench broker --config …`), so that each can be killed or stopped alone.
 import { spawn } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
+import { freePorts } from './free-ports.mjs'
 
 const readyTimeoutMs = 60_000
 
@@ -96,20 +96,4 @@ function readyLine(child, stderr) {
       reject(new Error(`broker ended with status ${status} before it was ready: ${stderr()}`))
     })
   })
-}
-
-async function freePorts(count) {
-  const servers = await Promise.all(
-    Array.from(
-      { length: count },
-      () =>
-        new Promise((resolve, reject) => {
-          const server = createServer().once('error', reject)
-          server.listen(0, '127.0.0.1', () => resolve(server))
-        }),
-    ),
-  )
-  const ports = servers.map(server => server.address().port)
-  await Promise.all(servers.map(server => new Promise(resolve => server.close(resolve))))
-  return ports
 }

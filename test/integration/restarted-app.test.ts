@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
 import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/free-ports.ts'
 
 const connection = 'local'
 const patience = { interval: 200 }
@@ -39,7 +40,8 @@ async function hasOtherClients({ host }: LocalWorkbench): Promise<boolean> {
 
 it('shows after a restart what was there before: the shop, its schema, rebalances, counts and preferred leaders', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
-  let app = await openLocalWorkbench(folder, { hasRegistry: true })
+  const options = { hasRegistry: true, port: await freePortRun(3) }
+  let app = await openLocalWorkbench(folder, options)
   onTestFinished(async () => {
     await app.close()
     rmSync(folder, { recursive: true, force: true })
@@ -63,7 +65,7 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   expect(await hasOtherClients(app)).toBe(true)
   await app.close()
 
-  app = await openLocalWorkbench(folder, { hasRegistry: true })
+  app = await openLocalWorkbench(folder, options)
   await app.host.start()
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.hasGaps, patience).toBe(true)
   expect(await topicNamed(app, 'orders')).toMatchObject({ hasGaps: false })

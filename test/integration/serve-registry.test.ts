@@ -1,16 +1,17 @@
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
-import { createServer, type AddressInfo } from 'node:net'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { newDataFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { freePortRun } from '../helpers/free-ports.ts'
 
 const settings = { version: 1, theme: 'system', density: 'compact', timeZone: 'system', window: {}, profiles: [] }
 
 it('starts without the registry of --registry while its port is busy, and with it once the port is free', async () => {
-  const other = createServer().listen(0, '127.0.0.1')
+  const registryPort = await freePortRun(1)
+  const other = createServer().listen(registryPort, '127.0.0.1')
   await once(other, 'listening')
-  const registryPort = (other.address() as AddressInfo).port
   const dataFolder = newDataFolder()
   onTestFinished(() => removeDataFolder(dataFolder))
   writeFileSync(join(dataFolder, 'settings.json'), JSON.stringify({ ...settings, registryPort }))

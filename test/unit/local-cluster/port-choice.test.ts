@@ -58,9 +58,8 @@ it('controller ports are always consecutive', async () => {
 
 it('a port that another program listens on is not free', async () => {
   const server = createServer()
-  await new Promise<void>(resolve => server.listen(0, host, resolve))
-  const address = server.address()
-  const port = typeof address === 'object' && address !== null ? address.port : 0
+  const [port = 0] = await freePorts(1)
+  await new Promise<void>(resolve => server.listen(port, host, resolve))
   expect(await isPortFree(host, port)).toBe(false)
   await new Promise(resolve => server.close(resolve))
   expect(await isPortFree(host, port)).toBe(true)
