@@ -1,4 +1,3 @@
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../broker-core/kafka/protocol/api.ts'
 import { produce } from '../../broker-core/kafka/protocol/messages/00-produce.ts'
@@ -9,8 +8,9 @@ import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import { openConnection, type OutboundConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
+import { steadyEnv } from './steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 const timeoutMs = 30_000
 
 /** Single requests to brokers, without the retries and caches of a client: what a test of the broker itself needs. */

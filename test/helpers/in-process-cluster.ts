@@ -5,8 +5,8 @@ import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker, type RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { freePorts } from './free-ports.ts'
+import { steadyEnv } from './steady-env.ts'
 
 /** The brokers of one cluster, all in this thread, each with its own ports and directory. The app runs them in worker threads. */
 export interface InProcessCluster {
@@ -73,9 +73,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<InProc
           complaints.push(`[${nodeId}] ${level} ${event} ${JSON.stringify(fields ?? {})}`)
       },
     }
+    const env = steadyEnv(logger)
     const broker = await startBroker(
       brokerConfig(propertiesOf(nodeId), () => {}),
-      options.envOf?.(nodeId, nodeEnv({ logger })) ?? nodeEnv({ logger }),
+      options.envOf?.(nodeId, env) ?? env,
     )
     running.set(nodeId, broker)
     void broker.failed.then(error => complaints.push(`[${nodeId}] failed: ${error.stack ?? error.message}`))

@@ -6,7 +6,6 @@ import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import type { RunBroker } from '../../src-main/local-cluster/broker-runner.ts'
 import type { ClusterHost } from '../../src-main/local-cluster/cluster-host.ts'
 import { openLocalCluster } from '../../src-main/local-cluster/open-local-cluster.ts'
@@ -24,6 +23,7 @@ import type { StartWorker } from '../../src-main/workbench/workers/worker-proces
 import { openWorkbench } from '../../src-main/workbench/workbench.ts'
 import type { Workbench } from '../../src-main/workbench/workbench.ts'
 import { startWorkerHere } from './worker-here.ts'
+import { steadyEnv } from './steady-env.ts'
 
 /** The workbench on a cluster that is already running. Tests make contract calls as a window does. */
 export interface WorkbenchInProcess {
@@ -91,7 +91,7 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery) => {
   const logger: Logger = { write: (level, event, fields = {}) => onEvent({ level, event, fields }) }
   const started = startBroker(
     brokerConfig(properties, () => undefined),
-    nodeEnv({ logger }),
+    steadyEnv(logger),
     { onRecovery },
   )
   let end!: (failure: string | undefined) => void

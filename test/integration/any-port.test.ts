@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { conversation, createTopic } from '../helpers/broker-conversation.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 it('a single broker listens on any free ports, and reports them', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -16,7 +16,7 @@ it('a single broker listens on any free ports, and reports them', async () => {
   ])
   const broker = await startBroker(
     brokerConfig(properties, () => {}),
-    nodeEnv({ logger: { write() {} } }),
+    steadyEnv(),
   )
   await broker.ready
   const talk = conversation()

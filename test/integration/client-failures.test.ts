@@ -7,12 +7,12 @@ import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { tailPartitions } from '../../broker-core/client/reading/topic-tail.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { eventually, text, textOf } from '../helpers/broker-conversation.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { readAllRecords, readRecords } from '../helpers/read-records.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 let cluster: InProcessCluster
 let client: KafkaClient
 

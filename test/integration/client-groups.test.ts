@@ -6,21 +6,21 @@ import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import { type ConsumingProgram, type MemberProperties, startConsuming } from '../helpers/consuming-program.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { eventually, text, textOf } from '../helpers/broker-conversation.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { recordsFrom } from '../helpers/read-records.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 /** Set to test against another running cluster of three brokers, for example a real Apache Kafka, to compare the behaviour. */
 const foreign = process.env.KAFKA_BOOTSTRAP
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 const run = Math.floor(Math.random() * 1e6).toString(36)
 
 let cluster: InProcessCluster | undefined
 let client: KafkaClient
 
 beforeAll(async () => {
-  // A short session timeout, so that a killed member is noticed soon, but long enough for pauses of one second on a busy machine.
+  // A short session timeout, so that a killed member is noticed soon.
   const properties = {
     'group.min.session.timeout.ms': '500',
     'group.consumer.min.session.timeout.ms': '500',

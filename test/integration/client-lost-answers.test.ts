@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { type ConsumingProgram, startConsuming } from '../helpers/consuming-program.ts'
 import { eventually } from '../helpers/broker-conversation.ts'
 import { startProxiedBroker } from '../helpers/proxied-broker.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write() {} } })
+const env = steadyEnv()
 const heartbeatMs = 500
 
 it('CG-08: a member that missed the response with its partitions receives them again', async () => {

@@ -20,14 +20,14 @@ import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
 import { tailPartitions } from '../../broker-core/client/reading/topic-tail.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { eventually, text, textOf } from '../helpers/broker-conversation.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { readAllRecords, readRecords } from '../helpers/read-records.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 /** Set to test against another running cluster of three brokers, for example a real Apache Kafka, to compare the behaviour. */
 const foreign = process.env.KAFKA_BOOTSTRAP
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 const run = Math.floor(Math.random() * 1e6).toString(36)
 const named = (name: string): string => `${name}-${run}`
 

@@ -4,12 +4,12 @@ import { describe, it, type TestContext } from 'vitest'
 import { alterGroupOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { faultyDisk } from '../helpers/faulty/disk.ts'
 import { startCluster } from '../helpers/in-process-cluster.ts'
 import { calmly, saidOfCluster, saidOfGroup, saidOfTopic } from '../helpers/sentences.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 const overrides = { 'offsets.topic.num.partitions': '1' }
 
@@ -25,7 +25,7 @@ async function localCluster({ onTestFinished }: TestContext, brokers: number, mo
 }
 
 function clientOf({ onTestFinished }: TestContext, bootstrap: string) {
-  const client = createClient({ bootstrap, clientId: 'writer' }, nodeEnv())
+  const client = createClient({ bootstrap, clientId: 'writer' }, steadyEnv())
   const producer = new KafkaProducer({ 'linger.ms': 0, acks: 'all' }, client)
   onTestFinished(() => producer.close().then(() => client.close()))
   return {

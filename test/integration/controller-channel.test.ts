@@ -1,13 +1,13 @@
 import { afterEach, describe, expect, it } from 'vitest'
 import { controllerChannel } from '../../broker-core/broker/peers/controller-channel.ts'
 import type { OpenListener } from '../../broker-core/broker/cluster/listeners.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { errorCode } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { allocateProducerIds } from '../../broker-core/kafka/protocol/messages/67-allocate-producer-ids.ts'
 import { handler } from '../../broker-core/broker/server/handler.ts'
 import { openNode } from '../helpers/controller-node.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write() {} } })
+const env = steadyEnv()
 const request = { brokerId: 1, brokerEpoch: 1 }
 const pause = (ms: number) => new Promise(resolve => setTimeout(resolve, ms))
 

@@ -2,8 +2,8 @@ import { expect, it, onTestFinished } from 'vitest'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { startProxiedBroker } from '../helpers/proxied-broker.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 const requestBytesMax = 1_046_528
 
@@ -18,7 +18,7 @@ it('works with a service that closes the connection on ApiVersions v4 and on lar
   })
   onTestFinished(close)
   const sasl = { mechanism: 'PLAIN', username: '$ConnectionString', password: 'Endpoint=sb://x/' } as const
-  const client = await connectCluster({ bootstrap, clientId: 'workbench', sasl }, nodeEnv({ logger: { write() {} } }))
+  const client = await connectCluster({ bootstrap, clientId: 'workbench', sasl }, steadyEnv())
   onTestFinished(() => client.close())
   await createTopics(client, [{ name: 'events', partitions: 8, replicationFactor: 1 }])
   const producer = new KafkaProducer({ 'linger.ms': 50, 'batch.size': 262_144 }, client)

@@ -10,8 +10,8 @@ import {
   produceTo,
 } from '../helpers/broker-conversation.ts'
 import { KafkaConsumer } from '../../broker-core/client/consumer/consumer.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 describe('consumers that read from the nearest replica', () => {
   let cluster: InProcessCluster
@@ -61,7 +61,7 @@ describe('consumers that read from the nearest replica', () => {
     const near = [1, 2, 3].find(id => id !== leader) ?? 0
     const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
     const properties = { 'bootstrap.servers': bootstrap, 'client.rack': `rack-${near}`, 'auto.offset.reset': 'earliest' }
-    const consumer = new KafkaConsumer(properties, nodeEnv())
+    const consumer = new KafkaConsumer(properties, steadyEnv())
     const asked: number[] = []
     consumer.observe(event => event.type === 'fetched' && event.bytes > 0 && asked.push(event.brokerId))
     consumer.assign([{ topic: 'racks', partition: 0 }])

@@ -5,7 +5,6 @@ import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { abortHangingTransaction, describeProducers } from '../../broker-core/client/admin/transactions.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { eventually, textOf } from '../helpers/broker-conversation.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { readAllRecords } from '../helpers/read-records.ts'
@@ -13,10 +12,11 @@ import { endsOf, type Forgetful, forgetfulProducer, openTransaction, writeUnanno
 import { openTransactionScene } from '../helpers/transaction-scene.ts'
 import { comparableScene, recordedScene, seenByWorkbench } from '../helpers/transactions-seen.ts'
 import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 /** Set to test against another running cluster, for example a real Apache Kafka, to compare the behaviour. */
 const foreign = process.env.KAFKA_BOOTSTRAP
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 const run = Math.floor(Math.random() * 1e6).toString(36)
 const at = { topic: `hanging-${run}`, partition: 0 }
 

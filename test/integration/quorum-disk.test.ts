@@ -5,15 +5,15 @@ import { expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { DiskError, type Disk } from '../../broker-core/kafka/env/disk.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { createTopics } from '../../broker-core/kafka/protocol/messages/19-create-topics.ts'
 import { conversation } from '../helpers/broker-conversation.ts'
 import { freePorts } from '../helpers/free-ports.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 it('DISK-38: a broker that cannot write its metadata log stops with the reason', async () => {
   const [port = 0, controllerPort = 0] = await freePorts(2)
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
-  const env = nodeEnv({ logger: { write() {} } })
+  const env = steadyEnv()
   let isBroken = false
   const disk: Disk = {
     ...env.disk,

@@ -3,15 +3,15 @@ import type { OpenListener } from '../../broker-core/broker/cluster/listeners.ts
 import { zeroUuid } from '../../broker-core/kafka/base/bytes/uuid.ts'
 import { metadataTopic } from '../../broker-core/broker/consensus/ports.ts'
 import { raftPeers } from '../../broker-core/broker/peers/raft-peers.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import type { Api } from '../../broker-core/kafka/protocol/api.ts'
 import { vote } from '../../broker-core/kafka/protocol/messages/52-vote.ts'
 import { fetchSnapshot } from '../../broker-core/kafka/protocol/messages/59-fetch-snapshot.ts'
 import { handler } from '../../broker-core/broker/server/handler.ts'
 import { openNode } from '../helpers/controller-node.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write() {} } })
+const env = steadyEnv()
 const ballot = { clusterId: null, voterId: 1, topics: [] }
 const part = { clusterId: null, replicaId: 9, maxBytes: 1000, topics: [] }
 

@@ -6,7 +6,6 @@ import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { directoryEndpoint } from '../../src-main/log-files/directory-answers.ts'
 import { directoryNetwork } from '../../src-main/log-files/directory-network.ts'
 import { freePorts } from '../helpers/free-ports.ts'
@@ -19,8 +18,9 @@ import {
   type RecordedBy,
   type Recording,
 } from '../helpers/recorded-directories.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => undefined } })
+const env = steadyEnv()
 let recording: Recording | undefined
 afterEach(() => recording?.remove())
 const unpack = (by: RecordedBy): Recording => (recording = unpackRecording(by))

@@ -5,13 +5,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { formatDirectories } from '../../broker-core/broker/cluster/format-directories.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import { updateFeatures } from '../../broker-core/kafka/protocol/messages/57-update-features.ts'
 import { batchOf, conversation, createTopic, fetchFrom, produceTo } from '../helpers/broker-conversation.ts'
 import { freePorts } from '../helpers/free-ports.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 
 describe('META-11: a cluster that was formatted for an earlier release', () => {
   let folder: string

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import type { AuditEntry } from '../../src-main/contract/views/app.ts'
 import { startConsuming } from '../helpers/consuming-program.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 let folder: string
 let bench: LocalWorkbench
@@ -31,7 +31,7 @@ const happened = async () =>
   )
 /** One member joins a group, gets its partitions and leaves. */
 async function rebalance(groupId: string, topic: string): Promise<void> {
-  const client = createClient({ bootstrap: bench.host.bootstrap, clientId: 'app-1' }, nodeEnv())
+  const client = createClient({ bootstrap: bench.host.bootstrap, clientId: 'app-1' }, steadyEnv())
   const properties = { 'group.id': groupId, 'heartbeat.interval.ms': 100, 'fetch.max.wait.ms': 100 }
   const member = startConsuming(client, properties, [topic])
   await expect.poll(() => member.status().assignment.length).toBeGreaterThan(0)

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect as connectTls, type DetailedPeerCertificate } from 'node:tls'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { createTopics } from '../../broker-core/kafka/protocol/messages/19-create-topics.ts'
 import { incrementalAlterConfigs } from '../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
@@ -18,8 +17,9 @@ import {
 } from '../../src-main/local-cluster/security/certificate-authority.ts'
 import { freePorts } from '../helpers/free-ports.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => undefined } })
+const env = steadyEnv()
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-secured-'))
 const dayMs = 86_400_000
 const keyStore = join(folder, 'brokers.pem')

@@ -3,13 +3,13 @@ import { alterGroupOffsets } from '../../broker-core/client/admin/group-offsets.
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
 import { text } from '../helpers/broker-conversation.ts'
 import { type ConsumingProgram, startConsuming } from '../helpers/consuming-program.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { calmly, type GroupLook, saidOfGroup, saidOfTopic } from '../helpers/sentences.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 let cluster: InProcessCluster
 let bootstrap: string
@@ -25,7 +25,7 @@ beforeAll(async () => {
     properties: { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' },
   })
   bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
-  client = createClient({ bootstrap, clientId: 'reader' }, nodeEnv())
+  client = createClient({ bootstrap, clientId: 'reader' }, steadyEnv())
   workbench = openWorkbenchOn(bootstrap)
   await workbench.call('connections.update', { connection: workbench.connection, readOnly: false })
   // Of groups that exist at the first sample, the first member is not noticed as a rebalance.

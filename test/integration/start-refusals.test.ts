@@ -5,10 +5,10 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { freePorts } from '../helpers/free-ports.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => {} } })
+const env = steadyEnv()
 
 describe('a broker that cannot start gives the reason in one error, and leaves nothing behind', () => {
   let folder: string

@@ -5,8 +5,8 @@ import { afterEach, expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker, type RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import { formatDirectories, parseInitialControllers } from '../../broker-core/broker/cluster/format-directories.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { freePorts } from '../helpers/free-ports.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 const ids = [1, 2, 3]
 const clusterId = 'moved-quorum-of-a-test'
@@ -32,7 +32,7 @@ it('KIP-853: voters that all have new addresses after a restart find each other 
       ]),
       () => undefined,
     )
-  const env = nodeEnv({ logger: { write: () => undefined } })
+  const env = steadyEnv()
   const list = ids.map(id => `${id}@127.0.0.1:${ports[3 + id - 1]}:${`voter-${id}`.padEnd(21, 'x')}A`).join()
   const initialControllers = parseInitialControllers(list, 'CONTROLLER')
   for (const id of ids) formatDirectories(config(id, 3), { clusterId, initialControllers }, env)

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { startConsuming } from '../helpers/consuming-program.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 describe('events that the sampler found', () => {
   let cluster: InProcessCluster
@@ -15,7 +15,7 @@ describe('events that the sampler found', () => {
     cluster = await startCluster({ brokers: 3 })
     for (const nodeId of [1, 2, 3]) await cluster.broker(nodeId)?.ready
     const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
-    client = createClient({ bootstrap, clientId: 'watched-client' }, nodeEnv())
+    client = createClient({ bootstrap, clientId: 'watched-client' }, steadyEnv())
     workbench = openWorkbenchOn(bootstrap)
     const { call, connection } = workbench
     await call('connections.update', { connection, readOnly: false })

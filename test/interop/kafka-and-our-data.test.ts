@@ -6,9 +6,9 @@ import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { kcat, kcatPath } from '../helpers/kcat.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
 
 /** One data directory, served by our broker, then by Apache Kafka, then by ours again. Each must find what the other wrote. */
 const scripts = join(import.meta.dirname, '../../../shared/peers/kafka')
@@ -45,7 +45,7 @@ async function ours() {
   }
   const broker = await startBroker(
     brokerConfig(new Map(Object.entries(properties)), () => undefined),
-    nodeEnv({ logger: { write: () => undefined } }),
+    steadyEnv(),
   )
   await broker.ready
   return broker

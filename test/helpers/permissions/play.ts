@@ -1,6 +1,5 @@
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
-import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../broker-core/kafka/protocol/api.ts'
 import { offsetCommit } from '../../../broker-core/kafka/protocol/messages/08-offset-commit.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
@@ -10,8 +9,9 @@ import { createAcls } from '../../../broker-core/kafka/protocol/messages/30-crea
 import { openConnection, type OutboundConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 import { requests, topics } from './requests.ts'
 import { creations, passwordOf, users } from './users.ts'
+import { steadyEnv } from '../steady-env.ts'
 
-const env = nodeEnv({ logger: { write: () => undefined } })
+const env = steadyEnv()
 const options = { clientId: 'table', requestTimeoutMs: 20_000 }
 
 /** What differs from cluster to cluster, or from run to run. */

@@ -7,11 +7,11 @@ import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { type ConsumingProgram, startConsuming } from '../../helpers/consuming-program.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { eventually } from '../../helpers/broker-conversation.ts'
 import { startCluster } from '../../helpers/in-process-cluster.ts'
 import { unpackRecording } from '../../helpers/recorded-directories.ts'
 import { type CommandLine, unescaped } from './command-lines.ts'
+import { steadyEnv } from '../../helpers/steady-env.ts'
 
 /** A cluster of three brokers, a folder for files, and the actions between commands. */
 export interface Scene {
@@ -37,10 +37,7 @@ export async function openScene(): Promise<Scene> {
   const cluster = await startCluster({ properties })
   const addresses = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`)
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-commands-'))
-  const client = await connectCluster(
-    { bootstrap: addresses.join(), clientId: 'scene' },
-    nodeEnv({ logger: { write: () => {} } }),
-  )
+  const client = await connectCluster({ bootstrap: addresses.join(), clientId: 'scene' }, steadyEnv())
   const recorded = unpackRecording('kafka')
   const members = new Map<string, ConsumingProgram>()
   const actions: Readonly<Record<string, (...words: string[]) => Promise<void>>> = {

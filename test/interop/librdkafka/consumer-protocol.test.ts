@@ -4,12 +4,12 @@ import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { areShared, type GroupMember } from '../../helpers/group-member.ts'
 import { missing, startWriter } from '../../helpers/group-scenario.ts'
 import { type InProcessCluster, startCluster } from '../../helpers/in-process-cluster.ts'
 import { until } from '../../helpers/json-process.ts'
 import { librdkafkaMember } from './python.ts'
+import { steadyEnv } from '../../helpers/steady-env.ts'
 
 const partitionsOf = (topic: string, count: number) => Array.from({ length: count }, (_, partition) => `${topic}-${partition}`)
 
@@ -27,7 +27,7 @@ describe('the consumer protocol (KIP-848) through librdkafka', () => {
       },
     })
     bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
-    client = await connectCluster({ bootstrap, clientId: 'consumer-protocol' }, nodeEnv({ logger: { write() {} } }))
+    client = await connectCluster({ bootstrap, clientId: 'consumer-protocol' }, steadyEnv())
   })
   afterAll(async () => {
     await Promise.all(members.map(member => member.kill()))

@@ -1,6 +1,5 @@
 import { connect, type Socket as NodeSocket } from 'node:net'
 import { onTestFinished } from 'vitest'
-import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import type { Api } from '../../../../broker-core/kafka/protocol/api.ts'
 import { decodeRequest, encodeResponse } from '../../../../broker-core/kafka/protocol/frames.ts'
 import { apisByKey } from '../../../../broker-core/kafka/protocol/registry.ts'
@@ -9,8 +8,9 @@ import {
   type InboundConnection,
   type InboundOptions,
 } from '../../../../broker-core/kafka/wire/inbound-connection.ts'
+import { steadyEnv } from '../../../helpers/steady-env.ts'
 
-export const env = nodeEnv({ logger: { write: () => {} } })
+export const env = steadyEnv()
 
 export interface Server {
   readonly port: number
