@@ -9,9 +9,12 @@ import { encodeBatch } from '../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import { openConnection, type OutboundConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
 import { steadyEnv } from './steady-env.ts'
+import { describeLogDirs } from '../../broker-core/kafka/protocol/messages/35-describe-log-dirs.ts'
 
 const env = steadyEnv()
-const timeoutMs = 30_000
+const timeoutMs = 60_000
+/** For the `timeoutMs` of requests whose timeout is not under test. Brokers in other processes may stall for long. */
+export const patientMs = 50_000
 
 /** Single requests to brokers, without the retries and caches of a client: what a test of the broker itself needs. */
 export interface Conversation {
@@ -70,6 +73,7 @@ export async function describeTopic(talk: Conversation, port: number, name: stri
   return { name, topicId: topic.topicId, partitions: topic.partitions, brokers: answer.brokers }
 }
 
+/** Resolves when every replica exists on its broker. */
 export async function createTopic(
   talk: Conversation,
   port: number,
@@ -85,7 +89,7 @@ export async function createTopic(
         configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value })),
       },
     ],
-    timeoutMs: 10_000,
+    timeoutMs: patientMs,
     validateOnly: false,
   })
   const [result] = answer.topics
@@ -93,10 +97,34 @@ export async function createTopic(
   // Brokers repeat the request when the controller changes, and the first one may have succeeded.
   if (error !== 'NONE' && error !== 'TOPIC_ALREADY_EXISTS')
     throw new Error(`${topic.name}: ${error} ${result?.errorMessage ?? ''}`)
-  return await eventually(async () => {
-    const found = await describeTopic(talk, port, topic.name)
-    return found?.partitions.every(partition => partition.leaderId >= 0) === true ? found : undefined
-  }, `${topic.name} has leaders`)
+  // The broker may still know a deleted topic of this name.
+  return await servedTopic(talk, port, topic.name, found => error !== 'NONE' || found.topicId === result?.topicId)
+}
+
+/**
+ * Waits until the topic has leaders, and each live broker knows it and has opened its replicas. Brokers learn of a topic one after another,
+ * and list it before they have made its logs.
+ */
+export function servedTopic(
+  talk: Conversation,
+  port: number,
+  name: string,
+  isWanted: (topic: TestTopic) => boolean = () => true,
+): Promise<TestTopic> {
+  return eventually(async () => {
+    const topic = await describeTopic(talk, port, name)
+    if (topic === undefined || !isWanted(topic) || topic.partitions.some(({ leaderId }) => leaderId < 0)) return undefined
+    const served = await Promise.all(topic.brokers.map(broker => isServedBy(talk, broker, topic)))
+    return served.every(Boolean) ? topic : undefined
+  }, `${name} is served`)
+}
+
+async function isServedBy(talk: Conversation, broker: TestTopic['brokers'][number], topic: TestTopic): Promise<boolean> {
+  if ((await describeTopic(talk, broker.port, topic.name))?.topicId !== topic.topicId) return false
+  const partitions = topic.partitions.filter(it => it.replicaNodes.includes(broker.nodeId)).map(it => it.partitionIndex)
+  const { results } = await talk.call(broker.port, describeLogDirs, { topics: [{ topic: topic.name, partitions }] })
+  const opened = results.flatMap(directory => directory.topics.flatMap(it => it.partitions))
+  return partitions.every(partition => opened.some(it => it.partitionIndex === partition))
 }
 
 export const portOf = (topic: TestTopic, nodeId: number): number =>
@@ -125,7 +153,7 @@ export async function produceTo(
     {
       transactionalId: null,
       acks: options.acks ?? -1,
-      timeoutMs: options.timeoutMs ?? 10_000,
+      timeoutMs: options.timeoutMs ?? patientMs,
       topicData: [{ name: topic.name, topicId: topic.topicId, partitionData: [{ index: options.partition ?? 0, records }] }],
     },
     options.version,

@@ -7,6 +7,7 @@ import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { freePorts } from './free-ports.ts'
 import { steadyEnv } from './steady-env.ts'
+import { caughtUp } from './caught-up.ts'
 
 /** The brokers of one cluster, all in this thread, each with its own ports and directory. The app runs them in worker threads. */
 export interface InProcessCluster {
@@ -16,6 +17,8 @@ export interface InProcessCluster {
   start(nodeId: number): Promise<RunningBroker>
   stop(nodeId: number): Promise<void>
   kill(nodeId: number): Promise<void>
+  /** Resolves when every running node knows of all changes that the controller has confirmed. */
+  caughtUp(): Promise<void>
   /** Stops all brokers and removes the data. */
   close(): Promise<void>
   /** The warnings and errors that all brokers have logged so far. */
@@ -88,9 +91,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<InProc
     await broker?.[how]()
   }
 
+  // A node that is only a controller has no port for clients.
+  const allCaughtUp = () => caughtUp([...running.values()].map(node => (node.port < 0 ? node.controllerPort : node.port)))
   try {
     const started = await Promise.all(Array.from({ length: count }, (_, index) => start(index + 1)))
     await Promise.all(started.map(broker => broker.ready))
+    // A broker that is ready may not know yet that the others are. Listeners of a test's own may need a sign-in.
+    if (count > 1 && options.propertiesOf?.(1)['listeners'] === undefined) await allCaughtUp()
   } catch (error) {
     await Promise.all([...running.values()].map(broker => broker.kill()))
     rmSync(dataFolder, { recursive: true, force: true })
@@ -107,6 +114,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<InProc
     start,
     stop: nodeId => end(nodeId, 'stop'),
     kill: nodeId => end(nodeId, 'kill'),
+    caughtUp: allCaughtUp,
     async close() {
       await Promise.all([...running.keys()].map(nodeId => end(nodeId, 'kill')))
       rmSync(dataFolder, { recursive: true, force: true })

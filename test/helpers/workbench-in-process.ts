@@ -24,6 +24,7 @@ import { openWorkbench } from '../../src-main/workbench/workbench.ts'
 import type { Workbench } from '../../src-main/workbench/workbench.ts'
 import { startWorkerHere } from './worker-here.ts'
 import { steadyEnv } from './steady-env.ts'
+import { caughtUp } from './caught-up.ts'
 
 /** The workbench on a cluster that is already running. Tests make contract calls as a window does. */
 export interface WorkbenchInProcess {
@@ -51,6 +52,8 @@ export interface LocalWorkbench extends WorkbenchInProcess {
   readonly registryUrl: string | undefined
   /** The warnings and errors that the brokers have logged. */
   readonly complaints: readonly string[]
+  /** Resolves when every running broker knows of all changes that the controller has confirmed. */
+  caughtUp(): Promise<void>
 }
 
 /**
@@ -84,7 +87,10 @@ export async function openLocalWorkbench(
     await workbench.close()
     await cluster.close()
   }
-  return { ...inProcess(workbench, 'local', folder, close), host: cluster.host, registryUrl: registry?.url, complaints }
+  const { host } = cluster
+  const ports = () => host.view.value.brokers.filter(({ state }) => state === 'running').map(({ port }) => port)
+  const own = { host, registryUrl: registry?.url, complaints, caughtUp: () => caughtUp(ports()) }
+  return { ...inProcess(workbench, 'local', folder, close), ...own }
 }
 
 const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery) => {

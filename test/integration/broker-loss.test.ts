@@ -60,6 +60,7 @@ describe('a cluster loses a broker', () => {
     const leader = topic.partitions[0]?.leaderId ?? 0
     await produceTo(talk, leaderPort(topic), topic, batchOf(['before']))
     await cluster.stop(leader)
+    await cluster.caughtUp()
     const now = await topicNow(topic.name)
     expect(now.partitions[0]?.leaderId).not.toBe(leader)
     expect(await produceTo(talk, leaderPort(now), now, batchOf(['after']))).toMatchObject({ error: 'NONE' })

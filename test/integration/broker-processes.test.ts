@@ -11,6 +11,7 @@ import {
   describeTopic,
   eventually,
   fetchFrom,
+  patientMs,
   portOf,
   leaderPort,
   produceTo,
@@ -46,6 +47,8 @@ function start(nodeId: number): Promise<void> {
     listeners: votes ? `${client},CONTROLLER://127.0.0.1:${ports[nodeId + 3]}` : client,
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': voters,
+    // A broker that a busy machine holds up is not fenced. One that is killed is noticed without its session.
+    'broker.session.timeout.ms': '60000',
   })
   running.set(nodeId, broker)
   return broker.ready
@@ -54,11 +57,11 @@ const port = () => ports[0] ?? 0
 
 async function reassign(replicas: readonly number[]): Promise<void> {
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }]
-  const request = { ...alterPartitionReassignments.request.zero, timeoutMs: 5000, topics }
+  const request = { ...alterPartitionReassignments.request.zero, timeoutMs: patientMs, topics }
   const answer = await talk.call(port(), alterPartitionReassignments, request)
   expect(answer.responses[0]?.partitions[0]?.errorCode).toBe(0)
   await eventually(async () => {
-    const under = await talk.call(port(), listPartitionReassignments, { timeoutMs: 5000, topics: null })
+    const under = await talk.call(port(), listPartitionReassignments, { timeoutMs: patientMs, topics: null })
     const found = under.topics.length === 0 ? await describeTopic(talk, port(), 't') : undefined
     return found?.partitions[0]?.replicaNodes.join() === replicas.join() ? true : undefined
   }, `the replicas are ${replicas.join()}`)
@@ -91,5 +94,5 @@ it('LEAD-09: a fourth broker process joins, receives data, is replaced by an emp
     const found = await describeTopic(talk, port(), 't')
     return found?.brokers.length === 3 ? found : undefined
   }, 'broker 4 is forgotten')
-  expect((await fetchFrom(talk, leaderPort(after), after, 0)).values).toEqual(['kept'])
+  await expect.poll(async () => (await fetchFrom(talk, leaderPort(after), after, 0)).values).toEqual(['kept'])
 })

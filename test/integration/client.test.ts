@@ -48,6 +48,7 @@ afterAll(async () => {
 async function newTopic(name: string, partitions = 2, configs: Record<string, string> = {}): Promise<string> {
   const [created] = await createTopics(client, [{ name: named(name), partitions, replicationFactor: 3, configs }])
   expect(created).toMatchObject({ error: 'NONE' })
+  await cluster?.caughtUp()
   return named(name)
 }
 

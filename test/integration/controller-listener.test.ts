@@ -10,7 +10,7 @@ import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-ve
 import { decodeResponse, encodeRequest } from '../../broker-core/kafka/protocol/frames.ts'
 import { allApis } from '../../broker-core/kafka/protocol/registry.ts'
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
-import { conversation } from '../helpers/broker-conversation.ts'
+import { conversation, eventually } from '../helpers/broker-conversation.ts'
 import { startCluster } from '../helpers/in-process-cluster.ts'
 
 it("SEC-01: the controller listener serves the same requests as Kafka's; the active controller opens envelopes; SASL is refused without a SASL listener", async () => {
@@ -26,10 +26,11 @@ it("SEC-01: the controller listener serves the same requests as Kafka's; the act
   const expected = allApis.filter(api => api.listeners.includes('controller')).map(api => api.key)
   expect(served.apiKeys.map(entry => entry.apiKey).sort((a, b) => a - b)).toEqual(expected.sort((a, b) => a - b))
 
-  const { clusterId, controllerId, brokers } = await talk.call(port, describeCluster, {
-    ...describeCluster.request.zero,
-    endpointType: 2,
-  })
+  // Controllers register beside the start of their brokers.
+  const { clusterId, controllerId, brokers } = await eventually(async () => {
+    const answer = await talk.call(port, describeCluster, { ...describeCluster.request.zero, endpointType: 2 })
+    return answer.brokers.length === ports.length ? answer : undefined
+  }, 'all controllers are registered')
   expect(clusterId).toHaveLength(22)
   expect(brokers.map(node => node.port).sort((a, b) => a - b)).toEqual([...ports].sort((a, b) => a - b))
   const resources = [{ resourceType: 4, resourceName: '', configurationKeys: null }]

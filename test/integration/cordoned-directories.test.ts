@@ -19,7 +19,7 @@ beforeEach(async () => {
   root = newDataFolder()
   cluster = await startCluster({ brokers: 1, properties: { 'log.dirs': `${path('a')},${path('b')}` } })
   talk = conversation()
-}, 60_000)
+})
 afterEach(async () => {
   talk.close()
   await cluster.close()
@@ -70,8 +70,10 @@ it('META-10, KIP-1066: cordoned directories get no new replicas; a broker with o
   expect(await move('t1', path('a'))).toBe('INVALID_REPLICA_ASSIGNMENT')
 
   expect(await cordon('*')).toBe('NONE')
+  // A try that comes too early creates its topic.
+  let tries = 0
   await eventually(async () => {
-    const answer = await create('t2', 1)
+    const answer = await create(`t2-${tries++}`, 1)
     return answer === `Unable to replicate the partition 1 time(s): ${nobody}` ? true : undefined
   }, 'the controller knows that every directory is cordoned')
   expect(await create('t3', -1, [1])).toBe('NONE')
@@ -84,4 +86,4 @@ it('META-10, KIP-1066: cordoned directories get no new replicas; a broker with o
   expect(await cordon(undefined)).toBe('NONE')
   await eventually(async () => ((await create('t4', 1)) === 'NONE' ? true : undefined), 'a directory is available again')
   expect(await move('t1', path('a'))).toBe('NONE')
-}, 60_000)
+})

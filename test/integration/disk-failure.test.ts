@@ -155,6 +155,7 @@ describe('the disk of a broker fails', () => {
       operations: ['make-directory', 'open', 'lock', 'list'],
     })
     await (await cluster.start(1)).ready
+    await cluster.caughtUp()
     const kept = ofBroker.filter(it => !isLost(it))
     for (const { topic, partition } of kept) {
       await topicNow(
@@ -162,7 +163,7 @@ describe('the disk of a broker fails', () => {
         found => found.partitions[partition]?.leaderId === 1,
         () => port(2),
       )
-      expect((await fetchFrom(talk, port(1), topic, 0, { partition })).values).toEqual(['before'])
+      await expect.poll(async () => (await fetchFrom(talk, port(1), topic, 0, { partition })).values).toEqual(['before'])
     }
     for (const { topic, partition } of lost) {
       const [found] = [await describeTopic(talk, port(2), topic.name)]
@@ -183,7 +184,7 @@ describe('the disk of a broker fails', () => {
         found => found.partitions[partition]?.leaderId === 1,
         () => port(2),
       )
-      expect((await fetchFrom(talk, port(1), topic, 0, { partition })).values).toEqual(['before'])
+      await expect.poll(async () => (await fetchFrom(talk, port(1), topic, 0, { partition })).values).toEqual(['before'])
     }
   })
 })

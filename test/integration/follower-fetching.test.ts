@@ -47,6 +47,7 @@ describe('consumers that read from the nearest replica', () => {
       values: ['a'],
     })
     expect(await fetchFrom(talk, leaderPort(topic), topic, 0)).toMatchObject({ preferredReadReplica: -1, values: ['a'] })
+    await expect.poll(() => fetchFrom(talk, portOf(topic, near), topic, 0)).toMatchObject({ values: ['a'] })
     const reader = conversation()
     const waiting = fetchFrom(reader, portOf(topic, near), topic, 1, { rack: `rack-${near}`, maxWaitMs: 10_000 })
     await produceTo(talk, leaderPort(topic), topic, batchOf(['b']))

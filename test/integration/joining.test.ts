@@ -48,7 +48,7 @@ it('LEAD-09: a broker joins a running cluster as an observer of its quorum and t
     const [partition] = found?.partitions ?? []
     return partition?.replicaNodes.join() === '4,2,3' && partition.isrNodes.length === 3 ? found : undefined
   }, 'the replicas are those of the target')
-  expect(await fetchFrom(talk, leaderPort(moved), moved, 0)).toMatchObject({ values: ['kept'] })
+  await expect.poll(() => fetchFrom(talk, leaderPort(moved), moved, 0)).toMatchObject({ values: ['kept'] })
 
   const metadataPartition = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
   const quorum = (await talk.call(port(4), describeQuorum, metadataPartition)).topics[0]?.partitions[0]
@@ -111,6 +111,7 @@ it('controllers and brokers may be different nodes; the quorum then survives the
   })
   talk = conversation()
   await Promise.all([4, 5, 6].map(async nodeId => (await cluster.start(nodeId)).ready))
+  await cluster.caughtUp()
   const port = (nodeId: number) => cluster.bootstrap[nodeId - 1]?.port ?? 0
   expect(cluster.broker(1)?.port).toBe(-1)
   const topic = await createTopic(talk, port(4), { name: 't' })
@@ -126,7 +127,7 @@ it('controllers and brokers may be different nodes; the quorum then survives the
   const other = [4, 5, 6].find(nodeId => nodeId !== leader) ?? -1
   const moved = await eventually(async () => {
     const found = await describeTopic(talk, port(other), 't')
-    return found !== undefined && found.partitions[0]?.leaderId !== leader ? found : undefined
+    return found !== undefined && ![-1, leader].includes(found.partitions[0]?.leaderId ?? -1) ? found : undefined
   }, 'another broker leads')
-  expect(await fetchFrom(talk, leaderPort(moved), moved, 0)).toMatchObject({ values: ['kept'] })
+  await expect.poll(() => fetchFrom(talk, leaderPort(moved), moved, 0)).toMatchObject({ values: ['kept'] })
 })

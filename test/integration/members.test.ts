@@ -23,10 +23,13 @@ afterEach(async () => {
 async function open(brokers?: number): Promise<void> {
   bench = await openLocalWorkbench(folder, { brokers, port })
   await bench.host.start()
+  await bench.caughtUp()
 }
 const connection = 'local'
-const createTopic = (topic: string, partitions: number, replicationFactor: number) =>
-  bench.call('topics.create', { connection, topic, partitions, replicationFactor })
+async function createTopic(topic: string, partitions: number, replicationFactor: number): Promise<void> {
+  await bench.call('topics.create', { connection, topic, partitions, replicationFactor })
+  await bench.caughtUp()
+}
 const produce = (topic: string, partition: number, size: number) =>
   bench.call('records.produce', {
     connection,
@@ -46,11 +49,13 @@ async function moveTo(topic: string, layouts: readonly (readonly number[])[]): P
   const moves = layouts.map((replicas, partition) => ({ topic, partition, replicas: [...replicas] }))
   await bench.call('topics.reassign', { connection, moves })
   await eventually(async () => String(await replicasOf(topic)) === String(layouts) || undefined, `${topic} has moved`)
+  await bench.caughtUp()
 }
 async function retire(brokerId: number, throttleBytesPerSecond: number | null = null): Promise<RetireProgress[]> {
   const items: RetireProgress[] = []
   const order = { brokerId, throttleBytesPerSecond }
   for await (const item of bench.stream('local.retireBroker', order, new AbortController().signal)) items.push(item)
+  await bench.caughtUp()
   return items
 }
 const throttlesOf = async (topic: string) =>
@@ -117,6 +122,7 @@ describe('brokers join and leave the local cluster', () => {
       }
     }
     await expect(read()).rejects.toThrow(/cancelled/)
+    await bench.caughtUp()
     expect(moving[0]).toMatchObject({ partitionsLeft: 1 })
     expect(moving[0]?.doneBytes ?? 0).toBeLessThan(moving[0]?.totalBytes ?? 0)
     expect(await replicasOf('slow')).toEqual([[4]])
@@ -136,6 +142,7 @@ describe('brokers join and leave the local cluster', () => {
     for (const partition of [0, 1, 2]) await produce('kept', partition, 1000)
     for (const brokerId of [5, 1]) {
       await bench.call('local.emptyBroker', { brokerId })
+      await bench.caughtUp()
       await inSync('kept')
       expect(readdirSync(join(folder, `broker-${brokerId}`))).toContain('kept-0')
     }
@@ -154,6 +161,7 @@ describe('brokers join and leave the local cluster', () => {
     for (let count = 0; count < 3; count += 1) await produce('t', 0, 500_000)
     const moves = [{ topic: 't', partition: 0, replicas: [2] }]
     await bench.call('topics.reassign', { connection, moves, throttleBytesPerSecond: 500_000 })
+    await bench.caughtUp()
     expect(await throttlesOf('t')).toEqual(['0:2', '0:1'])
     // 1.5 MB at 0.5 MB per second.
     const [moving] = (await bench.call('topics.detail', { connection, topic: 't' })).partitions
@@ -161,8 +169,9 @@ describe('brokers join and leave the local cluster', () => {
     await bench.close()
     await open()
     await eventually(async () => String(await throttlesOf('t')) === ',' || undefined, 'no throttle is left')
+    await bench.caughtUp()
     expect(await replicasOf('t')).toEqual([[2]])
     expect(existsSync(join(folder, 'replication-throttles.json'))).toBe(true)
-    expect(readFileSync(join(folder, 'replication-throttles.json'), 'utf8')).toBe('{}\n')
+    await expect.poll(() => readFileSync(join(folder, 'replication-throttles.json'), 'utf8')).toBe('{}\n')
   })
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { brokersInThreads } from '../../src-main/local-cluster/broker-thread.ts'
 import type { LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
-import { batchOf, conversation, describeTopic, eventually, portOf, produceTo } from '../helpers/broker-conversation.ts'
+import { batchOf, conversation, portOf, produceTo, servedTopic } from '../helpers/broker-conversation.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { openLocalWorkbench, type LocalWorkbench } from '../helpers/workbench-in-process.ts'
@@ -40,10 +40,7 @@ it('DISK-31: after a kill the window shows the progress of the recovery while th
   await bench.call('topics.create', { connection: 'local', topic: 'big', partitions: 1, replicationFactor: 1 })
   const talk = conversation()
   const [port] = bench.host.shape.ports
-  const topic = await eventually(async () => {
-    const found = await describeTopic(talk, port ?? 0, 'big')
-    return (found?.partitions[0]?.leaderId ?? -1) > 0 ? found : undefined
-  }, 'big has a leader')
+  const topic = await servedTopic(talk, port ?? 0, 'big')
   const leader = topic.partitions[0]?.leaderId ?? 0
   const batch = batchOf(['x'.repeat(900_000)])
   const count = 20
@@ -65,4 +62,4 @@ it('DISK-31: after a kill the window shows the progress of the recovery while th
   expect(progress.at(-1)?.recovery.doneBytes).toBe(count * batch.length)
   expect(views.at(-1)?.brokers.map(broker => broker.state)).toEqual(['running', 'running', 'running'])
   expect(views.at(-1)?.brokers.map(broker => broker.recovery)).toEqual([null, null, null])
-}, 60_000)
+})

@@ -38,7 +38,7 @@ describe('a replica moves to another log directory of its broker (REPL-18)', () 
       propertiesOf: nodeId => ({ 'log.dirs': `${folder(nodeId, 'first')},${folder(nodeId, 'second')}` }),
     })
     talk = conversation()
-  }, 60_000)
+  })
   afterEach(async () => {
     talk.close()
     await cluster.close()
@@ -71,6 +71,7 @@ describe('a replica moves to another log directory of its broker (REPL-18)', () 
     const resources = [1, 2, 3].map(id => ({ resourceType: 4, resourceName: `${id}`, configs }))
     const answer = await talk.call(port(1), incrementalAlterConfigs, { resources, validateOnly: false })
     expect(answer.responses.map(one => errorName(one.errorCode))).toEqual(['NONE', 'NONE', 'NONE'])
+    await cluster.caughtUp()
   }
   const named = (path: string, topic: string) =>
     existsSync(path) ? readdirSync(path).filter(name => name.startsWith(`${topic}-0`)) : []

@@ -77,8 +77,8 @@ it('keeps schemas in the cluster and gives out no id twice, with two registries,
     return await third.ask('GET', '/subjects')
   }
   await expect.poll(registerAgain).toEqual(['recreated'])
-  const configs = await admin.describeConfigs({ type: 'topic', name: '_schemas' })
-  expect(configs.find(it => it.name === 'cleanup.policy')?.value).toBe('compact')
+  const configs = () => admin.describeConfigs({ type: 'topic', name: '_schemas' })
+  await expect.poll(async () => (await configs()).find(it => it.name === 'cleanup.policy')?.value).toBe('compact')
 })
 
 it('answers while the disk of its topic is full, and loses nothing by it or by a cluster that is killed', async () => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest'
 import type { MishapView, PermissionView } from '../../src-main/contract/views/local-cluster.ts'
 import { securedListenerOf } from '../../src-main/local-cluster/security/secured-listener.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
@@ -19,17 +19,23 @@ beforeAll(async () => {
   await bench.host.start()
   await bench.call('local.addBroker', {})
 })
+// A call may ask either broker about what the test before has changed.
+beforeEach(() => bench.caughtUp())
+
 afterAll(async () => {
   await bench.close()
   rmSync(folder, { recursive: true, force: true })
 })
+
+/** A refusal must reach the test, so there is no second try. By itself, kafkajs would give a connection one second. */
+const oneTry = { retry: { retries: 0 }, connectionTimeout: 30_000, authenticationTimeout: 30_000 }
 
 function application(config: Partial<KafkaConfig> = {}): Kafka {
   const secured = securedListenerOf(bench.host.shape)
   if (secured === undefined) throw new Error('the cluster is not secured')
   const { bootstrap, ca } = secured
   return new Kafka({
-    ...{ clientId: 'shop', brokers: bootstrap.split(','), ssl: { ca }, logLevel: logLevel.NOTHING, retry: { retries: 0 } },
+    ...{ clientId: 'shop', brokers: bootstrap.split(','), ssl: { ca }, logLevel: logLevel.NOTHING, ...oneTry },
     sasl: { mechanism: 'scram-sha-512', ...secured.application },
     ...config,
   })
@@ -94,6 +100,8 @@ it('a running cluster is secured without a restart, and its plain listener keeps
   const admin = new Kafka({ brokers: bench.host.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin()
   await admin.createTopics({ topics: [{ topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [1, 2] }] }] })
   await admin.disconnect()
+  await bench.caughtUp()
+
   const view = await bench.call('local.secure', { names: ['kafka.example'] })
   await produce()
   expect({ starts: starts(), toRestart: bench.host.brokersToRestart() }).toEqual({ starts: before, toRestart: [] })
@@ -129,7 +137,7 @@ it('the closed plain listener refuses applications by name, while brokers, windo
     clientId: 'old',
     brokers: bench.host.bootstrap.split(','),
     logLevel: logLevel.NOTHING,
-    retry: { retries: 0 },
+    ...oneTry,
   })
   const register = async (subject: string) => {
     const headers = { 'content-type': 'application/json' }
@@ -205,6 +213,7 @@ it('a delegation token is created, renewed and deleted, and its secret is only t
   }
   const { tokenId } = await bench.call('access.createToken', { connection: 'local', owner: 'User:app', renewers: ['User:admin'] })
   await expect.poll(tokens).toMatchObject([{ tokenId, owner: 'User:app', requester: 'User:admin', renewers: ['User:admin'] }])
+  await bench.caughtUp()
   const { hmac } = await bench.call('access.tokenSecret', { connection: 'local', tokenId })
   await bench.call('access.renewToken', { connection: 'local', tokenId, periodMs: 60_000 })
   await expect.poll(async () => (await tokens())?.[0]?.expiresMs).toBeLessThan(Date.now() + 120_000)

@@ -11,6 +11,7 @@ import {
 } from '../helpers/broker-conversation.ts'
 import { freePorts } from '../helpers/free-ports.ts'
 import { startCluster } from '../helpers/in-process-cluster.ts'
+import { caughtUp } from '../helpers/caught-up.ts'
 
 it('META-03: clients get the addresses of the listener that they connected to, and brokers use theirs among themselves', async () => {
   const ports = await freePorts(6)
@@ -33,6 +34,7 @@ it('META-03: clients get the addresses of the listener that they connected to, a
     talk.close()
     await cluster.close()
   })
+  await caughtUp([1, 2].map(id => port(id, 'inside')))
   const outside = await createTopic(talk, port(1, 'outside'), { name: 'orders', replicationFactor: 2 })
   expect(outside.brokers.map(({ host, port: at }) => `${host}:${at}`).sort()).toEqual(
     [1, 2].map(id => `localhost:${port(id, 'outside')}`).sort(),

@@ -15,11 +15,11 @@ import {
   batchOf,
   conversation,
   createTopic,
-  describeTopic,
   eventually,
   fetchFrom,
   leaderPort,
   produceTo,
+  servedTopic,
 } from '../helpers/broker-conversation.ts'
 import { startCluster, type InProcessCluster } from '../helpers/in-process-cluster.ts'
 
@@ -62,10 +62,7 @@ describe('the life of a topic on three brokers', () => {
       validateOnly: false,
     })
     expect(answer.results.map(one => errorName(one.errorCode))).toEqual(['NONE'])
-    const grown = await eventually(async () => {
-      const found = await describeTopic(talk, anyPort(), 'grows')
-      return found?.partitions.length === 4 ? found : undefined
-    }, 'four partitions')
+    const grown = await servedTopic(talk, anyPort(), 'grows', found => found.partitions.length === 4)
     expect(await produceTo(talk, leaderPort(grown, 3), grown, batchOf(['a']), { partition: 3 })).toMatchObject({ error: 'NONE' })
   })
 

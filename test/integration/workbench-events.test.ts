@@ -13,7 +13,6 @@ describe('events that the sampler found', () => {
   const topic = 'watched'
   beforeAll(async () => {
     cluster = await startCluster({ brokers: 3 })
-    for (const nodeId of [1, 2, 3]) await cluster.broker(nodeId)?.ready
     const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
     client = createClient({ bootstrap, clientId: 'watched-client' }, steadyEnv())
     workbench = openWorkbenchOn(bootstrap)
@@ -83,6 +82,7 @@ describe('events that the sampler found', () => {
 
   it('previews the assignment of a new topic over the running brokers, and creates it that way', async () => {
     const { call, connection } = workbench
+    await cluster.caughtUp()
     const { replicas } = await call('topics.planLayout', { connection, partitions: 3, replicationFactor: 2 })
     expect(replicas.map(it => new Set(it).size)).toEqual([2, 2, 2])
     const assignment = replicas.map(it => [...it])

@@ -184,7 +184,8 @@ describe('records of a topic', () => {
       expect(await run({ count: 3, transaction: { outcome: 'abort' } })).toMatchObject({ outcome: 'aborted' })
       const answered = await run({ count: 2, transaction: { outcome: 'ask' } }, async ({ state, run: id }) => {
         if (state !== 'waiting') return
-        expect((await shown('read-uncommitted')).filter(row => row.transaction === 'open')).toHaveLength(2)
+        // The markers of a transaction are written after its producer has heard of the end.
+        await expect.poll(async () => (await shown('read-uncommitted')).filter(row => row.transaction === 'open')).toHaveLength(2)
         await call('records.endProduce', { run: id, outcome: 'commit' })
       })
       expect(answered).toMatchObject({ state: 'done', outcome: 'committed' })
@@ -195,10 +196,10 @@ describe('records of a topic', () => {
         abort.signal,
       )
       await expect(waits).rejects.toThrow()
+      await expect
+        .poll(async () => (await shown('read-uncommitted')).map(row => row.transaction).filter(it => it !== null))
+        .toEqual(Array.from({ length: 7 }, () => 'aborted'))
       expect(await shown('read-committed')).toHaveLength(5)
-      expect((await shown('read-uncommitted')).map(row => row.transaction).filter(it => it !== null)).toEqual(
-        Array.from({ length: 7 }, () => 'aborted'),
-      )
       await expect(call('records.endProduce', { run: 'gone', outcome: 'abort' })).rejects.toThrow(/has no open transaction/)
     })
 
@@ -258,7 +259,7 @@ describe('records of a topic', () => {
       from = page.end
     }
     expect(new Set(numbers).size).toBe(count)
-  }, 60_000)
+  })
 
   it('the schema folder of the settings applies at once, in rows and in the inspector; a chain of decoders can be chosen', async () => {
     const { call, stream, connection, folder } = workbench

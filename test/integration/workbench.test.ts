@@ -9,7 +9,6 @@ describe('the workbench on the local cluster', () => {
   let workbench: WorkbenchInProcess
   beforeAll(async () => {
     cluster = await startCluster({ brokers: 3 })
-    for (const nodeId of [1, 2, 3]) await cluster.broker(nodeId)?.ready
     bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
     workbench = openWorkbenchOn(bootstrap)
   })
@@ -55,6 +54,7 @@ describe('the workbench on the local cluster', () => {
     const topic = 'to-move'
     await call('connections.update', { connection, readOnly: false })
     await call('topics.create', { connection, topic, partitions: 2, assignment: [[1], [1]] })
+    await cluster.caughtUp()
     const plan = await call('topics.planReassignment', { connection, topics: [topic], replicationFactor: 2 })
     expect(plan.moves.every(move => new Set(move.to).size === 2)).toBe(true)
     await call('topics.reassign', {
@@ -64,6 +64,7 @@ describe('the workbench on the local cluster', () => {
     const abort = new AbortController()
     for await (const under of workbench.stream('topics.reassignments', { connection }, abort.signal))
       if (under.length === 0) abort.abort()
+    await cluster.caughtUp()
     const detail = await call('topics.detail', { connection, topic })
     expect(detail.partitions.map(it => [...it.replicas])).toEqual(plan.moves.map(move => [...move.to]))
     const outcomes = await call('topics.electLeaders', { connection, topics: [topic] })

@@ -30,6 +30,11 @@ const masked = ({ status, stdout, stderr }: Answer): Answer => ({
   stderr: scene.masked(stderr),
 })
 
+async function runCaughtUp(...command: Parameters<typeof runOurs>): Promise<Answer> {
+  await scene.caughtUp()
+  return await runOurs(...command)
+}
+
 if (records)
   it("records the output of Kafka's tools", { timeout: 900_000 }, async () => {
     const tools = startKafkaTools()
@@ -51,7 +56,7 @@ else
 
     it.each(lines.map(line => [line.text, line] as const))('%s', async (_, line: CommandLine) => {
       if (line.text.startsWith('@')) return scene.act(line)
-      const ours = masked(await runOurs(scene.argumentsOf(line), line.input))
+      const ours = masked(await runCaughtUp(scene.argumentsOf(line), line.input))
       const theirs = answers[line.key]
       if (theirs === undefined) throw new Error('not recorded: run with RECORD_KAFKA_COMMANDS=1')
       const [own, wanted] = compared(ours, theirs, line)
@@ -62,7 +67,7 @@ else
 if (!records)
   it('lag leaves out the records that have been removed, and replica-verification finds no difference between replicas', async () => {
     const run = (name: string, line: string, input = '', more = {}) =>
-      runOurs([name, ...scene.server, ...line.split(' ')], input, more)
+      runCaughtUp([name, ...scene.server, ...line.split(' ')], input, more)
     await run('topics', '--create --topic purged --partitions 1 --replication-factor 3')
     await run('console-producer', '--topic purged', 'a\nb\nc\nd\ne\n')
     await run('consumer-groups', '--group nightly --topic purged --reset-offsets --to-offset 1 --execute')
@@ -82,7 +87,7 @@ if (!records)
 
 if (!records)
   it('streams-application-reset refuses while a killed program is still a member, and removes it with --force', async () => {
-    const run = (name: string, line: string, input = '') => runOurs([name, ...scene.server, ...line.split(' ')], input)
+    const run = (name: string, line: string, input = '') => runCaughtUp([name, ...scene.server, ...line.split(' ')], input)
     for (const topic of ['clicks', 'counter-store-changelog']) await run('topics', `--create --topic ${topic} --partitions 1`)
     await run('console-producer', '--topic clicks', 'a\nb\n')
     const program = join(import.meta.dirname, 'kafkajs-member.mjs')

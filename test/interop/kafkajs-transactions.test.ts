@@ -23,6 +23,7 @@ describe('kafkajs transactions', () => {
     await admin.connect()
     await admin.createTopics({ topics: [{ topic, numPartitions: 3, replicationFactor: 3 }] })
     await admin.disconnect()
+    await cluster.caughtUp()
   }
 
   it('TXN-10, TXN-33: committed records are read, aborted ones are not, and offsets are part of their transaction', async () => {
@@ -69,19 +70,8 @@ async function read(consumer: Consumer, topic: string, count: number): Promise<s
   const seen: string[] = []
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
-  await new Promise<void>((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error(`only ${seen.length} of ${count} records after 30 s`)), 30_000)
-    consumer
-      .run({
-        eachMessage: async ({ message }) => {
-          seen.push(String(message.value))
-          if (seen.length < count) return
-          clearTimeout(timer)
-          resolve()
-        },
-      })
-      .catch(reject)
-  })
+  await consumer.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) })
+  await expect.poll(() => seen.length).toBeGreaterThanOrEqual(count)
   await consumer.disconnect()
   return seen.toSorted()
 }

@@ -2,6 +2,7 @@ import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { kcat } from '../helpers/kcat.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
+import { caughtUp } from '../helpers/caught-up.ts'
 
 const recordCount = 100_000
 const partitions = 6
@@ -9,7 +10,8 @@ const partitions = 6
 describe('kcat (librdkafka) against brokerbench serve', () => {
   let cluster: ServeProcess
   beforeAll(async () => {
-    cluster = await startServe({ args: ['--brokers', '3', '--no-ui'] })
+    // A broker that a busy machine holds up is not fenced, after which kcat would send records twice.
+    cluster = await startServe({ args: ['--brokers', '3', '--no-ui', '--override', 'broker.session.timeout.ms=60000'] })
   })
   afterAll(async () => {
     await cluster.stop()
@@ -17,6 +19,7 @@ describe('kcat (librdkafka) against brokerbench serve', () => {
   })
 
   it('lists three brokers and a controller', async () => {
+    await caughtUp(cluster.bootstrap.split(',').map(address => Number(address.split(':')[1])))
     const listed = await kcat(['-L', '-b', cluster.bootstrap])
     expect(listed.stdout).toMatch(/3 brokers:/)
     for (const address of cluster.bootstrap.split(',')) expect(listed.stdout).toContain(address)
@@ -49,8 +52,12 @@ describe('kcat (librdkafka) against brokerbench serve', () => {
     expect(produced.status).toBe(0)
     await cluster.stop('SIGKILL')
     cluster = await startServe({ args: ['--brokers', '3', '--no-ui'], dataFolder: cluster.dataFolder })
-    const read = await kcat(['-C', '-b', cluster.bootstrap, '-t', topic, '-o', 'beginning', '-e', '-q'])
-    expect(new Set(read.stdout.trimEnd().split('\n'))).toEqual(new Set(lines))
+    // A partition ends at its high watermark, which is the one of the last checkpoint until the followers have fetched.
+    const read = async () =>
+      new Set(
+        (await kcat(['-C', '-b', cluster.bootstrap, '-t', topic, '-o', 'beginning', '-e', '-q'])).stdout.trimEnd().split('\n'),
+      )
+    await expect.poll(read).toEqual(new Set(lines))
   })
 })
 

@@ -17,6 +17,8 @@ import { steadyEnv } from '../../helpers/steady-env.ts'
 export interface Scene {
   /** Carries out an `@…` line. */
   act(line: CommandLine): Promise<void>
+  /** Resolves when all brokers know of every change so far. A command may ask any of them. */
+  caughtUp(): Promise<void>
   /** `--bootstrap-server` with the address. */
   readonly server: readonly string[]
   /** The arguments of a line, with actual addresses and paths. */
@@ -73,6 +75,7 @@ export async function openScene(): Promise<Scene> {
   const server = ['--bootstrap-server', addresses[0] ?? '']
   return {
     server,
+    caughtUp: cluster.caughtUp,
     async act({ words: [name = '', ...words] }) {
       const action = actions[name]
       if (action === undefined) throw new Error(`no action ${name}`)

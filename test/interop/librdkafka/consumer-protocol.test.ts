@@ -119,8 +119,9 @@ describe('the consumer protocol (KIP-848) through librdkafka', () => {
       await shared(present, all)
       await writer.write()
       await until('all is read', () => missing(writer.sent, everybody) === 0, texts)
-      const { groups } = await listGroups(client)
-      expect(groups.find(({ groupId }) => groupId === 'moving')).toMatchObject({ type, state: 'Stable' })
+      // The group is stable once the members have confirmed what they own, with their next heartbeat.
+      const listed = async () => (await listGroups(client)).groups.find(({ groupId }) => groupId === 'moving')
+      await expect.poll(listed).toMatchObject({ type, state: 'Stable' })
     }
     await step(old, false, 'classic')
     await step(old, false, 'classic')
