@@ -45,9 +45,11 @@ describe('transactions on librdkafka', () => {
   let bootstrap: string
   const members: GroupMember[] = []
   const transactors: Transactor[] = []
+  let skippedMs = 0
   beforeAll(async () => {
     cluster = await startCluster({
       properties: { 'num.partitions': '2', 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' },
+      envOf: (_nodeId, env) => ({ ...env, clock: { ...env.clock, nowMs: () => env.clock.nowMs() + skippedMs } }),
     })
     bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
   })
@@ -125,11 +127,14 @@ describe('transactions on librdkafka', () => {
 
   it('TXN-13: a transaction that runs longer than its timeout is aborted by the coordinator', async () => {
     const topic = 'too-long'
-    const slow = transactor('slow', { 'transaction.timeout.ms': 1_000 })
+    // librdkafka gives its requests no more time than the transaction, so that is long, and the brokers' clock skips it.
+    const timeoutMs = 600_000
+    const slow = transactor('slow', { 'transaction.timeout.ms': timeoutMs })
     await slow.expectNone('init', 'begin', send(topic, 0, 'too late'))
     const committed = reader(topic, 'read_committed')
     const other = transactor('behind it')
     await other.expectNone('init', 'begin', send(topic, 0, 'behind'), 'commit')
+    skippedMs = timeoutMs
     await reads(committed, 'behind')
     expect(committed.read).toEqual(['behind'])
     expect((await slow.ask('commit')).error).not.toBe(null)
