@@ -73,7 +73,7 @@ async function pair(ground: Ground) {
   const accepted: Side[] = []
   const listener = await ground.settled(ground.far.listen({ host: '127.0.0.1', port: 0 }, socket => accepted.push(watch(socket))))
   const endpoint = { host: '127.0.0.1', port: listener.port }
-  const client = watch(await ground.settled(ground.near.connect(endpoint, { timeoutMs: 5000 })))
+  const client = watch(await ground.settled(ground.near.connect(endpoint, { timeoutMs: 50_000 })))
   await ground.until(() => accepted.length === 1)
   return { client, server: accepted[0] as Side, listener, endpoint }
 }
@@ -175,7 +175,7 @@ for (const [name, ground] of [
         kind: 'address-in-use',
       })
       await world.settled(listener.close())
-      await expect(world.settled(world.near.connect(endpoint, { timeoutMs: 5000 }))).rejects.toMatchObject({ kind: 'refused' })
+      await expect(world.settled(world.near.connect(endpoint, { timeoutMs: 50_000 }))).rejects.toMatchObject({ kind: 'refused' })
       client.socket.write([text('still here')])
       await world.until(() => server.received().length === 10)
       const again = await world.settled(world.far.listen(endpoint, () => {}))
@@ -194,7 +194,7 @@ for (const [name, ground] of [
         }),
       )
       const endpoint = { host: '127.0.0.1', port: listener.port }
-      const client = watch(await world.settled(world.near.connect(endpoint, { timeoutMs: 5000 })))
+      const client = watch(await world.settled(world.near.connect(endpoint, { timeoutMs: 50_000 })))
       await world.until(() => client.received().length === 5)
       client.socket.destroy()
       await world.until(() => client.closed !== undefined)

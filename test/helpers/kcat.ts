@@ -1,6 +1,8 @@
 import { spawn, spawnSync } from 'node:child_process'
 
 const timeoutMs = 90_000
+/** By itself, kcat would give up after five seconds without metadata. */
+const patience = ['-m', '60']
 
 /** The path of kcat, found by `npm test`; `undefined` without kcat. */
 export const kcatPath: string | undefined =
@@ -15,7 +17,7 @@ export interface KcatResult {
 /** Runs kcat to its end, with `input` on its standard input. */
 export function kcat(args: readonly string[], input?: string): Promise<KcatResult> {
   return new Promise((resolve, reject) => {
-    const child = spawn(kcatPath ?? 'kcat', args, { stdio: ['pipe', 'pipe', 'pipe'] })
+    const child = spawn(kcatPath ?? 'kcat', [...patience, ...args], { stdio: ['pipe', 'pipe', 'pipe'] })
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs)
     const stdout: Uint8Array[] = []
     const stderr: Uint8Array[] = []

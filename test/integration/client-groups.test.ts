@@ -66,16 +66,12 @@ const countOf = (consumer: ConsumingProgram): number => consumer.status().assign
 const allStable = (...consumers: readonly ConsumingProgram[]): boolean => consumers.every(it => it.status().state === 'stable')
 
 function shared(what: string, counts: readonly number[], ...consumers: readonly ConsumingProgram[]): Promise<true> {
-  return eventually(
-    () => {
-      const now = consumers.map(countOf).sort((a, b) => a - b)
-      const names = consumers.flatMap(it => it.status().assignment.map(at => `${at.topic}-${at.partition}`))
-      const isRight = allStable(...consumers) && String(now) === String(counts) && new Set(names).size === names.length
-      return isRight ? true : undefined
-    },
-    what,
-    30_000,
-  )
+  return eventually(() => {
+    const now = consumers.map(countOf).sort((a, b) => a - b)
+    const names = consumers.flatMap(it => it.status().assignment.map(at => `${at.topic}-${at.partition}`))
+    const isRight = allStable(...consumers) && String(now) === String(counts) && new Set(names).size === names.length
+    return isRight ? true : undefined
+  }, what)
 }
 
 const kinds: readonly (readonly [string, Partial<MemberProperties>])[] = [

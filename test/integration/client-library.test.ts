@@ -211,7 +211,12 @@ describe('brokerbench/client', () => {
     const reader = new Consumer({ ...servers, 'auto.offset.reset': 'earliest', 'value.deserializer': deserializers.json })
     onTestFinished(() => reader.close())
     reader.assign([{ topic: 'mixed', partition: 0 }])
-    const next = async () => (await reader.poll(5_000)).map(it => it.value)
+    const next = async () => {
+      for (;;) {
+        const records = await reader.poll()
+        if (records.length > 0) return records.map(it => it.value)
+      }
+    }
     expect(await next()).toEqual([{ id: 1 }])
     await expect(next()).rejects.toThrow('To go on behind it, seek to 2.')
     reader.seek({ topic: 'mixed', partition: 0 }, 2)

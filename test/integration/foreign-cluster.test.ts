@@ -17,7 +17,7 @@ describe.runIf(missing === undefined)('a foreign cluster', () => {
   afterAll(async () => {
     await workbench?.close()
     kafka?.close()
-  }, 30_000)
+  })
 
   it('is described as what it is', async () => {
     const { call, connection } = workbench

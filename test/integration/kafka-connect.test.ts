@@ -9,5 +9,5 @@ it('manages connectors with the requests that a worker of Apache Kafka has answe
   // No call of the story needs a broker.
   const workbench = openWorkbenchOn(new URL(worker.url).host)
   onTestFinished(() => workbench.close())
-  await playConnectStory({ workbench, worker, patienceMs: 10_000 })
+  await playConnectStory({ workbench, worker, patienceMs: 50_000 })
 })

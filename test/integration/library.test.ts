@@ -173,6 +173,8 @@ it('security: opens a listener with TLS and sign-in beside the plain one', async
   const signedIn = (user: typeof application) =>
     new Kafka({
       ...{ brokers: bootstrap.split(','), ssl: { ca }, logLevel: logLevel.NOTHING, retry: { retries: 0 } },
+      // By itself, kafkajs would give its only try one second to connect.
+      ...{ connectionTimeout: 30_000, authenticationTimeout: 30_000 },
       sasl: { mechanism: 'scram-sha-256', ...user },
     })
   const producer = signedIn(application).producer()

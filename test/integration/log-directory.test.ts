@@ -47,7 +47,7 @@ describe('a log directory', () => {
     await cluster.broker(1)?.ready
     const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join(',')
     const client = createClient({ bootstrap, clientId: 'test' }, nodeEnv())
-    await createTopics(client, [{ name: topic, partitions: 3 }])
+    await createTopics(client, [{ name: topic, partitions: 3, configs: { 'retention.ms': '-1' } }])
     await fillTopic(bootstrap, topic, 2_048)
     await client.close()
     await cluster.stop(1)

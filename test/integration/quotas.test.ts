@@ -32,16 +32,16 @@ it('QUO-04, QUO-05, QUO-07: a quota that is set at one broker slows its clients 
   }, 'the quota is known at the leader')
   expect(described?.values).toEqual([{ key: 'producer_byte_rate', value: 100 }])
 
-  const send = () => produceTo(talk, leaderPort(topic), topic, batchOf(['x'.repeat(850)]))
+  const send = () => produceTo(talk, leaderPort(topic), topic, batchOf(['x'.repeat(550)]))
   const startMs = performance.now()
   await send()
   await send()
   await send()
-  // The second request exceeded the window of ten seconds by more than half of it, so the third had to wait.
+  // The second request exceeded the window of ten seconds by a third of it, so the third had to wait.
   expect(performance.now() - startMs).toBeGreaterThan(1000)
   talk.close()
   await cluster.close()
-}, 40_000)
+})
 
 const ip = [{ entityType: 'ip', entityName: null }]
 const testClient = [{ entityType: 'client-id', entityName: 'test' }]

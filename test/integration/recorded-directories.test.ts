@@ -96,6 +96,7 @@ describe('our broker on a recorded directory', () => {
       ['log.dirs', path],
       // The broker that is recorded as alive has to be fenced first.
       ['broker.session.timeout.ms', '1000'],
+      ['broker.heartbeat.interval.ms', '200'],
     ])
     const broker = await startBroker(
       brokerConfig(properties, () => undefined),

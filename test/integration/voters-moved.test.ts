@@ -42,4 +42,4 @@ it('KIP-853: voters that all have new addresses after a restart find each other 
     await Promise.all(running.map(broker => broker.ready))
     await Promise.all(running.map(broker => broker.stop()))
   }
-}, 60_000)
+})

@@ -6,7 +6,7 @@ import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-ve
 import { describeQuorum } from '../../broker-core/kafka/protocol/messages/55-describe-quorum.ts'
 import { addRaftVoter } from '../../broker-core/kafka/protocol/messages/80-add-raft-voter.ts'
 import { removeRaftVoter } from '../../broker-core/kafka/protocol/messages/81-remove-raft-voter.ts'
-import { conversation, createTopic, eventually, type Conversation } from '../helpers/broker-conversation.ts'
+import { conversation, createTopic, eventually, patientMs, type Conversation } from '../helpers/broker-conversation.ts'
 import { dynamicQuorum, type DynamicQuorum } from '../helpers/dynamic-quorum.ts'
 
 let quorum: DynamicQuorum
@@ -37,7 +37,7 @@ const key = (nodeId: number, directoryId = quorum.directoryId(nodeId)) => `${nod
 const addition = (nodeId: number): RequestOf<typeof addRaftVoter> => ({
   ...{
     clusterId: null,
-    timeoutMs: 20_000,
+    timeoutMs: patientMs,
     voterId: nodeId,
     voterDirectoryId: quorum.directoryId(nodeId),
     ackWhenCommitted: true,

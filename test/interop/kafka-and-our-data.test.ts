@@ -96,7 +96,7 @@ describe.runIf(canRun)('one directory, served by our broker, by Apache Kafka and
     await admin.disconnect()
     before = await see()
     await broker.stop()
-  }, 60_000)
+  })
 
   afterAll(() => {
     spawnSync(join(scripts, 'stop'), [root])
@@ -116,7 +116,7 @@ describe.runIf(canRun)('one directory, served by our broker, by Apache Kafka and
     const log = fs.readFileSync(join(root, 'node-1', 'log'), 'utf8').split('\n')
     expect(log.filter(line => complaint.test(line))).toEqual([])
     spawnSync(join(scripts, 'stop'), [root])
-  }, 100_000)
+  })
 
   it('our broker serves what Apache Kafka wrote', async () => {
     const broker = await ours()
@@ -124,5 +124,5 @@ describe.runIf(canRun)('one directory, served by our broker, by Apache Kafka and
     await write(3)
     expect((await see()).records.length).toBe(45_006)
     await broker.stop()
-  }, 60_000)
+  })
 })

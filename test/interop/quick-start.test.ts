@@ -53,7 +53,7 @@ async function startServer(folder: string): Promise<ChildProcess> {
   return server
 }
 
-it("runs Kafka's quick start as it is printed", { timeout: 120_000 }, async () => {
+it("runs Kafka's quick start as it is printed", async () => {
   const { folder, run } = await openRelease()
   const format =
     'KAFKA_CLUSTER_ID="$(bin/kafka-storage.sh random-uuid)" && bin/kafka-storage.sh format --standalone -t $KAFKA_CLUSTER_ID -c config/server.properties'

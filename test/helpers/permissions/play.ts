@@ -10,6 +10,7 @@ import { openConnection, type OutboundConnection } from '../../../broker-core/ka
 import { requests, topics } from './requests.ts'
 import { creations, passwordOf, users } from './users.ts'
 import { steadyEnv } from '../steady-env.ts'
+import { eventually } from '../broker-conversation.ts'
 
 const env = steadyEnv()
 const options = { clientId: 'table', requestTimeoutMs: 20_000 }
@@ -77,13 +78,11 @@ async function untilReady<A extends Api>(
   request: RequestOf<A>,
   isReady: (response: ResponseOf<A>) => boolean,
 ): Promise<void> {
-  const deadline = Date.now() + 20_000
-  for (;;) {
+  await eventually(async () => {
     const response: ResponseOf<A> = await connection.call(api, version, request)
-    if (isReady(response)) return
-    if (Date.now() > deadline) throw new Error(`${api.name}: ${JSON.stringify(response)}`)
-    await new Promise(resolve => setTimeout(resolve, 50))
-  }
+    if (isReady(response)) return true
+    throw new Error(JSON.stringify(response))
+  }, `${api.name} succeeds`)
 }
 
 /** Topics, offsets of two groups, and the access control entries. */

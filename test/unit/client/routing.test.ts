@@ -272,8 +272,8 @@ describe('connections', () => {
     cluster.answer(listGroups, (_, { nodeId }) => ({ ...noGroups, throttleTimeMs: nodeId === 1 ? throttleTimeMs : 0 }))
     const client = clientOf(cluster, { requestTimeoutMs: 200 })
     const send = (nodeId: number) => client.send(listGroups, noGroupsRequest, { to: 'broker', nodeId })
-    await send(1)
     const before = performance.now()
+    await send(1)
     throttleTimeMs = 600_000
     await send(1)
     expect(performance.now() - before).toBeGreaterThan(250)

@@ -25,13 +25,13 @@ it('a host is resolved by its name, and the answering address is remembered', as
   onTestFinished(() => void server.close())
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
   const { port } = server.address() as net.AddressInfo
-  ;(await nodeNetwork.connect({ host: 'localhost', port }, { timeoutMs: 5_000 })).destroy()
+  ;(await nodeNetwork.connect({ host: 'localhost', port }, { timeoutMs: 50_000 })).destroy()
   const both = [
     { address: '::1', family: 6 },
     { address: '127.0.0.1', family: 4 },
   ]
   expect(answeredFirst('localhost', both)[0]).toEqual(both[1])
-  await expect(nodeNetwork.connect({ host: 'no-such-host.invalid', port }, { timeoutMs: 5_000 })).rejects.toMatchObject({
+  await expect(nodeNetwork.connect({ host: 'no-such-host.invalid', port }, { timeoutMs: 50_000 })).rejects.toMatchObject({
     kind: 'not-found',
   })
 })

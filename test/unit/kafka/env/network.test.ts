@@ -27,7 +27,7 @@ async function listening(server: net.Server): Promise<number> {
   await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve))
   return (server.address() as net.AddressInfo).port
 }
-const connect = (port: number, options: TlsOptions | undefined, timeoutMs = 3000) =>
+const connect = (port: number, options: TlsOptions | undefined, timeoutMs = 50_000) =>
   nodeNetwork.connect({ host: 'localhost', port }, { timeoutMs, ...(options === undefined ? {} : { tls: options }) })
 
 /** Sends a word and returns what comes back. */

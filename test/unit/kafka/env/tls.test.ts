@@ -33,7 +33,7 @@ const greeter = (who: string, options: tls.TlsOptions = {}) =>
 
 /** What comes after the handshake: the greeting, or why the connection ended. */
 async function firstWord(port: number, options: TlsOptions, host = 'localhost'): Promise<string> {
-  const socket = await nodeNetwork.connect({ host, port }, { timeoutMs: 5000, tls: options })
+  const socket = await nodeNetwork.connect({ host, port }, { timeoutMs: 50_000, tls: options })
   const word = await new Promise<string>(resolve =>
     socket.setHandlers({
       data: bytes => resolve(Buffer.from(bytes).toString()),

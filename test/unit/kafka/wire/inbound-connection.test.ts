@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { describe, expect, it, vi } from 'vitest'
 import type { ReplyChunks } from '../../../../broker-core/kafka/wire/inbound-connection.ts'
-import { framed, rawClient, server } from './loopback.ts'
+import { env, framed, rawClient, server } from './loopback.ts'
 
 const echo = (frame: Uint8Array): ReplyChunks => [framed(frame)]
 /** A frame whose API key is Produce; the last byte tells them apart. */
@@ -158,9 +158,9 @@ describe('inbound connection', () => {
   it('a connection with a request in progress is not idle', async () => {
     let wasClosed: boolean | undefined
     const { port } = await server({
-      idleMs: 30,
+      idleMs: 100,
       async dispatch(frame, connection) {
-        await new Promise(resolve => setTimeout(resolve, 150))
+        await new Promise<void>(resolve => env.timers.after(300, resolve))
         wasClosed = connection.isClosed()
         return echo(frame)
       },
