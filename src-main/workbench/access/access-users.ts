@@ -32,10 +32,17 @@ export async function setPassword(
   for (const mechanism of mechanisms) throwFirst([await setScramPassword(client, { user, password, mechanism }, options)])
 }
 
-/** The user can no longer sign in; the rules about it stay. */
+/**
+ * The user can no longer sign in; the rules about it stay. The controller is asked to remove every password, because a broker that is behind
+ * may not list all of them yet.
+ */
 export async function removeUser(client: KafkaClient, user: string, options: RetryOptions): Promise<void> {
-  const known = (await describeScramUsers(client, options)).find(it => it.user === user)
-  if (known === undefined) throw notFound(`there is no user ${user}`)
-  for (const { mechanism } of known.credentials)
-    if (mechanism !== 'unknown') throwFirst([await removeScramPassword(client, { user, mechanism }, options)])
+  let wasKnown = false
+  for (const mechanism of mechanisms) {
+    const outcome = await removeScramPassword(client, { user, mechanism }, options)
+    if (outcome.error === 'RESOURCE_NOT_FOUND') continue
+    throwFirst([outcome])
+    wasKnown = true
+  }
+  if (!wasKnown) throw notFound(`there is no user ${user}`)
 }
