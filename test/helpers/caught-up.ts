@@ -17,3 +17,5 @@ export async function caughtUp(ports: readonly number[]): Promise<void> {
     talk.close()
   }
 }
+
+export const portsIn = (bootstrap: string): number[] => bootstrap.split(',').map(address => Number(address.split(':')[1]))

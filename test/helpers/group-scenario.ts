@@ -2,6 +2,7 @@ import { Kafka, logLevel, Partitioners } from 'kafkajs'
 import { expect } from 'vitest'
 import { areShared, GroupMember } from './group-member.ts'
 import { until } from './json-process.ts'
+import { createWithKafkajs } from './kafkajs-topic.ts'
 
 const partitions = 12
 const recordsPerStep = 120
@@ -66,7 +67,7 @@ export async function startWriter(bootstrap: string, topic: string) {
   const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING })
   const [admin, producer] = [kafka.admin(), kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })]
   await Promise.all([admin.connect(), producer.connect()])
-  await admin.createTopics({ topics: [{ topic, numPartitions: partitions, replicationFactor: 3 }], waitForLeaders: true })
+  await createWithKafkajs(bootstrap, { topic, numPartitions: partitions, replicationFactor: 3 })
   const sent: string[] = []
   return {
     sent,

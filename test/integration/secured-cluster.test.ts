@@ -8,6 +8,7 @@ import type { MishapView, PermissionView } from '../../src-main/contract/views/l
 import { securedListenerOf } from '../../src-main/local-cluster/security/secured-listener.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
 
 let folder: string
 let bench: LocalWorkbench
@@ -97,10 +98,7 @@ it('a running cluster is secured without a restart, and its plain listener keeps
   const starts = () => bench.host.view.value.brokers.map(({ startedAtMs }) => startedAtMs)
   const before = starts()
   // Broker 1 leads, also after a restart of the other one.
-  const admin = new Kafka({ brokers: bench.host.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin()
-  await admin.createTopics({ topics: [{ topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [1, 2] }] }] })
-  await admin.disconnect()
-  await bench.caughtUp()
+  await createWithKafkajs(bench.host.bootstrap, { topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [1, 2] }] })
 
   const view = await bench.call('local.secure', { names: ['kafka.example'] })
   await produce()

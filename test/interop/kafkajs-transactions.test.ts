@@ -1,13 +1,15 @@
 import { type Consumer, Kafka, logLevel, Partitioners, type Producer } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
+import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
 
 describe('kafkajs transactions', () => {
   let cluster: InProcessCluster
+  let brokers: string[]
   let kafka: Kafka
   beforeAll(async () => {
     cluster = await startCluster()
-    const brokers = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`)
+    brokers = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`)
     kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING })
   })
   afterAll(() => cluster.close())
@@ -18,13 +20,7 @@ describe('kafkajs transactions', () => {
     await producer.connect()
     return producer
   }
-  const createTopic = async (topic: string): Promise<void> => {
-    const admin = kafka.admin()
-    await admin.connect()
-    await admin.createTopics({ topics: [{ topic, numPartitions: 3, replicationFactor: 3 }] })
-    await admin.disconnect()
-    await cluster.caughtUp()
-  }
+  const createTopic = (topic: string) => createWithKafkajs(brokers.join(), { topic, numPartitions: 3, replicationFactor: 3 })
 
   it('TXN-10, TXN-33: committed records are read, aborted ones are not, and offsets are part of their transaction', async () => {
     await createTopic('ledger')

@@ -1,8 +1,8 @@
-import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { kcat } from '../helpers/kcat.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
-import { caughtUp } from '../helpers/caught-up.ts'
+import { caughtUp, portsIn } from '../helpers/caught-up.ts'
+import { createWithKafkajs } from '../helpers/kafkajs-topic.ts'
 
 const recordCount = 100_000
 const partitions = 6
@@ -19,7 +19,7 @@ describe('kcat (librdkafka) against brokerbench serve', () => {
   })
 
   it('lists three brokers and a controller', async () => {
-    await caughtUp(cluster.bootstrap.split(',').map(address => Number(address.split(':')[1])))
+    await caughtUp(portsIn(cluster.bootstrap))
     const listed = await kcat(['-L', '-b', cluster.bootstrap])
     expect(listed.stdout).toMatch(/3 brokers:/)
     for (const address of cluster.bootstrap.split(',')) expect(listed.stdout).toContain(address)
@@ -61,9 +61,5 @@ describe('kcat (librdkafka) against brokerbench serve', () => {
   })
 })
 
-async function createTopic(bootstrap: string, topic: string): Promise<void> {
-  const admin = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING }).admin()
-  await admin.connect()
-  await admin.createTopics({ topics: [{ topic, numPartitions: partitions, replicationFactor: 3 }] })
-  await admin.disconnect()
-}
+const createTopic = (bootstrap: string, topic: string) =>
+  createWithKafkajs(bootstrap, { topic, numPartitions: partitions, replicationFactor: 3 })

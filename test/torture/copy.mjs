@@ -51,7 +51,8 @@ async function createTopics(kafka) {
   const admin = kafka.admin()
   await admin.connect()
   const topics = [source, target].map(topic => ({ topic, numPartitions: partitions, replicationFactor: 3 }))
-  await admin.createTopics({ topics, waitForLeaders: true })
+  // That wait fails if the broker that it asks does not know the topics yet. The producer asks again.
+  await admin.createTopics({ topics, waitForLeaders: false })
   await admin.disconnect()
 }
 
