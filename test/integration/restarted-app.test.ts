@@ -49,7 +49,7 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   await app.host.start()
   await app.call('sampleShop.start', { connection, ordersPerSecond: 50 })
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.records, patience).toBeGreaterThan(0)
-  expect(await topicNamed(app, '_schemas')).toMatchObject({ internal: true })
+  await expect.poll(() => topicNamed(app, '_schemas'), patience).toMatchObject({ internal: true })
   expect((await app.call('registry.list', { connection }))?.subjects.map(({ subject }) => subject)).toEqual(['payments-value'])
   expect((await app.call('registry.subject', { connection, subject: 'payments-value' })).versions).toHaveLength(2)
   const period = { fromMs: 0, toMs: Date.now() * 2, kinds: ['rebalance' as const], group: 'billing' }
@@ -68,8 +68,8 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   app = await openLocalWorkbench(folder, options)
   await app.host.start()
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.hasGaps, patience).toBe(true)
+  await expect.poll(() => topicNamed(app, 'profiles'), patience).toMatchObject({ hasGaps: true })
   expect(await topicNamed(app, 'orders')).toMatchObject({ hasGaps: false })
-  expect(await topicNamed(app, 'profiles')).toMatchObject({ hasGaps: true })
   const stored = await storedOf()
   expect((await rebalancesOf(app)).map(({ atMs, membersAfter }) => [atMs, membersAfter])).toEqual(
     stored.map(({ atMs, untilMs, text }) => [untilMs ?? atMs, Number(/(\d+) members?\)$/.exec(text)?.[1])]),
