@@ -25,9 +25,9 @@ export interface BrokerProxy {
   setAdmits(admits: boolean): void
   /**
    * Closes the connection instead of forwarding the next answer to such a request that contains these bytes. Resolves when that
-   * has happened.
+   * has happened. With `isSilent`, nothing more arrives, and it is the client that gives the connection up.
    */
-  loseAnswer(lost: SeenRequest & { readonly answerHas: Uint8Array }): Promise<void>
+  loseAnswer(lost: SeenRequest & { readonly answerHas: Uint8Array; readonly isSilent?: boolean }): Promise<void>
   close(): Promise<void>
 }
 
@@ -60,7 +60,9 @@ export async function openBrokerProxy(options: ProxyOptions): Promise<BrokerProx
     broker.on('data', (bytes: Buffer) => {
       const isWatched = bytes.length >= 8 && watched.has(bytes.readInt32BE(4))
       if (toLose === undefined || !isWatched || !bytes.includes(Buffer.from(toLose.answerHas))) return client.write(bytes)
-      client.once('close', toLose.lost).destroy()
+      client.once('close', toLose.lost)
+      if (toLose.isSilent === true) broker.pause()
+      else client.destroy()
       toLose = undefined
     })
     let isAuthenticated = false

@@ -59,6 +59,8 @@ export interface ConsumerGroup {
   readonly targetSinceMs: number
   /** Soft state: classic members that were asked to join again, or have not synced yet. */
   readonly awaited: ReadonlySet<string>
+  /** Soft state: members that have not confirmed the last change of their assignment (CG-08). */
+  readonly unconfirmed: ReadonlySet<string>
   /** In order of joining. */
   readonly members: ReadonlyMap<string, ConsumerMember>
   readonly staticMembers: ReadonlyMap<string, string>
@@ -85,6 +87,7 @@ export const emptyConsumerGroup = (groupId: string): ConsumerGroup => ({
   targetEpoch: 0,
   targetSinceMs: 0,
   awaited: new Set(),
+  unconfirmed: new Set(),
   members: new Map(),
   staticMembers: new Map(),
   targets: new Map(),
@@ -149,13 +152,11 @@ export function evolveConsumerGroup(present: ConsumerGroup | undefined, fact: Co
       return fact.epoch === undefined ? undefined : { ...group, epoch: fact.epoch, metadataHash: fact.metadataHash }
     case 'consumer-seen':
       return { ...group, seenVersion: fact.version }
-    case 'consumer-awaited': {
+    case 'consumer-awaited':
       if (present === undefined || present.awaited.has(fact.memberId) === fact.isAwaited) return present
-      const awaited = new Set(present.awaited)
-      if (fact.isAwaited) awaited.add(fact.memberId)
-      else awaited.delete(fact.memberId)
-      return { ...present, awaited }
-    }
+      return { ...present, awaited: marked(present.awaited, fact.memberId, fact.isAwaited) }
+    case 'consumer-unconfirmed':
+      return present && { ...present, unconfirmed: marked(present.unconfirmed, fact.memberId, fact.isUnconfirmed) }
     case 'consumer-target-epoch':
       if (fact.epoch === undefined && present === undefined) return undefined
       return { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
@@ -190,14 +191,20 @@ function withoutMember(group: ConsumerGroup | undefined, memberId: string): Cons
   const member = group?.members.get(memberId)
   if (group === undefined || member === undefined) return group
   const isTheInstance = member.instanceId !== null && group.staticMembers.get(member.instanceId) === memberId
-  const awaited = new Set(group.awaited)
-  awaited.delete(memberId)
   return {
     ...group,
-    awaited,
+    awaited: marked(group.awaited, memberId, false),
+    unconfirmed: marked(group.unconfirmed, memberId, false),
     members: changed(group.members, memberId, undefined),
     staticMembers: isTheInstance ? changed(group.staticMembers, member.instanceId, undefined) : group.staticMembers,
   }
+}
+
+function marked(memberIds: ReadonlySet<string>, memberId: string, isMarked: boolean): ReadonlySet<string> {
+  const next = new Set(memberIds)
+  if (isMarked) next.add(memberId)
+  else next.delete(memberId)
+  return next
 }
 
 function changed<K, V>(map: ReadonlyMap<K, V>, key: K, value: V | undefined): ReadonlyMap<K, V> {

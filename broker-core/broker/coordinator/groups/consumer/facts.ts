@@ -18,5 +18,7 @@ export type ConsumerFact =
   | (OfGroup & { readonly kind: 'consumer-regex'; readonly regex: string; readonly resolved: ResolvedRegex | undefined })
   /** Soft state: a classic member was asked to join again, and has limited time. */
   | (OfMember & { readonly kind: 'consumer-awaited'; readonly isAwaited: boolean })
+  /** Soft state: a member was told of a change of its assignment, and has not reported it back yet. */
+  | (OfMember & { readonly kind: 'consumer-unconfirmed'; readonly isUnconfirmed: boolean })
   /** Soft state: the metadata that the group was last compared with. */
   | (OfGroup & { readonly kind: 'consumer-seen'; readonly version: number })

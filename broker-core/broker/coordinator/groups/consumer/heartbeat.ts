@@ -17,7 +17,7 @@ import { membersPerGroupMax } from '../settings.ts'
 import { type ConsumerContext, heartbeatIntervalMs, sessionTimeoutMs } from './context.ts'
 import { ConsumerDraft } from './draft.ts'
 import { decideConsumerLeave } from './leave.ts'
-import { isWithin, listed, sameOwned } from './reconcile.ts'
+import { isAllOf, isWithin, listed, sameOwned } from './reconcile.ts'
 import { refreshEpoch, updateTarget } from './target.ts'
 import { PatternError, topicPattern } from './topic-pattern.ts'
 
@@ -69,7 +69,8 @@ export function decideConsumerHeartbeat(
   const timeoutMs = sessionTimeoutMs(context, command.groupId)
   if (before === undefined) draft.sessionTimer(memberId, timeoutMs)
   else draft.renewSession(memberId, timeoutMs)
-  draft.reply(command.ticket, answerTo(draft, memberId, command, before, context))
+  noteUnconfirmed(draft, memberId, command, before)
+  draft.reply(command.ticket, answerTo(draft, memberId, command, context))
   return draft.decision()
 }
 
@@ -227,12 +228,30 @@ const isSameMetadata = (left: MemberMetadata, right: MemberMetadata): boolean =>
   left.rebalanceTimeoutMs === right.rebalanceTimeoutMs &&
   left.classic === right.classic
 
+/**
+ * CG-08: a change is repeated until the member reports it back. librdkafka sends no full request after a heartbeat that timed out, so
+ * nobody would ever read a partition that was in its response.
+ */
+function noteUnconfirmed(
+  draft: ConsumerDraft,
+  memberId: string,
+  { memberEpoch, ownedPartitions }: ConsumerHeartbeatCommand,
+  before: ConsumerMember | undefined,
+): void {
+  const { groupId, unconfirmed } = draft.group
+  const { assigned } = draft.member(memberId)
+  const wasUnconfirmed = unconfirmed.has(memberId)
+  const isNews = before !== undefined && !sameOwned(before.assigned, assigned)
+  // A member that misses the response to its join joins again.
+  const isUnconfirmed = memberEpoch !== joinEpoch && (isNews || (wasUnconfirmed && !isAllOf(ownedPartitions, assigned)))
+  if (isUnconfirmed !== wasUnconfirmed) draft.emit({ kind: 'consumer-unconfirmed', groupId, memberId, isUnconfirmed })
+}
+
 /** CG-08 */
 function answerTo(
   draft: ConsumerDraft,
   memberId: string,
   command: ConsumerHeartbeatCommand,
-  before: ConsumerMember | undefined,
   context: ConsumerContext,
 ): ConsumerHeartbeatReply {
   const member = draft.member(memberId)
@@ -240,7 +259,7 @@ function answerTo(
     command.rebalanceTimeoutMs >= 0 &&
     (command.subscribedTopicNames !== null || command.subscribedTopicRegex !== null) &&
     command.ownedPartitions !== null
-  const isNews = before === undefined || !sameOwned(before.assigned, member.assigned)
+  const isNews = draft.group.unconfirmed.has(memberId)
   return {
     error: 'NONE',
     message: null,

@@ -90,6 +90,13 @@ export function isWithin(reported: readonly TopicIdPartitions[] | null, assigned
   return reported.every(({ topicId, partitions }) => partitions.every(id => assigned.get(topicId)?.has(id) === true))
 }
 
+/** Whether a member reports exactly the partitions that it is assigned. */
+export function isAllOf(reported: readonly TopicIdPartitions[] | null, assigned: Owned): boolean {
+  if (reported === null || !isWithin(reported, assigned)) return false
+  const count = reported.reduce((sum, { partitions }) => sum + partitions.length, 0)
+  return count >= [...assigned.values()].reduce((sum, partitions) => sum + partitions.size, 0)
+}
+
 export function sameOwned(left: Owned, right: Owned): boolean {
   if (left.size !== right.size) return false
   for (const [topicId, partitions] of left) {

@@ -66,6 +66,7 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
     }
     case 'consumer-seen':
     case 'consumer-awaited':
+    case 'consumer-unconfirmed':
       return undefined
   }
 }
