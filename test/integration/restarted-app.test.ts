@@ -47,6 +47,8 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
     rmSync(folder, { recursive: true, force: true })
   })
   await app.host.start()
+  // The shop does without a registry that is slow to answer, as it is while it loads its code and connects.
+  await expect.poll(() => fetch(`${app.registryUrl}/subjects`).then(({ status }) => status), patience).toBe(200)
   await app.call('sampleShop.start', { connection, ordersPerSecond: 50 })
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.records, patience).toBeGreaterThan(0)
   await expect.poll(() => topicNamed(app, '_schemas'), patience).toMatchObject({ internal: true })
