@@ -6,7 +6,6 @@ import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
-import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import type { RunBroker } from '../../src-main/local-cluster/broker-runner.ts'
 import type { ClusterHost } from '../../src-main/local-cluster/cluster-host.ts'
 import { openLocalCluster } from '../../src-main/local-cluster/open-local-cluster.ts'
@@ -24,6 +23,8 @@ import type { StartWorker } from '../../src-main/workbench/workers/worker-proces
 import { openWorkbench } from '../../src-main/workbench/workbench.ts'
 import type { Workbench } from '../../src-main/workbench/workbench.ts'
 import { startWorkerHere } from './worker-here.ts'
+import { steadyEnv } from './steady-env.ts'
+import { caughtUp } from './caught-up.ts'
 
 /** The workbench on a cluster that is already running. Tests make contract calls as a window does. */
 export interface WorkbenchInProcess {
@@ -51,6 +52,8 @@ export interface LocalWorkbench extends WorkbenchInProcess {
   readonly registryUrl: string | undefined
   /** The warnings and errors that the brokers have logged. */
   readonly complaints: readonly string[]
+  /** Resolves when every running broker knows of all changes that the controller has confirmed. */
+  caughtUp(): Promise<void>
 }
 
 /**
@@ -84,14 +87,17 @@ export async function openLocalWorkbench(
     await workbench.close()
     await cluster.close()
   }
-  return { ...inProcess(workbench, 'local', folder, close), host: cluster.host, registryUrl: registry?.url, complaints }
+  const { host } = cluster
+  const ports = () => host.view.value.brokers.filter(({ state }) => state === 'running').map(({ port }) => port)
+  const own = { host, registryUrl: registry?.url, complaints, caughtUp: () => caughtUp(ports()) }
+  return { ...inProcess(workbench, 'local', folder, close), ...own }
 }
 
 const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery) => {
   const logger: Logger = { write: (level, event, fields = {}) => onEvent({ level, event, fields }) }
   const started = startBroker(
     brokerConfig(properties, () => undefined),
-    nodeEnv({ logger }),
+    steadyEnv(logger),
     { onRecovery },
   )
   let end!: (failure: string | undefined) => void

@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import type { RebalanceEvent } from '../../src-main/contract/views/groups.ts'
 import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { freePortRun } from '../helpers/free-ports.ts'
 
 const connection = 'local'
 const patience = { interval: 200 }
@@ -39,15 +40,18 @@ async function hasOtherClients({ host }: LocalWorkbench): Promise<boolean> {
 
 it('shows after a restart what was there before: the shop, its schema, rebalances, counts and preferred leaders', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
-  let app = await openLocalWorkbench(folder, { hasRegistry: true })
+  const options = { hasRegistry: true, port: await freePortRun(3) }
+  let app = await openLocalWorkbench(folder, options)
   onTestFinished(async () => {
     await app.close()
     rmSync(folder, { recursive: true, force: true })
   })
   await app.host.start()
+  // The shop does without a registry that is slow to answer, as it is while it loads its code and connects.
+  await expect.poll(() => fetch(`${app.registryUrl}/subjects`).then(({ status }) => status), patience).toBe(200)
   await app.call('sampleShop.start', { connection, ordersPerSecond: 50 })
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.records, patience).toBeGreaterThan(0)
-  expect(await topicNamed(app, '_schemas')).toMatchObject({ internal: true })
+  await expect.poll(() => topicNamed(app, '_schemas'), patience).toMatchObject({ internal: true })
   expect((await app.call('registry.list', { connection }))?.subjects.map(({ subject }) => subject)).toEqual(['payments-value'])
   expect((await app.call('registry.subject', { connection, subject: 'payments-value' })).versions).toHaveLength(2)
   const period = { fromMs: 0, toMs: Date.now() * 2, kinds: ['rebalance' as const], group: 'billing' }
@@ -63,11 +67,11 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   expect(await hasOtherClients(app)).toBe(true)
   await app.close()
 
-  app = await openLocalWorkbench(folder, { hasRegistry: true })
+  app = await openLocalWorkbench(folder, options)
   await app.host.start()
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.hasGaps, patience).toBe(true)
+  await expect.poll(() => topicNamed(app, 'profiles'), patience).toMatchObject({ hasGaps: true })
   expect(await topicNamed(app, 'orders')).toMatchObject({ hasGaps: false })
-  expect(await topicNamed(app, 'profiles')).toMatchObject({ hasGaps: true })
   const stored = await storedOf()
   expect((await rebalancesOf(app)).map(({ atMs, membersAfter }) => [atMs, membersAfter])).toEqual(
     stored.map(({ atMs, untilMs, text }) => [untilMs ?? atMs, Number(/(\d+) members?\)$/.exec(text)?.[1])]),

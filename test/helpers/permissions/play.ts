@@ -1,6 +1,5 @@
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
-import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../broker-core/kafka/protocol/api.ts'
 import { offsetCommit } from '../../../broker-core/kafka/protocol/messages/08-offset-commit.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
@@ -10,8 +9,10 @@ import { createAcls } from '../../../broker-core/kafka/protocol/messages/30-crea
 import { openConnection, type OutboundConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 import { requests, topics } from './requests.ts'
 import { creations, passwordOf, users } from './users.ts'
+import { steadyEnv } from '../steady-env.ts'
+import { eventually } from '../broker-conversation.ts'
 
-const env = nodeEnv({ logger: { write: () => undefined } })
+const env = steadyEnv()
 const options = { clientId: 'table', requestTimeoutMs: 20_000 }
 
 /** What differs from cluster to cluster, or from run to run. */
@@ -77,13 +78,11 @@ async function untilReady<A extends Api>(
   request: RequestOf<A>,
   isReady: (response: ResponseOf<A>) => boolean,
 ): Promise<void> {
-  const deadline = Date.now() + 20_000
-  for (;;) {
+  await eventually(async () => {
     const response: ResponseOf<A> = await connection.call(api, version, request)
-    if (isReady(response)) return
-    if (Date.now() > deadline) throw new Error(`${api.name}: ${JSON.stringify(response)}`)
-    await new Promise(resolve => setTimeout(resolve, 50))
-  }
+    if (isReady(response)) return true
+    throw new Error(JSON.stringify(response))
+  }, `${api.name} succeeds`)
 }
 
 /** Topics, offsets of two groups, and the access control entries. */
