@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type Page, test } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
+import { patientKafka } from '../kafka-client.ts'
 import { copiedText } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
@@ -32,8 +32,8 @@ const clientFile = (name: string) => readFileSync(join(serve.dataFolder, 'securi
 /** Writes one record with the settings that the page handed over. */
 async function produce(settings: string): Promise<void> {
   const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(settings)?.[1] ?? ''
-  const kafka = new Kafka({
-    ...{ clientId: 'shop', brokers: value('bootstrap.servers').split(','), logLevel: logLevel.NOTHING, retry: { retries: 0 } },
+  const kafka = patientKafka(value('bootstrap.servers'), {
+    ...{ clientId: 'shop', retry: { retries: 0 } },
     ssl: { ca: readFileSync(value('ssl.ca.location'), 'utf8') },
     sasl: { mechanism: 'scram-sha-512', username: value('sasl.username'), password: passwordIn(settings) },
   })

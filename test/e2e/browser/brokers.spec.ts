@@ -1,6 +1,6 @@
 import { expect, type Page, test } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { brokerRows, expectNothingCut, recordRows, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
@@ -23,7 +23,7 @@ test.beforeEach(async ({ page }) => {
 
 /** All brokers have `whole`. One partition of `split` is only on broker 2. */
 async function fill(): Promise<void> {
-  const kafka = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(serve.bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const replicaAssignment = [
@@ -34,7 +34,7 @@ async function fill(): Promise<void> {
     { topic: 'whole', numPartitions: 3, replicationFactor: 3 },
     { topic: 'split', replicaAssignment },
   ]
-  await admin.createTopics({ topics, waitForLeaders: true })
+  await createTopics(admin, topics)
   for (const topic of ['whole', 'split']) {
     const messages = Array.from({ length: 6 }, (_, index) => ({ key: `${topic}-${index}`, value: 'x', partition: index % 2 }))
     await producer.send({ topic, messages })
@@ -116,11 +116,11 @@ test('reads the partition again once its broker is back', async ({ page }) => {
 
 /** Writes some megabytes to broker 2 that no checkpoint covers, so that it has to check them after a kill. */
 async function fillUnflushed(): Promise<void> {
-  const kafka = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(serve.bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const replicaAssignment = [{ partition: 0, replicas: [2] }]
-  await admin.createTopics({ topics: [{ topic: 'large', replicaAssignment }], waitForLeaders: true })
+  await createTopics(admin, [{ topic: 'large', replicaAssignment }])
   for (let sent = 0; sent < 20; sent += 1) await producer.send({ topic: 'large', messages: [{ value: 'x'.repeat(900_000) }] })
   await Promise.all([admin.disconnect(), producer.disconnect()])
 }

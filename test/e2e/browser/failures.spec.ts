@@ -2,9 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, type Page } from '@playwright/test'
-import { type Admin, Kafka, logLevel } from 'kafkajs'
+import type { Admin } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { createTopics, deleteTopic, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { inspector, messagesTable, recordRows, typeToFind } from '../workbench.ts'
 
@@ -29,12 +30,12 @@ test.afterAll(async () => {
 })
 
 async function fill(): Promise<void> {
-  const kafka = new Kafka({ brokers: server.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(server.bootstrap)
   admin = kafka.admin()
   const producer = kafka.producer()
   await Promise.all([admin.connect(), producer.connect()])
   const topics = [readable, doomed, nodes].map(topic => ({ topic, numPartitions: 1, replicationFactor: 3 }))
-  await admin.createTopics({ topics, waitForLeaders: true })
+  await createTopics(admin, topics)
   const messages = [
     { key: 'packed', value: Buffer.from('eyJpZCI6MX0=') },
     { key: 'broken', value: Buffer.from([0xff, 0x00, 0xfe, 0x01]) },
@@ -110,7 +111,7 @@ test('explains that a record is nested too deeply for its schema, and still show
 test('says that the topic of an open tab was deleted, and keeps its messages on screen', async () => {
   await open(doomed)
   await expect(row('seen')).toBeVisible()
-  await admin.deleteTopics({ topics: [doomed] })
+  await deleteTopic(admin, doomed)
   const gone = panel()
     .getByRole('status')
     .filter({ hasText: `There is no topic “${doomed}” in this cluster` })

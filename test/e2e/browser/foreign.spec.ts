@@ -1,7 +1,8 @@
 import { expect, type Page } from '@playwright/test'
-import { type Consumer, Kafka, logLevel } from 'kafkajs'
+import type { Consumer } from 'kafkajs'
 import { startProxiedBroker, type ProxiedBroker } from '../../helpers/proxied-broker.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
 import { brokerRows, inspector, messagesTable, recordRows } from '../workbench.ts'
@@ -34,18 +35,12 @@ test.afterAll(async () => {
   expect(problems).toEqual([])
 })
 
-const others = () =>
-  new Kafka({
-    clientId: 'others',
-    brokers: [broker.bootstrap],
-    logLevel: logLevel.NOTHING,
-    retry: { retries: 20 },
-  })
+const others = () => patientKafka(broker.bootstrap, { clientId: 'others' })
 
 async function fill(): Promise<void> {
   const [admin, producer] = [others().admin(), others().producer()]
   await Promise.all([admin.connect(), producer.connect()])
-  await admin.createTopics({ topics: [{ topic, numPartitions: 2, replicationFactor: 1 }], waitForLeaders: true })
+  await createTopics(admin, [{ topic, numPartitions: 2, replicationFactor: 1 }])
   const messages = Array.from({ length: 40 }, (_, index) => ({
     key: `K-${index}`,
     value: `{"id":${index}}`,
@@ -53,7 +48,7 @@ async function fill(): Promise<void> {
   }))
   await producer.send({ topic, messages })
   await Promise.all([admin.disconnect(), producer.disconnect()])
-  member = others().consumer({ groupId: group })
+  member = quickConsumer(others(), group)
   await member.connect()
   await member.subscribe({ topic, fromBeginning: true })
   const joined = new Promise(resolve => member.on(member.events.GROUP_JOIN, resolve))

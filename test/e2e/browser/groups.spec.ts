@@ -1,8 +1,8 @@
 import { expect, type Page } from '@playwright/test'
-import { type Consumer, Kafka, logLevel, type Producer } from 'kafkajs'
+import type { Consumer, Kafka, Producer } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { commitOffsets, createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { messagesInCorner, workbench } from '../workbench.ts'
 
@@ -18,13 +18,13 @@ let producer: Producer
 test.beforeAll(async ({ serve }) => {
   await forgetSettings(serve)
   server = serve
-  kafka = new Kafka({ clientId: 'spec', brokers: server.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  kafka = patientKafka(server.bootstrap, { clientId: 'spec' })
   const admin = kafka.admin()
   producer = kafka.producer()
   await Promise.all([admin.connect(), producer.connect()])
   await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 3 }])
   await append(perPartition)
-  for (const groupId of ['shippers', hostile]) await admin.setOffsets({ groupId, topic, partitions: positions('10') })
+  for (const groupId of ['shippers', hostile]) await commitOffsets(kafka, groupId, topic, positions('10'))
   await admin.disconnect()
 })
 test.afterAll(() => producer.disconnect())
@@ -47,12 +47,7 @@ async function committedOf(groupId: string): Promise<number[]> {
   return (found?.partitions ?? []).toSorted((a, b) => a.partition - b.partition).map(({ offset }) => Number(offset))
 }
 
-async function commitAt(groupId: string, offset: string): Promise<void> {
-  const admin = kafka.admin()
-  await admin.connect()
-  await admin.setOffsets({ groupId, topic, partitions: [{ partition: 0, offset }] })
-  await admin.disconnect()
-}
+const commitAt = (groupId: string, offset: string) => commitOffsets(kafka, groupId, topic, [{ partition: 0, offset }])
 
 async function openGroup(page: Page, group: string): Promise<void> {
   await page.goto(server.workbench)
@@ -234,7 +229,7 @@ test('blocks the reset of an active group, names its members, and allows it once
 })
 
 async function joined(groupId: string): Promise<Consumer> {
-  const consumer = kafka.consumer({ groupId })
+  const consumer = quickConsumer(kafka, groupId)
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
   const read = new Set<number>()

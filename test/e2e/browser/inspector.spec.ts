@@ -1,8 +1,7 @@
 import { expect } from '@playwright/test'
 import type { Page } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { inspector, recordRows, typeToFind, workbench } from '../workbench.ts'
 
@@ -23,7 +22,7 @@ test.beforeAll(async ({ browser, serve }) => {
 test.afterAll(() => page.close())
 
 async function writeRecords(bootstrap: string): Promise<void> {
-  const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(bootstrap)
   const admin = kafka.admin()
   await admin.connect()
   const configEntries = [{ name: 'max.message.bytes', value: '33554432' }]

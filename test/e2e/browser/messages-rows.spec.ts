@@ -2,7 +2,7 @@ import { expect, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { copiedText, messagesTable, recordRows, workbench } from '../workbench.ts'
 
@@ -16,7 +16,7 @@ let kafka: kafkajs.Kafka
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
   server = serve
-  kafka = new kafkajs.Kafka({ brokers: server.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING })
+  kafka = patientKafka(server.bootstrap)
   await fill()
   page = await browser.newPage({
     ...{ viewport: { width: 1440, height: 900 }, timezoneId: 'Europe/Berlin' },

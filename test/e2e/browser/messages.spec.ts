@@ -1,7 +1,7 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, deleteTopic, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { inspector, messagesTable, recordRows, workbench } from '../workbench.ts'
 
@@ -22,8 +22,10 @@ test.beforeAll(async ({ browser, serve }) => {
 })
 test.afterAll(() => page.close())
 
+const kafkaClient = () => patientKafka(server.bootstrap)
+
 async function fill(): Promise<void> {
-  const kafka = new kafkajs.Kafka({ brokers: server.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING })
+  const kafka = kafkaClient()
   const admin = kafka.admin()
   await admin.connect()
   await createTopics(admin, [{ topic, numPartitions: 3, configEntries: [{ name: 'retention.ms', value: '-1' }] }])
@@ -199,7 +201,7 @@ test('shows new records live, and keeps receiving them while paused', async () =
   await workbench(page).startAt('Live')
   const bar = page.getByRole('group', { name: 'Live tail' })
   await expect(bar.getByText('live', { exact: true })).toBeVisible()
-  const producer = new kafkajs.Kafka({ brokers: server.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING }).producer()
+  const producer = kafkaClient().producer()
   await producer.connect()
   const send = (key: string) => producer.send({ topic, messages: [{ key, value: 'live' }] })
   await send('first-live')
@@ -220,8 +222,6 @@ test('says that a topic is empty, and offers to produce', async () => {
   await bench.openMessages('nothing-here').catch(() => undefined)
   await expect(page.getByText('nothing-here is empty')).toBeVisible()
 })
-
-const kafkaClient = () => new kafkajs.Kafka({ brokers: server.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING })
 
 /** All keys go to one partition, so that the last key is in the last row. */
 async function send(to: string, keys: readonly string[]): Promise<void> {
@@ -271,7 +271,7 @@ test('shows no old records of a topic that was deleted and created again', async
   await send('short-lived', ['old'])
   await workbench(page).openMessages('short-lived')
   await keyCell('old').click()
-  await admin.deleteTopics({ topics: ['short-lived'] })
+  await deleteTopic(admin, 'short-lived')
   await createTopics(admin, created)
   await expect(page.getByText('short-lived is empty')).toBeVisible()
   await expect(keyCell('old')).toHaveCount(0)

@@ -1,7 +1,7 @@
 import { expect, type Locator, type Page, test } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
+import { patientKafka } from '../kafka-client.ts'
 import { patient } from '../shared-serve.ts'
 import { brokerRows, copiedText, expectNothingCut, workbench } from '../workbench.ts'
 
@@ -144,7 +144,7 @@ test('closes the streams of a hidden tab, and opens them again when it is active
 
 /** Creates the topic by writing to it, as people do when they first try a client. */
 async function writeToNewTopic(topic: string): Promise<void> {
-  const producer = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING }).producer()
+  const producer = patientKafka(serve.bootstrap).producer()
   await producer.connect()
   await producer.send({ topic, messages: Array.from({ length: 500 }, (_, index) => ({ value: `${index}` })) })
   await producer.disconnect()

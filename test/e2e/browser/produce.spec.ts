@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
 import type { Page } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { inspector, messagesTable, recordRows } from '../workbench.ts'
 
@@ -14,7 +13,7 @@ let page: Page
 
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
-  const admin = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin()
+  const admin = patientKafka(serve.bootstrap).admin()
   await admin.connect()
   await createTopics(admin, [{ topic: 'sent', numPartitions: 3, replicationFactor: 3 }])
   await admin.disconnect()

@@ -2,10 +2,9 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
 import type { Locator, Page } from '@playwright/test'
-import { Kafka } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
 import { messagesTable, recordRows, workbench } from '../workbench.ts'
@@ -34,7 +33,7 @@ const sales = Array.from({ length: orderCount }, (_, index) => ({
 }))
 
 async function fill(bootstrap: string): Promise<void> {
-  const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: 0 })
+  const kafka = patientKafka(bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const topic = (name: string, numPartitions: number) => ({ topic: name, numPartitions, replicationFactor: 1 })

@@ -1,10 +1,10 @@
 import { expect, type Locator, type Page } from '@playwright/test'
-import { type Consumer, Kafka, logLevel } from 'kafkajs'
+import type { Consumer } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
 import { cutControls } from '../cut-controls.ts'
+import { commitOffsets, createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { brokerRows, inspector, recordRows, typeToFind } from '../workbench.ts'
 
@@ -41,8 +41,8 @@ test.afterAll(async () => {
 })
 
 async function fill(): Promise<void> {
-  const client = (clientId: string) => new Kafka({ clientId, brokers: server.bootstrap.split(','), logLevel: logLevel.NOTHING })
-  const [admin, producer] = [client(markup).admin(), client(markup).producer()]
+  const kafka = patientKafka(server.bootstrap, { clientId: markup })
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const topics = [topic, plain].map(name => ({ topic: name, numPartitions: 1, replicationFactor: 3 }))
   await createTopics(admin, topics)
@@ -59,13 +59,9 @@ async function fill(): Promise<void> {
     ],
   })
   for (const groupId of [link, reordered, 'keys-only'])
-    await admin.setOffsets({
-      groupId,
-      topic: groupId === 'keys-only' ? plain : topic,
-      partitions: [{ partition: 0, offset: '1' }],
-    })
+    await commitOffsets(kafka, groupId, groupId === 'keys-only' ? plain : topic, [{ partition: 0, offset: '1' }])
   await Promise.all([admin.disconnect(), producer.disconnect()])
-  member = client(markup).consumer({ groupId: markup })
+  member = quickConsumer(kafka, markup)
   await member.connect()
   await member.subscribe({ topic, fromBeginning: true })
   const joined = new Promise(resolve => member.on(member.events.GROUP_JOIN, resolve))
