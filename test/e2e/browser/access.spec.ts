@@ -5,7 +5,7 @@ import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/s
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
 import { patientKafka } from '../kafka-client.ts'
-import { copiedText } from '../workbench.ts'
+import { copiedText, openWorkbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -17,7 +17,7 @@ test.beforeAll(async ({ browser }) => {
   await calls.call('topics.create', { connection: 'local', topic: 'orders', partitions: 1, replicationFactor: 1 })
   calls.close()
   page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await page.getByRole('tree').getByText('Access').click()
 })
 test.afterAll(async () => {

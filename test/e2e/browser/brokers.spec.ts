@@ -1,7 +1,7 @@
 import { expect, type Page, test } from '@playwright/test'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
-import { brokerRows, expectNothingCut, recordRows, workbench } from '../workbench.ts'
+import { brokerRows, expectNothingCut, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -17,7 +17,7 @@ test.afterAll(async () => {
 })
 
 test.beforeEach(async ({ page }) => {
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openOverview()
 })
 

@@ -5,7 +5,7 @@ import { recordedWorker, signIn } from '../../helpers/recorded-connect.ts'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { brokerRows, typeToFind } from '../workbench.ts'
+import { brokerRows, openWorkbench, typeToFind } from '../workbench.ts'
 
 let other: ServeProcess
 test.beforeAll(async ({ serve }) => {
@@ -18,8 +18,7 @@ test.afterAll(async () => {
 })
 
 test.beforeEach(async ({ page, serve }) => {
-  await page.goto(serve.workbench)
-  await expect(page.getByRole('tree')).toBeVisible()
+  await openWorkbench(page, serve.workbench)
   await openConnections(page)
 })
 

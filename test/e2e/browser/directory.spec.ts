@@ -1,13 +1,13 @@
 import { expect, test } from '@playwright/test'
 import { unpackRecording } from '../../helpers/recorded-directories.ts'
 import { removeDataFolder, startServe } from '../../helpers/serve-process.ts'
-import { recordRows } from '../workbench.ts'
+import { openWorkbench, recordRows } from '../workbench.ts'
 
 test('shows an opened directory of Apache Kafka as files, with what happened while its broker ran', async ({ page }) => {
   const recording = unpackRecording('kafka')
   const serve = await startServe({ open: recording.killed, args: ['--ui-port', '0'] })
   try {
-    await page.goto(serve.workbench)
+    await openWorkbench(page, serve.workbench)
     const tree = page.getByRole('tree')
     await expect(page.getByText('Files without a broker', { exact: true })).toBeVisible()
     await expect(page.getByRole('contentinfo', { name: 'Status' })).toContainText('files without a broker')

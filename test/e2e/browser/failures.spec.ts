@@ -7,7 +7,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, deleteTopic, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, messagesTable, recordRows, typeToFind } from '../workbench.ts'
+import { inspector, messagesTable, openWorkbench, recordRows, typeToFind } from '../workbench.ts'
 
 const readable = 'mixed-values'
 const doomed = 'doomed'
@@ -21,7 +21,7 @@ test.beforeAll(async ({ browser, serve }) => {
   server = serve
   await fill()
   page = await browser.newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await expect(page.getByRole('tree').getByText(readable)).toBeVisible()
 })
 test.afterAll(async () => {

@@ -5,7 +5,7 @@ import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
-import { brokerRows, inspector, messagesTable, recordRows } from '../workbench.ts'
+import { brokerRows, inspector, messagesTable, openWorkbench, recordRows } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -25,8 +25,7 @@ test.beforeAll(async ({ browser, serve }) => {
   connection = await connect(serve.workbench)
   page = await (await browser.newContext()).newPage()
   page.on('pageerror', error => problems.push(error.message))
-  await page.goto(serve.workbench)
-  await expect(page.getByRole('tree')).toBeVisible()
+  await openWorkbench(page, serve.workbench)
 })
 test.afterAll(async () => {
   await page.close()
@@ -192,7 +191,7 @@ test('keeps the last data of an unreachable cluster with its age, and recovers w
 
 test('runs separate scans in two windows, and closing one does not stop the other', async ({ serve }) => {
   const second = await page.context().newPage()
-  await second.goto(serve.workbench)
+  await openWorkbench(second, serve.workbench)
   await second.evaluate(hash => (location.hash = hash), `#/${connection}/topic/${topic}/messages`)
   const stripOf = (of: Page) => of.getByRole('group', { name: 'Scan', exact: true })
   const slow = slowFilter('offset >= 0', { every: 1, seconds: 60 })

@@ -4,7 +4,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { messagesInCorner, workbench } from '../workbench.ts'
+import { messagesInCorner, openWorkbench, workbench } from '../workbench.ts'
 
 const topic = 'parcels'
 const partitions = 3
@@ -50,7 +50,7 @@ async function committedOf(groupId: string): Promise<number[]> {
 const commitAt = (groupId: string, offset: string) => commitOffsets(kafka, groupId, topic, [{ partition: 0, offset }])
 
 async function openGroup(page: Page, group: string): Promise<void> {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await workbench(page).openGroup(group)
 }
 
@@ -64,7 +64,7 @@ const choose = async (page: Page, name: string, option: string) => {
 }
 
 test('lists groups with state, lag and trend, and shows a group id with markup as text', async ({ page }) => {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   const grid = page.getByRole('grid', { name: 'Groups' })
   const row = grid.getByRole('row').filter({ hasText: 'shippers' })
@@ -101,7 +101,7 @@ test('updates the lag while records are written, and reads out its values with t
 })
 
 test('tells what happened in the part of a chart that was dragged over, and goes back', async ({ page }) => {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Lag', { exact: true }).click()
   const chart = page.getByRole('group', { name: 'Lag of the chosen groups' })
   await expect(chart.locator('[data-line="shippers"]')).toBeVisible()
@@ -152,7 +152,7 @@ test('plans, applies and undoes a reset of an empty group', async ({ page }) => 
 
 test('warns about a group past the end in the list, on its page and in the plan', async ({ page }) => {
   await commitAt('beyond', '1000')
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   const row = page.getByRole('grid', { name: 'Groups' }).getByRole('row').filter({ hasText: 'beyond' })
   await expect(row).toContainText('past the end')
@@ -168,7 +168,7 @@ test('warns about a group past the end in the list, on its page and in the plan'
 
 test('sets offsets for a new group, and deletes those of a topic once it has no members', async ({ page }) => {
   const group = 'newcomers'
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   await page.getByRole('button', { name: 'Set offsets for a new group…' }).click()
   await page.getByRole('textbox', { name: 'Group ID' }).fill(group)

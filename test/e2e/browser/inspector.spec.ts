@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, recordRows, typeToFind, workbench } from '../workbench.ts'
+import { inspector, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
 
 const markup = '<img src=x onerror="window.hacked=1"><script>window.hacked=1</script>'
 const rowOf = (id: number) => `{"id":${id},"ledger":9007199254740993,"emoji":"🎉","total":129.90}`
@@ -16,7 +16,7 @@ test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
   await writeRecords(serve.bootstrap)
   page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openMessages('parts')
 })
 test.afterAll(() => page.close())

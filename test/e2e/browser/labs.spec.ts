@@ -1,12 +1,13 @@
 import { expect } from '@playwright/test'
 import { expectAccessible, expectContrast } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
+import { openWorkbench } from '../workbench.ts'
 
 test('predicts, runs and changes an experiment with the keyboard', async ({ page, serve }) => {
   await forgetSettings(serve)
   // Steps are then shown as soon as they come.
   await page.emulateMedia({ reducedMotion: 'reduce' })
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await page.getByRole('button', { name: 'Labs' }).press('Enter')
   await expect(page.getByRole('region', { name: 'Labs', exact: true })).toContainText('See how Kafka works')
   await expectAccessible(page)
@@ -44,7 +45,7 @@ test('predicts, runs and changes an experiment with the keyboard', async ({ page
 
 test('the producer lab shows what a setting does, and one record at every stage', async ({ page, serve }) => {
   await forgetSettings(serve)
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await page.getByRole('button', { name: 'Labs' }).press('Enter')
   await page.getByRole('button', { name: /^Producer lab/ }).press('Enter')
   const records = page.getByRole('group', { name: 'Records', exact: true })

@@ -4,7 +4,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { copiedText, messagesTable, recordRows, workbench } from '../workbench.ts'
+import { copiedText, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 const firstMs = Date.UTC(2026, 5, 1, 12)
 const hostile = '<b onclick="window.hacked=1">bold</b>'
@@ -22,7 +22,7 @@ test.beforeAll(async ({ browser, serve }) => {
     ...{ viewport: { width: 1440, height: 900 }, timezoneId: 'Europe/Berlin' },
     permissions: ['clipboard-read', 'clipboard-write'],
   })
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await expect(page.getByRole('tree').getByText('odd-things')).toBeVisible()
 })
 test.afterAll(() => page.close())

@@ -3,7 +3,7 @@ import kafkajs from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { createTopics, deleteTopic, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, messagesTable, recordRows, workbench } from '../workbench.ts'
+import { inspector, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 const topic = 'long-orders'
 const count = 6_000
@@ -17,7 +17,7 @@ test.beforeAll(async ({ browser, serve }) => {
   server = serve
   await fill()
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, timezoneId: 'UTC' })
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openMessages(topic)
 })
 test.afterAll(() => page.close())

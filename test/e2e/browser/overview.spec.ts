@@ -3,7 +3,7 @@ import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/s
 import { expectAccessible } from '../accessibility.ts'
 import { patientKafka } from '../kafka-client.ts'
 import { patient } from '../shared-serve.ts'
-import { brokerRows, copiedText, expectNothingCut, workbench } from '../workbench.ts'
+import { brokerRows, copiedText, expectNothingCut, openWorkbench, workbench } from '../workbench.ts'
 
 let serve: ServeProcess
 test.beforeAll(async () => {
@@ -16,7 +16,7 @@ test.afterAll(async () => {
 
 test.beforeEach(async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write'])
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openOverview()
 })
 

@@ -6,7 +6,7 @@ import type { Page } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, messagesTable, recordRows } from '../workbench.ts'
+import { inspector, messagesTable, openWorkbench, recordRows } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 let page: Page
@@ -18,7 +18,7 @@ test.beforeAll(async ({ browser, serve }) => {
   await createTopics(admin, [{ topic: 'sent', numPartitions: 3, replicationFactor: 3 }])
   await admin.disconnect()
   page = await (await browser.newContext()).newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await page.getByRole('tree').getByText('sent', { exact: true }).first().click()
   await page.getByRole('button', { name: 'Produce' }).first().click()
 })

@@ -7,7 +7,7 @@ import { expectAccessible } from '../accessibility.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
-import { messagesTable, recordRows, workbench } from '../workbench.ts'
+import { messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 const orderCount = 1_200
 const manyCount = 20_000
@@ -49,7 +49,7 @@ async function fill(bootstrap: string): Promise<void> {
 }
 
 async function open(page: Page, topic: string): Promise<void> {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await workbench(page).openMessages(topic)
 }
 const box = (page: Page): Locator => page.getByRole('search', { name: 'Scan topic' })

@@ -3,6 +3,7 @@ import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/s
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast } from '../accessibility.ts'
 import { test } from '../shared-serve.ts'
+import { openWorkbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -32,7 +33,7 @@ test.beforeAll(async ({ browser }) => {
   workbench.close()
   page = await (await browser.newContext()).newPage()
   page.on('pageerror', error => problems.push(error.message))
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
 })
 test.afterAll(async () => {
   await page.close()

@@ -6,7 +6,7 @@ import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts
 import { cutControls } from '../cut-controls.ts'
 import { commitOffsets, createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { brokerRows, inspector, recordRows, typeToFind } from '../workbench.ts'
+import { brokerRows, inspector, openWorkbench, recordRows, typeToFind } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -32,7 +32,7 @@ test.beforeAll(async ({ browser, serve }) => {
     dialogs.push(dialog.message())
     void dialog.dismiss()
   })
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await expect(page.getByRole('tree').getByText(plain)).toBeVisible()
 })
 test.afterAll(async () => {

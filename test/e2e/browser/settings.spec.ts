@@ -4,7 +4,7 @@ import { expect, type Page, test } from '@playwright/test'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { messagesInCorner } from '../workbench.ts'
+import { messagesInCorner, openWorkbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -20,8 +20,7 @@ test.afterAll(async () => {
   removeDataFolder(serve.dataFolder)
 })
 test.beforeEach(async ({ page }) => {
-  await page.goto(serve.workbench)
-  await page.getByRole('tree').waitFor()
+  await openWorkbench(page, serve.workbench)
   await page.evaluate(() => location.assign('#/settings'))
 })
 

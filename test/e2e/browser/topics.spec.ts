@@ -3,7 +3,7 @@ import type { Locator, Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { expectNothingCut, typeToFind, workbench } from '../workbench.ts'
+import { expectNothingCut, openWorkbench, typeToFind, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -12,7 +12,7 @@ let page: Page
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
   page = await browser.newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
 })
 test.afterAll(() => page.close())
 
