@@ -194,7 +194,7 @@ test('runs separate scans in two windows, and closing one does not stop the othe
   await openWorkbench(second, serve.workbench)
   await second.evaluate(hash => (location.hash = hash), `#/${connection}/topic/${topic}/messages`)
   const stripOf = (of: Page) => of.getByRole('group', { name: 'Scan', exact: true })
-  const slow = slowFilter('offset >= 0', { every: 1, seconds: 60 })
+  const slow = slowFilter('offset >= 0', { every: 1 })
   for (const window of [page, second]) {
     const bar = window.getByRole('search', { name: 'Scan topic' }).filter({ visible: true })
     await bar.getByRole('combobox', { name: 'Kind of filter' }).click()
@@ -202,6 +202,9 @@ test('runs separate scans in two windows, and closing one does not stop the othe
     await bar.locator('.monaco-editor').first().click()
     await window.keyboard.insertText(slow)
     await window.keyboard.press('Escape')
+  }
+  // Both start only now, because a scan may be over before the editor of the other window has loaded.
+  for (const window of [second, page]) {
     await window.getByRole('button', { name: 'Scan', exact: true }).filter({ visible: true }).click()
     await expect(window.getByRole('contentinfo')).toContainText(`scanning ${topic}`)
   }

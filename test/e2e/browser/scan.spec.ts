@@ -6,7 +6,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { slowFilter } from '../slow-filter.ts'
+import { hurriedFilters, slowFilter } from '../slow-filter.ts'
 import { messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 const orderCount = 1_200
@@ -142,8 +142,9 @@ test('tests a filter on the selected row, and explains an invalid one', async ({
 })
 
 test('keeps the matches of a cancelled scan, and continues it without a gap', async ({ page }) => {
+  const filters = await hurriedFilters(page)
   await open(page, 'many')
-  await typeExpression(page, slowFilter('offset % 50 === 0', { every: 50, seconds: 20 }))
+  await typeExpression(page, slowFilter('offset % 50 === 0', { every: 50 }))
   await scanButton(page).click()
   await expect(page.getByRole('contentinfo')).toContainText('scanning many')
   await expect(page.getByRole('status').filter({ hasText: /^[1-9]\d* found$/ })).toBeVisible()
@@ -151,6 +152,7 @@ test('keeps the matches of a cancelled scan, and continues it without a gap', as
   await expect(strip(page)).toContainText('cancelled')
   await expect(page.getByRole('contentinfo')).not.toContainText('scanning many')
   await expect(found(page, String(manyCount / 50))).toHaveCount(0)
+  filters.hurry()
   await strip(page).getByRole('button', { name: 'Resume' }).click()
   await expect(strip(page)).toContainText('done')
   await expect(found(page, String(manyCount / 50))).toBeVisible()
@@ -181,7 +183,7 @@ test('stops a filter that never ends, without affecting anything else', async ({
 
 test('keeps saved filters and an interrupted scan after a reload, and continues the scan', async ({ page }) => {
   await open(page, 'many')
-  await typeExpression(page, slowFilter('false', { every: 50, seconds: 100 }))
+  await typeExpression(page, slowFilter('false', { every: 50 }))
   await box(page).getByRole('button', { name: 'Saved filters' }).click()
   await page.getByRole('menuitem', { name: 'Save this filter' }).click()
   const dialog = page.getByRole('dialog', { name: 'Save filter' })
