@@ -1,7 +1,7 @@
 import { expect, type Page, test } from '@playwright/test'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
-import { brokerRows, expectNothingCut, openWorkbench, recordRows, workbench } from '../workbench.ts'
+import { brokerRows, expectNothingCut, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -108,10 +108,12 @@ test('reads the partition again once its broker is back', async ({ page }) => {
   await expect(row(page, 2)).toContainText('running')
   await expect(page.getByRole('heading', { name: /^All good/ })).toBeVisible()
   await open(page, 'split', 'messages')
+  // Refresh drops a reading that is still under way, so each one may end first.
   await expect(async () => {
     await panel(page).getByRole('button', { name: 'Refresh' }).click()
-    await expect(recordRows(page).filter({ hasText: 'split-' })).toHaveCount(6, { timeout: 2_000 })
-  }).toPass({ timeout: 45_000 })
+    await expect(messagesTable(page)).toHaveAttribute('aria-busy', 'false')
+    expect(await recordRows(page).filter({ hasText: 'split-' }).count()).toBe(6)
+  }).toPass({ timeout: 120_000 })
 })
 
 /** Writes some megabytes to broker 2 that no checkpoint covers, so that it has to check them after a kill. */
