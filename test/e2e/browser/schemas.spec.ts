@@ -18,6 +18,8 @@ const local = { connection: 'local', subject: 'orders-value', type: 'AVRO' } as 
 let serve: ServeProcess
 let page: Page
 const problems: string[] = []
+/** The requests of the page for a verdict on a draft. */
+const judged: string[] = []
 
 test.beforeAll(async ({ browser }) => {
   serve = await startServe({ args: ['--brokers', '1', '--registry-port', '0'] })
@@ -33,6 +35,9 @@ test.beforeAll(async ({ browser }) => {
   workbench.close()
   page = await (await browser.newContext()).newPage()
   page.on('pageerror', error => problems.push(error.message))
+  page.on('websocket', socket =>
+    socket.on('framesent', ({ payload }) => void (payload.includes('"registry.judge"') && judged.push(String(payload)))),
+  )
   await openWorkbench(page, serve.workbench)
 })
 test.afterAll(async () => {
@@ -102,6 +107,8 @@ test('says why a change is refused and which records it breaks, and registers on
   await press('Add field')
   await page.getByRole('textbox', { name: 'Name' }).fill('gift')
   await page.keyboard.press('Enter')
+  // The verdict on the draft before stays for a moment. Then Register is disabled until the new one comes, and would ignore the key.
+  await expect.poll(() => judged.at(-1)).toContain('gift')
   await expect(panel().getByRole('row', { name: 'gift' })).toContainText('new, which is fine')
   await expect(panel().getByText('Version 3 can be registered. It reads the only record.')).toBeVisible()
   await press('Register')
