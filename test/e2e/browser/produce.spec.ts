@@ -114,16 +114,22 @@ test('sends many records from a template in a transaction, and commits it on req
   await expect(progress).toContainText('committed')
   await expect(progress).toContainText('60 of 60')
 
-  // The lines of a file become the values, and a run that takes a while draws its latency.
+  // A run draws its latency from its second acknowledgement on. On a busy machine, those of a short run all come at once.
+  await box('Records').fill('10000')
+  await box('Per second').fill('5')
+  await choose('Transaction', /^No transaction/)
+  await page.getByRole('button', { name: 'Send records' }).click()
+  await expect(progress.getByRole('group', { name: 'Time from sending to acknowledgement' })).toBeVisible()
+  await page.getByRole('button', { name: 'Stop', exact: true }).click()
+  await expect(progress).toContainText('stopped')
+
+  // The lines of a file become the values.
   await page
     .locator('input[type=file]')
     .setInputFiles({ name: 'lines.txt', mimeType: 'text/plain', buffer: Buffer.from('1\n2\n3\n') })
   await expect(box('Value')).toHaveValue('{{line}}')
-  await box('Per second').fill('1')
-  await choose('Transaction', /^No transaction/)
   await page.getByRole('button', { name: 'Send records' }).click()
   await expect(progress).toContainText(/done.*Acknowledged3Rate/)
-  await expect(progress.getByRole('group', { name: 'Time from sending to acknowledgement' })).toBeVisible()
 })
 
 test('encodes a value with a schema of the folder, and names a field that does not match', async () => {
