@@ -236,7 +236,8 @@ test('can be used with the keyboard only: find a topic, read a record, scan, pro
   await tabTo(panel().getByRole('button', { name: 'Produce', exact: true }))
   await page.keyboard.press('Enter')
   await tabTo(panel().getByRole('textbox', { name: 'Value', exact: true }))
-  // The editor begins with the newest record.
+  // The editor begins with the newest record, which would end the selection if it came later.
+  await expect(panel().getByRole('textbox', { name: 'Value', exact: true })).toHaveValue(/"id": ?2/)
   await page.keyboard.press('Control+a')
   await page.keyboard.type('{"id":3}')
   await tabTo(panel().getByRole('button', { name: 'Send record' }))

@@ -226,8 +226,11 @@ test.describe('as a program', () => {
     await title('Overview – Local – Brokerbench')
     await press('CmdOrCtrl+2')
     await title('Topics – Local – Brokerbench')
+    // The filter comes with the list of topics, which may be later than the title.
+    const filter = page.getByRole('searchbox', { name: 'Filter topics' })
+    await expect(filter).toBeVisible()
     await press('CmdOrCtrl+F')
-    await expect(page.getByRole('searchbox', { name: 'Filter topics' })).toBeFocused()
+    await expect(filter).toBeFocused()
     await press('CmdOrCtrl+3')
     await title('Groups – Local – Brokerbench')
     await press('CmdOrCtrl+,')
