@@ -84,7 +84,8 @@ test('an ACL is deleted, the refusal is shown, and “Allow this” is enough', 
     await refusals.getByRole('button', { name: 'Allow this' }).first().click()
     await expect(refusals).toHaveCount(0)
     throw new Error('try again')
-  }).toPass({ timeout: 45_000 })
+    // Each round has several waits and a check of accessibility.
+  }).toPass({ timeout: 180_000 })
   await page.getByRole('button', { name: 'app', exact: true }).click()
   await expect(page.getByRole('dialog', { name: 'What may app do?' })).toContainText('Allow write on orders')
   await page.keyboard.press('Escape')

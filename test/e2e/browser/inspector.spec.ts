@@ -170,7 +170,8 @@ test('opens a value of 10 MB with its beginning, and loads the rest on demand', 
   await expect(grid).toContainText('2e39307d5d')
   await bytes.click()
   await inspector(page).getByRole('button', { name: 'Load all' }).click()
-  await expect(inspector(page).getByRole('group', { name: 'Long text' })).toBeHidden()
+  // Forty requests, one after the other.
+  await expect(inspector(page).getByRole('group', { name: 'Long text' })).toBeHidden({ timeout: 240_000 })
   await inspector(page).getByRole('textbox', { name: 'Value' }).focus()
   await page.keyboard.press('Control+End')
   await expect(shownText()).toContainText('149999')

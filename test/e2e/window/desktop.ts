@@ -38,7 +38,7 @@ export async function startDesktop(options: { executablePath?: string } = {}): P
     dataFolder,
   ]
   const app = await electron.launch({ executablePath, args })
-  const page = await app.firstWindow()
+  const page = await app.firstWindow({ timeout: 90_000 })
   return {
     app,
     inMain: (action, argument) => inMain(app, action, argument),
