@@ -183,7 +183,7 @@ test('stops a filter that never ends, without affecting anything else', async ({
 
 test('keeps saved filters and an interrupted scan after a reload, and continues the scan', async ({ page }) => {
   await open(page, 'many')
-  await typeExpression(page, slowFilter('false', { every: 50 }))
+  await typeExpression(page, slowFilter('false', { every: 5 }))
   await box(page).getByRole('button', { name: 'Saved filters' }).click()
   await page.getByRole('menuitem', { name: 'Save this filter' }).click()
   const dialog = page.getByRole('dialog', { name: 'Save filter' })
