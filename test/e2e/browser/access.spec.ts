@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, type Page, test } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
-import { copiedText } from '../workbench.ts'
+import { patientKafka } from '../kafka-client.ts'
+import { copiedText, openWorkbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -17,7 +17,7 @@ test.beforeAll(async ({ browser }) => {
   await calls.call('topics.create', { connection: 'local', topic: 'orders', partitions: 1, replicationFactor: 1 })
   calls.close()
   page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await page.getByRole('tree').getByText('Access').click()
 })
 test.afterAll(async () => {
@@ -32,8 +32,8 @@ const clientFile = (name: string) => readFileSync(join(serve.dataFolder, 'securi
 /** Writes one record with the settings that the page handed over. */
 async function produce(settings: string): Promise<void> {
   const value = (name: string) => new RegExp(`^${name}=(.+)$`, 'm').exec(settings)?.[1] ?? ''
-  const kafka = new Kafka({
-    ...{ clientId: 'shop', brokers: value('bootstrap.servers').split(','), logLevel: logLevel.NOTHING, retry: { retries: 0 } },
+  const kafka = patientKafka(value('bootstrap.servers'), {
+    ...{ clientId: 'shop', retry: { retries: 0 } },
     ssl: { ca: readFileSync(value('ssl.ca.location'), 'utf8') },
     sasl: { mechanism: 'scram-sha-512', username: value('sasl.username'), password: passwordIn(settings) },
   })
@@ -84,7 +84,8 @@ test('an ACL is deleted, the refusal is shown, and “Allow this” is enough', 
     await refusals.getByRole('button', { name: 'Allow this' }).first().click()
     await expect(refusals).toHaveCount(0)
     throw new Error('try again')
-  }).toPass({ timeout: 45_000 })
+    // Each round has several waits and a check of accessibility.
+  }).toPass({ timeout: 180_000 })
   await page.getByRole('button', { name: 'app', exact: true }).click()
   await expect(page.getByRole('dialog', { name: 'What may app do?' })).toContainText('Allow write on orders')
   await page.keyboard.press('Escape')

@@ -1,7 +1,7 @@
 import { expect, type Page, test } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
-import { brokerRows, expectNothingCut, recordRows, workbench } from '../workbench.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
+import { brokerRows, expectNothingCut, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -17,13 +17,13 @@ test.afterAll(async () => {
 })
 
 test.beforeEach(async ({ page }) => {
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openOverview()
 })
 
 /** All brokers have `whole`. One partition of `split` is only on broker 2. */
 async function fill(): Promise<void> {
-  const kafka = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(serve.bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const replicaAssignment = [
@@ -34,7 +34,7 @@ async function fill(): Promise<void> {
     { topic: 'whole', numPartitions: 3, replicationFactor: 3 },
     { topic: 'split', replicaAssignment },
   ]
-  await admin.createTopics({ topics, waitForLeaders: true })
+  await createTopics(admin, topics)
   for (const topic of ['whole', 'split']) {
     const messages = Array.from({ length: 6 }, (_, index) => ({ key: `${topic}-${index}`, value: 'x', partition: index % 2 }))
     await producer.send({ topic, messages })
@@ -108,19 +108,21 @@ test('reads the partition again once its broker is back', async ({ page }) => {
   await expect(row(page, 2)).toContainText('running')
   await expect(page.getByRole('heading', { name: /^All good/ })).toBeVisible()
   await open(page, 'split', 'messages')
+  // Refresh drops a reading that is still under way, so each one may end first.
   await expect(async () => {
     await panel(page).getByRole('button', { name: 'Refresh' }).click()
-    await expect(recordRows(page).filter({ hasText: 'split-' })).toHaveCount(6, { timeout: 2_000 })
-  }).toPass({ timeout: 45_000 })
+    await expect(messagesTable(page)).toHaveAttribute('aria-busy', 'false')
+    expect(await recordRows(page).filter({ hasText: 'split-' }).count()).toBe(6)
+  }).toPass({ timeout: 120_000 })
 })
 
 /** Writes some megabytes to broker 2 that no checkpoint covers, so that it has to check them after a kill. */
 async function fillUnflushed(): Promise<void> {
-  const kafka = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(serve.bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const replicaAssignment = [{ partition: 0, replicas: [2] }]
-  await admin.createTopics({ topics: [{ topic: 'large', replicaAssignment }], waitForLeaders: true })
+  await createTopics(admin, [{ topic: 'large', replicaAssignment }])
   for (let sent = 0; sent < 20; sent += 1) await producer.send({ topic: 'large', messages: [{ value: 'x'.repeat(900_000) }] })
   await Promise.all([admin.disconnect(), producer.disconnect()])
 }

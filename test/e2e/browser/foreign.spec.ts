@@ -1,10 +1,11 @@
 import { expect, type Page } from '@playwright/test'
-import { type Consumer, Kafka, logLevel } from 'kafkajs'
+import type { Consumer } from 'kafkajs'
 import { startProxiedBroker, type ProxiedBroker } from '../../helpers/proxied-broker.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
-import { brokerRows, inspector, messagesTable, recordRows } from '../workbench.ts'
+import { brokerRows, inspector, messagesTable, openWorkbench, recordRows } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -24,8 +25,7 @@ test.beforeAll(async ({ browser, serve }) => {
   connection = await connect(serve.workbench)
   page = await (await browser.newContext()).newPage()
   page.on('pageerror', error => problems.push(error.message))
-  await page.goto(serve.workbench)
-  await expect(page.getByRole('tree')).toBeVisible()
+  await openWorkbench(page, serve.workbench)
 })
 test.afterAll(async () => {
   await page.close()
@@ -34,18 +34,12 @@ test.afterAll(async () => {
   expect(problems).toEqual([])
 })
 
-const others = () =>
-  new Kafka({
-    clientId: 'others',
-    brokers: [broker.bootstrap],
-    logLevel: logLevel.NOTHING,
-    retry: { retries: 20 },
-  })
+const others = () => patientKafka(broker.bootstrap, { clientId: 'others' })
 
 async function fill(): Promise<void> {
   const [admin, producer] = [others().admin(), others().producer()]
   await Promise.all([admin.connect(), producer.connect()])
-  await admin.createTopics({ topics: [{ topic, numPartitions: 2, replicationFactor: 1 }], waitForLeaders: true })
+  await createTopics(admin, [{ topic, numPartitions: 2, replicationFactor: 1 }])
   const messages = Array.from({ length: 40 }, (_, index) => ({
     key: `K-${index}`,
     value: `{"id":${index}}`,
@@ -53,7 +47,7 @@ async function fill(): Promise<void> {
   }))
   await producer.send({ topic, messages })
   await Promise.all([admin.disconnect(), producer.disconnect()])
-  member = others().consumer({ groupId: group })
+  member = quickConsumer(others(), group)
   await member.connect()
   await member.subscribe({ topic, fromBeginning: true })
   const joined = new Promise(resolve => member.on(member.events.GROUP_JOIN, resolve))
@@ -197,10 +191,10 @@ test('keeps the last data of an unreachable cluster with its age, and recovers w
 
 test('runs separate scans in two windows, and closing one does not stop the other', async ({ serve }) => {
   const second = await page.context().newPage()
-  await second.goto(serve.workbench)
+  await openWorkbench(second, serve.workbench)
   await second.evaluate(hash => (location.hash = hash), `#/${connection}/topic/${topic}/messages`)
   const stripOf = (of: Page) => of.getByRole('group', { name: 'Scan', exact: true })
-  const slow = slowFilter('offset >= 0', { every: 1, seconds: 60 })
+  const slow = slowFilter('offset >= 0', { every: 1 })
   for (const window of [page, second]) {
     const bar = window.getByRole('search', { name: 'Scan topic' }).filter({ visible: true })
     await bar.getByRole('combobox', { name: 'Kind of filter' }).click()
@@ -208,6 +202,9 @@ test('runs separate scans in two windows, and closing one does not stop the othe
     await bar.locator('.monaco-editor').first().click()
     await window.keyboard.insertText(slow)
     await window.keyboard.press('Escape')
+  }
+  // Both start only now, because a scan may be over before the editor of the other window has loaded.
+  for (const window of [second, page]) {
     await window.getByRole('button', { name: 'Scan', exact: true }).filter({ visible: true }).click()
     await expect(window.getByRole('contentinfo')).toContainText(`scanning ${topic}`)
   }

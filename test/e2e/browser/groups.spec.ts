@@ -1,10 +1,10 @@
 import { expect, type Page } from '@playwright/test'
-import { type Consumer, Kafka, logLevel, type Producer } from 'kafkajs'
+import type { Consumer, Kafka, Producer } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { commitOffsets, createTopics, patientKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { messagesInCorner, workbench } from '../workbench.ts'
+import { messagesInCorner, openWorkbench, workbench } from '../workbench.ts'
 
 const topic = 'parcels'
 const partitions = 3
@@ -18,13 +18,13 @@ let producer: Producer
 test.beforeAll(async ({ serve }) => {
   await forgetSettings(serve)
   server = serve
-  kafka = new Kafka({ clientId: 'spec', brokers: server.bootstrap.split(','), logLevel: logLevel.NOTHING })
+  kafka = patientKafka(server.bootstrap, { clientId: 'spec' })
   const admin = kafka.admin()
   producer = kafka.producer()
   await Promise.all([admin.connect(), producer.connect()])
   await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 3 }])
   await append(perPartition)
-  for (const groupId of ['shippers', hostile]) await admin.setOffsets({ groupId, topic, partitions: positions('10') })
+  for (const groupId of ['shippers', hostile]) await commitOffsets(kafka, groupId, topic, positions('10'))
   await admin.disconnect()
 })
 test.afterAll(() => producer.disconnect())
@@ -47,15 +47,10 @@ async function committedOf(groupId: string): Promise<number[]> {
   return (found?.partitions ?? []).toSorted((a, b) => a.partition - b.partition).map(({ offset }) => Number(offset))
 }
 
-async function commitAt(groupId: string, offset: string): Promise<void> {
-  const admin = kafka.admin()
-  await admin.connect()
-  await admin.setOffsets({ groupId, topic, partitions: [{ partition: 0, offset }] })
-  await admin.disconnect()
-}
+const commitAt = (groupId: string, offset: string) => commitOffsets(kafka, groupId, topic, [{ partition: 0, offset }])
 
 async function openGroup(page: Page, group: string): Promise<void> {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await workbench(page).openGroup(group)
 }
 
@@ -69,7 +64,7 @@ const choose = async (page: Page, name: string, option: string) => {
 }
 
 test('lists groups with state, lag and trend, and shows a group id with markup as text', async ({ page }) => {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   const grid = page.getByRole('grid', { name: 'Groups' })
   const row = grid.getByRole('row').filter({ hasText: 'shippers' })
@@ -106,7 +101,7 @@ test('updates the lag while records are written, and reads out its values with t
 })
 
 test('tells what happened in the part of a chart that was dragged over, and goes back', async ({ page }) => {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Lag', { exact: true }).click()
   const chart = page.getByRole('group', { name: 'Lag of the chosen groups' })
   await expect(chart.locator('[data-line="shippers"]')).toBeVisible()
@@ -157,7 +152,7 @@ test('plans, applies and undoes a reset of an empty group', async ({ page }) => 
 
 test('warns about a group past the end in the list, on its page and in the plan', async ({ page }) => {
   await commitAt('beyond', '1000')
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   const row = page.getByRole('grid', { name: 'Groups' }).getByRole('row').filter({ hasText: 'beyond' })
   await expect(row).toContainText('past the end')
@@ -173,7 +168,7 @@ test('warns about a group past the end in the list, on its page and in the plan'
 
 test('sets offsets for a new group, and deletes those of a topic once it has no members', async ({ page }) => {
   const group = 'newcomers'
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   await page.getByRole('button', { name: 'Set offsets for a new group…' }).click()
   await page.getByRole('textbox', { name: 'Group ID' }).fill(group)
@@ -234,7 +229,7 @@ test('blocks the reset of an active group, names its members, and allows it once
 })
 
 async function joined(groupId: string): Promise<Consumer> {
-  const consumer = kafka.consumer({ groupId })
+  const consumer = quickConsumer(kafka, groupId)
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })
   const read = new Set<number>()

@@ -1,10 +1,9 @@
 import { expect } from '@playwright/test'
 import type { Page } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, recordRows, typeToFind, workbench } from '../workbench.ts'
+import { inspector, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
 
 const markup = '<img src=x onerror="window.hacked=1"><script>window.hacked=1</script>'
 const rowOf = (id: number) => `{"id":${id},"ledger":9007199254740993,"emoji":"🎉","total":129.90}`
@@ -17,13 +16,13 @@ test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
   await writeRecords(serve.bootstrap)
   page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openMessages('parts')
 })
 test.afterAll(() => page.close())
 
 async function writeRecords(bootstrap: string): Promise<void> {
-  const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: logLevel.NOTHING })
+  const kafka = patientKafka(bootstrap)
   const admin = kafka.admin()
   await admin.connect()
   const configEntries = [{ name: 'max.message.bytes', value: '33554432' }]
@@ -171,7 +170,8 @@ test('opens a value of 10 MB with its beginning, and loads the rest on demand', 
   await expect(grid).toContainText('2e39307d5d')
   await bytes.click()
   await inspector(page).getByRole('button', { name: 'Load all' }).click()
-  await expect(inspector(page).getByRole('group', { name: 'Long text' })).toBeHidden()
+  // Forty requests, one after the other.
+  await expect(inspector(page).getByRole('group', { name: 'Long text' })).toBeHidden({ timeout: 240_000 })
   await inspector(page).getByRole('textbox', { name: 'Value' }).focus()
   await page.keyboard.press('Control+End')
   await expect(shownText()).toContainText('149999')

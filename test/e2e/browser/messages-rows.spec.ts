@@ -2,9 +2,9 @@ import { expect, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { copiedText, messagesTable, recordRows, workbench } from '../workbench.ts'
+import { copiedText, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 const firstMs = Date.UTC(2026, 5, 1, 12)
 const hostile = '<b onclick="window.hacked=1">bold</b>'
@@ -16,13 +16,13 @@ let kafka: kafkajs.Kafka
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
   server = serve
-  kafka = new kafkajs.Kafka({ brokers: server.bootstrap.split(','), logLevel: kafkajs.logLevel.NOTHING })
+  kafka = patientKafka(server.bootstrap)
   await fill()
   page = await browser.newPage({
     ...{ viewport: { width: 1440, height: 900 }, timezoneId: 'Europe/Berlin' },
     permissions: ['clipboard-read', 'clipboard-write'],
   })
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await expect(page.getByRole('tree').getByText('odd-things')).toBeVisible()
 })
 test.afterAll(() => page.close())

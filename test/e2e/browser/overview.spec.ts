@@ -1,9 +1,9 @@
 import { expect, type Locator, type Page, test } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
+import { patientKafka } from '../kafka-client.ts'
 import { patient } from '../shared-serve.ts'
-import { brokerRows, copiedText, expectNothingCut, workbench } from '../workbench.ts'
+import { brokerRows, copiedText, expectNothingCut, openWorkbench, workbench } from '../workbench.ts'
 
 let serve: ServeProcess
 test.beforeAll(async () => {
@@ -16,7 +16,7 @@ test.afterAll(async () => {
 
 test.beforeEach(async ({ page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write'])
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await workbench(page).openOverview()
 })
 
@@ -37,6 +37,8 @@ test('leads in three steps from demo data to the code for a client', async ({ pa
   const steps = page.getByRole('region', { name: 'Get started' })
   await expect(steps.getByRole('button', { name: 'Open orders' })).toBeDisabled()
   await steps.getByRole('button', { name: 'Load demo data' }).click()
+  // The button is enabled with the first topic, but a look at it counts only once the shop runs.
+  await expect(page.getByRole('region', { name: 'Sample shop' }).getByText(/[1-9][\d,]* records produced/)).toBeVisible()
   await steps.getByRole('button', { name: 'Open orders' }).click()
   await expect(page.getByRole('region', { name: 'orders' })).toBeVisible()
   await workbench(page).openOverview()
@@ -144,7 +146,7 @@ test('closes the streams of a hidden tab, and opens them again when it is active
 
 /** Creates the topic by writing to it, as people do when they first try a client. */
 async function writeToNewTopic(topic: string): Promise<void> {
-  const producer = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING }).producer()
+  const producer = patientKafka(serve.bootstrap).producer()
   await producer.connect()
   await producer.send({ topic, messages: Array.from({ length: 500 }, (_, index) => ({ value: `${index}` })) })
   await producer.disconnect()

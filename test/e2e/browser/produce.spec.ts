@@ -3,23 +3,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
 import type { Page } from '@playwright/test'
-import { Kafka, logLevel } from 'kafkajs'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, messagesTable, recordRows } from '../workbench.ts'
+import { inspector, messagesTable, openWorkbench, recordRows } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 let page: Page
 
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
-  const admin = new Kafka({ brokers: serve.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin()
+  const admin = patientKafka(serve.bootstrap).admin()
   await admin.connect()
   await createTopics(admin, [{ topic: 'sent', numPartitions: 3, replicationFactor: 3 }])
   await admin.disconnect()
   page = await (await browser.newContext()).newPage()
-  await page.goto(serve.workbench)
+  await openWorkbench(page, serve.workbench)
   await page.getByRole('tree').getByText('sent', { exact: true }).first().click()
   await page.getByRole('button', { name: 'Produce' }).first().click()
 })
@@ -115,16 +114,22 @@ test('sends many records from a template in a transaction, and commits it on req
   await expect(progress).toContainText('committed')
   await expect(progress).toContainText('60 of 60')
 
-  // The lines of a file become the values, and a run that takes a while draws its latency.
+  // A run draws its latency from its second acknowledgement on. On a busy machine, those of a short run all come at once.
+  await box('Records').fill('10000')
+  await box('Per second').fill('5')
+  await choose('Transaction', /^No transaction/)
+  await page.getByRole('button', { name: 'Send records' }).click()
+  await expect(progress.getByRole('group', { name: 'Time from sending to acknowledgement' })).toBeVisible()
+  await page.getByRole('button', { name: 'Stop', exact: true }).click()
+  await expect(progress).toContainText('stopped')
+
+  // The lines of a file become the values.
   await page
     .locator('input[type=file]')
     .setInputFiles({ name: 'lines.txt', mimeType: 'text/plain', buffer: Buffer.from('1\n2\n3\n') })
   await expect(box('Value')).toHaveValue('{{line}}')
-  await box('Per second').fill('1')
-  await choose('Transaction', /^No transaction/)
   await page.getByRole('button', { name: 'Send records' }).click()
   await expect(progress).toContainText(/done.*Acknowledged3Rate/)
-  await expect(progress.getByRole('group', { name: 'Time from sending to acknowledgement' })).toBeVisible()
 })
 
 test('encodes a value with a schema of the folder, and names a field that does not match', async () => {

@@ -2,13 +2,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect } from '@playwright/test'
 import type { Locator, Page } from '@playwright/test'
-import { Kafka } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics } from '../created-topics.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { slowFilter } from '../slow-filter.ts'
-import { messagesTable, recordRows, workbench } from '../workbench.ts'
+import { hurriedFilters, slowFilter } from '../slow-filter.ts'
+import { messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 const orderCount = 1_200
 const manyCount = 20_000
@@ -34,7 +33,7 @@ const sales = Array.from({ length: orderCount }, (_, index) => ({
 }))
 
 async function fill(bootstrap: string): Promise<void> {
-  const kafka = new Kafka({ brokers: bootstrap.split(','), logLevel: 0 })
+  const kafka = patientKafka(bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
   const topic = (name: string, numPartitions: number) => ({ topic: name, numPartitions, replicationFactor: 1 })
@@ -50,7 +49,7 @@ async function fill(bootstrap: string): Promise<void> {
 }
 
 async function open(page: Page, topic: string): Promise<void> {
-  await page.goto(server.workbench)
+  await openWorkbench(page, server.workbench)
   await workbench(page).openMessages(topic)
 }
 const box = (page: Page): Locator => page.getByRole('search', { name: 'Scan topic' })
@@ -143,8 +142,9 @@ test('tests a filter on the selected row, and explains an invalid one', async ({
 })
 
 test('keeps the matches of a cancelled scan, and continues it without a gap', async ({ page }) => {
+  const filters = await hurriedFilters(page)
   await open(page, 'many')
-  await typeExpression(page, slowFilter('offset % 50 === 0', { every: 50, seconds: 20 }))
+  await typeExpression(page, slowFilter('offset % 50 === 0', { every: 50 }))
   await scanButton(page).click()
   await expect(page.getByRole('contentinfo')).toContainText('scanning many')
   await expect(page.getByRole('status').filter({ hasText: /^[1-9]\d* found$/ })).toBeVisible()
@@ -152,6 +152,7 @@ test('keeps the matches of a cancelled scan, and continues it without a gap', as
   await expect(strip(page)).toContainText('cancelled')
   await expect(page.getByRole('contentinfo')).not.toContainText('scanning many')
   await expect(found(page, String(manyCount / 50))).toHaveCount(0)
+  filters.hurry()
   await strip(page).getByRole('button', { name: 'Resume' }).click()
   await expect(strip(page)).toContainText('done')
   await expect(found(page, String(manyCount / 50))).toBeVisible()
@@ -182,7 +183,7 @@ test('stops a filter that never ends, without affecting anything else', async ({
 
 test('keeps saved filters and an interrupted scan after a reload, and continues the scan', async ({ page }) => {
   await open(page, 'many')
-  await typeExpression(page, slowFilter('false', { every: 50, seconds: 100 }))
+  await typeExpression(page, slowFilter('false', { every: 5 }))
   await box(page).getByRole('button', { name: 'Saved filters' }).click()
   await page.getByRole('menuitem', { name: 'Save this filter' }).click()
   const dialog = page.getByRole('dialog', { name: 'Save filter' })
