@@ -19,8 +19,11 @@ export function useRestoredTabs(hasConnections: boolean): boolean {
       const [info] = await Promise.all([bridge.call('app.info', undefined), loadPreferences()])
       if (isGone) return
       const kept = usePreferences.getState().preferences.window[tabsKey]
+      // The tree is there before the tabs, and somebody may have opened a page from it.
+      const chosen = useTabs.getState().tabs.toSorted((a, b) => a.usedAt - b.usedAt)
       if (kept !== undefined) useTabs.setState(tabsFromText(kept))
       openRequestedPage()
+      for (const { route } of chosen) openPage(route)
       const known = new Set(useConnections.getState().connections.map(({ id }) => id))
       useTabs.setState(state => withoutGone(state, known))
       const { activeId } = useTabs.getState()

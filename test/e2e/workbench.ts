@@ -15,7 +15,7 @@ export interface Workbench {
   openGroup(group: string): Promise<void>
 }
 
-/** Resolves when the tabs of the last visit are restored. The tree is there earlier, but a page opened before that would be replaced. */
+/** Resolves when the tabs of the last visit are restored. The tree is there earlier. */
 export async function openWorkbench(page: Page, address: string): Promise<void> {
   await page.goto(address)
   await expect(page.getByRole('tabpanel').first()).toBeVisible()

@@ -57,8 +57,10 @@ export function FirstStepsCard({ connection }: { readonly connection: string }) 
 
 const toneOf = (name: StepName, { next }: FirstStepsState) => (next === name ? 'primary' : 'plain')
 
-function openOrders(connection: string, shop: SampleShopView, { memory }: FirstStepsState): void {
+function openOrders(connection: string, shop: SampleShopView, { memory, remember }: FirstStepsState): void {
   const topics = shop.topics.length > 0 ? shop.topics : memory.demo
+  // The shop may still be starting, and this card does not see it run once another page is in front.
+  remember({ demo: topics })
   const topic = topics.find(name => name.includes('orders')) ?? topics[0]
   if (topic !== undefined) openPage({ kind: 'topic', connection, topic, view: 'messages' })
 }

@@ -90,6 +90,12 @@ test('updates the lag while records are written, and reads out its values with t
   await append(20)
   await expect(behind).toContainText(String(before + 20 * partitions))
   await expect(line).not.toHaveAttribute('d', path ?? '')
+  // The values follow the time that moves under a resting pointer.
+  const { width = 0 } = (await chart.boundingBox()) ?? {}
+  await chart.hover({ position: { x: width - 62, y: 60 } })
+  const moment = chart.getByRole('status').getByText(/\d\d:\d\d:\d\d$/)
+  await expect(moment).not.toHaveText(await moment.innerText())
+  await page.mouse.move(0, 0)
   await chart.getByRole('application').focus()
   await page.keyboard.press('ArrowRight')
   await expect(chart.getByRole('status')).toContainText('Partition 0')
@@ -100,7 +106,18 @@ test('updates the lag while records are written, and reads out its values with t
   await expect(chart.locator('[data-line]')).toHaveCount(partitions)
 })
 
+/** The page takes its time from the lines of lag, whose times are moved forward by `aheadMs`. */
+async function shiftedSamples(page: Page): Promise<{ aheadMs: number }> {
+  const samples = { aheadMs: 0 }
+  const shifted = (times: string) => times.replaceAll(/\d+/g, time => String(Number(time) + samples.aheadMs))
+  await page.routeWebSocket('**/bridge', window => {
+    window.connectToServer().onMessage(message => window.send(String(message).replaceAll(/"atMs":\[[\d,]*\]/g, shifted)))
+  })
+  return samples
+}
+
 test('tells what happened in the part of a chart that was dragged over, and goes back', async ({ page }) => {
+  const samples = await shiftedSamples(page)
   await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Lag', { exact: true }).click()
   const chart = page.getByRole('group', { name: 'Lag of the chosen groups' })
@@ -122,6 +139,11 @@ test('tells what happened in the part of a chart that was dragged over, and goes
   await page.getByRole('slider').first().press('ArrowLeft')
   await page.keyboard.press('ArrowLeft')
   await expect(period).not.toContainText(start)
+  // Every minute, the overview gets new limits.
+  const place = () => page.getByRole('slider').first().getAttribute('aria-valuenow')
+  const before = await place()
+  samples.aheadMs = 60_000
+  await expect.poll(place).not.toBe(before)
   await expect(page.getByRole('slider').first()).toBeFocused()
   await expectAccessible(page, shown)
   await chart.dblclick()

@@ -127,6 +127,12 @@ const narrow = { width: 720, height: 700 }
 /** Pictures get their sizes a moment after the page. */
 const expectNoControlCut = (where: string) => expect.poll(() => page.evaluate(cutControls), { message: where }).toEqual([])
 
+/** These lists leave out their spare columns instead. */
+const tablesTooWide = () =>
+  panel()
+    .getByRole('grid')
+    .evaluateAll(grids => grids.filter(grid => grid.scrollWidth > grid.clientWidth).length)
+
 test('shows hostile names as text on every other screen, and cuts no button in a narrow window', async () => {
   await page.setViewportSize(narrow)
   const screens: readonly (readonly [string[], () => Locator])[] = [
@@ -170,6 +176,7 @@ test('shows hostile names as text on every other screen, and cuts no button in a
     await expect(shown().first()).toBeVisible()
     await expectNothingInterpreted()
     await expectNoControlCut(parts.join(' ').slice(-80))
+    if (['consumers', 'transactions'].includes(parts.at(-1) ?? '')) await expect.poll(tablesTooWide).toBe(0)
   }
   await tab('Members')
   await expect(panel().getByText(markup).first()).toBeVisible()

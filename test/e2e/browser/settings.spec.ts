@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, rmdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, type Page, test } from '@playwright/test'
+import { deferred } from '../../../src-main/base/deferred.ts'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
@@ -29,6 +30,26 @@ const dialog = (page: Page) => page.getByRole('dialog', { name: 'Reset the local
 const resetButton = (page: Page) => dialog(page).getByRole('button', { name: 'Reset the cluster' })
 const clusterId = () => JSON.parse(readFileSync(join(serve.dataFolder, 'cluster.json'), 'utf8')).clusterId
 const confirmField = (page: Page) => dialog(page).getByRole('textbox', { name: /^Type “/ })
+
+test('keeps a page that is opened from the tree before the tabs are restored', async ({ context }) => {
+  const calls = await connectWorkbench(serve.workbench)
+  await expect.poll(() => calls.call('settings.read', undefined)).toHaveProperty('window.tabs')
+  calls.close()
+  const page = await context.newPage()
+  const { promise: clicked, resolve } = deferred<void>()
+  await page.routeWebSocket('**/bridge', window => {
+    const server = window.connectToServer()
+    window.onMessage(message => {
+      if (String(message).includes('"settings.read"')) void clicked.then(() => server.send(message))
+      else server.send(message)
+    })
+  })
+  await page.goto(serve.workbench)
+  await page.getByRole('tree').getByText('Lag', { exact: true }).click()
+  resolve()
+  await expect(page.getByRole('navigation', { name: 'Open tabs' }).getByText('Overview')).toBeVisible()
+  await expect(page).toHaveTitle(/^Lag/)
+})
 
 test('lists what a reset deletes, asks for the name of the directory, and starts a new cluster', async ({ page }) => {
   const before = clusterId()

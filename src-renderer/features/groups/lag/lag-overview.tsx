@@ -2,6 +2,7 @@ import { useMemo } from 'react'
 import { useCall } from '../../../bridge/use-call.ts'
 import { useShownRange } from '../../../charts/shown-range.ts'
 import { ZoomOverview } from '../../../charts/zoom-overview.tsx'
+import { useLast } from '../../../widgets/use-settled.ts'
 import { texts } from '../texts.ts'
 
 const minuteMs = 60_000
@@ -19,7 +20,9 @@ export function LagOverview({ connection, group, nowMs }: LagOverviewProps) {
   const toMs = Math.ceil(nowMs / minuteMs) * minuteMs
   const fromMs = Math.min(toMs - spanMs, zoom?.fromMs ?? toMs)
   const limits = useMemo(() => ({ fromMs: Math.max(0, Math.floor(fromMs / minuteMs) * minuteMs), toMs }), [fromMs, toMs])
-  const samples = useCall('timeline.lag', zoom === null ? null : { connection, group, ...limits, max: 240 }).data?.samples
+  const { data } = useCall('timeline.lag', zoom === null ? null : { connection, group, ...limits, max: 240 })
+  // The limits move on every minute. Without the last answer the picture would go, and with it the focus or a drag.
+  const samples = useLast(data)?.samples
   const series = useMemo(
     () => ({
       ...{ id: 'lag', name: texts.lag.total, colour: 'var(--behind)' },
