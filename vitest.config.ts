@@ -9,6 +9,7 @@ const project = (name: string, options: { folder?: string; exclude?: string[]; t
   test: {
     name,
     include: [`test/${options.folder ?? name}/**/*.test.{ts,tsx}`],
+    setupFiles: ['test/setup/property-seed.ts'],
     exclude: options.exclude ?? [],
     testTimeout: options.timeoutMs ?? 30_000,
     hookTimeout: options.timeoutMs ?? 30_000,

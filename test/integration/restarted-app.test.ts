@@ -66,16 +66,19 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
   await admin.disconnect()
   expect(await hasOtherClients(app)).toBe(true)
   await app.close()
+  const closedMs = Date.now()
 
   app = await openLocalWorkbench(folder, options)
   await app.host.start()
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.hasGaps, patience).toBe(true)
   await expect.poll(() => topicNamed(app, 'profiles'), patience).toMatchObject({ hasGaps: true })
   expect(await topicNamed(app, 'orders')).toMatchObject({ hasGaps: false })
-  const stored = await storedOf()
-  expect((await rebalancesOf(app)).map(({ atMs, membersAfter }) => [atMs, membersAfter])).toEqual(
-    stored.map(({ atMs, untilMs, text }) => [untilMs ?? atMs, Number(/(\d+) members?\)$/.exec(text)?.[1])]),
-  )
+  // The shop's members may leave, or run into their timeout, only after the restart.
+  const stored = (await storedOf()).filter(({ atMs, untilMs }) => (untilMs ?? atMs) < closedMs)
+  expect(stored).not.toEqual([])
+  expect(
+    (await rebalancesOf(app)).filter(({ atMs }) => atMs < closedMs).map(({ atMs, membersAfter }) => [atMs, membersAfter]),
+  ).toEqual(stored.map(({ atMs, untilMs, text }) => [untilMs ?? atMs, Number(/(\d+) members?\)$/.exec(text)?.[1])]))
   await expect.poll(async () => (await shopOf(app)).topics, patience).toContain('payments')
   expect(await shopOf(app)).toMatchObject({ state: 'absent', groups: expect.arrayContaining(['billing', 'fulfilment']) })
   const away = async () => (await app.call('cluster.overview', { connection })).health.notPreferred
