@@ -29,6 +29,7 @@ export async function playGroupLife({ bootstrap, newMember, topic }: Scenario): 
     await writer.write()
     await until(`${step}: every record is read`, () => missing(writer.sent, [...members, ...gone]) === 0, texts)
   }
+  const allCommitted = () => all.map(() => writer.sent.length / partitions)
   const take = (count: number) => {
     const taken = members.splice(0, count)
     gone.push(...taken)
@@ -38,6 +39,8 @@ export async function playGroupLife({ bootstrap, newMember, topic }: Scenario): 
     for (const size of [1, 2, 3, 5, 8]) {
       while (members.length < size) members.push(newMember())
       await settle(`${size} members`)
+      // A member reports a record before it commits it, and a rebalance in between would rightly repeat it.
+      await expect.poll(() => writer.committed(topic), { interval: 50 }).toEqual(allCommitted())
     }
     await Promise.all(take(2).map(member => member.leave()))
     await settle('two of eight left')
@@ -48,8 +51,7 @@ export async function playGroupLife({ bootstrap, newMember, topic }: Scenario): 
     await Promise.all([...take(1).map(member => member.leave()), ...take(1).map(member => member.kill())])
     await settle('one left and one crashed')
     await members[0]?.leave()
-    const committed = await writer.committed(topic)
-    expect(committed).toEqual(Array.from({ length: partitions }, () => writer.sent.length / partitions))
+    expect(await writer.committed(topic)).toEqual(allCommitted())
   } finally {
     await Promise.all(members.map(member => member.kill()))
     await writer.close()

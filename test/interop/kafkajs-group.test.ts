@@ -4,7 +4,8 @@ import { GroupMember } from '../helpers/group-member.ts'
 import { playGroupLife } from '../helpers/group-scenario.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
 
-const sessionTimeoutMs = 3_000
+/** Longer than a busy machine stalls a member. */
+const sessionTimeoutMs = 8_000
 const overrides = ['group.min.session.timeout.ms=1000', 'group.initial.rebalance.delay.ms=0']
 
 describe('kafkajs consumer groups against brokerbench serve', () => {

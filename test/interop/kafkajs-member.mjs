@@ -8,7 +8,7 @@ const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), logLevel: kafka
 const consumer = kafka.consumer({
   groupId,
   sessionTimeout: Number(sessionTimeout),
-  rebalanceTimeout: 10_000,
+  rebalanceTimeout: 30_000,
   heartbeatInterval: 200,
   maxWaitTimeInMs: 100,
 })

@@ -6,6 +6,10 @@ export function compileJava(
   sourceFile: string,
   mainClass: string,
 ): {
-  start(...args: string[]): { until(what: string, holds: (lines: string[]) => boolean): Promise<void>; readonly lines: string[]; end(): Promise<unknown> }
+  start(...args: string[]): {
+    until(what: string, holds: (lines: string[]) => boolean): Promise<void>
+    readonly lines: string[]
+    end(): Promise<unknown>
+  }
   remove(): void
 }
