@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
-import { startBroker } from '../../broker-core/broker/cluster/broker.ts'
-import { freePortRun } from '../helpers/free-ports.ts'
-import { kcat, kcatPath } from '../helpers/kcat.ts'
-import { steadyEnv } from '../helpers/steady-env.ts'
+import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
+import { startBroker } from '../../../broker-core/broker/cluster/broker.ts'
+import { freePortRun } from '../../helpers/free-ports.ts'
+import { kcat, kcatPath } from '../../helpers/kcat.ts'
+import { steadyEnv } from '../../helpers/steady-env.ts'
 
 /** One data directory, served by our broker, then by Apache Kafka, then by ours again. Each must find what the other wrote. */
-const scripts = join(import.meta.dirname, '../../../shared/peers/kafka')
+const scripts = join(import.meta.dirname, '../../../../shared/peers/kafka')
 const canRun = fs.existsSync(join(scripts, 'start')) && kcatPath !== undefined && spawnSync('java', ['-version']).status === 0
 if (!canRun)
   process.stdout.write('kafka-and-our-data: no JVM, no Apache Kafka or no kcat here; nobody else serves our directories\n')
