@@ -3,6 +3,7 @@ import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { row, widthOf } from './columns.ts'
 import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
+import { chosenAction } from './group-tables.ts'
 import { flag, perhapsText, text, texts, whole } from './options.ts'
 import { resetOptions } from './reset-target.ts'
 import { capitalized } from './words.ts'
@@ -37,7 +38,6 @@ const actions = {
   'delete-offsets': async (context: GroupsContext) => (await import('./groups-delete-offsets.ts')).runDeleteOffsets(context),
   'validate-regex': validate,
 }
-type Action = keyof typeof actions
 
 export const consumerGroups = command({
   summary: 'Lists and describes consumer groups, and resets or deletes their offsets.',
@@ -48,14 +48,11 @@ export const consumerGroups = command({
   errorStatus: 0,
   async run(context) {
     const { given } = context
-    const requested = (Object.keys(actions) as Action[]).filter(name => given[name] !== undefined && given[name] !== false)
-    const [action] = requested
-    if (action === undefined || requested.length > 1)
-      throw new UsageFailure(
-        `Command must include exactly one action: ${Object.keys(actions)
-          .map(name => `--${name}`)
-          .join(', ')}`,
-      )
+    const action = chosenAction(
+      actions,
+      given,
+      '--list, --describe, --delete, --reset-offsets, --delete-offsets, --validate-regex',
+    )
     if (given.group.length === 0 && !given['all-groups'] && action !== 'list' && action !== 'validate-regex')
       throw new UsageFailure(`Option [${action}] takes one of these options: [all-groups], [group]`)
     await actions[action](context)

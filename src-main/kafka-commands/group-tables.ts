@@ -37,6 +37,17 @@ export async function namedGroups(client: KafkaClient, type: GroupType, given: C
   return given['all-groups'] ? (await groupsOfType(client, type)).map(it => it.groupId) : [...new Set(given.group)].sort()
 }
 
+/** The one action that was asked for. `listed` names all of them as Kafka's tool does. */
+export function chosenAction<Name extends string>(
+  actions: Readonly<Record<Name, unknown>>,
+  given: Readonly<Record<NoInfer<Name>, unknown>>,
+  listed: string,
+): Name {
+  const [action, ...others] = (Object.keys(actions) as Name[]).filter(name => given[name] !== undefined && given[name] !== false)
+  if (action === undefined || others.length > 0) throw new UsageFailure(`Command must include exactly one action: ${listed}`)
+  return action
+}
+
 export const quoted = (names: readonly string[]): string => names.map(name => `'${name}'`).join(', ')
 
 /** Kafka's two tools differ in these words. */

@@ -8,6 +8,7 @@ import { command, type CommandContext } from './command.ts'
 import { CommandFailure, UsageFailure } from './failure.ts'
 import {
   type TextColumn,
+  chosenAction,
   deleteGroupsOfType,
   describedPart,
   groupOptions,
@@ -49,10 +50,7 @@ export const shareGroups = command({
   example: '--describe --group workers',
   async run(context) {
     const { given } = context
-    const names = Object.keys(actions) as (keyof typeof actions)[]
-    const [action, ...others] = names.filter(name => given[name])
-    if (action === undefined || others.length > 0)
-      throw new UsageFailure(`Command must include exactly one action: ${names.map(name => `--${name}`).join(', ')}.`)
+    const action = chosenAction(actions, given, '--list, --describe, --delete, --reset-offsets, --delete-offsets.')
     if (action !== 'list' && given.group.length === 0 && (!given['all-groups'] || action.endsWith('offsets')))
       throw new UsageFailure(
         `Option [${action}] takes one of these options: ${action.endsWith('offsets') ? '' : '[all-groups], '}[group]`,

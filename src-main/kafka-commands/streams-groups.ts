@@ -4,8 +4,7 @@ import { partitionsOfTasks, type StreamsGroup, type StreamsTasks } from '../../b
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { missing, widthOf } from './columns.ts'
 import { command, type CommandContext } from './command.ts'
-import { UsageFailure } from './failure.ts'
-import { type TextColumn, describedPart, groupOptions, namedGroups, printGroups, table } from './group-tables.ts'
+import { type TextColumn, chosenAction, describedPart, groupOptions, namedGroups, printGroups, table } from './group-tables.ts'
 import { inOrder } from './groups-reset.ts'
 import { flag, texts } from './options.ts'
 import { resetOptions } from './reset-target.ts'
@@ -39,13 +38,7 @@ export const streamsGroups = command({
   example: '--describe --group shop --members',
   errorPrefix: 'Error: Executing streams group command failed due to ',
   async run(context) {
-    const { given } = context
-    const names = Object.keys(actions) as (keyof typeof actions)[]
-    const [action, ...others] = names.filter(name => given[name])
-    if (action === undefined || others.length > 0)
-      throw new UsageFailure(
-        'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, or --delete-offsets.',
-      )
+    const action = chosenAction(actions, context.given, '--list, --describe, --delete, --reset-offsets, or --delete-offsets.')
     await actions[action](context)
   },
 })
