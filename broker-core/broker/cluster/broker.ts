@@ -3,6 +3,7 @@ import { emptyImage, type MetadataView } from '../controller/image.ts'
 import { coordinatorTopics } from '../coordinator/coordinators.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { cordonedAmong, cordonedDirectoriesProperty } from '../../kafka/model/cordoned-directories.ts'
+import type { InFlightQuestion, PartitionInFlight } from '../../kafka/model/records-in-flight.ts'
 import { Traffic, type TrafficQuestions } from '../../traffic/traffic.ts'
 import { BrokerLoggers } from '../server/broker-loggers.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
@@ -53,6 +54,8 @@ export interface RunningBroker {
   releaseLostClients(): Promise<readonly string[]>
   /** What it has seen of its clients. */
   readonly traffic: TrafficQuestions
+  /** The share partitions that it leads. Asking changes nothing. */
+  recordsInFlight(question: InFlightQuestion): readonly PartitionInFlight[]
   /** For the reset of a test cluster: see ContinuedOffsets. Replaces those that it was told before. */
   continueOffsets(offsets: readonly ContinuedOffset[]): void
   /** Does one task for one replica now. Rejects with StorageFailure. */

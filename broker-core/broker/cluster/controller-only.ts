@@ -107,6 +107,7 @@ const withoutReplicas = ({ clock, compression }: Env) =>
     changeSecurity: () => Promise.reject(new Error('a controller takes its security from its properties when it starts')),
     maintainNow: () => Promise.resolve({ ok: false, reason: 'a controller has no replicas' }),
     traffic: noTraffic({ clock, compression }),
+    recordsInFlight: () => [],
     continueOffsets: () => undefined,
     releaseLostClients: () => Promise.resolve([]),
   }) satisfies Partial<RunningBroker>

@@ -94,6 +94,7 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       permissions: learning => permissionReport(parts, learning),
       changeSecurity: change => changeSecurity(parts, change, ready),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
+      recordsInFlight: () => [],
       continueOffsets: offsets => data.replicas.continued.replace(offsets),
       releaseLostClients: () => parts.coordination.releaseLostClients(),
       stop: ({ handsOver } = { handsOver: true }) => (ending ??= stop(parts, handsOver ? registration : undefined)),
