@@ -9,8 +9,8 @@ import {
 } from './metadata-version.ts'
 
 interface Feature extends FeatureRange {
-  /** From this metadata.version on, new clusters have the highest level of the feature. Undefined: they start without it. */
-  readonly defaultSince?: number
+  /** For level 1, 2 and so on: the metadata.version from which new clusters have it. Undefined: they start without it. */
+  readonly defaultSince?: readonly number[]
   /** Below this metadata.version only level 0 is possible. */
   readonly needs?: number
 }
@@ -18,6 +18,8 @@ interface Feature extends FeatureRange {
 export const metadataFeature = 'metadata.version'
 export const kraftFeature = 'kraft.version'
 export const elrFeature = 'eligible.leader.replicas.version'
+/** Level 1 has share groups (KIP-932), level 2 their dead letters (KIP-1191). */
+export const shareFeature = 'share.version'
 
 /**
  * The supported features (KIP-584, KIP-1022) with their ranges of levels. kraft.version is finalized by the quorum, in its own
@@ -26,11 +28,11 @@ export const elrFeature = 'eligible.leader.replicas.version'
 const features: Readonly<Record<string, Feature>> = {
   [metadataFeature]: { min: oldestMetadataVersion, max: newestMetadataVersion },
   [kraftFeature]: { min: 0, max: 1 },
-  'group.version': { min: 0, max: 1, defaultSince: 22 },
-  'transaction.version': { min: 0, max: 2, defaultSince: 24 },
-  'share.version': { min: 0, max: 1, defaultSince: 28 },
-  'streams.version': { min: 0, max: 1, defaultSince: 29 },
-  [elrFeature]: { min: 0, max: 1, defaultSince: 26, needs: elrMetadataVersion },
+  'group.version': { min: 0, max: 1, defaultSince: [22] },
+  'transaction.version': { min: 0, max: 2, defaultSince: [24, 24] },
+  [shareFeature]: { min: 0, max: 2, defaultSince: [28, 31] },
+  'streams.version': { min: 0, max: 1, defaultSince: [29] },
+  [elrFeature]: { min: 0, max: 1, defaultSince: [26], needs: elrMetadataVersion },
 }
 
 export const supportedFeatures: ReadonlyMap<string, FeatureRange> = new Map(Object.entries(features))
@@ -63,8 +65,8 @@ export interface RequestedFeatures {
 export function newClusterLevels({ release, levels: requested = new Map() }: RequestedFeatures = {}): Map<string, number> {
   const metadataVersion = requested.get(metadataFeature) ?? levelOfRelease(release)
   const levels = new Map([[metadataFeature, metadataVersion]])
-  for (const [name, { max, defaultSince = Number.POSITIVE_INFINITY }] of Object.entries(features)) {
-    const level = requested.get(name) ?? (metadataVersion >= defaultSince ? max : 0)
+  for (const [name, { defaultSince = [] }] of Object.entries(features)) {
+    const level = requested.get(name) ?? defaultSince.filter(since => metadataVersion >= since).length
     if (name !== metadataFeature && level > 0) levels.set(name, level)
   }
   for (const [name, level] of requested) {

@@ -20,6 +20,9 @@ export const metadataVersions: readonly MetadataVersion[] = [
   { level: 28, name: '4.2-IV0', changesRecords: false },
   { level: 29, name: '4.2-IV1', changesRecords: false },
   { level: 30, name: '4.3-IV0', changesRecords: true },
+  { level: 31, name: '4.4-IV0', changesRecords: false },
+  { level: 32, name: '4.4-IV1', changesRecords: true },
+  { level: 33, name: '4.4-IV2', changesRecords: true },
 ]
 
 interface MetadataVersion {
@@ -30,7 +33,7 @@ interface MetadataVersion {
 }
 
 export const oldestMetadataVersion = 17
-export const newestMetadataVersion = 30
+export const newestMetadataVersion = 33
 /** From this level on, partition records can contain eligible leader replicas (KIP-966). */
 export const elrMetadataVersion = 23
 /** From this level on, broker records can contain cordoned directories (KIP-1066). */

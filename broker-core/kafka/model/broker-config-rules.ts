@@ -61,7 +61,7 @@ const togetherRules: readonly TogetherRule[] = [
   atMost('replica.fetch.wait.max.ms', 'replica.socket.timeout.ms'),
   atMost('replica.fetch.wait.max.ms', 'replica.lag.time.max.ms'),
   ...bounded('group.consumer', ...groupTimes),
-  ...bounded('group.share', ...groupTimes),
+  ...bounded('group.share', ...groupTimes, 'record.lock.duration.ms', 'delivery.count.limit', 'partition.max.record.locks'),
   ...bounded('group.streams', ...groupTimes),
   {
     names: ['log.cleaner.dedupe.buffer.size', 'log.cleaner.threads'],

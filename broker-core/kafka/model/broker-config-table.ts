@@ -7,7 +7,7 @@ import { servedConfigs } from './broker-configs/served.ts'
 export type { BrokerConfigEntry } from './broker-configs/entry.ts'
 
 /**
- * Every broker property that Kafka 4.3 describes, by name. The table is used to check `server.properties` and to answer
+ * Every broker property that Kafka 4.4 describes, by name. The table is used to check `server.properties` and to answer
  * DescribeConfigs.
  */
 export const brokerConfigTable: BrokerConfigs = { ...servedConfigs, ...securedConfigs, ...restrictedConfigs, ...ignoredConfigs }

@@ -19,8 +19,6 @@ export interface TopicConfigDefinition {
   readonly doc: string
   /** Accepted and shown, but without effect here (docs/supported.md lists them). */
   readonly withoutEffect?: boolean
-  /** From a newer Kafka than 4.3: shown only where it was set. */
-  readonly isHidden?: boolean
 }
 
 const longMax = '9223372036854775807'
@@ -84,8 +82,6 @@ export const topicConfigs: readonly TopicConfigDefinition[] = [
     defaultValue: 'false',
     brokerProperty: null,
     doc: 'Whether share groups may use this topic as a dead letter queue.',
-    withoutEffect: true,
-    isHidden: true,
   },
   {
     name: 'file.delete.delay.ms',
@@ -141,6 +137,15 @@ export const topicConfigs: readonly TopicConfigDefinition[] = [
     brokerProperty: 'log.cleaner.max.compaction.lag.ms',
     min: 1,
     doc: 'The longest time that a record can wait before compaction considers it.',
+  },
+  {
+    name: 'max.decompressed.message.bytes',
+    type: 'int',
+    defaultValue: '2147483639',
+    brokerProperty: 'max.decompressed.message.bytes',
+    min: 1,
+    max: 2147483639,
+    doc: 'The largest record that brokers accept in a compressed batch, measured without compression.',
   },
   {
     name: 'max.message.bytes',

@@ -29,6 +29,7 @@ const propertiesForTests = {
   'group.initial.rebalance.delay.ms': '0',
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
+  'share.coordinator.state.topic.num.partitions': '1',
 }
 
 /** Another program may take a port between the check that it is free and the start of the broker. */

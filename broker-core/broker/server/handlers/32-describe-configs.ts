@@ -79,7 +79,6 @@ function describeTopic(deps: BrokerLayers, topic: string): readonly Described[] 
     const { name, type, doc, brokerProperty } = definition
     const layers = topicLayers(deps, topic, definition)
     const own = layers.filter(layer => layer.source === configSource.topic)
-    if (definition.isHidden === true && own.length === 0) return []
     return { name, type, doc, readOnly: false, layers, synonyms: [...own, ...inherited(layers, brokerProperty)] }
   })
 }

@@ -8,6 +8,7 @@ const machinery = withoutEffect('threads, buffers and inner pauses are those of 
   'controller.socket.timeout.ms': fixed('int', '30000'),
   'delete.records.purgatory.purge.interval.requests': fixed('int', '1'),
   'fetch.purgatory.purge.interval.requests': fixed('int', '1000'),
+  'group.consumer.assignor.offload.enable': hidden(open('boolean', 'true')),
   'group.coordinator.append.linger.ms': fixed('int', '-1', { min: -1 }),
   'group.coordinator.background.threads': fixed('int', '2', { min: 1 }),
   'group.coordinator.cached.buffer.max.bytes': open('int', '1048588', { min: 524288 }),
@@ -45,6 +46,7 @@ const compaction = withoutEffect('compaction takes small steps beside all traffi
 
 const internalTopics = withoutEffect('offsets are stored uncompressed', {
   'offsets.topic.compression.codec': fixed('int', '0'),
+  'share.coordinator.state.topic.compression.codec': fixed('int', '0'),
 })
 
 const metadataLog = withoutEffect('the metadata log has sizes and pauses of its own', {
@@ -131,6 +133,8 @@ const earlyListeners = withoutEffect('listeners for clients always wait for the 
 const tieredStorage = withoutEffect('there is no tiered storage', {
   'log.local.retention.bytes': ofTopics('local.retention.bytes'),
   'log.local.retention.ms': ofTopics('local.retention.ms'),
+  'log.remote.copy.lag.bytes': ofTopics('remote.copy.lag.bytes'),
+  'log.remote.copy.lag.ms': ofTopics('remote.copy.lag.ms'),
   'follower.fetch.last.tiered.offset.enable': open('boolean', 'false'),
   'remote.fetch.max.wait.ms': open('int', '500', { min: 1 }),
   'remote.list.offsets.request.timeout.ms': open('long', '30000', { min: 1 }),
@@ -165,48 +169,22 @@ const tieredStorage = withoutEffect('there is no tiered storage', {
   'remote.log.storage.manager.impl.prefix': fixed('string', 'rsm.config.'),
 })
 
-const shareGroups = withoutEffect('there are no share groups', {
-  'group.share.assignment.interval.ms': open('int', '1000', { min: 0 }),
-  'group.share.assignors': fixed('list', 'simple'),
-  'group.share.delivery.count.limit': fixed('int', '5', { min: 2, max: 10 }),
-  'group.share.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
-  'group.share.initialize.retry.interval.ms': hidden(fixed('int', '30000', { min: 1 })),
-  'group.share.max.assignment.interval.ms': fixed('int', '15000', { min: 0 }),
-  'group.share.max.delivery.count.limit': fixed('int', '10', { min: 5, max: 25 }),
-  'group.share.max.heartbeat.interval.ms': fixed('int', '15000', { min: 1 }),
-  'group.share.max.partition.max.record.locks': fixed('int', '4000', { min: 2000, max: 10000 }),
-  'group.share.max.record.lock.duration.ms': fixed('int', '60000', { min: 30000, max: 3600000 }),
-  'group.share.max.session.timeout.ms': fixed('int', '60000', { min: 1 }),
-  'group.share.max.share.sessions': fixed('int', '2000', { min: 1 }),
-  'group.share.max.size': fixed('int', '200', { min: 1, max: 1000 }),
-  'group.share.min.assignment.interval.ms': fixed('int', '0', { min: 0 }),
-  'group.share.min.delivery.count.limit': fixed('int', '2', { min: 2, max: 5 }),
-  'group.share.min.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
-  'group.share.min.partition.max.record.locks': fixed('int', '100', { min: 100, max: 2000 }),
-  'group.share.min.record.lock.duration.ms': fixed('int', '15000', { min: 1000, max: 30000 }),
-  'group.share.min.session.timeout.ms': fixed('int', '45000', { min: 1 }),
-  'group.share.partition.max.record.locks': fixed('int', '2000', { min: 100, max: 10000 }),
+const shareMachinery = withoutEffect('share groups have the threads, buffers and classes of this program', {
+  'group.share.assignor.offload.enable': hidden(open('boolean', 'true')),
+  'group.share.dlq.manager.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager')),
   'group.share.persister.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.persister.DefaultStatePersister')),
-  'group.share.record.lock.duration.ms': fixed('int', '30000', { min: 1000, max: 3600000 }),
-  'group.share.session.timeout.ms': fixed('int', '45000', { min: 1 }),
   'share.coordinator.append.linger.ms': fixed('int', '-1', { min: -1 }),
   'share.coordinator.cached.buffer.max.bytes': open('int', '1048588', { min: 524288 }),
-  'share.coordinator.cold.partition.snapshot.interval.ms': hidden(fixed('int', '300000', { min: 1 })),
   'share.coordinator.load.buffer.size': fixed('int', '5242880', { min: 1 }),
-  'share.coordinator.snapshot.update.records.per.snapshot': fixed('int', '500', { min: 0, max: 500 }),
-  'share.coordinator.state.topic.compression.codec': fixed('int', '0'),
-  'share.coordinator.state.topic.min.isr': fixed('short', '2', { min: 1 }),
-  'share.coordinator.state.topic.num.partitions': fixed('int', '50', { min: 1 }),
-  'share.coordinator.state.topic.prune.interval.ms': hidden(fixed('int', '300000', { min: 1 })),
-  'share.coordinator.state.topic.replication.factor': fixed('short', '3', { min: 1 }),
-  'share.coordinator.state.topic.segment.bytes': fixed('int', '104857600', { min: 1 }),
   'share.coordinator.threads': fixed('int', '1', { min: 1 }),
-  'share.coordinator.write.timeout.ms': fixed('int', '5000', { min: 1 }),
   'share.fetch.purgatory.purge.interval.requests': fixed('int', '1000'),
 })
 
 const streamsGroups = withoutEffect('there are no streams groups', {
+  'group.streams.acceptable.recovery.lag': hidden(fixed('long', '10000', { min: 0 })),
   'group.streams.assignment.interval.ms': open('int', '1000', { min: 0 }),
+  'group.streams.assignor.offload.enable': hidden(open('boolean', 'true')),
+  'group.streams.assignors': fixed('list', 'sticky'),
   'group.streams.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
   'group.streams.initial.rebalance.delay.ms': fixed('int', '3000', { min: 0 }),
   'group.streams.max.assignment.interval.ms': fixed('int', '15000', { min: 0 }),
@@ -214,11 +192,17 @@ const streamsGroups = withoutEffect('there are no streams groups', {
   'group.streams.max.session.timeout.ms': fixed('int', '60000', { min: 1 }),
   'group.streams.max.size': fixed('int', '2147483647', { min: 1 }),
   'group.streams.max.standby.replicas': fixed('int', '2', { min: 0 }),
+  'group.streams.max.warmup.replicas': hidden(fixed('int', '20', { min: 0 })),
   'group.streams.min.assignment.interval.ms': fixed('int', '0', { min: 0 }),
   'group.streams.min.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
   'group.streams.min.session.timeout.ms': fixed('int', '45000', { min: 1 }),
+  'group.streams.min.task.offset.interval.ms': hidden(fixed('int', '15000', { min: 1 })),
   'group.streams.num.standby.replicas': fixed('int', '0', { min: 0 }),
+  'group.streams.num.warmup.replicas': hidden(fixed('int', '2', { min: 0 })),
+  'group.streams.rack.aware.assignment.tags': fixed('list', ''),
   'group.streams.session.timeout.ms': fixed('int', '45000', { min: 1 }),
+  'group.streams.task.offset.interval.ms': hidden(fixed('int', '60000', { min: 1 })),
+  'group.streams.topology.description.plugin.class': fixed('class', null),
 })
 
 export const ignoredConfigs: BrokerConfigs = {
@@ -234,6 +218,6 @@ export const ignoredConfigs: BrokerConfigs = {
   ...renewedCertificates,
   ...earlyListeners,
   ...tieredStorage,
-  ...shareGroups,
+  ...shareMachinery,
   ...streamsGroups,
 }

@@ -14,6 +14,8 @@ export const securedConfigs: BrokerConfigs = {
   'sasl.jaas.config': perBroker('password', null),
   'sasl.mechanism.controller.protocol': fixed('string', 'GSSAPI'),
   'sasl.mechanism.inter.broker.protocol': perBroker('string', 'GSSAPI'),
+  'sasl.oauthbearer.allow.unverified.audience': fixed('boolean', 'false'),
+  'sasl.oauthbearer.allow.unverified.issuer': fixed('boolean', 'false'),
   'sasl.oauthbearer.clock.skew.seconds': fixed('int', '30'),
   'sasl.oauthbearer.expected.audience': fixed('list', ''),
   'sasl.oauthbearer.expected.issuer': fixed('string', null),
@@ -40,10 +42,8 @@ export const securedConfigs: BrokerConfigs = {
   'security.inter.broker.protocol': fixed('string', 'PLAINTEXT', { oneOf: ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] }),
 }
 
-/** Honoured, but not among those that Kafka 4.3 describes: the properties of its authorizer, and two that came with 4.4. */
+/** Honoured, but not among those that Kafka describes: the properties of its authorizer. */
 export const undescribedConfigs: BrokerConfigs = {
   'super.users': fixed('string', ''),
   'allow.everyone.if.no.acl.found': fixed('boolean', 'false'),
-  'sasl.oauthbearer.allow.unverified.audience': fixed('boolean', 'false'),
-  'sasl.oauthbearer.allow.unverified.issuer': fixed('boolean', 'false'),
 }
