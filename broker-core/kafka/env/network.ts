@@ -16,6 +16,8 @@ export interface ConnectOptions {
   readonly timeoutMs: number
   readonly tls?: TlsOptions
   readonly lendsBytes?: LendsBytes
+  /** The address that the peer calls its own, if it is reached at another one. TLS asks for this name, and checks it. */
+  readonly advertised?: Endpoint
 }
 
 /**

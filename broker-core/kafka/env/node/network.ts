@@ -13,7 +13,7 @@ import {
 } from '../network.ts'
 import { addressTrials, noteAnswer } from './host-addresses.ts'
 import { networkError } from './network-error.ts'
-import { namesToAskFor, startTls } from './tls-connect.ts'
+import { namesToAskFor, startTls, type TlsAttempt } from './tls-connect.ts'
 import { subjectText } from './certificates/subject.ts'
 import { tlsServer } from './tls-listen.ts'
 
@@ -41,31 +41,50 @@ export const nodeNetwork: Network = {
         resolve({ ...listenerOf(server), ...(secured === undefined ? {} : { renew: secured.renew }) })
       })
     }),
-  async connect(endpoint, { timeoutMs, tls: tlsOptions, lendsBytes }) {
-    if (tlsOptions === undefined) {
-      const lending = lendsBytes === undefined ? undefined : lentReads(lendsBytes)
-      const socket = plainSocket(endpoint, timeoutMs, lending)
-      await connected(socket, 'connect', endpoint, timeoutMs)
-      return nodeSocket(socket, lending)
-    }
-    let failure: unknown
-    for (const name of namesToAskFor(endpoint.host, tlsOptions.serverName)) {
-      try {
-        return await secured(endpoint, tlsOptions, name, timeoutMs)
-      } catch (error) {
-        if (!isAboutName(error)) throw error
-        failure ??= error
-      }
-    }
-    throw failure
+  async connect(endpoint, { timeoutMs, tls, lendsBytes, advertised = endpoint }) {
+    if (tls !== undefined)
+      return await securedByAnyName(advertised, tls, timeoutMs, () =>
+        Promise.resolve({ host: endpoint.host, port: endpoint.port, ...socketOptions, ...addressTrials(timeoutMs) }),
+      )
+    const lending = lendsBytes === undefined ? undefined : lentReads(lendsBytes)
+    const socket = plainSocket(endpoint, timeoutMs, lending)
+    await connected(socket, 'connect', endpoint, timeoutMs)
+    return nodeSocket(socket, lending)
   },
+}
+
+/** Opens a byte stream to an address, for example through a tunnel. Rejects with NetworkError. */
+export type Dial = (endpoint: Endpoint, timeoutMs: number) => Promise<net.Socket>
+
+/** Connects with `dial`, and speaks TLS over its streams. */
+export const dialledNetwork = (dial: Dial): Network => ({
+  listen: (...given) => nodeNetwork.listen(...given),
+  async connect(endpoint, { timeoutMs, tls, advertised = endpoint }) {
+    if (tls === undefined) return nodeSocket(await dial(endpoint, timeoutMs))
+    return await securedByAnyName(advertised, tls, timeoutMs, async () => ({ socket: await dial(endpoint, timeoutMs) }))
+  },
+})
+
+/** What a TLS connection runs on, as options of `tls.connect`: an address, or an open socket. Called for each attempt. */
+type Carrier = () => Promise<object>
+
+async function securedByAnyName(peer: Endpoint, options: TlsOptions, timeoutMs: number, carrier: Carrier): Promise<Socket> {
+  let failure: unknown
+  for (const name of namesToAskFor(peer.host, options.serverName)) {
+    try {
+      return await secured(await startTls(peer, options, name, carrier), peer, timeoutMs)
+    } catch (error) {
+      if (!isAboutName(error)) throw error
+      failure ??= error
+    }
+  }
+  throw failure
 }
 
 /** With other certificates, or none, the peer may also be expected under another name. */
 const isAboutName = (error: unknown): boolean => error instanceof NetworkError && (error.kind === 'tls' || error.kind === 'reset')
 
-async function secured(endpoint: Endpoint, options: TlsOptions, name: string | undefined, timeoutMs: number): Promise<Socket> {
-  const attempt = await startTls(endpoint, options, name, { ...socketOptions, ...addressTrials(timeoutMs) })
+async function secured(attempt: TlsAttempt, endpoint: Endpoint, timeoutMs: number): Promise<Socket> {
   await connected(attempt.socket, 'secureConnect', endpoint, timeoutMs).catch(error => {
     throw duringHandshake(error, endpoint)
   })

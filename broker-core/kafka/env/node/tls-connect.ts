@@ -80,7 +80,7 @@ export function namesToAskFor(host: string, serverName: string | undefined): rea
 }
 
 /** A socket whose handshake ends with `secureConnect`; then `failureOf` says whether the broker can be trusted. */
-interface TlsAttempt {
+export interface TlsAttempt {
   readonly socket: tls.TLSSocket
   readonly failureOf: () => NetworkError | undefined
 }
@@ -89,14 +89,14 @@ export async function startTls(
   { host, port }: Endpoint,
   options: TlsOptions,
   name: string | undefined,
-  socketOptions: object,
+  carrier: () => Promise<object>,
 ): Promise<TlsAttempt> {
   const expected = options.serverName ?? host
+  // First, so that no stream is open if a certificate cannot be used.
+  const secureContext = await secureContextOf(options)
   const socket = tls.connect({
-    host,
-    port,
-    ...socketOptions,
-    secureContext: await secureContextOf(options),
+    ...(await carrier()),
+    secureContext,
     // Checked below, where the certificate is still available to explain the problem.
     rejectUnauthorized: false,
     checkServerIdentity: (_name, certificate) =>
