@@ -2,7 +2,10 @@ import type { GroupCoordinator } from '../coordinator/groups/group-coordinator.t
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { MetadataView } from '../controller/image.ts'
 import { type Coordinators, type CoordinatorSettings, startCoordinators } from '../coordinator/coordinators.ts'
-import type { InternalTopics, ProducerIdBlocks, FactLog, FactLogAppend } from '../coordinator/ports.ts'
+import type { CoordinatorMetadata, InternalTopics, ProducerIdBlocks, FactLog, FactLogAppend } from '../coordinator/ports.ts'
+import { remoteStore } from '../coordinator/share-state/remote-store.ts'
+import { routedStore } from '../coordinator/share-state/routed-store.ts'
+import type { ShareStateStore } from '../coordinator/share-state/store.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { addPartitionsToTxn } from '../../kafka/protocol/messages/24-add-partitions-to-txn.ts'
@@ -15,6 +18,7 @@ import type { LostMember } from '../../traffic/members.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import { brokerPeers } from '../peers/broker-peers.ts'
+import { peerLanes } from '../peers/peer-lanes.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
 import type { LeadershipChange } from '../replicas/replica-assignment.ts'
@@ -37,6 +41,8 @@ interface CoordinationOptions {
 export interface Coordination extends Coordinators {
   /** Checks transactional writes to the partitions that this broker leads. */
   readonly gate: TransactionGate
+  /** Reaches the share coordinators of all brokers. */
+  readonly shareStore: ShareStateStore
   /** Gives partitions of internal topics to their coordinator and takes them back; other partitions are ignored. */
   leadershipChanged(change: LeadershipChange): void
   /** See RunningBroker. */
@@ -44,19 +50,17 @@ export interface Coordination extends Coordinators {
 }
 
 const peerTimeoutMs = 30_000
+/** A share coordinator answers within its write timeout; one that needs much longer is taken for lost. */
+const shareStateMarginMs = 2_000
+const shareStateLanes = 8
 const producerIdsTimeoutMs = 10_000
 
 export function coordination(options: CoordinationOptions): Coordination {
   const { config, env, layers } = options
   const metadata = coordinatorMetadata(options.metadata)
-  const peers = brokerPeers({
-    clientId: `broker-${config.nodeId}-coordinator`,
-    requestTimeoutMs: peerTimeoutMs,
-    env,
-    security: () => options.security.toBrokers,
-    endpointOf: nodeId => metadata.endpoint(nodeId, config.listener.name),
-  })
-  const coordinators = startCoordinators(
+  const peers = brokerPeers(peerOptions(options, metadata, peerTimeoutMs))
+  const shareStore = shareStoreOf(options, metadata, () => coordinators)
+  const coordinators: Coordinators = startCoordinators(
     {
       nodeId: config.nodeId,
       clock: env.clock,
@@ -69,12 +73,14 @@ export function coordination(options: CoordinationOptions): Coordination {
       producerIds: producerIdBlocks(options),
       markers: { send: (nodeId, request) => peers.ask(nodeId, writeTxnMarkers, request) },
       internalTopics: options.internalTopics,
+      shareStore,
     },
     options.settings,
   )
   const leaderships = new Map([
     ['__consumer_offsets', coordinators.groups.leadership],
     ['__transaction_state', coordinators.transactions.leadership],
+    ['__share_group_state', coordinators.shareState.leadership],
   ])
   const gate = transactionGate(
     coordinatorOfTransactions({
@@ -89,6 +95,7 @@ export function coordination(options: CoordinationOptions): Coordination {
   return {
     ...coordinators,
     gate,
+    shareStore,
     async releaseLostClients() {
       await Promise.all(options.traffic.takeLostMembers().map(member => leaveFor(member, coordinators.groups)))
       return options.traffic.connectedTransactionalIds()
@@ -101,7 +108,43 @@ export function coordination(options: CoordinationOptions): Coordination {
       leadership.elected(coordinatorLog(replica, leaderEpoch, batchBytesMax))
     },
     close() {
+      shareStore.close()
       coordinators.close()
+      peers.close()
+    },
+  }
+}
+
+const peerOptions = (
+  { config, env, security }: CoordinationOptions,
+  metadata: CoordinatorMetadata,
+  requestTimeoutMs: number,
+) => ({
+  clientId: `broker-${config.nodeId}-coordinator`,
+  requestTimeoutMs,
+  env,
+  security: () => security.toBrokers,
+  endpointOf: (nodeId: number) => metadata.endpoint(nodeId, config.listener.name),
+})
+
+function shareStoreOf(options: CoordinationOptions, metadata: CoordinatorMetadata, own: () => Coordinators) {
+  const { config, env, settings } = options
+  const peers = peerLanes(
+    peerOptions(options, metadata, settings.shareState.writeTimeoutMs + shareStateMarginMs),
+    shareStateLanes,
+  )
+  const store = routedStore({
+    clock: env.clock,
+    timers: env.timers,
+    metadata,
+    createTopic: () => own().finder.ensureTopic('share'),
+    storeAt: nodeId =>
+      nodeId === config.nodeId ? own().shareState : remoteStore((api, request) => peers.ask(nodeId, api, request)),
+  })
+  return {
+    ...store,
+    close() {
+      store.close()
       peers.close()
     },
   }
@@ -182,6 +225,9 @@ function coordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: 
         atLeastOneBatch: true,
       })
       return { chunks: read?.chunks ?? [], nextOffset: read?.nextOffset ?? fromOffset }
+    },
+    deleteBefore(offset) {
+      if (isStillLeader()) replica.deleteRecordsBefore(offset)
     },
     watchHighWatermark(listener) {
       const moved = (): void => {

@@ -1,5 +1,6 @@
 import type { CoordinatorSettings } from '../coordinator/coordinators.ts'
 import { defaultGroupSettings } from '../coordinator/groups/settings.ts'
+import type { ShareStateSettings } from '../coordinator/share-state/settings.ts'
 import { defaultTransactionSettings } from '../coordinator/transactions/settings.ts'
 import { type ServerAssignorName, assignorNames } from '../coordinator/groups/consumer/assignors.ts'
 import { configNumber, configValue, type BrokerConfig } from '../config/broker-config.ts'
@@ -55,6 +56,26 @@ export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers)
       timeoutCheckIntervalMs: number('transaction.abort.timed.out.transaction.cleanup.interval.ms'),
       expirationCheckIntervalMs: number('transaction.remove.expired.transaction.cleanup.interval.ms'),
     },
+    shareState: shareStateSettings(config),
+  }
+}
+
+/**
+ * Kafka's defaults need three brokers. A cluster that was set up without a thought of share groups has them all the same, because
+ * what is not given follows `__consumer_offsets`.
+ */
+function shareStateSettings(config: BrokerConfig): ShareStateSettings {
+  const number = (name: string) => configNumber(config, name)
+  const givenOr = (name: string, otherwise: number) => (config.given.has(name) ? number(name) : otherwise)
+  const factor = givenOr('share.coordinator.state.topic.replication.factor', number('offsets.topic.replication.factor'))
+  return {
+    stateTopicPartitions: givenOr('share.coordinator.state.topic.num.partitions', number('offsets.topic.num.partitions')),
+    stateTopicReplicationFactor: factor,
+    stateTopicSegmentBytes: number('share.coordinator.state.topic.segment.bytes'),
+    stateTopicInSyncReplicasMin: Math.min(factor, number('share.coordinator.state.topic.min.isr')),
+    updatesPerSnapshot: number('share.coordinator.snapshot.update.records.per.snapshot'),
+    pruneIntervalMs: number('share.coordinator.state.topic.prune.interval.ms'),
+    writeTimeoutMs: number('share.coordinator.write.timeout.ms'),
   }
 }
 

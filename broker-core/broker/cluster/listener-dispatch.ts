@@ -35,6 +35,7 @@ import { initProducerIdHandler } from '../server/handlers/22-init-producer-id.ts
 import { addPartitionsToTxnHandler } from '../server/handlers/24-add-partitions-to-txn.ts'
 import { addOffsetsToTxnHandler } from '../server/handlers/25-add-offsets-to-txn.ts'
 import { endTxnHandler } from '../server/handlers/26-end-txn.ts'
+import { shareGroupStateHandlers } from '../server/handlers/83-share-group-state.ts'
 import { writeTxnMarkersHandler } from '../server/handlers/27-write-txn-markers.ts'
 import { txnOffsetCommitHandler } from '../server/handlers/28-txn-offset-commit.ts'
 import { deleteGroupsHandler } from '../server/handlers/42-delete-groups.ts'
@@ -175,6 +176,7 @@ function coordinatorHandlers({ coordination, env, metadata, replicas }: Coordina
     offsetDeleteHandler({ groups, topics }),
     describeTransactionsHandler({ transactions }),
     listTransactionsHandler({ transactions }),
+    ...shareGroupStateHandlers(coordination.shareState),
     consumerGroupDescribeHandler({ groups }),
   ]
 }

@@ -3,21 +3,26 @@ import {
   coordinatorFinder,
   type CoordinatorTopics,
   offsetsTopicPlan,
+  shareTopicPlan,
   transactionTopicPlan,
 } from './find-coordinator.ts'
 import { type GroupCoordinator, startGroupCoordinator } from './groups/group-coordinator.ts'
 import { defaultGroupSettings, type GroupSettings } from './groups/settings.ts'
 import type { CoordinatorPorts } from './ports.ts'
+import { defaultShareStateSettings, type ShareStateSettings } from './share-state/settings.ts'
+import { type ShareCoordinator, startShareCoordinator } from './share-state/share-coordinator.ts'
+import { shareStateTopic } from './share-state/share-key.ts'
 import { defaultTransactionSettings, type TransactionSettings } from './transactions/settings.ts'
 import { startTransactionCoordinator, type TransactionCoordinator } from './transactions/transaction-coordinator.ts'
 
 /**
  * The coordinators of one broker. `groups.leadership` is for partitions of `__consumer_offsets`, `transactions.leadership` for
- * those of `__transaction_state`.
+ * those of `__transaction_state`, `shareState.leadership` for those of `__share_group_state`.
  */
 export interface Coordinators {
   readonly groups: GroupCoordinator
   readonly transactions: TransactionCoordinator
+  readonly shareState: ShareCoordinator
   readonly finder: CoordinatorFinder
   close(): void
 }
@@ -25,15 +30,17 @@ export interface Coordinators {
 export interface CoordinatorSettings {
   readonly groups: GroupSettings
   readonly transactions: TransactionSettings
+  readonly shareState: ShareStateSettings
 }
 
 export const defaultCoordinatorSettings: CoordinatorSettings = {
   groups: defaultGroupSettings,
   transactions: defaultTransactionSettings,
+  shareState: defaultShareStateSettings,
 }
 
 /** INT-01 */
-export const coordinatorTopics = ({ groups, transactions }: CoordinatorSettings): CoordinatorTopics => ({
+export const coordinatorTopics = ({ groups, shareState, transactions }: CoordinatorSettings): CoordinatorTopics => ({
   group: offsetsTopicPlan({
     partitionCount: groups.offsetsTopicPartitions,
     replicationFactor: groups.offsetsTopicReplicationFactor,
@@ -45,6 +52,7 @@ export const coordinatorTopics = ({ groups, transactions }: CoordinatorSettings)
     segmentBytes: transactions.stateTopicSegmentBytes,
     inSyncReplicasMin: transactions.stateTopicInSyncReplicasMin,
   }),
+  share: shareTopicPlan(shareState),
 })
 
 export function startCoordinators(
@@ -53,14 +61,17 @@ export function startCoordinators(
 ): Coordinators {
   const groups = startGroupCoordinator(withTopic(ports, '__consumer_offsets'), settings.groups)
   const transactions = startTransactionCoordinator(withTopic(ports, '__transaction_state'), settings.transactions)
+  const shareState = startShareCoordinator(withTopic(ports, shareStateTopic), settings.shareState)
   const finder = coordinatorFinder(ports, coordinatorTopics(settings))
   return {
     groups,
     transactions,
+    shareState,
     finder,
     close() {
       groups.close()
       transactions.close()
+      shareState.close()
     },
   }
 }

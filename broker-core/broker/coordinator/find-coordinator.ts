@@ -1,8 +1,10 @@
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { CoordinatorPorts, InternalTopicPlan } from './ports.ts'
 import { partitionFor } from './runtime/partitioner.ts'
+import type { ShareStateSettings } from './share-state/settings.ts'
+import { isShareKey, shareStateTopic } from './share-state/share-key.ts'
 
-/** The `keyType` values of FindCoordinator. Share groups are not supported. */
+/** The `keyType` values of FindCoordinator. */
 export const coordinatorKeyTypes = ['group', 'transaction', 'share'] as const
 type CoordinatorKeyType = (typeof coordinatorKeyTypes)[number]
 
@@ -19,7 +21,7 @@ export interface CoordinatorFinder {
    * Requests the internal topic if it is missing, and waits a moment until this broker knows it. Returns false when it does not
    * know it yet.
    */
-  ensureTopic(keyType: 'group' | 'transaction'): Promise<boolean>
+  ensureTopic(keyType: CoordinatorKeyType): Promise<boolean>
 }
 
 /** All brokers usually know a new topic within milliseconds, so waiting is cheaper than another request from the client. */
@@ -28,6 +30,7 @@ const topicKnownWithinMs = 1_000
 export interface CoordinatorTopics {
   readonly group: InternalTopicPlan
   readonly transaction: InternalTopicPlan
+  readonly share: InternalTopicPlan
 }
 
 export function coordinatorFinder(
@@ -36,7 +39,7 @@ export function coordinatorFinder(
 ): CoordinatorFinder {
   const { metadata, internalTopics, timers } = ports
   const isKnown = (name: string): boolean => metadata.topic(name) !== undefined
-  async function ensureTopic(keyType: 'group' | 'transaction'): Promise<boolean> {
+  async function ensureTopic(keyType: CoordinatorKeyType): Promise<boolean> {
     const plan = topics[keyType]
     if (isKnown(plan.name)) return true
     await internalTopics.ensure(plan)
@@ -57,7 +60,7 @@ export function coordinatorFinder(
   return {
     ensureTopic,
     async find(keyType, key, listener) {
-      if (keyType === 'share') return { error: 'INVALID_REQUEST' }
+      if (keyType === 'share' && !isShareKey(key)) return { error: 'INVALID_REQUEST' }
       if (keyType === 'group' && key === '') return { error: 'INVALID_GROUP_ID' }
       const plan = topics[keyType]
       await ensureTopic(keyType)
@@ -99,5 +102,19 @@ export const transactionTopicPlan = (options: {
     'compression.type': 'uncompressed',
     'min.insync.replicas': `${options.inSyncReplicasMin}`,
     'unclean.leader.election.enable': 'false',
+  },
+})
+
+/** INT-01, SH-21: the settings of `__share_group_state`. Only its coordinators delete from it. */
+export const shareTopicPlan = (settings: ShareStateSettings): InternalTopicPlan => ({
+  name: shareStateTopic,
+  partitionCount: settings.stateTopicPartitions,
+  replicationFactor: settings.stateTopicReplicationFactor,
+  configs: {
+    'cleanup.policy': 'delete',
+    'segment.bytes': `${settings.stateTopicSegmentBytes}`,
+    'compression.type': 'producer',
+    'min.insync.replicas': `${settings.stateTopicInSyncReplicasMin}`,
+    'retention.ms': '-1',
   },
 })

@@ -4,6 +4,7 @@ import type { Logger } from '../../kafka/env/logger.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import type { writeTxnMarkers } from '../../kafka/protocol/messages/27-write-txn-markers.ts'
+import type { ShareStateStore } from './share-state/store.ts'
 
 /**
  * What the coordinators need from the rest of a broker; `cluster/` connects them. Everything runs on the broker's own thread, so
@@ -21,6 +22,7 @@ export interface CoordinatorPorts {
   readonly producerIds: ProducerIdBlocks
   readonly markers: MarkerSender
   readonly internalTopics: InternalTopics
+  readonly shareStore: ShareStateStore
 }
 
 /**
@@ -48,6 +50,8 @@ export interface FactLog {
   append(batch: Uint8Array): FactLogAppend
   /** Whole batches from `fromOffset` up to the log end, at least one if there is any. No chunks at the end of the log. */
   read(fromOffset: number, maxBytes: number): { readonly chunks: readonly Uint8Array[]; readonly nextOffset: number }
+  /** Moves the start of the log up to a committed offset. Does nothing after this leader epoch. */
+  deleteBefore(offset: number): void
   /** Calls `listener` after each change of the high watermark during this leader epoch. Returns a function that unsubscribes. */
   watchHighWatermark(listener: (highWatermark: number) => void): () => void
 }
@@ -123,7 +127,7 @@ export interface InternalTopics {
 }
 
 export interface InternalTopicPlan {
-  readonly name: '__consumer_offsets' | '__transaction_state'
+  readonly name: '__consumer_offsets' | '__transaction_state' | '__share_group_state'
   readonly partitionCount: number
   readonly replicationFactor: number
   readonly configs: Readonly<Record<string, string>>

@@ -3,7 +3,7 @@ import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
 import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { type ConnectionOptions, openConnection, type OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 
-interface BrokerPeersOptions {
+export interface BrokerPeersOptions {
   readonly clientId: string
   readonly requestTimeoutMs: number
   readonly env: Pick<Env, 'network' | 'timers' | 'random' | 'digest'>
@@ -13,7 +13,7 @@ interface BrokerPeersOptions {
 }
 
 /** Requests from one broker's coordinators to other brokers, and in the same way to itself. */
-interface BrokerPeers {
+export interface BrokerPeers {
   /** Uses the newest version that both know, up to `versionMax`. Rejects when the broker cannot be reached or does not respond. */
   ask<A extends Api>(nodeId: number, api: A, request: RequestOf<A>, versionMax?: number): Promise<ResponseOf<A>>
   close(): void

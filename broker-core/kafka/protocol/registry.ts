@@ -76,6 +76,11 @@ import { shareAcknowledge } from './messages/79-share-acknowledge.ts'
 import { addRaftVoter } from './messages/80-add-raft-voter.ts'
 import { removeRaftVoter } from './messages/81-remove-raft-voter.ts'
 import { updateRaftVoter } from './messages/82-update-raft-voter.ts'
+import { initializeShareGroupState } from './messages/83-initialize-share-group-state.ts'
+import { readShareGroupState } from './messages/84-read-share-group-state.ts'
+import { writeShareGroupState } from './messages/85-write-share-group-state.ts'
+import { deleteShareGroupState } from './messages/86-delete-share-group-state.ts'
+import { readShareGroupStateSummary } from './messages/87-read-share-group-state-summary.ts'
 import { streamsGroupDescribe } from './messages/89-streams-group-describe.ts'
 import { describeShareGroupOffsets } from './messages/90-describe-share-group-offsets.ts'
 import { alterShareGroupOffsets } from './messages/91-alter-share-group-offsets.ts'
@@ -161,6 +166,11 @@ export const allApis: readonly Api[] = [
   addRaftVoter,
   removeRaftVoter,
   updateRaftVoter,
+  initializeShareGroupState,
+  readShareGroupState,
+  writeShareGroupState,
+  deleteShareGroupState,
+  readShareGroupStateSummary,
   streamsGroupDescribe,
   describeShareGroupOffsets,
   alterShareGroupOffsets,
@@ -177,11 +187,6 @@ type KnownApi = Pick<Api, 'key' | 'name' | 'versions' | 'listeners' | 'latestVer
 const unusedApis: readonly KnownApi[] = [
   { key: 71, name: 'GetTelemetrySubscriptions', versions: [0, 0], listeners: ['broker'] },
   { key: 72, name: 'PushTelemetry', versions: [0, 0], listeners: ['broker'] },
-  { key: 83, name: 'InitializeShareGroupState', versions: [0, 0], listeners: ['broker'] },
-  { key: 84, name: 'ReadShareGroupState', versions: [0, 0], listeners: ['broker'] },
-  { key: 85, name: 'WriteShareGroupState', versions: [0, 1], listeners: ['broker'] },
-  { key: 86, name: 'DeleteShareGroupState', versions: [0, 0], listeners: ['broker'] },
-  { key: 87, name: 'ReadShareGroupStateSummary', versions: [0, 1], listeners: ['broker'] },
   { key: 88, name: 'StreamsGroupHeartbeat', versions: [0, 1], listeners: ['broker'] },
   { key: 93, name: 'StreamsGroupTopologyDescriptionUpdate', versions: [0, 0], listeners: ['broker'] },
 ]

@@ -87,6 +87,10 @@ export class Shard<State, Command, Fact, Effect> {
     this.#commits.advance(log.highWatermark)
   }
 
+  get log(): FactLog {
+    return this.#log
+  }
+
   get status(): Status {
     return this.#status
   }

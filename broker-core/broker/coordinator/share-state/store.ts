@@ -52,7 +52,10 @@ export type StoreAnswer<Value = object> =
 export interface ShareStateStore {
   /** Also fences leaders with an older epoch. */
   read(id: SharePartitionId, leaderEpoch: number): Promise<StoreAnswer<StoredShareState>>
-  /** The batches replace what is stored for their offsets. Callers have one write under way for each share partition. */
+  /**
+   * Where a batch overlaps what is stored, the higher delivery count wins, and then the higher state, as in Kafka. The start offset
+   * never goes back. Like `read`, it gets INVALID_REQUEST before `initialize`.
+   */
   write(id: SharePartitionId, change: ShareStateChange): Promise<StoreAnswer>
   /** Forgets all batches, and fences writes with an older state epoch. */
   initialize(id: SharePartitionId, start: Pick<StoredShareState, 'stateEpoch' | 'startOffset'>): Promise<StoreAnswer>

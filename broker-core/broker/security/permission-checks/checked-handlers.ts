@@ -15,6 +15,7 @@ import { dataChecks } from './data.ts'
 import { groupChecks } from './groups.ts'
 import { type NodeFacts, type PermissionCheck, permissionCheck, unchecked } from './permission-check.ts'
 import { topicChecks } from './topics.ts'
+import { shareStateChecks } from './share-state.ts'
 import { transactionChecks } from './transactions.ts'
 
 const byKey = (checks: readonly PermissionCheck[]): ReadonlyMap<number, PermissionCheck> =>
@@ -34,6 +35,7 @@ const checksOf: Readonly<Record<ListenerKind, ReadonlyMap<number, PermissionChec
     ...dataChecks,
     ...groupChecks,
     ...transactionChecks,
+    ...shareStateChecks,
     describeClusterCheck,
     // Its handler checks each partition whenever it reads, because a fetch session names a partition only once.
     unchecked(fetch),

@@ -17,6 +17,8 @@ import { consumerGroupDescribe } from '../../../kafka/protocol/messages/69-consu
 import type { Access } from '../../server/access.ts'
 import { operationsNotRequested } from '../../server/authorized-operations.ts'
 import {
+  clusterRefused,
+  mayWithCluster,
   type Asked,
   groupRefused,
   refusalOf,
@@ -137,12 +139,14 @@ async function oldOffsetFetch({ access, context, next, request }: Asked<typeof o
   }))
 }
 
-/** The key type 1 stands for a transactional id, 0 for a group. */
+/** The key type 1 stands for a transactional id, 0 for a group, and 2 for a share partition, which only brokers look for. */
 const findCoordinatorCheck = permissionCheck(findCoordinator, ({ access, context, next, request }) => {
   const isTransaction = request.keyType === 1
   const type = isTransaction ? aclResource.transactionalId : aclResource.group
-  const error = refusalOf(isTransaction ? transactionRefused : groupRefused)
-  const mayFind = (key: string) => access.may(aclOperation.describe, type, key)
+  const isShare = request.keyType === 2
+  const error = refusalOf(isShare ? clusterRefused : isTransaction ? transactionRefused : groupRefused)
+  const mayFind = (key: string) =>
+    isShare ? mayWithCluster(access, aclOperation.clusterAction) : access.may(aclOperation.describe, type, key)
   const nowhere = { nodeId: -1, host: '', port: -1 }
   if (context.apiVersion < 4)
     return mayFind(request.key) ? next(request) : { ...findCoordinator.response.zero, ...error, ...nowhere }

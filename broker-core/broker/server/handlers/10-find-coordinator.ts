@@ -8,7 +8,7 @@ type Coordinator = ResponseOf<typeof findCoordinator>['coordinators'][number]
 
 const batchesSince = 4
 
-/** FindCoordinator v0-6: key types group and transaction, several keys at once (KIP-699). Version 6 only adds share groups. */
+/** FindCoordinator v0-6: groups, transactions and share partitions, several keys at once (KIP-699). */
 export function findCoordinatorHandler(deps: { readonly coordinators: CoordinatorFinder }): Handler<typeof findCoordinator> {
   return handler(findCoordinator, async (request, { apiVersion, hostAlias, listener }) => {
     const keys = apiVersion >= batchesSince ? request.coordinatorKeys : [request.key]

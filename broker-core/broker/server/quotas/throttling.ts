@@ -3,6 +3,11 @@ import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { produce } from '../../../kafka/protocol/messages/00-produce.ts'
 import { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
 import { writeTxnMarkers } from '../../../kafka/protocol/messages/27-write-txn-markers.ts'
+import { initializeShareGroupState } from '../../../kafka/protocol/messages/83-initialize-share-group-state.ts'
+import { readShareGroupState } from '../../../kafka/protocol/messages/84-read-share-group-state.ts'
+import { writeShareGroupState } from '../../../kafka/protocol/messages/85-write-share-group-state.ts'
+import { deleteShareGroupState } from '../../../kafka/protocol/messages/86-delete-share-group-state.ts'
+import { readShareGroupStateSummary } from '../../../kafka/protocol/messages/87-read-share-group-state-summary.ts'
 import type { Dispatch } from '../dispatch.ts'
 import type { Handler, RequestContext } from '../handler.ts'
 import type { ClientQuotas, QuotaClient } from './client-quotas.ts'
@@ -175,9 +180,20 @@ export class Throttling {
   }
 }
 
+const apisOfBrokers: ReadonlySet<number> = new Set(
+  [
+    writeTxnMarkers,
+    initializeShareGroupState,
+    readShareGroupState,
+    writeShareGroupState,
+    deleteShareGroupState,
+    readShareGroupStateSummary,
+  ].map(api => api.key),
+)
+
 /** QUO-05: requests between brokers. */
 const isOfBroker = (api: Api, request: RequestOf<Api>): boolean =>
-  api.key === writeTxnMarkers.key || request.replicaId >= 0 || request.replicaState?.replicaId >= 0
+  apisOfBrokers.has(api.key) || request.replicaId >= 0 || request.replicaState?.replicaId >= 0
 
 const principalPrefix = 'User:'
 

@@ -15,9 +15,9 @@ const settingsOf = (properties: Readonly<Record<string, string>>) => {
 
 describe('settings of the coordinators', () => {
   it("have Kafka's defaults", () => {
-    const { groups, transactions } = defaultCoordinatorSettings
+    const { groups, shareState, transactions } = defaultCoordinatorSettings
     const consumerAssignmentIntervalMs = expect.any(Function) as () => number
-    expect(settingsOf({})).toEqual({ transactions, groups: { ...groups, consumerAssignmentIntervalMs } })
+    expect(settingsOf({})).toEqual({ shareState, transactions, groups: { ...groups, consumerAssignmentIntervalMs } })
     expect(settingsOf({}).groups.consumerAssignmentIntervalMs()).toBe(0)
   })
 

@@ -83,7 +83,7 @@ export class ManualTime implements Clock, Timers {
 export class MemoryFactLog implements FactLog {
   readonly partition: number
   readonly leaderEpoch: number
-  readonly logStartOffset = 0
+  logStartOffset = 0
   batchBytesMax = 1_048_588
   commitsAtOnce = true
   refuses: KafkaErrorName | undefined
@@ -162,6 +162,10 @@ export class MemoryFactLog implements FactLog {
   commit(): void {
     this.#highWatermark = this.logEndOffset
     for (const listener of [...this.#listeners]) listener(this.#highWatermark)
+  }
+
+  deleteBefore(offset: number): void {
+    this.logStartOffset = offset
   }
 
   /** As after an election: this much is known to be committed. */

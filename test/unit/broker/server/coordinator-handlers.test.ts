@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest'
 import {
   coordinatorFinder,
   offsetsTopicPlan,
+  shareTopicPlan,
   transactionTopicPlan,
 } from '../../../../broker-core/broker/coordinator/find-coordinator.ts'
+import { defaultShareStateSettings } from '../../../../broker-core/broker/coordinator/share-state/settings.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import type { Api, RequestOf, ResponseOf } from '../../../../broker-core/kafka/protocol/api.ts'
 import { encodeResponse } from '../../../../broker-core/kafka/protocol/frames.ts'
@@ -311,7 +313,11 @@ describe('descriptions, lists, deletions', () => {
 
 describe('FindCoordinator', () => {
   const counts = { partitionCount: 50, replicationFactor: 3, segmentBytes: 1 }
-  const plans = { group: offsetsTopicPlan(counts), transaction: transactionTopicPlan({ ...counts, inSyncReplicasMin: 2 }) }
+  const plans = {
+    group: offsetsTopicPlan(counts),
+    share: shareTopicPlan(defaultShareStateSettings),
+    transaction: transactionTopicPlan({ ...counts, inSyncReplicasMin: 2 }),
+  }
   const found = (at: ReturnType<typeof ground>, version: number, request: object) => {
     const handler = findCoordinatorHandler({ coordinators: coordinatorFinder(at, plans) })
     return call(at, handler, version, request)
@@ -330,7 +336,7 @@ describe('FindCoordinator', () => {
 
   it.each([
     ['an empty group', { coordinatorKeys: [''], keyType: 0 }, 'INVALID_GROUP_ID'],
-    ['a share partition', { coordinatorKeys: ['g:t:0'], keyType: 2 }, 'INVALID_REQUEST'],
+    ['a share partition without a topic id', { coordinatorKeys: ['g:t:0'], keyType: 2 }, 'INVALID_REQUEST'],
     ['an unknown kind', { coordinatorKeys: ['x'], keyType: 9 }, 'INVALID_REQUEST'],
   ])('%s: %s', async (_what, request, error) => {
     const { coordinators } = await found(ground(), 6, request)

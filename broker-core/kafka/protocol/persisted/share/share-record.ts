@@ -8,7 +8,7 @@ export const shareRecordsByKey: ReadonlyMap<number, (typeof shareRecords)[number
   shareRecords.map(record => [record.key, record]),
 )
 
-type ShareRecord = DecodedRecord<(typeof shareRecords)[number]>
+export type ShareRecord = DecodedRecord<(typeof shareRecords)[number]>
 
 /** Undefined for an unknown type. Throws WireFormatError for bytes that are not such a record. */
 export function decodeShareRecord(key: Uint8Array, value: Uint8Array | null): ShareRecord | undefined {

@@ -1,0 +1,118 @@
+import type { ShareRecord } from '../../../kafka/protocol/persisted/share/share-record.ts'
+import { type Decision, type Machine, nothing, replyTo, type Ticket } from '../runtime/machine.ts'
+import { decodeShareFact, encodeShareFact } from './records.ts'
+import { shareKey } from './share-key.ts'
+import { combinedBatches, noBatches } from './state-batches.ts'
+import { evolveShareStates, notGiven, type SharePartitionState, type ShareStates } from './state.ts'
+import type { SharePartitionId, ShareStateChange, StateBatch, StoreAnswer, StoredShareState } from './store.ts'
+
+type Start = Pick<StoredShareState, 'stateEpoch' | 'startOffset'>
+
+export type ShareStateRequest =
+  | { readonly kind: 'read'; readonly id: SharePartitionId; readonly leaderEpoch: number }
+  | { readonly kind: 'write'; readonly id: SharePartitionId; readonly change: ShareStateChange }
+  | { readonly kind: 'initialize'; readonly id: SharePartitionId; readonly start: Start }
+  | { readonly kind: 'delete'; readonly id: SharePartitionId }
+  | { readonly kind: 'forget-topics'; readonly isGone: (topicId: string) => boolean }
+  | { readonly kind: 'snapshot-all' }
+
+export interface ShareStateCommand {
+  readonly ticket: Ticket<never>
+  readonly request: ShareStateRequest
+}
+
+interface Outcome {
+  readonly facts?: readonly ShareRecord[]
+  readonly answer: StoreAnswer | StoreAnswer<StoredShareState>
+}
+
+interface Context {
+  readonly nowMs: number
+  readonly updatesPerSnapshot: number
+}
+
+/** SH-05 */
+export function shareStateMachine(updatesPerSnapshot: number): Machine<ShareStates, ShareStateCommand, ShareRecord, never> {
+  return {
+    initial: () => new Map(),
+    decide(states, { request, ticket }, nowMs): Decision<ShareStateCommand, ShareRecord> {
+      const { answer, facts = [] } = outcomeOf(states, request, { nowMs, updatesPerSnapshot })
+      return { ...nothing, facts, replies: [replyTo(ticket as number, answer)] }
+    },
+    evolve: evolveShareStates,
+    encode: encodeShareFact,
+    decode: decodeShareFact,
+    loaded: () => nothing,
+  }
+}
+
+const done = { error: 'NONE' } as const
+
+function outcomeOf(states: ShareStates, request: ShareStateRequest, context: Context): Outcome {
+  if (request.kind === 'snapshot-all') return { answer: done, facts: [...states.values()].map(one => snapshot(one, context)) }
+  if (request.kind === 'forget-topics')
+    return { answer: done, facts: [...states.values()].filter(({ id }) => request.isGone(id.topicId)).map(tombstone) }
+  const state = states.get(shareKey(request.id))
+  if (request.kind === 'initialize') return initialize(request.id, state, request.start, context)
+  if (request.kind === 'delete') return { answer: done, facts: state === undefined ? [] : [tombstone(state)] }
+  if (state === undefined) return { answer: { error: 'INVALID_REQUEST', message: notInitialized } }
+  return request.kind === 'read' ? read(state, request.leaderEpoch, context) : write(state, request.change, context)
+}
+
+const notInitialized = 'The share partition has not been initialized.'
+
+const isOlder = (epoch: number, stored: number): boolean => epoch !== notGiven && epoch < stored
+
+function initialize(id: SharePartitionId, before: SharePartitionState | undefined, start: Start, context: Context): Outcome {
+  if (before !== undefined && isOlder(start.stateEpoch, before.stateEpoch)) return { answer: { error: 'FENCED_STATE_EPOCH' } }
+  const state: SharePartitionState = {
+    id,
+    snapshotEpoch: before?.snapshotEpoch ?? -1,
+    createTimestamp: context.nowMs,
+    updateCount: 0,
+    stateEpoch: start.stateEpoch === notGiven ? (before?.stateEpoch ?? notGiven) : start.stateEpoch,
+    leaderEpoch: before?.leaderEpoch ?? 0,
+    startOffset: start.startOffset,
+    deliveryCompleteCount: start.startOffset === notGiven ? -1 : 0,
+    stateBatches: noBatches,
+  }
+  return { answer: done, facts: [snapshot(state, context)] }
+}
+
+function read(state: SharePartitionState, leaderEpoch: number, context: Context): Outcome {
+  if (isOlder(leaderEpoch, state.leaderEpoch)) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
+  const { startOffset, stateBatches, stateEpoch } = state
+  const facts =
+    leaderEpoch > state.leaderEpoch ? [changed(state, { ...state, leaderEpoch, stateBatches: noBatches }, context)] : []
+  return { answer: { error: 'NONE', stateEpoch, startOffset, stateBatches }, facts }
+}
+
+function write(state: SharePartitionState, change: ShareStateChange, context: Context): Outcome {
+  if (isOlder(change.leaderEpoch, state.leaderEpoch)) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
+  if (isOlder(change.stateEpoch, state.stateEpoch)) return { answer: { error: 'FENCED_STATE_EPOCH' } }
+  if (!change.stateBatches.every(isRange)) return { answer: { error: 'INVALID_REQUEST', message: noRange } }
+  return { answer: done, facts: [changed(state, change, context)] }
+}
+
+const isRange = ({ firstOffset, lastOffset }: StateBatch): boolean => firstOffset >= 0 && firstOffset <= lastOffset
+const noRange = 'A state batch begins before offset 0, or ends before it begins.'
+
+function changed(state: SharePartitionState, change: ShareStateChange, context: Context): ShareRecord {
+  const leaderEpoch = Math.max(state.leaderEpoch, change.leaderEpoch)
+  // A write that was sent again may arrive after a later one. Its count belongs to its own start offset.
+  const { deliveryCompleteCount, startOffset } = isOlder(change.startOffset, state.startOffset) ? state : change
+  const moved = { leaderEpoch, startOffset: Math.max(startOffset, state.startOffset), deliveryCompleteCount }
+  // An update has no place for a state epoch.
+  if (state.updateCount < context.updatesPerSnapshot && change.stateEpoch <= state.stateEpoch) {
+    const stateBatches = combinedBatches(noBatches, change.stateBatches, moved.startOffset)
+    return { type: 'ShareUpdate', key: state.id, value: { snapshotEpoch: state.snapshotEpoch, ...moved, stateBatches } }
+  }
+  const stateBatches = combinedBatches(state.stateBatches, change.stateBatches, moved.startOffset)
+  return snapshot({ ...state, ...moved, stateEpoch: Math.max(state.stateEpoch, change.stateEpoch), stateBatches }, context)
+}
+
+function snapshot({ id, updateCount: _updateCount, ...state }: SharePartitionState, { nowMs }: Context): ShareRecord {
+  return { type: 'ShareSnapshot', key: id, value: { ...state, snapshotEpoch: state.snapshotEpoch + 1, writeTimestamp: nowMs } }
+}
+
+const tombstone = ({ id }: SharePartitionState): ShareRecord => ({ type: 'ShareSnapshot', key: id, value: null })
