@@ -1,0 +1,123 @@
+import { closest, closestName } from '../../kafka/base/closest-name.ts'
+import { allApis } from '../../kafka/protocol/registry.ts'
+import { apisWithErrors, errorsOfApi } from './api-errors.ts'
+import { type Fault, type FaultKind, faultKinds, faultMaxMs, FaultRefused, faultTimeMs, kindOf } from './fault.ts'
+import { topicLists } from './topic-parts.ts'
+
+type Name = keyof Fault
+type Rule = readonly [expected: string, accepts: (value: unknown) => boolean]
+
+const isWhole = (value: unknown, min: number, max = 2 ** 31 - 1) =>
+  typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
+const text: Rule = ['a text of 1 to 255 characters', it => typeof it === 'string' && it !== '' && it.length <= 255]
+const flag: Rule = ['true', it => it === true]
+const oneOf = (...words: string[]): Rule => [words.map(word => `"${word}"`).join(' or '), it => words.includes(it as string)]
+const time: Rule = [
+  'a time with its unit, such as "200ms", "5s" or "2m", and at most "1h"',
+  it => typeof it === 'string' && faultTimeMs(it) >= 1 && faultTimeMs(it) <= faultMaxMs,
+]
+
+const rules: Readonly<Record<Name, Rule>> = {
+  client: text,
+  topic: text,
+  api: text,
+  broker: ['the id of a broker', it => isWhole(it, 0)],
+  delay: time,
+  error: text,
+  applied: flag,
+  lose: oneOf('request', 'response'),
+  silent: flag,
+  duplicate: flag,
+  disk: oneOf('slow', 'full'),
+  cut: [
+    'a list of broker ids, or "all"',
+    it => it === 'all' || (Array.isArray(it) && isWhole(it.length, 1, 100) && it.every(id => isWhole(id, 0))),
+  ],
+  pause: flag,
+  kill: flag,
+  follower: oneOf('slow'),
+  coordinator: text,
+  registry: ['an HTTP status from 400 to 599, or "slow"', it => it === 'slow' || isWhole(it, 400, 599)],
+  for: time,
+  count: ['a whole number from 1', it => isWhole(it, 1)],
+}
+
+const ofRequests: readonly Name[] = ['client', 'topic', 'api', 'broker', 'count']
+
+/** Beside `for`, and beside `delay` for what is slow. */
+const details: Readonly<Record<FaultKind, { readonly needs?: Name; readonly takes?: readonly Name[] }>> = {
+  delay: { takes: ofRequests },
+  error: { needs: 'api', takes: [...ofRequests, 'applied'] },
+  lose: { takes: ofRequests },
+  silent: { takes: ofRequests },
+  duplicate: { takes: ofRequests },
+  disk: { needs: 'broker' },
+  cut: { needs: 'broker' },
+  pause: { needs: 'broker' },
+  kill: { needs: 'broker' },
+  follower: { needs: 'broker', takes: ['topic'] },
+  coordinator: {},
+  registry: { takes: ['count'] },
+}
+
+/** Returns a copy without the names that are undefined or false. Throws FaultRefused. */
+export function checkedFault(given: unknown): Fault {
+  if (typeof given !== 'object' || given === null || Array.isArray(given))
+    refuse('a fault is an object, such as { "api": "Produce", "delay": "200ms" }')
+  const entries = Object.entries(given).filter(([, value]) => value !== undefined && value !== null && value !== false)
+  for (const [name, value] of entries) checkValue(name, value)
+  const fault: Fault = Object.fromEntries(entries.map(([name, value]) => [name, Array.isArray(value) ? [...value] : value]))
+  checkKind(fault)
+  if (fault.api !== undefined) checkApi(fault.api, fault)
+  if (fault.error !== undefined) checkError(fault.api ?? '', fault.error)
+  if (fault.cut !== 'all' && fault.cut?.includes(fault.broker ?? -1)) refuse(`broker ${fault.broker} cannot be cut from itself`)
+  return fault
+}
+
+function refuse(message: string): never {
+  throw new FaultRefused(message)
+}
+
+const didYouMean = (meant: string | undefined): string => (meant === undefined ? '' : ` Did you mean "${meant}"?`)
+const shown = (value: unknown): string => (typeof value === 'string' ? `"${value.slice(0, 60)}"` : String(value).slice(0, 60))
+
+function checkValue(name: string, value: unknown): void {
+  const names = Object.keys(rules)
+  if (!names.includes(name))
+    refuse(`a fault has no ${shown(name)}.${didYouMean(closest(name.slice(0, 60), names))} Its names are ${names.join(', ')}.`)
+  const [expected, accepts] = rules[name as Name]
+  if (!accepts(value)) refuse(`"${name}" must be ${expected}, not ${shown(value)}`)
+}
+
+function checkKind(fault: Fault): void {
+  const kind = kindOf(fault)
+  if (fault[kind] === undefined) refuse(`a fault must say what happens, with one of ${faultKinds.join(', ')}`)
+  const { needs, takes = [] } = details[kind]
+  const needed: Name[] = [
+    ...(needs ? [needs] : []),
+    ...(kind !== 'coordinator' && fault[kind] === 'slow' ? ['delay' as const] : []),
+  ]
+  const missing = needed.find(name => fault[name] === undefined)
+  if (missing !== undefined) refuse(`"${kind}" also needs "${missing}"`)
+  const allowed = [...new Set<string>([...needed, ...takes, 'for'])]
+  const extra = Object.keys(fault).find(name => name !== kind && !allowed.includes(name))
+  if (extra === undefined) return
+  if (faultKinds.includes(extra as FaultKind)) refuse(`"${kind}" and "${extra}" are two faults: add one after the other`)
+  refuse(`"${kind}" does not go with "${extra}", only with ${allowed.join(', ')}`)
+}
+
+function checkApi(api: string, fault: Fault): void {
+  const names = allApis.filter(it => it.listeners.includes('broker')).map(it => it.name)
+  if (!names.includes(api)) refuse(`clients have no API "${api}".${didYouMean(closestName(api, names))}`)
+  if (api.startsWith('Sasl')) refuse(`faults begin after the sign-in, so they cannot hit ${api}`)
+  if (fault.duplicate === true && api !== 'Produce') refuse(`"duplicate" writes records twice, so its API is Produce, not ${api}`)
+  if (fault.topic !== undefined && topicLists[api] === undefined)
+    refuse(`a topic cannot be chosen in ${api}, only in ${Object.keys(topicLists).join(', ')}`)
+}
+
+function checkError(api: string, error: string): void {
+  const errors: readonly string[] = errorsOfApi(api)
+  if (errors.length === 0) refuse(`an error cannot be given to ${api}, only to ${apisWithErrors.join(', ')}`)
+  if (!errors.includes(error))
+    refuse(`${api} cannot have the error "${error}".${didYouMean(closestName(error, errors))} It can have ${errors.join(', ')}.`)
+}

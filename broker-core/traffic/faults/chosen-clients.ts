@@ -1,0 +1,23 @@
+/** Brokers among themselves, the workbench and the schema registry. */
+const ownClient =
+  /^(broker-\d+-(fetcher-\d+|coordinator|share[a-z-]*|to-controller|txn-marker-sender)|raft-client-\d+|brokerbench(-.*)?|schema-registry)$/
+const namesOwnClients = /^(broker-|raft-client-|brokerbench|schema-registry)/
+
+/** Whether a fault's `client` chooses a client id. Our own clients are chosen only by a text that begins like their name. */
+export function isChosenClient(pattern: string | undefined, clientId: string): boolean {
+  if (ownClient.test(clientId) && !namesOwnClients.test(pattern ?? '')) return false
+  return pattern === undefined || fits(pattern, clientId)
+}
+
+/** `*` stands for any text. */
+function fits(pattern: string, text: string): boolean {
+  const [first = '', ...pieces] = pattern.split('*')
+  const last = pieces.pop()
+  if (last === undefined) return text === pattern
+  let at = text.startsWith(first) ? first.length : -1
+  for (const piece of pieces) {
+    const found = at < 0 ? -1 : text.indexOf(piece, at)
+    at = found < 0 ? -1 : found + piece.length
+  }
+  return at >= 0 && text.length - last.length >= at && text.endsWith(last)
+}

@@ -1,0 +1,37 @@
+import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
+import type { Api } from '../../kafka/protocol/api.ts'
+import { decodeResponse, encodeRequest, encodeResponse } from '../../kafka/protocol/frames.ts'
+import type { RequestHeader } from '../../kafka/protocol/headers.ts'
+import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import type { Body, TopicPart } from './topic-parts.ts'
+
+export type Answer = ReplyChunks | Promise<ReplyChunks>
+/** Takes a request frame without its size, and returns the whole response frame. */
+export type PassOn = (frame: Uint8Array) => Answer
+
+/** A request whose client, API and broker a fault has chosen. */
+export interface ChosenRequest {
+  readonly frame: Uint8Array
+  readonly api: Api
+  readonly header: RequestHeader
+  readonly body: Body
+  readonly passOn: PassOn
+  isChosen(topic: TopicPart): boolean
+  /** See `takeHit`. */
+  takeHit(): boolean
+}
+
+/** The connection must be closed, after the responses to earlier requests. */
+export class ClosedByFault extends Error {
+  override readonly name = 'ClosedByFault'
+  override readonly message = 'a fault has closed it'
+}
+
+export const frameWith = ({ api, header }: ChosenRequest, body: Body): Uint8Array =>
+  joinBytes(encodeRequest(api, header.apiVersion, header, body)).subarray(4)
+
+export const replyWith = ({ api, header }: ChosenRequest, body: unknown): ReplyChunks =>
+  encodeResponse(api, header.apiVersion, header.correlationId, body)
+
+export const responseIn = ({ api, header }: ChosenRequest, reply: readonly Uint8Array[]): Body =>
+  decodeResponse<Body>(api, header.apiVersion, joinBytes(reply).subarray(4)).body

@@ -1,0 +1,70 @@
+import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
+import type { Api, ResponseOf } from '../../kafka/protocol/api.ts'
+import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
+import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
+import { offsetFetch } from '../../kafka/protocol/messages/09-offset-fetch.ts'
+import { fetchSessionErrors, offsetPartitionErrors } from './api-errors.ts'
+import type { TopicPart } from './topic-parts.ts'
+
+interface Failing {
+  readonly error: KafkaErrorName
+  readonly version: number
+  isChosen(topic: TopicPart): boolean
+}
+
+/** Undefined if the response has no place for the error. */
+type FailRead<A extends Api = Api> = (response: ResponseOf<A>, failing: Failing) => ResponseOf<A> | undefined
+
+const unread = {
+  highWatermark: -1,
+  lastStableOffset: -1,
+  logStartOffset: -1,
+  abortedTransactions: null,
+  preferredReadReplica: -1,
+}
+const noRecords = { chunks: [], sizeBytes: 0 }
+
+const failFetch: FailRead<typeof fetch> = (response, { error, isChosen }) => {
+  if (fetchSessionErrors.includes(error))
+    return response.sessionId === 0 ? undefined : { ...fetch.response.zero, errorCode: errorCode(error) }
+  if (!response.responses.some(isChosen)) return undefined
+  const failed = { ...unread, errorCode: errorCode(error), records: noRecords }
+  return { ...response, responses: response.responses.map(topic => (isChosen(topic) ? withPartitions(topic, failed) : topic)) }
+}
+
+const failMetadata: FailRead<typeof metadata> = (response, { error, isChosen }) => {
+  if (!response.topics.some(isChosen)) return undefined
+  const failed = { errorCode: errorCode(error), partitions: [] }
+  return { ...response, topics: response.topics.map(topic => (isChosen(topic) ? { ...topic, ...failed } : topic)) }
+}
+
+const failOffsetFetch: FailRead<typeof offsetFetch> = (response, { error, version, isChosen }) => {
+  const ofGroup = { errorCode: errorCode(error), topics: [] }
+  if (version >= 2 && !offsetPartitionErrors.includes(error))
+    return version < 8 ? { ...response, ...ofGroup } : { ...response, groups: response.groups.map(it => ({ ...it, ...ofGroup })) }
+  if (![response, ...response.groups].some(({ topics }) => topics.some(isChosen))) return undefined
+  const failed = { errorCode: errorCode(error), committedOffset: -1, committedLeaderEpoch: -1, metadata: '' }
+  const failedIn = <Topic extends TopicPart & Partitioned>(topics: readonly Topic[]) =>
+    topics.map(topic => (isChosen(topic) ? withPartitions(topic, failed) : topic))
+  const groups = response.groups.map(group => ({ ...group, topics: failedIn(group.topics) }))
+  return { ...response, topics: failedIn(response.topics), groups }
+}
+
+interface Partitioned {
+  readonly partitions: readonly object[]
+}
+
+const withPartitions = <Topic extends Partitioned>(topic: Topic, fields: object): Topic => ({
+  ...topic,
+  partitions: topic.partitions.map(partition => ({ ...partition, ...fields })),
+})
+
+/**
+ * These requests need not name their topics: they ask for all, or continue a fetch session. So the broker answers them, which also
+ * keeps the session's epoch in step, and the error is put into its response.
+ */
+export const failedReads: ReadonlyMap<Api, FailRead> = new Map<Api, FailRead>([
+  [fetch, failFetch],
+  [metadata, failMetadata],
+  [offsetFetch, failOffsetFetch],
+])

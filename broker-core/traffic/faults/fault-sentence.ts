@@ -1,0 +1,35 @@
+import { type Fault, type FaultKind, kindOf } from './fault.ts'
+
+const withSpace = (time = ''): string => time.replace(/(?<=\d)(?=[a-z])/, ' ').replace(/ m$/, ' min')
+const part = (words: string, value: string | number | undefined): string => (value === undefined ? '' : ` ${words} ${value}`)
+
+function requests({ api, client, topic, broker }: Fault): string {
+  return `${api === undefined ? '' : `${api} `}requests${part('of', client)}${part('for', topic)}${part('at broker', broker)}`
+}
+
+function others({ cut = [] }: Fault): string {
+  return cut === 'all' ? 'the other brokers' : `broker${cut.length === 1 ? '' : 's'} ${cut.join(', ')}`
+}
+
+const sentences: Readonly<Record<FaultKind, (fault: Fault) => string>> = {
+  delay: it => `${requests(it)} are answered ${withSpace(it.delay)} late`,
+  error: it => `${requests(it)} ${it.applied === true ? 'take effect, but fail' : 'fail'} with ${it.error}`,
+  lose: it => `${requests(it)} lose their connection ${it.lose === 'request' ? 'before they take' : 'after they took'} effect`,
+  silent: it => `${requests(it)} get no answer, and their connection stays silent`,
+  duplicate: it => `records${part('of', it.client)}${part('for', it.topic)}${part('at broker', it.broker)} are written twice`,
+  disk: it => `the disk of broker ${it.broker} ${it.disk === 'full' ? 'is full' : `takes ${withSpace(it.delay)} for each write`}`,
+  cut: it => `broker ${it.broker} is cut from ${others(it)}`,
+  pause: it => `broker ${it.broker} is paused`,
+  kill: it => `broker ${it.broker} is killed`,
+  follower: it => `broker ${it.broker} gets records${part('of', it.topic)} from their leaders ${withSpace(it.delay)} late`,
+  coordinator: it => `the coordinator of group ${it.coordinator} moves to another broker`,
+  registry: it =>
+    `the schema registry answers ${it.registry === 'slow' ? `${withSpace(it.delay)} late` : `with status ${it.registry}`}`,
+}
+
+/** What a checked fault does, without its end. */
+export function faultSentence(fault: Fault): string {
+  const text = sentences[kindOf(fault)](fault)
+  const times = fault.count === undefined ? '' : `, ${fault.count === 1 ? 'once' : `${fault.count} times`}`
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${times}.`
+}

@@ -1,0 +1,32 @@
+import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
+import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import { type Answer, type ChosenRequest, ClosedByFault, frameWith, replyWith, responseIn } from './chosen-request.ts'
+import { errorResponse } from './error-responses.ts'
+import type { Fault } from './fault.ts'
+import { type Body, partsOf, topicLists, type TopicPart, withOnly } from './topic-parts.ts'
+
+/** Answers a request that was hit. Its other topics are passed on, and the chosen one only if the fault is `applied`. */
+export function giveError(request: ChosenRequest, fault: Fault): Answer {
+  const { api, body, header, isChosen } = request
+  // The errors of a share session are about the whole request.
+  const lists = fault.topic === undefined || api.name.startsWith('Share') ? undefined : topicLists[api.name]
+  const chosen = lists === undefined ? body : withOnly(body, lists.request, isChosen)
+  const refusal = errorResponse(api, header.apiVersion, chosen, errorCode(fault.error as KafkaErrorName))
+  const isOther = (part: TopicPart) => !isChosen(part)
+  const rest = lists && withOnly(body, lists.request, isOther)
+  const hasRest = lists !== undefined && rest !== undefined && partsOf(rest, lists.request).length > 0
+  const merged = (reply: ReplyChunks): Body => {
+    if (!hasRest || reply === undefined) return refusal
+    const response = responseIn(request, reply)
+    const parts = [...partsOf(response, [lists.response]).filter(isOther), ...partsOf(refusal, [lists.response])]
+    return { ...response, [lists.response]: parts }
+  }
+  const finish = (reply: ReplyChunks): ReplyChunks => {
+    // WIRE-13: without a response, only this tells the producer.
+    if (body['acks'] === 0) throw new ClosedByFault()
+    return replyWith(request, merged(reply))
+  }
+  if (fault.applied !== true && !hasRest) return finish(undefined)
+  const answer = request.passOn(fault.applied === true || rest === undefined ? request.frame : frameWith(request, rest))
+  return answer instanceof Promise ? answer.then(finish) : finish(answer)
+}

@@ -1,0 +1,162 @@
+import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
+import type { Env } from '../../kafka/env/env.ts'
+import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
+import { type DecodedRequest, decodeRequest } from '../../kafka/protocol/frames.ts'
+import { apisByKey } from '../../kafka/protocol/registry.ts'
+import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import type { Peer, TopicNames } from '../exchange.ts'
+import { headerOf } from '../recording/recorded-request.ts'
+import { type ActiveFault, heldBy, takeHit } from './active-fault.ts'
+import { isChosenClient } from './chosen-clients.ts'
+import { type Answer, type ChosenRequest, ClosedByFault, type PassOn, replyWith, responseIn } from './chosen-request.ts'
+import { failedReads } from './failed-reads.ts'
+import { delayMsOf, type Fault, kindOf, lastsMs, touchesOnlyClients } from './fault.ts'
+import { giveError } from './give-error.ts'
+import { type Body, nameOfPart, partsOf, topicLists } from './topic-parts.ts'
+import { writeTwice } from './write-twice.ts'
+
+/** Where a request has arrived: a broker, or the port of a proxy. */
+export interface FaultPlace {
+  /** Undefined where it is not known, as on the first port of a proxy. */
+  readonly brokerId: number | undefined
+  readonly topicNames: TopicNames
+}
+
+type Connection = Pick<Peer, 'isClosed'>
+
+/** Applies faults to the requests of a broker or of a proxy. */
+export class RequestFaults {
+  readonly #env: Pick<Env, 'clock' | 'timers' | 'crc32c'>
+  #faults: readonly ActiveFault[] = []
+  /** Each promise rejects when its connection is to be closed. */
+  readonly #silent = new Map<Connection, Promise<never>>()
+  #isOn = false
+
+  constructor(env: Pick<Env, 'clock' | 'timers' | 'crc32c'>) {
+    this.#env = env
+  }
+
+  /** While it is false, `handle` need not be called. */
+  get isOn(): boolean {
+    return this.#isOn
+  }
+
+  /** Replaces the faults, and ignores those that are not about requests. */
+  set(all: readonly ActiveFault[]): void {
+    const faults = all.flatMap(asRequestFault)
+    // Delays come first, so that they also hold back what other faults answer.
+    this.#faults = faults.toSorted((a, b) => Number(kindOf(b.fault) === 'delay') - Number(kindOf(a.fault) === 'delay'))
+    this.#switch()
+  }
+
+  /**
+   * Takes a request frame without its size. `passOn` is called at once or never, so requests keep their order; only a duplicate calls
+   * it again. Throws or rejects with ClosedByFault. The caller sends replies in the order of their requests.
+   */
+  handle(frame: Uint8Array, from: Connection, place: FaultPlace, passOn: PassOn): Answer {
+    const silence = this.#silent.get(from)
+    if (silence !== undefined) return silence
+    const header = headerOf(frame)
+    const api = header && apisByKey.get(header.apiKey)?.name
+    if (header === undefined || api === undefined || api.startsWith('Sasl')) return passOn(frame)
+    const chosen = this.#faults.filter(({ fault }) => chooses(fault, api, header.clientId ?? '', place))
+    const through = (next: PassOn, active: ActiveFault): PassOn => {
+      return given => this.#apply(active, chosenRequest(given, active, place, next), from) ?? next(given)
+    }
+    return chosen.reduceRight(through, passOn)(frame)
+  }
+
+  #switch(): void {
+    this.#isOn = this.#faults.length > 0 || this.#silent.size > 0
+  }
+
+  /** Null if the fault leaves the request alone. */
+  #apply(active: ActiveFault, request: ChosenRequest | undefined, from: Connection): Promise<ReplyChunks> | null {
+    if (request === undefined) return null
+    const { fault } = active
+    if (isDecidedByResponse(fault, request))
+      return Promise.resolve(request.passOn(request.frame)).then(reply => this.#afterRead(active, request, reply, from))
+    if (!namesTopic(fault, request, request.body, 'request')) return null
+    if (fault.duplicate === true) return Promise.resolve(writeTwice(request, this.#env.crc32c))
+    if (!request.takeHit()) return null
+    if (fault.error !== undefined) return Promise.resolve(giveError(request, fault))
+    if (fault.lose === 'request') throw new ClosedByFault()
+    if (fault.silent === true) return this.#silence(active, from)
+    return Promise.resolve(request.passOn(request.frame)).then(reply => this.#spoil(active, reply, from))
+  }
+
+  #afterRead(active: ActiveFault, request: ChosenRequest, reply: ReplyChunks, from: Connection): Answer {
+    if (reply === undefined) return reply
+    const { fault } = active
+    const response = responseIn(request, reply)
+    const isNamed = namesTopic(fault, request, request.body, 'request') || namesTopic(fault, request, response, 'response')
+    if (!isNamed) return reply
+    if (fault.error === undefined) return request.takeHit() ? this.#spoil(active, reply, from) : reply
+    const failing = { error: fault.error as KafkaErrorName, version: request.header.apiVersion, isChosen: request.isChosen }
+    const failed: unknown = failedReads.get(request.api)?.(response, failing)
+    return failed !== undefined && request.takeHit() ? replyWith(request, failed) : reply
+  }
+
+  /** What becomes of the response to a request that was hit. */
+  async #spoil(active: ActiveFault, reply: ReplyChunks, from: Connection): Promise<ReplyChunks> {
+    if (active.fault.lose !== undefined) throw new ClosedByFault()
+    if (active.fault.silent === true) return await this.#silence(active, from)
+    if (reply !== undefined) await heldBy(active, delayMsOf(active.fault), this.#env, () => from.isClosed())
+    return reply
+  }
+
+  /** A response is missing for good, so the connection cannot go on when the fault is over. */
+  #silence(active: ActiveFault, from: Connection): Promise<never> {
+    const silence = heldBy(active, lastsMs(active.fault), this.#env, () => from.isClosed()).then(() => {
+      this.#silent.delete(from)
+      this.#switch()
+      throw new ClosedByFault()
+    })
+    this.#silent.set(from, silence)
+    this.#switch()
+    return silence
+  }
+}
+
+function asRequestFault(active: ActiveFault): ActiveFault[] {
+  const { broker, follower, ...rest } = active.fault
+  if (follower !== undefined) return [{ ...active, fault: { ...rest, api: 'Fetch', client: `broker-${broker}-fetcher-*` } }]
+  if (rest.duplicate === true) return [{ ...active, fault: { ...active.fault, api: 'Produce' } }]
+  return touchesOnlyClients(active.fault) ? [active] : []
+}
+
+function chooses(fault: Fault, api: string, clientId: string, { brokerId }: FaultPlace): boolean {
+  if ((fault.api ?? api) !== api || (fault.broker ?? brokerId) !== brokerId) return false
+  return (fault.topic === undefined || topicLists[api] !== undefined) && isChosenClient(fault.client, clientId)
+}
+
+/** Undefined for what cannot be read: whoever gets it refuses it. */
+function chosenRequest(frame: Uint8Array, active: ActiveFault, place: FaultPlace, passOn: PassOn): ChosenRequest | undefined {
+  const decoded = decodedOrNot(frame)
+  if (decoded?.kind !== 'request') return undefined
+  const { topic } = active.fault
+  return {
+    ...decoded,
+    body: decoded.body as Body,
+    frame,
+    passOn,
+    isChosen: part => topic === undefined || nameOfPart(part, place.topicNames) === topic,
+    takeHit: () => takeHit(active),
+  }
+}
+
+function decodedOrNot(frame: Uint8Array): DecodedRequest | undefined {
+  try {
+    return decodeRequest(frame, apisByKey)
+  } catch (error) {
+    if (error instanceof WireFormatError) return undefined
+    throw error
+  }
+}
+
+const isDecidedByResponse = (fault: Fault, { api }: ChosenRequest): boolean =>
+  failedReads.has(api) && (fault.error !== undefined || fault.topic !== undefined)
+
+function namesTopic(fault: Fault, { api, isChosen }: ChosenRequest, body: Body, side: 'request' | 'response'): boolean {
+  return fault.topic === undefined || partsOf(body, [topicLists[api.name]?.[side] ?? []].flat()).some(isChosen)
+}

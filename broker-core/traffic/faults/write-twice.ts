@@ -1,0 +1,53 @@
+import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
+import type { Crc32c } from '../../kafka/env/codec.ts'
+import type { Records, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import type { produce } from '../../kafka/protocol/messages/00-produce.ts'
+import {
+  batchCrcIsValid,
+  batchHeaderBytes,
+  readBatchHeader,
+  stampCrc,
+  writeBatchHeader,
+} from '../../kafka/records/batch-header.ts'
+import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import { type Answer, type ChosenRequest, frameWith, responseIn } from './chosen-request.ts'
+
+type Topics = RequestOf<typeof produce>['topicData']
+
+/**
+ * Consumers skip offsets that they have had, so a record only arrives twice everywhere if the log has it twice. That is what an
+ * application causes by sending it again. A transaction is left alone: the copy would outlive its abort.
+ */
+export function writeTwice(request: ChosenRequest, crc32c: Crc32c): Answer {
+  const body = request.body as RequestOf<typeof produce>
+  if (body.transactionalId !== null || !request.takeHit()) return request.passOn(request.frame)
+  // Copied first, since a broker stamps the original in place.
+  const copies = body.topicData.filter(request.isChosen).map(topic => ({
+    ...topic,
+    partitionData: topic.partitionData.map(({ index, records }) => ({ index, records: withoutProducer(records, crc32c) })),
+  }))
+  return Promise.resolve(request.passOn(request.frame)).then(async reply => {
+    await request.passOn(frameWith(request, { ...body, topicData: accepted(copies, request, reply) }))
+    return reply
+  })
+}
+
+function accepted(copies: Topics, request: ChosenRequest, reply: ReplyChunks): Topics {
+  if (reply === undefined) return copies
+  const { responses } = responseIn(request, reply) as ResponseOf<typeof produce>
+  return copies.map(topic => {
+    const answers = responses.find(({ name, topicId }) => name === topic.name && topicId === topic.topicId)?.partitionResponses
+    const written = new Set(answers?.filter(it => it.errorCode === 0).map(it => it.index))
+    return { ...topic, partitionData: topic.partitionData.filter(({ index }) => written.has(index)) }
+  })
+}
+
+/** With its producer id and sequence, a broker would recognise the copy and drop it. A damaged batch stays damaged. */
+function withoutProducer(records: Records | null, crc32c: Crc32c): Records {
+  const bytes = joinBytes(records?.chunks ?? [])
+  if (bytes.length >= batchHeaderBytes && batchCrcIsValid(bytes, 0, crc32c)) {
+    writeBatchHeader(bytes, 0, { ...readBatchHeader(bytes), producerId: -1, producerEpoch: -1, baseSequence: -1 })
+    stampCrc(bytes, 0, crc32c)
+  }
+  return { chunks: [bytes], sizeBytes: bytes.length }
+}

@@ -1,0 +1,191 @@
+import { describe, expect, it } from 'vitest'
+import { joinBytes } from '../../../broker-core/kafka/base/bytes/join-bytes.ts'
+import { errorCode } from '../../../broker-core/kafka/model/kafka-errors.ts'
+import type { Api } from '../../../broker-core/kafka/protocol/api.ts'
+import { decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../../broker-core/kafka/protocol/frames.ts'
+import { produce } from '../../../broker-core/kafka/protocol/messages/00-produce.ts'
+import { allApis, apisByKey } from '../../../broker-core/kafka/protocol/registry.ts'
+import type { Layout } from '../../../broker-core/kafka/protocol/schema/wire.ts'
+import { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
+import { apisWithErrors, errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
+import { checkedFault } from '../../../broker-core/traffic/faults/check-fault.ts'
+import { isChosenClient } from '../../../broker-core/traffic/faults/chosen-clients.ts'
+import { ClosedByFault, type PassOn } from '../../../broker-core/traffic/faults/chosen-request.ts'
+import { errorResponse } from '../../../broker-core/traffic/faults/error-responses.ts'
+import { FaultList } from '../../../broker-core/traffic/faults/fault-list.ts'
+import { faultSentence } from '../../../broker-core/traffic/faults/fault-sentence.ts'
+import { RequestFaults } from '../../../broker-core/traffic/faults/request-faults.ts'
+
+function world() {
+  let nowMs = 0
+  const due = new Set<{ atMs: number; run(): void }>()
+  const after = (delayMs: number, run: () => void) => {
+    const timer = { atMs: nowMs + delayMs, run }
+    due.add(timer)
+    return () => void due.delete(timer)
+  }
+  const env = {
+    clock: { nowMs: () => nowMs, monotonicMs: () => nowMs },
+    timers: { after, soon: after.bind(null, 0) },
+    crc32c: () => 0,
+  }
+  const requests = new RequestFaults(env)
+  const set = (_: unknown, all: Parameters<RequestFaults['set']>[0]) => requests.set(all)
+  const faults = new FaultList({ ...env, memory: size => new ArrayBuffer(size), admit() {}, begin: set, end: set })
+  const pass = async (ms: number) => {
+    for (const endMs = nowMs + ms; nowMs < endMs; ) {
+      for (let turn = 0; turn < 10; turn++) await Promise.resolve()
+      nowMs += 50
+      for (const timer of [...due]) if (timer.atMs <= nowMs && due.delete(timer)) timer.run()
+    }
+  }
+  const connection = { isClosed: () => false }
+  const ask = async (api: Api, version: number, body: unknown, passOn: PassOn) => {
+    const frame = joinBytes(encodeRequest(api, version, { correlationId: 7, clientId: 'billing' }, body)).subarray(4)
+    const reply = await requests.handle(frame, connection, { brokerId: 1, topicNames: id => (id === ids.a ? 'a' : 'b') }, passOn)
+    return reply && decodeResponse(api, version, joinBytes(reply).subarray(4)).body
+  }
+  return { faults, requests, pass, ask, due }
+}
+
+const ids = { a: 'AAAAAAAAAAAAAAAAAAAAAQ', b: 'AAAAAAAAAAAAAAAAAAAAAg' }
+
+/** A value in which every list has one element. */
+function sample(layout: Layout<unknown>): unknown {
+  if (layout.elements !== undefined) return [sample(layout.elements.layout)]
+  if (layout.parts !== undefined) return Object.fromEntries(layout.parts.plain.map(it => [it.name, sample(it.layout)]))
+  if (layout.unlessNull !== undefined) return null
+  return layout.read(new Reader(new Uint8Array(16).fill(layout.sizeBytesMin === 1 ? 1 : 0)))
+}
+
+describe('an error', () => {
+  it.each(apisWithErrors)('is in the response of every version of %s', async name => {
+    const api = allApis.find(it => it.name === name)!
+    for (let version = api.versions[0]; version <= api.versions[1]; version++)
+      for (const error of errorsOfApi(name).filter(it => version >= 7 || !it.includes('FETCH_SESSION'))) {
+        const { faults, ask } = world()
+        await faults.add({ api: name, error })
+        const wire = { version, flexible: version >= api.flexibleSince }
+        const answer = {
+          ...(sample(api.response.layout(wire)) as object),
+          ...(name === 'Fetch' && version >= 7 && { sessionId: 5 }),
+        }
+        const request = { ...(sample(api.request.layout(wire)) as object), acks: 1 }
+        const response = await ask(api, version, request, () => encodeResponse(api, version, 7, answer))
+        expect(JSON.stringify(response), `${version} ${error}`).toMatch(new RegExp(`rrorCode":${errorCode(error)}\\b`))
+      }
+  })
+
+  const twoTopics = (acks: number) => ({
+    ...produce.request.zero,
+    acks,
+    topicData: (['a', 'b'] as const).map(name => ({ name, topicId: ids[name], partitionData: [{ index: 0, records: null }] })),
+  })
+  const broker =
+    (version: number, written: number[]): PassOn =>
+    frame => {
+      const { body } = decodeRequest(frame, apisByKey) as { body: ReturnType<typeof twoTopics> }
+      written.push(body.topicData.length)
+      return body.acks === 0 ? undefined : encodeResponse(produce as Api, version, 7, errorResponse(produce, version, body, 0))
+    }
+
+  it.each([
+    [12, false, 1],
+    [13, false, 1],
+    [13, true, 2],
+  ])('hits only the chosen topic of Produce %i (applied: %s)', async (version, applied, topicsWritten) => {
+    const { faults, ask } = world()
+    await faults.add({ api: 'Produce', topic: 'a', error: 'NOT_ENOUGH_REPLICAS', applied })
+    const written: number[] = []
+    const { responses } = await ask(produce, version, twoTopics(1), broker(version, written))
+    const chosen = version < 13 ? { name: 'a' } : { topicId: ids.a }
+    expect(responses).toMatchObject([
+      { partitionResponses: [{ errorCode: 0 }] },
+      { ...chosen, partitionResponses: [{ errorCode: 19 }] },
+    ])
+    expect(written).toEqual([topicsWritten])
+  })
+
+  it('closes the connection of acks=0', async () => {
+    const { faults, ask } = world()
+    await faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' })
+    await expect(ask(produce, 9, twoTopics(0), broker(9, []))).rejects.toThrow(ClosedByFault)
+  })
+
+  it('leaves a request for other topics alone', async () => {
+    const { faults, ask } = world()
+    await faults.add({ api: 'Produce', delay: '1s', topic: 'c' })
+    const written: number[] = []
+    await ask(produce, 9, twoTopics(0), broker(9, written))
+    expect(written).toEqual([2])
+  })
+
+  it('is not what a silent connection gives: it takes nothing more, also after the count, and closes when cleared', async () => {
+    const { faults, ask, pass, requests } = world()
+    await faults.add({ silent: true, count: 1 })
+    const written: number[] = []
+    const first = ask(produce, 9, twoTopics(1), broker(9, written)).catch((error: unknown) => error)
+    await pass(200)
+    const second = ask(produce, 9, twoTopics(1), broker(9, written)).catch((error: unknown) => error)
+    expect([faults.list()[0]?.ended?.by, requests.isOn]).toEqual(['count', true])
+    await faults.clear()
+    await pass(200)
+    expect([await first, await second, written, requests.isOn]).toEqual([new ClosedByFault(), new ClosedByFault(), [], false])
+  })
+})
+
+describe('the list of faults', () => {
+  it('ends a fault after its time, or after five minutes, and leaves no timer', async () => {
+    const { faults, pass, due } = world()
+    await faults.add({ delay: '1s', for: '2s' })
+    await faults.add({ delay: '1s' })
+    await pass(2_000)
+    expect(faults.list()).toMatchObject([{ ended: { by: 'time' } }, { ended: null, leftMs: 298_000 }])
+    await pass(298_000)
+    expect([faults.active(), due.size]).toEqual([[], 0])
+  })
+
+  it('is bounded', async () => {
+    const { faults } = world()
+    for (let count = 0; count < 100; count++) await faults.add({ delay: '1s' })
+    await expect(faults.add({ delay: '1s' })).rejects.toThrow('100 faults are on already')
+    await faults.clear()
+    expect(faults.list()).toHaveLength(50)
+  })
+})
+
+it.each([
+  [{ clinet: 'a' }, 'Did you mean "client"?'],
+  [{ client: 'a' }, 'must say what happens'],
+  [{ api: 'produce', delay: '1s' }, 'Did you mean "Produce"?'],
+  [{ api: 'Produce', error: 'NOT_ENOUGH_REPLICA' }, 'Did you mean "NOT_ENOUGH_REPLICAS"?'],
+  [{ api: 'Heartbeat', error: 'NOT_ENOUGH_REPLICAS' }, 'It can have COORDINATOR_LOAD_IN_PROGRESS, '],
+  [{ error: 'NOT_ENOUGH_REPLICAS' }, 'also needs "api"'],
+  [{ api: 'Heartbeat', topic: 'a', silent: true }, 'a topic cannot be chosen in Heartbeat'],
+  [{ delay: 200 }, 'a time with its unit'],
+  [{ delay: '1s', for: '2h' }, 'at most "1h"'],
+  [{ delay: '1s', lose: 'request' }, 'two faults'],
+  [{ broker: 1, disk: 'slow' }, 'also needs "delay"'],
+  [{ broker: 1, pause: true, count: 1 }, 'does not go with "count"'],
+  [{ broker: 1, cut: [1] }, 'from itself'],
+  [[], 'a fault is an object'],
+])('refuses %j', (fault, words) => expect(() => checkedFault(fault)).toThrow(words))
+
+it.each([
+  [
+    { client: 'billing', api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' },
+    'Produce requests of billing fail with NOT_ENOUGH_REPLICAS.',
+  ],
+  [{ topic: 'orders', lose: 'response', count: 1 }, 'Requests for orders lose their connection after they took effect, once.'],
+  [{ broker: 2, disk: 'slow', delay: '50ms' }, 'The disk of broker 2 takes 50 ms for each write.'],
+])('describes %j', (fault, sentence) => expect(faultSentence(checkedFault(fault))).toBe(sentence))
+
+it.each([
+  [undefined, 'billing', true],
+  ['bill', 'billing', false],
+  ['consumer-*-1', 'consumer-billing-1', true],
+  ['a*a', 'a', false],
+  [undefined, 'brokerbench', false],
+  ['b*', 'broker-1-fetcher-0', false],
+  ['broker-1-*', 'broker-1-fetcher-0', true],
+])('client %s chooses %s: %s', (pattern, id, isChosen) => expect(isChosenClient(pattern, id)).toBe(isChosen))
