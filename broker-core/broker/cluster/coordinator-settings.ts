@@ -8,14 +8,13 @@ import { listItemsOf } from '../../kafka/model/config-value.ts'
 import { type BrokerLayers, chosenValue } from '../server/config-layers.ts'
 import { wrongValue } from '../config/config-error.ts'
 
-const assignmentInterval = 'group.consumer.assignment.interval.ms'
-
 /**
  * The part of a broker's configuration that coordinators need. Throws ConfigError for unknown assignors or policies. `layers`
  * gives the values that can change while the broker runs.
  */
 export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers): CoordinatorSettings {
   const number = (name: string) => configNumber(config, name)
+  const chosenOrZero = (name: string) => () => Number((layers === undefined ? config.given.get(name) : chosenValue(layers, name)) ?? 0)
   return {
     groups: {
       ...defaultGroupSettings,
@@ -38,11 +37,28 @@ export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers)
       consumerGroupSizeMax: number('group.consumer.max.size'),
       consumerAssignors: assignors(config),
       consumerMigrationPolicy: migrationPolicy(config),
-      consumerAssignmentIntervalMs: () =>
-        Number((layers === undefined ? config.given.get(assignmentInterval) : chosenValue(layers, assignmentInterval)) ?? 0),
+      consumerAssignmentIntervalMs: chosenOrZero('group.consumer.assignment.interval.ms'),
       consumerAssignmentIntervalMsMin: number('group.consumer.min.assignment.interval.ms'),
       consumerAssignmentIntervalMsMax: number('group.consumer.max.assignment.interval.ms'),
       hasConsumerProtocol: listItemsOf(configValue(config, 'group.coordinator.rebalance.protocols')).includes('consumer'),
+      shareGroupSizeMax: number('group.share.max.size'),
+      shareTimes: {
+        'session.timeout.ms': {
+          usualMs: () => number('group.share.session.timeout.ms'),
+          minMs: number('group.share.min.session.timeout.ms'),
+          maxMs: number('group.share.max.session.timeout.ms'),
+        },
+        'heartbeat.interval.ms': {
+          usualMs: () => number('group.share.heartbeat.interval.ms'),
+          minMs: number('group.share.min.heartbeat.interval.ms'),
+          maxMs: number('group.share.max.heartbeat.interval.ms'),
+        },
+        'assignment.interval.ms': {
+          usualMs: chosenOrZero('group.share.assignment.interval.ms'),
+          minMs: number('group.share.min.assignment.interval.ms'),
+          maxMs: number('group.share.max.assignment.interval.ms'),
+        },
+      },
       commitTimeoutMs: number('offsets.commit.timeout.ms'),
     },
     transactions: {

@@ -44,6 +44,8 @@ import { describeTransactionsHandler } from '../server/handlers/65-describe-tran
 import { listTransactionsHandler } from '../server/handlers/66-list-transactions.ts'
 import { consumerGroupHeartbeatHandler } from '../server/handlers/68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribeHandler } from '../server/handlers/69-consumer-group-describe.ts'
+import { shareGroupHeartbeatHandler } from '../server/handlers/76-share-group-heartbeat.ts'
+import { shareGroupDescribeHandler } from '../server/handlers/77-share-group-describe.ts'
 import { markerWriter } from '../server/marker-writer.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
 
@@ -178,5 +180,7 @@ function coordinatorHandlers({ coordination, env, metadata, replicas }: Coordina
     listTransactionsHandler({ transactions }),
     ...shareGroupStateHandlers(coordination.shareState),
     consumerGroupDescribeHandler({ groups }),
+    shareGroupHeartbeatHandler({ groups }),
+    shareGroupDescribeHandler({ groups, topics }),
   ]
 }

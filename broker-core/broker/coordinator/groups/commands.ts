@@ -2,6 +2,7 @@ import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactProducer, Ticket } from '../runtime/machine.ts'
 import type { ClassicProtocol, JoinReply, SyncReply } from './classic/classic-group.ts'
 import type { ConsumerCommand } from './consumer/commands.ts'
+import type { ShareCommand } from './share/commands.ts'
 
 /** The client as groups store it. Some rules depend on `apiVersion` of the request. */
 export interface GroupCaller {
@@ -137,3 +138,4 @@ export type GroupCommand =
   | ClassicTimerCommand
   | HousekeepingCommand
   | ConsumerCommand
+  | ShareCommand

@@ -43,7 +43,7 @@ export interface GroupInList {
   readonly groupId: string
   readonly protocolType: string
   readonly state: string
-  readonly type: 'classic' | 'consumer'
+  readonly type: Group['type']
 }
 
 export interface GroupFilters {

@@ -12,7 +12,6 @@ import type {
   CommitOffsetsCommand,
   CommitReply,
   DeleteOffsetsCommand,
-  GroupCommand,
   HeartbeatCommand,
   JoinCommand,
   LeaveCommand,
@@ -24,12 +23,15 @@ import type { ConsumerContext } from './consumer/context.ts'
 import { type DescribedConsumerGroup, describeConsumerGroup } from './consumer/describe.ts'
 import { refusedHeartbeat, requestRefusal } from './consumer/heartbeat.ts'
 import { type GroupReport, describeClassicGroup, type GroupFilters, listGroupsIn, type GroupInList } from './describe.ts'
-import type { GroupFact } from './facts.ts'
-import { groupMachine } from './machine.ts'
+import { groupMachine, type GroupShards } from './machine.ts'
 import { fetchOffsetsIn, type FetchedOffsets, type OffsetsToFetch } from './offsets/fetch.ts'
 import { rebalanceWatch } from './rebalance-watch.ts'
 import { defaultGroupSettings, type GroupSettings } from './settings.ts'
-import { consumerGroupIn, type GroupsState } from './state.ts'
+import type { ShareHeartbeat, ShareHeartbeatReply, ShareRefusal } from './share/commands.ts'
+import { deleteShareState, describeShareGroup, shareHeartbeat, type ShareParts } from './share/requests.ts'
+import type { ShareGroup } from './share/share-group.ts'
+import { StateWork } from './share/state-work.ts'
+import { consumerGroupIn } from './state.ts'
 
 /** The caller's part of a command; the coordinator adds the rest. */
 type Requested<Command> = Omit<Command, 'kind' | 'ticket' | 'freshId'>
@@ -69,6 +71,8 @@ export interface GroupCoordinator {
   consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<ConsumerHeartbeatReply>
   /** Undefined when there is no such consumer group. */
   describeConsumerGroup(groupId: string): Promise<DescribedConsumerGroup | KafkaErrorName | undefined>
+  shareHeartbeat(request: ShareHeartbeat): Promise<ShareHeartbeatReply>
+  describeShareGroup(groupId: string): Promise<ShareGroup | ShareRefusal>
   close(): void
 }
 
@@ -80,13 +84,14 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     const topic = ports.metadata.topic('__consumer_offsets')
     return topic && partitionFor(groupId, topic.partitionCount)
   }
-  const shards = new Shards<GroupsState, GroupCommand, GroupFact, never>({
+  const shards: GroupShards = new Shards({
     machine: () => machine,
     ports,
     partitionOf,
-    perform: () => undefined,
+    perform: ({ groupId }) => share.work.catchUp(groupId),
     limits: { ...defaultShardLimits, commitTimeoutMs: settings.commitTimeoutMs },
   })
+  const share: ShareParts = { shards, ports, work: new StateWork(shards, ports) }
   const unwatch = ports.metadata.watchTopics(({ deleted }) => {
     metadataVersion++
     if (deleted.length === 0) return
@@ -102,6 +107,9 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     ...groupRequests(shards, ports),
     ...consumerRequests(shards, ports, context),
     ...offsetRequests(shards),
+    shareHeartbeat: request => shareHeartbeat(share, request),
+    describeShareGroup: groupId => describeShareGroup(share, groupId),
+    deleteGroup: groupId => deleteGroup(share, groupId),
     async listGroups(filters) {
       const lists = await Promise.all(
         shards.all().map(shard => shard.query<GroupInList[] | KafkaErrorName>(state => listGroupsIn(state, filters), same)),
@@ -116,8 +124,6 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     },
   }
 }
-
-type GroupShards = Shards<GroupsState, GroupCommand, GroupFact, never>
 
 const same = (error: KafkaErrorName): KafkaErrorName => error
 
@@ -149,13 +155,18 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
       if (invalid !== undefined) return Promise.resolve(refuse(invalid))
       return shards.ask(request.groupId, (ticket: Ticket<LeaveReply>) => ({ ...request, kind: 'leave', ticket }), refuse)
     },
-    deleteGroup: (groupId: string): Promise<KafkaErrorName> =>
-      groupId === ''
-        ? Promise.resolve('INVALID_GROUP_ID')
-        : shards.ask(groupId, (ticket: Ticket<KafkaErrorName>) => ({ kind: 'delete-group', ticket, groupId }), same),
     describeGroup: (groupId: string): Promise<GroupReport | KafkaErrorName | undefined> =>
       shards.query<GroupReport | KafkaErrorName | undefined>(groupId, state => describeClassicGroup(state, groupId), same),
   }
+}
+
+async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErrorName> {
+  if (groupId === '') return 'INVALID_GROUP_ID'
+  const remove = () => share.shards.ask(groupId, (ticket: Ticket<KafkaErrorName>) => ({ kind: 'delete-group', ticket, groupId }), same)
+  const error = await remove()
+  // A share group is refused in this way as long as it has a state.
+  if (error !== 'COORDINATOR_NOT_AVAILABLE') return error
+  return (await deleteShareState(share, groupId)) ? await remove() : error
 }
 
 /** The consumer protocol exists from this level of `group.version` on. */

@@ -1,28 +1,33 @@
 import { consumerGroupState, subscribedTopicsIn } from './consumer/consumer-group.ts'
 import type { GroupFact } from './facts.ts'
+import { shareGroupState, shareGroupTombstones } from './share/share-group.ts'
 import type { Group } from './state.ts'
 
 /** Properties of a group that do not depend on its protocol. */
-export const stateNameOf = (group: Group): string => (group.type === 'classic' ? group.state : consumerGroupState(group))
+export function stateNameOf(group: Group): string {
+  if (group.type === 'classic') return group.state
+  return group.type === 'consumer' ? consumerGroupState(group) : shareGroupState(group)
+}
 
 export const isEmptyGroup = (group: Group): boolean =>
   group.type === 'classic' ? group.state === 'Empty' : group.members.size === 0
 
 /** Null for a group that only stores offsets. */
-export const protocolTypeOf = (group: Group): string | null => (group.type === 'classic' ? group.protocolType : 'consumer')
+export const protocolTypeOf = (group: Group): string | null => (group.type === 'classic' ? group.protocolType : group.type)
 
 /** False only if it is certain that no member subscribes to the topic. */
 export const maySubscribeTo = (group: Group, topic: string): boolean =>
-  group.type === 'classic' ? group.subscribedTopics?.has(topic) !== false : subscribedTopicsIn(group).has(topic)
+  group.type === 'classic' ? group.subscribedTopics?.has(topic) !== false : group.type === 'share' || subscribedTopicsIn(group).has(topic)
 
 /** The group has no members, and none is about to join. */
 export const isDeserted = (group: Group): boolean =>
-  isEmptyGroup(group) && (group.type === 'consumer' || group.pendingMembers.size === 0)
+  isEmptyGroup(group) && (group.type !== 'classic' || group.pendingMembers.size === 0)
 
 /** Removes everything that the log contains of a group without members. */
 export function groupTombstones(group: Group): GroupFact[] {
   const { groupId } = group
   if (group.type === 'classic') return [{ kind: 'classic-group', groupId, group: undefined, stored: true }]
+  if (group.type === 'share') return shareGroupTombstones(groupId)
   const members = [...group.members.keys()].flatMap((memberId): GroupFact[] => [
     { kind: 'consumer-current', groupId, memberId, progress: undefined },
     { kind: 'consumer-target', groupId, memberId, target: undefined },

@@ -1,5 +1,6 @@
 import { unreachable } from '../../../kafka/base/assert.ts'
 import { answer, type Machine, nothing, replyTo } from '../runtime/machine.ts'
+import type { Shards } from '../runtime/shards.ts'
 import { type ClassicGroup, emptyClassicGroup } from './classic/classic-group.ts'
 import { ClassicDraft, type GroupDecision, joinRefusal } from './classic/draft.ts'
 import { decideHeartbeat, decideLeave, decideSessionExpired } from './classic/membership.ts'
@@ -9,7 +10,6 @@ import type { CompleteTransactionCommand, GroupCommand } from './commands.ts'
 import { type ConsumerGroup, evolveConsumerGroup } from './consumer/consumer-group.ts'
 import { type ConsumerContext, sessionTimeoutMs } from './consumer/context.ts'
 import { ConsumerDraft } from './consumer/draft.ts'
-import type { ConsumerFact } from './consumer/facts.ts'
 import { decideConsumerHeartbeat, refusedHeartbeat } from './consumer/heartbeat.ts'
 import { decideRevocationExpired, decideConsumerSessionExpired } from './consumer/leave.ts'
 import { decideAnyJoin, groupForConsumer } from './consumer/migration.ts'
@@ -18,11 +18,16 @@ import type { GroupFact } from './facts.ts'
 import { decideCommit, decideMemberCommit } from './offsets/commit.ts'
 import { decideDeleteGroup, decideDeleteOffsets } from './offsets/deletion.ts'
 import { decideExpireOffsets, decideTopicsDeleted, expiryTimer } from './offsets/expiry.ts'
+import { otherTypeRefusal } from './other-types.ts'
 import { decodeGroupFact, encodeGroupFact } from './records.ts'
 import { type GroupSettings, groupsPerPartitionMax } from './settings.ts'
-import { classicGroupIn, consumerGroupIn, emptyGroupsState, type GroupsState } from './state.ts'
+import { type CatchUp, isShareCommand } from './share/commands.ts'
+import { createsShareGroup, decideShare, refusedShareCommand, shareGroupResumed } from './share/decide.ts'
+import { evolveShareGroup, isShareFact } from './share/share-group.ts'
+import { classicGroupIn, consumerGroupIn, emptyGroupsState, type Group, type GroupsState, shareGroupIn } from './state.ts'
 
-type GroupMachine = Machine<GroupsState, GroupCommand, GroupFact, never>
+type GroupMachine = Machine<GroupsState, GroupCommand, GroupFact, CatchUp>
+export type GroupShards = Shards<GroupsState, GroupCommand, GroupFact, CatchUp>
 
 /** The groups and offsets of one partition of `__consumer_offsets`. */
 export function groupMachine(context: ConsumerContext): GroupMachine {
@@ -38,8 +43,9 @@ export function groupMachine(context: ConsumerContext): GroupMachine {
 
 function decide(state: GroupsState, command: GroupCommand, nowMs: number, context: ConsumerContext): GroupDecision {
   const { settings } = context
-  const refused = overflowRefusal(state, command) ?? zombieRefusal(state, command)
+  const refused = overflowRefusal(state, command) ?? otherTypeRefusal(state, command) ?? zombieRefusal(state, command)
   if (refused !== undefined) return refused
+  if (isShareCommand(command)) return decideShare(state, command, nowMs, context)
   const mixed = decideMixed(state, command, nowMs, context)
   if (mixed !== undefined) return mixed
   switch (command.kind) {
@@ -97,6 +103,7 @@ function onGroup(state: GroupsState, groupId: string, nowMs: number, change: (dr
 function overflowRefusal(state: GroupsState, command: GroupCommand): GroupDecision | undefined {
   if (state.groups.size < groupsPerPartitionMax || !('groupId' in command) || state.groups.has(command.groupId)) return undefined
   const error = 'COORDINATOR_NOT_AVAILABLE'
+  if (isShareCommand(command)) return createsShareGroup(command) ? refusedShareCommand(command, { error }) : undefined
   switch (command.kind) {
     case 'join':
       return answer(command.ticket, joinRefusal(error, command.memberId))
@@ -180,17 +187,21 @@ function evolve(state: GroupsState, fact: GroupFact): void {
     case 'transaction-ended':
       state.offsets.endTransaction(fact.producer.producerId, fact.committed)
       return
+    case 'streams-group':
+      if (fact.exists) state.streamsGroupIds.add(fact.groupId)
+      else state.streamsGroupIds.delete(fact.groupId)
+      return
     default:
-      evolveConsumer(state, fact)
+      if (isShareFact(fact)) replace(state, shareGroupIn(state, fact.groupId), group => evolveShareGroup(group, fact))
+      else replace(state, consumerGroupIn(state, fact.groupId), group => evolveConsumerGroup(group, fact))
   }
 }
 
-/** If the group is classic now, only values count: tombstones from its time as a consumer group are ignored. */
-function evolveConsumer({ groups }: GroupsState, fact: ConsumerFact): void {
-  const present = groups.get(fact.groupId)
-  const next = evolveConsumerGroup(present?.type === 'consumer' ? present : undefined, fact)
-  if (next !== undefined) groups.set(fact.groupId, next)
-  else if (present?.type === 'consumer') groups.delete(fact.groupId)
+/** If the id has another type now, only values count: tombstones from its time as this type are ignored. */
+function replace<G extends Group>({ groups }: GroupsState, present: G | undefined, evolved: (group: G | undefined) => G | undefined): void {
+  const next = evolved(present)
+  if (next !== undefined) groups.set(next.groupId, next)
+  else if (present !== undefined) groups.delete(present.groupId)
 }
 
 function evolveOffset({ offsets }: GroupsState, fact: GroupFact & { kind: 'offset' }): void {
@@ -205,16 +216,23 @@ function loaded(state: GroupsState, nowMs: number, context: ConsumerContext): Gr
   const { settings } = context
   const facts: GroupFact[] = []
   const timers: GroupDecision['timers'][number][] = [expiryTimer(settings)]
+  const effects: CatchUp[] = []
   for (const groupId of state.offsets.groupIds()) {
-    if (state.groups.has(groupId)) continue
+    if (state.groups.has(groupId) || state.streamsGroupIds.has(groupId)) continue
     facts.push({ kind: 'classic-group', groupId, group: emptyClassicGroup(groupId, nowMs), stored: false })
   }
   for (const group of state.groups.values()) {
-    const resumed = group.type === 'classic' ? classicResumed(group, nowMs, settings) : consumerResumed(group, context)
+    const resumed = groupResumed(group, nowMs, context)
     facts.push(...resumed.facts)
     timers.push(...resumed.timers)
+    effects.push(...resumed.effects)
   }
-  return { facts, replies: [], timers, effects: [] }
+  return { facts, replies: [], timers, effects }
+}
+
+function groupResumed(group: Group, nowMs: number, context: ConsumerContext): GroupDecision {
+  if (group.type === 'classic') return classicResumed(group, nowMs, context.settings)
+  return group.type === 'consumer' ? consumerResumed(group, context) : shareGroupResumed(group, nowMs, context)
 }
 
 function classicResumed(group: ClassicGroup, nowMs: number, settings: GroupSettings): GroupDecision {

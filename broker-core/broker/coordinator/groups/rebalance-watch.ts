@@ -83,14 +83,14 @@ const mayRebalance = (fact: GroupFact): fact is RebalanceFact =>
 
 /** Each rebalance has a number of its own: the generation of a classic group, the epoch of a consumer group. */
 function hasBegun(before: Group | undefined, after: Group | undefined): boolean {
-  if (after === undefined) return false
+  if (after === undefined || after.type === 'share') return false
   if (after.type === 'consumer') return after.epoch > (before?.type === 'consumer' ? before.epoch : 0)
   if (before?.type === 'classic' && before.generationId !== after.generationId) return true
   return after.state === 'PreparingRebalance'
 }
 
 function isSettled(group: Group | undefined): boolean {
-  if (group === undefined) return true
+  if (group === undefined || group.type === 'share') return true
   if (group.type === 'classic') return group.state === 'Stable' || group.state === 'Empty' || group.state === 'Dead'
   const state = consumerGroupState(group)
   return state === 'Stable' || state === 'Empty'

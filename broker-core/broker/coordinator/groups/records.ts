@@ -1,10 +1,5 @@
 import { WireFormatError } from '../../../kafka/base/bytes/wire-format-error.ts'
-import {
-  type CoordinatorRecord,
-  encodeRecordKey,
-  encodeRecordValue,
-  type RecordValueOf,
-} from '../../../kafka/protocol/persisted/coordinator-record.ts'
+import type { RecordValueOf } from '../../../kafka/protocol/persisted/coordinator-record.ts'
 import { groupMetadataRecord } from '../../../kafka/protocol/persisted/group/classic-group.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../kafka/protocol/persisted/group/group-record.ts'
 import { offsetCommitRecord } from '../../../kafka/protocol/persisted/group/offsets.ts'
@@ -13,7 +8,10 @@ import { consumerFactOf, encodeConsumerFact } from './consumer/records.ts'
 import { type ClassicGroup, type ClassicMember, emptyClassicGroup, metadataFor } from './classic/classic-group.ts'
 import { subscribedTopicsOf } from './classic/subscribed-topics.ts'
 import type { GroupFact, OffsetFact } from './facts.ts'
+import { groupRecord } from './group-record.ts'
 import type { StoredOffset } from './offsets/offset-store.ts'
+import { encodeShareFact, shareFactOf } from './share/records.ts'
+import { isShareFact } from './share/share-group.ts'
 
 /** The newest version without tagged fields. Kafka writes it too, so that older brokers can read the topic. */
 const groupMetadataVersion = 3
@@ -23,7 +21,7 @@ export function encodeGroupFact(fact: GroupFact): PersistedFact | undefined {
   switch (fact.kind) {
     case 'classic-group':
       if (!fact.stored) return undefined
-      return record(groupMetadataRecord, { group: fact.groupId }, fact.group && groupValue(fact.group), groupMetadataVersion)
+      return groupRecord(groupMetadataRecord, { group: fact.groupId }, fact.group && groupValue(fact.group), groupMetadataVersion)
     case 'offset':
       return offsetRecord(fact)
     case 'transaction-ended':
@@ -33,16 +31,10 @@ export function encodeGroupFact(fact: GroupFact): PersistedFact | undefined {
         coordinatorEpoch: fact.coordinatorEpoch,
         committed: fact.committed,
       }
+    case 'streams-group':
+      return undefined
     default:
-      return encodeConsumerFact(fact)
-  }
-}
-
-function record<K, V>(schema: CoordinatorRecord<K, V>, key: K, value: V | undefined, version?: number): PersistedRecord {
-  return {
-    kind: 'record',
-    key: encodeRecordKey(schema, key),
-    value: value === undefined ? null : encodeRecordValue(schema, value, version),
+      return isShareFact(fact) ? encodeShareFact(fact) : encodeConsumerFact(fact)
   }
 }
 
@@ -78,7 +70,7 @@ function offsetRecord(fact: OffsetFact): PersistedRecord {
     topicId: offset.topicId,
   }
   // Only version 1 has a field for the expiry of an offset.
-  const encoded = record(offsetCommitRecord, key, value, offset !== undefined && offset.expireTimestampMs >= 0 ? 1 : undefined)
+  const encoded = groupRecord(offsetCommitRecord, key, value, offset !== undefined && offset.expireTimestampMs >= 0 ? 1 : undefined)
   return producer === undefined ? encoded : { ...encoded, producer }
 }
 
@@ -100,8 +92,10 @@ export function decodeGroupFact(persisted: PersistedFact): GroupFact | undefined
       return offsetFact(decoded.key, decoded.value, persisted.producer)
     case 'LegacyOffsetCommit':
       return offsetFact(decoded.key, decoded.value && { ...offsetCommitRecord.valueBody.zero, ...decoded.value }, undefined)
+    case 'StreamsGroupMetadata':
+      return { kind: 'streams-group', groupId: decoded.key.groupId, exists: decoded.value !== null }
     default:
-      return consumerFactOf(decoded)
+      return consumerFactOf(decoded) ?? shareFactOf(decoded)
   }
 }
 

@@ -40,6 +40,17 @@ export interface GroupSettings {
   readonly consumerAssignmentIntervalMsMax: number
   /** group.coordinator.rebalance.protocols */
   readonly hasConsumerProtocol: boolean
+  /** group.share.max.size */
+  readonly shareGroupSizeMax: number
+  /** group.share.NAME with .min and .max. The assignment interval is 0 by default, as for consumer groups. */
+  readonly shareTimes: Readonly<Record<'session.timeout.ms' | 'heartbeat.interval.ms' | 'assignment.interval.ms', BoundedTime>>
+}
+
+/** The broker's value, and the limits for a group's own. */
+interface BoundedTime {
+  readonly usualMs: () => number
+  readonly minMs: number
+  readonly maxMs: number
 }
 
 export const defaultGroupSettings: GroupSettings = {
@@ -67,6 +78,12 @@ export const defaultGroupSettings: GroupSettings = {
   consumerAssignmentIntervalMsMin: 0,
   consumerAssignmentIntervalMsMax: 15_000,
   hasConsumerProtocol: true,
+  shareGroupSizeMax: 200,
+  shareTimes: {
+    'session.timeout.ms': { usualMs: () => 45_000, minMs: 45_000, maxMs: 60_000 },
+    'heartbeat.interval.ms': { usualMs: () => 5_000, minMs: 5_000, maxMs: 15_000 },
+    'assignment.interval.ms': { usualMs: () => 0, minMs: 0, maxMs: 15_000 },
+  },
 }
 
 /**

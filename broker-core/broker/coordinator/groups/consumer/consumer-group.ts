@@ -162,10 +162,10 @@ export function evolveConsumerGroup(present: ConsumerGroup | undefined, fact: Co
       return { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
     case 'consumer-target':
       if (fact.target === undefined && present === undefined) return undefined
-      return { ...group, targets: changed(group.targets, fact.memberId, fact.target) }
+      return { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'consumer-regex':
       if (fact.resolved === undefined && present === undefined) return undefined
-      return { ...group, regexes: changed(group.regexes, fact.regex, fact.resolved) }
+      return { ...group, regexes: withEntry(group.regexes, fact.regex, fact.resolved) }
     case 'consumer-member':
       return fact.member === undefined ? withoutMember(present, fact.memberId) : withMember(group, fact.memberId, fact.member)
     case 'consumer-current': {
@@ -195,8 +195,8 @@ function withoutMember(group: ConsumerGroup | undefined, memberId: string): Cons
     ...group,
     awaited: marked(group.awaited, memberId, false),
     unconfirmed: marked(group.unconfirmed, memberId, false),
-    members: changed(group.members, memberId, undefined),
-    staticMembers: isTheInstance ? changed(group.staticMembers, member.instanceId, undefined) : group.staticMembers,
+    members: withEntry(group.members, memberId, undefined),
+    staticMembers: isTheInstance ? withEntry(group.staticMembers, member.instanceId, undefined) : group.staticMembers,
   }
 }
 
@@ -207,7 +207,8 @@ function marked(memberIds: ReadonlySet<string>, memberId: string, isMarked: bool
   return next
 }
 
-function changed<K, V>(map: ReadonlyMap<K, V>, key: K, value: V | undefined): ReadonlyMap<K, V> {
+/** A copy with the value for this key; without the key for undefined. */
+export function withEntry<K, V>(map: ReadonlyMap<K, V>, key: K, value: V | undefined): ReadonlyMap<K, V> {
   const next = new Map(map)
   if (value === undefined) next.delete(key)
   else next.set(key, value)

@@ -1,7 +1,7 @@
 import type { CoordinatorMetadata } from '../../ports.ts'
 import type { GroupSettings } from '../settings.ts'
 
-/** What decisions on consumer groups need besides the group: settings and the newest metadata. */
+/** What decisions on consumer groups and share groups need besides the group: settings and the newest metadata. */
 export interface ConsumerContext {
   readonly settings: GroupSettings
   readonly metadata: Pick<CoordinatorMetadata, 'topic' | 'topicById' | 'topicNames' | 'partitionRacks' | 'groupConfig'>
@@ -26,6 +26,13 @@ export function assignmentIntervalMs({ metadata, settings }: ConsumerContext, gr
   const configured = numberOf(metadata.groupConfig(groupId).get('consumer.assignment.interval.ms'))
   if (configured === undefined) return settings.consumerAssignmentIntervalMs()
   return Math.min(Math.max(configured, settings.consumerAssignmentIntervalMsMin), settings.consumerAssignmentIntervalMsMax)
+}
+
+/** SH-09: the same for a share group. */
+export function shareTimeMs({ metadata, settings }: ConsumerContext, groupId: string, name: keyof GroupSettings['shareTimes']): number {
+  const { usualMs, minMs, maxMs } = settings.shareTimes[name]
+  const configured = numberOf(metadata.groupConfig(groupId).get(`share.${name}`))
+  return configured === undefined ? usualMs() : Math.min(Math.max(configured, minMs), maxMs)
 }
 
 const numberOf = (text: string | undefined): number | undefined =>

@@ -4,7 +4,7 @@ import { decideJoin } from '../classic/join.ts'
 import { consumerProtocolType, subscriptionIn } from '../classic/subscribed-topics.ts'
 import type { JoinCommand } from '../commands.ts'
 import { groupTombstones, isEmptyGroup } from '../group-view.ts'
-import type { GroupsState } from '../state.ts'
+import { classicGroupIn, consumerGroupIn, type GroupsState } from '../state.ts'
 import type { ConsumerHeartbeatCommand, TopicIdPartitions } from './commands.ts'
 import { joinEpoch, type Owned, type TargetAssignment } from './consumer-group.ts'
 import type { ConsumerContext } from './context.ts'
@@ -16,7 +16,7 @@ import { decideMixedJoin } from './mixed.ts'
 /** JoinGroup for any kind of group. A consumer group without members becomes classic with the first member that joins (CG-11). */
 export function decideAnyJoin(state: GroupsState, command: JoinCommand, nowMs: number, context: ConsumerContext): GroupDecision {
   const group = state.groups.get(command.groupId)
-  if (group?.type !== 'consumer') return decideJoin(group, command, nowMs, context.settings)
+  if (group?.type !== 'consumer') return decideJoin(classicGroupIn(state, command.groupId), command, nowMs, context.settings)
   if (!isEmptyGroup(group)) return decideMixedJoin(group, command, nowMs, context)
   const decision = decideJoin(undefined, command, nowMs, context.settings)
   return decision.facts.length === 0 ? decision : { ...decision, facts: [...groupTombstones(group), ...decision.facts] }
@@ -30,7 +30,7 @@ export function groupForConsumer(
   context: ConsumerContext,
 ): FoundGroup {
   const { groupId } = command
-  const group = state.groups.get(groupId)
+  const group = consumerGroupIn(state, groupId) ?? classicGroupIn(state, groupId)
   if (group === undefined || group.type === 'consumer') return { group, draft: () => new ConsumerDraft(group, groupId) }
   if (command.memberEpoch === joinEpoch && isEmptyGroup(group)) {
     return { group: undefined, draft: () => startedAnew(group) }

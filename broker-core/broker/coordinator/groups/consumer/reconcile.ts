@@ -117,7 +117,7 @@ export function sameTarget(left: TargetAssignment | undefined, right: TargetAssi
   return true
 }
 
-export const listed = (owned: Owned): readonly TopicIdPartitions[] =>
+export const listed = (owned: Owned | TargetAssignment): readonly TopicIdPartitions[] =>
   [...owned].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions.keys()].toSorted((a, b) => a - b) }))
 
 function intersection(owned: Owned, target: TargetAssignment): Owned {

@@ -6,14 +6,10 @@ import {
   consumerGroupTargetAssignmentMemberRecord,
   consumerGroupTargetAssignmentMetadataRecord,
 } from '../../../../kafka/protocol/persisted/group/consumer-group.ts'
-import {
-  type CoordinatorRecord,
-  encodeRecordKey,
-  encodeRecordValue,
-  type RecordValueOf,
-} from '../../../../kafka/protocol/persisted/coordinator-record.ts'
+import type { RecordValueOf } from '../../../../kafka/protocol/persisted/coordinator-record.ts'
 import type { GroupRecord } from '../../../../kafka/protocol/persisted/group/group-record.ts'
 import type { PersistedRecord } from '../../runtime/machine.ts'
+import { groupRecord } from '../group-record.ts'
 import {
   type MemberMetadata,
   type MemberProgress,
@@ -32,10 +28,10 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
   switch (fact.kind) {
     case 'consumer-epoch': {
       const { epoch, metadataHash } = fact
-      return record(consumerGroupMetadataRecord, { groupId }, epoch === undefined ? undefined : { epoch, metadataHash })
+      return groupRecord(consumerGroupMetadataRecord, { groupId }, epoch === undefined ? undefined : { epoch, metadataHash })
     }
     case 'consumer-member':
-      return record(
+      return groupRecord(
         consumerGroupMemberMetadataRecord,
         { groupId, memberId: fact.memberId },
         fact.member && storedMember(fact.member),
@@ -43,15 +39,15 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
     case 'consumer-target-epoch': {
       const { epoch, timestampMs } = fact
       const value = epoch === undefined ? undefined : { assignmentEpoch: epoch, assignmentTimestamp: timestampMs }
-      return record(consumerGroupTargetAssignmentMetadataRecord, { groupId }, value)
+      return groupRecord(consumerGroupTargetAssignmentMetadataRecord, { groupId }, value)
     }
     case 'consumer-target': {
       const topicPartitions = fact.target && [...fact.target].map(([topicId, ids]) => ({ topicId, partitions: [...ids] }))
       const value = topicPartitions && { topicPartitions }
-      return record(consumerGroupTargetAssignmentMemberRecord, { groupId, memberId: fact.memberId }, value)
+      return groupRecord(consumerGroupTargetAssignmentMemberRecord, { groupId, memberId: fact.memberId }, value)
     }
     case 'consumer-current':
-      return record(
+      return groupRecord(
         consumerGroupCurrentMemberAssignmentRecord,
         { groupId, memberId: fact.memberId },
         fact.progress && storedProgress(fact.progress),
@@ -62,20 +58,12 @@ export function encodeConsumerFact(fact: ConsumerFact): PersistedRecord | undefi
         version: fact.resolved.version,
         timestamp: fact.resolved.timestampMs,
       }
-      return record(consumerGroupRegularExpressionRecord, { groupId, regularExpression: fact.regex }, value)
+      return groupRecord(consumerGroupRegularExpressionRecord, { groupId, regularExpression: fact.regex }, value)
     }
     case 'consumer-seen':
     case 'consumer-awaited':
     case 'consumer-unconfirmed':
       return undefined
-  }
-}
-
-function record<K, V>(schema: CoordinatorRecord<K, V>, key: K, value: V | undefined): PersistedRecord {
-  return {
-    kind: 'record',
-    key: encodeRecordKey(schema, key),
-    value: value === undefined ? null : encodeRecordValue(schema, value),
   }
 }
 

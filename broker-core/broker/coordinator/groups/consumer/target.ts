@@ -82,24 +82,29 @@ function matchingTopics(regex: string, metadata: ConsumerContext['metadata']): r
 
 /** Changes when a subscribed topic is created, deleted, created again or extended, or when its replicas change racks. */
 function hashOf(topics: ReadonlySet<string>, { metadata }: ConsumerContext): bigint {
-  let high = 0x9dc5811c
-  let low = 0x01000193
-  const mix = (text: string): void => {
-    for (let i = 0; i < text.length; i++) {
-      low = Math.imul(low ^ text.charCodeAt(i), 0x01000193)
-      high = Math.imul(high ^ text.charCodeAt(i), 0x85ebca6b) ^ (low >>> 13)
-    }
-  }
+  const lines: string[] = []
   for (const name of [...topics].toSorted()) {
     const topic = metadata.topic(name)
     if (topic === undefined) continue
-    mix(`${topic.topicId} ${topic.partitionCount}\n`)
+    lines.push(`${topic.topicId} ${topic.partitionCount}\n`)
     for (let partition = 0; partition < topic.partitionCount; partition++) {
       const racks = metadata.partitionRacks(name, partition)
-      if (racks.length > 0) mix(`${partition} ${[...racks].toSorted().join()}\n`)
+      if (racks.length > 0) lines.push(`${partition} ${[...racks].toSorted().join()}\n`)
     }
   }
-  return topics.size === 0 ? 0n : BigInt((high & 0x1fffff) * 0x1_0000_0000 + (low >>> 0))
+  return topics.size === 0 ? 0n : hashOfLines(lines)
+}
+
+export function hashOfLines(lines: readonly string[]): bigint {
+  let high = 0x9dc5811c
+  let low = 0x01000193
+  for (const line of lines) {
+    for (let i = 0; i < line.length; i++) {
+      low = Math.imul(low ^ line.charCodeAt(i), 0x01000193)
+      high = Math.imul(high ^ line.charCodeAt(i), 0x85ebca6b) ^ (low >>> 13)
+    }
+  }
+  return BigInt((high & 0x1fffff) * 0x1_0000_0000 + (low >>> 0))
 }
 
 /**

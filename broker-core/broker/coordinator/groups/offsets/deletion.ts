@@ -5,6 +5,7 @@ import { consumerProtocolType } from '../classic/subscribed-topics.ts'
 import type { DeleteGroupCommand, DeleteOffsetsCommand } from '../commands.ts'
 import type { GroupFact } from '../facts.ts'
 import { groupTombstones, isEmptyGroup, maySubscribeTo, protocolTypeOf } from '../group-view.ts'
+import { topicIdsIn } from '../share/ledger.ts'
 import type { GroupsState } from '../state.ts'
 
 /** OffsetDelete (KIP-496): GRP-15. */
@@ -32,6 +33,8 @@ export function decideDeleteGroup(state: GroupsState, command: DeleteGroupComman
   if (command.groupId === '') return answer(command.ticket, 'INVALID_GROUP_ID')
   if (group === undefined) return answer(command.ticket, 'GROUP_ID_NOT_FOUND')
   if (!isEmptyGroup(group)) return answer(command.ticket, 'NON_EMPTY_GROUP')
+  // SH-11: its state is deleted first. It has some again if a member came and went meanwhile.
+  if (group.type === 'share' && topicIdsIn(group.ledger).length > 0) return answer(command.ticket, 'COORDINATOR_NOT_AVAILABLE')
   const facts = [...offsetTombstones(state, command.groupId), ...groupTombstones(group)]
   return { facts, replies: [replyTo(command.ticket, 'NONE')], timers: [], effects: [] }
 }

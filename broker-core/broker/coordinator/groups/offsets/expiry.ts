@@ -4,6 +4,7 @@ import type { ConsumerContext } from '../consumer/context.ts'
 import type { GroupFact } from '../facts.ts'
 import { groupTombstones, isDeserted, maySubscribeTo } from '../group-view.ts'
 import type { GroupSettings } from '../settings.ts'
+import { forgottenTopics } from '../share/decide.ts'
 import type { Group, GroupsState } from '../state.ts'
 import { offsetTombstones } from './deletion.ts'
 import type { StoredOffset } from './offset-store.ts'
@@ -13,7 +14,7 @@ const expiredPerRunMax = 10_000
 
 /** OFF-05: the start of an offset's retention time; undefined when it does not expire now. */
 function retentionBaseMs(group: Group, topic: string, stored: StoredOffset): number | undefined {
-  if (group.type === 'consumer') {
+  if (group.type !== 'classic') {
     if (group.members.size === 0) return Math.max(group.targetSinceMs, stored.commitTimestampMs)
     return maySubscribeTo(group, topic) ? undefined : stored.commitTimestampMs
   }
@@ -48,7 +49,9 @@ export function decideExpireOffsets(
   }
   for (const group of state.groups.values()) {
     if (facts.length >= expiredPerRunMax) break
-    expireGroup(state, group, isOver, facts)
+    // SH-09: a share group does not expire.
+    if (group.type === 'share') facts.push(...forgottenTopics(group, topicId => metadata.topicById(topicId) === undefined))
+    else expireGroup(state, group, isOver, facts)
   }
   const timers = [expiryTimer(settings)]
   return { facts, replies: [], timers, effects: [] }
@@ -92,5 +95,8 @@ export function decideTopicsDeleted(
   const isDeleted = (topic: string, topicId: string): boolean =>
     deleted.has(topic) && (topicId === zeroUuid || topicId === deleted.get(topic))
   const facts = [...groupIds].flatMap(groupId => offsetTombstones(state, groupId, isDeleted))
+  for (const group of state.groups.values()) {
+    if (group.type === 'share') facts.push(...forgottenTopics(group, id => topics.some(({ topicId }) => topicId === id)))
+  }
   return { facts, replies: [], timers: [], effects: [] }
 }

@@ -1,0 +1,141 @@
+import { answer, nothing } from '../../runtime/machine.ts'
+import type { GroupDecision } from '../classic/draft.ts'
+import { joinEpoch } from '../consumer/consumer-group.ts'
+import { type ConsumerContext, shareTimeMs } from '../consumer/context.ts'
+import { refusedHeartbeat } from '../consumer/heartbeat.ts'
+import { type GroupsState, shareGroupIn } from '../state.ts'
+import type { NamedPartition, ShareCommand, ShareRefusal, StateOutcome, StatePlan, StatePurpose } from './commands.ts'
+import { ShareDraft } from './draft.ts'
+import { decideShareHeartbeat, removeShareMember } from './heartbeat.ts'
+import {
+  existingPartitions,
+  isBehind,
+  partitionsOfTopic,
+  topicIdsIn,
+  uninitializedPartitions,
+  withDeleting,
+  withInitialized,
+  withInitializing,
+  withoutTopics,
+} from './ledger.ts'
+import { emptyShareGroup, type ShareFact, type ShareGroup } from './share-group.ts'
+
+export function decideShare(state: GroupsState, command: ShareCommand, nowMs: number, context: ConsumerContext): GroupDecision {
+  const group = shareGroupIn(state, command.groupId) ?? createdGroup(state, command)
+  if (group === undefined) return withoutGroup(state, command)
+  if (command.kind === 'share-heartbeat') return decideShareHeartbeat(group, command, nowMs, context)
+  const draft = new ShareDraft(group)
+  switch (command.kind) {
+    case 'share-session-expired':
+      if (group.members.has(command.memberId)) removeShareMember(draft, command.memberId)
+      break
+    case 'share-plan':
+      draft.reply(command.ticket, plan(draft, command.purpose, context))
+      if (isBehind(draft.group, context.metadata)) draft.retryLater(nowMs)
+      break
+    case 'share-done':
+      noteOutcome(draft, command.outcome)
+      goOn(draft, command.outcome.hasFailures, nowMs, context)
+      draft.reply(command.ticket, 'NONE')
+      break
+    case 'share-retry':
+      goOn(draft, false, nowMs, context)
+  }
+  return draft.decision()
+}
+
+/** A group begins with its first member, or with offsets that are set for it. */
+export const createsShareGroup = (command: ShareCommand): boolean =>
+  (command.kind === 'share-heartbeat' && command.memberEpoch === joinEpoch) ||
+  (command.kind === 'share-plan' && command.purpose.kind === 'alter-offsets')
+
+const isTaken = (state: GroupsState, groupId: string): boolean => state.groups.has(groupId) || state.streamsGroupIds.has(groupId)
+
+const createdGroup = (state: GroupsState, command: ShareCommand): ShareGroup | undefined =>
+  createsShareGroup(command) && !isTaken(state, command.groupId) ? emptyShareGroup(command.groupId) : undefined
+
+/** SH-08 */
+export const noShareGroup = (state: GroupsState, groupId: string): Required<ShareRefusal> => ({
+  error: 'GROUP_ID_NOT_FOUND',
+  message: isTaken(state, groupId) ? `Group ${groupId} is not a share group.` : `Group ${groupId} not found.`,
+})
+
+function withoutGroup(state: GroupsState, command: ShareCommand): GroupDecision {
+  return refusedShareCommand(command, noShareGroup(state, command.groupId))
+}
+
+export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal): GroupDecision {
+  switch (command.kind) {
+    case 'share-heartbeat':
+      return answer(command.ticket, refusedHeartbeat(refusal.error, refusal.message))
+    case 'share-plan':
+      return answer(command.ticket, refusal)
+    case 'share-done':
+      return answer(command.ticket, refusal.error)
+    default:
+      return nothing
+  }
+}
+
+/** SH-10, SH-11 */
+function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: ConsumerContext): StatePlan | ShareRefusal {
+  const { group } = draft
+  if (purpose.kind !== 'catch-up' && group.members.size > 0) return { error: 'NON_EMPTY_GROUP' }
+  const wanted = wantedFor(group, purpose, metadata)
+  // Its deletion would come later and take the new state with it.
+  const toInitialize = wanted.partitions.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
+  // A new state epoch fences the leaders of these partitions, and an earlier attempt that is still on its way.
+  if (toInitialize.length > 0 || group.epoch === 0) draft.bumpEpoch()
+  const ledger = withDeleting(withInitializing(group.ledger, toInitialize), wanted.topicIds)
+  // The share coordinators forget the state of deleted topics by themselves.
+  draft.putLedger(withoutTopics(ledger, topicId => ledger.deleting.has(topicId) && metadata.topicById(topicId) === undefined))
+  const topics = wanted.topicIds.filter(topicId => ledger.deleting.has(topicId)).flatMap(id => metadata.topicById(id) ?? [])
+  return { error: 'NONE', stateEpoch: draft.group.epoch, toInitialize, toDelete: topics.flatMap(partitionsOfTopic) }
+}
+
+/** The partitions to initialize, and the topics whose state is to be deleted. */
+function wantedFor(
+  group: ShareGroup,
+  purpose: StatePurpose,
+  metadata: ConsumerContext['metadata'],
+): { readonly partitions: readonly NamedPartition[]; readonly topicIds: readonly string[] } {
+  switch (purpose.kind) {
+    case 'catch-up': {
+      const { initializing } = withInitializing(group.ledger, uninitializedPartitions(group, metadata))
+      return { partitions: existingPartitions(initializing, metadata), topicIds: [...group.ledger.deleting.keys()] }
+    }
+    case 'alter-offsets':
+      return { partitions: purpose.partitions, topicIds: [] }
+    case 'delete-offsets':
+      return { partitions: [], topicIds: purpose.topicIds }
+    case 'delete-group':
+      return { partitions: [], topicIds: topicIdsIn(group.ledger) }
+  }
+}
+
+function noteOutcome(draft: ShareDraft, { initialized, deletedTopicIds }: StateOutcome): void {
+  const { ledger } = draft.group
+  const isDeleted = (topicId: string) => ledger.deleting.has(topicId) && deletedTopicIds.includes(topicId)
+  draft.putLedger(withoutTopics(withInitialized(ledger, initialized), isDeleted))
+}
+
+function goOn(draft: ShareDraft, hasFailed: boolean, nowMs: number, { metadata }: ConsumerContext): void {
+  if (!isBehind(draft.group, metadata)) draft.stopWaiting()
+  else if (hasFailed) draft.retryLater(nowMs)
+  else draft.catchUp(nowMs)
+}
+
+/** At a new coordinator sessions start again, and what the last one left unfinished is done again. */
+export function shareGroupResumed(group: ShareGroup, nowMs: number, context: ConsumerContext): GroupDecision {
+  const draft = new ShareDraft(group)
+  const timeoutMs = shareTimeMs(context, group.groupId, 'session.timeout.ms')
+  for (const memberId of group.members.keys()) draft.sessionTimer(memberId, timeoutMs)
+  goOn(draft, false, nowMs, context)
+  return draft.decision()
+}
+
+/** Takes deleted topics out of the group's ledger. */
+export function forgottenTopics({ groupId, ledger }: ShareGroup, isDeleted: (topicId: string) => boolean): ShareFact[] {
+  const next = withoutTopics(ledger, isDeleted)
+  return next === ledger ? [] : [{ kind: 'share-ledger', groupId, ledger: next }]
+}

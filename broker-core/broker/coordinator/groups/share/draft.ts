@@ -1,0 +1,80 @@
+import { replyTo, type Ticket, type TicketReply, type TimerChange } from '../../runtime/machine.ts'
+import type { GroupDecision } from '../classic/draft.ts'
+import type { CatchUp, ShareCommand } from './commands.ts'
+import { emptyShareGroup, evolveShareGroup, type ShareFact, type ShareGroup, type StateLedger } from './share-group.ts'
+
+const retryDelayMsMin = 500
+const retryDelayMsMax = 5_000
+
+/** Prepares a decision on one share group: its facts so far, and the group after them. */
+export class ShareDraft {
+  #group: ShareGroup
+  readonly #facts: ShareFact[] = []
+  readonly #replies: TicketReply[] = []
+  readonly #timers: TimerChange<ShareCommand>[] = []
+  readonly #renewals: TimerChange<ShareCommand>[] = []
+  readonly #effects: CatchUp[] = []
+
+  constructor(group: ShareGroup) {
+    this.#group = group
+  }
+
+  get group(): ShareGroup {
+    return this.#group
+  }
+
+  emit(fact: ShareFact): void {
+    this.#facts.push(fact)
+    this.#group = evolveShareGroup(this.#group, fact) ?? emptyShareGroup(fact.groupId)
+  }
+
+  bumpEpoch(metadataHash = this.#group.metadataHash): void {
+    const { groupId, epoch } = this.#group
+    this.emit({ kind: 'share-epoch', groupId, epoch: epoch + 1, metadataHash })
+  }
+
+  putLedger(ledger: StateLedger): void {
+    if (ledger !== this.#group.ledger) this.emit({ kind: 'share-ledger', groupId: this.#group.groupId, ledger })
+  }
+
+  /** SH-09; undefined for a member that is gone. A session restarts even if the log refuses the result of the request. */
+  sessionTimer(memberId: string, delayMs: number | undefined): void {
+    const { groupId } = this.#group
+    const key = `share-session\0${groupId}\0${memberId}`
+    if (delayMs === undefined) return void this.#timers.push({ key, cancel: true })
+    const timer = { key, delayMs, command: { kind: 'share-session-expired', groupId, memberId } } as const
+    this.#timers.push(timer)
+    this.#renewals.push(timer)
+  }
+
+  /** Turns to the share coordinators now, and again later in case that fails. */
+  catchUp(nowMs: number): void {
+    this.#effects.push({ groupId: this.#group.groupId })
+    this.retryLater(nowMs)
+  }
+
+  /** The pause grows with the time that the group has been waiting. */
+  retryLater(nowMs: number): void {
+    const { groupId, waitingSinceMs } = this.#group
+    if (waitingSinceMs === undefined) this.emit({ kind: 'share-waiting', groupId, sinceMs: nowMs })
+    const delayMs = Math.min(Math.max(nowMs - (waitingSinceMs ?? nowMs), retryDelayMsMin), retryDelayMsMax)
+    this.#timers.push({ key: retryKey(groupId), delayMs, command: { kind: 'share-retry', groupId } })
+  }
+
+  stopWaiting(): void {
+    const { groupId, waitingSinceMs } = this.#group
+    if (waitingSinceMs === undefined) return
+    this.emit({ kind: 'share-waiting', groupId, sinceMs: undefined })
+    this.#timers.push({ key: retryKey(groupId), cancel: true })
+  }
+
+  reply<Value>(ticket: Ticket<Value>, value: NoInfer<Value>): void {
+    this.#replies.push(replyTo(ticket, value))
+  }
+
+  decision(): GroupDecision {
+    return { facts: this.#facts, replies: this.#replies, timers: this.#timers, renewals: this.#renewals, effects: this.#effects }
+  }
+}
+
+const retryKey = (groupId: string): string => `share-retry\0${groupId}`

@@ -1,0 +1,92 @@
+import type { CoordinatorTopic } from '../../ports.ts'
+import type { TargetAssignment } from '../consumer/consumer-group.ts'
+import type { ConsumerContext } from '../consumer/context.ts'
+import type { NamedPartition } from './commands.ts'
+import type { NamedPartitions, ShareGroup, StateLedger } from './share-group.ts'
+
+type Topics = ConsumerContext['metadata']
+
+const holds = (topics: NamedPartitions, { topicId, partition }: NamedPartition): boolean =>
+  topics.get(topicId)?.partitions.has(partition) === true
+
+export const partitionsOfTopic = ({ topicId, name, partitionCount }: CoordinatorTopic): NamedPartition[] =>
+  Array.from({ length: partitionCount }, (_, partition) => ({ topicId, name, partition }))
+
+/** Leaves out topics that were deleted. */
+export const existingPartitions = (topics: NamedPartitions, metadata: Topics): NamedPartition[] =>
+  [...topics]
+    .filter(([topicId]) => metadata.topicById(topicId) !== undefined)
+    .flatMap(([topicId, { name, partitions }]) => [...partitions].map(partition => ({ topicId, name, partition })))
+
+function subscribedTopics(group: ShareGroup, metadata: Topics): CoordinatorTopic[] {
+  const names = new Set([...group.members.values()].flatMap(member => member.subscribedTopics))
+  return [...names].toSorted().flatMap(name => metadata.topic(name) ?? [])
+}
+
+/** SH-10: the partitions of subscribed topics that have a state. */
+export function assignablePartitions(group: ShareGroup, metadata: Topics): TargetAssignment {
+  const assignable = new Map<string, ReadonlySet<number>>()
+  for (const { topicId } of subscribedTopics(group, metadata)) {
+    const partitions = group.ledger.initialized.get(topicId)?.partitions
+    if (partitions !== undefined) assignable.set(topicId, partitions)
+  }
+  return assignable
+}
+
+/** The partitions of subscribed topics that have no state yet. */
+export function uninitializedPartitions(group: ShareGroup, metadata: Topics): NamedPartition[] {
+  const { initialized } = group.ledger
+  return subscribedTopics(group, metadata)
+    .filter(({ topicId, partitionCount }) => initialized.get(topicId)?.partitions.size !== partitionCount)
+    .flatMap(partitionsOfTopic)
+    .filter(partition => !holds(initialized, partition))
+}
+
+/** Whether the share coordinators still have to do something for the group. */
+export const isBehind = (group: ShareGroup, metadata: Topics): boolean =>
+  group.ledger.deleting.size > 0 ||
+  existingPartitions(group.ledger.initializing, metadata).length > 0 ||
+  uninitializedPartitions(group, metadata).length > 0
+
+/** Partitions that have a state stay initialized: if the change is interrupted, they must not start anew without an offset. */
+export function withInitializing(ledger: StateLedger, partitions: readonly NamedPartition[]): StateLedger {
+  const added = partitions.filter(it => !holds(ledger.initialized, it) && !holds(ledger.initializing, it))
+  return added.length === 0 ? ledger : { ...ledger, initializing: edited(ledger.initializing, added, 'add') }
+}
+
+export function withInitialized(ledger: StateLedger, partitions: readonly NamedPartition[]): StateLedger {
+  const moved = partitions.filter(it => holds(ledger.initializing, it))
+  if (moved.length === 0) return ledger
+  const initializing = edited(ledger.initializing, moved, 'delete')
+  return { ...ledger, initializing, initialized: edited(ledger.initialized, moved, 'add') }
+}
+
+export function withDeleting(ledger: StateLedger, topicIds: readonly string[]): StateLedger {
+  const added = topicIds.flatMap(topicId => {
+    const topic = ledger.initialized.get(topicId) ?? ledger.initializing.get(topicId)
+    return topic === undefined ? [] : [[topicId, topic.name] as const]
+  })
+  if (added.length === 0) return ledger
+  return { ...withoutTopics(ledger, topicId => topicIds.includes(topicId)), deleting: new Map([...ledger.deleting, ...added]) }
+}
+
+export const topicIdsIn = ({ initializing, initialized, deleting }: StateLedger): string[] => [
+  ...new Set([...initializing.keys(), ...initialized.keys(), ...deleting.keys()]),
+]
+
+export function withoutTopics(ledger: StateLedger, isMeant: (topicId: string) => boolean): StateLedger {
+  if (!topicIdsIn(ledger).some(isMeant)) return ledger
+  const others = <Value>(topics: ReadonlyMap<string, Value>) => new Map([...topics].filter(([topicId]) => !isMeant(topicId)))
+  return { initializing: others(ledger.initializing), initialized: others(ledger.initialized), deleting: others(ledger.deleting) }
+}
+
+function edited(topics: NamedPartitions, changes: readonly NamedPartition[], edit: 'add' | 'delete'): NamedPartitions {
+  const next = new Map([...topics].map(([topicId, { name, partitions }]) => [topicId, { name, partitions: new Set(partitions) }]))
+  for (const { topicId, name, partition } of changes) {
+    const topic = next.get(topicId) ?? { name, partitions: new Set() }
+    topic.partitions[edit](partition)
+    if (topic.partitions.size > 0) next.set(topicId, topic)
+    else next.delete(topicId)
+  }
+  return next
+}
