@@ -14,7 +14,8 @@ import { wrongValue } from '../config/config-error.ts'
  */
 export function coordinatorSettings(config: BrokerConfig, layers?: BrokerLayers): CoordinatorSettings {
   const number = (name: string) => configNumber(config, name)
-  const chosenOrZero = (name: string) => () => Number((layers === undefined ? config.given.get(name) : chosenValue(layers, name)) ?? 0)
+  const chosenOrZero = (name: string) => () =>
+    Number((layers === undefined ? config.given.get(name) : chosenValue(layers, name)) ?? 0)
   return {
     groups: {
       ...defaultGroupSettings,

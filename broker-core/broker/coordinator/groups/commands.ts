@@ -101,7 +101,7 @@ export interface DeleteOffsetsCommand {
 
 export interface DeleteGroupCommand {
   readonly kind: 'delete-group'
-  readonly ticket: Ticket<KafkaErrorName>
+  readonly ticket: Ticket<KafkaErrorName | 'has-share-state'>
   readonly groupId: string
 }
 

@@ -28,7 +28,7 @@ import { fetchOffsetsIn, type FetchedOffsets, type OffsetsToFetch } from './offs
 import { rebalanceWatch } from './rebalance-watch.ts'
 import { defaultGroupSettings, type GroupSettings } from './settings.ts'
 import type { ShareHeartbeat, ShareHeartbeatReply, ShareRefusal } from './share/commands.ts'
-import { deleteShareState, describeShareGroup, shareHeartbeat, type ShareParts } from './share/requests.ts'
+import { describeShareGroup, shareHeartbeat, type ShareParts } from './share/requests.ts'
 import type { ShareGroup } from './share/share-group.ts'
 import { StateWork } from './share/state-work.ts'
 import { consumerGroupIn } from './state.ts'
@@ -160,13 +160,16 @@ function groupRequests(shards: GroupShards, ports: CoordinatorPorts) {
   }
 }
 
+/** SH-11: a share group goes only after its state. */
 async function deleteGroup(share: ShareParts, groupId: string): Promise<KafkaErrorName> {
   if (groupId === '') return 'INVALID_GROUP_ID'
-  const remove = () => share.shards.ask(groupId, (ticket: Ticket<KafkaErrorName>) => ({ kind: 'delete-group', ticket, groupId }), same)
-  const error = await remove()
-  // A share group is refused in this way as long as it has a state.
-  if (error !== 'COORDINATOR_NOT_AVAILABLE') return error
-  return (await deleteShareState(share, groupId)) ? await remove() : error
+  const remove = () =>
+    share.shards.ask<KafkaErrorName | 'has-share-state'>(groupId, ticket => ({ kind: 'delete-group', ticket, groupId }), same)
+  const first = await remove()
+  if (first !== 'has-share-state') return first
+  await share.work.change(groupId, { kind: 'delete-group' })
+  const second = await remove()
+  return second === 'has-share-state' ? 'COORDINATOR_NOT_AVAILABLE' : second
 }
 
 /** The consumer protocol exists from this level of `group.version` on. */

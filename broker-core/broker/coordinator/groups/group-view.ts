@@ -17,7 +17,9 @@ export const protocolTypeOf = (group: Group): string | null => (group.type === '
 
 /** False only if it is certain that no member subscribes to the topic. */
 export const maySubscribeTo = (group: Group, topic: string): boolean =>
-  group.type === 'classic' ? group.subscribedTopics?.has(topic) !== false : group.type === 'share' || subscribedTopicsIn(group).has(topic)
+  group.type === 'classic'
+    ? group.subscribedTopics?.has(topic) !== false
+    : group.type === 'share' || subscribedTopicsIn(group).has(topic)
 
 /** The group has no members, and none is about to join. */
 export const isDeserted = (group: Group): boolean =>

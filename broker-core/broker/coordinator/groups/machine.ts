@@ -198,7 +198,11 @@ function evolve(state: GroupsState, fact: GroupFact): void {
 }
 
 /** If the id has another type now, only values count: tombstones from its time as this type are ignored. */
-function replace<G extends Group>({ groups }: GroupsState, present: G | undefined, evolved: (group: G | undefined) => G | undefined): void {
+function replace<G extends Group>(
+  { groups }: GroupsState,
+  present: G | undefined,
+  evolved: (group: G | undefined) => G | undefined,
+): void {
   const next = evolved(present)
   if (next !== undefined) groups.set(next.groupId, next)
   else if (present !== undefined) groups.delete(present.groupId)

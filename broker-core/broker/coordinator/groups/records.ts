@@ -70,7 +70,12 @@ function offsetRecord(fact: OffsetFact): PersistedRecord {
     topicId: offset.topicId,
   }
   // Only version 1 has a field for the expiry of an offset.
-  const encoded = groupRecord(offsetCommitRecord, key, value, offset !== undefined && offset.expireTimestampMs >= 0 ? 1 : undefined)
+  const encoded = groupRecord(
+    offsetCommitRecord,
+    key,
+    value,
+    offset !== undefined && offset.expireTimestampMs >= 0 ? 1 : undefined,
+  )
   return producer === undefined ? encoded : { ...encoded, producer }
 }
 

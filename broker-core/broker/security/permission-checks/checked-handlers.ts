@@ -13,6 +13,7 @@ import { clusterChecks, describeClusterCheck } from './cluster.ts'
 import { controllerChecks } from './controller.ts'
 import { dataChecks } from './data.ts'
 import { groupChecks } from './groups.ts'
+import { shareGroupChecks } from './share-groups.ts'
 import { type NodeFacts, type PermissionCheck, permissionCheck, unchecked } from './permission-check.ts'
 import { topicChecks } from './topics.ts'
 import { shareStateChecks } from './share-state.ts'
@@ -34,6 +35,7 @@ const checksOf: Readonly<Record<ListenerKind, ReadonlyMap<number, PermissionChec
     ...onBothListeners,
     ...dataChecks,
     ...groupChecks,
+    ...shareGroupChecks,
     ...transactionChecks,
     ...shareStateChecks,
     describeClusterCheck,

@@ -183,7 +183,7 @@ const describeGroupsCheck = permissionCheck(describeGroups, ({ access, context, 
   }))
 })
 
-function withOperations<G extends { groupId: string; errorCode: number; authorizedOperations: number }>(
+export function withOperations<G extends { groupId: string; errorCode: number; authorizedOperations: number }>(
   access: Access,
   group: G,
 ): G {
@@ -234,22 +234,28 @@ const consumerHeartbeatCheck = permissionCheck(consumerGroupHeartbeat, ({ access
 
 type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number]
 
+/** A consumer group or share group that the user may not describe. */
+export const refusedDescription = (groupId: string) => ({
+  groupId,
+  ...refusalOf(groupRefused),
+  groupState: '',
+  groupEpoch: 0,
+  assignmentEpoch: 0,
+  assignorName: '',
+  members: [],
+  authorizedOperations: operationsNotRequested,
+})
+
+export const hiddenTopicsMessage = 'The group has described topic(s) that the client is not authorized to describe.'
+
 const consumerDescribeCheck = permissionCheck(consumerGroupDescribe, ({ access, next, request }) => {
   const { allowed, refused } = separated(request.groupIds, group => access.may(aclOperation.describe, aclResource.group, group))
-  const empty = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] }
-  const refusedGroupOf = (groupId: string) => ({
-    groupId,
-    ...refusalOf(groupRefused),
-    ...empty,
-    authorizedOperations: operationsNotRequested,
-  })
-  const errors = refused.map(refusedGroupOf)
+  const errors = refused.map(refusedDescription)
   const seen = (group: DescribedGroup): DescribedGroup => {
     const topics = group.members.flatMap(it => [...it.assignment.topicPartitions, ...it.targetAssignment.topicPartitions])
     if (topics.every(({ topicName }) => access.may(aclOperation.describe, aclResource.topic, topicName)))
       return withOperations(access, group)
-    const errorMessage = 'The group has described topic(s) that the client is not authorized to describe.'
-    return { ...refusedGroupOf(group.groupId), errorCode: refusedTopic, errorMessage }
+    return { ...refusedDescription(group.groupId), errorCode: refusedTopic, errorMessage: hiddenTopicsMessage }
   }
   return changedAnswer(next({ ...request, groupIds: allowed }), response => ({
     ...response,

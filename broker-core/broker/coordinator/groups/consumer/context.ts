@@ -29,7 +29,11 @@ export function assignmentIntervalMs({ metadata, settings }: ConsumerContext, gr
 }
 
 /** SH-09: the same for a share group. */
-export function shareTimeMs({ metadata, settings }: ConsumerContext, groupId: string, name: keyof GroupSettings['shareTimes']): number {
+export function shareTimeMs(
+  { metadata, settings }: ConsumerContext,
+  groupId: string,
+  name: keyof GroupSettings['shareTimes'],
+): number {
   const { usualMs, minMs, maxMs } = settings.shareTimes[name]
   const configured = numberOf(metadata.groupConfig(groupId).get(`share.${name}`))
   return configured === undefined ? usualMs() : Math.min(Math.max(configured, minMs), maxMs)

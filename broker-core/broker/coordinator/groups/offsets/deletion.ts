@@ -33,8 +33,7 @@ export function decideDeleteGroup(state: GroupsState, command: DeleteGroupComman
   if (command.groupId === '') return answer(command.ticket, 'INVALID_GROUP_ID')
   if (group === undefined) return answer(command.ticket, 'GROUP_ID_NOT_FOUND')
   if (!isEmptyGroup(group)) return answer(command.ticket, 'NON_EMPTY_GROUP')
-  // SH-11: its state is deleted first. It has some again if a member came and went meanwhile.
-  if (group.type === 'share' && topicIdsIn(group.ledger).length > 0) return answer(command.ticket, 'COORDINATOR_NOT_AVAILABLE')
+  if (group.type === 'share' && topicIdsIn(group.ledger).length > 0) return answer(command.ticket, 'has-share-state')
   const facts = [...offsetTombstones(state, command.groupId), ...groupTombstones(group)]
   return { facts, replies: [replyTo(command.ticket, 'NONE')], timers: [], effects: [] }
 }

@@ -1,5 +1,4 @@
 import type { CoordinatorPorts } from '../../ports.ts'
-import type { Ticket } from '../../runtime/machine.ts'
 import { joinEpoch } from '../consumer/consumer-group.ts'
 import { refusedHeartbeat } from '../consumer/heartbeat.ts'
 import type { GroupShards } from '../machine.ts'
@@ -35,9 +34,9 @@ export async function shareHeartbeat(parts: ShareParts, request: ShareHeartbeat)
   const invalid = off === undefined ? invalidShareHeartbeat(request) : refusedHeartbeat(off.error, off.message)
   if (invalid !== undefined) return invalid
   const beat = (memberEpoch: number) =>
-    parts.shards.ask(
+    parts.shards.ask<ShareHeartbeatReply>(
       request.groupId,
-      (ticket: Ticket<ShareHeartbeatReply>) => ({ ...request, memberEpoch, kind: 'share-heartbeat', ticket }),
+      ticket => ({ ...request, memberEpoch, kind: 'share-heartbeat', ticket }),
       refusedHeartbeat,
     )
   const first = await beat(request.memberEpoch)
@@ -50,9 +49,9 @@ export async function shareHeartbeat(parts: ShareParts, request: ShareHeartbeat)
 
 function workEnded({ work, ports }: ShareParts, groupId: string): Promise<void> {
   return new Promise(resolve => {
-    const timer = ports.timers.after(joinHoldMsMax, resolve)
+    const cancel = ports.timers.after(joinHoldMsMax, resolve)
     void work.ended(groupId).then(() => {
-      timer.cancel()
+      cancel()
       resolve()
     })
   })
@@ -61,12 +60,10 @@ function workEnded({ work, ports }: ShareParts, groupId: string): Promise<void> 
 export async function describeShareGroup(parts: ShareParts, groupId: string): Promise<ShareGroup | ShareRefusal> {
   return (
     shareRequestRefusal(parts, groupId) ??
-    (await parts.shards.query(groupId, state => shareGroupIn(state, groupId) ?? noShareGroup(state, groupId), shareRefusal))
+    (await parts.shards.query<ShareGroup | ShareRefusal>(
+      groupId,
+      state => shareGroupIn(state, groupId) ?? noShareGroup(state, groupId),
+      shareRefusal,
+    ))
   )
-}
-
-/** SH-11: the first step of deleting a share group. False if it failed. */
-export async function deleteShareState({ work }: ShareParts, groupId: string): Promise<boolean> {
-  const result = await work.change(groupId, { kind: 'delete-group' })
-  return result.error === 'NONE' && [...result.answers.values()].every(({ error }) => error === 'NONE')
 }

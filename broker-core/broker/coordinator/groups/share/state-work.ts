@@ -10,9 +10,7 @@ const waitingMax = 100
 /** Calls to the share coordinators that one change has under way. */
 const callsMax = 500
 
-export type StateResult =
-  | ShareRefusal
-  | { readonly error: 'NONE'; readonly answers: ReadonlyMap<NamedPartition, StoreAnswer> }
+export type StateResult = ShareRefusal | { readonly error: 'NONE'; readonly answers: ReadonlyMap<NamedPartition, StoreAnswer> }
 
 interface Line {
   last: Promise<unknown>
@@ -90,7 +88,8 @@ export class StateWork {
   async #carryOut(groupId: string, { stateEpoch, toInitialize, toDelete }: StatePlan): Promise<Map<NamedPartition, StoreAnswer>> {
     const { shareStore } = this.#ports
     const idOf = ({ topicId, partition }: NamedPartition) => ({ groupId, topicId, partition })
-    const initialize = (start: StartOfPartition) => shareStore.initialize(idOf(start), { stateEpoch, startOffset: start.startOffset ?? -1 })
+    const initialize = (start: StartOfPartition) =>
+      shareStore.initialize(idOf(start), { stateEpoch, startOffset: start.startOffset ?? -1 })
     const deleted = await answersFor(toDelete, partition => shareStore.delete(idOf(partition)))
     return new Map([...deleted, ...(await answersFor(toInitialize, initialize))])
   }

@@ -4,6 +4,7 @@ import {
   startGroupCoordinator,
 } from '../../../../../broker-core/broker/coordinator/groups/group-coordinator.ts'
 import { defaultGroupSettings, type GroupSettings } from '../../../../../broker-core/broker/coordinator/groups/settings.ts'
+import type { CoordinatorPorts } from '../../../../../broker-core/broker/coordinator/ports.ts'
 import type { KafkaErrorName } from '../../../../../broker-core/kafka/model/kafka-errors.ts'
 import { consumerProtocolSubscription } from '../../../../../broker-core/kafka/protocol/embedded/consumer-protocol.ts'
 import { encodeVersioned } from '../../../../../broker-core/kafka/protocol/message.ts'
@@ -21,8 +22,8 @@ export interface GroupGround extends Ground {
   failover(options?: { readonly withUncommitted: boolean; readonly settings?: Partial<GroupSettings> }): Promise<void>
 }
 
-export async function groupGround(settings: Partial<GroupSettings> = {}): Promise<GroupGround> {
-  const base = ground()
+export async function groupGround(settings: Partial<GroupSettings> = {}, ports: Partial<CoordinatorPorts> = {}): Promise<GroupGround> {
+  const base = ground(ports)
   const all = { ...defaultGroupSettings, ...settings }
   const start = async (facts: MemoryFactLog, changed: Partial<GroupSettings> = {}): Promise<GroupCoordinator> => {
     const coordinator = startGroupCoordinator(base, { ...all, ...changed })
