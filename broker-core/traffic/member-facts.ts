@@ -12,7 +12,7 @@ export interface MemberFacts {
   readonly groupId: string
   readonly memberId: string
   readonly instanceId: string | null
-  readonly protocol: 'classic' | 'consumer'
+  readonly protocol: 'classic' | 'consumer' | 'share'
   /** `consumer`, `connect`, … */
   readonly protocolType: string | null
   /** Null in the consumer protocol, where the broker decides it. */

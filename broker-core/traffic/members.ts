@@ -9,6 +9,7 @@ import { heartbeat } from '../kafka/protocol/messages/12-heartbeat.ts'
 import { leaveGroup } from '../kafka/protocol/messages/13-leave-group.ts'
 import { syncGroup } from '../kafka/protocol/messages/14-sync-group.ts'
 import { consumerGroupHeartbeat } from '../kafka/protocol/messages/68-consumer-group-heartbeat.ts'
+import { shareGroupHeartbeat } from '../kafka/protocol/messages/76-share-group-heartbeat.ts'
 import type { Client } from './clients.ts'
 import { type Connection, type Exchange, type TopicNames, watch, type Watch } from './exchange.ts'
 import { FactTable, shortened } from './fact-table.ts'
@@ -45,6 +46,7 @@ export class Members {
     watch(heartbeat, { answered: (...seen) => this.#beat(...seen) }),
     watch(leaveGroup, { answered: (exchange, _, nowMs) => this.#left(exchange, nowMs) }),
     watch(consumerGroupHeartbeat, { answered: (...seen) => this.#consumerBeat(...seen) }),
+    watch(shareGroupHeartbeat, { answered: (...seen) => this.#shareBeat(...seen) }),
   ]
   readonly #names: TopicNames
   /** Those that `takeLost` has returned. */
@@ -147,6 +149,22 @@ export class Members {
     else if (request.subscribedTopicNames !== null) this.#subscribe(row, request.subscribedTopicNames, nowMs)
     const topics = response?.assignment?.topicPartitions.map(it => ({ ...it, topic: this.#names(it.topicId) ?? it.topicId }))
     if (topics !== undefined) this.#assign(row, flat(topics), nowMs)
+  }
+
+  /** Its partitions are not noted: what is said about those of a member assumes that nobody else reads them. */
+  #shareBeat(
+    exchange: Exchange<typeof shareGroupHeartbeat>,
+    response: ResponseOf<typeof shareGroupHeartbeat> | undefined,
+    nowMs: number,
+  ): void {
+    const { request } = exchange
+    const row = this.#member(exchange, request.memberId, response?.errorCode ?? 0, nowMs)
+    if (row === undefined) return
+    row.protocol = row.protocolType = 'share'
+    if (request.memberEpoch < 0) return void (row.end = { how: 'left', reason: null, atMs: nowMs })
+    if (request.memberEpoch === 0) row.tallies.joins.add(nowMs)
+    countHeartbeat(row, nowMs)
+    if (request.subscribedTopicNames !== null) this.#subscribe(row, request.subscribedTopicNames, nowMs)
   }
 
   /** The member that has sent a request. Only one that the coordinator accepts is added. */

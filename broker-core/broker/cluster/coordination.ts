@@ -21,6 +21,7 @@ import { brokerPeers } from '../peers/broker-peers.ts'
 import { peerLanes } from '../peers/peer-lanes.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
+import { partitionEnds } from './partition-ends.ts'
 import type { LeadershipChange } from '../replicas/replica-assignment.ts'
 import type { Partition } from '../replication/partition.ts'
 
@@ -53,12 +54,15 @@ const peerTimeoutMs = 30_000
 /** A share coordinator answers within its write timeout; one that needs much longer is taken for lost. */
 const shareStateMarginMs = 2_000
 const shareStateLanes = 8
+/** After this time the lag of a share group is reported as unknown. */
+const partitionEndsTimeoutMs = 3_000
 const producerIdsTimeoutMs = 10_000
 
 export function coordination(options: CoordinationOptions): Coordination {
   const { config, env, layers } = options
   const metadata = coordinatorMetadata(options.metadata)
   const peers = brokerPeers(peerOptions(options, metadata, peerTimeoutMs))
+  const leaders = brokerPeers(peerOptions(options, metadata, partitionEndsTimeoutMs))
   const shareStore = shareStoreOf(options, metadata, () => coordinators)
   const coordinators: Coordinators = startCoordinators(
     {
@@ -74,6 +78,7 @@ export function coordination(options: CoordinationOptions): Coordination {
       markers: { send: (nodeId, request) => peers.ask(nodeId, writeTxnMarkers, request) },
       internalTopics: options.internalTopics,
       shareStore,
+      partitionEnds: partitionEnds(metadata, leaders),
     },
     options.settings,
   )
@@ -110,6 +115,7 @@ export function coordination(options: CoordinationOptions): Coordination {
     close() {
       shareStore.close()
       coordinators.close()
+      leaders.close()
       peers.close()
     },
   }
@@ -165,6 +171,7 @@ const leavingMember = {
 /** Makes a member leave its group when it can no longer do so itself. */
 async function leaveFor({ groupId, memberId, protocol }: LostMember, groups: GroupCoordinator): Promise<void> {
   if (protocol === 'classic') await groups.leaveGroup({ groupId, members: [{ memberId, groupInstanceId: null }] })
+  else if (protocol === 'share') await groups.shareHeartbeat({ ...leavingMember, groupId, memberId })
   else await groups.consumerHeartbeat({ ...leavingMember, groupId, memberId })
 }
 

@@ -46,6 +46,9 @@ import { consumerGroupHeartbeatHandler } from '../server/handlers/68-consumer-gr
 import { consumerGroupDescribeHandler } from '../server/handlers/69-consumer-group-describe.ts'
 import { shareGroupHeartbeatHandler } from '../server/handlers/76-share-group-heartbeat.ts'
 import { shareGroupDescribeHandler } from '../server/handlers/77-share-group-describe.ts'
+import { describeShareGroupOffsetsHandler } from '../server/handlers/90-describe-share-group-offsets.ts'
+import { alterShareGroupOffsetsHandler } from '../server/handlers/91-alter-share-group-offsets.ts'
+import { deleteShareGroupOffsetsHandler } from '../server/handlers/92-delete-share-group-offsets.ts'
 import { markerWriter } from '../server/marker-writer.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
 
@@ -182,5 +185,8 @@ function coordinatorHandlers({ coordination, env, metadata, replicas }: Coordina
     consumerGroupDescribeHandler({ groups }),
     shareGroupHeartbeatHandler({ groups }),
     shareGroupDescribeHandler({ groups, topics }),
+    describeShareGroupOffsetsHandler({ groups }),
+    alterShareGroupOffsetsHandler({ groups }),
+    deleteShareGroupOffsetsHandler({ groups }),
   ]
 }

@@ -23,6 +23,8 @@ export interface CoordinatorPorts {
   readonly markers: MarkerSender
   readonly internalTopics: InternalTopics
   readonly shareStore: ShareStateStore
+  /** High watermarks by partition, from the leaders. Those that cannot be found out are missing. Never rejects. */
+  partitionEnds(topic: string, partitions: readonly number[]): Promise<ReadonlyMap<number, number>>
 }
 
 /**

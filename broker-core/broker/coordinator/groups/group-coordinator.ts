@@ -27,9 +27,8 @@ import { groupMachine, type GroupShards } from './machine.ts'
 import { fetchOffsetsIn, type FetchedOffsets, type OffsetsToFetch } from './offsets/fetch.ts'
 import { rebalanceWatch } from './rebalance-watch.ts'
 import { defaultGroupSettings, type GroupSettings } from './settings.ts'
-import type { ShareHeartbeat, ShareHeartbeatReply, ShareRefusal } from './share/commands.ts'
-import { describeShareGroup, shareHeartbeat, type ShareParts } from './share/requests.ts'
-import type { ShareGroup } from './share/share-group.ts'
+import { type ShareRequests, shareRequests } from './share/requests.ts'
+import type { ShareParts } from './share/members.ts'
 import { StateWork } from './share/state-work.ts'
 import { consumerGroupIn } from './state.ts'
 
@@ -47,7 +46,7 @@ interface TransactionEnd {
  * The groups whose partition of `__consumer_offsets` this broker leads. All others get NOT_COORDINATOR. Responses are sent when
  * their content is committed.
  */
-export interface GroupCoordinator {
+export interface GroupCoordinator extends ShareRequests {
   readonly leadership: PartitionLeadership
   /** INT-02; undefined while the offsets topic does not exist. */
   partitionOf(groupId: string): number | undefined
@@ -71,8 +70,6 @@ export interface GroupCoordinator {
   consumerHeartbeat(request: Requested<ConsumerHeartbeatCommand>): Promise<ConsumerHeartbeatReply>
   /** Undefined when there is no such consumer group. */
   describeConsumerGroup(groupId: string): Promise<DescribedConsumerGroup | KafkaErrorName | undefined>
-  shareHeartbeat(request: ShareHeartbeat): Promise<ShareHeartbeatReply>
-  describeShareGroup(groupId: string): Promise<ShareGroup | ShareRefusal>
   close(): void
 }
 
@@ -107,8 +104,7 @@ export function startGroupCoordinator(ports: CoordinatorPorts, settings: GroupSe
     ...groupRequests(shards, ports),
     ...consumerRequests(shards, ports, context),
     ...offsetRequests(shards),
-    shareHeartbeat: request => shareHeartbeat(share, request),
-    describeShareGroup: groupId => describeShareGroup(share, groupId),
+    ...shareRequests(share),
     deleteGroup: groupId => deleteGroup(share, groupId),
     async listGroups(filters) {
       const lists = await Promise.all(

@@ -3,11 +3,11 @@ import type { GroupCoordinator } from '../../coordinator/groups/group-coordinato
 import { shareAssignorName } from '../../coordinator/groups/share/assignor.ts'
 import { type ShareMember, shareGroupState } from '../../coordinator/groups/share/share-group.ts'
 import type { CoordinatorMetadata } from '../../coordinator/ports.ts'
-import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
 import { shareGroupDescribe } from '../../../kafka/protocol/messages/77-share-group-describe.ts'
 import { groupOperations, operationsNotRequested } from '../authorized-operations.ts'
 import { handler, type Handler } from '../handler.ts'
+import { shareErrorFields } from './share-errors.ts'
 
 type GroupResponse = ResponseOf<typeof shareGroupDescribe>['groups'][number]
 type Topics = Pick<CoordinatorMetadata, 'topicById'>
@@ -29,7 +29,7 @@ export function shareGroupDescribeHandler(deps: {
   return handler(shareGroupDescribe, async request => {
     const describe = async (groupId: string): Promise<GroupResponse> => {
       const group = await deps.groups.describeShareGroup(groupId)
-      if ('error' in group) return { ...nothing, groupId, errorCode: errorCode(group.error), errorMessage: group.message ?? null }
+      if ('error' in group) return { ...nothing, groupId, ...shareErrorFields(group) }
       return {
         errorCode: 0,
         errorMessage: null,
