@@ -1,6 +1,6 @@
 import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import { emptyImage, type MetadataView } from '../controller/image.ts'
-import { coordinatorTopics } from '../coordinator/coordinators.ts'
+import { type CoordinatorSettings, coordinatorTopics } from '../coordinator/coordinators.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import { cordonedAmong, cordonedDirectoriesProperty } from '../../kafka/model/cordoned-directories.ts'
 import type { InFlightQuestion, PartitionInFlight } from '../../kafka/model/records-in-flight.ts'
@@ -22,9 +22,10 @@ import { listenerDispatches } from './listener-dispatch.ts'
 import type { PermissionReport } from '../security/usage.ts'
 import { brokerSecurity, type BrokerSecurity } from '../security/broker-security.ts'
 import { closeListeners, openListeners, type ListenerPair } from './listener-pair.ts'
-import { metadataNode } from './metadata-node.ts'
+import { type MetadataNode, metadataNode } from './metadata-node.ts'
 import type { SecurityChange } from './security-change.ts'
 import { openStorage, type OpenStorage } from './open-storage.ts'
+import { shareWiring } from './share-wiring.ts'
 import { topicDefaults } from './static-defaults.ts'
 import { topicCreation } from './topic-creation.ts'
 
@@ -115,6 +116,37 @@ export const startBroker: StartBroker = async (first, outside, observer = {}) =>
   })
   const { listeners, node } = await openNode(config, security, env, storage, failure.fail)
   newest.metadata = node.metadata
+  const serving = servingParts(shared, {
+    node,
+    storage,
+    settings,
+    bug: failure.fail,
+    storageFailed: error => diskFailed.report(error),
+  })
+  const life = runBroker({ ...shared, ...serving, failure, storage, listeners, node })
+  diskFailed.report = life.diskFailed
+  return life.broker
+}
+
+interface SharedParts {
+  readonly config: BrokerConfig
+  readonly env: Env & { readonly logger: BrokerLoggers }
+  readonly layers: BrokerLayers
+  readonly security: BrokerSecurity
+  readonly traffic: Traffic
+}
+
+interface OpenedParts {
+  readonly node: MetadataNode
+  readonly storage: OpenStorage
+  readonly settings: CoordinatorSettings
+  bug(error: unknown): void
+  storageFailed(error: StorageFailure): void
+}
+
+/** Everything that answers requests. None of it can prevent a start. */
+function servingParts(shared: SharedParts, { bug, node, settings, storage, storageFailed }: OpenedParts) {
+  const { config, env } = shared
   const topics = topicCreation({
     controller: node.channel,
     metadata: node.metadata,
@@ -131,15 +163,19 @@ export const startBroker: StartBroker = async (first, outside, observer = {}) =>
     internalTopics: topics.internalTopics,
     brokerEpoch: node.brokerEpoch,
   })
+  const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, bug })
   const data = dataPlane({
     ...shared,
     directories: storage.directories,
     metadata: node.metadata,
     controller: node.channel,
     brokerEpoch: node.brokerEpoch,
-    storageFailed: error => diskFailed.report(error),
-    leadershipChanged: coordinators.leadershipChanged,
-    bug: failure.fail,
+    storageFailed,
+    leadershipChanged(change) {
+      coordinators.leadershipChanged(change)
+      shares.partitions.leadershipChanged(change.replica, change.isLeader)
+    },
+    bug,
   })
   const dispatches = listenerDispatches({
     ...shared,
@@ -149,11 +185,10 @@ export const startBroker: StartBroker = async (first, outside, observer = {}) =>
     directories: storage.directories,
     topics,
     coordination: coordinators,
-    bug: failure.fail,
+    shares,
+    bug,
   })
-  const life = runBroker({ ...shared, failure, storage, listeners, node, data, coordination: coordinators, ...dispatches })
-  diskFailed.report = life.diskFailed
-  return life.broker
+  return { ...dispatches, data, coordination: coordinators, shares }
 }
 
 /** The client ids that brokers and controllers use among themselves, ours and those of Apache Kafka. */

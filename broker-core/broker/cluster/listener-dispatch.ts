@@ -19,6 +19,7 @@ import type { Handler } from '../server/handler.ts'
 import { clientHandlers, controllerListenerHandlers, decidedByController } from './handlers-list.ts'
 import type { LogDirectories } from '../replicas/log-directories.ts'
 import type { MetadataNode } from './metadata-node.ts'
+import type { Shares } from './share-wiring.ts'
 import type { TopicCreators } from './topic-creation.ts'
 import type { MetadataView } from '../controller/image.ts'
 import type { Replicas } from '../replication/replicas.ts'
@@ -63,6 +64,7 @@ interface DispatchParts {
   readonly directories: LogDirectories
   readonly topics: TopicCreators
   readonly coordination: Coordination
+  readonly shares: Shares
   readonly traffic: Traffic
   bug(error: unknown): void
 }
@@ -107,6 +109,7 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
   const ofClients = (): Handler[] => [
     ...clientHandlers({ ...common, served: () => unlimited.served }),
     ...coordinatorHandlers({ env, metadata: node.metadata, replicas: data.replicas, coordination }),
+    ...parts.shares.handlers(data.replicas),
   ]
   const facts = { image, createsTopics: configBoolean(config, 'auto.create.topics.enable') }
   const checks = accessChecks(security)

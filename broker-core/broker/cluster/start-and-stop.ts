@@ -14,6 +14,7 @@ import { configKey } from '../controller/image.ts'
 import type { BrokerSecurity } from '../security/broker-security.ts'
 import { closeListeners, type ListenerPair } from './listener-pair.ts'
 import { changeSecurity } from './security-change.ts'
+import type { Shares } from './share-wiring.ts'
 import type { MetadataNode } from './metadata-node.ts'
 import { maintenanceIntervals, type OpenStorage } from './open-storage.ts'
 
@@ -30,6 +31,7 @@ interface BrokerParts {
   readonly node: MetadataNode
   readonly data: DataPlane
   readonly coordination: Coordination
+  readonly shares: Shares
   readonly traffic: RunningBroker['traffic']
   readonly clientDispatch: (listener: string) => Dispatch
   readonly controllerDispatch: Dispatch
@@ -94,7 +96,7 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       permissions: learning => permissionReport(parts, learning),
       changeSecurity: change => changeSecurity(parts, change, ready),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
-      recordsInFlight: () => [],
+      recordsInFlight: question => parts.shares.partitions.inFlight(question),
       continueOffsets: offsets => data.replicas.continued.replace(offsets),
       releaseLostClients: () => parts.coordination.releaseLostClients(),
       stop: ({ handsOver } = { handsOver: true }) => (ending ??= stop(parts, handsOver ? registration : undefined)),
@@ -118,6 +120,7 @@ async function stop(parts: BrokerParts, registration: RunningRegistration | unde
     env.logger.write('info', 'broker.controlled-shutdown', { broker: config.nodeId, answer })
   }
   data.assignment.resignAll()
+  parts.shares.partitions.close()
   parts.coordination.close()
   data.stop()
   await Promise.all([listeners.client, ...listeners.others].map(listener => listener.close()))
@@ -144,7 +147,8 @@ function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirect
   }
 }
 
-async function kill({ coordination, data, listeners, node, storage }: BrokerParts): Promise<void> {
+async function kill({ coordination, data, listeners, node, shares, storage }: BrokerParts): Promise<void> {
+  shares.partitions.close()
   coordination.close()
   data.stop()
   node.kill()

@@ -92,6 +92,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
         remoteAddress: caller.remoteAddress,
         connectionId: caller.connectionId,
         isClosed: caller.isClosed,
+        whenClosed: caller.whenClosed,
         isByToken: caller.isByToken === true,
         isForwarded: caller.isForwarded === true,
         access: options.accessOf?.(caller, clientId),

@@ -15,6 +15,8 @@ export interface RequestContext {
   readonly connectionId: number
   /** True after the client has disconnected, so that waiting requests may stop early. */
   isClosed(): boolean
+  /** Calls the listener once, when the connection has ended. */
+  readonly whenClosed?: ((listener: () => void) => void) | undefined
   /** Whether the user signed in with a delegation token. */
   readonly isByToken?: boolean
   /** Whether a broker has passed the request on in an Envelope. */

@@ -18,6 +18,7 @@ import {
 } from './log-state.ts'
 import { appendBatches, roll, validFromLeader } from './log-writing.ts'
 import type {
+  AbortedRange,
   AppendResult,
   LeaderAppend,
   LogConfigInput,
@@ -206,7 +207,7 @@ export class Log implements PartitionLog {
     return found !== undefined && found.offset < belowOffset ? found : undefined
   }
 
-  abortedTransactions(fromOffset: number, toOffset: number): readonly { producerId: number; firstOffset: number }[] {
+  abortedTransactions(fromOffset: number, toOffset: number): readonly AbortedRange[] {
     const indexes = this.segments.from(fromOffset).filter(segment => segment.transactionIndex.exists)
     if (indexes.length === 0) return []
     return abortedOverlapping(

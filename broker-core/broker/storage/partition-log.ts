@@ -51,7 +51,7 @@ export interface PartitionLog {
   /** -3 MAX_TIMESTAMP. */
   offsetOfMaxTimestamp(belowOffset: number): TimedOffset | undefined
   /** TXN-31/32. */
-  abortedTransactions(fromOffset: number, toOffset: number): readonly { producerId: number; firstOffset: number }[]
+  abortedTransactions(fromOffset: number, toOffset: number): readonly AbortedRange[]
   producers(): readonly ProducerStateView[]
   /** The newest epoch that the log knows; undefined for an unknown producer. */
   producerEpoch(producerId: number): number | undefined
@@ -106,6 +106,13 @@ export interface ReadResult {
   readonly nextOffset: number
   /** FETCH-04: the next records below `belowOffset` are in another segment, so waiting brings no more from this one. */
   readonly endsAtSegment?: boolean
+}
+
+/** An aborted transaction in one partition, up to its marker. */
+export interface AbortedRange {
+  readonly producerId: number
+  readonly firstOffset: number
+  readonly lastOffset: number
 }
 
 export interface TimedOffset {

@@ -1,3 +1,4 @@
+import { durationOfResetMs } from '../../kafka/model/offset-reset.ts'
 import type { IsolationLevel, OffsetSpec } from '../admin/offsets.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { Shareable } from '../client-source.ts'
@@ -81,13 +82,11 @@ const assignors: PropertyRule<AssignorName | readonly AssignorName[]> = {
   },
 }
 
-const duration = /^by_duration:P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/
-
 const reset: PropertyRule<string> = {
   fallback: 'latest',
   read(given) {
     const value = String(given).trim()
-    const isRight = ['earliest', 'latest', 'none'].includes(value) || (duration.test(value) && /\d/.test(value))
+    const isRight = ['earliest', 'latest', 'none'].includes(value) || durationOfResetMs(value) !== undefined
     return isRight ? { value } : { expected: 'earliest, latest, none or by_duration: with a duration such as P1DT12H' }
   },
 }
@@ -95,9 +94,7 @@ const reset: PropertyRule<string> = {
 /** Converts `auto.offset.reset` to an offset query. */
 export function offsetResetAt(value: string, nowMs: number): OffsetSpec | 'none' {
   if (value === 'earliest' || value === 'latest' || value === 'none') return value
-  const [, days = 0, hours = 0, minutes = 0, seconds = 0] = duration.exec(value) ?? []
-  const backSeconds = ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)
-  return { timestampMs: Math.max(0, Math.floor(nowMs - backSeconds * 1000)) }
+  return { timestampMs: Math.max(0, Math.floor(nowMs - (durationOfResetMs(value) ?? 0))) }
 }
 
 export function consumerRules<K, V>(): Rules<ConsumerProperties<K, V>> {

@@ -58,7 +58,7 @@ export interface InboundConnection {
   finish(reason: string): void
   /** True after the peer has disconnected, so that waiting requests may stop early. */
   isClosed(): boolean
-  /** Calls the listener when the connection ends, or at once if it has. There is one listener. */
+  /** Calls the listener when the connection ends, or at once if it has. Listeners stay until then. */
   whenClosed(listener: (end: ConnectionEnd) => void): void
   counts(): ConnectionCounts
   /** Closes the connection now; responses in progress are dropped. Safe to call again. */
@@ -240,8 +240,10 @@ interface OwnConnection extends InboundConnection {
 function describe(socket: Socket, options: InboundOptions, counts: ConnectionCounts, effects: Effects): OwnConnection {
   let isClosed = false
   let end: ConnectionEnd | undefined
-  let onClosed: ((end: ConnectionEnd) => void) | undefined
-  const tellEnd = () => onClosed?.(end ?? { by: 'client' })
+  const listeners: ((end: ConnectionEnd) => void)[] = []
+  const tellEnd = () => {
+    for (const listener of listeners.splice(0)) listener(end ?? { by: 'client' })
+  }
   const closeFor = (cause: ConnectionEnd) => {
     end ??= cause
     socket.destroy()
@@ -274,7 +276,7 @@ function describe(socket: Socket, options: InboundOptions, counts: ConnectionCou
       socket.end()
     },
     whenClosed(listener) {
-      onClosed = listener
+      listeners.push(listener)
       if (isClosed) tellEnd()
     },
     markClosed() {

@@ -7,6 +7,8 @@ import { createDelegationToken } from '../../../kafka/protocol/messages/38-creat
 import { renewDelegationToken } from '../../../kafka/protocol/messages/39-renew-delegation-token.ts'
 import { expireDelegationToken } from '../../../kafka/protocol/messages/40-expire-delegation-token.ts'
 import { describeDelegationToken } from '../../../kafka/protocol/messages/41-describe-delegation-token.ts'
+import { shareFetch } from '../../../kafka/protocol/messages/78-share-fetch.ts'
+import { shareAcknowledge } from '../../../kafka/protocol/messages/79-share-acknowledge.ts'
 import { ConnectionMustClose } from '../../server/connection-must-close.ts'
 import type { Handler } from '../../server/handler.ts'
 import { clusterChecks, describeClusterCheck } from './cluster.ts'
@@ -39,8 +41,8 @@ const checksOf: Readonly<Record<ListenerKind, ReadonlyMap<number, PermissionChec
     ...transactionChecks,
     ...shareStateChecks,
     describeClusterCheck,
-    // Its handler checks each partition whenever it reads, because a fetch session names a partition only once.
-    unchecked(fetch),
+    // Their handlers check each partition whenever they use it, because a session names a partition only once.
+    ...[fetch, shareFetch, shareAcknowledge].map(unchecked),
   ]),
   controller: byKey([...onBothListeners, ...controllerChecks]),
 }

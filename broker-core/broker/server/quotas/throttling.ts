@@ -3,6 +3,7 @@ import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import { produce } from '../../../kafka/protocol/messages/00-produce.ts'
 import { fetch } from '../../../kafka/protocol/messages/01-fetch.ts'
 import { writeTxnMarkers } from '../../../kafka/protocol/messages/27-write-txn-markers.ts'
+import { shareFetch } from '../../../kafka/protocol/messages/78-share-fetch.ts'
 import { initializeShareGroupState } from '../../../kafka/protocol/messages/83-initialize-share-group-state.ts'
 import { readShareGroupState } from '../../../kafka/protocol/messages/84-read-share-group-state.ts'
 import { writeShareGroupState } from '../../../kafka/protocol/messages/85-write-share-group-state.ts'
@@ -47,6 +48,7 @@ export class Throttling {
   #counted(inner: Handler): Handler {
     if (inner.api.key === produce.key) return this.#produce(inner)
     if (inner.api.key === fetch.key) return this.#fetch(inner)
+    if (inner.api.key === shareFetch.key) return this.#shareFetch(inner)
     return this.#deps.mutations.counts(inner.api) ? this.#mutating(inner) : inner
   }
 
@@ -151,6 +153,22 @@ export class Throttling {
     return this.#fetchedNothing(response, context, throttleTimeMs)
   }
 
+  /** SH-13: acquired records have to be sent, so only the next request waits. */
+  #shareFetch(inner: Handler): Handler {
+    return {
+      ...inner,
+      handle: async (request: RequestOf<typeof shareFetch>, context) => {
+        if (this.#deps.quotas.areNone()) return await inner.handle(request, context)
+        const client = clientOf(context)
+        const maxBytes = Math.min(request.maxBytes, this.#deps.quotas.windowBytes('consumer_byte_rate', client))
+        const response: ResponseOf<typeof shareFetch> = await inner.handle({ ...request, maxBytes }, context)
+        const throttleTimeMs = this.#count('consumer_byte_rate', client, fetchedBytes(response))
+        this.#pause(context, throttleTimeMs)
+        return { ...response, throttleTimeMs }
+      },
+    }
+  }
+
   /** QUO-04: a client that must wait gets no data, and the bytes counted for it are subtracted. */
   #fetchedNothing(response: ResponseOf<typeof fetch>, context: RequestContext, throttleTimeMs: number) {
     const { clock, quotas } = this.#deps
@@ -208,7 +226,7 @@ function producedBytes(request: RequestOf<typeof produce>): number {
   return bytes
 }
 
-function fetchedBytes(response: ResponseOf<typeof fetch>): number {
+function fetchedBytes(response: ResponseOf<typeof fetch> | ResponseOf<typeof shareFetch>): number {
   let bytes = 0
   for (const topic of response.responses) for (const partition of topic.partitions) bytes += partition.records?.sizeBytes ?? 0
   return bytes

@@ -1,0 +1,119 @@
+import type { RecordState } from '../../kafka/model/records-in-flight.ts'
+import type { GivenUp } from './dead-letter-port.ts'
+
+/** The lock on the records that one fetch has acquired. It runs only from the moment at which they are sent. */
+export interface Lock {
+  readonly memberId: string
+  sinceMs: number
+  /** Infinity until it runs. */
+  endMs: number
+}
+
+/** Consecutive records of which the same is true. */
+export interface Run {
+  firstOffset: number
+  lastOffset: number
+  state: RecordState
+  deliveryCount: number
+  /** Only while acquired. */
+  lock: Lock | undefined
+  /** Only while archiving. */
+  cause: GivenUp['cause'] | undefined
+}
+
+export interface OffsetRange {
+  readonly firstOffset: number
+  readonly lastOffset: number
+}
+
+export const sizeOf = ({ firstOffset, lastOffset }: OffsetRange): number => lastOffset - firstOffset + 1
+
+export const isDone = ({ state }: Pick<Run, 'state'>): boolean => state === 'acknowledged' || state === 'archived'
+
+const areAlike = (one: Run, other: Run): boolean =>
+  one.state === other.state && one.deliveryCount === other.deliveryCount && one.lock === other.lock && one.cause === other.cause
+
+/** The offsets from `startOffset` up to `endOffset` as runs: without gaps, and no run is like the next one. */
+export class Runs {
+  readonly #runs: Run[] = []
+  #startOffset: number
+
+  constructor(startOffset: number) {
+    this.#startOffset = startOffset
+  }
+
+  get startOffset(): number {
+    return this.#startOffset
+  }
+  get endOffset(): number {
+    const last = this.#runs.at(-1)
+    return last === undefined ? this.#startOffset : last.lastOffset + 1
+  }
+  get all(): readonly Readonly<Run>[] {
+    return this.#runs
+  }
+
+  /** The index of the run that contains or follows `offset`. */
+  indexOf(offset: number): number {
+    let [low, high] = [0, this.#runs.length]
+    while (low < high) {
+      const middle = (low + high) >>> 1
+      if (this.#runs[middle]!.lastOffset < offset) low = middle + 1
+      else high = middle
+    }
+    return low
+  }
+
+  /** The runs that have offsets in the range, whole. */
+  overlapping({ firstOffset, lastOffset }: OffsetRange): readonly Readonly<Run>[] {
+    return this.#runs.slice(this.indexOf(firstOffset), this.indexOf(lastOffset) + 1).filter(run => run.firstOffset <= lastOffset)
+  }
+
+  /** Adds the offsets from the end up to `lastOffset`. */
+  append(lastOffset: number, state: RecordState, deliveryCount: number, lock?: Lock): void {
+    const firstOffset = this.endOffset
+    if (lastOffset < firstOffset) return
+    const last = this.#runs.at(-1)
+    const cause = state === 'archiving' ? 'unknown' : undefined
+    const run: Run = { firstOffset, lastOffset, state, deliveryCount, lock, cause }
+    if (last !== undefined && areAlike(last, run)) last.lastOffset = lastOffset
+    else this.#runs.push(run)
+  }
+
+  /** Lets `change` alter anything but the offsets of each run in the range, after cutting those that reach beyond it. */
+  change({ firstOffset, lastOffset }: OffsetRange, change: (run: Run) => void): void {
+    const from = this.#cutAt(firstOffset)
+    const to = this.#cutAt(lastOffset + 1)
+    for (let index = from; index < to; index++) change(this.#runs[index]!)
+    this.#join(Math.max(from - 1, 0), Math.min(to + 1, this.#runs.length))
+  }
+
+  /** SH-02: moves the start offset past the records at the front that are done. */
+  dropDone(): void {
+    let count = 0
+    while (count < this.#runs.length && isDone(this.#runs[count]!)) count++
+    if (count === 0) return
+    this.#startOffset = this.#runs[count - 1]!.lastOffset + 1
+    this.#runs.splice(0, count)
+  }
+
+  /** Makes a run begin at `offset`, and returns its index. */
+  #cutAt(offset: number): number {
+    const index = this.indexOf(offset)
+    const run = this.#runs[index]
+    if (run === undefined || run.firstOffset >= offset) return index
+    this.#runs.splice(index + 1, 0, { ...run, firstOffset: offset })
+    run.lastOffset = offset - 1
+    return index + 1
+  }
+
+  #join(from: number, to: number): void {
+    let kept = from
+    for (let index = from + 1; index < to; index++) {
+      const [last, run] = [this.#runs[kept]!, this.#runs[index]!]
+      if (areAlike(last, run)) last.lastOffset = run.lastOffset
+      else this.#runs[++kept] = run
+    }
+    if (kept + 1 < to) this.#runs.splice(kept + 1, to - kept - 1)
+  }
+}
