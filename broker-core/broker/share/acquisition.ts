@@ -101,19 +101,19 @@ export class Acquisition {
     const isFirst = this.sizeBytes === 0 && this.#wanted.atLeastOneBatch
     this.#isFull = !isFirst && this.sizeBytes + sizeBytes > this.#wanted.bytes
     const before = this.recordCount
-    for (let offset = this.nextOffset; offset <= lastOffset; offset = this.nextOffset) this.#take(offset, lastOffset)
+    for (let offset = this.nextOffset; offset <= lastOffset; offset = this.nextOffset) this.#take(offset, { firstOffset: baseOffset, lastOffset })
     this.#isFull ||= this.recordCount >= this.#wanted.records
     return this.recordCount > before
   }
 
   /** Takes one run of records of a batch. */
-  #take(firstOffset: number, endOfBatch: number): void {
+  #take(firstOffset: number, batch: OffsetRange): void {
     const run = firstOffset < this.#ledger.endOffset ? this.#ledger.availableFrom(firstOffset) : undefined
-    const count = Math.min(endOfBatch - firstOffset + 1, run === undefined ? this.#newToTake() : this.#toTakeAgain(run))
+    const count = run === undefined ? this.#newToTake() : this.#toTakeAgain(run, batch)
     if (count > 0) {
-      const range = { firstOffset, lastOffset: Math.min(firstOffset + count - 1, run?.lastOffset ?? endOfBatch) }
-      this.#note(range, (run?.deliveryCount ?? 0) + 1)
-      this.#ledger.acquire(range, this.lock)
+      const lastOffset = Math.min(firstOffset + count - 1, batch.lastOffset, run?.lastOffset ?? batch.lastOffset)
+      this.#note({ firstOffset, lastOffset }, (run?.deliveryCount ?? 0) + 1)
+      this.#ledger.acquire({ firstOffset, lastOffset }, this.lock)
     } else this.#isFull = true
   }
 
@@ -123,8 +123,8 @@ export class Acquisition {
       : Number.POSITIVE_INFINITY
   }
 
-  /** SH-18: a suspect run comes first in its fetch and ends it. With each failure, half as many are taken. */
-  #toTakeAgain(run: Readonly<Run>): number {
+  /** SH-18: a suspect run comes first in its fetch and ends it. With each failure, half as much of its batch is taken. */
+  #toTakeAgain(run: Readonly<Run>, batch: OffsetRange): number {
     const { deliveryCountLimit } = this.#limits
     const left = this.#wanted.isStrict ? this.#wanted.records - this.recordCount : Number.POSITIVE_INFINITY
     const halvings = run.deliveryCount - Math.max(2, Math.ceil(deliveryCountLimit / 2)) + 1
@@ -132,7 +132,7 @@ export class Acquisition {
     if (this.recordCount > 0) return 0
     this.#isFull = true
     const isLastDelivery = run.deliveryCount >= deliveryCountLimit - 1
-    return isLastDelivery ? 1 : Math.min(left, Math.max(1, sizeOf(run) >> halvings))
+    return isLastDelivery ? 1 : Math.min(left, Math.max(1, sizeOf(batch) >> halvings))
   }
 
   #roomForNew(): number {

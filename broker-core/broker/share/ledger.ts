@@ -105,14 +105,14 @@ export class Ledger {
     this.#runs.dropDone()
   }
 
-  /** SH-04: why nothing of this may be applied. What lies before the start offset is done, and is ignored. */
+  /** SH-04: why nothing of this may be applied. Offsets before the start offset, and those without a record, are ignored. */
   refusalOf(memberId: string, acknowledgements: readonly Acknowledgement[]): AcknowledgeRefusal | undefined {
     for (const range of acknowledgements) {
       if (range.lastOffset >= this.endOffset) {
         const error = this.runs.length === 0 ? 'INVALID_RECORD_STATE' : 'INVALID_REQUEST'
         return { error, message: `Offset ${range.lastOffset} has not been handed out.` }
       }
-      const other = this.#runs.overlapping(range).find(({ lock }) => lock?.memberId !== memberId || !isRunning(lock))
+      const other = this.#runs.overlapping(range).find(run => !isHeldBy(memberId, run) && !holdsNothing(run))
       if (other === undefined) continue
       const offset = Math.max(other.firstOffset, range.firstOffset)
       return { error: 'INVALID_RECORD_STATE', message: `This member does not hold offset ${offset}: ${reasons[other.state]}.` }
@@ -126,6 +126,7 @@ export class Ledger {
     for (const acknowledgement of acknowledgements) {
       const { type } = acknowledgement
       this.#runs.change(acknowledgement, run => {
+        if (holdsNothing(run)) return
         if (type === 'renew') run.lock = renewed
         else if (type === 'gap') this.#unlock(run, 'archived')
         else outcomes.push(this.#endDelivery(run, endings[type], rules))
@@ -218,6 +219,10 @@ const reasons: Readonly<Record<RecordState, string>> = {
 }
 
 const isRunning = (lock: Lock): boolean => lock.endMs !== Number.POSITIVE_INFINITY
+
+const isHeldBy = (memberId: string, { lock }: Readonly<Run>): boolean => lock?.memberId === memberId && isRunning(lock)
+
+const holdsNothing = ({ state, deliveryCount }: Readonly<Run>): boolean => state === 'archived' && deliveryCount === 0
 
 /** SH-14 */
 function stateAfter(how: Outcome['how'], deliveryCount: number, rules: DeliveryRules): RecordState {
