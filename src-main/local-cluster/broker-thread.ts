@@ -41,10 +41,11 @@ export function brokersInThreads(entryPath: string): BrokerThreads {
     return new Worker(entryPath, { name: 'broker' })
   }
   return {
-    run(properties, onEvent, onRecovery) {
+    run(properties, onEvent, onRecovery, beforeLevels) {
       const worker = takePrepared(prepared) ?? newThread()
-      const handle = watchThread(worker, { onEvent, onRecovery })
-      worker.postMessage({ kind: 'start', properties: [...properties] } satisfies ToBrokerThread)
+      const handle = watchThread(worker, { onEvent, onRecovery, beforeLevels })
+      const announcesLevels = beforeLevels !== undefined
+      worker.postMessage({ kind: 'start', properties: [...properties], announcesLevels } satisfies ToBrokerThread)
       return handle
     },
     prepare(count) {
@@ -75,9 +76,10 @@ function takePrepared(prepared: Set<Worker>): Worker | undefined {
 interface Callbacks {
   readonly onEvent: Parameters<RunBroker>[1]
   readonly onRecovery: Parameters<RunBroker>[2]
+  readonly beforeLevels: Parameters<RunBroker>[3]
 }
 
-function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): BrokerHandle {
+function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Callbacks): BrokerHandle {
   const send = (message: ToBrokerThread) => worker.postMessage(message)
   const pings = pinger(send)
   const requests = requestsOf(send)
@@ -91,6 +93,8 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
     if (message.kind === 'ready') ready.resolve()
     else if (message.kind === 'event') onEvent(message.event)
     else if (message.kind === 'recovering') onRecovery(message.progress)
+    else if (message.kind === 'levels')
+      send({ kind: 'levels-noted', id: message.id, problem: problemOf(() => beforeLevels?.(message.levels)) })
     else if (message.kind === 'pong') pings.answered(message.id)
     else if (message.kind === 'maintained') maintenance.answered(message.id, message.result)
     else if (message.kind === 'traffic') traffic.answered(message.id, message.answer)
@@ -134,6 +138,15 @@ function watchThread(worker: Worker, { onEvent, onRecovery }: Callbacks): Broker
       const problem = await changes.ask(change)
       if (problem !== undefined) throw new Error(problem)
     },
+  }
+}
+
+function problemOf(action: () => void): string | undefined {
+  try {
+    action()
+    return undefined
+  } catch (error) {
+    return (error as Error).message
   }
 }
 

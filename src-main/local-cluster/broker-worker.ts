@@ -10,6 +10,7 @@ import { StorageFailure } from '../../broker-core/broker/storage/partition-log.t
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import { answerOf } from '../../broker-core/traffic/traffic.ts'
 import type { MaintenanceRequest } from './broker-runner.ts'
+import { threadRequests } from './thread-requests.ts'
 import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
 /**
@@ -21,7 +22,7 @@ if (port === null) throw new Error('this file runs as a worker thread of Brokerb
 const send = (message: FromBrokerThread) => port.postMessage(message)
 
 /** Errors caused by the environment, whose message is enough. Any other error is a bug, so its stack trace is sent as well. */
-const environmentErrors: ReadonlySet<string> = new Set(['ConfigError', 'DiskError', 'NetworkError'])
+const environmentErrors: ReadonlySet<string> = new Set(['ConfigError', 'DiskError', 'NetworkError', 'NewerLevelError'])
 
 /** Sends events to the host, except debug events that nobody asked for. */
 const logger: Logger = {
@@ -34,6 +35,9 @@ let broker: RunningBroker | undefined
 /** Pending while the broker opens its directories and ports. */
 let opening: Promise<RunningBroker> | undefined
 let isStopping = false
+const announcements = threadRequests<ReadonlyMap<string, number>, string | undefined>((id, levels) =>
+  send({ kind: 'levels', id, levels }),
+)
 
 port.on('message', (message: ToBrokerThread) => {
   if (message.kind === 'ping') send({ kind: 'pong', id: message.id })
@@ -45,16 +49,18 @@ port.on('message', (message: ToBrokerThread) => {
     send({ kind: 'permissions', id: message.id, report: broker?.permissions(message.learning) })
   else if (message.kind === 'traffic')
     send({ kind: 'traffic', id: message.id, answer: broker && answerOf(broker.traffic, message.question) })
-  else if (message.kind === 'start') void start(message.properties)
+  else if (message.kind === 'start') void start(message.properties, message.announcesLevels)
+  else if (message.kind === 'levels-noted') announcements.answered(message.id, message.problem)
   else void stop(message.handsOver)
 })
 
-async function start(properties: Iterable<readonly [name: string, value: string]>): Promise<void> {
+async function start(properties: Iterable<readonly [name: string, value: string]>, announcesLevels: boolean): Promise<void> {
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(new Map(properties), () => undefined)
     opening = startBroker(config, nodeEnv({ logger, timers: sharedTimers }), {
       onRecovery: progress => send({ kind: 'recovering', progress }),
+      beforeLevels: announcesLevels ? announceLevels : undefined,
     })
     broker = await opening
     if (isStopping) return await broker.stop()
@@ -64,6 +70,11 @@ async function start(properties: Iterable<readonly [name: string, value: string]
   } catch (error) {
     if (!isStopping) endWithFailure(error)
   }
+}
+
+async function announceLevels(levels: ReadonlyMap<string, number>): Promise<void> {
+  const problem = await announcements.ask(levels)
+  if (problem !== undefined) throw new Error(problem)
 }
 
 /** A failure of the disk is an answer. Any other error is a bug and ends the thread. */

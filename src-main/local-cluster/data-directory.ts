@@ -8,6 +8,7 @@ import { readJsonFile, refuseNewerFile, writeJsonFile } from '../settings/json-f
 import { parseCheckpointFileName, parseSegmentFileName } from '../../broker-core/kafka/model/file-names.ts'
 import { decodeMembership } from '../../broker-core/broker/metadata-log/raft-control-records.ts'
 import type { VoterSet } from '../../broker-core/broker/consensus/voter-set.ts'
+import { NewerLevelError } from '../../broker-core/broker/controller/newer-levels.ts'
 import { nodeCompression } from '../../broker-core/kafka/env/node/compression.ts'
 import { batchIsControl } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
@@ -15,14 +16,19 @@ import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import { parseMetaProperties } from '../../broker-core/broker/storage/meta-properties.ts'
 import { defaultPort } from './port-choice.ts'
 import { isSecured, securityFileOf } from './security/cluster-security.ts'
-
-const plainFormat = 1
-/** The format of a secured cluster. Older releases refuse it; some of them would serve its records to everybody. */
-export const securedFormat = 2
+import {
+  brokersFitFirstFormat,
+  firstFormat,
+  formatForNewLevels,
+  hasSecuredFormat,
+  secondFormat,
+  securedFormat,
+} from './directory-format.ts'
 
 const port = z.number().int().min(1).max(65_535)
 const clusterFile = z.object({
-  version: z.literal([plainFormat, securedFormat]),
+  version: z.literal([firstFormat, secondFormat]),
+  isUnsecured: z.literal(true).optional(),
   clusterId: z.string().regex(/^[A-Za-z0-9_-]{22}$/),
   /** The number of voters. They are the nodes 1 to this number and never change. */
   brokers: z.number().int().min(1).max(brokersMax),
@@ -90,13 +96,14 @@ export function openDataDirectory(
   onProblem: (problem: string) => void,
 ): DataDirectory {
   checkBrokers(requested.brokers)
-  refuseNewerDirectory(path)
+  refuseNewerFiles(path)
+  const fitsFirstFormat = checkedLevels(path)
   makeWritable(path)
   const held = takeLock(path, lock)
   try {
     const filePath = join(path, 'cluster.json')
     const newFile: ClusterFile = {
-      version: plainFormat,
+      version: firstFormat,
       brokers: requested.brokers ?? defaultBrokers,
       ports: [],
       controllerPorts: [],
@@ -104,17 +111,18 @@ export function openDataDirectory(
       properties: {},
       isResetting: false,
     }
-    let file = readJsonFile(filePath, clusterFile, newFile, onProblem, securedFormat)
+    let file = readJsonFile(filePath, clusterFile, newFile, onProblem, secondFormat)
     if (file === newFile) file = rebuiltFile(path, newFile, onProblem)
     const brokerCount = file.brokers + file.added.length
     if (requested.brokers !== undefined && requested.brokers < brokerCount)
       throw new DataDirectoryError(
         `${path} holds a cluster of ${brokerCount} brokers, so --brokers cannot be ${requested.brokers}: use another --data directory for a smaller cluster`,
       )
+    const found = file
     // Earlier releases secured a cluster without changing its format.
-    const isOutdated = file.version === plainFormat && isSecured(path)
-    if (isOutdated) file = { ...file, version: securedFormat }
-    if (isOutdated || !existsSync(filePath)) writeJsonFile(filePath, file)
+    if (!hasSecuredFormat(file) && isSecured(path)) file = { ...file, ...securedFormat }
+    if (!fitsFirstFormat && file.version === firstFormat) file = { ...file, ...formatForNewLevels(file) }
+    if (file !== found || !existsSync(filePath)) writeJsonFile(filePath, file)
     return {
       path,
       get file() {
@@ -135,13 +143,22 @@ export function openDataDirectory(
 }
 
 /** Comes before the lock, because taking the lock already writes to the directory. */
-function refuseNewerDirectory(path: string): void {
+function refuseNewerFiles(path: string): void {
   try {
-    refuseNewerFile(join(path, 'cluster.json'), securedFormat)
+    refuseNewerFile(join(path, 'cluster.json'), secondFormat)
     refuseNewerFile(securityFileOf(path))
   } catch (error) {
     // A file that cannot be read is reported by the steps that follow.
     if ((error as Error).name === 'NewerFormatError') throw new DataDirectoryError((error as Error).message)
+  }
+}
+
+/** Comes before the lock as well. Returns whether the levels fit the first format. */
+function checkedLevels(path: string): boolean {
+  try {
+    return brokersFitFirstFormat(path)
+  } catch (error) {
+    throw error instanceof NewerLevelError ? new DataDirectoryError(error.message) : error
   }
 }
 

@@ -15,14 +15,8 @@ import {
   type AddedBroker,
   type ClusterShape,
 } from './cluster-shape.ts'
-import {
-  DataDirectoryError,
-  openDataDirectory,
-  type DataDirectory,
-  type Lock,
-  newIdentity,
-  securedFormat,
-} from './data-directory.ts'
+import { DataDirectoryError, openDataDirectory, type DataDirectory, type Lock, newIdentity } from './data-directory.ts'
+import { firstFormat, fitFirstFormat, formatForNewLevels, hasSecuredFormat } from './directory-format.ts'
 import { serverPropertiesProblem } from './server-properties.ts'
 import { withStartableProperties } from './startable-properties.ts'
 import { secureDirectory, type SecuringParts } from './security/secure-directory.ts'
@@ -85,7 +79,7 @@ export async function openLocalCluster(wish: LocalClusterOptions, env: LocalClus
     if (!directory.file.isFormatted) formatVoters(shape, directory)
     const cluster = clusterHost({
       shape,
-      run: env.run,
+      run: (properties, onEvent, onRecovery) => env.run(properties, onEvent, onRecovery, formatKeeper(directory)),
       onEvent: env.onEvent,
       nowMs: env.nowMs,
       files: brokerFiles(shape.dataDirectory),
@@ -109,6 +103,14 @@ export async function openLocalCluster(wish: LocalClusterOptions, env: LocalClus
   }
 }
 
+/** Raises the format before the levels, so that no crash leaves levels that an older release would meet. */
+function formatKeeper(directory: DataDirectory): Parameters<RunBroker>[3] {
+  if (directory.file.version !== firstFormat) return undefined
+  return levels => {
+    if (!fitFirstFormat(levels)) directory.remember(formatForNewLevels(directory.file))
+  }
+}
+
 async function decideShape(wish: LocalClusterOptions, directory: DataDirectory, env: LocalClusterEnv): Promise<ClusterShape> {
   const { clusterId, brokers: count, ports: remembered, voterDirectoryIds } = directory.file
   const { overrides, dataDirectory } = wish
@@ -126,7 +128,7 @@ async function decideShape(wish: LocalClusterOptions, directory: DataDirectory, 
 
 /** A cluster that was secured once stays so. */
 async function withSecurity(shape: ClusterShape, wish: LocalClusterOptions, parts: SecuringParts): Promise<ClusterShape> {
-  if (wish.security === undefined && parts.directory.file.version !== securedFormat) return shape
+  if (wish.security === undefined && !hasSecuredFormat(parts.directory.file)) return shape
   return { ...shape, security: await secureDirectory(shape, wish.security ?? {}, parts) }
 }
 
@@ -257,5 +259,5 @@ async function resetDirectory(directory: DataDirectory): Promise<void> {
   directory.remember({ isResetting: true })
   const names = (await readdir(directory.path)).filter(name => /^broker-\d+$/.test(name))
   for (const name of names) await rm(join(directory.path, name), { recursive: true, force: true, maxRetries: 3 })
-  directory.remember({ ...newIdentity(directory.file.brokers), isResetting: false })
+  directory.remember({ ...newIdentity(directory.file.brokers), ...formatForNewLevels(directory.file), isResetting: false })
 }

@@ -1,6 +1,6 @@
 import { deferred } from '../base/deferred.ts'
 
-/** Requests that a broker's thread has not answered yet. */
+/** Requests that the other thread has not answered yet. */
 export interface ThreadRequests<Request, Answer> {
   ask(request: Request): Promise<Answer>
   answered(id: number, answer: Answer): void

@@ -8,7 +8,13 @@ import type { BrokerEvent, MaintenanceRequest } from './broker-runner.ts'
 /** Messages from the host to a broker's thread. */
 export type ToBrokerThread =
   /** Sent once, before any other message. */
-  | { readonly kind: 'start'; readonly properties: readonly (readonly [name: string, value: string])[] }
+  | {
+      readonly kind: 'start'
+      readonly properties: readonly (readonly [name: string, value: string])[]
+      readonly announcesLevels: boolean
+    }
+  /** The answer to `levels`. With a problem, they must not be written. */
+  | { readonly kind: 'levels-noted'; readonly id: number; readonly problem: string | undefined }
   /** `handsOver: false` when all brokers end together. */
   | { readonly kind: 'stop'; readonly handsOver: boolean }
   | { readonly kind: 'ping'; readonly id: number }
@@ -29,6 +35,8 @@ export type FromBrokerThread =
   | { readonly kind: 'ready' }
   /** Sent before `ready`. A thread that is recovering its logs answers no pings. */
   | { readonly kind: 'recovering'; readonly progress: RecoveryProgress }
+  /** The broker waits for `levels-noted` before it changes feature levels, if `start` has asked for that. */
+  | { readonly kind: 'levels'; readonly id: number; readonly levels: ReadonlyMap<string, number> }
   | { readonly kind: 'pong'; readonly id: number }
   | { readonly kind: 'maintained'; readonly id: number; readonly result: MaintenanceResult }
   | { readonly kind: 'permissions'; readonly id: number; readonly report: PermissionReport | undefined }

@@ -11,6 +11,8 @@ import type { LogRoot } from './log-roots.ts'
 import { fileSizeOf } from './batch-spans.ts'
 import { partitionFiles } from './partition-files.ts'
 import type { PartitionFiles } from './partition-files.ts'
+import { refuseNewerDirectory } from '../../broker-core/broker/metadata-log/stored-levels.ts'
+import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 
 /** The content of a log directory of Kafka or Brokerbench, or of a folder with several of them. Read-only. */
 export interface OpenedDirectory {
@@ -139,4 +141,10 @@ function startOffsets(root: string): Map<string, number> {
   const [, , ...lines] = (textOfFile(join(root, 'log-start-offset-checkpoint')) ?? '').split('\n')
   const entries = lines.map(line => /^(\S+) (\d+) (\d+)$/.exec(line.trim())).filter(match => match !== null)
   return new Map(entries.map(([, topic, partition, offset]) => [`${topic} ${partition}`, Number(offset)]))
+}
+
+/** Throws NewerLevelError for log directories of a newer Kafka. The folder of a single partition can always be opened. */
+export function refuseNewerRoots(path: string): void {
+  const env = nodeEnv({ logger: { write: () => undefined } })
+  for (const root of rootsOf(path)) if (root.only === undefined) refuseNewerDirectory(root.path, env)
 }

@@ -80,8 +80,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   const dataDirectory = dataDirectoryOf(options)
   if (options.dataDirectory === undefined) createPrivate(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) refuseNewerFile(join(dataDirectory, file))
-  // Report a directory that cannot be opened now, not on the first screen.
-  if (options.open?.kind === 'directory') (await import('../log-files/opened-directory.ts')).openDirectoryFiles(options.open.path)
+  if (options.open?.kind === 'directory') await checkOpenable(options.open.path)
   const state = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
   const cluster = options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, state }) : undefined
@@ -125,6 +124,13 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
       void import('./answer-window.ts').then(({ answerWindow }) => answerWindow(port, loadHandlers, options.version)),
     close,
   }
+}
+
+/** Reports a directory that cannot be opened now, not on the first screen. */
+async function checkOpenable(path: string): Promise<void> {
+  const { openDirectoryFiles, refuseNewerRoots } = await import('../log-files/opened-directory.ts')
+  refuseNewerRoots(path)
+  openDirectoryFiles(path)
 }
 
 type Opened = Pick<WorkbenchOptions, 'cluster' | 'registryUrl' | 'notices' | 'dataDirectory' | 'startedAtMs'>

@@ -94,12 +94,12 @@ export async function openLocalWorkbench(
   return { ...inProcess(workbench, 'local', folder, close), ...own }
 }
 
-const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery) => {
+const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeLevels) => {
   const logger: Logger = { write: (level, event, fields = {}) => onEvent({ level, event, fields }) }
   const started = startBroker(
     brokerConfig(properties, () => undefined),
     steadyEnv(logger),
-    { onRecovery },
+    { onRecovery, beforeLevels: levels => Promise.resolve(levels).then(beforeLevels) },
   )
   let end!: (failure: string | undefined) => void
   const ended = new Promise<{ failure: string | undefined }>(resolve => {

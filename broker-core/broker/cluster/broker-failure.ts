@@ -1,3 +1,5 @@
+import { NewerLevelError } from '../controller/newer-levels.ts'
+
 /** The unexpected end of a broker. The first reason counts, later ones are its consequences. */
 export interface BrokerFailure {
   readonly failed: Promise<Error>
@@ -26,3 +28,7 @@ export function brokerFailure(): BrokerFailure {
     onFail: callback => void callbacks.push(callback),
   }
 }
+
+/** For the log. A level that is too new is no bug, so its sentence needs no stack trace. */
+export const failureText = (error: Error): string =>
+  error instanceof NewerLevelError ? error.message : (error.stack ?? error.message)

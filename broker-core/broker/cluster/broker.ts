@@ -28,6 +28,7 @@ import { openStorage, type OpenStorage } from './open-storage.ts'
 import { shareWiring } from './share-wiring.ts'
 import { topicDefaults } from './static-defaults.ts'
 import { topicCreation } from './topic-creation.ts'
+import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 
 export type { RecoveryProgress } from '../storage/log-directory-port.ts'
 
@@ -74,17 +75,19 @@ export interface RunningBroker {
   readonly failed: Promise<Error>
 }
 
-/** Reports what happens before the broker can answer requests. */
+/** What the owner of a broker learns while it happens. */
 interface BrokerObserver {
   /** While it opens its directories after an unclean stop, one after the other. */
   onRecovery?(progress: RecoveryProgress): void
+  /** Before this node, as the active controller, changes feature levels. */
+  readonly beforeLevels?: BeforeLevels | undefined
 }
 
 type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver) => Promise<RunningBroker>
 
 /**
  * Opens directories and ports, joins the quorum and registers. Rejects with one clear error (LogDirectoryRefused, StorageFailure,
- * ConfigError, NetworkError for a port) and leaves nothing behind. Later events are reported by `ready` and `failed`.
+ * NewerLevelError, ConfigError, NetworkError for a port) and leaves nothing behind. Later events are reported by `ready` and `failed`.
  */
 export const startBroker: StartBroker = async (first, outside, observer = {}) => {
   if (!first.isBroker) return startControllerOnly(first, outside)
@@ -180,6 +183,7 @@ function servingParts(shared: SharedParts, { bug, node, settings, storage, stora
   const dispatches = listenerDispatches({
     ...shared,
     loggers: env.logger,
+    beforeLevels: observer.beforeLevels,
     node,
     data,
     directories: storage.directories,

@@ -2,7 +2,7 @@ import { Traffic } from '../../traffic/traffic.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
 import { createDispatch, type Dispatch } from '../server/dispatch.ts'
-import { brokerFailure } from './broker-failure.ts'
+import { brokerFailure, failureText } from './broker-failure.ts'
 import { ConnectionLimits } from '../server/quotas/connection-limits.ts'
 import type { BrokerConfig } from '../config/broker-config.ts'
 import type { RunningBroker } from './broker.ts'
@@ -71,7 +71,7 @@ export async function startControllerOnly(config: BrokerConfig, env: Env): Promi
     for (const directory of storage.directories.all) directory.abandon()
   }
   failure.onFail(error => {
-    env.logger.write('error', 'controller.failed', { node: config.nodeId, error: error.stack ?? error.message })
+    env.logger.write('error', 'controller.failed', { node: config.nodeId, error: failureText(error) })
     ending ??= kill()
   })
   return {

@@ -64,6 +64,7 @@ import type { LogDirectories } from '../replicas/log-directories.ts'
 import type { ReplicaMoves } from '../replicas/replica-moves.ts'
 import type { MetadataNode } from './metadata-node.ts'
 import type { TopicCreators } from './topic-creation.ts'
+import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 
 interface HandlerParts {
   readonly config: BrokerConfig
@@ -208,6 +209,7 @@ function decidedSecurity({ node: { controller }, security: { tokens } }: Securit
 }
 
 interface ControllerHandlerParts extends Pick<HandlerParts, 'config' | 'env' | 'node' | 'security' | 'served'> {
+  readonly beforeLevels?: BeforeLevels | undefined
   dispatch(): Dispatch
 }
 
@@ -219,6 +221,7 @@ export function controllerListenerHandlers(parts: ControllerHandlerParts): Handl
     ...controllerHandlers({
       controller,
       raft,
+      beforeLevels: parts.beforeLevels,
       dispatch: () => parts.dispatch(),
     }),
     describeConfigsHandler({ nodeId: config.nodeId, given: config.given, image: () => node.metadata.image() }),

@@ -52,6 +52,7 @@ import { alterShareGroupOffsetsHandler } from '../server/handlers/91-alter-share
 import { deleteShareGroupOffsetsHandler } from '../server/handlers/92-delete-share-group-offsets.ts'
 import { markerWriter } from '../server/marker-writer.ts'
 import { coordinatorMetadata } from './coordinator-metadata.ts'
+import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 
 interface DispatchParts {
   readonly config: BrokerConfig
@@ -59,6 +60,7 @@ interface DispatchParts {
   readonly env: Env
   readonly loggers: BrokerLoggers
   readonly node: MetadataNode
+  readonly beforeLevels: BeforeLevels | undefined
   readonly data: DataPlane
   readonly layers: BrokerLayers
   readonly directories: LogDirectories
@@ -126,6 +128,7 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
   const controllerDispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({
       ...common,
+      beforeLevels: parts.beforeLevels,
       served: () => controllerDispatch.served,
       dispatch: () => controllerDispatch,
     }),

@@ -25,6 +25,7 @@ import { openRaftLog } from '../metadata-log/raft-log.ts'
 import { raftPeers } from '../peers/raft-peers.ts'
 import { controllerDefaults } from './static-defaults.ts'
 import type { Timers } from '../../kafka/env/clock.ts'
+import { levelGuard } from '../controller/newer-levels.ts'
 
 interface MetadataNodeOptions {
   readonly config: BrokerConfig
@@ -65,6 +66,7 @@ export function metadataNode(options: MetadataNodeOptions): MetadataNode {
   const env: Env = { ...options.env, timers: guardedTimers(options.env.timers, options.bug) }
   const { raft, leave } = openQuorum(options, env)
   const metadata = metadataLoader({ clusterId: storage.clusterId, timers: env.timers, logger: env.logger })
+  raft.subscribe(levelGuard(() => raft.highWatermark))
   raft.subscribe(metadata.listener)
   metadata.snapshotInto(raft, {
     bytes: configNumber(config, 'metadata.log.max.record.bytes.between.snapshots'),

@@ -12,6 +12,7 @@ import { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, ConfigError, configNumber, type BrokerConfig } from '../config/broker-config.ts'
 import { LogDirectories, type LogDirectoriesOptions } from '../replicas/log-directories.ts'
 import { readWhole } from '../../kafka/env/whole-file.ts'
+import { refuseNewerDirectory } from '../metadata-log/stored-levels.ts'
 
 export interface OpenStorage {
   readonly clusterId: string
@@ -24,7 +25,8 @@ export interface OpenStorage {
 
 /**
  * Opens every `log.dirs` entry. One that fails is left out if another one works and it is not the first, which holds the metadata
- * log. Throws LogDirectoryRefused (locked, of another cluster or node, a copy of another directory) or StorageFailure.
+ * log. Throws LogDirectoryRefused (locked, of another cluster or node, a copy of another directory), NewerLevelError or
+ * StorageFailure.
  */
 export function openStorage(
   config: BrokerConfig,
@@ -38,6 +40,7 @@ export function openStorage(
       `${config.logDirectories.join(', ')} is not formatted: with controller.quorum.bootstrap.servers a new node needs cluster.id, or brokerbench format`,
     )
   refuseCopies(config, env)
+  for (const path of config.logDirectories) refuseNewerDirectory(path, env)
   const opened: LogDirectory[] = []
   const unopened: string[] = []
   for (const path of config.logDirectories) {

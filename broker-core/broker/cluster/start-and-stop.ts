@@ -5,7 +5,7 @@ import type { Env } from '../../kafka/env/env.ts'
 import type { LogDirectory } from '../storage/log-directory-port.ts'
 import type { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, type BrokerConfig } from '../config/broker-config.ts'
-import type { BrokerFailure } from './broker-failure.ts'
+import { type BrokerFailure, failureText } from './broker-failure.ts'
 import type { RunningRegistration } from '../registration/broker-registration.ts'
 import type { RunningBroker } from './broker.ts'
 import type { Coordination } from './coordination.ts'
@@ -80,7 +80,7 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       listener.serve(parts.clientDispatch(listener.name), parts.clientLimits(listener.name))
   }
   failure.onFail(error => {
-    env.logger.write('error', 'broker.failed', { broker: config.nodeId, error: error.stack ?? error.message })
+    env.logger.write('error', 'broker.failed', { broker: config.nodeId, error: failureText(error) })
     ending ??= killLoudly(parts)
   })
 

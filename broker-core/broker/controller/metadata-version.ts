@@ -38,6 +38,10 @@ export const newestMetadataVersion = 33
 export const elrMetadataVersion = 23
 /** From this level on, broker records can contain cordoned directories (KIP-1066). */
 export const cordonMetadataVersion = 30
+/** From this level on, the host of an ACL can be a range of addresses (KIP-1276). */
+export const addressRangeMetadataVersion = 32
+/** From this level on, controllers can be unregistered. */
+export const unregisterControllerMetadataVersion = 33
 
 /** META-11: a level can be lowered only while no record in the log would lose information. */
 export const losesRecordsBelow = (present: number, next: number): boolean =>

@@ -10,6 +10,7 @@ import { batchesIn, wholeBatchesBytes } from '../../kafka/records/batch-iterator
 import { ConfigError } from '../config/broker-config.ts'
 import { snapshotBatches, snapshotValues } from './raft-snapshot-files.ts'
 import { readWhole, replaceWhole } from '../../kafka/env/whole-file.ts'
+import { checkpointFileName } from '../../kafka/model/file-names.ts'
 
 /**
  * `bootstrap.checkpoint` next to the metadata log contains what `kafka-storage format` decided for a new cluster (KIP-778),
@@ -21,12 +22,21 @@ type BootstrapEnv = Pick<Env, 'disk' | 'crc32c' | 'compression'>
 
 /** Returns undefined when there is no file. Throws ConfigError when it is damaged or asks for unknown levels. */
 export function readBootstrapFile(directory: string, env: BootstrapEnv): readonly MetadataRecord[] | undefined {
-  const path = `${directory}/${bootstrapFileName}`
-  if (!env.disk.exists(path)) return undefined
+  const path = bootstrapPathIn(directory, env)
+  if (path === undefined) return undefined
   const records = recordsOf(path, env)
   const problem = levelProblem(records)
   if (problem !== undefined) throw new ConfigError(`${path}: ${problem}`)
   return records
+}
+
+/** From 4.4 on, Kafka puts these records into the snapshot at offset 0 instead (KIP-1170). */
+export function bootstrapPathIn(directory: string, env: BootstrapEnv): string | undefined {
+  const snapshot = `${directory}/__cluster_metadata-0/${checkpointFileName({ endOffset: 0, epoch: 0 })}`
+  const hasRecords = (path: string) => [...batchesIn(readWhole(path, env.disk))].some(batch => !batchIsControl(batch, 0))
+  if (env.disk.exists(snapshot) && hasRecords(snapshot)) return snapshot
+  const file = `${directory}/${bootstrapFileName}`
+  return env.disk.exists(file) ? file : undefined
 }
 
 function recordsOf(path: string, env: BootstrapEnv): MetadataRecord[] {

@@ -170,6 +170,8 @@ class Registration implements RunningRegistration {
       const problem = response === undefined ? 'no controller' : errorName(response.errorCode)
       env.logger.write('warn', 'broker.registration-refused', { broker: nodeId, error: problem })
       const isFinal = response !== undefined && problem !== 'DUPLICATE_BROKER_REGISTRATION' && problem !== 'NOT_CONTROLLER'
+      // If a level is too new, the metadata that is on its way stops this broker first, and names the level.
+      if (problem === 'UNSUPPORTED_VERSION') await metadata.whenAtLeast(Number.POSITIVE_INFINITY, timeoutMs)
       if (isFinal || env.clock.monotonicMs() >= deadlineMs) {
         return this.#settleReady.reject(new Error(`broker ${nodeId} cannot register: ${problem}`))
       }

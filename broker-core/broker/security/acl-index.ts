@@ -1,4 +1,5 @@
 import { type Acl, aclOperation, aclPattern, aclPermission, implies } from '../../kafka/model/acls.ts'
+import { isRangeText, rangeContains } from '../../kafka/model/address-range.ts'
 import { kafkaHost } from '../server/address-bytes.ts'
 
 const everything = '*'
@@ -109,8 +110,10 @@ const withComparableHost = <A extends Acl>(acl: A): A =>
 
 export const isForUser = ({ principal }: Acl, user: string): boolean => principal === user || principal === 'User:*'
 
-const isFor = (entry: Acl, { host, principal }: Requester): boolean =>
-  isForUser(entry, principal) && (entry.host === everything || entry.host === host)
+const isFor = (entry: Acl, { host, principal }: Requester): boolean => isForUser(entry, principal) && isFrom(entry, host)
+
+const isFrom = (entry: Acl, host: string): boolean =>
+  isRangeText(entry.host) ? rangeContains(entry.host, host) : entry.host === everything || entry.host === host
 
 const covers = (entry: Acl, wanted: number): boolean =>
   entry.operation === wanted ||

@@ -14,12 +14,14 @@ import type { Dispatch } from './dispatch.ts'
 import { handler, type Handler } from './handler.ts'
 import { alterUserScramCredentialsHandler } from './handlers/51-alter-user-scram-credentials.ts'
 import { describeQuorumHandler } from './handlers/55-describe-quorum.ts'
+import type { BeforeLevels } from './handlers/57-update-features.ts'
 import { envelopeHandler } from './handlers/58-envelope.ts'
 import { brokerHeartbeatHandler } from './handlers/63-broker-heartbeat.ts'
 
 interface ControllerHandlerParts {
   readonly raft: RaftNode
   readonly controller: Controller
+  readonly beforeLevels?: BeforeLevels | undefined
   /** The dispatch of this listener, which is made from these handlers. Requests in envelopes go through it. */
   dispatch(): Dispatch
 }
@@ -34,7 +36,7 @@ export function controllerHandlers(parts: ControllerHandlerParts): Handler[] {
   return [
     ...quorumHandlers(raft),
     envelopeHandler(envelopes),
-    ...decisions.map(decision => decision.handler(controller)),
+    ...decisions.map(decision => decision.handler(controller, parts.beforeLevels)),
     alterUserScramCredentialsHandler(controller),
     brokerHeartbeatHandler(controller),
   ]

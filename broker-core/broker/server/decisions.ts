@@ -25,7 +25,6 @@ import { decideCreatePartitions } from '../controller/decisions/create-partition
 import { decideCreateTopics } from '../controller/decisions/create-topics.ts'
 import { decideDeleteTopics } from '../controller/decisions/delete-topics.ts'
 import { decideElectLeaders } from '../controller/decisions/elect-leaders.ts'
-import { decideUpdateFeatures } from '../controller/decisions/features.ts'
 import { decideAllocateProducerIds } from '../controller/decisions/producer-ids.ts'
 import { decideListReassignments, decideReassignments } from '../controller/decisions/reassign.ts'
 import { decideBrokerRegistration } from '../controller/decisions/register-broker.ts'
@@ -34,10 +33,11 @@ import { decideUnregisterBroker } from '../controller/decisions/unregister-broke
 import type { Controller, ControllerState, ControllerDecision } from '../controller/controller.ts'
 import type { Handler } from './handler.ts'
 import { decided, notController } from './handlers/decided.ts'
+import { type BeforeLevels, updateFeaturesHandler } from './handlers/57-update-features.ts'
 
 interface DecidedApi {
   readonly api: Api
-  handler(controller: Controller): Handler
+  handler(controller: Controller, beforeLevels?: BeforeLevels): Handler
 }
 
 const decision = <A extends Api>(
@@ -118,7 +118,7 @@ export const decisions: readonly DecidedApi[] = [
   // AlterPartition (56): REPL-05.
   decision(alterPartition, decideAlterPartition, () => ({ throttleTimeMs: 0, errorCode, topics: [] })),
   // UpdateFeatures (57): META-11.
-  decision(updateFeatures, decideUpdateFeatures, () => ({ throttleTimeMs: 0, ...notController, results: [] })),
+  { api: updateFeatures, handler: updateFeaturesHandler },
   // BrokerRegistration (62).
   decision(brokerRegistration, decideBrokerRegistration, () => ({
     throttleTimeMs: 0,

@@ -31,6 +31,7 @@ const transactionsV2ProduceVersion = 12
 
 export const batchRulesOf = (config: LogConfig): BatchRules => ({
   maxMessageBytes: config.maxMessageBytes,
+  decompressedRecordBytesMax: config.decompressedRecordBytesMax,
   segmentBytesMax: config.segmentBytes,
   compacted: config.compact,
   timestampType: config.timestampType,

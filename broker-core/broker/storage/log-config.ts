@@ -16,6 +16,7 @@ export interface LogConfig {
   readonly indexIntervalBytes: number
   readonly maxCompactionLagMs: number
   readonly maxMessageBytes: number
+  readonly decompressedRecordBytesMax: number
   readonly timestampAfterMaxMs: number
   readonly timestampBeforeMaxMs: number
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
@@ -46,6 +47,7 @@ export function parseLogConfig(input: LogConfigInput): LogConfig {
     indexIntervalBytes: number('index.interval.bytes'),
     maxCompactionLagMs: number('max.compaction.lag.ms'),
     maxMessageBytes: number('max.message.bytes'),
+    decompressedRecordBytesMax: number('max.decompressed.message.bytes'),
     timestampAfterMaxMs: number('message.timestamp.after.max.ms'),
     timestampBeforeMaxMs: number('message.timestamp.before.max.ms'),
     timestampType: topicConfigText(input, 'message.timestamp.type') === 'LogAppendTime' ? 'LogAppendTime' : 'CreateTime',

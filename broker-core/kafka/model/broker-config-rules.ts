@@ -63,6 +63,8 @@ const togetherRules: readonly TogetherRule[] = [
   ...bounded('group.consumer', ...groupTimes),
   ...bounded('group.share', ...groupTimes, 'record.lock.duration.ms', 'delivery.count.limit', 'partition.max.record.locks'),
   ...bounded('group.streams', ...groupTimes),
+  atMost('group.streams.num.warmup.replicas', 'group.streams.max.warmup.replicas'),
+  atMost('group.streams.min.task.offset.interval.ms', 'group.streams.task.offset.interval.ms'),
   {
     names: ['log.cleaner.dedupe.buffer.size', 'log.cleaner.threads'],
     isBroken: numbers => numbers('log.cleaner.dedupe.buffer.size') / numbers('log.cleaner.threads') <= cleanerBytesMin,

@@ -191,5 +191,5 @@ const unusedApis: readonly KnownApi[] = [
   { key: 93, name: 'StreamsGroupTopologyDescriptionUpdate', versions: [0, 0], listeners: ['broker'] },
 ]
 
-/** Every API that Kafka 4.3 has, in order of key. */
+/** Every API that Kafka 4.4 has, in order of key. */
 export const knownApis: readonly KnownApi[] = [...allApis, ...unusedApis].toSorted((a, b) => a.key - b.key)

@@ -20,7 +20,7 @@ import {
 } from './batch-header.ts'
 import { batchEnd } from './batch-iterator.ts'
 import type { RecordCursor } from './record-reader.ts'
-import { CorruptRecords, openRecords } from './record-reader.ts'
+import { CorruptRecords, decompressedBytesMax, openRecords } from './record-reader.ts'
 
 /** Why a batch was refused: the error for the client and, where KIP-467 requires it, the invalid records. */
 export interface BatchRejection {
@@ -37,6 +37,8 @@ interface RecordError {
 /** A topic's requirements for batches from clients. */
 export interface BatchRules {
   readonly maxMessageBytes: number
+  /** For each record of a compressed batch. Without it there is no limit. */
+  readonly decompressedRecordBytesMax?: number
   readonly segmentBytesMax: number
   readonly compacted: boolean
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
@@ -60,7 +62,7 @@ const noTimestampLimitMs = 2 ** 53
 
 /**
  * PROD-01 to PROD-05 for the data of one partition in a client's request: exactly one complete, valid batch v2. Checks only the
- * header. Records are read only for compacted topics, and when timestamps may be out of bounds.
+ * header. Records are read only for compacted topics, when timestamps may be out of bounds, and when their size is limited.
  */
 export function clientBatchRejection(
   bytes: Uint8Array,
@@ -143,14 +145,18 @@ const timestampTypeRejection = (bytes: Uint8Array): BatchRejection | undefined =
     : undefined
 
 function mustOpenRecords(bytes: Uint8Array, rules: BatchRules, nowMs: number): boolean {
-  if (rules.compacted) return true
+  if (rules.compacted || recordBytesMax(bytes, rules) < decompressedBytesMax) return true
   if (rules.timestampType === 'LogAppendTime') return false
   return rules.timestampBeforeMaxMs < noTimestampLimitMs || batchMaxTimestamp(bytes, 0) > nowMs + rules.timestampAfterMaxMs
 }
 
+/** PROD-03. As in Kafka, uncompressed batches have only the limit of the whole batch. */
+const recordBytesMax = (bytes: Uint8Array, { decompressedRecordBytesMax = Number.POSITIVE_INFINITY }: BatchRules): number =>
+  batchCompression(bytes, 0) === 'none' ? Number.POSITIVE_INFINITY : decompressedRecordBytesMax
+
 function recordsRejection(bytes: Uint8Array, rules: BatchRules, context: ValidationContext): BatchRejection | undefined {
   try {
-    return checkRecords(openRecords(bytes, 0, context.compression), batchBaseTimestamp(bytes, 0), rules, context.nowMs)
+    return checkRecords(openRecords(bytes, 0, context.compression), bytes, rules, context.nowMs)
   } catch (error) {
     if (error instanceof CorruptRecords || error instanceof CompressionError)
       return invalid(`Malformed records: ${error.message}`)
@@ -159,12 +165,9 @@ function recordsRejection(bytes: Uint8Array, rules: BatchRules, context: Validat
 }
 
 /** PROD-04 and PROD-05 for each record. As in Kafka, a wrong timestamp takes precedence over a missing key. */
-function checkRecords(
-  records: RecordCursor,
-  baseTimestamp: number,
-  rules: BatchRules,
-  nowMs: number,
-): BatchRejection | undefined {
+function checkRecords(records: RecordCursor, batch: Uint8Array, rules: BatchRules, nowMs: number): BatchRejection | undefined {
+  const baseTimestamp = batchBaseTimestamp(batch, 0)
+  const bytesMax = recordBytesMax(batch, rules)
   const checkTime = rules.timestampType === 'CreateTime'
   const earliest = nowMs - rules.timestampBeforeMaxMs
   const latest = nowMs + rules.timestampAfterMaxMs
@@ -172,6 +175,8 @@ function checkRecords(
   let wrongTime = false
   for (let index = 0; records.next(); index++) {
     if (records.offsetDelta !== index) return invalid(`Record ${index} has the offset delta ${records.offsetDelta}`)
+    if (records.sizeBytes > bytesMax)
+      return invalid(`Record ${index} has ${records.sizeBytes} bytes, but max.decompressed.message.bytes is ${bytesMax}`)
     const timestamp = baseTimestamp + records.timestampDelta
     const outside = checkTime && timestamp !== -1 && (timestamp < earliest || timestamp > latest)
     if (outside) wrongTime = true

@@ -16,7 +16,7 @@ import { CorruptRecords, VarintReader } from './record-varint.ts'
 export { CorruptRecords } from './record-varint.ts'
 
 /** The largest size of a decompressed batch: 128 times the default message.max.bytes. */
-const decompressedBytesMax = 128 * 1024 * 1024
+export const decompressedBytesMax = 128 * 1024 * 1024
 
 /**
  * Reads the records of one batch without allocating. After `next()` returned true, the fields give the positions of the record's
@@ -28,6 +28,8 @@ export class RecordCursor {
   /** Start and end of the whole record, including its length. */
   start = 0
   end: number
+  /** Without its length. */
+  sizeBytes = 0
   offsetDelta = 0
   timestampDelta = 0
   /** The position after length, attributes and timestampDelta. */
@@ -78,6 +80,7 @@ export class RecordCursor {
     this.headersAt = numbers.at
     if (this.headerCount < 0 || this.headersAt + this.headerCount * 2 > end) throw new CorruptRecords('header count')
     this.end = end
+    this.sizeBytes = length
     this.#index++
     return true
   }

@@ -1,7 +1,8 @@
 import { protocolOf } from '../../../broker-core/broker/config/security-protocol.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { type AddedBroker, type ClusterShape, membersOf } from '../cluster-shape.ts'
-import { type DataDirectory, securedFormat } from '../data-directory.ts'
+import type { DataDirectory } from '../data-directory.ts'
+import { hasSecuredFormat, securedFormat } from '../directory-format.ts'
 import { chooseAddedPorts, isPortFree } from '../port-choice.ts'
 import { type ClusterSecurity, prepareSecurity, savedSecurity, securityFileOf, type SecurityWish } from './cluster-security.ts'
 import { localListeners } from './secured-properties.ts'
@@ -19,7 +20,7 @@ export interface SecuringParts {
 export async function secureDirectory(shape: ClusterShape, wish: SecurityWish, parts: SecuringParts): Promise<ClusterSecurity> {
   const { dataDirectory, host } = shape
   const { directory, warn } = parts
-  if (directory.file.version !== securedFormat) directory.remember({ version: securedFormat, isSecuring: true })
+  if (!hasSecuredFormat(directory.file)) directory.remember({ ...securedFormat, isSecuring: true })
   // A running cluster survives the loss of its file.
   const saved = savedSecurity(dataDirectory, warn) ?? shape.security
   const isLost = saved === undefined && directory.file.isSecuring !== true

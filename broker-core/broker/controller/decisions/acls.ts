@@ -8,6 +8,7 @@ import {
   permissionNames,
   resourceNames,
 } from '../../../kafka/model/acls.ts'
+import { isRangeText, isValidRange } from '../../../kafka/model/address-range.ts'
 import { uuidFromRandom } from '../../../kafka/base/bytes/uuid.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { createAcls } from '../../../kafka/protocol/messages/30-create-acls.ts'
@@ -15,7 +16,9 @@ import type { deleteAcls } from '../../../kafka/protocol/messages/31-delete-acls
 import { aclFilter, aclFilterProblem } from '../acl-filter.ts'
 import type { ControllerState, ControllerDecision } from '../controller.ts'
 import type { MetadataRecord } from '../metadata-records.ts'
-import { refusal, refusalFields } from './decision.ts'
+import { metadataVersionOf } from '../feature-levels.ts'
+import { addressRangeMetadataVersion } from '../metadata-version.ts'
+import { type Refusal, refusal, refusalFields } from './decision.ts'
 
 type Creation = RequestOf<typeof createAcls>['creations'][number]
 
@@ -30,6 +33,8 @@ export function decideCreateAcls(
   const results = creations.map(creation => {
     const problem = problemOf(creation)
     if (problem !== undefined) return refusalFields(refusal('INVALID_REQUEST', problem))
+    const refused = hostRefusal(state, creation.host)
+    if (refused !== undefined) return refusalFields(refused)
     const { resourcePatternType: patternType, ...fields } = creation
     const entry = { ...fields, patternType }
     if (!known.has(keyOf(entry))) {
@@ -56,6 +61,15 @@ function problemOf(creation: Creation): string | undefined {
   if (!principal.includes(':'))
     return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`
   return undefined
+}
+
+function hostRefusal({ image }: ControllerState, host: string): Refusal | undefined {
+  if (host === '') return refusal('INVALID_REQUEST', 'Host pattern cannot be null or empty')
+  if (!isRangeText(host)) return undefined
+  if (metadataVersionOf(image) < addressRangeMetadataVersion)
+    return refusal('UNSUPPORTED_VERSION', 'CIDR-based ACL host patterns require metadata version 4.4-IV1 or higher.')
+  if (isValidRange(host)) return undefined
+  return refusal('INVALID_REQUEST', `Invalid CIDR notation '${host}': write a range like 10.0.0.0/8 or 2001:db8::/32`)
 }
 
 /** DeleteAcls (31), SEC-15: names what each filter removed. */

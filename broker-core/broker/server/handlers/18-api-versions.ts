@@ -40,7 +40,7 @@ const softwareName = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 export function apiVersionsHandler(deps: ApiVersionsDeps): Handler<typeof apiVersions> {
   const logClient = clientLog(deps.logger)
   return handler(apiVersions, (request, context) => {
-    if (context.apiVersion >= 3 && !hasProperNames(request))
+    if ((context.apiVersion >= 3 && !hasProperNames(request)) || isHalfAddressed(request))
       return { ...apiVersions.response.zero, errorCode: errorCode('INVALID_REQUEST') }
     if (isForAnother(deps, request)) return { ...apiVersions.response.zero, errorCode: errorCode('REBOOTSTRAP_REQUIRED') }
     logClient(request, context)
@@ -63,10 +63,13 @@ function clientLog(logger: Logger | undefined): (request: Request, context: Requ
 const hasProperNames = (request: Request): boolean =>
   softwareName.test(request.clientSoftwareName) && softwareName.test(request.clientSoftwareVersion)
 
+/** WIRE-10: a client names both the cluster and the node, or neither. */
+const isHalfAddressed = ({ clusterId, nodeId }: Request): boolean => (clusterId === null) !== (nodeId === -1)
+
 /** WIRE-10. */
 function isForAnother(deps: ApiVersionsDeps, request: Request): boolean {
   if (request.clusterId === null) return false
-  return request.clusterId !== deps.image().clusterId || (request.nodeId >= 0 && request.nodeId !== deps.nodeId)
+  return request.clusterId !== deps.image().clusterId || request.nodeId !== deps.nodeId
 }
 
 function answer(deps: ApiVersionsDeps, context: RequestContext): Response {

@@ -75,7 +75,7 @@ function describe(deps: BrokerLayers, resource: Resource): readonly Described[] 
 function describeTopic(deps: BrokerLayers, topic: string): readonly Described[] | Refusal {
   if (!isTopicName(topic)) return { error: 'INVALID_TOPIC_EXCEPTION' }
   if (!deps.image().topicsByName.has(topic)) return { error: 'UNKNOWN_TOPIC_OR_PARTITION' }
-  return topicConfigs.flatMap(definition => {
+  return topicConfigs.map(definition => {
     const { name, type, doc, brokerProperty } = definition
     const layers = topicLayers(deps, topic, definition)
     const own = layers.filter(layer => layer.source === configSource.topic)
@@ -129,10 +129,11 @@ function brokerDefaults(deps: BrokerLayers): readonly Described[] {
   })
 }
 
-/** Groups and client metrics: all their settings, including those that were never set. */
+/** Groups and client metrics: their settings, including those that were never set. */
 function describeNamed(deps: BrokerLayers, type: number, name: string, source: ConfigLayer['source']): readonly Described[] {
   const own = dynamicConfigs(deps.image(), type, name)
-  return Object.entries(namedConfigs(type) ?? {}).map(([property, { type: valueType, fallback, brokerProperty }]) => {
+  const shown = Object.entries(namedConfigs(type) ?? {}).filter(([property, rule]) => rule.isHidden !== true || own.has(property))
+  return shown.map(([property, { type: valueType, fallback, brokerProperty }]) => {
     const value = own.get(property)
     const layers: ConfigLayer[] = value === undefined ? [] : [{ name: property, value, source }]
     if (brokerProperty !== undefined) layers.push(...brokerLayers(deps, brokerProperty))

@@ -74,7 +74,7 @@ interface KafkaEntry {
   readonly synonyms: readonly string[]
 }
 
-describe('DescribeConfigs compared with Apache Kafka 4.3.1, for a new topic and group in a new cluster', () => {
+describe('DescribeConfigs compared with Apache Kafka 4.4.0, for a new topic and group in a new cluster', () => {
   const recorded = JSON.parse(
     readFileSync(join(projectFolder, 'test', 'fixtures', 'described-configs.json'), 'utf8'),
   ) as KafkaEntry[]

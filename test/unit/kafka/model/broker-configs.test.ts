@@ -8,7 +8,7 @@ import { brokerConfigTable, type BrokerConfigEntry } from '../../../../broker-co
 import { servedConfigs } from '../../../../broker-core/kafka/model/broker-configs/served.ts'
 import { projectFolder, sourceFiles } from '../../../tidy/source-files.ts'
 
-/** What Apache Kafka 4.3.1 says of each property, and which values it started and did not start with. */
+/** What Apache Kafka 4.4.0 says of each property, and which values it started and did not start with. */
 interface Fact {
   readonly name: string
   readonly type: string
@@ -72,7 +72,7 @@ describe('the properties of a broker', () => {
     const theirs = facts.map(({ accepted: _accepted, refused: _refused, ...fact }) => fact)
     const byName = (one: { name: string }, other: { name: string }) => (one.name < other.name ? -1 : 1)
     expect(ours.sort(byName)).toEqual(theirs.sort(byName))
-    expect(theirs.filter(fact => fact.internal !== true)).toHaveLength(340)
+    expect(theirs.filter(fact => fact.internal !== true)).toHaveLength(351)
   })
 
   it('are read by the brokers where the table says that they are honoured', () => {

@@ -1,0 +1,55 @@
+import { readdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { metadataFeature, shareFeature } from '../../broker-core/broker/controller/feature-levels.ts'
+import { refuseNewerLevels } from '../../broker-core/broker/controller/newer-levels.ts'
+import { storedLevels } from '../../broker-core/broker/metadata-log/stored-levels.ts'
+import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+
+export const firstFormat = 1
+/**
+ * The format of a cluster that is secured, or that has feature levels of Kafka 4.4. Older releases refuse it. Some of them would
+ * serve secured records to everybody, and all would change the brokers' files before they fail at the levels.
+ */
+export const secondFormat = 2
+
+/** The part of `cluster.json` that says what kind of directory this is. */
+interface Format {
+  readonly version: typeof firstFormat | typeof secondFormat
+  /** The second format means a secured cluster unless this says otherwise, so that losing the mark opens nothing. */
+  readonly isUnsecured?: true | undefined
+}
+
+export const hasSecuredFormat = ({ isUnsecured, version }: Format): boolean => version === secondFormat && isUnsecured !== true
+
+export const securedFormat: Format = { version: secondFormat, isUnsecured: undefined }
+
+/** The change that a directory needs before it gets levels of Kafka 4.4, as every new cluster does. */
+export const formatForNewLevels = ({ version }: Format): Partial<Format> =>
+  version === firstFormat ? { version: secondFormat, isUnsecured: true } : {}
+
+/** Whether the releases that know only the first format support these levels. */
+export const fitFirstFormat = (levels: ReadonlyMap<string, number>): boolean =>
+  (levels.get(metadataFeature) ?? 0) <= 30 && (levels.get(shareFeature) ?? 0) <= 1
+
+/**
+ * Whether the brokers' files hold a cluster that fits the first format. Without any levels, a new cluster is about to begin. Only
+ * reads. Throws NewerLevelError.
+ */
+export function brokersFitFirstFormat(dataDirectory: string): boolean {
+  const env = nodeEnv({ logger: { write: () => undefined } })
+  const ofBrokers = brokerFoldersIn(dataDirectory).map(folder => {
+    const levels = storedLevels(folder, env)
+    refuseNewerLevels(levels, folder)
+    return levels
+  })
+  return ofBrokers.some(levels => levels.has(metadataFeature)) && ofBrokers.every(fitFirstFormat)
+}
+
+function brokerFoldersIn(dataDirectory: string): string[] {
+  try {
+    return readdirSync(dataDirectory).flatMap(name => (/^broker-\d+$/.test(name) ? join(dataDirectory, name) : []))
+  } catch {
+    // A missing directory is created later, and one that cannot be read is reported then.
+    return []
+  }
+}
