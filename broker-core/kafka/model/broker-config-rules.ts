@@ -62,6 +62,7 @@ const togetherRules: readonly TogetherRule[] = [
   atMost('replica.fetch.wait.max.ms', 'replica.lag.time.max.ms'),
   ...bounded('group.consumer', ...groupTimes),
   ...bounded('group.share', ...groupTimes, 'record.lock.duration.ms', 'delivery.count.limit', 'partition.max.record.locks'),
+  atMost('group.share.max.size', 'group.share.max.share.sessions'),
   ...bounded('group.streams', ...groupTimes),
   atMost('group.streams.num.warmup.replicas', 'group.streams.max.warmup.replicas'),
   atMost('group.streams.min.task.offset.interval.ms', 'group.streams.task.offset.interval.ms'),

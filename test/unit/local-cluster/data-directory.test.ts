@@ -46,6 +46,9 @@ describe('the data directory', () => {
     // Static voters need no formatting.
     expect(first.file).toEqual({
       ...old,
+      // No broker has files, so a new cluster begins.
+      version: 2,
+      isUnsecured: true,
       added: [],
       controllerPorts: [],
       voterDirectoryIds: [],

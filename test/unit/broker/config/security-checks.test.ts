@@ -88,7 +88,9 @@ describe("SEC-09: each of Kafka's properties about security, in each spelling,",
       'scope.claim.name': 'scp',
       'clock.skew.seconds': '2',
     }
-    expect(Object.keys(securedConfigs).filter(name => name.startsWith('sasl.oauthbearer.'))).toHaveLength(Object.keys(own).length)
+    expect(Object.keys(securedConfigs).filter(name => /^sasl\.oauthbearer\.(?!allow\.unverified)/.test(name))).toHaveLength(
+      Object.keys(own).length,
+    )
     const given = new Map(Object.entries(own).map(([name, value]) => [`${prefix}sasl.oauthbearer.${name}`, value]))
     expect(tokenRulesOf(listenerSettings('APPS', 'SASL_SSL', name => given.get(name)))).toEqual({
       keysUrl: keys,

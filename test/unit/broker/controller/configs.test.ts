@@ -7,6 +7,7 @@ import { decideClientQuotas } from '../../../../broker-core/broker/controller/de
 import type { MetadataImage } from '../../../../broker-core/broker/controller/image.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { ControllerWorld } from './controller-world.ts'
+import { groupConfigsProblem } from '../../../../broker-core/broker/controller/group-config-rules.ts'
 
 const told = (result: { errorCode: number; errorMessage: string | null } | undefined): string =>
   `${errorName(result?.errorCode ?? -1)}${result?.errorMessage ? `: ${result.errorMessage}` : ''}`
@@ -88,13 +89,13 @@ describe('META-09: IncrementalAlterConfigs', () => {
       [['retention.ms', set, '1']],
     ],
     [
-      'INVALID_CONFIG: consumer.session.timeout.ms must be greater than or equal to group.consumer.min.session.timeout.ms',
+      'INVALID_CONFIG: consumer.session.timeout.ms must be in the range 45000 to 60000 inclusive.',
       32,
       'g',
       [['consumer.session.timeout.ms', set, '1']],
     ],
     [
-      'INVALID_CONFIG: consumer.heartbeat.interval.ms must be less than or equal to group.consumer.max.heartbeat.interval.ms',
+      'INVALID_CONFIG: consumer.heartbeat.interval.ms must be in the range 5000 to 15000 inclusive.',
       32,
       'g',
       [['consumer.heartbeat.interval.ms', set, '16000']],
@@ -301,4 +302,35 @@ describe('QUO-07: AlterClientQuotas', () => {
       1,
     ],
   ])('%s', (expected, entity, key, value) => expect(quota(world(), entity, key, value)).toBe(expected))
+})
+
+describe('CG-13: the settings of a group', () => {
+  // What Apache Kafka 4.4.0 answers.
+  it.each([
+    ['share.record.lock.duration.ms=1000', 'must be in the range 15000 to 60000 inclusive.'],
+    ['share.record.lock.duration.ms=5', 'Value must be at least 1000'],
+    ['share.delivery.count.limit=11', 'must be in the range 2 to 10 inclusive.'],
+    ['streams.num.standby.replicas=3', 'must be less than or equal to 2'],
+    ['streams.task.offset.interval.ms=5', 'must be greater than or equal to 15000'],
+    ['streams.assignor.name=x', 'is not a registered task assignor'],
+    ['streams.rack.aware.assignment.tags=a,a', 'must not contain duplicate tag keys.'],
+    ['share.auto.offset.reset=EARLIEST', 'The value must be either'],
+    ['share.auto.offset.reset=by_duration:-PT1H', 'The value must be either'],
+    ['share.auto.offset.reset=by_duration:P', 'The value must be either'],
+    ['share.auto.offset.reset=by_duration:pt1h', 'NONE'],
+    ['share.isolation.level=READ_COMMITTED', 'String must be one of: read_committed, read_uncommitted'],
+    ['errors.deadletterqueue.topic.name=__x', "must not start with '__'"],
+    ['errors.deadletterqueue.topic.name=no such!', 'NONE'],
+    ['share.assignor.offload.enable=false', 'NONE'],
+  ])('%s: %s', (setting, answer) => {
+    const [name = '', value = ''] = setting.split('=')
+    expect(alter(world(), 32, 'g', [[name, set, value]])).toContain(answer)
+  })
+
+  it('has the bounds that the broker was given, and a session that outlasts a heartbeat', () => {
+    const given = new Map([['group.share.min.session.timeout.ms', '1000']])
+    const problemOf = (value: string) => groupConfigsProblem(new Map([['share.session.timeout.ms', value]]), given)
+    expect(problemOf('5001')).toBeUndefined()
+    expect(problemOf('5000')).toBe('share.session.timeout.ms must be greater than share.heartbeat.interval.ms')
+  })
 })

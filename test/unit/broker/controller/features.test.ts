@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { decideBrokerHeartbeat } from '../../../../broker-core/broker/controller/decisions/heartbeat.ts'
 import { decideUpdateFeatures } from '../../../../broker-core/broker/controller/decisions/features.ts'
+import { decideCreateAcls } from '../../../../broker-core/broker/controller/decisions/acls.ts'
+import {
+  decideControllerRegistration,
+  decideUnregisterController,
+} from '../../../../broker-core/broker/controller/decisions/register-controller.ts'
+import { controllerRegistration } from '../../../../broker-core/kafka/protocol/messages/70-controller-registration.ts'
 import { newClusterLevels } from '../../../../broker-core/broker/controller/feature-levels.ts'
 import { encodeMetadataRecords } from '../../../../broker-core/broker/controller/metadata-record-codec.ts'
 import {
@@ -37,7 +43,7 @@ describe('META-11: UpdateFeatures', () => {
     }
     const start = 'The update failed for all features since the following feature had an error: Invalid update version'
     expect(refusalOf('share.version', 9)).toContain(
-      `${start} 9 for feature share.version. Local controller 1 only supports versions 0-1`,
+      `${start} 9 for feature share.version. Local controller 1 only supports versions 0-2`,
     )
     expect(refusalOf('nonsense', 1)).toContain(
       `${start} 1 for feature nonsense. Local controller 1 does not support this feature.`,
@@ -55,7 +61,7 @@ describe('META-11: UpdateFeatures', () => {
         ['group.version', 9, 1],
       ]),
     ).toContain('INVALID_UPDATE_VERSION')
-    expect(it.image.features.get('share.version')).toBe(1)
+    expect(it.image.features.get('share.version')).toBe(2)
     expect(update(it, [['share.version', 0, 2]])).toBe('NONE')
     expect(it.image.features.has('share.version')).toBe(false)
     expect(update(it, [['share.version', 1, 1]])).toBe('NONE')
@@ -153,7 +159,8 @@ describe('META-11: metadata.version', () => {
     expect(levels('4.2-IV0')).toEqual({ [metadata]: 28, [elr]: 1, 'share.version': 1, ...since4 })
     const newest = { [metadata]: 30, [elr]: 1, 'share.version': 1, 'streams.version': 1, ...since4 }
     expect(levels('4.3')).toEqual(newest)
-    expect(Object.fromEntries(newClusterLevels())).toEqual(newest)
+    expect(Object.fromEntries(newClusterLevels())).toEqual({ ...newest, [metadata]: 33, 'share.version': 2 })
+    expect(levels('4.4-IV0')).toEqual({ ...newest, [metadata]: 31, 'share.version': 2 })
     expect(metadataVersionNamed('4')).toBeUndefined()
   })
 
@@ -204,8 +211,44 @@ describe('META-11: metadata.version', () => {
       if (below === undefined) continue
       const types = Object.keys(metadataRecordSchemas) as MetadataRecordType[]
       const differs = types.some(type => recordVersion(type, version.level) !== recordVersion(type, below.level))
-      expect([version.name, version.changesRecords]).toEqual([version.name, differs])
+      // These two add no version of a record: one allows ranges in ACLs, the other a new type of record.
+      const addsContent = ['4.4-IV1', '4.4-IV2'].includes(version.name)
+      expect([version.name, version.changesRecords]).toEqual([version.name, differs || addsContent])
     }
+  })
+})
+
+describe('what the levels of Kafka 4.4 allow', () => {
+  it.each([
+    ['4.4-IV0', '10.0.0.0/8', 'UNSUPPORTED_VERSION'],
+    ['4.4-IV1', '10.0.0.0/8', 'NONE'],
+    ['4.4-IV1', '10.0.0.0/33', 'INVALID_REQUEST'],
+    ['4.4-IV1', '', 'INVALID_REQUEST'],
+    ['4.3', '10.0.0.1', 'NONE'],
+  ])('SEC-10: at %s an ACL for the host "%s" gets %s', (release, host, error) => {
+    const it = world({ release })
+    const acl = {
+      resourceType: 2,
+      resourceName: 't',
+      resourcePatternType: 3,
+      principal: 'User:a',
+      operation: 3,
+      permissionType: 3,
+    }
+    expect(told(it.perform(decideCreateAcls, { creations: [{ ...acl, host }] }).results[0]).split(':')[0]).toBe(error)
+    expect(it.image.accessControlEntries.size).toBe(error === 'NONE' ? 1 : 0)
+  })
+
+  it.each([
+    ['4.4-IV1', 2, 'UNSUPPORTED_VERSION'],
+    ['4.4-IV2', 2, 'NONE'],
+    ['4.4-IV2', 1, 'INVALID_REQUEST'],
+    ['4.4-IV2', 7, 'CONTROLLER_ID_NOT_REGISTERED'],
+  ])('at %s, unregistering controller %i gets %s', (release, controllerId, error) => {
+    const it = world({ release })
+    it.perform(decideControllerRegistration, { ...controllerRegistration.request.zero, controllerId: 2 })
+    expect(told(it.perform(decideUnregisterController, { controllerId })).split(':')[0]).toBe(error)
+    expect(it.image.controllers.has(2)).toBe(error !== 'NONE')
   })
 })
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -10,6 +10,7 @@ import {
 import { ConfigError } from '../../../../broker-core/broker/config/broker-config.ts'
 import { featureRecords, newClusterLevels } from '../../../../broker-core/broker/controller/feature-levels.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
+import { snapshotFiles } from '../../../../broker-core/broker/metadata-log/raft-snapshot-files.ts'
 
 const env = nodeEnv({ logger: { write() {} } })
 
@@ -41,6 +42,16 @@ describe('bootstrap.checkpoint', () => {
     expect(readBootstrapFile(directory, env)).toEqual(recordsOf('4.0'))
   })
 
+  it('is the snapshot at offset 0 from Kafka 4.4 on, unless that only names the voters', () => {
+    const log = join(directory, '__cluster_metadata-0')
+    mkdirSync(log)
+    writeBootstrapFile(directory, recordsOf('4.3'), env)
+    snapshotFiles(log, env.disk, env).write({ endOffset: 0, epoch: 0 }, { values: [], membership: [], lastAppendTimeMs: 0 })
+    expect(readBootstrapFile(directory, env)).toEqual(recordsOf('4.3'))
+    writeFileSync(join(log, '00000000000000000000-0000000000.checkpoint'), byKafka)
+    expect(readBootstrapFile(directory, env)).toEqual(recordsOf('4.0'))
+  })
+
   it("is written in Kafka's format: with a control batch before and after the records", () => {
     writeBootstrapFile(directory, recordsOf('4.0'), env)
     const own = readFileSync(file())
@@ -62,7 +73,7 @@ describe('bootstrap.checkpoint', () => {
   })
 
   it.each([
-    [new Map([['metadata.version', 7]]), 'metadata.version 7 is not supported, 17 to 30 are'],
+    [new Map([['metadata.version', 7]]), 'metadata.version 7 is not supported, 17 to 33 are'],
     [
       new Map([
         ['metadata.version', 30],

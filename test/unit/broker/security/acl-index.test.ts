@@ -6,6 +6,10 @@ import { seededRandom } from '../../../simulation/sim-random.ts'
 const names = ['a', 'ab', 'abc', 'b', 'ba', '*']
 const principals = ['User:x', 'User:y', 'User:*']
 const hosts = ['*', '10.0.0.1', '10.0.0.2']
+const ranges: Readonly<Record<string, readonly string[]>> = {
+  '10.0.0.1': ['10.0.0.0/31', '10.0.0.0/8'],
+  '10.0.0.2': ['10.0.0.0/8'],
+}
 const operations = [2, 3, 4, 6, 7, 8, 10, 11]
 const implied: Readonly<Record<number, readonly number[]>> = { 8: [3, 4, 6, 7], 10: [11] }
 
@@ -17,7 +21,7 @@ function naive(entries: readonly Acl[], principal: string, host: string, wanted:
   const fitting = applies.filter(
     entry =>
       [principal, 'User:*'].includes(entry.principal) &&
-      ['*', host].includes(entry.host) &&
+      ['*', host, ...(ranges[host] ?? [])].includes(entry.host) &&
       (entry.operation === 2 ||
         entry.operation === wanted ||
         (entry.permissionType === 3 && implied[wanted]?.includes(entry.operation) === true)),
@@ -39,7 +43,7 @@ it('SEC-10 to SEC-12: decides like a search through all entries', () => {
         patternType,
         resourceName: pick(patternType === 3 ? names : names.slice(0, -1)),
         principal: pick(principals),
-        host: pick(hosts),
+        host: pick([...hosts, '10.0.0.0/31', '10.0.0.0/8', '::/0']),
         operation: pick(operations),
         permissionType: pick([2, 3, 3]),
       }

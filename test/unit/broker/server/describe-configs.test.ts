@@ -195,7 +195,7 @@ describe('DescribeConfigs', () => {
       const synonyms = entry?.synonyms.map(one => `${one.name}=${one.value}@${one.source}`)
       return entry && [entry.value, entry.configType, entry.isSensitive, entry.readOnly, ...(synonyms ?? [])]
     }
-    expect(configs.length).toBe(340 + 3)
+    expect(configs.length).toBe(350 + 3)
     expect(shown('cluster.id')).toBeUndefined()
     expect(shown('listener.name.plaintext.max.connections')).toEqual([
       '50',

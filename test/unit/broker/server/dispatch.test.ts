@@ -93,11 +93,12 @@ describe('dispatch', () => {
       const reply = dispatch.handle(frame(apiVersions, 5, { ...softwareNames, clusterId, nodeId }), caller)
       return decodeResponse(apiVersions, 5, sent(reply)).body.errorCode
     }
-    expect(ask(null, 9)).toBe(0)
-    expect(ask('cluster-of-tests-00000', -1)).toBe(0)
+    expect(ask(null, -1)).toBe(0)
+    expect(ask(null, 9)).toBe(42)
+    expect(ask('cluster-of-tests-00000', -1)).toBe(42)
     expect(ask('cluster-of-tests-00000', 1)).toBe(0)
     expect(ask('cluster-of-tests-00000', 2)).toBe(129)
-    expect(ask('other', -1)).toBe(129)
+    expect(ask('other', 1)).toBe(129)
   })
 
   it('a malformed request closes its connection and is not a bug', () => {

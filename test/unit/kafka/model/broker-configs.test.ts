@@ -72,7 +72,7 @@ describe('the properties of a broker', () => {
     const theirs = facts.map(({ accepted: _accepted, refused: _refused, ...fact }) => fact)
     const byName = (one: { name: string }, other: { name: string }) => (one.name < other.name ? -1 : 1)
     expect(ours.sort(byName)).toEqual(theirs.sort(byName))
-    expect(theirs.filter(fact => fact.internal !== true)).toHaveLength(351)
+    expect(theirs.filter(fact => fact.internal !== true)).toHaveLength(350)
   })
 
   it('are read by the brokers where the table says that they are honoured', () => {

@@ -18,7 +18,7 @@ describe('features of a cluster', () => {
     const broker = answer(
       9,
       { 'transaction.version': 2, 'metadata.version': 30, 'kraft.version': 1 },
-      { 'group.version': [0, 1], 'kraft.version': [0, 1], 'metadata.version': [7, 31], 'transaction.version': [0, 2] },
+      { 'group.version': [0, 1], 'kraft.version': [0, 1], 'metadata.version': [7, 99], 'transaction.version': [0, 2] },
     )
     expect(featureViews([broker])).toEqual([
       {
