@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { featureRecords } from '../../broker-core/broker/controller/feature-levels.ts'
@@ -109,9 +109,14 @@ describe('META-12: a directory of a newer Kafka', () => {
     'controller.quorum.voters=1@127.0.0.1:0',
     `log.dirs=${join(folder, 'broker-1')}`,
   ]
+  function propertiesFile(folder: string): string {
+    const file = join(emptyFolder(), 'server.properties')
+    writeFileSync(file, properties(folder).join('\n'))
+    return file
+  }
 
   it.each<[string, (folder: string) => string[]]>([
-    ['broker', folder => properties(folder).flatMap(property => ['--override', property])],
+    ['broker', folder => ['--config', propertiesFile(folder)]],
     ['serve', folder => ['--data', folder, '--port', '0', '--no-ui']],
     ['open', folder => [folder, '--data', emptyFolder(), '--ui-port', '0']],
   ])('is refused by `%s` in one sentence, and no file changes', (command, argumentsFor) => {

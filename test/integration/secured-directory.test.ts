@@ -62,7 +62,9 @@ it.each(['open', 'closed'] as const)(
 )
 
 it('a plain directory keeps format 1', async () => {
-  expect(await opened(emptyFolder())).toEqual({ security: undefined, notices: [], format: 1 })
+  const folder = sample('open')
+  rmSync(join(folder, 'security'), { recursive: true })
+  expect(await opened(folder)).toEqual({ security: undefined, notices: [], format: 1 })
 })
 
 it('has format 2 before anything is secured, and the next start completes the work', async () => {

@@ -123,6 +123,7 @@ export const startBroker: StartBroker = async (first, outside, observer = {}) =>
     node,
     storage,
     settings,
+    beforeLevels: observer.beforeLevels,
     bug: failure.fail,
     storageFailed: error => diskFailed.report(error),
   })
@@ -143,12 +144,13 @@ interface OpenedParts {
   readonly node: MetadataNode
   readonly storage: OpenStorage
   readonly settings: CoordinatorSettings
+  readonly beforeLevels: BeforeLevels | undefined
   bug(error: unknown): void
   storageFailed(error: StorageFailure): void
 }
 
 /** Everything that answers requests. None of it can prevent a start. */
-function servingParts(shared: SharedParts, { bug, node, settings, storage, storageFailed }: OpenedParts) {
+function servingParts(shared: SharedParts, { beforeLevels, bug, node, settings, storage, storageFailed }: OpenedParts) {
   const { config, env } = shared
   const topics = topicCreation({
     controller: node.channel,
@@ -183,7 +185,7 @@ function servingParts(shared: SharedParts, { bug, node, settings, storage, stora
   const dispatches = listenerDispatches({
     ...shared,
     loggers: env.logger,
-    beforeLevels: observer.beforeLevels,
+    beforeLevels,
     node,
     data,
     directories: storage.directories,

@@ -1,5 +1,6 @@
 import { listItemsOf, valueProblem, type ValueRule } from '../../kafka/model/config-value.ts'
 import { brokerConfigEntry } from '../../kafka/model/broker-config-table.ts'
+import { durationOfResetMs } from '../../kafka/model/offset-reset.ts'
 
 export interface NamedRule extends ValueRule {
   /** Kafka's default. */
@@ -67,11 +68,8 @@ function invalidValue(name: string, value: string): string | undefined {
   return problem && `Invalid value ${value} for configuration ${name}: ${problem}`
 }
 
-const duration = /^P(?=.)(\d+D)?(T(?=.)(\d+H)?(\d+M)?(\d+(\.\d+)?S)?)?$/i
-
 function offsetResetProblem(value: string): string | undefined {
-  const [, back] = /^by_duration:(.*)$/.exec(value) ?? []
-  if (back === undefined ? value === 'earliest' || value === 'latest' : duration.test(back)) return undefined
+  if (value === 'earliest' || value === 'latest' || durationOfResetMs(value) !== undefined) return undefined
   return `Invalid value \`${value}\` for configuration share.auto.offset.reset. The value must be either 'earliest', 'latest' or of the format 'by_duration:<PnDTnHnMn.nS>'.`
 }
 

@@ -171,6 +171,7 @@ const tieredStorage = withoutEffect('there is no tiered storage', {
 
 const shareMachinery = withoutEffect('share groups have the threads, buffers and classes of this program', {
   'group.share.assignor.offload.enable': hidden(open('boolean', 'true')),
+  'group.share.assignors': fixed('list', 'simple'),
   'group.share.dlq.manager.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager')),
   'group.share.persister.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.persister.DefaultStatePersister')),
   'share.coordinator.append.linger.ms': fixed('int', '-1', { min: -1 }),
