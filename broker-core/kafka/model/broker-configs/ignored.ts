@@ -169,10 +169,11 @@ const tieredStorage = withoutEffect('there is no tiered storage', {
   'remote.log.storage.manager.impl.prefix': fixed('string', 'rsm.config.'),
 })
 
-const shareMachinery = withoutEffect('share groups have the threads, buffers and classes of this program', {
+const shareMachinery = withoutEffect('share groups have the threads, buffers, pauses and classes of this program', {
   'group.share.assignor.offload.enable': hidden(open('boolean', 'true')),
   'group.share.assignors': fixed('list', 'simple'),
   'group.share.dlq.manager.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.dlq.DefaultShareGroupDLQManager')),
+  'group.share.initialize.retry.interval.ms': hidden(fixed('int', '30000', { min: 1 })),
   'group.share.persister.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.persister.DefaultStatePersister')),
   'share.coordinator.append.linger.ms': fixed('int', '-1', { min: -1 }),
   'share.coordinator.cached.buffer.max.bytes': open('int', '1048588', { min: 524288 }),

@@ -148,7 +148,6 @@ export const servedConfigs: BrokerConfigs = {
   'group.share.assignment.interval.ms': open('int', '1000', { min: 0 }),
   'group.share.delivery.count.limit': fixed('int', '5', { min: 2, max: 10 }),
   'group.share.heartbeat.interval.ms': fixed('int', '5000', { min: 1 }),
-  'group.share.initialize.retry.interval.ms': hidden(fixed('int', '30000', { min: 1 })),
   'group.share.max.assignment.interval.ms': fixed('int', '15000', { min: 0 }),
   'group.share.max.delivery.count.limit': fixed('int', '10', { min: 5, max: 25 }),
   'group.share.max.heartbeat.interval.ms': fixed('int', '15000', { min: 1 }),

@@ -22,7 +22,7 @@ import { emptyShareGroup, type ShareFact, type ShareGroup } from './share-group.
 
 export function decideShare(state: GroupsState, command: ShareCommand, nowMs: number, context: ConsumerContext): GroupDecision {
   const group = shareGroupIn(state, command.groupId) ?? createdGroup(state, command)
-  if (group === undefined) return withoutGroup(state, command)
+  if (group === undefined) return refusedShareCommand(command, noShareGroup(state, command.groupId))
   if (command.kind === 'share-heartbeat') return decideShareHeartbeat(group, command, nowMs, context)
   const draft = new ShareDraft(group)
   switch (command.kind) {
@@ -32,6 +32,7 @@ export function decideShare(state: GroupsState, command: ShareCommand, nowMs: nu
     case 'share-plan':
       draft.reply(command.ticket, plan(draft, command.purpose, context))
       if (isBehind(draft.group, context.metadata)) draft.retryLater(nowMs)
+      else draft.stopWaiting()
       break
     case 'share-done':
       noteOutcome(draft, command.outcome)
@@ -60,10 +61,6 @@ export const noShareGroup = (state: GroupsState, groupId: string): Required<Shar
   message: isTaken(state, groupId) ? `Group ${groupId} is not a share group.` : `Group ${groupId} not found.`,
 })
 
-function withoutGroup(state: GroupsState, command: ShareCommand): GroupDecision {
-  return refusedShareCommand(command, noShareGroup(state, command.groupId))
-}
-
 export function refusedShareCommand(command: ShareCommand, refusal: ShareRefusal): GroupDecision {
   switch (command.kind) {
     case 'share-heartbeat':
@@ -85,7 +82,7 @@ function plan(draft: ShareDraft, purpose: StatePurpose, { metadata }: ConsumerCo
   // Its deletion would come later and take the new state with it.
   const toInitialize = wanted.partitions.filter(({ topicId }) => !group.ledger.deleting.has(topicId))
   // A new state epoch fences the leaders of these partitions, and an earlier attempt that is still on its way.
-  if (toInitialize.length > 0 || group.epoch === 0) draft.bumpEpoch()
+  if (toInitialize.length > 0) draft.bumpEpoch()
   const ledger = withDeleting(withInitializing(group.ledger, toInitialize), wanted.topicIds)
   // The share coordinators forget the state of deleted topics by themselves.
   draft.putLedger(withoutTopics(ledger, topicId => ledger.deleting.has(topicId) && metadata.topicById(topicId) === undefined))

@@ -29,8 +29,10 @@ export class ShareDraft {
   }
 
   bumpEpoch(metadataHash = this.#group.metadataHash): void {
-    const { groupId, epoch } = this.#group
+    const { groupId, epoch, members } = this.#group
     this.emit({ kind: 'share-epoch', groupId, epoch: epoch + 1, metadataHash })
+    // No heartbeat will compute the empty assignment.
+    if (members.size === 0) this.emit({ kind: 'share-target-epoch', groupId, epoch: epoch + 1, timestampMs: 0 })
   }
 
   putLedger(ledger: StateLedger): void {

@@ -19,7 +19,7 @@ export interface ShareParts {
 }
 
 /** SH-08 */
-function shareGroupsOff({ ports }: ShareParts): ShareRefusal | undefined {
+export function shareGroupsOff({ ports }: ShareParts): ShareRefusal | undefined {
   const isOff = ports.metadata.featureLevel('share.version') < 1
   return isOff ? { error: 'UNSUPPORTED_VERSION', message: 'Share groups are off: the feature share.version is 0.' } : undefined
 }

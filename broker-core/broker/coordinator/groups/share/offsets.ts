@@ -3,7 +3,7 @@ import type { CoordinatorMetadata } from '../../ports.ts'
 import type { ShareStateSummary, StoreAnswer } from '../../share-state/store.ts'
 import { shareGroupIn } from '../state.ts'
 import type { NamedPartition, ShareRefusal, StartOfPartition } from './commands.ts'
-import { type ShareParts, shareRequestRefusal } from './members.ts'
+import { shareGroupsOff, type ShareParts, shareRequestRefusal } from './members.ts'
 import { answersFor, shareRefusal } from './state-work.ts'
 
 export interface ShareTopic<Partition> {
@@ -49,7 +49,7 @@ export async function describeShareOffsets(
   wanted: readonly ShareTopic<number>[] | null,
 ): Promise<PartitionsAnswer<SharePosition>> {
   const { metadata } = parts.ports
-  const known = shareRequestRefusal(parts, groupId) ?? (await initializedTopics(parts, groupId))
+  const known = shareGroupsOff(parts) ?? (await initializedTopics(parts, groupId))
   if ('error' in known) return known
   const topics = []
   for (const { topicName, partitions } of wanted ?? known) {
@@ -104,21 +104,22 @@ export async function alterShareOffsets(
   for (const { topicName, partitions } of wanted) {
     for (const { partitionIndex, startOffset } of partitions) {
       const partition = existing(metadata, topicName, partitionIndex)
-      if (partition !== undefined) starts.set(`${partitionIndex} ${topicName}`, { ...partition, startOffset })
+      if (partition !== undefined && startOffset >= -1)
+        starts.set(`${partitionIndex} ${topicName}`, { ...partition, startOffset })
     }
   }
   const purpose = { kind: 'alter-offsets', partitions: [...starts.values()] } as const
   const result = shareRequestRefusal(parts, groupId) ?? (await parts.work.change(groupId, purpose))
   if (result.error !== 'NONE') return result
-  const answerFor = (start: StartOfPartition | undefined): StoreAnswer =>
-    start === undefined ? unknownPartition : (result.answers.get(start) ?? stillDeleting)
+  const answerFor = (topicName: string, { partitionIndex, startOffset }: WantedStart): StoreAnswer => {
+    if (startOffset < -1) return { error: 'INVALID_REQUEST', message: `A start offset cannot be ${startOffset}.` }
+    const start = starts.get(`${partitionIndex} ${topicName}`)
+    return start === undefined ? unknownPartition : (result.answers.get(start) ?? stillDeleting)
+  }
   const topics = wanted.map(({ topicName, partitions }) => ({
     topicName,
     topicId: topicIdOf(metadata, topicName),
-    partitions: partitions.map(({ partitionIndex }) => ({
-      partitionIndex,
-      ...answerFor(starts.get(`${partitionIndex} ${topicName}`)),
-    })),
+    partitions: partitions.map(start => ({ partitionIndex: start.partitionIndex, ...answerFor(topicName, start) })),
   }))
   return { error: 'NONE', topics }
 }

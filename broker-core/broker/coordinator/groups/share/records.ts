@@ -13,6 +13,7 @@ import type { TopicIdPartitions } from '../consumer/commands.ts'
 import { memberStates, type TargetAssignment } from '../consumer/consumer-group.ts'
 import { listed } from '../consumer/reconcile.ts'
 import { groupRecord } from '../group-record.ts'
+import { withInitializing } from './ledger.ts'
 import type { NamedPartitions, ShareFact, ShareProgress, ShareSubscription, StateLedger } from './share-group.ts'
 
 type StoredSubscription = RecordValueOf<typeof shareGroupMemberMetadataRecord>
@@ -95,11 +96,17 @@ const storedLedger = (ledger: StateLedger): StoredLedger => ({
   deletingTopics: [...ledger.deleting].map(([topicId, topicName]) => ({ topicId, topicName })),
 })
 
-const ledgerOf = (stored: StoredLedger): StateLedger => ({
-  initializing: partitionsOf(stored.initializingTopics),
-  initialized: partitionsOf(stored.initializedTopics),
-  deleting: new Map(stored.deletingTopics.map(({ topicId, topicName }) => [topicId, topicName])),
-})
+/** While Kafka alters an offset, it lists the partition as both initializing and initialized. It must keep its state. */
+function ledgerOf(stored: StoredLedger): StateLedger {
+  const initializing = stored.initializingTopics.flatMap(({ topicId, topicName: name, partitions }) =>
+    partitions.map(partition => ({ topicId, name, partition })),
+  )
+  const deleting = new Map(stored.deletingTopics.map(({ topicId, topicName }) => [topicId, topicName]))
+  return withInitializing(
+    { initializing: new Map(), initialized: partitionsOf(stored.initializedTopics), deleting },
+    initializing,
+  )
+}
 
 const storedPartitions = (topics: NamedPartitions): StoredLedger['initializedTopics'] =>
   [...topics].map(([topicId, { name, partitions }]) => ({ topicId, topicName: name, partitions: [...partitions] }))

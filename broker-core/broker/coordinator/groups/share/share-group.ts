@@ -62,6 +62,8 @@ export type ShareFact = { readonly groupId: string } & (
 
 export const isShareFact = (fact: { readonly kind: string }): fact is ShareFact => fact.kind.startsWith('share-')
 
+/** Kafka does not store it: a group that only has offsets consists of its ledger. */
+const firstEpoch = 1
 const emptyLedger: StateLedger = { initializing: new Map(), initialized: new Map(), deleting: new Map() }
 const noProgress: ShareProgress = { epoch: 0, previousEpoch: -1, assigned: noTarget }
 const unknownSubscription: ShareSubscription = { rackId: null, clientId: '', clientHost: '', subscribedTopics: [] }
@@ -69,9 +71,9 @@ const unknownSubscription: ShareSubscription = { rackId: null, clientId: '', cli
 export const emptyShareGroup = (groupId: string): ShareGroup => ({
   type: 'share',
   groupId,
-  epoch: 0,
+  epoch: firstEpoch,
   metadataHash: 0n,
-  targetEpoch: 0,
+  targetEpoch: firstEpoch,
   targetSinceMs: 0,
   members: new Map(),
   targets: new Map(),
@@ -93,7 +95,7 @@ export function evolveShareGroup(present: ShareGroup | undefined, fact: ShareFac
     case 'share-target-epoch':
       return (fact.epoch ?? present) === undefined
         ? undefined
-        : { ...group, targetEpoch: fact.epoch ?? 0, targetSinceMs: fact.timestampMs }
+        : { ...group, targetEpoch: fact.epoch ?? firstEpoch, targetSinceMs: fact.timestampMs }
     case 'share-target':
       return (fact.target ?? present) && { ...group, targets: withEntry(group.targets, fact.memberId, fact.target) }
     case 'share-ledger':

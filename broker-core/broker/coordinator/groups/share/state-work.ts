@@ -70,6 +70,7 @@ export class StateWork {
     )
     if (plan.error !== 'NONE') return plan
     const answers = await this.#carryOut(groupId, plan)
+    if (answers.size === 0) return { error: 'NONE', answers }
     const hasFailed = (partition: NamedPartition) => answers.get(partition)?.error !== 'NONE'
     const undeleted = new Set(plan.toDelete.filter(hasFailed).map(({ topicId }) => topicId))
     const outcome = {

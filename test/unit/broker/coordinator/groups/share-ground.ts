@@ -39,15 +39,20 @@ class FakeShareStore implements ShareStateStore {
   write = () => Promise.reject(new Error('only leaders of partitions write'))
 }
 
-export type ShareGround = GroupGround & { readonly store: FakeShareStore }
+export type ShareGround = GroupGround & {
+  readonly store: FakeShareStore
+  /** The ends of partitions, the same in all topics. */
+  readonly ends: Map<number, number>
+}
 
 /** With the topic `orders` of three partitions. */
 export async function shareGround(settings: Partial<GroupSettings> = {}): Promise<ShareGround> {
   const store = new FakeShareStore()
-  const at = await groupGround(settings, { shareStore: store })
+  const ends = new Map<number, number>()
+  const at = await groupGround(settings, { shareStore: store, partitionEnds: async () => ends })
   at.metadata.features.set('share.version', 1)
   at.metadata.put('orders', 3)
-  return Object.assign(at, { store })
+  return Object.assign(at, { store, ends })
 }
 
 export const shareRequest = (wishes: Partial<ShareHeartbeat>): ShareHeartbeat => ({

@@ -1,0 +1,174 @@
+import { describe, expect, it } from 'vitest'
+import { groupRecord } from '../../../../../broker-core/broker/coordinator/groups/group-record.ts'
+import { FactBatches } from '../../../../../broker-core/broker/coordinator/runtime/fact-batches.ts'
+import type { PersistedRecord } from '../../../../../broker-core/broker/coordinator/runtime/machine.ts'
+import { offsetCommitRecord } from '../../../../../broker-core/kafka/protocol/persisted/group/offsets.ts'
+import { shareGroupStatePartitionMetadataRecord } from '../../../../../broker-core/kafka/protocol/persisted/group/share-group.ts'
+import { streamsGroupMetadataRecord } from '../../../../../broker-core/kafka/protocol/persisted/group/streams-group.ts'
+import { topicOf } from '../ground.ts'
+import { beat, joinWishes } from './consumer-ground.ts'
+import { commit, committed, groupId, join, now, watch } from './group-ground.ts'
+import { shareBeat, type ShareGround, shareGround, Worker } from './share-ground.ts'
+
+const altering = (at: ShareGround, partitionIndex: number, startOffset: number, topicName = 'orders') =>
+  at.coordinator.alterShareOffsets(groupId, [{ topicName, partitions: [{ partitionIndex, startOffset }] }])
+
+async function alter(...wanted: Parameters<typeof altering>) {
+  const answer = await now(wanted[0], altering(...wanted))
+  return answer.error === 'NONE' ? answer.topics[0]?.partitions[0]?.error : answer.error
+}
+
+async function forget(at: ShareGround, topic = 'orders') {
+  const answer = await now(at, at.coordinator.deleteShareOffsets(groupId, [topic]))
+  return answer.error === 'NONE' ? answer.topics[0]?.error : answer.error
+}
+
+async function positions(at: ShareGround) {
+  const answer = await now(at, at.coordinator.describeShareOffsets(groupId, null))
+  if (answer.error !== 'NONE') return answer.error
+  return answer.topics.flatMap(({ partitions }) =>
+    partitions.map(it => (it.error === 'NONE' ? [it.startOffset, it.lag] : it.error)),
+  )
+}
+
+const remove = (at: ShareGround) => now(at, at.coordinator.deleteGroup(groupId))
+
+async function emptyGroup(): Promise<ShareGround> {
+  const at = await shareGround()
+  await shareBeat(at)
+  await shareBeat(at, { memberEpoch: -1 })
+  return at
+}
+
+describe('offsets of a share group', () => {
+  it('SH-11: the lag leaves out records that are done, and is unknown without a start or an end', async () => {
+    const at = await emptyGroup()
+    at.store.states.set('orders-0', { stateEpoch: 1, startOffset: 10, deliveryCompleteCount: 4 })
+    at.store.states.set('orders-2', { stateEpoch: 1, startOffset: 7, deliveryCompleteCount: 0 })
+    at.ends.set(0, 30).set(1, 30)
+    expect(await positions(at)).toEqual([
+      [10, 16],
+      [-1, -1],
+      [7, -1],
+    ])
+    at.store.failing.add('orders-1')
+    expect(await positions(at)).toContain('COORDINATOR_NOT_AVAILABLE')
+  })
+
+  it('SH-11: nothing is altered or deleted while the group has a member', async () => {
+    const at = await shareGround()
+    await shareBeat(at)
+    const before = new Map(at.store.states)
+    expect([await alter(at, 0, 5), await forget(at), await remove(at)]).toEqual(Array(3).fill('NON_EMPTY_GROUP'))
+    expect(at.store.states).toEqual(before)
+  })
+
+  it('SH-11: offsets may be set before the first member comes, who then starts there', async () => {
+    const at = await shareGround()
+    expect([await alter(at, 3, 0), await alter(at, 0, 0, 'missing')]).toEqual(Array(2).fill('UNKNOWN_TOPIC_OR_PARTITION'))
+    expect([await alter(at, 0, -5), await remove(at)]).toEqual(['INVALID_REQUEST', 'GROUP_ID_NOT_FOUND'])
+    // The store refuses a state epoch that does not grow.
+    expect([await alter(at, 1, 5), await alter(at, 1, 8)]).toEqual(['NONE', 'NONE'])
+    await at.failover()
+    await shareBeat(at)
+    expect(await positions(at)).toEqual([
+      [-1, -1],
+      [8, -1],
+      [-1, -1],
+    ])
+  })
+
+  it('SH-11: an offset that could not be altered stays as it was', async () => {
+    const at = await emptyGroup()
+    await alter(at, 0, 5)
+    at.store.failing.add('orders-0')
+    expect(await alter(at, 0, 9)).toBe('COORDINATOR_NOT_AVAILABLE')
+    at.store.failing.clear()
+    await at.failover()
+    expect(at.store.states.get('orders-0')?.startOffset).toBe(5)
+  })
+
+  it('SH-10: changes of one group run in their order, and only so many wait', async () => {
+    const at = await shareGround()
+    let open = () => {}
+    at.store.gate = new Promise(resolve => (open = resolve))
+    const changes = Array.from({ length: 101 }, (_, offset) => watch(altering(at, 0, offset)))
+    await at.time.settle()
+    expect(changes.flatMap(({ value }) => value?.error ?? [])).toEqual(['COORDINATOR_NOT_AVAILABLE'])
+    open()
+    await at.time.settle()
+    expect(at.store.states.get('orders-0')?.startOffset).toBe(99)
+  })
+
+  it('SH-11: deleting offsets deletes the state, and the next member starts in a later state epoch', async () => {
+    const at = await emptyGroup()
+    const stateEpoch = at.store.states.get('orders-0')?.stateEpoch ?? Infinity
+    expect(await forget(at)).toBe('NONE')
+    expect([at.store.states.size, await positions(at)]).toEqual([0, []])
+    expect([await forget(at), await forget(at, 'missing')]).toEqual(Array(2).fill('UNKNOWN_TOPIC_OR_PARTITION'))
+    await shareBeat(at)
+    expect(at.store.states.get('orders-0')?.stateEpoch).toBeGreaterThan(stateEpoch)
+  })
+
+  it('SH-10: a deletion that failed is finished by the next coordinator, and the topic is not used before', async () => {
+    const at = await emptyGroup()
+    await alter(at, 1, 5)
+    at.store.failing.add('orders-1')
+    expect([await forget(at), await alter(at, 0, 1)]).toEqual(Array(2).fill('COORDINATOR_NOT_AVAILABLE'))
+    const worker = new Worker(at)
+    await worker.beat()
+    expect(worker.partitions).toEqual([])
+    at.store.failing.clear()
+    await at.failover()
+    await worker.beat()
+    expect(worker.partitions).toHaveLength(3)
+    expect(at.store.states.get('orders-1')?.startOffset).toBe(-1)
+  })
+
+  it('SH-11: a group is deleted only with its state, and then its id is free', async () => {
+    const at = await emptyGroup()
+    at.store.failing.add('orders-1')
+    expect(await remove(at)).toBe('COORDINATOR_NOT_AVAILABLE')
+    at.store.failing.clear()
+    expect([await remove(at), at.store.states.size]).toEqual(['NONE', 0])
+    await at.failover()
+    expect(await now(at, commit(at, 1))).toEqual(['NONE'])
+  })
+})
+
+describe('records that only Kafka writes', () => {
+  async function load(at: ShareGround, records: readonly PersistedRecord[]): Promise<void> {
+    const batches = new FactBatches(at.facts.batchBytesMax)
+    for (const record of records) batches.add(record)
+    for (const batch of batches.take(0, at)) at.facts.append(batch)
+    await at.failover()
+  }
+
+  it('SH-10: a partition whose offset Kafka was altering keeps its state', async () => {
+    const at = await shareGround()
+    at.store.states.set('orders-0', { stateEpoch: 1, startOffset: 5, deliveryCompleteCount: 0 })
+    const topics = [{ topicId: topicOf('orders', 3).topicId, topicName: 'orders', partitions: [0] }]
+    const ledger = { initializingTopics: topics, initializedTopics: topics, deletingTopics: [] }
+    await load(at, [groupRecord(shareGroupStatePartitionMetadataRecord, { groupId }, ledger)])
+    expect(await positions(at)).toEqual([[5, -1]])
+    expect(await alter(at, 0, 6)).toBe('NONE')
+  })
+
+  it('SH-08: nothing is written about a streams group until Kafka has deleted it', async () => {
+    const at = await shareGround({ offsetsRetentionMs: 1 })
+    const offset = { ...offsetCommitRecord.valueBody.zero, offset: 7 }
+    await load(at, [
+      groupRecord(streamsGroupMetadataRecord, { groupId }, streamsGroupMetadataRecord.valueBody.zero),
+      groupRecord(offsetCommitRecord, { group: groupId, topic: 'orders', partition: 0 }, offset),
+    ])
+    const written = at.facts.logEndOffset
+    expect((await now(at, join(at))).error).toBe('INCONSISTENT_GROUP_PROTOCOL')
+    const heartbeats = [(await beat(at, joinWishes)).error, (await shareBeat(at)).error]
+    const changes = [await now(at, commit(at, 1)), await alter(at, 0, 0), await remove(at)]
+    expect([...heartbeats, ...changes]).toEqual(Array(5).fill('GROUP_ID_NOT_FOUND'))
+    await at.time.advance(at.settings.offsetsRetentionCheckIntervalMs * 2)
+    expect([at.facts.logEndOffset, await committed(at)]).toEqual([written, 7])
+    await load(at, [groupRecord(streamsGroupMetadataRecord, { groupId }, undefined)])
+    expect(await now(at, commit(at, 1))).toEqual(['NONE'])
+  })
+})
