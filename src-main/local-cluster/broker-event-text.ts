@@ -5,6 +5,17 @@ type Fields = BrokerEvent['fields']
 
 const partitionOf = ({ topic, partition }: Fields): string => (topic === undefined ? `${partition}` : `${topic}-${partition}`)
 
+function deadLetterObstacle({ reason, to }: Fields): string {
+  const texts: Readonly<Record<string, string>> = {
+    unnamed: 'the group no longer names a topic for them',
+    internal: `the name ${to} is reserved, because it begins with __`,
+    prefix: `the name ${to} does not begin with the value of errors.deadletterqueue.topic.name.prefix`,
+    missing: `the topic ${to} does not exist; create it with errors.deadletterqueue.group.enable=true`,
+    'not-enabled': `the topic ${to} needs errors.deadletterqueue.group.enable=true`,
+  }
+  return texts[String(reason)] ?? `the topic ${to} could not be written to (${reason})`
+}
+
 /** Sentences for the warnings and errors of a broker. The notice that shows them has the broker's name as its title. */
 const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'access.refused': ({ client, clientId, operation, resource, resourceType, user }) =>
@@ -20,6 +31,8 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'coordinator.append-failed': fields => `could not write to ${partitionOf(fields)}: ${fields['error']}`,
   'coordinator.unknown-records': fields =>
     `skipped ${fields['count']} records of an unknown kind in ${partitionOf(fields)}; a newer version may have written them`,
+  'dead-letters.lost': fields =>
+    `wrote no dead letters for offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${partitionOf(fields)}, which the share group ${fields['group']} gave up: ${deadLetterObstacle(fields)}`,
   'replica-directories.refused': ({ error }) => `the controller rejected its choice of log directories: ${error}`,
   'follower.corrupt-records': fields =>
     `received damaged records of ${partitionOf(fields)}, and fetches them again: ${fields['error']}`,

@@ -17,7 +17,7 @@ import { runBroker } from './start-and-stop.ts'
 import { startControllerOnly } from './controller-only.ts'
 import { coordination } from './coordination.ts'
 import { coordinatorSettings } from './coordinator-settings.ts'
-import { dataPlane } from './data-plane.ts'
+import { type DataPlane, dataPlane } from './data-plane.ts'
 import { listenerDispatches } from './listener-dispatch.ts'
 import type { PermissionReport } from '../security/usage.ts'
 import { brokerSecurity, type BrokerSecurity } from '../security/broker-security.ts'
@@ -168,8 +168,9 @@ function servingParts(shared: SharedParts, { beforeLevels, bug, node, settings, 
     internalTopics: topics.internalTopics,
     brokerEpoch: node.brokerEpoch,
   })
-  const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, bug })
-  const data = dataPlane({
+  const replicas = () => data.replicas
+  const shares = shareWiring({ ...shared, metadata: node.metadata, store: coordinators.shareStore, topics, replicas, bug })
+  const data: DataPlane = dataPlane({
     ...shared,
     directories: storage.directories,
     metadata: node.metadata,

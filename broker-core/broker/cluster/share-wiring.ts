@@ -1,4 +1,3 @@
-import type { Env } from '../../kafka/env/env.ts'
 import { resourceTypes } from '../../kafka/model/config-values.ts'
 import { type BrokerConfig, configNumber } from '../config/broker-config.ts'
 import type { MetadataView } from '../controller/image.ts'
@@ -8,15 +7,12 @@ import type { Replicas } from '../replication/replicas.ts'
 import type { Handler } from '../server/handler.ts'
 import { shareFetchHandler } from '../server/handlers/78-share-fetch.ts'
 import { shareAcknowledgeHandler } from '../server/handlers/79-share-acknowledge.ts'
-import type { DeadLetters } from '../share/dead-letter-port.ts'
 import { type ShareSettings, shareSettingsOf } from '../share/settings.ts'
 import { SharePartitions } from '../share/share-partitions.ts'
 import { ShareSessions } from '../share/share-sessions.ts'
+import { brokerDeadLetters, type DeadLetterParts } from './dead-letter-wiring.ts'
 
-interface ShareParts {
-  readonly config: BrokerConfig
-  readonly env: Env
-  readonly metadata: MetadataView
+interface ShareParts extends DeadLetterParts {
   readonly store: ShareStateStore
   bug(error: unknown): void
 }
@@ -25,14 +21,15 @@ interface ShareParts {
 export interface Shares {
   readonly partitions: SharePartitions
   handlers(replicas: Replicas): Handler[]
+  close(): void
 }
 
-const noDeadLetters: DeadLetters = { areKeptBy: () => false, write: () => Promise.resolve('lost') }
-
-export function shareWiring({ bug, config, env, metadata, store }: ShareParts): Shares {
+export function shareWiring(parts: ShareParts): Shares {
+  const { bug, config, env, metadata, store } = parts
+  const deadLetters = brokerDeadLetters(parts)
   const { clock, timers } = env
   const settingsOf = groupSettings(config, metadata)
-  const shares = new SharePartitions({ clock, timers, store, deadLetters: noDeadLetters, settingsOf, bug })
+  const shares = new SharePartitions({ clock, timers, store, deadLetters, settingsOf, bug })
   const sessions = new ShareSessions(configNumber(config, 'group.share.max.share.sessions'))
   const maxBytes = configNumber(config, 'fetch.max.bytes')
   return {
@@ -40,6 +37,10 @@ export function shareWiring({ bug, config, env, metadata, store }: ShareParts): 
     handlers(replicas) {
       const deps = { clock, timers, replicas, image: () => metadata.image(), shares, sessions, maxBytes, settingsOf }
       return [shareFetchHandler(deps), shareAcknowledgeHandler(deps)]
+    },
+    close() {
+      shares.close()
+      deadLetters.close()
     },
   }
 }

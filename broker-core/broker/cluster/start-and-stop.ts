@@ -120,7 +120,7 @@ async function stop(parts: BrokerParts, registration: RunningRegistration | unde
     env.logger.write('info', 'broker.controlled-shutdown', { broker: config.nodeId, answer })
   }
   data.assignment.resignAll()
-  parts.shares.partitions.close()
+  parts.shares.close()
   parts.coordination.close()
   data.stop()
   await Promise.all([listeners.client, ...listeners.others].map(listener => listener.close()))
@@ -148,7 +148,7 @@ function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirect
 }
 
 async function kill({ coordination, data, listeners, node, shares, storage }: BrokerParts): Promise<void> {
-  shares.partitions.close()
+  shares.close()
   coordination.close()
   data.stop()
   node.kill()

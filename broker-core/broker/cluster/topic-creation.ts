@@ -29,6 +29,8 @@ export interface TopicCreators {
   readonly internalTopics: InternalTopics
   /** Uses the defaults of this broker; internal topics get the settings of their coordinator (INT-01). Never rejects. */
   createByName(names: readonly string[]): Promise<ReadonlyMap<string, KafkaErrorName>>
+  /** With the defaults of the controller, and these settings. Never rejects. */
+  createWith(name: string, configs: Readonly<Record<string, string>>): Promise<KafkaErrorName>
 }
 
 export function topicCreation(options: TopicCreationOptions): TopicCreators {
@@ -44,7 +46,7 @@ export function topicCreation(options: TopicCreationOptions): TopicCreators {
   const internalTopics: InternalTopics = {
     async ensure(plan) {
       if (options.metadata.image().topicsByName.has(plan.name)) return 'NONE'
-      const result = await create(internalTopic(plan))
+      const result = await create(plannedTopic(plan))
       const isThere = options.metadata.image().topicsByName.has(plan.name)
       if (isThere) return 'NONE'
       options.logger.write('info', 'internal-topic.requested', { topic: plan.name, result })
@@ -53,10 +55,11 @@ export function topicCreation(options: TopicCreationOptions): TopicCreators {
   }
   return {
     internalTopics,
+    createWith: (name, configs) => create(plannedTopic({ name, partitionCount: -1, replicationFactor: -1, configs })),
     async createByName(names) {
       const planOf = (name: string) => options.internalTopics.find(plan => plan.name === name)
       const topicOf = (name: string, plan = planOf(name)) =>
-        plan === undefined ? topicWithDefaults(name, options.defaults) : internalTopic(plan)
+        plan === undefined ? topicWithDefaults(name, options.defaults) : plannedTopic(plan)
       const results = await Promise.all(names.map(async name => [name, await create(topicOf(name))] as const))
       return new Map(results)
     },
@@ -87,7 +90,7 @@ const topicWithDefaults = (name: string, { numPartitions, replicationFactor }: T
   configs: [],
 })
 
-const internalTopic = (plan: InternalTopicPlan): CreatableTopic => ({
+const plannedTopic = (plan: Omit<InternalTopicPlan, 'name'> & { readonly name: string }): CreatableTopic => ({
   name: plan.name,
   numPartitions: plan.partitionCount,
   replicationFactor: plan.replicationFactor,

@@ -145,3 +145,7 @@ export function writeBlock(into: Uint8Array, at: number, block: Uint8Array | nul
   into.set(block, from)
   return from + block.length
 }
+
+/** What a record adds to a batch whose records all have its timestamp. */
+export const recordSizeBytes = (record: RecordToWrite, offsetDelta: number): number =>
+  sizeRecord(record, offsetDelta, record.timestampMs).sizeBytes

@@ -10,6 +10,7 @@ const apisWithoutSecrets = setOf(`
   OffsetCommit OffsetFetch OffsetDelete JoinGroup Heartbeat LeaveGroup SyncGroup DescribeGroups ListGroups DeleteGroups
   ConsumerGroupHeartbeat ConsumerGroupDescribe ShareGroupHeartbeat ShareGroupDescribe ShareFetch ShareAcknowledge
   InitProducerId AddPartitionsToTxn AddOffsetsToTxn EndTxn WriteTxnMarkers TxnOffsetCommit
+  InitializeShareGroupState ReadShareGroupState WriteShareGroupState DeleteShareGroupState ReadShareGroupStateSummary
   DescribeProducers DescribeTransactions ListTransactions
   DeleteTopics DeleteRecords CreatePartitions DescribeTopicPartitions ElectLeaders AlterPartitionReassignments
   ListPartitionReassignments DescribeLogDirs AlterReplicaLogDirs DescribeCluster DescribeQuorum UpdateFeatures ListConfigResources

@@ -1,3 +1,4 @@
+import type { Api } from '../../../broker-core/kafka/protocol/api.ts'
 import { zeroUuid } from '../../../broker-core/kafka/base/bytes/uuid.ts'
 import { fetch } from '../../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
@@ -32,6 +33,12 @@ import { addRaftVoter } from '../../../broker-core/kafka/protocol/messages/80-ad
 import { removeRaftVoter } from '../../../broker-core/kafka/protocol/messages/81-remove-raft-voter.ts'
 import { updateRaftVoter } from '../../../broker-core/kafka/protocol/messages/82-update-raft-voter.ts'
 import { unregisterController } from '../../../broker-core/kafka/protocol/messages/94-unregister-controller.ts'
+import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
+import { initializeShareGroupState } from '../../../broker-core/kafka/protocol/messages/83-initialize-share-group-state.ts'
+import { readShareGroupState } from '../../../broker-core/kafka/protocol/messages/84-read-share-group-state.ts'
+import { writeShareGroupState } from '../../../broker-core/kafka/protocol/messages/85-write-share-group-state.ts'
+import { deleteShareGroupState } from '../../../broker-core/kafka/protocol/messages/86-delete-share-group-state.ts'
+import { readShareGroupStateSummary } from '../../../broker-core/kafka/protocol/messages/87-read-share-group-state-summary.ts'
 import type { Prepared } from './prepare.ts'
 import { ask, type PlayedRequest, topics } from './requests.ts'
 
@@ -150,6 +157,7 @@ export function harmfulRequests({ idOf }: Prepared): readonly PlayedRequest[] {
     ops: [{ key: 'producer_byte_rate', value: 1, remove: false }],
   }
   return [
+    ...shareStateRequests(idOf('orders')),
     ask('for real', createTopics, 7, { topics: [newTopic], timeoutMs, validateOnly: false }),
     ask('for real', createPartitions, 3, {
       topics: [{ name: 'orders', count: 2, assignments: null }],
@@ -173,4 +181,18 @@ export function harmfulRequests({ idOf }: Prepared): readonly PlayedRequest[] {
     ask('by name', deleteTopics, 5, { topics: [], topicNames: ['orders-eu'], timeoutMs }),
     ask('by id', deleteTopics, 6, { topics: [{ name: null, topicId: idOf('secret') }], topicNames: [], timeoutMs }),
   ]
+}
+
+function shareStateRequests(topicId: string): PlayedRequest[] {
+  const partitions = [{ partition: 0, stateEpoch: 0, leaderEpoch: 0, startOffset: 0, deliveryCompleteCount: 0, stateBatches: [] }]
+  const request = { groupId: 'g1', topics: [{ topicId, partitions }] }
+  const apis: readonly Api[] = [
+    initializeShareGroupState,
+    readShareGroupState,
+    writeShareGroupState,
+    deleteShareGroupState,
+    readShareGroupStateSummary,
+  ]
+  const ofShare = { ...findCoordinator.request.zero, keyType: 2, coordinatorKeys: [`g1:${topicId}:0`] }
+  return [ask('of share partitions', findCoordinator, 6, ofShare), ...apis.map(api => ask('', api, 0, request))]
 }

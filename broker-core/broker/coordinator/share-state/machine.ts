@@ -52,6 +52,7 @@ function outcomeOf(states: ShareStates, request: ShareStateRequest, context: Con
   if (request.kind === 'snapshot-all') return { answer: done, facts: [...states.values()].map(one => snapshot(one, context)) }
   if (request.kind === 'forget-topics')
     return { answer: done, facts: [...states.values()].filter(({ id }) => request.isGone(id.topicId)).map(tombstone) }
+  if (Math.min(...epochsOf(request)) < 0) return { answer: { error: 'INVALID_REQUEST', message: 'An epoch is negative.' } }
   const state = states.get(shareKey(request.id))
   if (request.kind === 'initialize') return initialize(request.id, state, request.start, context)
   if (request.kind === 'delete') return { answer: done, facts: state === undefined ? [] : [tombstone(state)] }
@@ -61,16 +62,21 @@ function outcomeOf(states: ShareStates, request: ShareStateRequest, context: Con
 
 const notInitialized = 'The share partition has not been initialized.'
 
-const isOlder = (epoch: number, stored: number): boolean => epoch !== notGiven && epoch < stored
+function epochsOf(request: ShareStateRequest): readonly number[] {
+  if (request.kind === 'write') return [request.change.leaderEpoch, request.change.stateEpoch]
+  if (request.kind === 'initialize') return [request.start.stateEpoch]
+  return request.kind === 'read' ? [request.leaderEpoch] : []
+}
 
 function initialize(id: SharePartitionId, before: SharePartitionState | undefined, start: Start, context: Context): Outcome {
-  if (before !== undefined && isOlder(start.stateEpoch, before.stateEpoch)) return { answer: { error: 'FENCED_STATE_EPOCH' } }
+  if (before !== undefined && start.stateEpoch < before.stateEpoch) return { answer: { error: 'FENCED_STATE_EPOCH' } }
   const state: SharePartitionState = {
     id,
     snapshotEpoch: before?.snapshotEpoch ?? -1,
     createTimestamp: context.nowMs,
     updateCount: 0,
-    stateEpoch: start.stateEpoch === notGiven ? (before?.stateEpoch ?? notGiven) : start.stateEpoch,
+    stateEpoch: start.stateEpoch,
+    // Kafka writes 0 here, so that its next coordinator would let a former leader in.
     leaderEpoch: before?.leaderEpoch ?? 0,
     startOffset: start.startOffset,
     deliveryCompleteCount: start.startOffset === notGiven ? -1 : 0,
@@ -80,7 +86,7 @@ function initialize(id: SharePartitionId, before: SharePartitionState | undefine
 }
 
 function read(state: SharePartitionState, leaderEpoch: number, context: Context): Outcome {
-  if (isOlder(leaderEpoch, state.leaderEpoch)) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
+  if (leaderEpoch < state.leaderEpoch) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
   const { startOffset, stateBatches, stateEpoch } = state
   const facts =
     leaderEpoch > state.leaderEpoch ? [changed(state, { ...state, leaderEpoch, stateBatches: noBatches }, context)] : []
@@ -88,27 +94,33 @@ function read(state: SharePartitionState, leaderEpoch: number, context: Context)
 }
 
 function write(state: SharePartitionState, change: ShareStateChange, context: Context): Outcome {
-  if (isOlder(change.leaderEpoch, state.leaderEpoch)) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
-  if (isOlder(change.stateEpoch, state.stateEpoch)) return { answer: { error: 'FENCED_STATE_EPOCH' } }
+  if (change.leaderEpoch < state.leaderEpoch) return { answer: { error: 'FENCED_LEADER_EPOCH' } }
+  if (change.stateEpoch < state.stateEpoch) return { answer: { error: 'FENCED_STATE_EPOCH' } }
   if (!change.stateBatches.every(isRange)) return { answer: { error: 'INVALID_REQUEST', message: noRange } }
-  return { answer: done, facts: [changed(state, change, context)] }
+  return { answer: done, facts: [changed(state, { ...change, leaderEpoch: state.leaderEpoch }, context)] }
 }
 
 const isRange = ({ firstOffset, lastOffset }: StateBatch): boolean => firstOffset >= 0 && firstOffset <= lastOffset
 const noRange = 'A state batch begins before offset 0, or ends before it begins.'
 
+/** Only `read` raises the leader epoch, and only `initialize` the state epoch. */
 function changed(state: SharePartitionState, change: ShareStateChange, context: Context): ShareRecord {
-  const leaderEpoch = Math.max(state.leaderEpoch, change.leaderEpoch)
-  // A write that was sent again may arrive after a later one. Its count belongs to its own start offset.
-  const { deliveryCompleteCount, startOffset } = isOlder(change.startOffset, state.startOffset) ? state : change
-  const moved = { leaderEpoch, startOffset: Math.max(startOffset, state.startOffset), deliveryCompleteCount }
-  // An update has no place for a state epoch.
-  if (state.updateCount < context.updatesPerSnapshot && change.stateEpoch <= state.stateEpoch) {
-    const stateBatches = combinedBatches(noBatches, change.stateBatches, moved.startOffset)
+  const startOffset = Math.max(change.startOffset, state.startOffset)
+  const moved = { leaderEpoch: change.leaderEpoch, startOffset, deliveryCompleteCount: completeCountOf(state, change) }
+  if (state.updateCount < context.updatesPerSnapshot) {
+    const stateBatches = combinedBatches(noBatches, change.stateBatches, startOffset)
     return { type: 'ShareUpdate', key: state.id, value: { snapshotEpoch: state.snapshotEpoch, ...moved, stateBatches } }
   }
-  const stateBatches = combinedBatches(state.stateBatches, change.stateBatches, moved.startOffset)
-  return snapshot({ ...state, ...moved, stateEpoch: Math.max(state.stateEpoch, change.stateEpoch), stateBatches }, context)
+  return snapshot(
+    { ...state, ...moved, stateBatches: combinedBatches(state.stateBatches, change.stateBatches, startOffset) },
+    context,
+  )
+}
+
+/** A write that was sent again may arrive after a later one. A count belongs to its start offset, and only grows while that stays. */
+function completeCountOf(state: SharePartitionState, change: ShareStateChange): number {
+  if (change.startOffset === state.startOffset) return Math.max(change.deliveryCompleteCount, state.deliveryCompleteCount)
+  return (change.startOffset > state.startOffset ? change : state).deliveryCompleteCount
 }
 
 function snapshot({ id, updateCount: _updateCount, ...state }: SharePartitionState, { nowMs }: Context): ShareRecord {

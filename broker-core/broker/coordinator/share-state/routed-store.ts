@@ -2,6 +2,7 @@ import type { Clock, Timers } from '../../../kafka/env/clock.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { CoordinatorMetadata } from '../ports.ts'
 import { partitionFor } from '../runtime/partitioner.ts'
+import { Pauses } from '../runtime/pauses.ts'
 import { shareKey, shareStateTopic } from './share-key.ts'
 import type { SharePartitionId, ShareStateStore, StoreAnswer } from './store.ts'
 
@@ -27,28 +28,16 @@ const passingErrors: ReadonlySet<KafkaErrorName> = new Set([
 /** Sends each call to the broker that coordinates its share partition now. */
 export function routedStore(options: RoutedStoreOptions): ShareStateStore & { close(): void } {
   const { clock, metadata, timers } = options
-  const pauses = new Set<() => void>()
-  let isClosed = false
-
-  const pause = (delayMs: number) =>
-    new Promise<void>(resolve => {
-      const end = (): void => {
-        cancel()
-        pauses.delete(end)
-        resolve()
-      }
-      const cancel = timers.after(delayMs, end)
-      pauses.add(end)
-    })
+  const pauses = new Pauses(timers)
 
   async function call<Value>(id: SharePartitionId, run: (store: ShareStateStore) => Promise<StoreAnswer<Value>>) {
     const deadlineMs = clock.monotonicMs() + patienceMs
     for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
-      if (!isClosed && metadata.topic(shareStateTopic) === undefined) await options.createTopic()
-      const nodeId = isClosed ? -1 : coordinatorOf(id, metadata)
+      if (!pauses.isClosed && metadata.topic(shareStateTopic) === undefined) await options.createTopic()
+      const nodeId = pauses.isClosed ? -1 : coordinatorOf(id, metadata)
       const answer: StoreAnswer<Value> = nodeId < 0 ? { error: 'COORDINATOR_NOT_AVAILABLE' } : await run(options.storeAt(nodeId))
-      if (isClosed || !mayPass(answer.error, id, metadata) || clock.monotonicMs() >= deadlineMs) return answer
-      await pause(pauseMs)
+      if (pauses.isClosed || !mayPass(answer.error, id, metadata) || clock.monotonicMs() >= deadlineMs) return answer
+      await pauses.wait(pauseMs)
     }
   }
 
@@ -58,10 +47,7 @@ export function routedStore(options: RoutedStoreOptions): ShareStateStore & { cl
     initialize: (id, start) => call(id, store => store.initialize(id, start)),
     summary: id => call(id, store => store.summary(id)),
     delete: id => call(id, store => store.delete(id)),
-    close() {
-      isClosed = true
-      for (const end of pauses) end()
-    },
+    close: () => pauses.close(),
   }
 }
 

@@ -14,7 +14,7 @@ export interface SharePartitionState extends ShareStateChange {
 /** The share partitions of one partition of `__share_group_state`, by `shareKey`. */
 export type ShareStates = Map<string, SharePartitionState>
 
-/** As an epoch or a start offset in a request or an update: the stored one stays. */
+/** As a start offset: none has been chosen yet, or in an update, the stored one stays. */
 export const notGiven = -1
 
 export function evolveShareStates(states: ShareStates, fact: ShareRecord): void {

@@ -7,6 +7,7 @@ import { handler, type Handler } from '../handler.ts'
 type Coordinator = ResponseOf<typeof findCoordinator>['coordinators'][number]
 
 const batchesSince = 4
+const shareKeysSince = 6
 
 /** FindCoordinator v0-6: groups, transactions and share partitions, several keys at once (KIP-699). */
 export function findCoordinatorHandler(deps: { readonly coordinators: CoordinatorFinder }): Handler<typeof findCoordinator> {
@@ -14,7 +15,8 @@ export function findCoordinatorHandler(deps: { readonly coordinators: Coordinato
     const keys = apiVersion >= batchesSince ? request.coordinatorKeys : [request.key]
     const keyType = coordinatorKeyTypes[request.keyType]
     const find = async (key: string): Promise<Coordinator> => {
-      if (keyType === undefined) return toWire(key, { error: 'INVALID_REQUEST' })
+      if (keyType === undefined || (keyType === 'share' && apiVersion < shareKeysSince))
+        return toWire(key, { error: 'INVALID_REQUEST' })
       return toWire(key, await deps.coordinators.find(keyType, key, listener), hostAlias)
     }
     const coordinators = await Promise.all([...new Set(keys)].map(find))

@@ -14,6 +14,15 @@ const settingsOf = (properties: Readonly<Record<string, string>>) => {
 }
 
 describe('settings of the coordinators', () => {
+  it.each([
+    [{ 'offsets.topic.replication.factor': '1', 'offsets.topic.num.partitions': '4' }, [4, 1, 1]],
+    [{ 'offsets.topic.replication.factor': '1', 'share.coordinator.state.topic.replication.factor': '2' }, [50, 2, 2]],
+    [{ 'offsets.topic.num.partitions': '4', 'share.coordinator.state.topic.num.partitions': '7' }, [7, 3, 2]],
+  ])('lets the topic of share state follow the offsets topic with %j', (given, expected) => {
+    const { stateTopicInSyncReplicasMin, stateTopicPartitions, stateTopicReplicationFactor } = settingsOf(given).shareState
+    expect([stateTopicPartitions, stateTopicReplicationFactor, stateTopicInSyncReplicasMin]).toEqual(expected)
+  })
+
   it("have Kafka's defaults", () => {
     const { groups, shareState, transactions } = defaultCoordinatorSettings
     const consumerAssignmentIntervalMs = expect.any(Function) as () => number

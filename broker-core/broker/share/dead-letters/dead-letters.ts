@@ -1,0 +1,169 @@
+import type { Env } from '../../../kafka/env/env.ts'
+import { isRetriable, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
+import { encodeBatch } from '../../../kafka/records/batch-writer.ts'
+import type { CoordinatorMetadata, CoordinatorTopic } from '../../coordinator/ports.ts'
+import { Pauses } from '../../coordinator/runtime/pauses.ts'
+import { shareKey } from '../../coordinator/share-state/share-key.ts'
+import type { SharePartitionId } from '../../coordinator/share-state/store.ts'
+import type { DeadLetters, GivenUp } from '../dead-letter-port.ts'
+import { type LettersPlan, nextLetters, type SourceLog } from './letters.ts'
+
+export interface DeadLetterPorts {
+  readonly env: Pick<Env, 'clock' | 'timers' | 'logger' | 'crc32c' | 'compression'>
+  readonly metadata: Pick<CoordinatorMetadata, 'topic' | 'groupConfig' | 'featureLevel'>
+  brokerValue(property: string): string | null
+  topicConfig(topic: string): Readonly<Record<string, string>>
+  /** Undefined unless this broker leads the partition. */
+  sourceOf(id: SharePartitionId): SourceLog | undefined
+  createTopic(name: string, configs: Readonly<Record<string, string>>): Promise<KafkaErrorName>
+  /** Writes to the leader, and waits for its in-sync replicas. Never rejects. */
+  produce(topic: CoordinatorTopic, partition: number, batch: Uint8Array): Promise<KafkaErrorName>
+}
+
+/** Why dead letters were not written: Kafka's error, or what is wrong with the topic. */
+type Obstacle = Exclude<KafkaErrorName, 'NONE'> | 'unnamed' | 'internal' | 'prefix' | 'missing' | 'not-enabled'
+type Attempt = { readonly writtenCount: number } | { readonly obstacle: Obstacle; readonly mayPass: boolean }
+type Fate = Awaited<ReturnType<DeadLetters['write']>>
+
+/** Beyond these bounds the answer is `later`. Each share partition has one batch under way. */
+const sharePartitionsMax = 64
+const callsMax = 10_000
+const batchBytesMax = 1024 * 1024
+/** Long enough for the election of a new leader. */
+const patienceMs = 30_000
+const firstPauseMs = 10
+const longestPauseMs = 1_000
+
+/** SH-07. The dead letters of a share partition are written in the order in which it gave their records up. */
+export class DeadLetterWriter implements DeadLetters {
+  readonly #ports: DeadLetterPorts
+  readonly #pauses: Pauses
+  /** The last call of each share partition that has any under way. */
+  readonly #lastCalls = new Map<string, Promise<Fate>>()
+  #callCount = 0
+
+  constructor(ports: DeadLetterPorts) {
+    this.#ports = ports
+    this.#pauses = new Pauses(ports.env.timers)
+  }
+
+  areKeptBy(groupId: string): boolean {
+    return this.#ports.metadata.featureLevel('share.version') >= 2 && topicNameOf(groupId, this.#ports) !== ''
+  }
+
+  async write(id: SharePartitionId, records: GivenUp): Promise<Fate> {
+    const key = shareKey(id)
+    const before = this.#lastCalls.get(key)
+    if (this.#callCount >= callsMax || (before === undefined && this.#lastCalls.size >= sharePartitionsMax)) return 'later'
+    const call = Promise.resolve(before).then(() => this.#deliver(id, records))
+    this.#lastCalls.set(key, call)
+    this.#callCount++
+    try {
+      return await call
+    } finally {
+      this.#callCount--
+      if (this.#lastCalls.get(key) === call) this.#lastCalls.delete(key)
+    }
+  }
+
+  close(): void {
+    this.#pauses.close()
+  }
+
+  async #deliver(id: SharePartitionId, records: GivenUp): Promise<Fate> {
+    const { clock, logger } = this.#ports.env
+    let { firstOffset } = records
+    let [pauseMs, sinceMs] = [firstPauseMs, clock.monotonicMs()]
+    while (firstOffset <= records.lastOffset) {
+      const source = this.#ports.sourceOf(id)
+      if (source === undefined || this.#pauses.isClosed) return 'later'
+      const attempt = await writeNext(id, { ...records, firstOffset }, source, this.#ports)
+      if ('writtenCount' in attempt) {
+        firstOffset += attempt.writtenCount
+        ;[pauseMs, sinceMs] = [firstPauseMs, clock.monotonicMs()]
+      } else if (attempt.mayPass && clock.monotonicMs() - sinceMs < patienceMs) {
+        await this.#pauses.wait(pauseMs)
+        pauseMs = Math.min(2 * pauseMs, longestPauseMs)
+      } else {
+        const where = {
+          group: id.groupId,
+          topic: source.topic,
+          partition: id.partition,
+          firstOffset,
+          lastOffset: records.lastOffset,
+        }
+        logger.write('warn', 'dead-letters.lost', {
+          ...where,
+          to: topicNameOf(id.groupId, this.#ports),
+          reason: attempt.obstacle,
+        })
+        return 'lost'
+      }
+    }
+    return 'written'
+  }
+}
+
+const isTrue = (value: string | null | undefined): boolean => value?.trim().toLowerCase() === 'true'
+
+const topicNameOf = (groupId: string, { metadata }: DeadLetterPorts): string =>
+  metadata.groupConfig(groupId).get('errors.deadletterqueue.topic.name')?.trim() ?? ''
+
+async function writeNext(id: SharePartitionId, records: GivenUp, source: SourceLog, ports: DeadLetterPorts): Promise<Attempt> {
+  const name = topicNameOf(id.groupId, ports)
+  const topic = ports.metadata.topic(name)
+  const obstacle = obstacleOf(name, topic !== undefined, ports)
+  if (obstacle !== undefined) return { obstacle, mayPass: false }
+  if (topic === undefined) return await create(name, ports)
+  const { batch, count } = nextBatch(
+    planOf(id, records, source, ports),
+    Number(ports.topicConfig(name)['max.message.bytes']),
+    ports,
+  )
+  const error = await ports.produce(topic, id.partition % topic.partitionCount, batch)
+  // A topic that is compacted refuses a record without a key as corrupt, which counts as retriable for clients.
+  return error === 'NONE'
+    ? { writtenCount: count }
+    : { obstacle: error, mayPass: isRetriable(error) && error !== 'CORRUPT_MESSAGE' }
+}
+
+/** A group must not be a way to write to just any topic, so the topic has to agree, and its name has to begin as the cluster says. */
+function obstacleOf(name: string, exists: boolean, ports: DeadLetterPorts): Obstacle | undefined {
+  if (name === '') return 'unnamed'
+  if (name.startsWith('__')) return 'internal'
+  if (!name.startsWith(ports.brokerValue('errors.deadletterqueue.topic.name.prefix')?.trim() ?? '')) return 'prefix'
+  if (exists) return isTrue(ports.topicConfig(name)['errors.deadletterqueue.group.enable']) ? undefined : 'not-enabled'
+  return isTrue(ports.brokerValue('errors.deadletterqueue.auto.create.topics.enable')) ? undefined : 'missing'
+}
+
+async function create(name: string, ports: DeadLetterPorts): Promise<Attempt> {
+  const error = await ports.createTopic(name, {
+    'errors.deadletterqueue.group.enable': 'true',
+    'message.timestamp.type': 'CreateTime',
+  })
+  // This broker learns of the topic a moment later.
+  if (error === 'NONE' || error === 'TOPIC_ALREADY_EXISTS') return { obstacle: 'missing', mayPass: true }
+  return { obstacle: error, mayPass: isRetriable(error) }
+}
+
+function planOf({ groupId, partition }: SharePartitionId, records: GivenUp, source: SourceLog, ports: DeadLetterPorts) {
+  const own = ports.metadata.groupConfig(groupId)
+  // The reason is not stored. Like Kafka, a new leader tells it from the delivery count.
+  const limit = Number(own.get('share.delivery.count.limit') ?? ports.brokerValue('group.share.delivery.count.limit'))
+  const guess = records.deliveryCount >= limit ? 'delivery-limit' : 'rejected'
+  const cause = records.cause === 'unknown' ? guess : records.cause
+  const copiesRecords = isTrue(own.get('errors.deadletterqueue.copy.record.enable'))
+  return { ...records, cause, groupId, partition, source, copiesRecords, nowMs: ports.env.clock.nowMs() } as const
+}
+
+function nextBatch(
+  plan: Omit<LettersPlan, 'letterBytesMax' | 'batchBytesMax'>,
+  letterBytesMax: number,
+  { env }: DeadLetterPorts,
+) {
+  const records = nextLetters(
+    { ...plan, letterBytesMax, batchBytesMax: Math.min(letterBytesMax, batchBytesMax) },
+    env.compression,
+  )
+  return { batch: encodeBatch({ records }, env), count: records.length }
+}
