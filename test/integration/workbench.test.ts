@@ -42,7 +42,7 @@ describe('the workbench on the local cluster', () => {
     expect(missing).toEqual([])
     const [oldest, newest] = [
       { level: 17, name: '3.7-IV2' },
-      { level: 30, name: '4.3-IV0' },
+      { level: 33, name: '4.4-IV2' },
     ]
     expect(features[0]).toEqual({
       name: 'metadata.version',

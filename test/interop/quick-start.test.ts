@@ -59,7 +59,7 @@ it("runs Kafka's quick start as it is printed", async () => {
     'KAFKA_CLUSTER_ID="$(bin/kafka-storage.sh random-uuid)" && bin/kafka-storage.sh format --standalone -t $KAFKA_CLUSTER_ID -c config/server.properties'
   expect(await run(format)).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^Formatting dynamic metadata voter directory .* with metadata.version 4.3-IV0.$/m) as string,
+    stdout: expect.stringMatching(/^Formatting dynamic metadata voter directory .* with metadata.version 4.4-IV2.$/m) as string,
   })
   expect(await run(format)).toMatchObject({ status: 1, stderr: expect.stringContaining('is already formatted') as string })
   const server = await startServer(folder)

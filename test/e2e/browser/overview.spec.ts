@@ -67,7 +67,7 @@ test('says how the cluster is, and shows the brokers, the quorum and the feature
   await expect(quorum.getByRole('row').filter({ hasText: 'leader' })).toHaveCount(1)
   await expect(quorum.getByRole('row').filter({ hasText: 'voter' })).toHaveCount(2)
   const features = page.getByRole('table', { name: 'Features' })
-  await expect(features.getByRole('row').nth(1)).toHaveText('metadata.version4.3-IV03.7-IV2 – 4.3-IV0')
+  await expect(features.getByRole('row').nth(1)).toHaveText('metadata.version4.4-IV23.7-IV2 – 4.4-IV2')
   await expect(features.getByRole('row').filter({ hasText: 'transaction.version' })).toHaveText(/20 – 2$/)
   await expectNothingCut(page, features)
   await expectAccessible(page)

@@ -91,12 +91,12 @@ describe.runIf(missing === undefined)('META-11: directories of earlier releases'
       expect(tool('topics', '--bootstrap-server', `127.0.0.1:${port}`, '--list').split('\n')).toEqual(
         expect.arrayContaining(['new', 'old']),
       )
-      expect(features('upgrade', '--release-version', '4.3')).toContain('metadata.version was upgraded to 30.')
+      expect(features('upgrade', '--release-version', '4.4')).toContain('metadata.version was upgraded to 33.')
     } finally {
       kafka.close()
     }
     const again = await startOurs()
-    expect(level(features('describe'), 'metadata.version')).toBe('4.3-IV0')
+    expect(level(features('describe'), 'metadata.version')).toBe('4.4-IV2')
     await again.stop()
   })
 })

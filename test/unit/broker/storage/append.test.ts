@@ -62,6 +62,13 @@ describe('leader append', () => {
     expect(rejection(log, oneBatch().subarray(0, 60))?.error).toBe('CORRUPT_MESSAGE')
   })
 
+  it('PROD-03: max.decompressed.message.bytes limits each record of a compressed batch, to the same byte as in Kafka', () => {
+    const { log } = createTestLog(testStorage(), { 'max.decompressed.message.bytes': '100' })
+    const errorOf = (length: number, compression: 'gzip' | 'none') =>
+      rejection(log, batchOf([{ value: 'x'.repeat(length) }], { compression }))?.error
+    expect([errorOf(93, 'gzip'), errorOf(94, 'gzip'), errorOf(200, 'none')]).toEqual([undefined, 'INVALID_RECORD', undefined])
+  })
+
   it('PROD-04: a keyless record on a compacted topic is refused with its index; without compaction it is not', () => {
     const { log } = createTestLog(testStorage(), { 'cleanup.policy': 'compact,delete' })
     const refused = rejection(log, oneBatch([{ key: 'a' }, { value: 'b' }, { key: 'c' }, { value: 'd' }]))

@@ -24,7 +24,7 @@ describe('features of a cluster', () => {
       {
         name: 'metadata.version',
         finalized: { level: 30, name: '4.3-IV0' },
-        supported: { min: { level: 7, name: '3.3-IV3' }, max: plain(31) },
+        supported: { min: { level: 7, name: '3.3-IV3' }, max: plain(99) },
         isMixed: false,
       },
       { name: 'kraft.version', finalized: plain(1), supported: { min: plain(0), max: plain(1) }, isMixed: false },
