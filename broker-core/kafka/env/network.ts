@@ -102,6 +102,8 @@ export interface Socket {
   end(): void
   /** Closes now. */
   destroy(): void
+  /** Closes now, and so that the peer sees a reset. Where a connection has none, as with TLS, it is like `destroy`. */
+  reset?(): void
 }
 
 export interface SocketHandlers {

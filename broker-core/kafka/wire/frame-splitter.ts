@@ -15,6 +15,11 @@ export interface FrameSplitter {
   heldBytes(): number
 }
 
+interface CopyingSplitter extends FrameSplitter {
+  /** The size that the unfinished frame claims; 0 if there is none, or its size field is incomplete. */
+  announcedBytes(): number
+}
+
 const noBytes: Uint8Array = new Uint8Array(0)
 const newBytes = (sizeBytes: number): Uint8Array => new Uint8Array(sizeBytes)
 
@@ -22,7 +27,7 @@ const newBytes = (sizeBytes: number): Uint8Array => new Uint8Array(sizeBytes)
  * Copies each frame into memory from `allocate`, which then belongs to the reader. Memory grows with the bytes received, never with the
  * size that a peer claims (WIRE-01); only a frame about as large as one that came before gets its memory at once.
  */
-export function createFrameSplitter(frameBytesMax: number = frameBytesMaxDefault, allocate = newBytes): FrameSplitter {
+export function createFrameSplitter(frameBytesMax: number = frameBytesMaxDefault, allocate = newBytes): CopyingSplitter {
   const sizeField = new Uint8Array(sizeFieldBytes)
   let sizeFieldFilled = 0
   let frameBytes = 0
@@ -52,6 +57,7 @@ export function createFrameSplitter(frameBytesMax: number = frameBytesMaxDefault
 
   return {
     heldBytes: () => sizeFieldFilled + filled,
+    announcedBytes: () => (sizeFieldFilled === sizeFieldBytes ? frameBytes : 0),
     push(bytes, take) {
       for (let at = 0; at < bytes.length; ) {
         at = sizeFieldFilled < sizeFieldBytes ? readSizeField(bytes, at) : readFrame(bytes, at)

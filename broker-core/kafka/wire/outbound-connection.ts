@@ -165,7 +165,7 @@ const spread = 0.1
 const pauseMsMin = 1_050
 
 /** Signs in, and again whenever the session is about to end (KIP-368). Requests wait meanwhile, and none is lost. */
-async function openSession(
+export async function openSession(
   connection: Parameters<typeof authenticate>[0] & Pick<Link, 'endpoint' | 'closed' | 'giveUp'>,
   credentials: SaslCredentials,
   env: Pick<Env, 'random' | 'digest' | 'timers'>,

@@ -1,6 +1,4 @@
-import { writeSync, writevSync } from 'node:fs'
 import * as net from 'node:net'
-import { bytesAfter } from '../../base/bytes/bytes-after.ts'
 import {
   NetworkError,
   type Endpoint,
@@ -13,6 +11,7 @@ import {
 } from '../network.ts'
 import { addressTrials, noteAnswer } from './host-addresses.ts'
 import { networkError } from './network-error.ts'
+import { reset, writeDirectly, writeToStream } from './socket-writes.ts'
 import { namesToAskFor, startTls, type TlsAttempt } from './tls-connect.ts'
 import { subjectText } from './certificates/subject.ts'
 import { tlsServer } from './tls-listen.ts'
@@ -268,25 +267,8 @@ function nodeSocket(socket: net.Socket, lending?: LentReads): Socket {
     destroy() {
       socket.destroy()
     },
+    reset: () => reset(socket),
   }
-}
-
-/** Returns what the system did not take. It never blocks. */
-function writeDirectly(descriptor: number, chunks: readonly Uint8Array[]): readonly Uint8Array[] {
-  try {
-    const only = chunks.length === 1 ? chunks[0] : undefined
-    return bytesAfter(chunks, only === undefined ? writevSync(descriptor, chunks) : writeSync(descriptor, only, 0, only.length))
-  } catch {
-    // The system's buffer is full, or the connection is broken. The stream waits for the one and reports the other.
-    return chunks
-  }
-}
-
-function writeToStream(socket: net.Socket, chunks: readonly Uint8Array[], sent: (() => void) | undefined): void {
-  const afterLast = sent && ((error?: Error | null) => (error || socket.destroyed ? undefined : sent()))
-  if (chunks.length > 1) socket.cork()
-  for (const [index, chunk] of chunks.entries()) socket.write(chunk, index === chunks.length - 1 ? afterLast : undefined)
-  if (chunks.length > 1) socket.uncork()
 }
 
 function attach(socket: net.Socket, handlers: SocketHandlers, failure: () => NetworkError | undefined): void {

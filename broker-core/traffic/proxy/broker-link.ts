@@ -1,0 +1,170 @@
+import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
+import { Fifo } from '../../kafka/base/fifo.ts'
+import type { Env } from '../../kafka/env/env.ts'
+import type { Endpoint, NetworkError, Socket } from '../../kafka/env/network.ts'
+import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import { correlationIdOf, decodeResponse, encodeRequest } from '../../kafka/protocol/frames.ts'
+import { apiRangesOf } from '../../kafka/wire/api-ranges.ts'
+import { ConnectionLost } from '../../kafka/wire/connection-errors.ts'
+import { replyMemory } from '../../kafka/wire/inbound-memory.ts'
+import { openSession } from '../../kafka/wire/outbound-connection.ts'
+import type { SaslCredentials } from '../../kafka/wire/sasl-client.ts'
+import type { FrameBudget, Room } from './frame-budget.ts'
+import { FrameReader } from './frame-reader.ts'
+
+export const proxyClientId = 'brokerbench-proxy'
+export const responseBytesMax = 256 * 1024 * 1024
+/** A peer that has not closed its side so long after ours is cut off. */
+export const lingerMs = 30_000
+
+export class KeptOthersWaiting extends Error {}
+
+interface BrokerAnswer {
+  readonly frame: Uint8Array
+  /** The receiver has to release it. */
+  readonly room: Room | undefined
+}
+
+export interface Outgoing {
+  readonly chunks: readonly Uint8Array[]
+  /** What comes back: the response with this correlation id, a bare token of a sign-in, or nothing (`acks=0`). */
+  readonly expects: number | 'token' | 'nothing'
+}
+
+interface Entry extends Outgoing {
+  resolve(answer: BrokerAnswer | undefined): void
+  reject(reason: Error): void
+}
+
+type LinkEnv = Pick<Env, 'timers' | 'random' | 'digest'>
+
+/**
+ * The connection to a broker that belongs to one connection of a client. Responses are told apart by their order, so the correlation
+ * ids of the proxy's own sign-in cannot be confused with the client's. Its queues are bounded by those of the client's connection.
+ */
+export class BrokerLink {
+  readonly endpoint: Endpoint
+  /** Resolves when the connection has ended, with the reason if it broke. */
+  readonly closed: Promise<Error | undefined>
+  readonly #socket: Socket
+  readonly #env: LinkEnv
+  readonly #reader: FrameReader
+  readonly #expected = new Fifo<Entry>()
+  /** Requests without a response that the system has not taken yet. */
+  readonly #unsent = new Set<Entry>()
+  /** The client's requests wait here during a sign-in. */
+  #held: Entry[] | undefined
+  #failure: Error | undefined
+  #lost: ConnectionLost | undefined
+  #lastOwnId = 0
+
+  constructor(socket: Socket, endpoint: Endpoint, budget: FrameBudget, env: LinkEnv) {
+    this.endpoint = endpoint
+    this.#socket = socket
+    this.#env = env
+    this.#reader = new FrameReader(socket, {
+      budget,
+      frameBytesMax: responseBytesMax,
+      allocate: replyMemory,
+      take: (frame, room) => this.#answered(frame, room),
+      evicted: () => this.giveUp(new KeptOthersWaiting('the client has not read a large response, and has kept others waiting')),
+    })
+    this.closed = new Promise(resolve =>
+      socket.setHandlers({ data: bytes => this.#read(bytes), drained() {}, closed: error => resolve(this.#ended(error)) }),
+    )
+  }
+
+  /** Resolves with the response or, where there is none, when the chunks are sent. Rejects with ConnectionLost. */
+  send({ chunks, expects }: Outgoing, isOwn = false): Promise<BrokerAnswer | undefined> {
+    return new Promise((resolve, reject) => {
+      const entry = { chunks, expects, resolve, reject }
+      if (this.#held === undefined || isOwn) this.#write(entry)
+      else this.#held.push(entry)
+    })
+  }
+
+  /** Signs in, and again before each end of the session. Rejects like `openConnection`. */
+  async signIn(credentials: SaslCredentials): Promise<void> {
+    const call = <A extends Api>(api: A, version: number, request: RequestOf<A>) => this.#call(api, version, request)
+    // Every broker knows version 0, and some close the connection on newer ones.
+    const { newest } = await apiRangesOf({ call }, 0)
+    const { endpoint, closed } = this
+    const giveUp = (reason: Error) => this.giveUp(reason)
+    const connection = { endpoint, closed, call, giveUp, negotiatedVersion: newest, hold: () => this.#hold() }
+    await openSession(connection, credentials, this.#env)
+  }
+
+  /** A client that does not read slows the broker. */
+  want(isWanted: boolean): void {
+    this.#reader.want(isWanted)
+  }
+
+  /** Closes after what was sent so far. */
+  end(): void {
+    this.#reader.want(true)
+    this.#socket.end()
+    void this.closed.then(this.#env.timers.after(lingerMs, () => this.#socket.destroy()))
+  }
+
+  giveUp(reason: Error): void {
+    this.#failure ??= reason
+    cutOff(this.#socket)
+  }
+
+  async #call<A extends Api>(api: A, version: number, request: RequestOf<A>): Promise<ResponseOf<A>> {
+    const correlationId = ++this.#lastOwnId
+    const chunks = encodeRequest(api, version, { correlationId, clientId: proxyClientId }, request)
+    const { frame, room } = (await this.send({ chunks, expects: correlationId }, true)) as BrokerAnswer
+    room?.release()
+    return decodeResponse<ResponseOf<A>>(api, version, frame).body
+  }
+
+  #hold(): () => void {
+    const held: Entry[] = (this.#held = [])
+    return () => {
+      this.#held = undefined
+      for (const entry of held) this.#write(entry)
+    }
+  }
+
+  #write(entry: Entry): void {
+    if (this.#lost !== undefined) return entry.reject(this.#lost)
+    if (entry.expects !== 'nothing') {
+      this.#expected.push(entry)
+      return void this.#socket.write(entry.chunks)
+    }
+    this.#unsent.add(entry)
+    this.#socket.write(entry.chunks, () => {
+      this.#unsent.delete(entry)
+      entry.resolve(undefined)
+    })
+  }
+
+  #read(bytes: Uint8Array): void {
+    try {
+      if (this.#failure === undefined) this.#reader.push(bytes)
+    } catch (error) {
+      if (!(error instanceof WireFormatError)) throw error
+      this.giveUp(error)
+    }
+  }
+
+  #answered(frame: Uint8Array, room: Room | undefined): void {
+    const entry = this.#expected.first()
+    const isExpected = entry?.expects === 'token' || (frame.length >= 4 && entry?.expects === correlationIdOf(frame))
+    if (isExpected) return this.#expected.shift()?.resolve({ frame, room })
+    room?.release()
+    throw new WireFormatError('the broker has sent a response that nobody asked for')
+  }
+
+  #ended(error: NetworkError | undefined): Error | undefined {
+    const cause = this.#failure ?? error
+    this.#lost = new ConnectionLost(cause?.message ?? 'the broker has closed the connection', { cause })
+    this.#reader.stop()
+    for (const entry of [...this.#expected.clear(), ...this.#unsent]) entry.reject(this.#lost)
+    return cause
+  }
+}
+
+/** With a reset, where the socket can send one. */
+export const cutOff = (socket: Socket): void => (socket.reset === undefined ? socket.destroy() : socket.reset())

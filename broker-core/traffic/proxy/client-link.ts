@@ -1,0 +1,237 @@
+import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
+import { Fifo } from '../../kafka/base/fifo.ts'
+import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
+import { NetworkError, type Socket } from '../../kafka/env/network.ts'
+import { frameBytesMaxDefault } from '../../kafka/wire/frame-splitter.ts'
+import type { ConnectionEnd, ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import { frameMemory, giveBackFrame, giveBackReply } from '../../kafka/wire/inbound-memory.ts'
+import { cutOff, lingerMs } from './broker-link.ts'
+import type { FrameBudget, Room } from './frame-budget.ts'
+import { FrameReader } from './frame-reader.ts'
+import { otherProtocolIn } from './other-protocols.ts'
+
+/** What the connection of a client needs from whoever answers it. */
+export interface ClientServer {
+  /** An error or a rejection closes the connection. The rooms that are passed to `keep` are released when the reply is sent. */
+  serve(frame: Uint8Array, keep: (room: Room) => void): ReplyChunks | Promise<ReplyChunks>
+  /** While this is true, a request begins only after all earlier ones have their replies. */
+  isOneAtATime(): boolean
+  /** Whether the client reads what it is sent. */
+  reading(isReading: boolean): void
+  /** The proxy closes the connection, for a reason that its user should know. */
+  refused(reason: string): void
+  /** Called once, when the client is gone and its requests have been passed on. `broken`: it did not close in an orderly way. */
+  ended(end: ConnectionEnd, broken: Error | undefined): void
+}
+
+interface Turn {
+  readonly frame: Uint8Array
+  readonly room: Room | undefined
+  /** Of its response. */
+  replyRooms?: readonly Room[]
+  outcome?: { readonly reply: ReplyChunks } | { readonly error: unknown }
+}
+
+/** At either limit, no further request is begun, and the client's socket is not read. */
+const [begunMax, begunBytesMax] = [64, 8 * 1024 * 1024]
+/** A connection without a first request is closed after this time. Afterwards the broker's limit for idle connections applies. */
+const silentMs = 600_000
+
+/** The connection of one client. Its requests are begun in their order, several at a time, and their replies leave in that order. */
+export class ClientLink {
+  readonly #socket: Socket
+  readonly #server: ClientServer
+  readonly #timers: Timers
+  readonly #reader: FrameReader
+  readonly #waiting = new Fifo<Turn>()
+  readonly #begun = new Fifo<Turn>()
+  /** Of responses that are not sent yet. */
+  readonly #rooms = new Set<Room>()
+  #begunBytes = 0
+  #isWritable = true
+  #isFirstRead = true
+  /** `left`: the client has closed, and its last requests still go to the broker. `ending`: the proxy has closed. */
+  #state: 'open' | 'left' | 'ending' | 'closed' = 'open'
+  #end: ConnectionEnd = { by: 'client' }
+  #cancelTimer: CancelTimer
+
+  constructor(socket: Socket, server: ClientServer, budget: FrameBudget, timers: Timers) {
+    this.#socket = socket
+    this.#server = server
+    this.#timers = timers
+    this.#cancelTimer = timers.after(silentMs, () => socket.destroy())
+    this.#reader = new FrameReader(socket, {
+      budget,
+      frameBytesMax: frameBytesMaxDefault,
+      allocate: frameMemory,
+      take: (frame, room) => this.#waiting.push({ frame, room }),
+      evicted: () => this.close('its large request has kept others waiting'),
+    })
+    socket.setHandlers({
+      borrowsBytes: true,
+      data: bytes => this.#read(bytes),
+      drained: () => this.#writable(true),
+      closed: error => this.#closed(error),
+    })
+  }
+
+  /** Closes the connection after the replies to the requests that were begun. */
+  finish(error: unknown): void {
+    if (this.#state === 'left') this.#finished(undefined)
+    if (this.#state !== 'open') return
+    this.#stopReading()
+    this.#state = 'ending'
+    this.#begun.push({ frame: new Uint8Array(0), room: undefined, outcome: { error } })
+    this.#advance()
+  }
+
+  /** Closes it now. */
+  close(reason: string): void {
+    if (this.#end.by === 'client') this.#end = { by: 'broker', reason }
+    this.#socket.destroy()
+    this.#finished(new Error(reason))
+  }
+
+  #read(bytes: Uint8Array): void {
+    if (this.#state !== 'open') return
+    const other = this.#isFirstRead ? otherProtocolIn(bytes) : undefined
+    this.#isFirstRead = false
+    try {
+      if (other?.reply !== undefined) this.#socket.write([other.reply])
+      if (other !== undefined) throw new WireFormatError(other.reason)
+      this.#reader.push(bytes)
+      this.#advance()
+    } catch (error) {
+      if (!(error instanceof WireFormatError)) throw error
+      this.#server.refused(error.message)
+      this.finish(error)
+    }
+  }
+
+  #advance(): void {
+    do this.#sendReplies()
+    while (this.#beginNext())
+    if (this.#state === 'open') this.#reader.want(this.#waiting.length === 0)
+    else if (this.#state === 'left' && this.#waiting.length + this.#begun.length === 0) this.#finished(undefined)
+  }
+
+  #beginNext(): boolean {
+    if (this.#waiting.length === 0 || !this.#isWritable) return false
+    const count = this.#begun.length
+    if (count > 0 && (count >= begunMax || this.#begunBytes >= begunBytesMax || this.#server.isOneAtATime())) return false
+    const turn = this.#waiting.shift() as Turn
+    if (this.#state === 'open') this.#cancelTimer()
+    this.#begun.push(turn)
+    this.#begunBytes += turn.frame.length
+    this.#serve(turn)
+    return true
+  }
+
+  #serve(turn: Turn): void {
+    const answered = (reply: ReplyChunks) => void (turn.outcome = { reply })
+    const failed = (error: unknown): void => {
+      turn.outcome = { error }
+      // Later requests must not take effect without this one.
+      if (this.#state === 'open') this.#state = 'ending'
+      this.#stopReading()
+    }
+    try {
+      const reply = this.#server.serve(turn.frame, room => this.#keep(turn, room))
+      if (reply instanceof Promise) void reply.then(answered, failed).then(() => this.#advance())
+      else answered(reply)
+    } catch (error) {
+      failed(error)
+    }
+  }
+
+  #keep(turn: Turn, room: Room): void {
+    if (this.#state === 'closed') return room.release()
+    this.#rooms.add(room)
+    turn.replyRooms = [...(turn.replyRooms ?? []), room]
+  }
+
+  #sendReplies(): void {
+    for (let turn = this.#begun.first(); turn?.outcome !== undefined; turn = this.#begun.first()) {
+      if ('error' in turn.outcome) return this.#fail(turn.outcome.error)
+      this.#begun.shift()
+      this.#begunBytes -= turn.frame.length
+      turn.room?.release()
+      giveBackFrame(turn.frame)
+      this.#send(turn.outcome.reply, turn.replyRooms)
+    }
+  }
+
+  #send(reply: ReplyChunks, rooms: readonly Room[] | undefined): void {
+    const sent = (): void => {
+      giveBackReply(reply ?? [])
+      for (const room of rooms ?? []) if (this.#rooms.delete(room)) room.release()
+    }
+    if (reply === undefined || this.#state === 'left') sent()
+    else if (!this.#socket.write(reply, sent)) this.#writable(false)
+  }
+
+  #writable(isWritable: boolean): void {
+    this.#isWritable = isWritable
+    this.#server.reading(isWritable)
+    if (isWritable) this.#advance()
+  }
+
+  /** A reset is passed on as one, unless it would cut off replies that the client has not got yet. */
+  #fail(error: unknown): void {
+    if (this.#state === 'left') return this.#finished(undefined)
+    this.#end = { by: 'broker', reason: error instanceof Error ? error.message : String(error) }
+    this.#state = 'ending'
+    this.#stopReading()
+    this.#dropBegun()
+    if (isReset(error) && this.#socket.bufferedBytes() === 0) cutOff(this.#socket)
+    else this.#socket.end()
+    this.#cutOffLater()
+  }
+
+  #closed(error: NetworkError | undefined): void {
+    if (this.#state !== 'open') return this.#finished(undefined)
+    if (error !== undefined) return this.#finished(error)
+    // A producer with `acks=0` leaves as soon as it has written, and its last requests must still arrive.
+    this.#state = 'left'
+    this.#reader.stop()
+    this.#releaseRooms()
+    this.#cutOffLater()
+    this.#writable(true)
+  }
+
+  #cutOffLater(): void {
+    this.#cancelTimer()
+    this.#cancelTimer = this.#timers.after(lingerMs, () => this.close('it did not end in time'))
+  }
+
+  #finished(broken: Error | undefined): void {
+    if (this.#state === 'closed') return
+    this.#state = 'closed'
+    this.#cancelTimer()
+    this.#stopReading()
+    this.#dropBegun()
+    this.#releaseRooms()
+    this.#server.ended(this.#end, broken)
+  }
+
+  #stopReading(): void {
+    this.#reader.stop()
+    this.#dropWaiting()
+  }
+
+  #dropWaiting(): void {
+    for (const turn of this.#waiting.clear()) turn.room?.release()
+  }
+
+  #dropBegun(): void {
+    for (const turn of this.#begun.clear()) turn.room?.release()
+  }
+
+  #releaseRooms(): void {
+    for (const room of this.#rooms) room.release()
+    this.#rooms.clear()
+  }
+}
+
+const isReset = (error: unknown): boolean =>
+  error instanceof NetworkError ? error.kind === 'reset' : error instanceof Error && isReset(error.cause)

@@ -1,0 +1,82 @@
+import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
+
+/** The room for one large frame, from its size field until it has been passed on. */
+export interface Room {
+  readonly isGranted: boolean
+  /** Also ends the wait for it. Safe to call again. */
+  release(): void
+}
+
+export interface RoomOwner {
+  /** Called when room that had to be waited for is there. */
+  granted(): void
+  /** Must close the connection. Its room is taken back. */
+  evicted(): void
+}
+
+interface Claim extends Room {
+  isGranted: boolean
+  readonly sizeBytes: number
+  readonly owner: RoomOwner
+}
+
+/** When a frame has waited so long for room, the connection that has held its own the longest is closed. */
+export const evictAfterMs = 20_000
+
+/**
+ * Limits the memory of the large frames in one direction. A frame gets all its room at once or none, so that half-read frames cannot
+ * block each other. Smaller frames may overtake one that does not fit yet.
+ */
+export class FrameBudget {
+  readonly #timers: Timers
+  /** Both with the oldest first. */
+  readonly #holding = new Set<Claim>()
+  readonly #waiting = new Set<Claim>()
+  #freeBytes: number
+  #watched: { readonly claim: Claim; readonly cancel: CancelTimer } | undefined
+
+  constructor(sizeBytes: number, timers: Timers) {
+    this.#freeBytes = sizeBytes
+    this.#timers = timers
+  }
+
+  /** `sizeBytes` must fit into the whole budget. Nothing is allocated here. */
+  claim(sizeBytes: number, owner: RoomOwner): Room {
+    const claim: Claim = { sizeBytes, owner, isGranted: false, release: () => this.#release(claim) }
+    if (!this.#grant(claim)) this.#waiting.add(claim)
+    this.#watchOldest()
+    return claim
+  }
+
+  #grant(claim: Claim): boolean {
+    if (claim.sizeBytes > this.#freeBytes) return false
+    this.#freeBytes -= claim.sizeBytes
+    this.#waiting.delete(claim)
+    this.#holding.add(claim)
+    claim.isGranted = true
+    return true
+  }
+
+  #release(claim: Claim): void {
+    this.#waiting.delete(claim)
+    if (this.#holding.delete(claim)) {
+      this.#freeBytes += claim.sizeBytes
+      for (const next of this.#waiting) if (this.#grant(next)) next.owner.granted()
+    }
+    this.#watchOldest()
+  }
+
+  #watchOldest(): void {
+    const [claim] = this.#waiting
+    if (claim === this.#watched?.claim) return
+    this.#watched?.cancel()
+    this.#watched = claim && { claim, cancel: this.#timers.after(evictAfterMs, () => this.#evict()) }
+  }
+
+  #evict(): void {
+    const [oldest] = this.#holding
+    this.#watched = undefined
+    oldest?.owner.evicted()
+    oldest?.release()
+  }
+}

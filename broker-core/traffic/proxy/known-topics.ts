@@ -1,0 +1,62 @@
+import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
+import { setNewest } from '../../kafka/base/newest-entries.ts'
+import type { Clock } from '../../kafka/env/clock.ts'
+import type { ResponseOf } from '../../kafka/protocol/api.ts'
+import type { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
+import type { Upstream } from './upstream.ts'
+
+export interface KnownTopic {
+  readonly partitions: number
+  readonly replicas: number
+}
+
+/** Beyond it, the topic that was seen longest ago is forgotten. */
+const topicsMax = 100_000
+const [askedEveryMs, askedAtOnceMax] = [1_000, 100]
+
+/** The topics in the Metadata that has passed the proxy. Newer versions of Produce and Fetch name a topic only by its id. */
+export class KnownTopics {
+  readonly shapes = new Map<string, KnownTopic>()
+  readonly #names = new Map<string, string>()
+  readonly #missing = new Set<string>()
+  readonly #upstream: Pick<Upstream, 'topics'>
+  readonly #clock: Clock
+  #askedMs = Number.NEGATIVE_INFINITY
+
+  constructor(upstream: Pick<Upstream, 'topics'>, clock: Clock) {
+    this.#upstream = upstream
+    this.#clock = clock
+  }
+
+  learn({ topics }: ResponseOf<typeof metadata>): void {
+    for (const { name, topicId, partitions, errorCode } of topics) {
+      if (name === null || errorCode !== 0) continue
+      if (topicId !== zeroUuid) setNewest(this.#names, topicId, name, topicsMax)
+      setNewest(
+        this.shapes,
+        name,
+        { partitions: partitions.length, replicas: partitions[0]?.replicaNodes.length ?? 1 },
+        topicsMax,
+      )
+    }
+  }
+
+  /** An id that is not known is asked for in the background: a client may have learnt it before the proxy started. */
+  readonly nameOf = (topicId: string): string | undefined => {
+    const name = this.#names.get(topicId)
+    if (name === undefined && topicId !== zeroUuid) this.#askFor(topicId)
+    return name
+  }
+
+  #askFor(topicId: string): void {
+    if (this.#missing.size < askedAtOnceMax) this.#missing.add(topicId)
+    if (this.#clock.monotonicMs() - this.#askedMs < askedEveryMs) return
+    this.#askedMs = this.#clock.monotonicMs()
+    const asked = [...this.#missing].map(id => ({ topicId: id, name: null }))
+    this.#missing.clear()
+    this.#upstream.topics(asked).then(
+      answer => answer && this.learn(answer),
+      () => undefined,
+    )
+  }
+}

@@ -1,0 +1,79 @@
+import { type Endpoint, type Listener, type Network, NetworkError, type Socket } from '../../kafka/env/network.ts'
+import { anyBroker, brokersMax } from './upstream.ts'
+
+const loopback = '127.0.0.1'
+/** After so many ports in a row that are in use, a broker gets any free one. */
+const portsTriedMax = 100
+
+interface PortOptions {
+  readonly network: Network
+  /** The first port; brokers get the free ones after it. With 0, all get any free port. */
+  readonly port: number
+  /** Addresses of the cluster. If the proxy took the port of a broker that is down, it would connect to itself. */
+  taken(): readonly Endpoint[]
+  accepted(socket: Socket, nodeId: number): void
+  opened(): void
+}
+
+/** The proxy's listeners, on loopback only: one for any broker, and one for each node id, which it keeps until the proxy ends. */
+export class LocalPorts {
+  readonly #options: PortOptions
+  readonly #listeners = new Map<number, Listener>()
+  /** Ports are opened one after the other, so that the same cluster gets the same ports at each start. */
+  #opening: Promise<unknown> = Promise.resolve()
+  #lastPort: number
+  #isClosed = false
+
+  constructor(options: PortOptions) {
+    this.#options = options
+    this.#lastPort = options.port
+  }
+
+  has(nodeId: number): boolean {
+    return this.#listeners.has(nodeId)
+  }
+
+  /** Only for brokers that have a port. */
+  readonly addressOf = (nodeId: number): Endpoint => ({ host: loopback, port: (this.#listeners.get(nodeId) as Listener).port })
+
+  /** The first is that for any broker. */
+  all(): (Endpoint & { readonly nodeId: number })[] {
+    return [...this.#listeners.keys()].map(nodeId => ({ nodeId, ...this.addressOf(nodeId) }))
+  }
+
+  /** Resolves when each of them has a port. */
+  async open(nodeIds: readonly number[]): Promise<void> {
+    const opened = this.#opening.then(async () => {
+      for (const nodeId of nodeIds.toSorted((one, other) => one - other))
+        if (!this.has(nodeId)) this.#listeners.set(nodeId, await this.#listenFor(nodeId))
+      this.#options.opened()
+    })
+    this.#opening = opened.catch(() => undefined)
+    await opened
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true
+    await this.#opening
+    await Promise.all([...this.#listeners.values()].map(listener => listener.close()))
+  }
+
+  async #listenFor(nodeId: number): Promise<Listener> {
+    const { network, port: firstPort } = this.#options
+    if (this.#isClosed) throw new Error('the proxy has ended')
+    if (this.#listeners.size > brokersMax) throw new Error(`the cluster has named more than ${brokersMax} brokers`)
+    const listen = (port: number) => network.listen({ host: loopback, port }, socket => this.#options.accepted(socket, nodeId))
+    if (nodeId === anyBroker || firstPort === 0) return await listen(firstPort)
+    for (let tried = 0; tried < portsTriedMax && this.#lastPort < 65_535; tried += 1) {
+      const port = ++this.#lastPort
+      if (this.#options.taken().some(it => it.port === port && isOwnHost(it.host))) continue
+      const listener = await listen(port).catch((error: unknown) => {
+        if (!(error instanceof NetworkError)) throw error
+      })
+      if (listener !== undefined) return listener
+    }
+    return await listen(0)
+  }
+}
+
+const isOwnHost = (host: string): boolean => /^(localhost|127\.0\.0\.1|0\.0\.0\.0|::1?)$/i.test(host)

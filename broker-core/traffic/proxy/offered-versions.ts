@@ -1,0 +1,39 @@
+import { getInt16 } from '../../kafka/base/bytes/big-endian.ts'
+import { errorCode } from '../../kafka/model/kafka-errors.ts'
+import { hasVersion, type ResponseOf } from '../../kafka/protocol/api.ts'
+import { decodeResponse, encodeResponse } from '../../kafka/protocol/frames.ts'
+import type { RequestHeader } from '../../kafka/protocol/headers.ts'
+import { apiVersions } from '../../kafka/protocol/messages/18-api-versions.ts'
+import { apisByKey } from '../../kafka/protocol/registry.ts'
+import { addressFields } from './addresses.ts'
+
+type Offer = ResponseOf<typeof apiVersions>['apiKeys'][number]
+
+const unsupported = errorCode('UNSUPPORTED_VERSION')
+/** After the correlation id, in every version. */
+const errorCodeAt = 4
+
+/**
+ * The broker's answer to ApiVersions, without the versions that the proxy would have to read and cannot. Lowest versions stay: older
+ * librdkafka compresses only if Produce is offered from version 0. Throws WireFormatError.
+ */
+export function offeredVersions({ apiVersion, correlationId }: RequestHeader, frame: Uint8Array, isReadOnly: boolean) {
+  const isRefused = getInt16(frame, errorCodeAt) === unsupported
+  const version = isRefused || !hasVersion(apiVersions, apiVersion) ? 0 : apiVersion
+  const response = isRefused || version === apiVersion ? decodeResponse(apiVersions, version, frame).body : tooNewForProxy
+  const apiKeys = response.apiKeys.flatMap(offer => lowered(offer, isReadOnly))
+  return encodeResponse(apiVersions, version, correlationId, { ...response, apiKeys })
+}
+
+const tooNewForProxy: ResponseOf<typeof apiVersions> = {
+  ...apiVersions.response.zero,
+  errorCode: unsupported,
+  apiKeys: [{ apiKey: apiVersions.key, minVersion: 0, maxVersion: apiVersions.versions[1] }],
+}
+
+/** On a read-only connection, the proxy has to read every request. */
+function lowered(offer: Offer, isReadOnly: boolean): Offer[] {
+  if (!isReadOnly && !addressFields.has(offer.apiKey) && offer.apiKey !== apiVersions.key) return [offer]
+  const maxVersion = Math.min(offer.maxVersion, apisByKey.get(offer.apiKey)?.versions[1] ?? -1)
+  return maxVersion < offer.minVersion ? [] : [{ ...offer, maxVersion }]
+}

@@ -1,0 +1,56 @@
+import { errorCode, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
+import type { RequestOf } from '../../kafka/protocol/api.ts'
+import { type DecodedRequest, encodeRequest } from '../../kafka/protocol/frames.ts'
+import type { RequestHeader } from '../../kafka/protocol/headers.ts'
+import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
+import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
+import { errorsOfApi } from '../faults/api-errors.ts'
+import { errorResponse } from '../faults/error-responses.ts'
+
+/**
+ * Names what is allowed, so that a new API is refused until somebody has looked at it. Joining a group and committing change the
+ * cluster. DescribeDelegationToken is missing because its answer lets a client sign in without the proxy.
+ */
+const readingApis: ReadonlySet<string> = new Set(
+  `ApiVersions SaslHandshake SaslAuthenticate Metadata FindCoordinator Fetch ListOffsets OffsetForLeaderEpoch OffsetFetch
+  ListGroups DescribeGroups ConsumerGroupDescribe ShareGroupDescribe StreamsGroupDescribe DescribeShareGroupOffsets
+  DescribeCluster DescribeQuorum DescribeTopicPartitions DescribeConfigs ListConfigResources DescribeLogDirs
+  ListPartitionReassignments DescribeAcls DescribeClientQuotas DescribeUserScramCredentials
+  DescribeProducers DescribeTransactions ListTransactions`.split(/\s+/),
+)
+
+/** False for everything that could not be read. */
+export function onlyReads(decoded: DecodedRequest): boolean {
+  if (decoded.kind !== 'request') return decoded.kind === 'unsupported-version' && decoded.api.name === 'ApiVersions'
+  if (decoded.api !== fetch) return readingApis.has(decoded.api.name)
+  // The Fetch of a follower moves the high watermark.
+  const { replicaId, replicaState } = decoded.body as RequestOf<typeof fetch>
+  return replicaId < 0 && replicaState.replicaId < 0
+}
+
+const notAllowed: readonly KafkaErrorName[] = [
+  'GROUP_AUTHORIZATION_FAILED',
+  'TOPIC_AUTHORIZATION_FAILED',
+  'CLUSTER_AUTHORIZATION_FAILED',
+  'TRANSACTIONAL_ID_AUTHORIZATION_FAILED',
+]
+
+/** What a broker answers to a user without the permission, so that the client gives up. Undefined if the connection must be closed. */
+export function refusalOf(decoded: DecodedRequest): unknown {
+  if (decoded.kind !== 'request' || decoded.api === fetch) return undefined
+  const { api, header, body } = decoded
+  const ofWhole = 'errorCode' in api.response.zero ? 'CLUSTER_AUTHORIZATION_FAILED' : undefined
+  const error = notAllowed.find(name => errorsOfApi(api.name).includes(name)) ?? ofWhole
+  return error && errorResponse(api, header.apiVersion, body, errorCode(error))
+}
+
+/** Older versions cannot say that no topic may be created. */
+const saysWhetherToCreateSince = 4
+
+/** The same Metadata request, except that it creates no topics. Its response has the returned version. */
+export function creatingNoTopics(header: RequestHeader, request: RequestOf<typeof metadata>) {
+  const version = Math.max(header.apiVersion, saysWhetherToCreateSince)
+  // In version 0, an empty list stands for all topics.
+  const topics = header.apiVersion === 0 && request.topics?.length === 0 ? null : request.topics
+  return { version, chunks: encodeRequest(metadata, version, header, { ...request, topics, allowAutoTopicCreation: false }) }
+}

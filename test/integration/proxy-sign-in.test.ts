@@ -1,0 +1,103 @@
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { mappedNetwork, parseAddressMapping } from '../../broker-core/kafka/env/address-mapping.ts'
+import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
+import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
+import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
+import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
+import { newAuthority, newServerCertificate } from '../../src-main/local-cluster/security/certificate-authority.ts'
+import { freePorts } from '../helpers/free-ports.ts'
+import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
+import { proxyTo, rawClient } from '../helpers/proxy-scene.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
+
+const env = steadyEnv()
+const alice = { mechanism: 'PLAIN', username: 'alice', password: 'alice-secret' } as const
+const jaas = 'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="alice-secret";'
+const at = (port: number) => [{ host: '127.0.0.1', port }]
+const sessionMs = 1_500
+
+let cluster: InProcessCluster
+let caPem: string
+let [plainPort, saslPort, tlsPort] = [0, 0, 0]
+
+beforeAll(async () => {
+  const authority = await newAuthority(Date.now())
+  const { keyPem, certificatePem } = await newServerCertificate(authority, ['broker.invalid'], Date.now())
+  const [controllerPort, ...others] = await freePorts(4)
+  ;[plainPort = 0, saslPort = 0, tlsPort = 0] = others
+  caPem = authority.certificatePem
+  const listeners = (tlsHost: string) =>
+    `PLAINTEXT://127.0.0.1:${plainPort},SASL://127.0.0.1:${saslPort},TLS://${tlsHost}:${tlsPort}`
+  cluster = await startCluster({
+    brokers: 1,
+    properties: {
+      'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
+      listeners: `${listeners('127.0.0.1')},CONTROLLER://127.0.0.1:${controllerPort}`,
+      'advertised.listeners': listeners('broker.invalid'),
+      'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL:SASL_PLAINTEXT,TLS:SASL_SSL,CONTROLLER:PLAINTEXT',
+      'sasl.enabled.mechanisms': 'PLAIN',
+      'listener.name.sasl.plain.sasl.jaas.config': jaas,
+      'listener.name.tls.plain.sasl.jaas.config': jaas,
+      'listener.name.tls.connections.max.reauth.ms': String(sessionMs),
+      'ssl.keystore.type': 'PEM',
+      'ssl.keystore.key': keyPem,
+      'ssl.keystore.certificate.chain': certificatePem,
+    },
+  })
+})
+afterAll(() => cluster?.close())
+
+it('does TLS with the advertised name, signs in, and renews that in the middle of traffic', async () => {
+  const network = mappedNetwork(env.network, [parseAddressMapping('broker.invalid=127.0.0.1')])
+  const bootstrap = [{ host: 'broker.invalid', port: tlsPort }]
+  const { portOf, notices } = await proxyTo(bootstrap, { tls: { caPem }, sasl: alice }, { ...env, network })
+  const client = await rawClient(portOf(1))
+  await client.call(metadata, 12)
+  for (const endMs = env.clock.monotonicMs() + 1.2 * sessionMs; env.clock.monotonicMs() < endMs; ) {
+    const answers = await Promise.all([1, 2, 3].map(() => client.call(metadata, 12)))
+    expect(answers.map(it => it.brokers[0]?.port)).toEqual([1, 2, 3].map(() => portOf(1)))
+  }
+  expect(errorName((await client.call(saslHandshake, 1, { mechanism: 'PLAIN' })).errorCode)).toBe('ILLEGAL_SASL_STATE')
+  expect(notices).toEqual([expect.stringContaining('it needs security.protocol=PLAINTEXT')])
+})
+
+it('does not start with a wrong password, or with a certificate for another name', async () => {
+  await expect(proxyTo(at(saslPort), { sasl: { ...alice, password: 'wrong' } })).rejects.toThrow(/password/i)
+  await expect(proxyTo(at(tlsPort), { tls: { caPem }, sasl: alice })).rejects.toThrow('broker.invalid')
+})
+
+it("passes a client's own sign-in on, in both versions of the handshake, and records no secret", async () => {
+  const { proxy, portOf, notices } = await proxyTo(at(saslPort))
+  expect(notices).toEqual([expect.stringContaining('each client must sign in itself')])
+  const traffic = proxy.traffic(-1)
+  traffic.recorded(1, null)
+
+  const modern = await openConnection(at(portOf(-1))[0]!, { clientId: 'new', requestTimeoutMs: 60_000, sasl: alice }, env)
+  expect((await modern.call(metadata, 12, metadata.request.zero)).brokers).toMatchObject([{ port: portOf(1) }])
+  modern.close()
+
+  const old = await rawClient(portOf(-1))
+  old.socket.cork()
+  old.send(saslHandshake, 0, { mechanism: 'PLAIN' })
+  old.sendFrame(Buffer.from('\0alice\0alice-secret'))
+  old.socket.uncork()
+  await Promise.all([old.next(), old.next()])
+  expect((await old.call(metadata, 1)).brokers).toMatchObject([{ port: portOf(1) }])
+
+  const { requests } = traffic.recorded(1, null)
+  const kept = JSON.stringify(requests, (_, value: unknown) =>
+    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value,
+  )
+  expect(requests.map(it => it.header?.apiKey)).toEqual([18, 17, 36, 3, 17, undefined, 3])
+  for (const secret of ['alice-secret', Buffer.from('alice-secret').toString('hex')]) expect(kept).not.toContain(secret)
+})
+
+it.each([
+  ['GSSAPI', false],
+  ['PLAIN', true],
+])('refuses bare tokens of %s where it could not tell them from requests (read-only: %s)', async (mechanism, isReadOnly) => {
+  const { portOf, notices } = await proxyTo(at(saslPort), { isReadOnly: () => isReadOnly })
+  const answer = await (await rawClient(portOf(-1))).call(saslHandshake, 0, { mechanism })
+  expect(errorName(answer.errorCode)).toBe('UNSUPPORTED_SASL_MECHANISM')
+  expect(notices.at(-1)).toContain('let the client use version 1')
+})
