@@ -1,10 +1,15 @@
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
+import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { isShopGroup } from './shop-names.ts'
-import { shopGroups } from './shop-topics.ts'
+import { isQueueGroup, isShopGroup } from './shop-names.ts'
+import { shareLevel } from './shop-queue.ts'
+import { queueGroup, shopGroups } from './shop-topics.ts'
 
 const timeoutMs = 10_000
+/** The shop runs without its queue for users who may not use it. */
+const noSuchQueue: readonly string[] = ['GROUP_ID_NOT_FOUND', 'GROUP_AUTHORIZATION_FAILED']
 
 /** The existing groups that have the shop's names. */
 export interface GroupOwners {
@@ -19,15 +24,27 @@ export interface GroupOwners {
  */
 export async function groupOwners(client: KafkaClient, ownTopics: ReadonlySet<string>): Promise<GroupOwners> {
   const { groups } = await listGroups(client, { timeoutMs })
-  const states = new Map(groups.map(({ groupId, state }) => [groupId, state]))
+  const listed = new Map(groups.map(it => [it.groupId, it]))
   const owners = { ours: [] as string[], foreign: [] as string[] }
-  for (const groupId of new Set([...shopGroups, ...states.keys()].filter(isShopGroup))) {
-    const committed = (await committedOffsets(client, groupId, { timeoutMs })).filter(({ offset }) => offset >= 0)
-    if (committed.length === 0 && !states.has(groupId)) continue
-    const topics = committed.map(({ topic }) => topic)
-    owners[isForeign(states.get(groupId) ?? '', topics, ownTopics) ? 'foreign' : 'ours'].push(groupId)
+  for (const groupId of new Set([...shopGroups, queueGroup, ...listed.keys()].filter(isShopGroup))) {
+    const group = listed.get(groupId)
+    const isOfOtherType = group !== undefined && (group.type === 'share') !== isQueueGroup(groupId)
+    const topics = isOfOtherType ? [] : await topicsReadBy(client, groupId)
+    if (topics.length === 0 && group === undefined) continue
+    owners[isOfOtherType || isForeign(group?.state ?? '', topics, ownTopics) ? 'foreign' : 'ours'].push(groupId)
   }
   return owners
+}
+
+async function topicsReadBy(client: KafkaClient, groupId: string): Promise<string[]> {
+  if (!isQueueGroup(groupId))
+    return (await committedOffsets(client, groupId, { timeoutMs })).filter(it => it.offset >= 0).map(it => it.topic)
+  if ((await shareLevel(client)) === 0) return []
+  const offsets = await shareOffsets(client, groupId, { timeoutMs }).catch((error: unknown) => {
+    if (error instanceof KafkaClientError && noSuchQueue.includes(error.code)) return []
+    throw error
+  })
+  return offsets.map(it => it.topic)
 }
 
 /** An empty group without offsets can be used, because nothing would be lost. */

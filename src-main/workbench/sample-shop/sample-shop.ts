@@ -1,5 +1,5 @@
 import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
-import { createTopics, deleteTopics } from '../../../broker-core/client/admin/topics.ts'
+import { createTopics, deleteTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Failure } from '../../contract/failure.ts'
@@ -9,9 +9,10 @@ import { watched } from '../../base/watch.ts'
 import type { Watched } from '../../base/watch.ts'
 import { groupOwners } from './group-owners.ts'
 import { paymentSchemas } from './payment-avro.ts'
-import { isShopTopic, shopNames } from './shop-names.ts'
+import { freeName, isQueueGroup, isShopTopic, shopNames } from './shop-names.ts'
 import type { ShopNames } from './shop-names.ts'
-import { shopGroups, shopTopicNames, shopTopics } from './shop-topics.ts'
+import { configureQueue, shareLevel, type ShopQueue } from './shop-queue.ts'
+import { deadLettersOf, queueGroup, shopGroups, shopTopicNames, shopTopics } from './shop-topics.ts'
 import { openTraffic } from './shop-traffic.ts'
 import type { Traffic } from './shop-traffic.ts'
 
@@ -105,10 +106,10 @@ export function sampleShop(sources: ShopSources): SampleShop {
       change({ ...closed, state: 'starting', ordersPerSecond, topics: shopTopicNames, groups: shopGroups })
       try {
         const client = sources.client()
-        const names = await createShopTopics(client, sources.memory)
-        change({ topics: names.topics, groups: names.groups })
+        const { names, queue, content } = await setUpShop(client, sources.memory)
+        change(content)
         const schemaId = registeredId(sources.schemas, names)
-        traffic = openTraffic({ ...sources, names, schemaId }, { rate: () => view.value.ordersPerSecond, change })
+        traffic = openTraffic({ ...sources, names, queue, schemaId }, { rate: () => view.value.ordersPerSecond, change })
         change({ state: 'running', startedAtMs: sources.nowMs() })
       } catch (error) {
         change({ ...closed, ...(await restOf()), failure: toFailure(error) })
@@ -145,28 +146,35 @@ export function sampleShop(sources: ShopSources): SampleShop {
   }
 }
 
-async function createShopTopics(client: KafkaClient, memory: ShopMemory): Promise<ShopNames> {
+async function setUpShop(client: KafkaClient, memory: ShopMemory) {
   const { topics, brokers } = await client.refresh(null, { timeoutMs: 10_000 })
   const ours = memory.read()
   const { foreign } = await groupOwners(client, ownTopics(topics, ours))
-  const names = shopNames({
-    topic: name => topics.has(name) && topics.get(name)?.topicId !== ours[name],
-    group: name => foreign.includes(name),
-  })
-  const absent = shopTopics.map(topic => ({ ...topic, name: names.topic(topic.name) })).filter(topic => !topics.has(topic.name))
+  const isTaken = {
+    topic: (name: string) => topics.has(name) && topics.get(name)?.topicId !== ours[name],
+    group: (name: string) => foreign.includes(name),
+  }
+  const names = shopNames(isTaken)
+  const level = await shareLevel(client)
+  const group = freeName(queueGroup, name => isTaken.group(name) || isTaken.topic(deadLettersOf(name).name))
+  const deadLetters = level >= 2 ? [deadLettersOf(group)] : []
+  const wanted = [...shopTopics.map(topic => ({ ...topic, name: names.topic(topic.name) })), ...deadLetters]
   const replicationFactor = Math.min(3, brokers.size)
-  if (absent.length === 0) return names
-  const created = await createTopics(
-    client,
-    absent.map(topic => ({ ...topic, replicationFactor })),
-    { timeoutMs: 20_000 },
-  )
-  const kept = { ...ours }
+  const absent = wanted.filter(topic => !topics.has(topic.name)).map(topic => ({ ...topic, replicationFactor }))
+  if (absent.length > 0) await createShopTopics(client, absent, memory)
+  const queue: ShopQueue = { group, deadLetterTopic: deadLetters[0]?.name }
+  const hasQueue = level >= 1 && (await configureQueue(client, queue, 'set'))
+  const content: ShopContent = { topics: wanted.map(it => it.name), groups: hasQueue ? [...names.groups, group] : names.groups }
+  return { names, content, queue: hasQueue ? queue : undefined }
+}
+
+async function createShopTopics(client: KafkaClient, topics: readonly TopicToCreate[], memory: ShopMemory): Promise<void> {
+  const created = await createTopics(client, topics, { timeoutMs: 20_000 })
+  const kept = { ...memory.read() }
   for (const topic of created) if (topic.error === 'NONE') kept[topic.name] = topic.topicId
   memory.write(kept)
   const failed = created.find(topic => topic.error !== 'NONE')
   if (failed !== undefined) throw brokerRefusal(failed.error, failed.message, { topic: failed.name })
-  return names
 }
 
 const ownTopics = (topics: ReadonlyMap<string, TopicMetadata>, ours: Readonly<Record<string, string>>): ReadonlySet<string> =>
@@ -191,6 +199,8 @@ async function removeShop({ client: clientOf, memory, schemas }: ShopSources): P
   if (topics.length === 0) return
   // Groups first, because deleting them while their topics exist removes everything.
   await deleteGroups(client, groups, { timeoutMs: 10_000 })
+  for (const group of groups.filter(isQueueGroup))
+    await configureQueue(client, { group, deadLetterTopic: topics.find(name => name === deadLettersOf(group).name) }, 'remove')
   await deleteTopics(client, topics, { timeoutMs: 20_000 })
   const payments = topics.find(name => isShopTopic(name, 'payments'))
   // The registry may have been switched off since.

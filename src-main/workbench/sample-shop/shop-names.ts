@@ -1,4 +1,4 @@
-import { shopGroups, shopTopicNames } from './shop-topics.ts'
+import { queueGroup, shopGroups, shopTopicNames } from './shop-topics.ts'
 
 /** The names of the shop's topics and groups in one cluster. */
 export interface ShopNames {
@@ -21,7 +21,7 @@ export function shopNames(isTaken: { topic(name: string): boolean; group(name: s
   }
 }
 
-function freeName(defaultName: string, isTaken: (name: string) => boolean): string {
+export function freeName(defaultName: string, isTaken: (name: string) => boolean): string {
   let name = defaultName
   while (isTaken(name)) name = `shop-${name}`
   return name
@@ -33,4 +33,6 @@ const withoutPrefix = (name: string): string => name.replace(/^(shop-)+/, '')
 export const isShopTopic = (topic: string, defaultName: string): boolean => withoutPrefix(topic) === defaultName
 
 /** Whether a group may belong to a shop, with or without prefix. */
-export const isShopGroup = (groupId: string): boolean => shopGroups.some(name => name === withoutPrefix(groupId))
+export const isShopGroup = (groupId: string): boolean => isQueueGroup(groupId) || shopGroups.includes(withoutPrefix(groupId))
+
+export const isQueueGroup = (groupId: string): boolean => withoutPrefix(groupId) === queueGroup

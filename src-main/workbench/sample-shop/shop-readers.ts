@@ -7,7 +7,8 @@ import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import { closeQuietly } from '../../base/close-quietly.ts'
 import type { ShopNames } from './shop-names.ts'
 import { newPace } from './shop-pace.ts'
-import { topicsOfGroups } from './shop-topics.ts'
+import { labelWorker, type ShopQueue } from './shop-queue.ts'
+import { queueTopic, topicsOfGroups } from './shop-topics.ts'
 
 /**
  * The group `fulfilment` keeps up with two members. Now and then one of them is away, as in a deployment, and the other reads
@@ -27,6 +28,7 @@ export interface ReaderSources {
   /** Creates a separate client with this client id. */
   readonly serviceClient: (clientId: string) => KafkaClient
   readonly names: ShopNames
+  readonly queue: ShopQueue | undefined
   readonly ordersPerSecond: () => number
   readonly failed: (error: unknown) => void
 }
@@ -55,6 +57,7 @@ export function shopReaders(sources: ReaderSources): ShopReaders {
     member('dashboards-1', 'dashboards', unlimited),
     member('shipping-mail-1', 'shipping-mail', unlimited),
   ]
+  const workers = labelWorkers(sources)
   const startMs = performance.now()
   let isAlone = false
   const perSecond = () => sources.ordersPerSecond() * (isAlone ? aloneShare : togetherShare / 2)
@@ -74,9 +77,16 @@ export function shopReaders(sources: ReaderSources): ShopReaders {
   return {
     async stop(mode) {
       await watch.stop()
-      await Promise.all([...steady, first, second].map(it => it?.leave(mode)))
+      const members = [...steady, first, second]
+      await Promise.all([...members.map(it => it?.leave(mode)), ...workers.map(it => it.leave(leaveWithinMs[mode]))])
     },
   }
+}
+
+function labelWorkers({ failed, names, ordersPerSecond, queue, serviceClient }: ReaderSources) {
+  if (queue === undefined) return []
+  const work = { groupId: queue.group, topic: names.topic(queueTopic), ordersPerSecond, failed }
+  return [1, 2, 3, 4].map(number => labelWorker({ ...work, client: serviceClient(`labels-${number}`) }))
 }
 
 /** Repeats an action. Each run starts after the previous one has ended. */

@@ -108,6 +108,20 @@ function shipment(order: string, about: { nowMs: number; fraction: NextFraction 
   }
 }
 
+const noWeight = '"weightGrams":-1'
+
+/** A shipment whose scales have failed. No worker can print its label. */
+export const unprintableShipment = (order: string, nowMs: number): ShopRecord => ({
+  topic: 'shipments',
+  key: utf8(order),
+  value: utf8(`{"order":"${order}","parcel":null,${noWeight},"state":"NOT_WEIGHED"}`),
+  headers: [],
+  timestamp: nowMs,
+})
+
+export const isUnprintable = (value: Uint8Array | null): boolean =>
+  value !== null && Buffer.from(value.buffer, value.byteOffset, value.length).includes(noWeight)
+
 /** For a compacted topic, in which the last record of a customer counts. Now and then a customer is deleted with a tombstone. */
 function profile(it: {
   customer: string

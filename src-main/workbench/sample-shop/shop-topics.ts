@@ -29,4 +29,15 @@ export const topicsOfGroups = {
   'shipping-mail': ['shipments'],
 } as const
 
+/** The share group, which the shop has only on clusters with share groups. */
+export const queueGroup = 'parcel-labels'
+export const queueTopic = 'shipments'
+
+/** Brokers take only topics with this prefix for dead letters, unless they are told otherwise. */
+export const deadLettersOf = (group: string): Omit<TopicToCreate, 'replicationFactor'> => ({
+  name: `dlq.${group}`,
+  partitions: 1,
+  configs: { ...smallSegments, 'errors.deadletterqueue.group.enable': 'true' },
+})
+
 export const shopGroups: readonly string[] = Object.keys(topicsOfGroups)

@@ -8,13 +8,15 @@ import type { ShopNames } from './shop-names.ts'
 import { shopReaders } from './shop-readers.ts'
 import type { ShopReaders } from './shop-readers.ts'
 import { seededRandom } from '../../base/random.ts'
-import { shopEvents } from './shop-records.ts'
+import type { ShopQueue } from './shop-queue.ts'
+import { shopEvents, unprintableShipment } from './shop-records.ts'
 import type { Payment } from './shop-records.ts'
 import { shopWriters } from './shop-writers.ts'
 import type { ShopWriters } from './shop-writers.ts'
 
 const stepMs = 100
 const publishEveryMs = 500
+const unprintableEveryMs = 300_000
 /** The number of records in flight. Beyond it, the shop waits for the cluster instead of filling the memory. */
 const inFlightMax = 20_000
 
@@ -26,6 +28,7 @@ export interface Traffic {
 interface TrafficSources {
   readonly serviceClient: (clientId: string) => KafkaClient
   readonly names: ShopNames
+  readonly queue: ShopQueue | undefined
   readonly schemaId: Promise<number | undefined>
   readonly nowMs: () => number
 }
@@ -37,7 +40,7 @@ interface TrafficControl {
 
 /** Starts the shop's producers and consumers. */
 export function openTraffic(sources: TrafficSources, control: TrafficControl): Traffic {
-  const { nowMs, serviceClient, names, schemaId } = sources
+  const { nowMs, serviceClient, names, queue, schemaId } = sources
   const writers = shopWriters(serviceClient, names, control.rate)
   const counts = { produced: 0, inFlight: 0, failure: undefined as unknown }
   const paymentClient = serviceClient('payment-service')
@@ -63,7 +66,10 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): T
   const failed = (error: unknown) => {
     counts.failure = error
   }
-  const join = () => shopReaders({ serviceClient, names, ordersPerSecond: control.rate, failed })
+  // Without dead letters it would be lost, which is a problem and no demonstration.
+  const poison = () => writers.send(unprintableShipment(`R-${Math.floor(nowMs() / 1_000) % 1_000_000}`, nowMs())).catch(failed)
+  if (queue?.deadLetterTopic !== undefined) timers.push(setInterval(() => void poison(), unprintableEveryMs))
+  const join = () => shopReaders({ serviceClient, names, queue, ordersPerSecond: control.rate, failed })
   let readers: ShopReaders | undefined = join()
   return {
     async read(isReading) {

@@ -1,0 +1,98 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { describeFeatures } from '../../../broker-core/client/admin/cluster.ts'
+import { alterConfigs, type ConfigChange } from '../../../broker-core/client/admin/configs.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { ShareRecord } from '../../../broker-core/client/share/acquired-records.ts'
+import { ShareConsumer, type SharedRecords } from '../../../broker-core/client/share/share-consumer.ts'
+import { shareFetch } from '../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
+import { closeQuietly } from '../../base/close-quietly.ts'
+import { isUnprintable } from './shop-records.ts'
+
+/** The share group of the shop in one cluster. */
+export interface ShopQueue {
+  readonly group: string
+  /** Undefined if the cluster has no dead letters. */
+  readonly deadLetterTopic: string | undefined
+}
+
+const timeoutMs = 10_000
+
+/** The level of `share.version`: 1 has share groups, 2 their dead letters. */
+export async function shareLevel(client: KafkaClient): Promise<number> {
+  const { apis, finalized } = await describeFeatures(client, { to: 'any' }, { timeoutMs })
+  return apis.some(it => it.key === shareFetch.key) ? (finalized.get('share.version') ?? 0) : 0
+}
+
+const settingsOf = (deadLetterTopic: string | undefined): Record<string, string> => ({
+  'share.auto.offset.reset': 'earliest',
+  ...(deadLetterTopic === undefined
+    ? {}
+    : { 'errors.deadletterqueue.topic.name': deadLetterTopic, 'errors.deadletterqueue.copy.record.enable': 'true' }),
+})
+
+/** Sets or removes the settings of the group, which outlive it. False if the cluster refuses that. */
+export async function configureQueue(client: KafkaClient, queue: ShopQueue, operation: 'set' | 'remove'): Promise<boolean> {
+  const changes = Object.entries(settingsOf(queue.deadLetterTopic)).map(
+    ([name, value]): ConfigChange => ({ name, operation, value: operation === 'set' ? value : null }),
+  )
+  const outcome = await alterConfigs(client, { type: 'group', name: queue.group }, changes, { timeoutMs }).catch(() => undefined)
+  return outcome?.error === 'NONE'
+}
+
+interface WorkerOptions {
+  readonly client: KafkaClient
+  readonly groupId: string
+  readonly topic: string
+  readonly ordersPerSecond: () => number
+  readonly failed: (error: unknown) => void
+}
+
+/** The printer jams at the first attempt for one in this many labels. */
+const jamEvery = 40
+/** Long enough to watch a record come back. */
+const failingMs = 4_000
+const [labelMaxMs, pollMaxMs, rejoinAfterMs] = [300, 2_000, 5_000]
+const fetching = { waitMs: 500, bytesMin: 1, bytesMax: 1_048_576, recordsMax: 200, isStrict: false, acknowledged: () => {} }
+
+/** One member of the share group, which prints a label for each shipment. */
+export function labelWorker(options: WorkerOptions): { leave(withinMs: number): Promise<void> } {
+  const { client, failed, groupId, topic } = options
+  const leaving = new AbortController()
+  const { signal } = leaving
+  const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined)
+
+  async function print(consumer: ShareConsumer, fetched: readonly SharedRecords[]): Promise<void> {
+    const jobs = fetched.flatMap(some => some.records.map(record => ({ some, record, isFailing: isUnprintable(record.value) })))
+    // The busier the shop, the faster its printers, so that they always have work and always keep up.
+    await pause(Math.min(pollMaxMs, jobs.length * Math.min(labelMaxMs, 5_000 / options.ordersPerSecond())))
+    for (const { some, record } of jobs.filter(it => !it.isFailing)) some.acknowledge(record, jams(record) ? 'release' : 'accept')
+    await consumer.commit()
+    const failing = jobs.filter(it => it.isFailing)
+    if (failing.length > 0) await pause(failingMs)
+    for (const { some, record } of failing) some.acknowledge(record, 'release')
+  }
+
+  async function work(): Promise<void> {
+    while (!signal.aborted) {
+      const consumer = new ShareConsumer(client, { groupId, topics: [topic], rackId: null, ...fetching })
+      try {
+        while (!signal.aborted) await print(consumer, await consumer.poll(1_000, signal))
+      } catch (error) {
+        if (!signal.aborted) failed(error)
+      }
+      await consumer.close().catch(() => undefined)
+      await pause(rejoinAfterMs)
+    }
+  }
+  const working = work()
+
+  return {
+    async leave(withinMs) {
+      leaving.abort()
+      await Promise.race([working, sleep(withinMs, undefined, { ref: false })])
+      await closeQuietly(client)
+    },
+  }
+}
+
+const jams = ({ offset, deliveryCount }: ShareRecord): boolean => deliveryCount === 1 && offset % jamEvery === jamEvery - 1
