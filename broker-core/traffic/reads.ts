@@ -3,10 +3,11 @@ import { errorCode } from '../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
 import { fetch } from '../kafka/protocol/messages/01-fetch.ts'
 import { listOffsets } from '../kafka/protocol/messages/02-list-offsets.ts'
+import { shareFetch } from '../kafka/protocol/messages/78-share-fetch.ts'
 import type { Client } from './clients.ts'
 import { type Codecs, namesOf } from './delivered-batches.ts'
 import { type Exchange, type TopicNames, topicOf, watch, type Watch } from './exchange.ts'
-import { FactTable } from './fact-table.ts'
+import { FactTable, shortened } from './fact-table.ts'
 import {
   delivered,
   leaveSession,
@@ -38,6 +39,8 @@ const countNames = [
 export interface ReadFacts {
   readonly client: string
   readonly topic: string
+  /** Set for what it has acquired as a member of this share group. Then it has no positions, and `offsets` counts deliveries of records. */
+  readonly shareGroup?: string
   readonly isReadCommitted: boolean
   readonly maxWaitMs: number
   readonly minBytes: number
@@ -52,6 +55,7 @@ export interface ReadFacts {
 interface ReadRow {
   readonly client: Client
   readonly topic: string
+  readonly shareGroup?: string
   isReadCommitted: boolean
   maxWaitMs: number
   minBytes: number
@@ -73,6 +77,7 @@ export class Reads {
   readonly table = new FactTable<ReadRow>(positionsMax, row => rowWeight + row.positions.size)
   readonly watches: readonly Watch[] = [
     watch(fetch, { requested: exchange => this.#asked(exchange), answered: (...seen) => this.#answered(...seen) }),
+    watch(shareFetch, { answered: (...seen) => this.#acquired(...seen) }),
     watch(listOffsets, { answered: exchange => this.#listed(exchange) }),
   ]
   readonly #names: TopicNames
@@ -142,6 +147,31 @@ export class Reads {
     }
     if (isEmpty) client.fetchedNothing(connection, nowMs)
     connection.lastFetchMs = nowMs
+  }
+
+  #acquired(
+    { client, request }: Exchange<typeof shareFetch>,
+    response: ResponseOf<typeof shareFetch> | undefined,
+    nowMs: number,
+  ): void {
+    for (const { topicId, partitions } of response?.responses ?? []) {
+      const topic = this.#names(topicId)
+      const ranges = partitions.flatMap(it => it.acquiredRecords)
+      if (topic === undefined || ranges.length === 0) continue
+      const shareGroup = shortened(request.groupId ?? '')
+      const key = `${client.id} ${topic} ${shareGroup}`
+      const row = this.table.get(key) ?? this.table.add(key, { ...newRow(client, topic, nowMs), shareGroup })
+      row.lastMs = nowMs
+      row.tallies.deliveries.add(nowMs)
+      row.tallies.offsets.add(
+        nowMs,
+        ranges.reduce((sum, it) => sum + it.lastOffset - it.firstOffset + 1, 0),
+      )
+      row.tallies.bytes.add(
+        nowMs,
+        partitions.reduce((sum, it) => sum + (it.records?.sizeBytes ?? 0), 0),
+      )
+    }
   }
 
   #listed({ client, request }: Exchange<typeof listOffsets>): void {

@@ -63,7 +63,7 @@ export function mergedFacts(all: readonly TrafficFacts[], nowMs: number): Traffi
     grownTopics: [...new Set(rows(it => it.grownTopics))],
     reads: merged(
       rows(it => it.reads),
-      it => `${it.topic} ${it.client}`,
+      it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`,
       bothReads,
     ),
     members: merged(

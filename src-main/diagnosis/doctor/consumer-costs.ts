@@ -81,7 +81,7 @@ export const busyFetches: Check = ({ clientOf, traffic }) =>
   traffic.reads.flatMap(read => {
     const client = clientOf(read)
     const { emptyFetches, emptyFetchSeconds } = client.counts
-    const isImpatient = read.maxWaitMs <= 20 || read.minBytes <= 0
+    const isImpatient = read.shareGroup === undefined && (read.maxWaitMs <= 20 || read.minBytes <= 0)
     const isBusy = emptyFetches.seconds >= 3 && emptyFetches.total >= emptyFetchSeconds.total * emptyFetchesPerSecondMin
     if (!isImpatient || !isBusy || isTool(client)) return []
     const now = perActiveSecond(emptyFetches)

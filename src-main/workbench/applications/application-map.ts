@@ -52,7 +52,7 @@ interface Seen extends SeenTraffic {
 /** A client belongs to a group if it is a member, or commits for it as a reader or in a transaction. A reset of offsets is neither. */
 function groupsOfClients({ all, recent }: SeenTraffic, readings: readonly GroupReading[]): GroupsOfClients {
   const committed = groupedBy(readings, it => it.group)
-  const readers = new Set(all.reads.map(it => it.client))
+  const readers = new Set(all.reads.filter(it => it.shareGroup === undefined).map(it => it.client))
   const groupsOf = new Map<string, Map<string, Set<string>>>()
   const add = (client: string, group: string, topics: readonly string[]) => {
     const groups = groupsOf.get(client) ?? new Map<string, Set<string>>()
@@ -63,6 +63,7 @@ function groupsOfClients({ all, recent }: SeenTraffic, readings: readonly GroupR
     if ((protocolType ?? 'consumer') !== 'consumer') continue
     add(client, groupId, topics ?? assigned?.map(it => it.topic) ?? committedTopics(groupId))
   }
+  for (const { client, topic, shareGroup } of recent.reads) if (shareGroup !== undefined) add(client, shareGroup, [topic])
   for (const { client, groupId, isTransactional, memberId } of recent.commits) {
     const isReading = isTransactional || (memberId === '' && readers.has(client))
     if (isReading && committed.has(groupId)) add(client, groupId, committedTopics(groupId))
@@ -74,12 +75,13 @@ function groupsOfClients({ all, recent }: SeenTraffic, readings: readonly GroupR
 function addReads(map: UseList, { recent, clients, groupsOf }: Seen): void {
   const fetched = new Map<Use, number>()
   const shared = new Set<Use>()
-  for (const { client: key, topic, counts, positions } of recent.reads) {
+  for (const { client: key, topic, counts, positions, shareGroup } of recent.reads) {
     // A consumer that has left its group, or the topic, may keep its connections.
-    if (positions.every(({ askedMs }) => recent.asOfMs - askedMs >= recentMs)) continue
+    if (shareGroup === undefined && positions.every(({ askedMs }) => recent.asOfMs - askedMs >= recentMs)) continue
     const client = clients.get(key)
     if (client === undefined || isOurOwn(client)) continue
-    const groups = [...(groupsOf.get(key) ?? [])].filter(([, topics]) => topics.has(topic)).map(([group]) => map.group(group))
+    const joined = [...(groupsOf.get(key) ?? [])].filter(([, topics]) => topics.has(topic)).map(([group]) => group)
+    const groups = (shareGroup === undefined ? joined : [shareGroup]).map(group => map.group(group))
     for (const application of groups.length === 0 ? [map.client(client)] : groups) {
       const use = map.use(application, 'reads', topic)
       fetched.set(use, (fetched.get(use) ?? 0) + perRecentSecond(counts.offsets, recent.asOfMs))

@@ -36,7 +36,12 @@ function Took({ request: { api, tookMs, workMs } }: { readonly request: WireRequ
       <span aria-hidden>
         <span style={{ width: `${share * 100}%` }}>
           <i style={{ flexGrow: workMs * 1_000 }} />
-          {tookMs > workMs && <i data-waits={api === 'Fetch' ? 'records' : ''} style={{ flexGrow: (tookMs - workMs) * 1_000 }} />}
+          {tookMs > workMs && (
+            <i
+              data-waits={api === 'Fetch' || api === 'ShareFetch' ? 'records' : ''}
+              style={{ flexGrow: (tookMs - workMs) * 1_000 }}
+            />
+          )}
         </span>
       </span>
       {formatTook(tookMs)}

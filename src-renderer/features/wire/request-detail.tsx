@@ -35,7 +35,8 @@ export function RequestDetail({ connection, request, onClose }: RequestDetailPro
         <i /> {formatTook(workMs)} {words.work}
         {tookMs > workMs && (
           <>
-            <i data-waits={api === 'Fetch' ? 'records' : ''} /> {formatTook(tookMs - workMs)} {words.waiting}
+            <i data-waits={api === 'Fetch' || api === 'ShareFetch' ? 'records' : ''} /> {formatTook(tookMs - workMs)}{' '}
+            {words.waiting}
           </>
         )}
         {error !== null && <b className="bad">{error}</b>}
