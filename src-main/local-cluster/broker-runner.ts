@@ -2,6 +2,7 @@ import type { ContinuedOffset, RecoveryProgress } from '../../broker-core/broker
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../../broker-core/broker/storage/requested-maintenance.ts'
+import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import type { TrafficQuestion } from '../../broker-core/traffic/traffic.ts'
 
 /** A started broker as the host sees it. It runs in its own thread or, in tests, in the current one. */
@@ -31,6 +32,8 @@ export interface BrokerHandle {
   continueOffsets(offsets: readonly ContinuedOffset[]): Promise<void>
   /** Undefined while it starts. Rejects if the broker ends before it answers. */
   askTraffic(question: TrafficQuestion): Promise<unknown>
+  /** See RunningBroker. Rejects if the broker ends before it answers. */
+  recordsInFlight(question: InFlightQuestion): Promise<readonly PartitionInFlight[]>
 }
 
 export interface MaintenanceRequest {

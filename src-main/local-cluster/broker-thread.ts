@@ -3,6 +3,7 @@ import { Worker } from 'node:worker_threads'
 import type { ContinuedOffset } from '../../broker-core/broker/cluster/broker.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
+import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import type { TrafficQuestion } from '../../broker-core/traffic/traffic.ts'
 import { deferred } from '../base/deferred.ts'
 import { postponeForcedExit } from '../base/process-end.ts'
@@ -83,7 +84,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
   const send = (message: ToBrokerThread) => worker.postMessage(message)
   const pings = pinger(send)
   const requests = requestsOf(send)
-  const { changes, continuations, maintenance, permissions, releases, traffic } = requests
+  const { changes, continuations, inFlight, maintenance, permissions, releases, traffic } = requests
   let failure: string | undefined
   let isEndRequested = false
   const ready = deferred<void>()
@@ -98,6 +99,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
     else if (message.kind === 'pong') pings.answered(message.id)
     else if (message.kind === 'maintained') maintenance.answered(message.id, message.result)
     else if (message.kind === 'traffic') traffic.answered(message.id, message.answer)
+    else if (message.kind === 'in-flight') inFlight.answered(message.id, message.partitions)
     else if (message.kind === 'released') releases.answered(message.id, message.transactionalIds)
     else if (message.kind === 'offsets-continued') continuations.answered(message.id, undefined)
     else if (message.kind === 'permissions') permissions.answered(message.id, message.report)
@@ -134,6 +136,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
     continueOffsets: continuations.ask,
     permissions: permissions.ask,
     askTraffic: traffic.ask,
+    recordsInFlight: inFlight.ask,
     async changeSecurity(change) {
       const problem = await changes.ask(change)
       if (problem !== undefined) throw new Error(problem)
@@ -165,7 +168,10 @@ function requestsOf(send: (message: ToBrokerThread) => void) {
     send({ kind: 'change-security', id, change }),
   )
   const traffic = threadRequests<TrafficQuestion, unknown>((id, question) => send({ kind: 'traffic', id, question }))
-  return { changes, continuations, maintenance, permissions, releases, traffic }
+  const inFlight = threadRequests<InFlightQuestion, readonly PartitionInFlight[]>((id, question) =>
+    send({ kind: 'in-flight', id, question }),
+  )
+  return { changes, continuations, inFlight, maintenance, permissions, releases, traffic }
 }
 
 /** Terminates a thread that makes no progress in closing its logs for `withinMs`. */

@@ -51,6 +51,8 @@ port.on('message', (message: ToBrokerThread) => {
     send({ kind: 'traffic', id: message.id, answer: broker && answerOf(broker.traffic, message.question) })
   else if (message.kind === 'start') void start(message.properties, message.announcesLevels)
   else if (message.kind === 'levels-noted') announcements.answered(message.id, message.problem)
+  else if (message.kind === 'in-flight')
+    send({ kind: 'in-flight', id: message.id, partitions: broker?.recordsInFlight(message.question) ?? [] })
   else void stop(message.handsOver)
 })
 

@@ -1,3 +1,4 @@
+import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import { recentMs, type Scope } from '../../broker-core/traffic/tally.ts'
 import { mergedFacts, type TrafficFacts } from '../../broker-core/traffic/traffic-facts.ts'
 import type { TrafficAnswer, TrafficQuestion, TrafficQuestions } from '../../broker-core/traffic/traffic.ts'
@@ -15,9 +16,13 @@ export interface HostTraffic {
   forget(): Promise<void>
   /** The answers of the brokers that run, by their id. One that does not answer in time is left out. */
   ask<Name extends keyof TrafficQuestions>(question: TrafficQuestion<Name>): Promise<ReadonlyMap<number, TrafficAnswer<Name>>>
+  /** The share partitions of the brokers that run. Those of a broker that does not answer in time are left out. */
+  inFlight(question: InFlightQuestion): Promise<readonly PartitionInFlight[]>
 }
 
 const answerWithinMs = 5_000
+/** Pages ask every second, and the other brokers' partitions must not wait for one that hangs. */
+const inFlightWithinMs = 1_500
 /** A broker that hangs must still end soon. */
 const lastAnswerWithinMs = 1_000
 /** Runs of brokers whose facts are kept after their end, and their rows together. The oldest is forgotten first; the newest always stays. */
@@ -82,6 +87,15 @@ class BrokersTraffic implements HostTraffic {
     return facts
   }
 
+  async inFlight(question: InFlightQuestion): Promise<readonly PartitionInFlight[]> {
+    const answers = await Promise.all(
+      [...this.#running.values()].map(it => inTime(it.recordsInFlight(question), inFlightWithinMs)),
+    )
+    // A broker that has not heard of its successor still answers as the leader. The start offset never goes back, so the later one wins.
+    const all = answers.flatMap(it => it ?? []).sort((one, other) => one.startOffset - other.startOffset)
+    return [...new Map(all.map(it => [`${it.topic} ${it.partition} ${it.groupId}`, it])).values()]
+  }
+
   expire(): void {
     this.#shared.clear()
   }
@@ -127,10 +141,13 @@ async function answerOf<Name extends keyof TrafficQuestions>(
   question: TrafficQuestion<Name>,
   withinMs: number,
 ): Promise<TrafficAnswer<Name> | undefined> {
+  return (await inTime(handle.askTraffic(question as TrafficQuestion), withinMs)) as TrafficAnswer<Name> | undefined
+}
+
+async function inTime<Answer>(answer: Promise<Answer>, withinMs: number): Promise<Answer | undefined> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<undefined>(resolve => (timer = setTimeout(() => resolve(undefined), withinMs)))
-  const answer = handle.askTraffic(question as TrafficQuestion).catch(() => undefined)
-  return (await Promise.race([answer, late]).finally(() => clearTimeout(timer))) as TrafficAnswer<Name> | undefined
+  return await Promise.race([answer.catch(() => undefined), late]).finally(() => clearTimeout(timer))
 }
 
 /** The connections end with their broker. That is not the members' doing, so they do not count as gone. */

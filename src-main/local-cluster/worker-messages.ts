@@ -2,6 +2,7 @@ import type { ContinuedOffset, RecoveryProgress } from '../../broker-core/broker
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
+import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import type { TrafficQuestion } from '../../broker-core/traffic/traffic.ts'
 import type { BrokerEvent, MaintenanceRequest } from './broker-runner.ts'
 
@@ -28,6 +29,8 @@ export type ToBrokerThread =
   | { readonly kind: 'continue-offsets'; readonly id: number; readonly offsets: readonly ContinuedOffset[] }
   /** Answered with `traffic`. */
   | { readonly kind: 'traffic'; readonly id: number; readonly question: TrafficQuestion }
+  /** Answered with `in-flight`. */
+  | { readonly kind: 'in-flight'; readonly id: number; readonly question: InFlightQuestion }
   /** Answered with `released`. */
   | { readonly kind: 'release-lost-clients'; readonly id: number }
 
@@ -43,6 +46,7 @@ export type FromBrokerThread =
   | { readonly kind: 'security-changed'; readonly id: number; readonly problem: string | undefined }
   | { readonly kind: 'offsets-continued'; readonly id: number }
   | { readonly kind: 'traffic'; readonly id: number; readonly answer: unknown }
+  | { readonly kind: 'in-flight'; readonly id: number; readonly partitions: readonly PartitionInFlight[] }
   | { readonly kind: 'released'; readonly id: number; readonly transactionalIds: readonly string[] }
   | { readonly kind: 'event'; readonly event: BrokerEvent }
   /** The last message: the broker could not start, or it failed. The thread ends. */

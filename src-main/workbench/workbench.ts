@@ -124,7 +124,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     }),
     ...ownClusterHandlers(options, { clusters, connections, monitors, throttles }),
     ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs, host: cluster, memoryBytes: options.memoryBytes }),
-    ...groupHandlers({ clusters, monitors, nowMs, timelines }),
+    ...groupHandlers({ clusters, monitors, nowMs, timelines, host: cluster }),
     ...applicationHandlers({ monitors, host: cluster }),
     ...accessHandlers(clusters, cluster, monitors),
     ...transactionHandlers({ clusters, monitors, nowMs }),

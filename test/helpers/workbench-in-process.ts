@@ -126,6 +126,7 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeL
     permissions: async learning => (await started).permissions(learning),
     changeSecurity: async change => await (await started).changeSecurity(change),
     continueOffsets: async offsets => (await started).continueOffsets(offsets),
+    recordsInFlight: async question => (await started).recordsInFlight(question),
     askTraffic: async question => answerOf((await started).traffic, question),
     releaseLostClients: async () => await (await started).releaseLostClients(),
     maintain: async ({ topic, partition, task }) => await (await started).maintainNow(topic, partition, task),

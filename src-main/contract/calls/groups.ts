@@ -1,5 +1,15 @@
 import { z } from 'zod'
-import type { GroupDetail, GroupLagLine, GroupList, LagHistory, LagItem, RebalanceEvent, Stand } from '../views/groups.ts'
+import type {
+  GroupDetail,
+  GroupLagLine,
+  GroupList,
+  GroupSetting,
+  LagHistory,
+  LagItem,
+  RebalanceEvent,
+  Stand,
+} from '../views/groups.ts'
+import type { InFlight } from '../views/in-flight.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult } from '../views/resets.ts'
 import { call, offset, onConnection, onGroup, partition, stream, timestampMs, topicName } from './common.ts'
 
@@ -66,9 +76,16 @@ const applyReset = onGroup.extend({
     .max(100_000),
 })
 
+/** Null as the value brings back the default of the cluster. */
+const changeSetting = onGroup.extend({ name: z.string().min(1).max(249), value: z.string().max(65_536).nullable() })
+
 export const groupsCalls = {
   'groups.list': call<GroupList>()(onConnection),
   'groups.detail': call<GroupDetail>()(onGroup),
+  /** The records in flight of a share group. Null on other clusters than the local one, whose brokers do not tell them. */
+  'groups.inFlight': call<InFlight | null>()(onGroup),
+  'groups.settings': call<readonly GroupSetting[]>()(onGroup),
+  'groups.changeSetting': call<null>()(changeSetting),
   'groups.lagHistory': call<LagHistory>()(lagHistory),
   /** The lag over time of the 50 groups with the highest lag. */
   'groups.lagLines': call<readonly GroupLagLine[]>()(lagLines),

@@ -82,6 +82,13 @@ export interface GroupPartition {
   readonly stoodSinceMs?: number | null
 }
 
+export interface GroupSetting {
+  readonly name: string
+  readonly value: string | null
+  /** It is set for this group, and not the default of the cluster. */
+  readonly isOwn: boolean
+}
+
 /** One sample of one group. */
 export interface LagSample {
   readonly atMs: number

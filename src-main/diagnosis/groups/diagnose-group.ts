@@ -1,3 +1,4 @@
+import { isShareGroup } from '../../contract/text/member-name.ts'
 import type { Finding, GroupDiagnosis, MemberState, StandingPartition } from '../../contract/views/findings.ts'
 import { verdictOf, worstFirst } from '../finding.ts'
 import { type Absence, absenceFinding, absencesIn, sessionEndOf } from './absent-members.ts'
@@ -14,6 +15,7 @@ import {
   unassignedFinding,
 } from './offsets.ts'
 import { behindFinding, calmVerdict } from './pace.ts'
+import { dropFindings, queueCauses } from './queues.ts'
 import { heldUpFinding, restlessFinding } from './rebalances.ts'
 import { type Place, type Reader, type Scene, sceneOf } from './scene.ts'
 import { maxPollIntervalOf, standingOf, stuckFinding, unacceptedFinding } from './stands.ts'
@@ -60,17 +62,20 @@ function judge(scene: Scene, reader: Reader, absences: readonly Absence[]): Judg
 /** Causes come before their effects, and an effect that a cause explains is left out. */
 function findingsOf(scene: Scene, judged: readonly Judged[], absences: readonly Absence[]): Finding[] {
   const stuck = judged.filter(it => it.absence === undefined && it.standing.length > 0)
+  const ofQueue = queueCauses(scene)
   const causes = [
     ...absences.map(it => absenceFinding(scene, it, absences)),
-    ...restlessFinding(scene),
+    // Nobody stops reading when a member of a share group comes or goes.
+    ...(isShareGroup(scene.detail.summary) ? [] : restlessFinding(scene)),
     ...(absences.length === 0 ? heldUpFinding(scene) : []),
     ...transactionFinding(scene),
     ...stuck.map(({ reader, standing }) => stuckFinding(scene, reader, standing)),
-    ...unacceptedFinding(scene),
+    ...(ofQueue.length > 0 ? ofQueue : unacceptedFinding(scene)),
   ]
   return worstFirst([
     ...pastEndFinding(scene),
     ...causes,
+    ...dropFindings(scene),
     ...retentionFinding(scene),
     ...removedFinding(scene),
     ...(causes.length === 0 ? [...behindFinding(scene), ...stoppedFinding(scene)] : []),

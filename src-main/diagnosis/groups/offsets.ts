@@ -101,7 +101,8 @@ const isWritten = ({ nowMs }: Scene, places: readonly Place[]): boolean =>
   places.some(it => nowMs - (it.progress?.writtenMs ?? Number.NEGATIVE_INFINITY) < writtenWithinMs)
 
 /** A program that assigns partitions itself commits without joining. One commit alone may be a reset. */
-export const commitsWithoutMembers = ({ nowMs, places, progress, unowned }: Scene): boolean =>
+export const commitsWithoutMembers = ({ detail, nowMs, places, progress, unowned }: Scene): boolean =>
+  !isShareGroup(detail.summary) &&
   progress.commits >= 2 &&
   places.some(it => nowMs - (it.progress?.movedMs ?? 0) < overdueAfterMs({ ...unowned, isRhythmSure: true }))
 

@@ -71,7 +71,7 @@ function nobodyReads(scene: Scene): Verdict | undefined {
   if (scene.readers.length > 0 || commitsWithoutMembers(scene)) return undefined
   // Whether this was a reset or a program that has not joined, only a second commit can tell.
   const movedMs = scene.places.reduce((last, it) => Math.max(last, it.progress?.movedMs ?? 0), 0)
-  return scene.nowMs - movedMs < standMinMs
+  return scene.nowMs - movedMs < standMinMs && !isShareGroup(scene.detail.summary)
     ? says('info', 'The group has no members, but its offsets have just moved.', nobodyReadsText(scene))
     : says(scene.waiting === 0 ? 'muted' : 'info', 'Nobody reads.', nobodyReadsText(scene))
 }
@@ -101,6 +101,7 @@ function keepsUp(scene: Scene): Verdict | undefined {
         ? `All records of ${plural(places.length - unknown, 'partition')} are read.`
         : `Only ${wait(waiting)}.`,
     isRare &&
+      !isShareGroup(scene.detail.summary) &&
       lastWaitMs >= rareMinMs &&
       waiting > 0 &&
       `Records count as waiting until they are committed, which last took ${lasting(lastWaitMs)}.`,
@@ -135,6 +136,12 @@ function notCommitted(scene: Scene): Verdict | undefined {
   )
   const rhythmMs = readers.reduce((most, it) => Math.max(most, it.rhythmMs ?? 0), 0)
   if (pauseMs < Math.max(rareMinMs, 1.25 * rhythmMs)) return undefined
+  if (isShareGroup(scene.detail.summary))
+    return says(
+      'info',
+      `The start has not moved for ${lasting(pauseMs)}.`,
+      `${plural(waiting, 'record')} ${waiting === 1 ? 'is' : 'are'} not accepted yet.`,
+    )
   const rest =
     readers.every(it => fetching(scene, it) !== 'stopped') && readers.some(it => fetching(scene, it) === 'on')
       ? 'Its members fetch on, so they may just commit rarely.'

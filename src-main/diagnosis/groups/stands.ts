@@ -89,10 +89,11 @@ function causeOf(scene: Scene, reader: Reader, partitions: number): string {
   return `${rhythm} It still sends heartbeats${partitions > 1 ? ', and one record can hold up all its partitions' : ''}.`
 }
 
-/** Brokers do not tell which member of a share group has which record. */
+/** Only the local brokers tell how long a lock lasts. Until then, a worker may take its time. */
 export function unacceptedFinding(scene: Scene): Finding[] {
   if (!isShareGroup(scene.detail.summary) || scene.readers.length === 0) return []
-  const limitMs = Math.max(standMinMs, 2 * (scene.unowned.rhythmMs ?? 0))
+  const lockMs = scene.queue?.partitions[0]?.lockDurationMs
+  const limitMs = Math.max(standMinMs, 2 * (scene.unowned.rhythmMs ?? 0), lockMs ?? 0)
   const [worst] = mostWaitingFirst(scene.places.filter(it => it.heldBy === undefined && it.stoodMs >= limitMs))
   if (worst === undefined) return []
   return [
@@ -100,7 +101,10 @@ export function unacceptedFinding(scene: Scene): Finding[] {
       id: 'record-not-accepted',
       level: 'risk',
       sentence: `${atOffset(worst)} has not been accepted for ${lasting(worst.stoodMs)}.`,
-      evidence: `${wait(worst.waiting)} in this partition. Brokers do not tell which member has which.`,
+      evidence: sentences(
+        `${wait(worst.waiting)} in this partition.`,
+        scene.traffic === undefined && 'Brokers do not tell which member has which.',
+      ),
       cure: 'Look at this record, and at what the members do with it.',
       sinceMs: scene.nowMs - worst.stoodMs,
       places: [worst],

@@ -25,13 +25,18 @@ interface GroupDraft extends Omit<FindingDraft, 'about' | 'clients'> {
   readonly readers?: readonly Reader[]
   /** Those whose next record is worth a look. */
   readonly places?: readonly Place[]
+  /** For records that need not be the next ones. */
+  readonly records?: readonly RecordPlace[]
 }
 
-export function aboutGroup({ detail }: Scene, { readers = [], places = [], ...draft }: GroupDraft): Finding {
+export function aboutGroup(
+  { detail }: Scene,
+  { readers = [], places = [], records = places.map(recordOf), ...draft }: GroupDraft,
+): Finding {
   const { group } = detail.summary
   return finding({
     ...draft,
-    about: places.length === 0 ? { kind: 'group', group } : { kind: 'group', group, records: places.map(recordOf) },
+    about: records.length === 0 ? { kind: 'group', group } : { kind: 'group', group, records },
     clients: [...new Set(readers.map(it => it.member.clientId))].sort(),
   })
 }

@@ -142,6 +142,7 @@ const auditedCalls: Targets = {
     input.partitions === null ? 'all reassignments' : `reassignments of ${partitionNames(input.partitions)}`,
   'groups.applyReset': input => `group ${input.group}: offsets of ${partitionNames(input.moves)}`,
   'groups.deleteOffsets': input => `group ${input.group}: offsets of topic ${input.topic} deleted`,
+  'groups.changeSetting': input => `group ${input.group}${configs([input.name])}`,
   'groups.delete': input => `group ${input.group}`,
   'transactions.abort': input => `open transaction of ${input.transactionalId} aborted`,
   'transactions.abortHanging': input => `hanging transaction in ${input.topic}-${input.partition} aborted`,

@@ -1,5 +1,6 @@
 import type { Scope } from '../../../broker-core/traffic/tally.ts'
 import type { TrafficFacts } from '../../../broker-core/traffic/traffic-facts.ts'
+import { isShareGroup } from '../../contract/text/member-name.ts'
 import type { Diagnosis, Finding, GroupDiagnosis } from '../../contract/views/findings.ts'
 import type { ClusterFacts } from '../../diagnosis/cluster/cluster-facts.ts'
 import { diagnoseCluster, diagnoseTopic, type OtherFindings } from '../../diagnosis/cluster/verdicts.ts'
@@ -8,6 +9,7 @@ import { doctorFindings } from '../../diagnosis/doctor/doctor.ts'
 import { SteadyHints } from '../../diagnosis/doctor/steady-hints.ts'
 import { ClusterFactFinder, type FactSources } from './cluster-fact-finder.ts'
 import { GroupFindings } from './group-findings.ts'
+import { QueueFactFinder } from './queue-facts.ts'
 
 /** One look at a cluster, from which its own diagnosis and those of its topics are made. */
 interface Look extends OtherFindings {
@@ -35,6 +37,7 @@ export class ConnectionFindings {
   readonly #sources: FactSources
   readonly #cluster: ClusterFactFinder
   readonly #groups: GroupFindings
+  readonly #queues: QueueFactFinder | undefined
   #hints = { sinceMs: 0, steady: new SteadyHints() }
   #last: { readonly atMs: number; readonly look: Promise<Look> } | undefined
 
@@ -42,6 +45,7 @@ export class ConnectionFindings {
     this.#sources = sources
     this.#cluster = new ClusterFactFinder(sources)
     this.#groups = new GroupFindings(sources.monitor, sources.nowMs)
+    this.#queues = sources.host && new QueueFactFinder(sources.host.traffic, sources.nowMs)
   }
 
   async now(): Promise<Diagnosis> {
@@ -80,11 +84,17 @@ export class ConnectionFindings {
     const traffic = await this.#sources.host?.traffic.facts(scope)
     const [facts, groups, found] = await Promise.all([
       this.#cluster.now(traffic?.sinceMs),
-      this.#groups.all(traffic),
+      this.#ofGroups(scope, traffic),
       this.#ofClients(traffic),
     ])
     const doctor = scope === 'recent' && traffic !== undefined ? this.#steadied(found, traffic) : found
     return { facts, groups, doctor, diagnosis: diagnoseCluster(facts, { groups, doctor }) }
+  }
+
+  async #ofGroups(scope: Scope, traffic: TrafficFacts | undefined): Promise<Finding[]> {
+    const hasQueues = this.#sources.monitor.sampler.now.value.groups.some(isShareGroup)
+    const queues = hasQueues ? await this.#queues?.now(scope === 'all' ? traffic?.sinceMs : undefined) : undefined
+    return await this.#groups.all(traffic, queues)
   }
 
   /** A reset of the facts forgets their hints too. */

@@ -3,7 +3,7 @@ import type { TrafficFacts } from '../../../broker-core/traffic/traffic-facts.ts
 import type { Finding, GroupDiagnosis } from '../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition } from '../../contract/views/groups.ts'
 import { diagnoseGroup } from '../../diagnosis/groups/diagnose-group.ts'
-import type { Rebalance } from '../../diagnosis/groups/group-facts.ts'
+import type { QueueFacts, Rebalance } from '../../diagnosis/groups/group-facts.ts'
 import { says } from '../../diagnosis/groups/pace.ts'
 import { GroupProgress, isRebalancing } from '../../diagnosis/groups/progress.ts'
 import type { ConnectionMonitor } from '../connections/connection-monitor.ts'
@@ -11,6 +11,7 @@ import { groupSummary, memberView } from '../groups/group-views.ts'
 import { type DescribedMember, keyOf, type PartitionKey, type SampledGroup } from '../sampling/probe.ts'
 import type { ClusterSample } from '../sampling/sampler-round.ts'
 import { GroupObstacles } from './group-obstacles.ts'
+import { isTroubled } from './queue-facts.ts'
 
 type Sources = Pick<ConnectionMonitor, 'facts' | 'polling' | 'refusals' | 'sampler'>
 
@@ -18,6 +19,7 @@ type Sources = Pick<ConnectionMonitor, 'facts' | 'polling' | 'refusals' | 'sampl
 interface Round {
   readonly sample: ClusterSample
   readonly traffic: TrafficFacts | undefined
+  readonly queues: ReadonlyMap<string, QueueFacts>
   readonly rebalances: ReadonlyMap<string, readonly Rebalance[]>
   /** So that the page of a group repeats the very words of the list. */
   readonly diagnoses: Map<string, GroupDiagnosis>
@@ -58,16 +60,17 @@ export class GroupFindings {
   }
 
   /** The findings of all groups. */
-  async all(traffic: TrafficFacts | undefined): Promise<Finding[]> {
+  async all(traffic: TrafficFacts | undefined, queues: Round['queues'] = new Map()): Promise<Finding[]> {
     const { sampler } = this.#sources
     await this.#lookAtObstacles(sampler.now.value)
     const sample = sampler.now.value
     this.#follow(sample)
     this.#excuse(sample)
     const rebalances = groupedBy(sampler.rebalances.items, it => it.group)
-    const round: Round = { sample, traffic, rebalances, diagnoses: new Map() }
+    const round: Round = { sample, traffic, queues, rebalances, diagnoses: new Map() }
     this.#round = round
     const troubled = groupsWithQuietMembers(traffic)
+    for (const [group, queue] of queues) if (isTroubled(queue)) troubled.add(group)
     const suspects = sample.groups.filter(it => troubled.has(it.group) || this.#isSuspect(it, round))
     const before = this.#found
     const turnOf = ({ group }: SampledGroup) =>
@@ -165,7 +168,7 @@ export class GroupFindings {
     return diagnosis
   }
 
-  #diagnosis(group: SampledGroup, { sample, traffic, rebalances }: Round): GroupDiagnosis {
+  #diagnosis(group: SampledGroup, { sample, traffic, queues, rebalances }: Round): GroupDiagnosis {
     const progress = this.#progress.get(group.group)?.progress
     const asOfMs = progress?.lastMs ?? 0
     if (group.error !== null) return unknown(sample, `Its offsets could not be read: ${group.error}`)
@@ -181,6 +184,7 @@ export class GroupFindings {
       detail: this.#detail(isRebalancing(state) ? { ...group, state } : group, members, sample),
       progress,
       traffic,
+      queue: queues.get(group.group),
       rebalances: rebalances.get(group.group),
       held: this.#obstacles.held,
       hasRecordsFrom: at => !hasOnlyMarkers(at) && this.#obstacles.hasRecordsFrom(at),

@@ -1,6 +1,7 @@
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
+import { alterShareOffsets, deleteShareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { brokerRefusal, notFound, refused } from '../../base/failures.ts'
@@ -8,6 +9,7 @@ import { inTurns } from '../../base/in-turns.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../reading/next-record-time.ts'
+import { sharePositions } from '../sampling/kafka-probe.ts'
 import { keyOf } from '../sampling/probe.ts'
 import { resetPartitions, resetRow } from './reset-plan.ts'
 
@@ -27,11 +29,8 @@ export async function planReset(
   about: { readonly nowMs: () => number; readonly signal: AbortSignal },
 ): Promise<ResetPlan> {
   const { signal } = about
-  const [blocked, offsets] = await Promise.all([
-    blockedBy(client, request.group, signal),
-    committedOffsets(client, request.group, { signal }),
-  ])
-  const committed = offsets.filter(it => it.error === 'NONE' && it.offset >= 0)
+  const { blocked, isShare } = await stateOf(client, request.group, signal)
+  const committed = await offsetsOf(client, request.group, isShare, signal)
   const places = await placesOf(client, request, committed, signal)
   const timestampMs = timeOf(request.target, about.nowMs())
   const partitions = await resetPartitions(client, { places, committed, timestampMs }, { signal })
@@ -72,26 +71,37 @@ function distinct(places: readonly Place[]): Place[] {
   return [...byKey.values()].sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
 }
 
-/** Returns why the offsets cannot be changed: Kafka accepts changes only for a group without members. */
-async function blockedBy(client: KafkaClient, group: string, signal: AbortSignal): Promise<string | null> {
+interface GroupState {
+  readonly isShare: boolean
+  /** Why the offsets cannot be changed: Kafka accepts changes only for a group without members. */
+  readonly blocked: string | null
+}
+
+async function stateOf(client: KafkaClient, group: string, signal: AbortSignal): Promise<GroupState> {
   try {
     const { members, state, type } = await describeGroup(client, group, { signal })
-    if (type === 'share') throw refused(`${group} is a share group: change its offsets with the command brokerbench share-groups`)
-    return members.length === 0
-      ? null
-      : `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`
+    const active = `the group is ${state} with ${members.length} ${members.length === 1 ? 'member' : 'members'}: stop all members first`
+    return { isShare: type === 'share', blocked: members.length === 0 ? null : active }
   } catch (error) {
     // Older brokers do not list a group that has only committed offsets.
-    if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return null
+    if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return { isShare: false, blocked: null }
     throw error
   }
 }
 
-async function positionsOf(client: KafkaClient, group: string, signal: AbortSignal): Promise<Map<string, number>> {
-  const offsets = await committedOffsets(client, group, { signal })
-  return new Map(
-    offsets.filter(it => it.error === 'NONE' && it.offset >= 0).map(it => [keyOf(it.topic, it.partition), it.offset]),
-  )
+type Offset = Place & { readonly offset: number }
+
+/** The committed offsets of a consumer group, or the start offsets of a share group. */
+async function offsetsOf(client: KafkaClient, group: string, isShare: boolean, signal: AbortSignal): Promise<readonly Offset[]> {
+  if (isShare) return await sharePositions(client, group, { signal })
+  return (await committedOffsets(client, group, { signal })).filter(it => it.error === 'NONE' && it.offset >= 0)
+}
+
+const byPlace = (offsets: readonly Offset[]) => new Map(offsets.map(it => [keyOf(it.topic, it.partition), it.offset]))
+
+async function moveStarts(client: KafkaClient, group: string, offsets: readonly Offset[]) {
+  await alterShareOffsets(client, group, offsets)
+  return offsets.map(it => ({ ...it, error: 'NONE' as const }))
 }
 
 async function withTime(client: KafkaClient, row: ResetRow, signal: AbortSignal): Promise<ResetRow> {
@@ -109,9 +119,9 @@ export async function applyReset(
   { signal, announce }: { readonly signal: AbortSignal; readonly announce: () => void },
 ): Promise<ResetResult> {
   const { group, moves } = request
-  const blocked = await blockedBy(client, group, signal)
+  const { blocked, isShare } = await stateOf(client, group, signal)
   if (blocked !== null) throw refused(blocked)
-  const before = await positionsOf(client, group, signal)
+  const before = byPlace(await offsetsOf(client, group, isShare, signal))
   const moved = moves.find(move => (before.get(keyOf(move.topic, move.partition)) ?? null) !== move.from)
   if (moved !== undefined)
     throw refused(
@@ -119,14 +129,10 @@ export async function applyReset(
       'Nothing was changed. Preview the reset again.',
     )
   announce()
-  const outcomes = await alterGroupOffsets(
-    client,
-    group,
-    moves.map(({ topic, partition, to }) => ({ topic, partition, offset: to })),
-    { signal },
-  )
+  const offsets = moves.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))
+  const outcomes = await (isShare ? moveStarts(client, group, offsets) : alterGroupOffsets(client, group, offsets, { signal }))
   const errors = new Map(outcomes.map(it => [keyOf(it.topic, it.partition), it.error]))
-  const after = await positionsOf(client, group, signal)
+  const after = byPlace(await offsetsOf(client, group, isShare, signal))
   return {
     group,
     rows: moves.map(({ topic, partition }) => {
@@ -159,12 +165,16 @@ export async function deleteOffsets(
   { group, topic, partitions }: ParsedOf<'groups.deleteOffsets'>,
   signal: AbortSignal,
 ): Promise<DeletedOffsets> {
-  const committed = await committedOffsets(client, group, { signal })
+  const { isShare } = await stateOf(client, group, signal)
+  if (isShare && partitions !== null) throw refused('a share group forgets the offsets of a whole topic only')
+  const committed = await offsetsOf(client, group, isShare, signal)
   const matching = committed.filter(
     it => it.topic === topic && it.offset >= 0 && (partitions === null || partitions.includes(it.partition)),
   )
   if (matching.length === 0) throw notFound(`the group has no committed offsets for ${topic}`)
-  const outcomes = await deleteGroupOffsets(client, group, matching, { signal })
+  const outcomes = await (isShare
+    ? deleteShareOffsets(client, group, [topic])
+    : deleteGroupOffsets(client, group, matching, { signal }))
   const failed = outcomes.find(it => it.error !== 'NONE')
   if (failed?.error === 'GROUP_SUBSCRIBED_TO_TOPIC')
     throw refused(

@@ -1,6 +1,9 @@
 import type { ClusterSources } from './cluster-handlers.ts'
 import { applyReset, deleteGroup, deleteOffsets, planReset } from '../groups/resets.ts'
 import { groupDetail, groupSummary } from '../groups/group-views.ts'
+import { changeGroupSetting, groupSettings } from '../groups/group-settings.ts'
+import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
+import { localConnection } from '../connections/connections.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { lagsOverTime } from '../sampling/lags-over-time.ts'
 import { inOneThenSingly } from '../../base/watch.ts'
@@ -9,13 +12,16 @@ import type { Timelines } from '../timeline/timelines.ts'
 
 export type GroupHandlers = Pick<Handlers, Extract<keyof Handlers, `groups.${string}`>>
 
+interface GroupSources extends Pick<ClusterSources, 'clusters' | 'monitors' | 'nowMs'> {
+  readonly timelines: Timelines
+  readonly host: ClusterHost | undefined
+}
+
 const linesMax = 50
 const liveMs = 900_000
 
 /** Handlers for consumer groups, their lag and their offsets. Reading joins no group and commits nothing. */
-export function groupHandlers(
-  sources: Pick<ClusterSources, 'clusters' | 'monitors' | 'nowMs'> & { readonly timelines: Timelines },
-): GroupHandlers {
+export function groupHandlers(sources: GroupSources): GroupHandlers {
   const { clusters, monitors, nowMs, timelines } = sources
   return {
     async 'groups.list'({ connection }) {
@@ -34,6 +40,7 @@ export function groupHandlers(
       const { client, sampler, lagStore } = monitors.of(connection)
       return groupDetail(group, { client, lagTracker: sampler.group(group), standing: lagStore.standing(group), nowMs, signal })
     },
+    ...shareHandlers(sources),
     async 'groups.lagLines'({ connection, fromMs, toMs, max }) {
       const { sampler, lagStore } = monitors.of(connection)
       const now = nowMs()
@@ -73,5 +80,21 @@ export function groupHandlers(
       }
     },
     'groups.lag': ({ connection, group }, { signal }) => monitors.of(connection).sampler.lag(group, signal),
+  }
+}
+
+function shareHandlers({
+  clusters,
+  host,
+  nowMs,
+}: GroupSources): Pick<Handlers, 'groups.inFlight' | 'groups.settings' | 'groups.changeSetting'> {
+  return {
+    async 'groups.inFlight'({ connection, group }) {
+      if (connection !== localConnection || host === undefined) return null
+      return { partitions: await host.traffic.inFlight({ groupId: group }), asOfMs: nowMs() }
+    },
+    'groups.settings': ({ connection, group }, { signal }) => groupSettings(clusters.client(connection), group, signal),
+    'groups.changeSetting': (request, { signal }) =>
+      changeGroupSetting(clusters.writableClient(request.connection), request, signal),
   }
 }

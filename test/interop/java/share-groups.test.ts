@@ -53,5 +53,13 @@ it.skipIf(missing !== undefined)('says what is going on in a share group of Apac
   await member.close()
   await write(20)
   await expect.poll(said, calmly).toMatch(/^Nobody reads\. 21 records wait/)
-  await expect(call('groups.planReset', { connection, group, target: { kind: 'earliest' } })).rejects.toThrow('is a share group')
+  expect(await call('groups.inFlight', { connection, group })).toBeNull()
+  const { rows } = await call('groups.planReset', { connection, group, target: { kind: 'earliest' } })
+  const moves = rows.map(({ partition, from, to }) => ({ topic, partition, from, to }))
+  expect((await call('groups.applyReset', { connection, group, moves })).rows).toMatchObject([
+    { before: kept, after: 0, error: null },
+  ])
+  const setting = { name: 'share.delivery.count.limit', value: '3' }
+  await call('groups.changeSetting', { connection, group, ...setting })
+  await expect.poll(() => call('groups.settings', { connection, group }), calmly).toContainEqual({ ...setting, isOwn: true })
 })

@@ -41,6 +41,7 @@ function fakeBroker(onEvent: Parameters<RunBroker>[1], onRecovery: Parameters<Ru
     permissions: () => Promise.resolve(undefined),
     changeSecurity: () => Promise.resolve(),
     continueOffsets: () => Promise.resolve(),
+    recordsInFlight: () => Promise.resolve([]),
     askTraffic: () => Promise.resolve(undefined),
     releaseLostClients: () => Promise.resolve([]),
     maintain: ({ topic }) => Promise.resolve({ ok: false, reason: `no replica of ${topic}` }),

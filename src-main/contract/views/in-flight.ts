@@ -1,0 +1,49 @@
+/** Consecutive records of which the same is true. `archiving`: dropped, and on its way to the dead letter topic. */
+export interface FlightRun {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly state: 'available' | 'acquired' | 'acknowledged' | 'archiving' | 'archived'
+  /** 0 for archived offsets that hold nothing to deliver, such as transaction markers. */
+  readonly deliveryCount: number
+  readonly lock?: { readonly memberId: string; readonly ageMs: number; readonly leftMs: number }
+}
+
+export interface FlightDrop {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly deliveryCount: number
+  readonly cause: 'rejected' | 'released' | 'lock-expired'
+  readonly memberId: string
+  readonly agoMs: number
+  /** `none`: the group keeps no dead letters. */
+  readonly deadLetter: 'none' | 'waiting' | 'written' | 'lost'
+}
+
+/** One partition of a share group, as its leader knows it. */
+export interface PartitionFlight {
+  readonly topic: string
+  readonly partition: number
+  readonly startOffset: number
+  /** The offset after the last record that was handed out. */
+  readonly endOffset: number
+  readonly readableEndOffset: number
+  readonly deliveryCountLimit: number
+  /** From the start to the end offset, without gaps. */
+  readonly runs: readonly FlightRun[]
+  /** The newest, at most 20. */
+  readonly dropped: readonly FlightDrop[]
+  /** The counts begin when this leader first served the member. */
+  readonly workers: readonly { readonly memberId: string; readonly clientId: string; readonly accepted: number }[]
+}
+
+export interface InFlight {
+  readonly asOfMs: number
+  /** A partition is missing if its leader does not answer, or has not served the group yet. */
+  readonly partitions: readonly PartitionFlight[]
+}
+
+/** From this many deliveries on, a record keeps coming back. The second one is an ordinary retry. */
+export const comesBackFrom = 3
+
+export const recordsIn = (range: Pick<FlightRun, 'firstOffset' | 'lastOffset'>): number =>
+  range.lastOffset - range.firstOffset + 1
