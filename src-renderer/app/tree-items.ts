@@ -1,5 +1,6 @@
 import type { LucideIcon } from 'lucide-react'
-import { Ellipsis, Eye, EyeOff, Sheet } from 'lucide-react'
+import { Ellipsis, Eye, EyeOff, Sheet, Split } from 'lucide-react'
+import { isShareGroup } from '../../src-main/contract/text/member-name.ts'
 import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../src-main/contract/views/topics.ts'
 import { pageOf, pagesAt } from '../navigation/pages.ts'
@@ -92,7 +93,7 @@ function groupItems({ connection, groups = [] }: TreeInput): TreeItem[] {
       kind: 'group',
       key: `group ${group.group}`,
       label: group.group,
-      icon: pageOf('group').icon,
+      icon: isShareGroup(group) ? Split : pageOf('group').icon,
       lag: (group.totalLag ?? 0) > 0 ? formatCountShort(group.totalLag ?? 0) : '!',
       route: { kind: 'group', connection, group: group.group },
     }),

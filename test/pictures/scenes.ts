@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import type { Page } from '@playwright/test'
 import { Producer } from '../../broker-core/client/node/index.ts'
+import { unprintableShipment } from '../../src-main/workbench/sample-shop/shop-records.ts'
 import { inspector, recordRows } from '../e2e/workbench.ts'
 import { recordedWorker, signIn } from '../helpers/recorded-connect.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
@@ -42,6 +43,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   },
   inspector: { address: 'local/topic/orders/messages', act: showBytes, shows: '00000000' },
   wire: { shopSeconds: 45, address: 'local/wire', act: openCommit, shows: 'committed_offset' },
+  'share-group': { prepare: sendUnprintable, address: 'local/group/parcel-labels', shows: 'was delivered 4 times' },
   topics: { shopSeconds: 140, address: 'local/topics', shows: 'page-views' },
   // One member of `fulfilment` is away from second 90 to 120.
   lag: { shopSeconds: 150, address: 'local/lag', act: dragOverPeak, shows: 'fulfilment' },
@@ -63,6 +65,13 @@ export const scenes: Readonly<Record<string, Scene>> = {
   connections: { address: 'connections', act: click('Add connection'), shows: 'Bootstrap servers' },
   access: { prepare: stage => stage.call('local.secure', {}), address: 'local/access', shows: 'admin' },
   labs: { address: 'labs', shows: 'Can two programs read one topic?' },
+}
+
+/** The shop itself sends one only every five minutes. */
+async function sendUnprintable({ bootstrap }: Stage): Promise<void> {
+  const producer = new Producer({ 'bootstrap.servers': bootstrap, 'client.id': 'warehouse' })
+  await producer.send(unprintableShipment('R-904122', Date.now()))
+  await producer.close()
 }
 
 async function showBytes(page: Page): Promise<void> {

@@ -7,6 +7,7 @@ import { Button } from '../../widgets/button.tsx'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { Status } from '../../widgets/marks.tsx'
 import { Menu } from '../../widgets/menu.tsx'
+import { texts as shareTexts } from './share/texts.ts'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
 
@@ -23,12 +24,16 @@ interface GroupHeadProps {
   readonly findings: readonly Finding[]
   /** Offered if the finding names no records. */
   readonly next: RecordPlace | undefined
+  /** The page lists the records itself, so one button is enough. */
+  readonly isOfQueue?: boolean
 }
 
 /** What is going on in a group, what to do about it, and the records at which it stands. */
-export function GroupHead({ connection, verdict, findings, next }: GroupHeadProps) {
-  const { finding, tone, main, rest } = verdict
+export function GroupHead({ connection, verdict, findings, next, isOfQueue = false }: GroupHeadProps) {
+  const { finding, tone, rest } = verdict
+  const [main, consequence = ''] = finding?.id === 'record-comes-back' ? verdict.main.split(/(?<=\.) /) : [verdict.main]
   const records = findings.flatMap(({ about }) => (about.kind === 'group' ? (about.records ?? []) : []))
+  const named = isOfQueue ? records[0] : undefined
   const others = findings.slice(1)
   const note = finding && (
     <>
@@ -39,7 +44,7 @@ export function GroupHead({ connection, verdict, findings, next }: GroupHeadProp
   )
   return (
     <>
-      <PageHead tone={tone} main={main} rest={finding === null ? rest : ''} note={note ?? undefined}>
+      <PageHead tone={tone} main={main} rest={finding === null ? rest : consequence} note={note ?? undefined}>
         {finding?.id === 'held-by-transaction' ? (
           <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
             {words.showTransactions}
@@ -53,6 +58,11 @@ export function GroupHead({ connection, verdict, findings, next }: GroupHeadProp
               {words.openRecord}
             </Button>
           )
+        )}
+        {named !== undefined && (
+          <Button tone="primary" title={labelOf(named)} onClick={() => openRecord(connection, named)}>
+            {shareTexts.table.open}
+          </Button>
         )}
       </PageHead>
       {others.length > 0 && (
@@ -68,28 +78,26 @@ export function GroupHead({ connection, verdict, findings, next }: GroupHeadProp
           {others.length > othersMax && <li className="muted">{texts.members.more(others.length - othersMax)}</li>}
         </ul>
       )}
-      {records.length > 0 && <RecordButtons connection={connection} records={records} />}
+      {records.length > 0 && !isOfQueue && <RecordButtons connection={connection} records={records} />}
     </>
   )
 }
 
-const openRecord = (connection: string, { topic, partition, offset }: RecordPlace) =>
+export const openRecord = (connection: string, { topic, partition, offset }: RecordPlace) =>
   openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'record', partition, offset } })
 
 const labelOf = (at: RecordPlace): string => words.openAt(partitionName(at), formatCount(at.offset))
 
 function RecordButtons({ connection, records }: { readonly connection: string; readonly records: readonly RecordPlace[] }) {
   // By name, so that no button moves away under the pointer.
-  const sorted = records.toSorted((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
+  const sorted = [...new Map(records.map(at => [labelOf(at), at])).values()].sort(
+    (a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition,
+  )
   const more = sorted.slice(buttonsMax)
   return (
     <div className={styles.records} role="group" aria-label={words.standsAt}>
       {sorted.slice(0, buttonsMax).map(at => (
-        <Button
-          key={partitionName(at)}
-          title={words.openRecordHint(partitionName(at))}
-          onClick={() => openRecord(connection, at)}
-        >
+        <Button key={labelOf(at)} title={words.openRecordHint(partitionName(at))} onClick={() => openRecord(connection, at)}>
           {labelOf(at)}
         </Button>
       ))}

@@ -1,9 +1,8 @@
 import { useState } from 'react'
 import { Ellipsis, RefreshCw } from 'lucide-react'
 import type { GroupDetail, PastEnd } from '../../../src-main/contract/views/groups.ts'
-import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
-import { useReadOnlyReason } from '../../common/connections.ts'
+import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
 import { isShareGroup } from '../../../src-main/contract/text/member-name.ts'
 import { routeId } from '../../navigation/route.ts'
 import { closeTab } from '../../navigation/tabs.ts'
@@ -11,21 +10,22 @@ import { usePageAction } from '../../navigation/page-actions.ts'
 import { RecentStrip } from '../../timeline/recent-strip.tsx'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { classes } from '../../widgets/classes.ts'
-import { ConfirmDialog } from '../../widgets/confirm.tsx'
 import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
 import { Chip } from '../../widgets/marks.tsx'
 import { Menu, type MenuEntry } from '../../widgets/menu.tsx'
-import { Select } from '../../widgets/select.tsx'
 import { Loaded, MissingBanner, Banner } from '../../widgets/states.tsx'
 import { SubTabs, type TabItem } from '../../widgets/tabs.tsx'
-import { toast } from '../../widgets/toasts.ts'
 import { DeleteGroup } from './delete-group.tsx'
+import { DeleteOffsets } from './delete-offsets.tsx'
 import { stateText } from './lag-text.ts'
 import { LagView } from './lag-view.tsx'
 import { MembersView } from './members-view.tsx'
 import { OffsetsView } from './offsets-view.tsx'
 import { RebalancesView, useRebalances } from './rebalances-view.tsx'
 import { ResetDialog } from './reset/reset-dialog.tsx'
+import { FlightView } from './share/flight-view.tsx'
+import { SettingsView } from './share/settings-view.tsx'
+import { texts as shareTexts } from './share/texts.ts'
 import { PausedShopBanner } from './shop-readers.tsx'
 import styles from './groups.module.css'
 import { texts } from './texts.ts'
@@ -37,7 +37,7 @@ import { noFeed, withLagItem, type LagFeed } from './lag-feed.ts'
 const words = texts.group
 const [refreshMs, diagnosisRefreshMs] = [2_000, 1_000]
 
-type View = 'lag' | 'members' | 'rebalances' | 'offsets'
+type View = 'flight' | 'lag' | 'members' | 'rebalances' | 'offsets' | 'settings'
 
 interface GroupPageProps {
   readonly connection: string
@@ -48,43 +48,47 @@ interface GroupPageProps {
 
 /** The title bar of a group and one of its views. Looking at a group neither joins it nor commits anything. */
 export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
-  const [view, setView] = useState<View>(rebalanceMs === undefined ? 'lag' : 'rebalances')
-  const [dialog, setDialog] = useState<'reset' | 'delete' | 'delete-offsets' | null>(null)
+  const [chosen, setView] = useState<View | undefined>(rebalanceMs === undefined ? undefined : 'rebalances')
+  const [dialog, setDialog] = useState<DialogsProps['dialog']>(null)
   const state = useCall('groups.detail', { connection, group }, { refreshMs })
   const diagnosis = useCall('findings.group', { connection, group }, { refreshMs: diagnosisRefreshMs }).data ?? undefined
   const feed = useLagFeed(connection, group)
   const rebalances = useRebalances(connection, group)
   const committedTopics = topicsWithOffsets(state.data)
-  const notForShare = state.data !== undefined && isShareGroup(state.data.summary) ? words.notForShare : undefined
-  const close = () => setDialog(null)
+  const isShare = state.data !== undefined && isShareGroup(state.data.summary)
+  const isLocal = useConnection(connection)?.kind === 'local'
+  const view = chosen ?? (isShare && isLocal ? 'flight' : 'lag')
+  const hasSentence = view === 'lag' || view === 'flight'
+  const tabs = tabsOf(state.data, rebalances.events.length)
   usePageAction({ kind: 'group', connection, group }, 'reset-offsets', () => setDialog('reset'))
   usePageAction({ kind: 'group', connection, group }, 'delete-offsets', state.data && (() => setDialog('delete-offsets')))
   usePageAction({ kind: 'group', connection, group }, 'delete-group', () => setDialog('delete'))
   return (
     <Page label={nameOf(group)}>
-      <Bar isOpen={view === 'lag'}>
+      <Bar isOpen={hasSentence}>
         <Title>{nameOf(group)}</Title>
         {state.data !== undefined && <HeadFacts detail={state.data} />}
         <Grow />
-        <SubTabs label={words.views} tabs={tabsOf(state.data, rebalances.events.length)} value={view} onChange={setView} />
-        <Button disabledReason={notForShare} onClick={() => setDialog('reset')}>
-          {texts.groups.reset}
-        </Button>
+        <SubTabs label={words.views} tabs={isShare ? shareTabs(tabs, view, isLocal) : tabs} value={view} onChange={setView} />
+        <Button onClick={() => setDialog('reset')}>{isShare ? shareTexts.moveStart : texts.groups.reset}</Button>
         <MoreMenu
           connection={connection}
-          noOffsets={notForShare ?? (committedTopics.length > 0 ? undefined : words.noOffsets)}
+          noOffsets={committedTopics.length > 0 ? undefined : words.noOffsets}
           onReload={() => void state.reload()}
           onDelete={() => setDialog('delete')}
           onDeleteOffsets={() => setDialog('delete-offsets')}
         />
       </Bar>
-      {view !== 'lag' && <RecentStrip connection={connection} filter={{ group }} />}
+      {!hasSentence && <RecentStrip connection={connection} filter={{ group }} />}
       <Loaded state={state} lines={10}>
         {detail => (
           <>
             <MissingBanner missing={detail.missing} onRetry={() => void state.reload()} />
             <PastEndBanner pastEnd={detail.summary.pastEnd} />
             <PausedShopBanner connection={connection} group={group} />
+            {view === 'lag' && isShare && !isLocal && <Banner tone="info">{shareTexts.onlyLocal}</Banner>}
+            {view === 'flight' && <FlightView connection={connection} detail={detail} diagnosis={diagnosis} />}
+            {view === 'settings' && <SettingsView connection={connection} group={group} />}
             {view === 'lag' && <LagView connection={connection} detail={detail} feed={feed} diagnosis={diagnosis} />}
             {view === 'members' && <MembersView detail={detail} diagnosis={diagnosis} />}
             {view === 'rebalances' && <RebalancesView connection={connection} group={group} {...rebalances} atMs={rebalanceMs} />}
@@ -92,27 +96,41 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
           </>
         )}
       </Loaded>
-      {dialog === 'reset' && <ResetDialog connection={connection} group={group} onClose={close} />}
-      {dialog === 'delete-offsets' && (
-        <DeleteOffsets
-          connection={connection}
-          group={group}
-          topics={committedTopics}
-          onClose={close}
-          onDeleted={() => void state.reload()}
-        />
-      )}
-      {dialog === 'delete' && (
-        <DeleteGroup
-          connection={connection}
-          group={group}
-          onClose={close}
-          onDeleted={() => closeTab(routeId({ kind: 'group', connection, group }))}
-        />
-      )}
+      <Dialogs
+        connection={connection}
+        group={group}
+        dialog={dialog}
+        topics={committedTopics}
+        close={() => setDialog(null)}
+        reload={state.reload}
+      />
     </Page>
   )
 }
+
+interface DialogsProps extends Pick<GroupPageProps, 'connection' | 'group'> {
+  readonly dialog: 'reset' | 'delete' | 'delete-offsets' | null
+  readonly topics: readonly string[]
+  readonly close: () => void
+  readonly reload: () => Promise<void>
+}
+
+const Dialogs = ({ connection, group, dialog, topics, close, reload }: DialogsProps) => (
+  <>
+    {dialog === 'reset' && <ResetDialog connection={connection} group={group} onClose={close} />}
+    {dialog === 'delete-offsets' && (
+      <DeleteOffsets connection={connection} group={group} topics={topics} onClose={close} onDeleted={() => void reload()} />
+    )}
+    {dialog === 'delete' && (
+      <DeleteGroup
+        connection={connection}
+        group={group}
+        onClose={close}
+        onDeleted={() => closeTab(routeId({ kind: 'group', connection, group }))}
+      />
+    )}
+  </>
+)
 
 const nameOf = (group: string): string => (group === '' ? texts.groups.emptyId : group)
 
@@ -127,8 +145,23 @@ const tabsOf = (detail: GroupDetail | undefined, rebalanceCount: number): readon
   { value: 'offsets', label: words.offsets },
 ]
 
+/** Members of a share group come and go without a pause, so only a link leads to its rebalances. */
+const shareTabs = (usual: readonly TabItem<View>[], view: View, isLocal: boolean): readonly TabItem<View>[] => [
+  ...(isLocal ? [{ value: 'flight', label: shareTexts.flight } as const] : []),
+  ...usual.filter(it => it.value !== 'rebalances' || view === 'rebalances'),
+  { value: 'settings', label: shareTexts.settings },
+]
+
 function HeadFacts({ detail }: { readonly detail: GroupDetail }) {
   const { summary, members, epoch, assignor } = detail
+  if (isShareGroup(summary)) {
+    const about = shareTexts.facts(members.length, [...new Set(members.flatMap(it => it.assigned.map(({ topic }) => topic)))])
+    return (
+      <span className={classes('muted cut', styles.facts)} title={about}>
+        {about}
+      </span>
+    )
+  }
   const facts = [
     words.memberCount(members.length),
     ...(summary.coordinatorId === null ? [] : [words.coordinator(summary.coordinatorId)]),
@@ -196,46 +229,4 @@ function useLagFeed(connection: string, group: string): LagFeed & { readonly fai
   const [feed, setFeed] = useState(noFeed)
   const { failure } = useStream('groups.lag', { connection, group }, item => setFeed(before => withLagItem(before, item)))
   return { ...feed, failure }
-}
-
-/** Deletes the committed offsets of a group for one topic. */
-function DeleteOffsets(props: {
-  readonly connection: string
-  readonly group: string
-  /** Topics with committed offsets. Not empty. */
-  readonly topics: readonly string[]
-  readonly onClose: () => void
-  readonly onDeleted: () => void
-}) {
-  const { connection, group, topics } = props
-  const [topic, setTopic] = useState(topics[0] ?? '')
-  return (
-    <ConfirmDialog
-      title={texts.deleteOffsets.title}
-      isOpen
-      onClose={props.onClose}
-      action={texts.deleteOffsets.action}
-      run={async () => {
-        const { partitions } = await bridge.call('groups.deleteOffsets', { connection, group, topic })
-        toast({
-          level: 'info',
-          title: texts.deleteOffsets.done(topic),
-          detail: texts.deleteOffsets.doneDetail(partitions.length, group),
-        })
-        props.onDeleted()
-      }}
-    >
-      <p>{texts.deleteOffsets.about(group)}</p>
-      <p>
-        <Select
-          label={texts.deleteOffsets.topic}
-          value={topic}
-          options={topics.map(value => ({ value, label: value }))}
-          onChange={setTopic}
-        />
-      </p>
-      <p>{texts.deleteOffsets.after}</p>
-      <p className="muted">{texts.deleteOffsets.members}</p>
-    </ConfirmDialog>
-  )
 }

@@ -17,6 +17,7 @@ import { DeleteGroup } from './delete-group.tsx'
 import { groupColumns, type GroupRow } from './group-columns.tsx'
 import { NewGroupDialog } from './reset/new-group-dialog.tsx'
 import { ResetDialog } from './reset/reset-dialog.tsx'
+import { texts as shareTexts } from './share/texts.ts'
 import { texts } from './texts.ts'
 
 const words = texts.groups
@@ -116,8 +117,7 @@ const groupMenu =
     { label: words.copyId, run: () => void copyText(group, words.copiedId) },
     { kind: 'separator' },
     {
-      label: words.reset,
-      disabledReason: isShareGroup({ type }) ? texts.group.notForShare : undefined,
+      label: isShareGroup({ type }) ? shareTexts.moveStart : words.reset,
       run: () => start({ kind: 'reset', group }),
     },
     { label: words.delete, tone: 'danger', disabledReason: readOnly, run: () => start({ kind: 'delete', group }) },

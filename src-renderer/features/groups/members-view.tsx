@@ -26,6 +26,7 @@ interface MemberRow extends GroupMember {
   readonly tone: Tone
   readonly alarm: string
   readonly heard: string
+  readonly isSharing: boolean
 }
 
 const tones: Readonly<Record<MemberState['state'], Tone>> = {
@@ -39,10 +40,11 @@ const tones: Readonly<Record<MemberState['state'], Tone>> = {
 function memberRows({ detail, diagnosis }: MembersProps): readonly MemberRow[] {
   const states = new Map(diagnosis?.members.map(it => [it.memberId, it]))
   const nowMs = diagnosis?.asOfMs ?? detail.asOfMs
+  const isSharing = isShareGroup(detail.summary)
   return detail.members.map(member => {
     const state = states.get(member.memberId)
-    if (state === undefined) return { ...member, tone: tones.unknown, alarm: '', heard: '' }
-    return { ...member, tone: tones[state.state], alarm: memberAlarm(state, nowMs), heard: heardText(state, nowMs) }
+    if (state === undefined) return { ...member, isSharing, tone: tones.unknown, alarm: '', heard: '' }
+    return { ...member, isSharing, tone: tones[state.state], alarm: memberAlarm(state, nowMs), heard: heardText(state, nowMs) }
   })
 }
 
@@ -83,14 +85,14 @@ const memberColumns: readonly Column<MemberRow>[] = [
     value: ({ assigned }) =>
       assigned.flatMap(({ topic, partitions }) => partitions.map(partition => partitionName({ topic, partition }))).join(', ') ||
       null,
-    render: ({ assigned }) => <Assigned assigned={assigned} />,
+    render: row => <Assigned {...row} />,
   },
   { id: 'memberId', title: words.memberId, widthPx: 220, mono: true, spare: 2, value: ({ memberId }) => memberId },
 ]
 
-const Assigned = ({ assigned }: Pick<GroupMember, 'assigned'>) =>
+const Assigned = ({ assigned, isSharing }: Pick<MemberRow, 'assigned' | 'isSharing'>) =>
   assigned.length === 0 ? (
-    <span className="muted">{words.noneAssigned}</span>
+    <span className="muted">{isSharing ? words.noneShared : words.noneAssigned}</span>
   ) : (
     <span className={styles.assigned}>
       {assigned.map(({ topic, partitions }) => (
@@ -113,7 +115,9 @@ export const MembersView = (props: MembersProps) => (
     columns={memberColumns}
     rowKey={({ memberId }) => memberId}
     storageKey="group-members"
-    empty={<EmptyState title={words.none}>{words.noneHint}</EmptyState>}
+    empty={
+      <EmptyState title={words.none}>{isShareGroup(props.detail.summary) ? words.noneSharedHint : words.noneHint}</EmptyState>
+    }
   />
 )
 
@@ -139,7 +143,7 @@ export function MemberCards(props: MembersProps) {
             <Status tone={card.tone}>
               <b>{card.name}</b>
             </Status>
-            <Assigned assigned={card.assigned} />
+            <Assigned {...card} />
             <p className="muted">
               <Seen {...card} /> {!isShareGroup(summary) && words.behind(card.lag)}
             </p>

@@ -1,5 +1,6 @@
 import { expect, type Page } from '@playwright/test'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { openQueue } from '../../helpers/queue-scene.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { commitOffsets, createTopics, patientKafka } from '../kafka-client.ts'
@@ -100,6 +101,8 @@ test('finds controls that overlap, text that is cut, and a bar that wraps', asyn
 test('lays out the main pages with long names, two clusters and many tabs', async ({ page, serve }) => {
   await forgetSettings(serve)
   const other = await crowd(serve)
+  await using queue = await openQueue(serve.bootstrap, { group: `${group}.queue`, topic })
+  await queue.worker(group).take(60)
   await openWorkbench(page, serve.workbench)
   await expectGoodLayouts(page, [
     [['local', 'overview'], 'Broker 3'],
@@ -108,6 +111,7 @@ test('lays out the main pages with long names, two clusters and many tabs', asyn
     [ofTopic('keys'), /order-\d/],
     [['local', 'produce', topic], 'Send record'],
     [['local', 'group', group], topic],
+    [['local', 'group', `${group}.queue`], /order-\d/],
     [['local', 'lag'], group],
     [['local', 'wire'], 'own clients', openRequest],
     [['local', 'applications'], 'Seen by the brokers'],
@@ -141,6 +145,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [ofTopic('storage', 'record', '0', '0'), 'Segment'],
       [['local', 'group', group], topic, openDialog('Reset offsets…')],
       ...[/^Members/, /^Rebalances/, 'Offsets'].map((tab): State => [['local', 'group', 'fulfilment'], 'Members', showTab(tab)]),
+      [['local', 'group', 'parcel-labels'], 'In flight', showTab('Settings')],
       [['local', 'trace', 'any', 'order-7'], topic],
       [['local', 'schemas'], 'payments-value'],
       [['local', 'subject', 'payments-value'], /version/i],

@@ -1,5 +1,6 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import type { Consumer } from 'kafkajs'
+import { openQueue, type Queue } from '../../helpers/queue-scene.ts'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { isQuick } from '../../setup/depth.ts'
@@ -22,6 +23,7 @@ const plain = 'walked-by-keys'
 let server: ServeProcess
 let page: Page
 let member: Consumer
+let queue: Queue
 const dialogs: string[] = []
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
@@ -37,7 +39,7 @@ test.beforeAll(async ({ browser, serve }) => {
 })
 test.afterAll(async () => {
   await page.close()
-  await member.disconnect()
+  await Promise.all([member.disconnect(), queue.close()])
 })
 
 async function fill(): Promise<void> {
@@ -67,6 +69,8 @@ async function fill(): Promise<void> {
   const joined = new Promise(resolve => member.on(member.events.GROUP_JOIN, resolve))
   await member.run({ eachMessage: () => Promise.resolve() })
   await joined
+  queue = await openQueue(server.bootstrap, { group: `queue ${markup}`, topic })
+  await queue.worker(markup).take(1)
   const workbench = await connectWorkbench(server.workbench)
   await workbench.call('connections.add', { name: markup.slice(0, 90), bootstrap: ['127.0.0.1:9'] })
   workbench.close()
@@ -169,6 +173,7 @@ test('shows hostile names as text on every other screen', async () => {
     [['labs'], () => panel().getByRole('region', { name: 'Look inside' })],
     // An address can contain names that do not exist.
     [['local', 'topic', markup, 'messages'], () => panel().getByRole('heading', { name: markup })],
+    [['local', 'group', `queue ${markup}`], () => panel().locator('[data-column="key"]').getByText(markup)],
     [['local', 'group', link], () => panel().getByRole('region', { name: 'Lag' })],
     [['local', 'group', markup], () => panel().getByRole('region', { name: 'Lag' })],
   ]

@@ -8,6 +8,7 @@ import { useReadOnlyReason } from '../../../common/connections.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { Dialog } from '../../../widgets/dialog.tsx'
+import { isShareGroup } from '../../../../src-main/contract/text/member-name.ts'
 import { formatCount } from '../../../../src-main/contract/text/numbers.ts'
 import { PartitionBadge, Status } from '../../../widgets/marks.tsx'
 import { FailureText, useNow, Banner } from '../../../widgets/states.tsx'
@@ -48,6 +49,7 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   const timeZone = useTimeZone()
   const nowMs = useNow(10_000)
   const partitions = detail.failure?.code === 'NOT_FOUND' ? nothingKnown : detail.data?.partitions
+  const isShare = detail.data !== undefined && isShareGroup(detail.data.summary)
   const form = formFor(chosen, partitions)
   const known = partitions ?? nothingKnown
   const target = parseTarget(form.target, form.texts[form.target] ?? '', { timeZone, nowMs, group })
@@ -64,7 +66,7 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
   }
   return (
     <Dialog
-      title={words.title(group === '' ? texts.groups.emptyId : group)}
+      title={(isShare ? words.shareTitle : words.title)(group === '' ? texts.groups.emptyId : group)}
       isOpen
       onClose={onClose}
       widthPx={widthPx}
@@ -80,7 +82,14 @@ export function ResetDialog({ connection, group, onClose }: ResetProps) {
       {done === null ? (
         <>
           <ResetChoices connection={connection} form={form} onForm={setForm} detail={detail.data} target={target} />
-          <BlockedBanner connection={connection} group={group} plan={plan.data} members={detail.data?.members ?? []} />
+          <BlockedBanner
+            connection={connection}
+            group={group}
+            plan={plan.data}
+            members={detail.data?.members ?? []}
+            isShare={isShare}
+          />
+          {isShare && <p className="muted">{words.shareNote}</p>}
           <PlanArea plan={plan} isComplete={input !== null} />
         </>
       ) : (
@@ -179,6 +188,7 @@ function BlockedBanner(props: {
   readonly group: string
   readonly plan: ResetPlan | undefined
   readonly members: readonly GroupMember[]
+  readonly isShare: boolean
 }) {
   const { plan, members } = props
   const shop = useShopReaders(props.connection, props.group)
@@ -186,7 +196,7 @@ function BlockedBanner(props: {
   const named = members.slice(0, namedMax)
   return (
     <Banner tone="warn" actions={shop.isReading === true && <ShopSwitch shop={shop} />}>
-      <b>{words.blocked}</b> {words.blockedWhy} {words.stop(members.length)}
+      <b>{words.blocked}</b> {!props.isShare && words.blockedWhy} {words.stop(members.length)}
       {named.map((member, at) => (
         <span key={member.memberId}>
           {at > 0 && ', '}

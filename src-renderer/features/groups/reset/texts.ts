@@ -14,6 +14,9 @@ export const texts = {
 
   reset: {
     title: (group: string) => `Reset offsets of ${group}`,
+    shareTitle: (group: string) => `Move the start of ${group}`,
+    shareNote:
+      'The group forgets its records in flight: all from the new start on are delivered, also those that it has accepted. Undo brings back only the start.',
     what: 'Reset',
     scope: 'Scope',
     scopes: { all: 'All committed offsets', topics: 'Selected topics', partitions: 'Selected partitions' },

@@ -1,0 +1,116 @@
+import { useState } from 'react'
+import type { GroupSetting } from '../../../../src-main/contract/views/groups.ts'
+import { bridge } from '../../../bridge/bridge.ts'
+import { useCall } from '../../../bridge/use-call.ts'
+import { useReadOnlyReason } from '../../../common/connections.ts'
+import { Button } from '../../../widgets/button.tsx'
+import { Dialog } from '../../../widgets/dialog.tsx'
+import { EditableValue } from '../../../widgets/editable-value.tsx'
+import { TextField } from '../../../widgets/fields.tsx'
+import { Banner, EmptyState, FailureText, Loaded } from '../../../widgets/states.tsx'
+import type { Column } from '../../../widgets/table/column.ts'
+import { DataTable } from '../../../widgets/table/data-table.tsx'
+import { toast } from '../../../widgets/toasts.ts'
+import { useAction } from '../../../widgets/use-action.ts'
+import { meanings, texts } from './texts.ts'
+
+const words = texts.setting
+/** The broker that is asked may learn of a change a moment after it was made. */
+const refreshMs = 2_000
+
+interface OfGroup {
+  readonly connection: string
+  readonly group: string
+}
+
+const isOfDeadLetters = ({ name }: GroupSetting): boolean => name.startsWith('errors.deadletterqueue.')
+
+/** Those of share groups, the ones that matter most first. */
+function shareSettings(all: readonly GroupSetting[]): readonly GroupSetting[] {
+  const known = Object.keys(meanings).flatMap(name => all.filter(it => it.name === name))
+  return [...known, ...all.filter(it => !known.includes(it) && (it.name.startsWith('share.') || isOfDeadLetters(it)))]
+}
+
+const columnsOf = (edit: (setting: GroupSetting) => void, readOnly: string | undefined): readonly Column<GroupSetting>[] => [
+  { id: 'name', title: words.setting, widthPx: 320, mono: true, value: it => it.name },
+  {
+    id: 'value',
+    title: words.value,
+    widthPx: 180,
+    mono: true,
+    value: it => it.value,
+    render: it => (
+      <EditableValue label={words.edit(it.name)} disabledReason={readOnly} onEdit={() => edit(it)}>
+        {it.value || <span className="muted">{words.notSet}</span>}
+      </EditableValue>
+    ),
+  },
+  { id: 'source', title: words.source, widthPx: 90, value: it => (it.isOwn ? words.own : words.ofCluster) },
+  { id: 'meaning', title: words.meaning, widthPx: 160, grows: true, spare: 1, value: it => meanings[it.name] ?? null },
+]
+
+/** The settings of a share group belong to the group, not to its clients (KIP-1240). */
+export function SettingsView({ connection, group }: OfGroup) {
+  const state = useCall('groups.settings', { connection, group }, { refreshMs })
+  const readOnly = useReadOnlyReason(connection)
+  const [edited, setEdited] = useState<GroupSetting | null>(null)
+  const close = () => {
+    setEdited(null)
+    void state.reload()
+  }
+  return (
+    <Loaded state={state}>
+      {all => (
+        <>
+          {!all.some(isOfDeadLetters) && <Banner tone="info">{words.noDeadLetters}</Banner>}
+          <DataTable
+            name={words.name}
+            rowNoun={words.rowNoun}
+            rows={shareSettings(all)}
+            columns={columnsOf(setEdited, readOnly)}
+            rowKey={it => it.name}
+            storageKey="share-settings"
+            onOpen={it => readOnly === undefined && setEdited(it)}
+            empty={<EmptyState title={words.none} />}
+          />
+          {edited !== null && <EditSetting connection={connection} group={group} setting={edited} onClose={close} />}
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+function EditSetting({
+  connection,
+  group,
+  setting,
+  onClose,
+}: OfGroup & { readonly setting: GroupSetting; readonly onClose: () => void }) {
+  const { name, isOwn } = setting
+  const [text, setText] = useState(setting.value ?? '')
+  const action = useAction(async (value: string | null) => {
+    await bridge.call('groups.changeSetting', { connection, group, name, value })
+    toast({ level: 'info', title: words.saved(name), detail: words.savedDetail(group, value) })
+    onClose()
+  })
+  return (
+    <Dialog
+      title={words.edit(name)}
+      isOpen
+      onClose={onClose}
+      onSubmit={() => void action.run(text.trim())}
+      actions={
+        <>
+          <Button onClick={onClose}>{words.cancel}</Button>
+          {isOwn && <Button onClick={() => void action.run(null)}>{words.toDefault}</Button>}
+          <Button tone="primary" submits disabled={action.isRunning}>
+            {words.save}
+          </Button>
+        </>
+      }
+    >
+      <TextField label={words.value} mono value={text} onChange={setText} hint={meanings[name]} />
+      {action.failure !== undefined && <FailureText failure={action.failure} />}
+    </Dialog>
+  )
+}

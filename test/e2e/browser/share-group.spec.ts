@@ -1,0 +1,101 @@
+import { expect, type Page } from '@playwright/test'
+import { openQueue } from '../../helpers/queue-scene.ts'
+import type { ServeProcess } from '../../helpers/serve-process.ts'
+import { expectAccessible, expectContrast } from '../accessibility.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
+import { forgetSettings, test } from '../shared-serve.ts'
+import { inspector, openWorkbench } from '../workbench.ts'
+
+const panel = (page: Page) => page.getByRole('tabpanel').filter({ visible: true }).first()
+const count = (page: Page, name: string) => panel(page).getByRole('group', { name })
+const table = (page: Page) => panel(page).getByRole('grid', { name: 'Records in flight' })
+
+async function fill(serve: ServeProcess, topic: string, partitions: number, records: number): Promise<void> {
+  const kafka = patientKafka(serve.bootstrap)
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 3 }])
+  const messages = Array.from({ length: records }, (_, id) => ({
+    key: `P-${id}`,
+    value: `parcel ${id}`,
+    partition: id % partitions,
+  }))
+  await producer.send({ topic, messages })
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+}
+
+async function openGroup(page: Page, serve: ServeProcess, group: string): Promise<void> {
+  await forgetSettings(serve)
+  await openWorkbench(page, serve.workbench)
+  await page.evaluate(hash => (location.hash = hash), `#/local/group/${group}`)
+}
+
+test('names the record that keeps coming back, and opens it by keyboard', async ({ page, serve }) => {
+  await fill(serve, 'parcels', 1, 10)
+  await using queue = await openQueue(serve.bootstrap, { group: 'printers', topic: 'parcels' })
+  const worker = queue.worker('printer-1')
+  for (const record of await worker.take(10))
+    if (record.offset > 0) record.acknowledge(record.offset === 3 ? 'release' : 'accept')
+  for (let delivery = 2; delivery < 5; delivery += 1) (await worker.take(1))[0]?.acknowledge('release')
+  const [last] = await worker.take(1)
+  await openGroup(page, serve, 'printers')
+  await expect(
+    panel(page).getByRole('heading', { name: 'One record keeps coming back. The next failure drops it.' }),
+  ).toBeVisible()
+  await expect(count(page, 'With a worker')).toContainText('2 records')
+  await expect(count(page, 'Acknowledged')).toContainText('8 records')
+  await expect(table(page).getByRole('row').nth(1)).toContainText(/parcels-0 @ 3P-3printer-1[\d.]+ of 60 s5 of 5/)
+  await expectAccessible(page)
+  await expectContrast(page, 'dark')
+
+  last?.acknowledge('release')
+  await worker.commit()
+  await expect(panel(page).getByRole('heading', { name: '1 record was dropped.' })).toBeVisible()
+  await table(page).press('End')
+  await page.keyboard.press('Enter')
+  await expect(inspector(page)).toContainText('parcel 3')
+})
+
+test('changes a setting, and moves the start once the workers have left', { tag: '@full' }, async ({ page, serve }) => {
+  await fill(serve, 'letters', 1, 10)
+  await using queue = await openQueue(serve.bootstrap, { group: 'stampers', topic: 'letters' })
+  for (const record of await queue.worker('stamper').take(10)) record.acknowledge('accept')
+  await queue.close()
+  await openGroup(page, serve, 'stampers')
+  await panel(page).getByRole('tab', { name: 'Settings' }).click()
+  await panel(page).getByRole('button', { name: 'Edit share.delivery.count.limit' }).click()
+  const value = page.getByRole('dialog').getByRole('textbox')
+  await value.fill('1000')
+  await value.press('Enter')
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText('share.delivery.count.limit')
+  await value.fill('3')
+  await value.press('Enter')
+  await expect(panel(page).getByRole('row', { name: 'share.delivery.count.limit' })).toContainText('3this group')
+
+  await panel(page).getByRole('button', { name: 'Move start…' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Move the start of stampers' })
+  await dialog.getByRole('button', { name: 'Apply to 1 partition' }).click()
+  await expect(dialog.getByRole('table', { name: 'Offsets after the reset' })).toContainText('changed')
+  expect(await queue.worker('stamper').take(10)).toHaveLength(10)
+})
+
+test('reads only the keys in view of 4,000 records in 100 partitions', { tag: '@full' }, async ({ page, serve }) => {
+  await fill(serve, 'crates', 100, 4_000)
+  await using queue = await openQueue(serve.bootstrap, { group: 'packers', topic: 'crates' })
+  await queue.worker('packer').take(4_000)
+  let keysRead = 0
+  page.on('websocket', socket =>
+    socket.on('framesent', ({ payload }) => (keysRead += Number(payload.includes('records.detail')))),
+  )
+  await openGroup(page, serve, 'packers')
+  await expect(count(page, 'With a worker')).toContainText('4,000 records')
+  await expect(
+    table(page)
+      .getByText(/^P-\d+$/)
+      .first(),
+  ).toBeVisible()
+  await panel(page).getByRole('button', { name: 'Show all 100 partitions' }).click()
+  await expect(panel(page).getByRole('img', { name: /^crates-/ })).toHaveCount(100)
+  expect(keysRead).toBeGreaterThan(0)
+  expect(keysRead).toBeLessThan(200)
+})

@@ -1,0 +1,67 @@
+import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
+import { Canceller } from '../../broker-core/client/canceller.ts'
+import { createClient } from '../../broker-core/client/connect-cluster.ts'
+import type { ShareRecord } from '../../broker-core/client/share/acquired-records.ts'
+import { ShareConsumer } from '../../broker-core/client/share/share-consumer.ts'
+import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+
+type Taken = ShareRecord & { acknowledge(type: 'accept' | 'release' | 'reject'): void }
+
+export interface QueueWorker {
+  /** Polls until it has been given at least so many records, and holds them. */
+  take(count: number): Promise<Taken[]>
+  commit(): Promise<void>
+  close(): Promise<void>
+}
+
+export interface Queue extends AsyncDisposable {
+  worker(clientId: string): QueueWorker
+  close(): Promise<void>
+}
+
+interface QueueOptions {
+  readonly group: string
+  readonly topic: string
+  readonly settings?: Readonly<Record<string, string>>
+}
+
+const fetching = { waitMs: 100, bytesMin: 1, bytesMax: 10_000_000, recordsMax: 5_000, isStrict: true, acknowledged: () => {} }
+const takeWithinMs = 30_000
+
+/** A share group that reads an existing topic from its start, with workers that do only what a test tells them. */
+export async function openQueue(bootstrap: string, { group, topic, settings }: QueueOptions): Promise<Queue> {
+  const clientOf = (clientId: string) => createClient({ bootstrap, clientId }, nodeEnv())
+  const admin = clientOf('queue-admin')
+  const all = { 'share.auto.offset.reset': 'earliest', 'share.record.lock.duration.ms': '60000', ...settings }
+  const changes = Object.entries(all).map(([name, value]) => ({ name, value, operation: 'set' as const }))
+  const { error, message } = await alterConfigs(admin, { type: 'group', name: group }, changes).finally(() => admin.close())
+  if (error !== 'NONE') throw new Error(`${error}: ${message}`)
+  const workers: QueueWorker[] = []
+  const close = async () => void (await Promise.all(workers.splice(0).map(it => it.close())))
+  return {
+    close,
+    [Symbol.asyncDispose]: close,
+    worker(clientId) {
+      const client = clientOf(clientId)
+      const consumer = new ShareConsumer(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
+      const worker = {
+        take: (count: number) => take(consumer, count),
+        commit: () => consumer.commit(),
+        close: () => consumer.close().finally(() => client.close()),
+      }
+      workers.push(worker)
+      return worker
+    },
+  }
+}
+
+async function take(consumer: ShareConsumer, count: number): Promise<Taken[]> {
+  const taken: Taken[] = []
+  while (taken.length < count) {
+    const fetched = await consumer.poll(takeWithinMs, new Canceller().signal)
+    if (fetched.length === 0) throw new Error(`only ${taken.length} of ${count} records were delivered`)
+    for (const some of fetched)
+      for (const record of some.records) taken.push({ ...record, acknowledge: type => some.acknowledge(record, type) })
+  }
+  return taken
+}
