@@ -97,7 +97,10 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       changeSecurity: change => changeSecurity(parts, change, ready),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
       recordsInFlight: question => parts.shares.partitions.inFlight(question),
-      continueOffsets: offsets => data.replicas.continued.replace(offsets),
+      continueOffsets(offsets) {
+        data.replicas.continued.replace(offsets)
+        parts.shares.partitions.continueAt(offsets)
+      },
       releaseLostClients: () => parts.coordination.releaseLostClients(),
       stop: ({ handsOver } = { handsOver: true }) => (ending ??= stop(parts, handsOver ? registration : undefined)),
       kill: () => (ending ??= kill(parts)),

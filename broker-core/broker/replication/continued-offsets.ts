@@ -6,6 +6,8 @@ export interface ContinuedOffset extends TopicPartition {
   readonly offset: number
   /** True while the reset creates the topic again: its new log begins at `offset`. */
   readonly startsNewLog: boolean
+  /** The share groups whose members read it through the reset. */
+  readonly shareGroupIds?: readonly string[]
 }
 
 /**

@@ -45,6 +45,11 @@ export class History {
     }
   }
 
+  clear(): void {
+    this.#workers.clear()
+    this.#dropped.length = 0
+  }
+
   view(nowMs: number): { readonly workers: WorkerCounts[]; readonly dropped: DroppedRecords[] } {
     return {
       workers: [...this.#workers.values()].map(counts => ({ ...counts })),

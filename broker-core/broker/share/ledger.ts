@@ -105,6 +105,14 @@ export class Ledger {
     this.#runs.dropDone()
   }
 
+  /** Like `skip`, but it takes records from members too. Their acknowledgements then lie before the start offset. */
+  forgetBefore(offset: number): void {
+    if (offset <= this.startOffset) return
+    const range = { firstOffset: this.startOffset, lastOffset: offset - 1 }
+    this.#runs.change(range, run => this.#unlock(run, 'archived'))
+    this.skip(range)
+  }
+
   /** SH-04: why nothing of this may be applied. Offsets before the start offset, and those without a record, are ignored. */
   refusalOf(memberId: string, acknowledgements: readonly Acknowledgement[]): AcknowledgeRefusal | undefined {
     for (const range of acknowledgements) {

@@ -26,6 +26,8 @@ export class SharePartition {
   /** Notified when records may have become available, and when loading ends. */
   readonly changed = new WatchList()
   leaderEpoch: number
+  /** Without a stored start offset. A reset has created the topic anew, and `latest` would miss the first records of the next test. */
+  beginsAtLogStart = false
   readonly #ports: SharePorts
   readonly #log: ShareLog
   readonly #onIdle: () => void
@@ -84,6 +86,14 @@ export class SharePartition {
     this.#load().catch(this.#ports.bug)
   }
 
+  /** A test cluster is reset: the records before `offset` are done, and their history is forgotten. */
+  continueAt(offset: number): void {
+    this.deliveries?.ledger.forgetBefore(offset)
+    this.deliveries?.history.clear()
+    this.deliveries?.store()
+    this.changed.notify()
+  }
+
   close(): void {
     this.#isClosed = true
     this.#cancelIdle?.()
@@ -98,7 +108,10 @@ export class SharePartition {
     if (stored.error === 'NONE') {
       const isNew = stored.startOffset < 0
       const settings = this.#ports.settingsOf(this.id.groupId)
-      const startOffset = isNew ? this.#log.firstOffsetOf(settings, this.#ports.clock.nowMs()) : stored.startOffset
+      const offsetReset = this.beginsAtLogStart ? 'earliest' : settings.offsetReset
+      const startOffset = isNew
+        ? this.#log.firstOffsetOf({ ...settings, offsetReset }, this.#ports.clock.nowMs())
+        : stored.startOffset
       if (startOffset !== undefined) this.#begin(new Ledger({ ...stored, startOffset }), stored.stateEpoch, isNew)
     } else this.#loadError = fetchErrors[stored.error]
     this.changed.notify()

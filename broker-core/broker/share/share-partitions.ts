@@ -1,4 +1,6 @@
+import { ByPartition } from '../../kafka/model/by-partition.ts'
 import type { InFlightQuestion, PartitionInFlight, RecordRun } from '../../kafka/model/records-in-flight.ts'
+import type { ContinuedOffset } from '../replication/continued-offsets.ts'
 import type { Partition } from '../replication/partition.ts'
 import type { Deliveries, SharePorts } from './deliveries.ts'
 import { isDone, type Run } from './runs.ts'
@@ -9,6 +11,7 @@ export class SharePartitions {
   readonly #ports: SharePorts
   /** By replica and group. */
   readonly #all = new Map<Partition, Map<string, SharePartition>>()
+  #continued = new ByPartition<ContinuedOffset>()
   #isClosed = false
 
   constructor(ports: SharePorts) {
@@ -25,6 +28,7 @@ export class SharePartitions {
     const ofReplica = this.#all.get(replica) ?? new Map<string, SharePartition>()
     const share = ofReplica.get(groupId) ?? new SharePartition(groupId, replica, this.#ports, () => this.#remove(share))
     this.#all.set(replica, ofReplica.set(groupId, share))
+    share.beginsAtLogStart = this.#continuedOffsetOf(share) !== undefined
     share.attach()
     return share
   }
@@ -47,9 +51,25 @@ export class SharePartitions {
     })
   }
 
+  /** A test cluster is reset. Groups that go on running continue at these offsets, and all others are being deleted. */
+  continueAt(offsets: readonly ContinuedOffset[]): void {
+    this.#continued = new ByPartition()
+    for (const it of offsets) this.#continued.set(it.topic, it.partition, it)
+    for (const share of this.#every()) {
+      const offset = this.#continuedOffsetOf(share)
+      if (offset === undefined) this.#remove(share)
+      else share.continueAt(offset)
+    }
+  }
+
   close(): void {
     this.#isClosed = true
     for (const share of this.#every()) this.#remove(share)
+  }
+
+  #continuedOffsetOf({ id, replica }: SharePartition): number | undefined {
+    const continued = this.#continued.get(replica.topic, replica.partition)
+    return continued?.shareGroupIds?.includes(id.groupId) === true ? continued.offset : undefined
   }
 
   *#every(): Iterable<SharePartition> {

@@ -88,16 +88,20 @@ async function resetTopics({ client, host, topics, continueOffsets, hasRegistry,
   // Coordinators and the registry remember what is in their topics, so these are kept whole while they are in use.
   const inUse = [
     ...(running.length > 0 ? ['__consumer_offsets'] : []),
+    ...(running.some(group => group.shares) ? ['__share_group_state'] : []),
     ...(producers.length > 0 ? ['__transaction_state'] : []),
     ...(hasRegistry ? ['_schemas'] : []),
   ]
   const candidates = restartOffsets ? [] : (await listTopics(client)).filter(it => !it.isInternal && !inUse.includes(it.name))
+  const readersOf = (topic: string, shares: boolean) =>
+    running.filter(group => group.shares === shares && group.topics.has(topic)).map(group => group.groupId)
   const read = candidates
     .filter(({ name }) => running.some(group => group.topics.has(name) || isChangelogOf(group, name)))
     .map(present => ({
       present,
       wanted: topics.find(it => it.name === present.name),
-      groupIds: running.filter(group => group.topics.has(present.name)).map(group => group.groupId),
+      groupIds: readersOf(present.name, false),
+      shareGroupIds: readersOf(present.name, true),
     }))
   await resetReadTopics(client, read, continueOffsets)
   const kept = new Set([...inUse, ...read.map(it => it.present.name)])
@@ -112,6 +116,8 @@ async function resetTopics({ client, host, topics, continueOffsets, hasRegistry,
 
 interface RunningGroup {
   readonly groupId: string
+  /** Whether it is a share group. */
+  readonly shares: boolean
   readonly topics: ReadonlySet<string>
 }
 
@@ -131,9 +137,9 @@ async function runningGroups(client: KafkaClient): Promise<readonly RunningGroup
     )
   return described
     .filter(group => group.members.length > 0)
-    .map(({ groupId, members }) => {
+    .map(({ groupId, members, type }) => {
       const topics = members.flatMap(member => [...member.subscribedTopics, ...member.assignment.map(it => it.topic)])
-      return { groupId, topics: new Set(topics) }
+      return { groupId, shares: type === 'share', topics: new Set(topics) }
     })
 }
 

@@ -17,8 +17,9 @@ export interface ReadTopic {
   readonly present: TopicMetadata
   /** Undefined for a topic that is not in the options. */
   readonly wanted: CreatedTopic | undefined
-  /** The groups that read it. */
+  /** The groups that read it and commit offsets, and those that share its records. */
   readonly groupIds: readonly string[]
+  readonly shareGroupIds: readonly string[]
 }
 
 /** Tells all brokers, and replaces what they were told before. */
@@ -33,10 +34,14 @@ export async function resetReadTopics(client: KafkaClient, topics: readonly Read
   const ends = await offsetsAt(client, partitions, 'latest', 'read_uncommitted')
   const endsOf = ({ present }: ReadTopic) => ends.filter(it => it.topic === present.name)
   const changed = topics.filter(hasOtherShape)
-  await tell(ends.map(it => ({ ...it, startsNewLog: changed.some(({ present }) => present.name === it.topic) })))
+  const continued = (areNew: readonly ReadTopic[]) =>
+    topics.flatMap(topic =>
+      endsOf(topic).map(it => ({ ...it, startsNewLog: areNew.includes(topic), shareGroupIds: topic.shareGroupIds })),
+    )
+  await tell(continued(changed))
   await Promise.all(topics.filter(it => !changed.includes(it)).map(topic => emptyTopic(client, topic, endsOf(topic))))
   for (const topic of changed) await createAgain(client, topic, endsOf(topic))
-  if (changed.length > 0) await tell(ends.map(it => ({ ...it, startsNewLog: false })))
+  if (changed.length > 0) await tell(continued([]))
 }
 
 type Ends = readonly (TopicPartition & { readonly offset: number })[]
@@ -88,6 +93,7 @@ async function createAgain(client: KafkaClient, { present, wanted, groupIds }: R
   await deleteTopics(client, [present.name])
   await createAll(client, wanted === undefined ? [] : [wanted])
   await everyBrokerKnows(client)
+  if (groupIds.length === 0) return
   // Only a transaction can commit offsets for a group without being its member.
   const producer = new KafkaProducer({ 'transactional.id': 'brokerbench-reset' }, client)
   try {
