@@ -20,7 +20,7 @@ export const aclTexts = {
   prefixed: 'names that begin with it',
   pattern: 'Names',
   principalHint: 'Such as User:billing. User:* is everybody.',
-  hostHint: 'An IP address. * is everywhere.',
+  hostHint: 'An IP address, or a range such as 10.0.0.0/8. * is everywhere.',
   resourceHint: 'A single * stands for all names.',
   warning: 'Warning',
   warnings: {
@@ -28,7 +28,7 @@ export const aclTexts = {
     topic: 'No topic can have this name: only letters, digits, dots, hyphens and underscores are allowed.',
     host: 'Kafka compares IP addresses, so a host name or a pattern never matches.',
     ipv6: 'Kafka only matches an IPv6 address in lower case with all eight groups, such as 0:0:0:0:0:0:0:1.',
-    range: 'A range of addresses only matches from Apache Kafka 4.4 on, and not on the local cluster.',
+    range: 'A range of addresses needs a cluster with the feature levels of Kafka 4.4.',
     principalType: 'Unless the brokers have a plugin for it, every principal begins with User:.',
     principalStar: 'This * is an ordinary character. Only User:* stands for several users.',
   },
