@@ -26,6 +26,7 @@ import { patternMember, requestsFor } from '../helpers/permissions/play.ts'
 import { addAcls, prepare, type Prepared } from '../helpers/permissions/prepare.ts'
 import { ask, type PlayedRequest, topics } from '../helpers/permissions/requests.ts'
 import { startSecuredNode } from '../helpers/permissions/secured-node.ts'
+import { shareMemberRequests, shareOffsetRequests } from '../helpers/permissions/share-group-requests.ts'
 import { harmfulRequests } from '../helpers/permissions/special-requests.ts'
 import { eventually } from '../helpers/broker-conversation.ts'
 
@@ -78,7 +79,7 @@ async function servedAt(listeners: Listeners, kind: ListenerKind): Promise<Reado
 /** Sends a request for every served API, in every version. Returns what went wrong. */
 async function walk(caller: Caller, kind: ListenerKind, listeners: Listeners, prepared: Prepared): Promise<readonly string[]> {
   const served = await servedAt(listeners, kind)
-  const all = [...requestsFor(kind, prepared), ...harmfulRequests(prepared)].filter(({ api }) => served.has(api.key))
+  const all = [...requestsFor(kind, prepared), ...harmfulRequests(prepared), ...shareMemberRequests, ...shareOffsetRequests].filter(({ api }) => served.has(api.key))
   const covered = new Set([...all.map(({ api }) => api), ...beforeSignIn].map(({ key }) => key))
   const problems = [...served.keys()].filter(key => !covered.has(key)).map(key => `there is no request for the API ${key}`)
   const open = [...asksNothing, ...needsNoAcl.both, ...(kind === 'broker' ? needsNoAcl.broker : [])]

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import type { Listeners } from '../helpers/permissions/callers.ts'
-import { type Answers, playEverything, playIpv6Hosts, playWithoutCreation } from '../helpers/permissions/play.ts'
+import { type Answers, playEverything, playIpv6Hosts, playShareGroups, playWithoutCreation } from '../helpers/permissions/play.ts'
 import { type NodeSetting, startSecuredKafka, startSecuredNode } from '../helpers/permissions/secured-node.ts'
 
 /** The answers of Apache Kafka 4.4.0 are recorded with `KAFKA_VERSION=4.4.0 RECORD_PERMISSIONS=1 npx vitest run --project integration permissions.test`. */
@@ -50,6 +50,16 @@ it('SEC-13: so does a node that creates no topics by itself and has no sign-in a
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
   }
   expect(await differences('without-creation', { properties }, playWithoutCreation)).toEqual([])
+})
+
+it('SEC-13: so do the requests about the members and offsets of a share group', async () => {
+  const properties = { 'share.coordinator.state.topic.num.partitions': '1' }
+  // Here each initialization of partitions takes an epoch.
+  const withoutEpochs = (answer: string) => answer.replaceAll(/Epoch":\d+/g, '')
+  const found = await differences('share-groups', { properties }, playShareGroups)
+  const others = found.filter(({ kafka, ours }) => withoutEpochs(kafka) !== withoutEpochs(ours))
+  // Kafka tells the id of a topic that it refuses.
+  expect(others.map(({ request, user }) => [request, user])).toEqual([['broker: AlterShareGroupOffsets', 'reader']])
 })
 
 it('SEC-10: IPv6 hosts are compared as Apache Kafka does, except that a DENY also applies in the short form', async context => {

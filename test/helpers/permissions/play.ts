@@ -9,12 +9,14 @@ import { createPartitions } from '../../../broker-core/kafka/protocol/messages/3
 import { describeQuorum } from '../../../broker-core/kafka/protocol/messages/55-describe-quorum.ts'
 import { consumerGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/68-consumer-group-heartbeat.ts'
 import { consumerGroupDescribe } from '../../../broker-core/kafka/protocol/messages/69-consumer-group-describe.ts'
+import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/76-share-group-heartbeat.ts'
 import type { SaslCredentials } from '../../../broker-core/kafka/wire/sasl-client.ts'
 import { eventually } from '../broker-conversation.ts'
 import { type Caller, connect, directCaller, forwardingCaller, inEnvelope, type Listeners, passwordSignIn } from './callers.ts'
 import { comparable, errorCodesIn } from './comparable.ts'
 import { addAcls, prepare, type Prepared } from './prepare.ts'
 import { ask, type PlayedRequest, requests, topics } from './requests.ts'
+import { sharedTopics, shareGroupId, shareMemberRequests, shareOffsetRequests } from './share-group-requests.ts'
 import { clusterRequests, hiddenTopicRequests, nodeRequests, tokenRequests } from './special-requests.ts'
 import { users } from './users.ts'
 
@@ -145,6 +147,24 @@ async function playDeletions(table: Table, { plain, secured }: Listeners): Promi
     const played = ask('that exist', deleteTopics, 6, { topics: both, topicNames: [], timeoutMs: 10_000 })
     await table.play('broker', user, directCaller(secured, passwordSignIn(user)), [played])
   }
+}
+
+/** Every user asks about a share group while it has a member, and changes its offsets afterwards. */
+export async function playShareGroups(listeners: Listeners): Promise<Answers> {
+  await prepare(listeners)
+  const table = new Table()
+  const playAll = async (played: readonly PlayedRequest[]) => {
+    for (const user of users) await table.play('broker', user, directCaller(listeners.secured, passwordSignIn(user)), played)
+  }
+  const connection = await connect(listeners.plain)
+  const member = { groupId: shareGroupId, memberId: 'worker', rackId: null, subscribedTopicNames: sharedTopics }
+  const beat = (memberEpoch: number) => connection.call(shareGroupHeartbeat, 1, { ...member, memberEpoch })
+  await eventually(async () => (await beat(0)).assignment?.topicPartitions[1], 'the member has both topics')
+  await playAll(shareMemberRequests)
+  await beat(-1)
+  connection.close()
+  await playAll(shareOffsetRequests)
+  return table.answers
 }
 
 const missingTopics = ['orders-later', 'new-later'].map(name => ({ name, topicId: zeroUuid }))

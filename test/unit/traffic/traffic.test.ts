@@ -11,6 +11,7 @@ import { offsetCommit } from '../../../broker-core/kafka/protocol/messages/08-of
 import { joinGroup } from '../../../broker-core/kafka/protocol/messages/11-join-group.ts'
 import { heartbeat } from '../../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { leaveGroup } from '../../../broker-core/kafka/protocol/messages/13-leave-group.ts'
+import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/76-share-group-heartbeat.ts'
 import { syncGroup } from '../../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { mergedFacts } from '../../../broker-core/traffic/traffic-facts.ts'
 import { doctorFindings } from '../../../src-main/diagnosis/doctor/doctor.ts'
@@ -124,6 +125,16 @@ describe('a member', () => {
     second.close()
     expect(traffic.facts('recent').members).toMatchObject([{ end: { how: 'left' } }])
     expect(traffic.takeLostMembers()).toEqual([])
+  })
+
+  it('is lost in the same way in a share group', () => {
+    const { connect, traffic } = playedTraffic()
+    const worker = connect('app')
+    const queue = { groupId: 'queue', rackId: null, subscribedTopicNames: ['orders'] }
+    for (const memberId of ['stays', 'leaves']) worker.ask(shareGroupHeartbeat, 1, { ...queue, memberId, memberEpoch: 0 })()
+    worker.ask(shareGroupHeartbeat, 1, { ...queue, memberId: 'leaves', memberEpoch: -1 })()
+    worker.close()
+    expect(traffic.takeLostMembers()).toEqual([{ groupId: 'queue', memberId: 'stays', protocol: 'share' }])
   })
 
   it('shows how long it was silent when it comes back too late', () => {
