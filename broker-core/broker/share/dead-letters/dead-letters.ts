@@ -121,10 +121,7 @@ async function writeNext(id: SharePartitionId, records: GivenUp, source: SourceL
     ports,
   )
   const error = await ports.produce(topic, id.partition % topic.partitionCount, batch)
-  // A topic that is compacted refuses a record without a key as corrupt, which counts as retriable for clients.
-  return error === 'NONE'
-    ? { writtenCount: count }
-    : { obstacle: error, mayPass: isRetriable(error) && error !== 'CORRUPT_MESSAGE' }
+  return error === 'NONE' ? { writtenCount: count } : { obstacle: error, mayPass: isRetriable(error) }
 }
 
 /** A group must not be a way to write to just any topic, so the topic has to agree, and its name has to begin as the cluster says. */
