@@ -1,4 +1,5 @@
 import { coordinatorMutants } from './coordinator-mutants.mjs'
+import { shareMutants } from './share-mutants.mjs'
 
 /**
  * Known bugs to plant. Each replaces one piece of source code that must occur exactly once, so a mutant that no longer fits fails
@@ -210,4 +211,5 @@ export const mutants = [
     workload: 'ledger',
   },
   ...coordinatorMutants,
+  ...shareMutants,
 ]

@@ -19,7 +19,7 @@ interface Tally {
 /**
  * `npm run sim -- --seeds N --from S` prints shortened failures and the speed. Exit status 1 when a seed failed. Options:
  *
- * - `--journal`, `--churn`, `--ledger`, `--old-ledger`, `--groups`, `--relay`, `--library`: only this workload; otherwise the
+ * - `--journal`, `--churn`, `--ledger`, `--old-ledger`, `--groups`, `--relay`, `--library`, `--queue`: only this workload; otherwise the
  *   seeds alternate;
  * - `--faults-seconds N`;
  * - `--trace`: everything that brokers log;

@@ -3,10 +3,11 @@ import { startGroups } from './group-workload.ts'
 import { startJournal } from './journal-workload.ts'
 import { startLedger, startOldLedger } from './ledger-workload.ts'
 import { startLibrary } from './library-workload.ts'
+import { startQueue } from './queue-workload.ts'
 import { startRelay } from './relay-workload.ts'
 import type { StartWorkload } from './workload.ts'
 
-export type WorkloadName = 'journal' | 'churn' | 'ledger' | 'old-ledger' | 'groups' | 'relay' | 'library'
+export type WorkloadName = 'journal' | 'churn' | 'ledger' | 'old-ledger' | 'groups' | 'relay' | 'library' | 'queue'
 
 /** The workloads by the name of their flag in `npm run sim`. */
 export const workloads: Readonly<Record<WorkloadName, StartWorkload>> = {
@@ -17,11 +18,12 @@ export const workloads: Readonly<Record<WorkloadName, StartWorkload>> = {
   groups: startGroups,
   relay: startRelay,
   library: startLibrary,
+  queue: startQueue,
 }
 
 export const workloadNames = Object.keys(workloads) as WorkloadName[]
 
-/** The relay is as slow as ten of the others; it and the library run only when requested by name. */
+/** The relay is as slow as ten of the others; it, the library and the queue run only when requested by name. */
 const mixed: readonly WorkloadName[] = ['journal', 'churn', 'ledger', 'groups', 'journal', 'churn', 'old-ledger', 'groups']
 
 /** The seeds of a mixed run alternate between workloads. */
