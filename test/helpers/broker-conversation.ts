@@ -144,14 +144,14 @@ export async function produceTo(
   port: number,
   topic: { name: string; topicId: string },
   batch: Uint8Array,
-  options: { acks?: number; partition?: number; timeoutMs?: number; version?: number } = {},
+  options: { acks?: number; partition?: number; timeoutMs?: number; version?: number; transactionalId?: string } = {},
 ) {
   const records = { chunks: [batch], sizeBytes: batch.length }
   const answer = await talk.call(
     port,
     produce,
     {
-      transactionalId: null,
+      transactionalId: options.transactionalId ?? null,
       acks: options.acks ?? -1,
       timeoutMs: options.timeoutMs ?? patientMs,
       topicData: [{ name: topic.name, topicId: topic.topicId, partitionData: [{ index: options.partition ?? 0, records }] }],
