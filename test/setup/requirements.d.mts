@@ -3,6 +3,7 @@ interface Answer {
   readonly reason?: string
 }
 
+export function findFranzGo(say: (text: string) => void): Answer
 export function findKcat(say: (text: string) => void): Answer
 export function findLibrdkafka(say: (text: string) => void): Answer
 export function findNode(major: number, say: (text: string) => void): Answer

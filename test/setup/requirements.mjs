@@ -63,6 +63,16 @@ export function findLibrdkafka(say) {
   return { reason: `librdkafka could not be installed with pip: ${problem ?? 'its binding does not load'}` }
 }
 
+/** `path` is our worker on franz-go, built into the user's cache. Go fetches the modules, and builds only what has changed. */
+export function findFranzGo(say) {
+  if (!onPath(['go'])) return { reason: 'franz-go needs Go, which is not on the PATH' }
+  const path = join(cacheFolder(), 'brokerbench', process.platform === 'win32' ? 'share-worker.exe' : 'share-worker')
+  if (!existsSync(path)) say('Building a worker on franz-go (go) …')
+  const cwd = join(projectFolder, 'test', 'interop', 'franz-go')
+  const answer = spawnSync('go', ['build', '-buildvcs=false', '-o', path], { cwd, encoding: 'utf8', timeout: downloadTimeoutMs })
+  return answer.status === 0 ? { path } : { reason: `Go could not build franz-go: ${answer.stderr.trim().split('\n').at(-1)}` }
+}
+
 /** A client to compare ours with, in a folder of its own in the user's cache: `path` is the folder to load it from. */
 export function findPlatformaticKafka(say) {
   const path = join(cacheFolder(), 'brokerbench', `platformatic-kafka-${platformaticKafkaVersion}`)

@@ -1,12 +1,13 @@
 // The suites of `npm test` and `npm run test:full`, the longest first, and what they need beside npm packages.
 import { jarFolder, kafkaToolsMissing } from '../interop/java/kafka-jars.mjs'
-import { findChromium, findDisplay, findElectronForTests, findKcat, findLibrdkafka } from './requirements.mjs'
+import { findChromium, findDisplay, findElectronForTests, findFranzGo, findKcat, findLibrdkafka } from './requirements.mjs'
 import { runCheck, runPlaywright, runVitest, startDisplay } from './suites.mjs'
 
 export const needs = {
   chromium: findChromium,
   display: findDisplay,
   electron: findElectronForTests,
+  'franz-go': findFranzGo,
   kafka: findKafka,
   kcat: findKcat,
   librdkafka: findLibrdkafka,
@@ -55,6 +56,7 @@ export const longSuites = [
   vitest('planted'),
   script('torture', 'test/torture/run.mjs --rounds 2 --seconds 45'),
   script('torture-copy', 'test/torture/run-copy.mjs --kills 8', ['librdkafka']),
+  vitest('franz-go', ['franz-go']),
   script('fuzzer', 'test/fuzz/run.mjs --seconds 30'),
 ]
 

@@ -13,6 +13,8 @@ export function compileJava(
   mainClass: string,
   version?: string,
 ): {
+  /** With which `java` runs the class. */
+  readonly javaArguments: readonly string[]
   start(...args: string[]): {
     until(what: string, holds: (lines: string[]) => boolean): Promise<void>
     readonly lines: string[]

@@ -37,6 +37,7 @@ export function compileJava(sourceFile, mainClass, version = usualVersion()) {
   const log = `-Dlog4j2.configurationFile=${join(peers, 'log4j2.properties')}`
   const all = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', log, '-cp', `${classes}${delimiter}${jars}`, mainClass]
   return {
+    javaArguments: all,
     start: (...args) => running(spawn('java', [...all, ...args], { stdio: ['ignore', 'pipe', 'pipe'], detached: true })),
     remove: () => rmSync(classes, { recursive: true, force: true }),
   }

@@ -6,6 +6,7 @@ import { Canceller } from '../../../broker-core/client/canceller.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
 import { text } from '../../helpers/broker-conversation.ts'
+import { startCluster } from '../../helpers/in-process-cluster.ts'
 import { calmly, saidOfGroup, saidOfTopic } from '../../helpers/sentences.ts'
 import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
 
@@ -15,8 +16,16 @@ if (missing !== undefined) process.stdout.write(`share-groups: ${missing}; no sh
 const [group, topic] = ['printers', 'labels']
 const fetching = { waitMs: 100, bytesMin: 1, bytesMax: 1_000_000, recordsMax: 500, isStrict: false, acknowledged: () => {} }
 
-it.skipIf(missing !== undefined)('says what is going on in a share group of Apache Kafka', async () => {
-  const kafka = await startApacheKafka(1)
+async function startOurs() {
+  const cluster = await startCluster({ brokers: 1 })
+  return { bootstrap: `127.0.0.1:${cluster.bootstrap[0]?.port}`, close: () => cluster.close() }
+}
+
+it.skipIf(missing !== undefined).each([
+  ['Apache Kafka', () => startApacheKafka(1)],
+  ['our brokers', startOurs],
+])('says what is going on in a share group of %s', async (_, start) => {
+  const kafka = await start()
   onTestFinished(() => kafka.close())
   const client = createClient({ bootstrap: kafka.bootstrap, clientId: 'printer' }, nodeEnv())
   const producer = new KafkaProducer({}, client)
@@ -39,6 +48,7 @@ it.skipIf(missing !== undefined)('says what is going on in a share group of Apac
   }
   // The group starts at the end of the topic, at a moment that only the broker knows.
   await expect.poll(() => write(1).then(acceptAllBut(-1)), calmly).toMatch(/^It keeps up\./)
+  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^All good\. 1 group reads it/)
   const kept = (await write(50))[7]?.offset ?? 0
   // The records after it are finished, so the lag is less than the distance to the end.
   await expect
@@ -48,7 +58,7 @@ it.skipIf(missing !== undefined)('says what is going on in a share group of Apac
     )
   const listed = async () => (await call('groups.list', { connection })).groups
   await expect.poll(listed, calmly).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
-  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^All good\. 1 group reads it/)
+  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^labels-0 @ \d+ has not been accepted/)
 
   await member.close()
   await write(20)

@@ -1,0 +1,10 @@
+import { describe } from 'vitest'
+import { testShareWorkers } from '../../helpers/share-workers.ts'
+import { findFranzGo } from '../../setup/requirements.mjs'
+
+const { path, reason } = findFranzGo(() => undefined)
+if (path === undefined) throw new Error(reason)
+
+describe('the share consumer of franz-go', () => {
+  testShareWorkers(() => [path], { hasRecordLimit: true })
+})
