@@ -16,6 +16,7 @@ export interface Measured {
   start(brokerId: number): Promise<void>
   /** All brokers together. */
   residentMb(): number
+  cpuSeconds(): number
   say(text: string): void
   /** Reports a part that failed. The other parts still run. */
   failed(part: string, error: unknown): void

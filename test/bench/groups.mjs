@@ -1,7 +1,7 @@
 // `npm run bench:groups [-- --vs-kafka] [-- --only PART] [-- --verbose]`: measures groups and transactions on three broker
 // processes, one side at a time. Both sides use broker-core's own client, so that hundreds of members and pipelined commits cost
 // the client little. PART is part of one of these names: `life classic`, `life consumer`, `commits`, `transactions`, `members
-// classic`, `members consumer`, `failover`.
+// classic`, `members consumer`, `failover`. `npm run bench:share` measures share groups instead: `throughput`, `locks`, `memory`.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url'
 import { ensureBuild, ensureDependencies, projectFolder } from '../../src-main/setup/steps.mjs'
 import { startBrokerProcesses } from '../helpers/broker-processes.mjs'
 import { buildTool } from './build-tool.mjs'
-import { residentMegabytes, startKafka } from './cluster.mjs'
+import { cpuSeconds, residentMegabytes, startKafka } from './cluster.mjs'
 import { failed, report } from './report.mjs'
 
 const say = text => process.stdout.write(`${text}\n`)
@@ -22,14 +22,17 @@ const properties = {
   'group.consumer.session.timeout.ms': 6000,
   'group.consumer.min.heartbeat.interval.ms': 1000,
   'group.consumer.heartbeat.interval.ms': 1000,
+  'group.share.min.record.lock.duration.ms': 1000,
 }
+const isShare = process.argv.includes('--share')
 
 ensureDependencies(say)
 ensureBuild(say)
 const folder = mkdtempSync(join(projectFolder, 'node_modules', '.brokerbench-bench-'))
 try {
-  const file = await buildTool('test/bench/groups-figures.ts', folder, 'figures.mjs')
-  const { measureGroups } = await import(pathToFileURL(file).href)
+  const file = await buildTool(`test/bench/${isShare ? 'share' : 'groups'}-figures.ts`, folder, 'figures.mjs')
+  const figures = await import(pathToFileURL(file).href)
+  const measureGroups = figures.measureGroups ?? figures.measureShareGroups
   const mine = await measure(await ours(), measureGroups)
   const theirs = process.argv.includes('--vs-kafka') ? await measureKafka(measureGroups).catch(failed('apache-kafka')) : undefined
   report('three broker processes, RF 3', mine, theirs)
@@ -62,6 +65,7 @@ async function measure(cluster, measureGroups) {
       kill: id => cluster.end(id, 'SIGKILL'),
       start: cluster.start,
       residentMb: () => residentMegabytes(cluster.idsNow()),
+      cpuSeconds: () => cpuSeconds(cluster.idsNow()),
       only: process.argv[process.argv.indexOf('--only') + 1 || process.argv.length] ?? '',
       failed: (part, error) => failed(`${cluster.name}, ${part}`)(error),
       say: process.argv.includes('--verbose') ? say : () => undefined,

@@ -34,6 +34,8 @@ import { removeRaftVoter } from '../../../broker-core/kafka/protocol/messages/81
 import { updateRaftVoter } from '../../../broker-core/kafka/protocol/messages/82-update-raft-voter.ts'
 import { unregisterController } from '../../../broker-core/kafka/protocol/messages/94-unregister-controller.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
+import { shareFetch } from '../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
+import { shareAcknowledge } from '../../../broker-core/kafka/protocol/messages/79-share-acknowledge.ts'
 import { initializeShareGroupState } from '../../../broker-core/kafka/protocol/messages/83-initialize-share-group-state.ts'
 import { readShareGroupState } from '../../../broker-core/kafka/protocol/messages/84-read-share-group-state.ts'
 import { writeShareGroupState } from '../../../broker-core/kafka/protocol/messages/85-write-share-group-state.ts'
@@ -158,6 +160,7 @@ export function harmfulRequests({ idOf }: Prepared): readonly PlayedRequest[] {
   }
   return [
     ...shareStateRequests(idOf('orders')),
+    ...shareSessionRequests(idOf('orders')),
     ask('for real', createTopics, 7, { topics: [newTopic], timeoutMs, validateOnly: false }),
     ask('for real', createPartitions, 3, {
       topics: [{ name: 'orders', count: 2, assignments: null }],
@@ -180,6 +183,15 @@ export function harmfulRequests({ idOf }: Prepared): readonly PlayedRequest[] {
     ask('for real', deleteGroups, 2, { groupsNames: ['g1'] }),
     ask('by name', deleteTopics, 5, { topics: [], topicNames: ['orders-eu'], timeoutMs }),
     ask('by id', deleteTopics, 6, { topics: [{ name: null, topicId: idOf('secret') }], topicNames: [], timeoutMs }),
+  ]
+}
+
+function shareSessionRequests(topicId: string): PlayedRequest[] {
+  const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }]
+  const head = { groupId: 'g1', memberId: 'worker', topics }
+  return [
+    ask('', shareFetch, 2, { ...shareFetch.request.zero, ...head, maxRecords: 10 }),
+    ask('', shareAcknowledge, 2, { ...shareAcknowledge.request.zero, ...head, shareSessionEpoch: 1 }),
   ]
 }
 
