@@ -24,6 +24,15 @@ const onlyAscii: Plugin = {
 }
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
+/** ssh2 tries to load two native parts, and does without them if that fails. They would have to be compiled on the user's computer. */
+const sshWithoutNativeParts = {
+  name: 'ssh-without-native-parts',
+  transform: (code: string, id: string) =>
+    id.includes('node_modules/ssh2/')
+      ? code.replace(/require\('(cpu-features|[^']+\.node)'\)/g, "(() => { throw new Error('not bundled') })()")
+      : undefined,
+}
+
 /** Clients tell brokers their version. */
 const define = { brokerbenchVersion: JSON.stringify(packageJson.version) }
 
@@ -93,7 +102,7 @@ const licenses = { fileName: 'licenses.md' }
 export default defineConfig({
   main: {
     define,
-    plugins: [codeInOneFile],
+    plugins: [sshWithoutNativeParts, codeInOneFile],
     build: {
       outDir: 'out/main',
       target: 'node20',

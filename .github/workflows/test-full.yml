@@ -22,6 +22,6 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends kcat iproute2 netcat-openbsd procps
+      - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends kcat iproute2 netcat-openbsd procps openssh-server microsocks
       # As root, because some tests mount a small disk or create network namespaces.
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- --strict

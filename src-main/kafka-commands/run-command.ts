@@ -4,6 +4,7 @@ import { FailureError } from '../contract/failure.ts'
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 import { type Command, type CommandContext, sharedOptions } from './shell/command.ts'
 import { commands } from './commands.ts'
+import { type CommandRoutes, commandRoutes } from './connection/command-routes.ts'
 import { connect } from './connection/connect.ts'
 import { CommandFailure, UsageFailure } from './shell/failure.ts'
 import { type CommandIo, OutputClosed } from './shell/io.ts'
@@ -21,18 +22,25 @@ export async function runCommand([name = '', ...words]: readonly string[], io: C
     io.complain(`brokerbench: no command ${JSON.stringify(name)}${near === undefined ? '' : `: did you mean ${near}?`}`)
     return 1
   }
-  const clients: KafkaClient[] = []
+  const opened: Opened = { clients: [], routes: commandRoutes(io) }
   const command = await load()
   try {
-    return await runLoaded(name, command, words, io, clients)
+    return await runLoaded(name, command, words, io, opened)
   } catch (error) {
     return failed(name, command, error, io)
   } finally {
-    await Promise.all(clients.map(client => client.close().catch(() => undefined)))
+    await Promise.all(opened.clients.map(client => client.close().catch(() => undefined)))
+    await opened.routes.close()
   }
 }
 
-async function runLoaded(name: string, command: Command, words: readonly string[], io: CommandIo, clients: KafkaClient[]) {
+/** What is closed when the command ends. */
+interface Opened {
+  readonly clients: KafkaClient[]
+  readonly routes: CommandRoutes
+}
+
+async function runLoaded(name: string, command: Command, words: readonly string[], io: CommandIo, { clients, routes }: Opened) {
   const options = { ...sharedOptions, ...command.options }
   const isOwn = command.takesWords !== true
   if ((isOwn ? words : words.slice(0, 1)).some(word => word === '--help' || word === '-h')) {
@@ -50,6 +58,7 @@ async function runLoaded(name: string, command: Command, words: readonly string[
     ...parsed,
     words,
     io,
+    route: () => routes.of(given.connection),
     async connect(choice = {}) {
       const client = await connect(
         {
@@ -60,6 +69,7 @@ async function runLoaded(name: string, command: Command, words: readonly string[
           topics: [],
           writes: false,
           properties: {},
+          routes,
           ...choice,
         },
         io,

@@ -4,6 +4,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { z } from 'zod'
 import { security } from '../contract/calls/app.ts'
 import { registry, registryPort } from '../contract/calls/registry.ts'
+import { route } from '../contract/calls/route.ts'
+import type { RouteSettings } from '../contract/views/route.ts'
 import { readJsonFile, writeJsonFile } from './json-file.ts'
 
 const profile = z.object({
@@ -16,7 +18,20 @@ const profile = z.object({
   registry: registry.nullable().default(null),
 })
 /** A saved connection to another cluster, without its secrets. */
-export type ConnectionProfile = z.output<typeof profile>
+export type ConnectionProfile = z.output<typeof profile> & { readonly route?: RouteSettings | null | undefined }
+
+/**
+ * Format 2 is that of a connection with a route. An older release would drop a field that it does not know, and send the password straight to
+ * the address. This shape it cannot read, so it hides the connection and keeps it as it is.
+ */
+const routedProfile = z
+  .object({ id: profile.shape.id, version: z.literal(2), connection: profile.omit({ id: true }).extend({ route }) })
+  .transform(({ id, connection }): ConnectionProfile => ({ id, ...connection }))
+
+const storedProfile = z.union([routedProfile, profile])
+
+const asStored = ({ id, route: settings, ...others }: ConnectionProfile): object =>
+  settings ? { id, version: 2, connection: { ...others, route: settings } } : { id, ...others }
 
 const mainShape = {
   version: z.literal(1),
@@ -85,12 +100,12 @@ export function lacksFields(path: string): boolean {
 }
 
 export function writeSettingsFiles(path: string, { profiles, unreadable, ...main }: SettingsContent): void {
-  const isOld = (it: ConnectionProfile) => isReadByFirstRelease(it)
-  const newer = { registryPort: main.registryPort, profiles: [...profiles.filter(it => !isOld(it)), ...unreadable] }
+  const stored = profiles.map(asStored)
+  const newer = { registryPort: main.registryPort, profiles: [...stored.filter(it => !isReadByFirstRelease(it)), ...unreadable] }
   const before = readJsonFile(newerSettingsPath(path), newerFile, initialNewer, () => undefined)
   const next = { ...before, ...newer }
   if (!isDeepStrictEqual(asWritten(before), asWritten(next))) writeJsonFile(newerSettingsPath(path), next)
-  writeJsonFile(path, { ...main, profiles: profiles.filter(isOld) })
+  writeJsonFile(path, { ...main, profiles: stored.filter(isReadByFirstRelease) })
 }
 
 const asWritten = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
@@ -100,7 +115,7 @@ export const savedProfiles = (text: string): readonly ConnectionProfile[] =>
   sorted(z.object({ profiles: z.array(z.unknown()) }).parse(JSON.parse(text)).profiles).profiles
 
 function sorted(profiles: readonly unknown[]): Pick<SettingsContent, 'profiles' | 'unreadable'> {
-  const read = profiles.map(raw => ({ raw, parsed: profile.safeParse(raw) }))
+  const read = profiles.map(raw => ({ raw, parsed: storedProfile.safeParse(raw) }))
   return {
     profiles: read.flatMap(({ parsed }) => (parsed.success ? [parsed.data] : [])),
     unreadable: read.flatMap(({ raw, parsed }) => (parsed.success ? [] : [raw])),

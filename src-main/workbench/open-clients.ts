@@ -9,6 +9,7 @@ import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
 import { decoderFilesName, openDecoderFiles } from '../settings/decoder-files.ts'
 import { openSettings } from '../settings/settings.ts'
+import { connectionRoutes, type ConnectionRoutes } from './connections/connection-routes.ts'
 import { openClusters } from './connections/clusters.ts'
 import { localConnection, openConnections, openedConnection, type Connections } from './connections/connections.ts'
 import type { OpenTarget } from './connections/open-target.ts'
@@ -28,19 +29,22 @@ export function openClients(options: ClientsOptions, reportProblem: (problem: st
   const local = { localBootstrap: cluster?.bootstrap, localRegistry: options.registryUrl }
   const connections = openConnections({ settings, store: options.secrets, opened, ...local })
   const securityOf = clientSecurities(connections, cluster)
-  const clusters = openClusters(connections, clientEnvs(opened), securityOf, () => cluster?.shape.clusterId)
+  const routes = connectionRoutes(connections)
+  const clusters = openClusters(connections, clientEnvs(opened, routes), securityOf, () => cluster?.shape.clusterId)
+  clusters.onClosed(routes.closeOutdated)
   const stopFollowing = settings.follow(() => {
     for (const id of connections.refresh()) void clusters.forget(id)
   })
   const decoders = openDecoderFiles(join(dataDirectory, decoderFilesName), reportProblem)
-  return { settings, decoders, connections, securityOf, clusters, stopFollowing }
+  return { settings, decoders, connections, securityOf, routes, clusters, stopFollowing }
 }
 
 /** A log directory is read through a simulated network. Throws LogDirectoryError. */
-function clientEnvs(opened: OpenTarget | undefined): (connection: string) => ClientEnv {
+function clientEnvs(opened: OpenTarget | undefined, routes: ConnectionRoutes): (connection: string) => ClientEnv {
   const env = nodeEnv()
-  const directory = opened?.kind === 'directory' ? { ...env, network: directoryNetwork(opened.path, env) } : env
-  return connection => (connection === openedConnection ? directory : env)
+  const directory = opened?.kind === 'directory' ? { ...env, network: directoryNetwork(opened.path, env) } : undefined
+  return connection =>
+    (connection === openedConnection ? directory : undefined) ?? { ...env, network: routes.network(connection) }
 }
 
 /** Programs that show different things have different tabs. */

@@ -3,6 +3,7 @@ import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import type { DecoderFiles } from '../settings/decoder-files.ts'
 import type { Settings } from '../settings/settings.ts'
 import type { Clusters } from './connections/clusters.ts'
+import type { ConnectionRoutes } from './connections/connection-routes.ts'
 import { localConnection, openedConnection, type Connections } from './connections/connections.ts'
 import type { OpenTarget } from './connections/open-target.ts'
 import type { ClientSecurity } from './connections/sign-in/credentials.ts'
@@ -14,6 +15,7 @@ export interface SourceParts {
   readonly clusters: Clusters
   readonly connections: Connections
   readonly securityOf: (connection: string) => ClientSecurity
+  readonly routes: ConnectionRoutes
   readonly registryOf: ReturnType<typeof registryAddresses>
   readonly settings: Settings
   readonly folder: SchemaFolder
@@ -35,6 +37,7 @@ export function recordSources(parts: SourceParts): (connection: string) => Recor
     bootstrap: connections.get(connection).bootstrap.join(','),
     cluster: clusters.identity(connection),
     security: parts.securityOf(connection),
+    route: parts.routes.of(connection),
     directory: connection === openedConnection && opened?.kind === 'directory' ? opened.path : null,
     localData: connection === localConnection ? (cluster?.shape.dataDirectory ?? null) : null,
     registry: parts.registryOf(connection),
@@ -46,13 +49,14 @@ export function recordSources(parts: SourceParts): (connection: string) => Recor
   })
 }
 
-export const registryAddresses = (connections: Connections, cluster: SourceParts['cluster']) => (id: string) => {
-  const { registry, security } = connections.get(id)
-  const address = registryAddress(registry, security, connections.secrets(id))
-  // The local registry asks for a sign-in whenever its cluster is closed, and ignores it otherwise.
-  const own = id === localConnection ? cluster?.shape.security?.own : undefined
-  return address === null || own === undefined ? address : { ...address, username: own.name, password: own.password }
-}
+export const registryAddresses =
+  (connections: Connections, routes: ConnectionRoutes, cluster: SourceParts['cluster']) => (id: string) => {
+    const { registry, security } = connections.get(id)
+    const address = registryAddress(registry, security, connections.secrets(id), routes.of(id))
+    // The local registry asks for a sign-in whenever its cluster is closed, and ignores it otherwise.
+    const own = id === localConnection ? cluster?.shape.security?.own : undefined
+    return address === null || own === undefined ? address : { ...address, username: own.name, password: own.password }
+  }
 
 /** Counts how often workers had to replace the client of a connection, because its settings, its cluster or its sign-in changed. */
 function connectionEditions(clusters: Clusters, cluster: SourceParts['cluster']): (connection: string) => number {

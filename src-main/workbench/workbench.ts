@@ -91,9 +91,10 @@ export interface Workbench {
 export function openWorkbench(options: WorkbenchOptions): Workbench {
   const { cluster, notices, dataDirectory, open: opened } = options
   const reportProblem = (problem: string) => notices.add('warning', 'Settings', problem)
-  const { settings, decoders, connections, securityOf, clusters, stopFollowing } = openClients(options, reportProblem)
+  const clients = openClients(options, reportProblem)
+  const { settings, decoders, connections, routes, clusters, stopFollowing } = clients
   const nowMs = Date.now
-  const [registryOf, filesOf] = [registryAddresses(connections, cluster), replicaFiles(cluster, opened)]
+  const [registryOf, filesOf] = [registryAddresses(connections, routes, cluster), replicaFiles(cluster, opened)]
   const folder = chosenSchemaFolder(options, settings)
   const { timelines, monitors } = watchClusters(options, { clusters, connections, reportProblem })
   const throttles = rememberedThrottles(clusters, dataDirectory, reportProblem)
@@ -104,7 +105,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   if (cluster !== undefined) monitors.of(localConnection)
   const pathOf = (path: string) => filePath(path, join(dataDirectory, 'exports'))
   const store = workerStore(join(options.mainFolder, 'worker.js'), options.startWorker)
-  const sourceOf = recordSources({ clusters, connections, securityOf, registryOf, settings, folder, decoders, opened, cluster })
+  const sourceOf = recordSources({ ...clients, registryOf, folder, opened, cluster })
   const workerParts = { workers: store, crashing: crashingValues(tmpdir()), sourceOf }
   const [worker, workers] = [sharedWorker(workerParts), ownWorkers(workerParts)]
   const audit = openAuditLog(join(dataDirectory, 'audit.jsonl'), reportProblem)
@@ -131,7 +132,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...timelineHandlers({ monitors, timelines }),
     ...recordHandlers({ clusters, worker, nowMs, filesOf, registryOf }),
     ...registryHandlers({ registries, connections }),
-    ...besideClusters({ connections, clusters, monitors, settings, dataDirectory, reportProblem, host: cluster }),
+    ...besideClusters({ ...clients, monitors, dataDirectory, reportProblem, host: cluster }),
     ...fileHandlers({ cluster, opened, clusters, monitors, nowMs, filesOf, workers }),
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
     ...traceHandlers(clusters, workers),
@@ -147,7 +148,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     async close() {
       stopFollowing()
       throttles.stop()
-      for (const part of [worker, store, folder, timelines, monitors]) part.close()
+      for (const part of [worker, store, folder, timelines, monitors, routes]) part.close()
       shops.close()
       await labs.close()
       await clusters.close()
@@ -200,7 +201,7 @@ function ownClusterHandlers(
   return { ...local, ...wireHandlers(cluster) }
 }
 
-interface BesideParts extends Pick<SourceParts, 'connections' | 'clusters' | 'settings'> {
+interface BesideParts extends Pick<SourceParts, 'connections' | 'routes' | 'clusters' | 'settings'> {
   readonly host: ClusterHost | undefined
   readonly monitors: ConnectionMonitors
   readonly dataDirectory: string
@@ -208,9 +209,9 @@ interface BesideParts extends Pick<SourceParts, 'connections' | 'clusters' | 'se
 }
 
 /** What a connection has beside its records and groups: Kafka Connect, its diagnosis, its health in the list of all, favourites and notes. */
-function besideClusters({ connections, clusters, monitors, settings, dataDirectory, reportProblem, host }: BesideParts) {
+function besideClusters({ connections, routes, clusters, monitors, settings, dataDirectory, reportProblem, host }: BesideParts) {
   const marks = openTopicMarks(join(dataDirectory, 'topic-notes.json'), settings, reportProblem)
-  const connect = connectHandlers(connections)
+  const connect = connectHandlers(connections, routes)
   const findingsOf = findingsOfConnections({ connections, monitors, host, connectors: connect.connectors, nowMs: Date.now })
   return {
     ...connect.handlers,

@@ -50,6 +50,18 @@ export function findKcat(say) {
   return path ? { path } : { reason: 'kcat is not on this machine' }
 }
 
+/** Never installed here, because its package starts a server for the whole machine. */
+export function findSshd() {
+  const path = process.platform === 'win32' ? undefined : (onPath(['sshd']) ?? ['/usr/sbin/sshd'].find(existsSync))
+  return path ? { path } : { reason: 'the server of OpenSSH is not on this machine (openssh-server)' }
+}
+
+export function findMicrosocks(say) {
+  if (!onPath(['microsocks'])) aptInstall(say, ['microsocks'])
+  const path = onPath(['microsocks'])
+  return path ? { path } : { reason: 'microsocks is not on this machine' }
+}
+
 /** librdkafka with its Python binding, in a virtual environment in the user's cache. `path` is the Python that can load it. */
 export function findLibrdkafka(say) {
   const folder = join(cacheFolder(), 'brokerbench', `python-librdkafka-${pythonClientVersion}`)

@@ -1,6 +1,15 @@
 // The suites of `npm test` and `npm run test:full`, the longest first, and what they need beside npm packages.
 import { jarFolder, kafkaToolsMissing } from '../interop/java/kafka-jars.mjs'
-import { findChromium, findDisplay, findElectronForTests, findFranzGo, findKcat, findLibrdkafka } from './requirements.mjs'
+import {
+  findChromium,
+  findDisplay,
+  findElectronForTests,
+  findFranzGo,
+  findKcat,
+  findLibrdkafka,
+  findMicrosocks,
+  findSshd,
+} from './requirements.mjs'
 import { runCheck, runPlaywright, runVitest, startDisplay } from './suites.mjs'
 
 export const needs = {
@@ -11,10 +20,17 @@ export const needs = {
   kafka: findKafka,
   kcat: findKcat,
   librdkafka: findLibrdkafka,
+  microsocks: findMicrosocks,
+  sshd: findSshd,
 }
 
 /** Tests find what they need in these variables. */
-const variables = { chromium: 'CHROME_PATH', kcat: 'BROKERBENCH_KCAT', librdkafka: 'BROKERBENCH_LIBRDKAFKA' }
+const variables = {
+  chromium: 'CHROME_PATH',
+  kcat: 'BROKERBENCH_KCAT',
+  librdkafka: 'BROKERBENCH_LIBRDKAFKA',
+  sshd: 'BROKERBENCH_SSHD',
+}
 const envOf = (needed, found) =>
   Object.fromEntries(needed.filter(need => need in variables).map(need => [variables[need], found[need].path]))
 
@@ -57,6 +73,7 @@ export const longSuites = [
   script('torture', 'test/torture/run.mjs --rounds 2 --seconds 45'),
   script('torture-copy', 'test/torture/run-copy.mjs --kills 8', ['librdkafka']),
   vitest('franz-go', ['franz-go']),
+  vitest('tunnels', ['sshd', 'microsocks']),
   script('fuzzer', 'test/fuzz/run.mjs --seconds 30'),
 ]
 

@@ -16,6 +16,7 @@ import type { TopicMarks } from '../views/topics.ts'
 import { call, connection, noInput, onConnection, onTopic, stream } from './common.ts'
 import { connectSettings } from './connect.ts'
 import { glue, registry, registryPort } from './registry.ts'
+import { route, routeSecrets } from './route.ts'
 import { aws, mechanism, oauth, pem } from './sign-in.ts'
 
 const preferencesPatch = z.object({
@@ -72,6 +73,7 @@ const secrets = z.object({
   connectToken: z.string().max(20_000).nullable().optional(),
   connectKeyPem: pem.nullable().optional(),
   connectProxyPassword: z.string().max(10_000).nullable().optional(),
+  ...routeSecrets,
 })
 
 export const newConnection = z.object({
@@ -84,6 +86,7 @@ export const newConnection = z.object({
   registry: registry.nullable().default(null),
   connect: connectSettings.nullable().optional(),
   glue: glue.nullable().optional(),
+  route: route.nullable().optional(),
   /** If false, the connection is dropped when the app ends. */
   isKept: z.boolean().default(true),
 })
@@ -100,6 +103,7 @@ export const changedConnection = z.object({
   registry: registry.nullable().optional(),
   connect: connectSettings.nullable().optional(),
   glue: glue.nullable().optional(),
+  route: route.nullable().optional(),
 })
 
 export const connectionToTest = z.object({
@@ -108,6 +112,7 @@ export const connectionToTest = z.object({
   secrets: secrets.nullable().default(null),
   /** Missing secrets are taken from this connection. */
   connection: connection.nullable().default(null),
+  route: route.nullable().optional(),
   /** If given, these are tested as the last steps. */
   registry: registry.nullable().optional(),
   connect: connectSettings.nullable().optional(),

@@ -1,3 +1,5 @@
+import type { RouteOffer, RouteSecretName, RouteSettings } from './route.ts'
+
 export interface AppInfo {
   readonly name: string
   readonly version: string
@@ -104,6 +106,8 @@ export interface ConnectionView {
   readonly connect?: RegistrySettings | null | undefined
   /** Missing if the connection fetches no schemas from AWS Glue. */
   readonly glue?: GlueSettings | null | undefined
+  /** Missing or null if this computer reaches the cluster directly. */
+  readonly route?: RouteSettings | null | undefined
   /** Which secrets are stored, and where, but never the secrets themselves. */
   readonly secretsKept: {
     readonly password: boolean
@@ -118,6 +122,7 @@ export interface ConnectionView {
     readonly connectProxyPassword?: boolean
     /** For temporary AWS keys. */
     readonly sessionToken?: boolean
+    readonly route?: readonly RouteSecretName[]
     /** `session`: there is no keychain, so they are lost when the app ends. */
     readonly where: 'keychain' | 'session'
   }
@@ -174,8 +179,20 @@ export interface RegistrySettings {
 
 /** One step of a connection test, in order. The first `failed` step is the cause. */
 export interface ConnectionTestStep {
-  readonly step: 'dns' | 'tcp' | 'tls' | 'sasl' | 'api-versions' | 'metadata' | 'advertised' | 'registry' | 'connect' | 'glue'
+  readonly step:
+    | 'tunnel'
+    | 'dns'
+    | 'tcp'
+    | 'tls'
+    | 'sasl'
+    | 'api-versions'
+    | 'metadata'
+    | 'advertised'
+    | 'registry'
+    | 'connect'
+    | 'glue'
   readonly state: 'ok' | 'failed' | 'skipped'
   readonly detail: string
   readonly durationMs: number
+  readonly offer?: RouteOffer
 }

@@ -96,10 +96,10 @@ type WithoutUndefined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undef
 const withoutUndefined = <T extends object>(given: T | undefined): WithoutUndefined<T> =>
   Object.fromEntries(Object.entries(given ?? {}).filter(([, value]) => value !== undefined)) as WithoutUndefined<T>
 
-type Saved = Pick<ConnectionProfile, 'name' | 'bootstrap' | 'readOnly' | 'security'>
+type Saved = Pick<ConnectionProfile, 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route'>
 
 /** Finds a connection by its name in the window. Only reads: an invalid file stays unchanged. */
-function savedConnection(name: string, io: CommandIo): Saved {
+export function savedConnection(name: string, io: CommandIo): Saved {
   const folder = defaultFolder(io)
   const saved = ['settings.json', 'newer-settings.json'].flatMap(file => contentOf(folder, file, io, savedProfiles))
   const connections = [...localCluster(folder, io), ...saved]

@@ -1,11 +1,12 @@
 import { checkLocalBrokers } from '../../../broker-core/client/admin/cluster.ts'
-import type { ClientOptions } from '../../../broker-core/client/client-options.ts'
+import type { ClientEnv, ClientOptions } from '../../../broker-core/client/client-options.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import type { CommandIo } from '../shell/io.ts'
+import { type CommandRoutes, commandRoutes } from './command-routes.ts'
 
 export interface ConnectionChoice {
   readonly bootstrap: string | undefined
@@ -22,6 +23,8 @@ export interface ConnectionChoice {
   readonly properties: Readonly<Record<string, string>>
   /** Limits and pauses that the user has chosen. */
   readonly options?: Partial<ClientOptions>
+  /** Without them, the tunnel of a saved connection is opened for this client, and stays until the process ends. */
+  readonly routes?: CommandRoutes
 }
 
 /** Limit for connecting. Including the start and end of the process, an unreachable address is reported within 10 s. */
@@ -30,7 +33,7 @@ const connectTimeoutMs = 9_000
 /** Connects to the cluster. Rejects with a CommandFailure that names the address if no broker responds in time. */
 export async function connect(choice: ConnectionChoice, io: CommandIo): Promise<KafkaClient> {
   const options = { ...(await clientOptions(choice, io)), ...choice.options }
-  const client = clientOf(options)
+  const client = clientOf(options, await clientEnv(choice, io))
   try {
     await withTimeout(client.refresh(choice.topics, { timeoutMs: connectTimeoutMs }), options.bootstrap)
     await checkLocalBrokers(client)
@@ -41,9 +44,18 @@ export async function connect(choice: ConnectionChoice, io: CommandIo): Promise<
   }
 }
 
-function clientOf(options: ClientOptions): KafkaClient {
+/** Its network takes the route of the saved connection. */
+async function clientEnv({ saved, routes }: ConnectionChoice, io: CommandIo): Promise<ClientEnv> {
+  const env = nodeEnv({ logger: { write: () => {} } })
+  const route = await (routes ?? commandRoutes(io)).of(saved)
+  if (route === undefined) return env
+  const { routedNetwork } = await import('../../workbench/route/client-route.ts')
+  return { ...env, network: routedNetwork(route) }
+}
+
+function clientOf(options: ClientOptions, env: ClientEnv): KafkaClient {
   try {
-    return createClient(options, nodeEnv({ logger: { write: () => {} } }))
+    return createClient(options, env)
   } catch (error) {
     throw new UsageFailure(`--bootstrap-server: ${(error as Error).message}`)
   }

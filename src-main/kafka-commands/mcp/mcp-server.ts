@@ -11,7 +11,6 @@ import { describeGroup } from '../../../broker-core/client/admin/describe-group.
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { promisedPart } from '../../contract/views/findings.ts'
-import { addressInUrl } from '../../workbench/registry/address.ts'
 import { registryClient } from '../../workbench/registry/client.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import { GroupDiagnoses, inFull } from '../groups/group-diagnoses.ts'
@@ -24,7 +23,7 @@ export interface McpOptions {
   connect(choice: Partial<ConnectionChoice>): Promise<KafkaClient>
   running(connect: () => Promise<KafkaClient>): ReturnType<ToolContext['running']>
   readonly allowsWrites: boolean
-  readonly registry: string | undefined
+  readonly registry: ToolContext['registry']
   readonly decoders: CommandDecoders
   /** The version of this program. */
   readonly version: string
@@ -223,7 +222,7 @@ const readSchema = tool({
   async run({ subject }, context) {
     if (context.registry === undefined)
       throw new CommandFailure('no schema registry is named: start brokerbench mcp with --registry URL')
-    const registry = registryClient(addressInUrl(context.registry))
+    const registry = registryClient(context.registry)
     if (subject === undefined) return { rows: JSON.parse(await registry.ask('/subjects')) as unknown[], rowsAre: 'subjects' }
     return {
       about: JSON.parse(await registry.ask(`/subjects/${encodeURIComponent(subject)}/versions/latest`)) as Record<

@@ -1,6 +1,7 @@
 import type { z } from 'zod'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { RunningCluster } from '../connection/running-cluster.ts'
+import type { HttpAddress } from '../../workbench/http/http-address.ts'
 import type { CommandDecoders } from '../records/command-decoding.ts'
 import { CommandFailure } from '../shell/failure.ts'
 
@@ -11,7 +12,7 @@ export interface ToolContext {
   writableClient(): Promise<KafkaClient>
   /** Rejects unless the cluster is a local one of this user. */
   running(): Promise<RunningCluster>
-  readonly registry: string | undefined
+  readonly registry: HttpAddress | undefined
   readonly decoders: CommandDecoders
   readonly signal: AbortSignal
 }

@@ -1,3 +1,4 @@
+import { addressInUrl } from '../../workbench/registry/address.ts'
 import { commandDecoders, schemaOptions } from '../records/command-decoding.ts'
 import { command } from '../shell/command.ts'
 import { flag, texts } from '../shell/options.ts'
@@ -13,7 +14,8 @@ export const mcp = command({
   async run(context) {
     const { given, io } = context
     const { serveTools } = await import('./mcp-server.ts')
-    const decoders = commandDecoders(given, io)
+    const route = given.registry === undefined ? undefined : await context.route()
+    const decoders = commandDecoders(given, io, route)
     for (const path of given.decoder) decoders.addFile(path)
     const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
     const choice = isNamed ? {} : { saved: 'local' }
@@ -21,7 +23,7 @@ export const mcp = command({
       connect: options => context.connect({ ...choice, ...options }),
       running: async connect => (await import('../connection/running-cluster.ts')).runningCluster({ given, io, connect }),
       allowsWrites: given['allow-writes'],
-      registry: given.registry,
+      registry: given.registry === undefined ? undefined : { ...addressInUrl(given.registry), route },
       decoders,
       version: io.version,
       signal: io.signal,

@@ -34,7 +34,7 @@ export const browse = command({
     const { given, io, rest } = context
     const topic = given.topic ?? rest[0]
     if (topic === undefined) throw new UsageFailure('name a topic')
-    const decoders = commandDecoders(given, io)
+    const decoders = commandDecoders(given, io, await context.route())
     const [key, value] = [given['key-decoder'], given['value-decoder']].map(choice => withFile(choice, decoders))
     const decoding = decoders.decoding(topic, key, value)
     const failures = decodeFailures()

@@ -11,6 +11,7 @@ import { defaultDataDirectory } from '../../settings/directories.ts'
 import { addressInUrl } from '../../workbench/registry/address.ts'
 import { glueAddress, glueSchemas } from '../../workbench/registry/glue.ts'
 import { registrySchemas } from '../../workbench/registry/registry-schemas.ts'
+import type { ClientRoute } from '../../workbench/route/client-route.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import type { CommandIo } from '../shell/io.ts'
 import { text } from '../shell/options.ts'
@@ -34,8 +35,12 @@ export interface CommandDecoders {
   decoding(topic: string, key?: string, value?: string): Decoding
 }
 
-export function commandDecoders(given: SchemaChoice, io: Pick<CommandIo, 'environment' | 'readFile'>): CommandDecoders {
-  const schemas = given.registry === undefined ? undefined : registrySchemas(addressInUrl(given.registry))
+export function commandDecoders(
+  given: SchemaChoice,
+  io: Pick<CommandIo, 'environment' | 'readFile'>,
+  route?: ClientRoute,
+): CommandDecoders {
+  const schemas = given.registry === undefined ? undefined : registrySchemas({ ...addressInUrl(given.registry), route })
   const glue = glueOf(given, io)
   const decoderAt = customDecoders()
   let named: readonly CustomDecoderFile[] = []

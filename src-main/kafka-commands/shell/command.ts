@@ -1,4 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { ClientRoute } from '../../workbench/route/client-route.ts'
 import type { ConnectionChoice } from '../connection/connect.ts'
 import { UsageFailure } from './failure.ts'
 import type { CommandIo } from './io.ts'
@@ -37,6 +38,8 @@ export interface CommandContext<O extends Options> extends ParsedWords<O & typeo
    * ends. Throws CommandFailure if no broker responds within 10 s.
    */
   connect(choice?: Partial<ConnectionChoice>): Promise<KafkaClient>
+  /** The route of the saved connection, if it has one, for what the command reaches beside the brokers. */
+  route(): Promise<ClientRoute | undefined>
 }
 
 /** Options of every command. */

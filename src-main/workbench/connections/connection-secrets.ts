@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { ConnectionSecurity, ConnectionView } from '../../contract/views/app.ts'
+import { routeSecretNames } from '../../contract/views/route.ts'
 import type { SecretStore } from '../../settings/secret-store.ts'
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import { isEncrypted } from '../../../broker-core/kafka/env/node/certificates/private-key.ts'
@@ -20,19 +21,30 @@ const storedSecrets = z.object({
   connectToken: z.string().nullable().default(null),
   connectKeyPem: z.string().nullable().default(null),
   connectProxyPassword: z.string().nullable().default(null),
+  sshPassword: z.string().nullable().default(null),
+  sshPassphrase: z.string().nullable().default(null),
+  jumpPassword: z.string().nullable().default(null),
+  jumpPassphrase: z.string().nullable().default(null),
+  socksPassword: z.string().nullable().default(null),
 })
 export type ConnectionSecrets = z.output<typeof storedSecrets>
 export type SecretsPatch = { readonly [K in keyof ConnectionSecrets]?: string | null | undefined }
 
 export const noSecrets: ConnectionSecrets = storedSecrets.parse({})
 
-/** Older releases drop the secrets that they do not know when they save a connection. So those for Kafka Connect have their own entry. */
+/** Older releases drop the secrets that they do not know when they save a connection. So Kafka Connect and the route have their own entries. */
 const connectEntry = (connection: string): string => `${connection}/connect`
 const isForConnect = ([name]: readonly [string, unknown]): boolean => name.startsWith('connect')
+const routeEntry = (connection: string): string => `${connection}/route`
+const isForRoute = ([name]: readonly [string, unknown]): boolean => routeSecretNames.some(it => it === name)
 
 export function readSecrets(store: SecretStore, connection: string): ConnectionSecrets {
   const read = (entry: string) => JSON.parse(store.read(entry) ?? '{}') as object
-  const parsed = storedSecrets.safeParse({ ...read(connection), ...read(connectEntry(connection)) })
+  const parsed = storedSecrets.safeParse({
+    ...read(connection),
+    ...read(connectEntry(connection)),
+    ...read(routeEntry(connection)),
+  })
   return parsed.success ? parsed.data : noSecrets
 }
 
@@ -59,9 +71,15 @@ export function writeSecrets(store: SecretStore, connection: string, secrets: Co
   const all = Object.entries(secrets)
   write(
     connection,
-    all.filter(it => !isForConnect(it)),
+    all.filter(it => !isForConnect(it) && !isForRoute(it)),
   )
   write(connectEntry(connection), all.filter(isForConnect))
+  write(routeEntry(connection), all.filter(isForRoute))
+}
+
+function routeSecretsView(secrets: ConnectionSecrets): Pick<ConnectionView['secretsKept'], 'route'> {
+  const route = routeSecretNames.filter(name => secrets[name] !== null)
+  return route.length === 0 ? {} : { route }
 }
 
 export const storedSecretsView = (store: SecretStore, secrets: ConnectionSecrets): ConnectionView['secretsKept'] => ({
@@ -76,6 +94,7 @@ export const storedSecretsView = (store: SecretStore, secrets: ConnectionSecrets
   ...(secrets.connectToken === null ? {} : { connectToken: true }),
   ...(secrets.connectKeyPem === null ? {} : { connectKey: true }),
   ...(secrets.connectProxyPassword === null ? {} : { connectProxyPassword: true }),
+  ...routeSecretsView(secrets),
   where: store.kind,
 })
 

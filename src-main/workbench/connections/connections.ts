@@ -157,7 +157,8 @@ function takeOver(list: Connections['list'], next: readonly ConnectionView[], wr
   list.set(next)
   const now = new Map(next.map(view => [view.id, view]))
   for (const view of before) if (now.get(view.id)?.readOnly !== false) writers.end(view)
-  const wayOf = (view?: ConnectionView) => view && [view.bootstrap, view.security, view.registry, view.glue, view.secretsKept]
+  const wayOf = (view?: ConnectionView) =>
+    view && [view.bootstrap, view.route, view.security, view.registry, view.glue, view.secretsKept]
   return before.filter(view => !isDeepStrictEqual(wayOf(view), wayOf(now.get(view.id)))).map(view => view.id)
 }
 
@@ -165,6 +166,7 @@ function refuseFixedParts({ kind }: ConnectionView, patch: Partial<ConnectionSet
   if (kind === 'local' && patch.readOnly === true) throw refused('the local cluster cannot be made read-only')
   if (kind === 'local' && (patch.bootstrap !== undefined || patch.security !== undefined))
     throw refused('the address of the local cluster cannot be changed here')
+  if (kind !== 'foreign' && patch.route) throw refused('only a connection to another cluster can have a route')
   if (kind === 'directory' && patch.readOnly === false) throw refused('a log directory is always read-only')
 }
 

@@ -5,25 +5,33 @@ import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { isOtherCluster } from '../../../broker-core/client/connections/cluster-guard.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import { NetworkError, type Endpoint, type NetworkErrorKind, type TlsOptions } from '../../../broker-core/kafka/env/network.ts'
+import { reachableEndpoint } from '../../../broker-core/kafka/env/address-mapping.ts'
+import { NetworkError, type Endpoint } from '../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
-import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
-import { openConnection } from '../../../broker-core/kafka/wire/outbound-connection.ts'
 import { closeQuietly } from '../../base/close-quietly.ts'
 import { badInput } from '../../base/failures.ts'
 import type { ConnectionTestStep } from '../../contract/views/app.ts'
+import type { RouteOffer } from '../../contract/views/route.ts'
+import { routedNetwork } from '../route/client-route.ts'
+import type { OpenRoute } from '../route/open-route.ts'
+import { TunnelError } from '../route/tunnel.ts'
+import { findMappings } from './find-mappings.ts'
+import { answersKafka, connects, diagnosisOf, probeTimeoutMs, type Probing } from './probes.ts'
 import { securityOptions, type ClientSecurity } from './sign-in/credentials.ts'
 
 type StepName = ConnectionTestStep['step']
 
-/** Tests DNS → TCP → TLS → SASL → ApiVersions → Metadata → advertised addresses, and stops at the first step that fails. */
+/** Tests the tunnel → DNS → TCP → TLS → SASL → ApiVersions → Metadata → advertised addresses, and stops at the first step that fails. */
 export async function testConnection(
   bootstrap: readonly string[],
   signal: AbortSignal,
   security: ClientSecurity = {},
+  route?: OpenRoute,
 ): Promise<ConnectionTestStep[]> {
   const endpoints = endpointsOf(bootstrap)
+  const env = { ...nodeEnv(), network: routedNetwork(route?.forClients) }
+  const probing = { endpoints, security, route, env }
   const steps: ConnectionTestStep[] = []
   const client = createClient(
     {
@@ -33,18 +41,19 @@ export async function testConnection(
       apiTimeoutMs: probeTimeoutMs,
       ...securityOptions(security),
     },
-    nodeEnv(),
+    env,
   )
   const walk: [StepName, () => Promise<string | undefined>][] = [
-    ['dns', () => resolveNames(endpoints)],
-    ['tcp', () => someConnects(endpoints)],
-    ['tls', () => someShakesHands(endpoints, security.tls)],
+    ['dns', () => resolveNames(probing)],
+    ['tcp', () => someConnects(probing)],
+    ['tls', () => someShakesHands(probing)],
     ['sasl', () => signsIn(client, security.sasl, signal)],
-    ['api-versions', async () => askVersions(client, signal, await patienceMs(endpoints, security))],
+    ['api-versions', async () => askVersions(client, signal, await patienceMs(probing))],
     ['metadata', () => askMetadata(client, endpoints)],
-    ['advertised', () => advertisedAnswer(client)],
+    ['advertised', () => advertisedAnswer(client, probing)],
   ]
-  const explain = (step: StepName, error: unknown) => explained(step, error, endpoints, security)
+  if (route?.tunnel !== undefined) walk.unshift(['tunnel', () => tunnelWorks(probing)])
+  const explain = (step: StepName, error: unknown) => explained(step, error, probing)
   try {
     for (const [step, run] of walk) {
       if (steps.some(it => it.state === 'failed')) steps.push({ step, state: 'skipped', detail: '', durationMs: 0 })
@@ -56,7 +65,7 @@ export async function testConnection(
   return steps
 }
 
-type Explain = (step: StepName, error: unknown) => Promise<{ readonly step: StepName; readonly detail: string }>
+type Explain = (step: StepName, error: unknown) => Promise<Pick<ConnectionTestStep, 'step' | 'detail' | 'offer'>>
 
 async function taken(step: StepName, run: () => Promise<string | undefined>, explain: Explain): Promise<ConnectionTestStep> {
   const startMs = performance.now()
@@ -70,15 +79,17 @@ async function taken(step: StepName, run: () => Promise<string | undefined>, exp
 }
 
 /** SASL is part of connecting, and so is TLS with the advertised addresses. The error shows which of them failed. */
-async function explained(step: StepName, error: unknown, endpoints: readonly Endpoint[], security: ClientSecurity) {
+async function explained(step: StepName, error: unknown, probing: Probing) {
   const detail = error instanceof NetworkError ? error.detail : (error as Error).message
-  if (step === 'dns' || step === 'tcp' || step === 'advertised' || isOtherCluster(error)) return { step, detail }
+  const offer = error instanceof TunnelError || error instanceof Mappable ? error.offer : undefined
+  if (offer !== undefined) return { step, detail, offer }
+  if (['tunnel', 'dns', 'tcp', 'advertised'].includes(step) || isOtherCluster(error)) return { step, detail }
   const code = error instanceof KafkaClientError ? error.code : undefined
   if (code === 'SASL_AUTHENTICATION_FAILED') return { step: 'sasl' as const, detail: (error as KafkaClientError).detail }
   // A certificate error is already a clear explanation, so nothing else is tried.
   const isCertificate = /certificate/.test(detail)
-  const [endpoint] = endpoints
-  const diagnosis = isCertificate || endpoint === undefined ? undefined : await diagnosisOf(endpoint, security)
+  const [endpoint] = probing.endpoints
+  const diagnosis = isCertificate || endpoint === undefined ? undefined : await diagnosisOf(endpoint, probing)
   return diagnosis ?? { step: code === 'TLS_FAILED' ? ('tls' as const) : step, detail }
 }
 
@@ -90,9 +101,24 @@ function endpointsOf(bootstrap: readonly string[]): readonly Endpoint[] {
   }
 }
 
-/** One resolved name is enough to continue. The names that were not found are reported. */
-async function resolveNames(endpoints: readonly Endpoint[]): Promise<string> {
-  const hosts = [...new Set(endpoints.map(({ host }) => host))]
+const reachable = ({ route }: Probing, endpoint: Endpoint): Endpoint =>
+  reachableEndpoint(route?.forClients.mappings ?? [], endpoint)
+
+/** Fails only if the tunnel itself does. Whether anything listens behind it shows in a later step. */
+async function tunnelWorks(probing: Probing): Promise<string> {
+  const { endpoints, route } = probing
+  const results = await Promise.allSettled(
+    endpoints.map(async it => (await route?.tunnel?.open(reachable(probing, it)))?.destroy()),
+  )
+  const failures = results.flatMap(it => (it.status === 'rejected' && it.reason instanceof TunnelError ? [it.reason] : []))
+  if (failures[0] !== undefined && failures.length === endpoints.length) throw failures[0]
+  return `through ${route?.forClients.relay?.tunnelName}`
+}
+
+/** One resolved name is enough to continue. The names that were not found are reported. A tunnel resolves them at its other end. */
+async function resolveNames(probing: Probing): Promise<string | undefined> {
+  if (probing.route?.tunnel !== undefined) return undefined
+  const hosts = [...new Set(probing.endpoints.map(it => reachable(probing, it).host))]
   const found = await Promise.allSettled(hosts.map(host => lookup(host, { all: true })))
   const sentences = found.map((result, index) =>
     result.status === 'fulfilled'
@@ -103,8 +129,9 @@ async function resolveNames(endpoints: readonly Endpoint[]): Promise<string> {
   return sentences.join(', ')
 }
 
-async function someConnects(endpoints: readonly Endpoint[]): Promise<string> {
-  const results = await Promise.allSettled(endpoints.map(connects))
+async function someConnects(probing: Probing): Promise<string> {
+  const { endpoints } = probing
+  const results = await Promise.allSettled(endpoints.map(it => connects(it, probing)))
   const good = endpoints.filter((_, index) => results[index]?.status === 'fulfilled')
   const failed = results.find(it => it.status === 'rejected')
   if (good.length === 0) throw failed?.reason ?? new Error('no address was given')
@@ -112,9 +139,12 @@ async function someConnects(endpoints: readonly Endpoint[]): Promise<string> {
 }
 
 /** Does the TLS handshake in the same way as the client. */
-async function someShakesHands(endpoints: readonly Endpoint[], options: ClientSecurity['tls']): Promise<string | undefined> {
+async function someShakesHands({
+  endpoints,
+  security: { tls: options },
+  env: { network },
+}: Probing): Promise<string | undefined> {
   if (options === undefined) return undefined
-  const { network } = nodeEnv()
   const shake = async (endpoint: Endpoint) =>
     (await network.connect(endpoint, { timeoutMs: probeTimeoutMs, tls: options })).destroy()
   const results = await Promise.allSettled(endpoints.map(shake))
@@ -131,8 +161,8 @@ async function signsIn(client: KafkaClient, sasl: ClientSecurity['sasl'], signal
 }
 
 /** Brokers that require sign-in close all other connections, so there is no point in retrying for long. */
-async function patienceMs([endpoint]: readonly Endpoint[], { tls, sasl }: ClientSecurity): Promise<number> {
-  const offered = sasl === undefined && endpoint !== undefined ? await answersKafka(endpoint, tls) : undefined
+async function patienceMs({ endpoints: [endpoint], security: { tls, sasl }, env }: Probing): Promise<number> {
+  const offered = sasl === undefined && endpoint !== undefined ? await answersKafka(endpoint, tls, env) : undefined
   return offered === undefined || offered.length === 0 ? probeTimeoutMs : probeTimeoutMs / 10
 }
 
@@ -161,89 +191,48 @@ async function failuresAt(client: KafkaClient, endpoints: readonly Endpoint[]): 
   return failures
 }
 
+/** Advertised addresses do not lead to their brokers, but other addresses do. */
+class Mappable extends Error {
+  readonly offer: RouteOffer
+  constructor(problem: string, mappings: readonly string[]) {
+    super(problem)
+    this.offer = { kind: 'mappings', mappings }
+  }
+}
+
 /** Clients connect to the advertised addresses of the brokers, not to the bootstrap addresses. */
-async function advertisedAnswer(client: KafkaClient): Promise<string> {
-  const brokers = [...client.cluster().brokers.values()]
-  const [results, [failure]] = await Promise.all([Promise.allSettled(brokers.map(connects)), failuresAt(client, brokers)])
-  const silent = brokers.filter((_, index) => results[index]?.status === 'rejected')
-  if (silent.length === 0 && failure !== undefined) throw failure
-  if (silent.length === 0) return brokers.map(({ host, port }) => `${host}:${port}`).join(', ')
+async function advertisedAnswer(client: KafkaClient, probing: Probing): Promise<string> {
+  const { clusterId, brokers: byId } = client.cluster()
+  const brokers = [...byId.values()]
+  const [connected, answered] = await Promise.all([
+    Promise.allSettled(brokers.map(it => connects(it, probing))),
+    Promise.allSettled(brokers.map(endpoint => client.versionsOf(metadata, { to: 'address', endpoint }))),
+  ])
+  const lost = brokers.filter((_, index) => [connected, answered].some(results => results[index]?.status === 'rejected'))
+  if (lost.length === 0) return brokers.map(({ host, port }) => `${host}:${port}`).join(', ')
+  const silent = brokers.filter((_, index) => connected[index]?.status === 'rejected')
+  const problem = advertisedProblem(silent, [...connected, ...answered], probing)
+  const mappings = clusterId === null ? [] : await findMappings(lost, { ...searchOf(probing), clusterId, brokerCount: byId.size })
+  throw mappings.length === 0 ? problem : new Mappable(problem.message, mappings)
+}
+
+function advertisedProblem(
+  silent: readonly (Endpoint & { readonly nodeId: number })[],
+  results: readonly PromiseSettledResult<unknown>[],
+  { route }: Probing,
+): Error {
+  const failures = results.flatMap(it => (it.status === 'rejected' ? [it.reason as Error] : []))
+  const failure = failures.find(isOtherCluster) ?? failures[0]
+  if (failure !== undefined && (silent.length === 0 || isOtherCluster(failure))) return failure
   const names = silent.map(({ nodeId, host, port }) => `broker ${nodeId} at ${host}:${port}`).join(', ')
-  throw new Error(`this computer cannot reach ${names}: advertised.listeners may name an address of another network`)
+  if (route !== undefined && failure instanceof NetworkError)
+    return new Error(`the route does not reach ${names}: ${failure.detail}`)
+  return new Error(`this computer cannot reach ${names}: advertised.listeners may name an address of another network`)
 }
 
-const probeTimeoutMs = 5_000
-const anyCertificate: TlsOptions = { rejectUnauthorized: false }
-
-const sentences: Readonly<Partial<Record<NetworkErrorKind, string>>> = {
-  refused: 'refuses connections: nothing is listening there, or a firewall rejects them',
-  timeout: `did not answer within ${probeTimeoutMs / 1_000} s: a firewall may be blocking it`,
-  unreachable: 'cannot be reached from this network',
-  'not-found': 'cannot be found: check the host name',
-  reset: 'closed the connection immediately',
-}
-
-/** Opens a TCP connection. Rejects with a sentence that contains the address. */
-async function connects({ host, port }: Endpoint): Promise<void> {
-  try {
-    const socket = await nodeEnv().network.connect({ host, port }, { timeoutMs: probeTimeoutMs })
-    socket.destroy()
-  } catch (error) {
-    const sentence = error instanceof NetworkError ? sentences[error.kind] : undefined
-    throw sentence === undefined ? error : new Error(`${host}:${port} ${sentence}`, { cause: error })
-  }
-}
-
-/** The real cause of a failure, which the failed step of the test cannot know. */
-interface Diagnosis {
-  readonly step: ConnectionTestStep['step']
-  readonly detail: string
-}
-
-/** Tries other security protocols to find out what the broker expects. Undefined if none of them works either. */
-async function diagnosisOf(endpoint: Endpoint, { tls, sasl }: ClientSecurity): Promise<Diagnosis | undefined> {
-  const withSasl = sasl === undefined ? '' : 'SASL over '
-  if (tls === undefined && (await shakesHands(endpoint)))
-    return { step: 'tls', detail: `this port uses TLS: choose ${withSasl}TLS as the security protocol` }
-  if (tls !== undefined && (await answersKafka(endpoint, undefined)) !== undefined)
-    return {
-      step: 'tls',
-      detail: `this port does not use TLS: choose ${sasl === undefined ? 'PLAINTEXT' : 'SASL'} as the security protocol`,
-    }
-  const offered = sasl === undefined ? await answersKafka(endpoint, tls) : undefined
-  if (offered === undefined || offered.length === 0) return undefined
-  const protocol = tls === undefined ? 'SASL' : 'SASL over TLS'
-  const isKerberos = offered.every(mechanism => mechanism === 'GSSAPI')
-  const advice = isKerberos ? 'Kerberos is not supported' : `choose ${protocol} as the security protocol`
-  return { step: 'sasl', detail: `the broker requires authentication with ${offered.join(', ')}: ${advice}` }
-}
-
-async function shakesHands(endpoint: Endpoint): Promise<boolean> {
-  try {
-    const socket = await nodeEnv().network.connect(endpoint, { timeoutMs: probeTimeoutMs, tls: anyCertificate })
-    socket.destroy()
-    return true
-  } catch {
-    return false
-  }
-}
-
-/**
- * Returns the SASL mechanisms that a broker offers, or undefined if it is not a Kafka broker. An empty list means that no
- * authentication is needed. Some brokers offer mechanisms without requiring them.
- */
-async function answersKafka(endpoint: Endpoint, tls: TlsOptions | undefined): Promise<readonly string[] | undefined> {
-  const options = { clientId: 'brokerbench', requestTimeoutMs: probeTimeoutMs, ...(tls === undefined ? {} : { tls }) }
-  try {
-    const connection = await openConnection(endpoint, options, nodeEnv())
-    try {
-      return (await connection.call(saslHandshake, 1, { mechanism: 'NONE' })).mechanisms
-    } catch {
-      return []
-    } finally {
-      connection.close()
-    }
-  } catch {
-    return undefined
-  }
-}
+const searchOf = (probing: Probing) => ({
+  typed: probing.endpoints,
+  reachable: (endpoint: Endpoint) => reachable(probing, endpoint),
+  security: probing.security,
+  env: { ...probing.env, network: routedNetwork(probing.route && { ...probing.route.forClients, mappings: [] }) },
+})

@@ -15,6 +15,7 @@ import { glueAddress, testGlue } from '../registry/glue.ts'
 import { registryAddress, testRegistry } from '../registry/registry-settings.ts'
 import { connectAddress, testConnect } from '../connect/connect-client.ts'
 import { testConnection } from '../connections/test-connection.ts'
+import { openRoute } from '../route/open-route.ts'
 import { X509Certificate } from 'node:crypto'
 import type { KeyStoreContents } from '../../contract/views/pasted.ts'
 import { readKeyStore, type StoreContents } from '../connections/certificates/key-store.ts'
@@ -80,7 +81,8 @@ export function appHandlers(sources: AppSources): AppHandlers {
       const view = connections.update(connection, definedOf(patch), await withOpenKey(secrets))
       // A change to how the brokers are reached takes effect at the next call.
       const affectsClient =
-        changesSignIn(secrets) || [patch.bootstrap, patch.security, patch.registry, patch.glue].some(it => it !== undefined)
+        changesSignIn(secrets) ||
+        [patch.bootstrap, patch.route, patch.security, patch.registry, patch.glue].some(it => it !== undefined)
       if (affectsClient) await clusters.forget(connection)
       return view
     },
@@ -91,21 +93,33 @@ export function appHandlers(sources: AppSources): AppHandlers {
     },
     ...pastedHandlers,
     'connections.audit': ({ connection }, { signal }) => sources.audit.read(connection, signal),
-    async 'connections.test'({ bootstrap, security, secrets, connection, registry, connect, glue }, { signal }) {
-      const kept = connection === null ? noSecrets : connections.secrets(connection)
-      const all = mergeSecrets(kept, (await withOpenKey(secrets)) ?? undefined)
-      const address = registryAddress(registry ?? null, security, all)
-      const worker = connectAddress(connect ?? null, security, all)
-      const steps = await Promise.all([
-        testConnection(bootstrap, signal, clientSecurity(security, all)),
-        ...(address === null ? [] : [testRegistry(address, signal)]),
-        ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, all)), signal)] : []),
-        ...(worker === null ? [] : [testConnect(worker, signal)]),
-      ])
-      return steps.flat()
-    },
+    'connections.test': (input, { signal }) => testAll(input, connections, signal),
     'local.watch': (_input, { signal }) => watchLocal(sources.host, signal),
     ...brokerHandlers(host),
+  }
+}
+
+/** The test has a tunnel of its own, because its settings may not be saved yet. */
+async function testAll(input: Parameters<Handlers['connections.test']>[0], connections: Connections, signal: AbortSignal) {
+  const { bootstrap, security, secrets, connection, registry, connect, glue } = input
+  const kept = connection === null ? noSecrets : connections.secrets(connection)
+  const all = mergeSecrets(kept, (await withOpenKey(secrets)) ?? undefined)
+  // A caller that knows nothing of routes must not send the saved password past the tunnel.
+  const saved = connections.list.value.find(it => it.id === connection)?.route
+  const settings = input.route === undefined ? saved : input.route
+  const route = settings ? openRoute(settings, all) : undefined
+  try {
+    const address = registryAddress(registry ?? null, security, all, route?.forClients)
+    const worker = connectAddress(connect ?? null, security, all, route?.forClients)
+    const steps = await Promise.all([
+      testConnection(bootstrap, signal, clientSecurity(security, all), route),
+      ...(address === null ? [] : [testRegistry(address, signal)]),
+      ...(glue ? [testGlue(glueAddress(glue, clientSecurity(security, all)), signal)] : []),
+      ...(worker === null ? [] : [testConnect(worker, signal)]),
+    ])
+    return steps.flat()
+  } finally {
+    route?.close()
   }
 }
 

@@ -14,16 +14,17 @@ import type { ConnectorChange } from '../connect/change-connectors.ts'
 import { connectAddress, connectClient, orConnectFailure } from '../connect/connect-client.ts'
 import { listPlugins } from '../connect/plugins.ts'
 import { connectorDetail, connectorPath, listConnectors } from '../connect/read-connectors.ts'
+import type { ConnectionRoutes } from '../connections/connection-routes.ts'
 import type { Connections } from '../connections/connections.ts'
 import { cachedRegistries } from '../registry/cached-registries.ts'
 
 type ConnectHandlers = Pick<Handlers, Extract<keyof Handlers, `connect.${string}`>>
 
 /** What people look up and change in the Kafka Connect cluster of a connection. */
-export function connectHandlers(connections: Connections) {
+export function connectHandlers(connections: Connections, routes: ConnectionRoutes) {
   const clients = cachedRegistries(id => {
     const { connect, security } = connections.get(id)
-    return connectAddress(connect ?? null, security, connections.secrets(id))
+    return connectAddress(connect ?? null, security, connections.secrets(id), routes.of(id))
   }, connectClient)
   const clientOf = (connection: string) => {
     const found = clients.find(connection)

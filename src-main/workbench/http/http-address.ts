@@ -1,4 +1,5 @@
 import type { ConnectionSecurity, RegistrySettings } from '../../contract/views/app.ts'
+import type { ClientRoute } from '../route/client-route.ts'
 
 /** The address and credentials of a REST service. Plain data, so that it can be sent to worker processes. */
 export interface HttpAddress {
@@ -19,6 +20,8 @@ export interface HttpAddress {
   readonly verify?: boolean | undefined
   /** Null uses the proxy from the environment variables, if any. */
   readonly proxy?: HttpProxy | null | undefined
+  /** The route of the connection. A service with a proxy of its own does not take it. */
+  readonly route?: ClientRoute | undefined
 }
 
 export interface HttpProxy {
@@ -30,7 +33,7 @@ export interface HttpProxy {
 /** Splits a list of addresses. A path may contain commas, so only a comma before another address separates. */
 export const serviceUrls = (url: string): string[] => url.split(/\s*,\s*(?=https?:\/\/)/).map(it => it.trim().replace(/\/+$/, ''))
 
-interface HttpSecrets {
+interface HttpSecrets extends Pick<HttpAddress, 'route'> {
   readonly password: string | null
   readonly token: string | null
   readonly keyPem: string | null

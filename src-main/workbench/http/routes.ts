@@ -5,6 +5,7 @@ import { readTrustedCertificates, systemTrust } from '../../../broker-core/kafka
 import { tidyPem } from '../../../broker-core/kafka/env/node/certificates/pem-text.ts'
 import type { HttpAddress, HttpProxy } from './http-address.ts'
 import { serviceUrls } from './http-address.ts'
+import { isRouted, routedConnector } from './routed-connector.ts'
 
 /** A route to a service: one of its addresses, directly or through a proxy. */
 export interface HttpRoute {
@@ -24,7 +25,7 @@ type Environment = Readonly<Record<string, string | undefined>>
 /** All routes to a service, in the order in which they are tried. */
 export async function httpRoutes(address: HttpAddress, environment: Environment = process.env): Promise<readonly HttpRoute[]> {
   // Loaded on the first request, because most connections have no REST service.
-  const { Agent, EnvHttpProxyAgent, ProxyAgent } = await import('undici')
+  const { Agent, buildConnector, EnvHttpProxyAgent, ProxyAgent } = await import('undici')
   const connect = { ...(await tlsOptions(address)), timeout: connectTimeoutMs }
   const options = { connect, headersTimeout: responseTimeoutMs, bodyTimeout: responseTimeoutMs, connections: connectionsMax }
   // Plain HTTP requests are sent to the proxy itself, because many proxies only open tunnels to port 443.
@@ -36,15 +37,17 @@ export async function httpRoutes(address: HttpAddress, environment: Environment 
     const dispatcher = new ProxyAgent({ ...proxied, uri: proxyUri(proxy) })
     return urls.map(url => ({ url, dispatcher, via: `through the proxy ${proxy.url}` }))
   }
+  const { route } = address
+  const routed = route && new Agent({ ...options, connect: routedConnector(route, buildConnector(connect), connectTimeoutMs) })
   const named = environmentProxy(environment)
-  if (named === undefined) return urls.map(url => ({ url, dispatcher: direct, via: '' }))
-  const dispatcher = new EnvHttpProxyAgent({ ...proxied, ...named })
+  const dispatcher = named && new EnvHttpProxyAgent({ ...proxied, ...named })
   // The proxy from the environment is often meant for the internet only, while the service is in the local network. So also try
   // a direct connection.
-  return urls.flatMap(url => [
-    ...(isLoopback(url) ? [] : [{ url, dispatcher, via: 'through the proxy from the environment variables' }]),
+  const usual = (url: string) => [
+    ...(!dispatcher || isLoopback(url) ? [] : [{ url, dispatcher, via: 'through the proxy from the environment variables' }]),
     { url, dispatcher: direct, via: '' },
-  ])
+  ]
+  return urls.flatMap(url => (routed && isRouted(route, url) ? [{ url, dispatcher: routed, via: '' }] : usual(url)))
 }
 
 /** Reads the proxy from the usual environment variables, in lower or upper case. */

@@ -5,6 +5,7 @@ import type { CustomDecoderFile } from '../../contract/views/app.ts'
 import type { ClientSecurity } from '../connections/sign-in/credentials.ts'
 import type { HttpAddress } from '../http/http-address.ts'
 import type { GlueAddress } from '../registry/glue.ts'
+import type { ClientRoute } from '../route/client-route.ts'
 import type { DecodeGuard } from './decode-guard.ts'
 
 /**
@@ -16,6 +17,8 @@ export interface RecordSource {
   /** The cluster that the main process shows under this connection, once it has reached one. */
   readonly cluster?: ClusterIdentity | undefined
   readonly security: ClientSecurity
+  /** Its tunnel belongs to the main process. */
+  readonly route?: ClientRoute | undefined
   /** The path of a log directory, if that is read instead of a cluster. */
   readonly directory: string | null
   /** The data directory of the local cluster, if this is its connection. */

@@ -13,6 +13,7 @@ import type { ReplicaFiles } from '../messages/record-location.ts'
 import { directoryReplicas, localReplicas } from '../messages/replica-files.ts'
 import { glueSchemas } from '../registry/glue.ts'
 import { registrySchemas } from '../registry/registry-schemas.ts'
+import { routedNetwork } from '../route/client-route.ts'
 import type { RecordSource } from './messages.ts'
 
 export interface OpenSource {
@@ -67,7 +68,8 @@ export function openSources(decoderAt: (path: string) => CustomDecoder): Sources
   return {
     get,
     set(connection, source) {
-      if (source?.edition !== opened.get(connection)?.edition) close(connection)
+      const hasNewTunnel = source?.route?.relay?.path !== sources.get(connection)?.route?.relay?.path
+      if (hasNewTunnel || source?.edition !== opened.get(connection)?.edition) close(connection)
       if (source === null) sources.delete(connection)
       else sources.set(connection, source)
     },
@@ -99,7 +101,7 @@ export function openSources(decoderAt: (path: string) => CustomDecoder): Sources
 function clientOf(source: RecordSource, clientId: string, expectedCluster: () => RecordSource['cluster']): KafkaClient {
   const { bootstrap, security, directory } = source
   const env = nodeEnv()
-  const network = directory === null ? env.network : directoryNetwork(directory, env)
+  const network = directory === null ? routedNetwork(source.route) : directoryNetwork(directory, env)
   // Errors in a log directory are permanent, so there is no point in retrying.
   const options = { bootstrap, clientId, expectedCluster, retries: directory === null }
   return createClient({ ...options, ...securityOptions(security) }, { ...env, network })

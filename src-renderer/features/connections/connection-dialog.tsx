@@ -1,14 +1,13 @@
-import { useEffect, useId, useRef, useState, type ComponentProps } from 'react'
+import { useId, useState, type ComponentProps } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import type { RouteOffer } from '../../../src-main/contract/views/route.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useConnections } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Dialog } from '../../widgets/dialog.tsx'
 import { Checkbox, TextField } from '../../widgets/fields.tsx'
-import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
-import { Status } from '../../widgets/marks.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { texts as common } from '../../widgets/texts.ts'
 import { useAction } from '../../widgets/use-action.ts'
@@ -28,11 +27,13 @@ import {
 import { GlueFields } from './glue-fields.tsx'
 import { PasteBox } from './paste-box.tsx'
 import { fieldsOf } from './pasted-draft.ts'
+import { withOffer } from './route-draft.ts'
+import { RouteFields } from './route-fields.tsx'
 import { SecurityFields, type FieldsProps } from './security-fields.tsx'
 import { serviceProblems } from './service-draft.ts'
 import { ServiceFields } from './service-fields.tsx'
-import { testSummary, type TestStep } from './test-steps.ts'
-import { useTest, type ConnectionTest } from './use-test.ts'
+import { TestResult } from './test-result.tsx'
+import { useTest } from './use-test.ts'
 
 const words = dialogTexts.dialog
 
@@ -64,6 +65,12 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
     setChecked(true)
     if (Object.keys(found).length === 0) run()
   }
+  const takeOffer = (offer: RouteOffer) => {
+    const next = withOffer(draft, offer)
+    setDraft(next)
+    ifValid(() => void (offer.kind === 'mappings' ? saving.run(next, 'topics') : test.run(testOf(next, view?.id ?? null))))
+  }
+  const fields = { draft, change, problems, kept: view?.secretsKept }
   return (
     <Dialog
       title={view === undefined ? words.addTitle : words.editTitle(view.name)}
@@ -97,18 +104,11 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
         />
       )}
       <Identity draft={draft} change={change} problems={problems} isReachable={isReachable} />
-      {isReachable && (
-        <SecurityFields
-          draft={draft}
-          change={change}
-          problems={problems}
-          kept={view?.secretsKept}
-          storePasswords={storePasswords}
-        />
-      )}
-      {hasServices && <Services draft={draft} change={change} problems={problems} kept={view?.secretsKept} />}
+      {isReachable && <RouteFields {...fields} />}
+      {isReachable && <SecurityFields {...fields} storePasswords={storePasswords} />}
+      {hasServices && <Services {...fields} />}
       <p className="muted">{secretStorageText(useSecretStorage())}</p>
-      <TestResult test={test} />
+      <TestResult test={test} onOffer={takeOffer} />
     </Dialog>
   )
 }
@@ -161,11 +161,11 @@ function Note({ failure, problems }: { readonly failure: Failure | undefined; re
 }
 
 const useSaving = (view: ConnectionView | undefined, onSaved: () => void) =>
-  useAction(async (draft: Draft) => {
-    if (view === undefined) {
-      const added = await bridge.call('connections.add', additionOf(draft))
-      openPage({ kind: 'overview', connection: added.id })
-    } else await bridge.call('connections.update', changeOf(draft, view))
+  useAction(async (draft: Draft, page?: 'topics') => {
+    const { id } = await (view === undefined
+      ? bridge.call('connections.add', additionOf(draft))
+      : bridge.call('connections.update', changeOf(draft, view)))
+    if (view === undefined || page !== undefined) openPage({ kind: page ?? 'overview', connection: id })
     onSaved()
   })
 
@@ -245,45 +245,3 @@ function ColourChoice(props: { readonly value: string | null; readonly onChange:
     </fieldset>
   )
 }
-
-/** Lists the steps of the connection test, and shows which one failed. */
-function TestResult({ test }: { readonly test: ConnectionTest }) {
-  const box = useRef<HTMLDivElement>(null)
-  const { isRunning, steps, failure } = test
-  useEffect(() => {
-    if (isRunning || steps !== undefined || failure !== undefined) box.current?.scrollIntoView({ block: 'nearest' })
-  }, [isRunning, steps, failure])
-  if (!isRunning && steps === undefined && failure === undefined) return null
-  return (
-    <div ref={box} className={styles.walk} role="region" aria-label={dialogTexts.test.title} aria-live="polite">
-      {isRunning && (
-        <div className={styles.walkHead}>
-          <span className="grow">{dialogTexts.test.running}</span>
-          <Button onClick={test.cancel}>{dialogTexts.test.cancel}</Button>
-        </div>
-      )}
-      {failure !== undefined && <FailureText failure={failure} />}
-      {steps !== undefined && <Steps steps={steps} />}
-    </div>
-  )
-}
-
-const tones = { ok: 'good', failed: 'bad', skipped: 'muted', 'not-reached': 'muted' } as const
-
-const Steps = ({ steps }: { readonly steps: readonly TestStep[] }) => (
-  <>
-    <strong className={steps.some(step => step.state === 'failed') ? 'bad' : 'good'}>{testSummary(steps)}</strong>
-    <ol className={styles.steps}>
-      {steps.map(step => (
-        <li key={step.step} data-state={step.state}>
-          <span>{step.title}</span>
-          <Status tone={tones[step.state]}>{dialogTexts.test.states[step.state]}</Status>
-          <span className={step.state === 'failed' ? 'bad' : 'muted'}>{step.state === 'skipped' ? '' : step.detail}</span>
-          <span className="faint number">
-            {step.state === 'ok' || step.state === 'failed' ? formatDuration(step.durationMs) : ''}
-          </span>
-        </li>
-      ))}
-    </ol>
-  </>
-)

@@ -20,8 +20,9 @@ export function securityText(security: ConnectionView['security']): string {
 const signInText = (mechanism: string, user: string | null): string => (user === null ? mechanism : texts.as(mechanism, user))
 
 /** Names the stored secrets and where they are, but never shows them. */
-export function secretsText({ where, ...kept }: ConnectionView['secretsKept']): string | null {
-  const names = (Object.keys(kept) as (keyof typeof kept)[]).filter(name => kept[name] === true).map(name => secrets[name])
+export function secretsText({ where, route = [], ...kept }: ConnectionView['secretsKept']): string | null {
+  const stored = (Object.keys(kept) as (keyof typeof kept)[]).filter(name => kept[name] === true)
+  const names = [...stored, ...route].map(name => secrets[name])
   if (names.length === 0) return null
   return `${names.join(', ')} · ${where === 'keychain' ? secrets.inKeychain : secrets.thisSession}`
 }

@@ -194,6 +194,7 @@ export const dialogTexts = {
     cancel: 'Cancel the test',
     states: { ok: 'ok', failed: 'failed', skipped: 'not used', 'not-reached': 'not reached' },
     steps: {
+      tunnel: 'Tunnel',
       dns: 'DNS',
       tcp: 'TCP',
       tls: 'TLS',
@@ -211,6 +212,7 @@ export const dialogTexts = {
       glue: 'The cluster works, but AWS Glue does not.',
       connect: 'The cluster works, but Kafka Connect does not.',
     },
+    unknownHostKey: 'The key of this host is not known yet.',
     advertisedFails: 'The cluster answers, but the addresses it gives to clients cannot be reached.',
     failedAt: (step: string, detail: string) => (detail === '' ? `Failed at ${step}` : `Failed at ${step}: ${detail}`),
   },

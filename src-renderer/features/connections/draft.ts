@@ -1,7 +1,9 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectionSecurity, ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { routeSecretNames } from '../../../src-main/contract/views/route.ts'
 import { dialogTexts } from './dialog-texts.ts'
 import { type GlueDraft, glueDraftOf, glueOf } from './glue-draft.ts'
+import { type RouteDraft, routeDraftOf, routeOf, routeProblems, type RouteProblems, usedRouteSecrets } from './route-draft.ts'
 import { serviceDraftOf, serviceOf, serviceProblems, services, serviceSecrets, type ServiceDraft } from './service-draft.ts'
 import { blankSignIn, needsPassword, signInDraftOf, signInProblems, signInSettings, type SignInDraft } from './sign-in-draft.ts'
 import { texts } from './texts.ts'
@@ -12,7 +14,7 @@ export type Protocol = ConnectionSecurity['protocol']
 export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
 
 /** The fields of the dialog, as typed. */
-export interface Draft extends SignInDraft, ServiceDraft, GlueDraft {
+export interface Draft extends SignInDraft, ServiceDraft, GlueDraft, RouteDraft {
   readonly name: string
   readonly bootstrap: string
   readonly protocol: Protocol
@@ -42,7 +44,7 @@ export interface SecretDraft {
 }
 
 type DraftField = keyof Draft
-export type DraftProblems = Partial<Record<DraftField, string>>
+export type DraftProblems = Partial<Record<DraftField, string>> & RouteProblems
 
 const noSecret: SecretDraft = { text: '', isForgotten: false }
 
@@ -50,6 +52,7 @@ export const blankDraft: Draft = {
   ...blankSignIn,
   ...serviceDraftOf({}),
   ...glueDraftOf(null),
+  ...routeDraftOf(null),
   name: '',
   bootstrap: '',
   protocol: 'plaintext',
@@ -91,6 +94,7 @@ export function connectionDraftOf(view: ConnectionView): Draft {
     ...signInDraftOf(security ?? {}),
     ...serviceDraftOf(view),
     ...glueDraftOf(view.glue),
+    ...routeDraftOf(view.route),
   }
 }
 
@@ -121,7 +125,7 @@ export function draftProblemsOf(draft: Draft, kept: ConnectionView['secretsKept'
   }
   if (draftUsesSasl(draft)) Object.assign(problems, signInProblems(draft))
   if (draftUsesTls(draft)) Object.assign(problems, pemProblems(draft, kept?.key === true && !draft.keyPem.isForgotten))
-  return { ...problems, ...serviceProblems(draft, kept) }
+  return { ...problems, ...routeProblems(draft), ...serviceProblems(draft, kept) }
 }
 
 /** The labels of the two credential fields, which depend on the mechanism. */
@@ -186,8 +190,9 @@ export function secretsOf(draft: Draft): SecretsInput | null {
       services.flatMap(it => serviceSecrets(it).map(name => [name, draft[`${it}Url`].trim() !== ''] as const)),
     ),
     sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
+    ...Object.fromEntries(usedRouteSecrets(draft).map(name => [name, true])),
   }
-  for (const name of ['password', 'keyPem', 'sessionToken', ...services.flatMap(serviceSecrets)] as const) {
+  for (const name of ['password', 'keyPem', 'sessionToken', ...services.flatMap(serviceSecrets), ...routeSecretNames] as const) {
     const { text, isForgotten } = draft[name]
     if (text !== '' && isUsed[name]) secrets[name] = text
     else if (isForgotten) secrets[name] = null
@@ -212,6 +217,7 @@ export const additionOf = (draft: Draft): InputOf<'connections.add'> => ({
   readOnly: draft.readOnly,
   security: securityOf(draft),
   secrets: secretsOf(draft),
+  route: routeOf(draft),
   ...servicesOf(draft),
 })
 
@@ -222,7 +228,13 @@ export function changeOf(draft: Draft, view: ConnectionView): InputOf<'connectio
   if (view.kind === 'directory') return appearance
   const shared = { ...appearance, ...servicesOf(draft), ...(secrets === null ? {} : { secrets }) }
   if (view.kind === 'local') return shared
-  return { ...shared, bootstrap: addressesIn(draft.bootstrap), security: securityOf(draft), readOnly: draft.readOnly }
+  return {
+    ...shared,
+    bootstrap: addressesIn(draft.bootstrap),
+    security: securityOf(draft),
+    route: routeOf(draft),
+    readOnly: draft.readOnly,
+  }
 }
 
 export const testOf = (draft: Draft, connection: string | null): InputOf<'connections.test'> => ({
@@ -230,6 +242,7 @@ export const testOf = (draft: Draft, connection: string | null): InputOf<'connec
   security: securityOf(draft),
   secrets: secretsOf(draft),
   connection,
+  route: routeOf(draft),
   ...servicesOf(draft),
 })
 

@@ -1,13 +1,19 @@
 import { Check, RefreshCw, X } from 'lucide-react'
 import { useEffect } from 'react'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import type { RouteOffer } from '../../../src-main/contract/views/route.ts'
+import { bridge } from '../../bridge/bridge.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { copyText } from '../../widgets/clipboard.ts'
 import { FailureText } from '../../widgets/states.tsx'
+import { useAction } from '../../widgets/use-action.ts'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
 import { connectionDraftOf, testOf, draftUsesSasl, draftUsesTls } from './draft.ts'
+import { routeOf, withOffer } from './route-draft.ts'
+import { Offer } from './test-result.tsx'
 import { testSummary, type TestStep } from './test-steps.ts'
 import { texts } from './texts.ts'
 import { useTest } from './use-test.ts'
@@ -25,13 +31,22 @@ interface FailingStepProps {
 export function FailingStep({ view, onEdit, onAgain }: FailingStepProps) {
   const test = useTest()
   const draft = connectionDraftOf(view)
-  const run = () => void test.run({ ...testOf(draft, view.id), registry: null, connect: null })
+  const run = (tested = draft) => void test.run({ ...testOf(tested, view.id), registry: null, connect: null })
+  const taking = useAction(async (offer: RouteOffer) => {
+    const next = withOffer(draft, offer)
+    await bridge.call('connections.update', { connection: view.id, route: routeOf(next) })
+    if (offer.kind === 'mappings') openPage({ kind: 'topics', connection: view.id })
+    else run(next)
+    onAgain()
+  })
   const latest = useLatestValue(run)
   useEffect(() => latest.current(), [latest])
-  const steps = test.steps?.filter(
-    ({ step, state }) =>
-      state === 'failed' || ((step !== 'tls' || draftUsesTls(draft)) && (step !== 'sasl' || draftUsesSasl(draft))),
-  )
+  const isUnused: Partial<Record<TestStep['step'], boolean>> = {
+    dns: draft.tunnel !== 'none',
+    tls: !draftUsesTls(draft),
+    sasl: !draftUsesSasl(draft),
+  }
+  const steps = test.steps?.filter(({ step, state }) => state === 'failed' || !isUnused[step])
   const failed = steps?.find(({ state }) => state === 'failed')
   const again = () => {
     run()
@@ -63,6 +78,8 @@ export function FailingStep({ view, onEdit, onAgain }: FailingStepProps) {
           </Button>
         </div>
       )}
+      <Offer steps={steps} onOffer={offer => void taking.run(offer)} />
+      {taking.failure !== undefined && <FailureText failure={taking.failure} />}
     </section>
   )
 }

@@ -6,7 +6,7 @@ const words = dialogTexts.test
 
 type StepState = ConnectionTestStep['state'] | 'not-reached'
 
-export interface TestStep {
+export interface TestStep extends Pick<ConnectionTestStep, 'offer'> {
   readonly step: ConnectionTestStep['step']
   readonly title: string
   readonly state: StepState
@@ -14,7 +14,7 @@ export interface TestStep {
   readonly durationMs: number
 }
 
-const titles = (['dns', 'tcp', 'tls', 'sasl', 'api-versions', 'metadata', 'advertised'] as const).map(
+const allTitles = (['tunnel', 'dns', 'tcp', 'tls', 'sasl', 'api-versions', 'metadata', 'advertised'] as const).map(
   step => [step, words.steps[step]] as const,
 )
 /** Separate steps, only for connections that have these services. */
@@ -26,6 +26,7 @@ const isService = (step: TestStep['step']): step is Service | 'glue' =>
  * and the steps after it count as not reached.
  */
 export function testSteps(steps: readonly ConnectionTestStep[]): TestStep[] {
+  const titles = allTitles.filter(([step]) => step !== 'tunnel' || steps.some(it => it.step === step))
   const failed = steps.find(step => step.state === 'failed' && !isService(step.step))
   const failedAt = titles.findIndex(([step]) => step === failed?.step)
   const serviceSteps = steps.filter(({ step }) => isService(step)).map(step => ({ ...step, title: words.steps[step.step] }))
@@ -43,5 +44,6 @@ export function testSummary(steps: readonly TestStep[]): string {
   const failed = steps.find(step => step.state === 'failed')
   if (failed === undefined) return words.works
   if (isService(failed.step)) return words.serviceFails[failed.step]
+  if (failed.offer?.kind === 'host-key') return words.unknownHostKey
   return failed.step === 'advertised' ? words.advertisedFails : words.failedAt(failed.title, failed.detail)
 }

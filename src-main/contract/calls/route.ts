@@ -1,0 +1,62 @@
+import { z } from 'zod'
+import { isAddressMapping, kubernetesName, mappingsMax } from '../text/route-text.ts'
+
+const host = z.string().regex(/^[^\s,/@[\]]{1,253}$/, 'must be a host name or an IP address')
+const port = z.number().int().min(1).max(65_535)
+const path = z.string().min(1).max(4_096)
+
+const sshHost = z.object({
+  host,
+  port: port.default(22),
+  username: z.string().min(1).max(255),
+  signIn: z.enum(['agent', 'key', 'password']),
+  keyFile: path.nullable().default(null),
+  fingerprint: z
+    .string()
+    .regex(/^SHA256:[A-Za-z\d+/]{43}$/, 'must look like SHA256:…')
+    .nullable()
+    .default(null),
+})
+
+const ssh = z.object({
+  kind: z.literal('ssh'),
+  server: sshHost,
+  jump: sshHost.nullable().default(null),
+  knownHostsFile: path.nullable().default(null),
+})
+
+const socks = z.object({
+  kind: z.literal('socks'),
+  host,
+  port: port.default(1080),
+  username: z.string().min(1).max(255).nullable().default(null),
+})
+
+const kubectl = z.object({
+  kind: z.literal('kubectl'),
+  context: z
+    .string()
+    .regex(/^\P{Cc}{1,500}$/u, 'must be the name of a context')
+    .nullable()
+    .default(null),
+  namespace: z.string().regex(kubernetesName, 'must be the name of a namespace').nullable().default(null),
+})
+
+export const route = z.object({
+  mappings: z
+    .array(z.string().max(600).refine(isAddressMapping, 'must look like ADVERTISED=REACHABLE'))
+    .max(mappingsMax)
+    .readonly()
+    .default([]),
+  tunnel: z.discriminatedUnion('kind', [ssh, socks, kubectl]).nullable().default(null),
+})
+
+const secret = z.string().max(10_000).nullable().optional()
+
+export const routeSecrets = {
+  sshPassword: secret,
+  sshPassphrase: secret,
+  jumpPassword: secret,
+  jumpPassphrase: secret,
+  socksPassword: secret,
+}

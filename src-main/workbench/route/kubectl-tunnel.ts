@@ -1,0 +1,109 @@
+import { type ChildProcess, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { connect } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import type { KubectlSettings } from '../../contract/views/route.ts'
+import { kubernetesTarget, type KubernetesTarget } from './kubernetes-target.ts'
+import { restartingTunnel, type Tunnel, TunnelError } from './tunnel.ts'
+
+type Environment = Readonly<Record<string, string | undefined>>
+
+/** Each forward is a process, and the brokers choose the addresses. Further addresses are refused. */
+const forwardsMax = 100
+/** Its sign-in may run a program of the cloud provider. */
+const startTimeoutMs = 30_000
+const outputCharactersMax = 2_000
+/** On macOS, programs started from the desktop do not have the folders of package managers in their PATH. */
+const moreFolders = ':/opt/homebrew/bin:/usr/local/bin'
+
+/** One `kubectl port-forward` for each address, started when a client first asks for that address. */
+export function kubectlTunnel(settings: KubectlSettings, environment: Environment): Tunnel {
+  const forwards = new Map<string, Tunnel>()
+  const env = process.platform === 'darwin' ? { ...environment, PATH: `${environment['PATH'] ?? ''}${moreFolders}` } : environment
+  return {
+    async open(endpoint) {
+      const target = kubernetesTarget(endpoint.host)
+      if (target === undefined)
+        throw new NetworkError(
+          'not-found',
+          `${endpoint.host} names no pod or service: map it to one, as in ${endpoint.host}=kafka-0`,
+        )
+      const args = kubectlArguments(settings, target, endpoint.port)
+      const key = args.join(' ')
+      if (!forwards.has(key) && forwards.size >= forwardsMax)
+        throw new TunnelError(`kubectl already forwards to ${forwardsMax} addresses, which is the limit`)
+      const forward = forwards.get(key) ?? restartingTunnel(life => startForward(args, target, env, life))
+      forwards.set(key, forward)
+      return await forward.open(endpoint)
+    },
+    close() {
+      for (const forward of forwards.values()) forward.close()
+    },
+  }
+}
+
+/** Each value is in one word with its option, so that it cannot become another one. kubectl chooses the local port. */
+function kubectlArguments(settings: KubectlSettings, target: KubernetesTarget, port: number): readonly string[] {
+  const namespace = target.namespace ?? settings.namespace
+  return [
+    'port-forward',
+    '--address=127.0.0.1',
+    ...(settings.context === null ? [] : [`--context=${settings.context}`]),
+    ...(namespace === null ? [] : [`--namespace=${namespace}`]),
+    target.resource,
+    `:${port}`,
+  ]
+}
+
+async function startForward(args: readonly string[], { resource }: KubernetesTarget, env: Environment, life: AbortController) {
+  const child = spawn('kubectl', args, { env, windowsHide: true, stdio: ['ignore', 'pipe', 'pipe'] })
+  life.signal.addEventListener('abort', () => child.kill('SIGKILL'))
+  endWithThisProcess(child)
+  const port = await forwardedPort(child, resource)
+  child.once('exit', () => life.abort())
+  return async (): Promise<Duplex> => {
+    const socket = connect({ host: '127.0.0.1', port, noDelay: true })
+    await once(socket, 'connect').catch(() => {
+      life.abort()
+      throw new TunnelError(`kubectl port-forward to ${resource} has ended`)
+    })
+    return socket
+  }
+}
+
+/** Both outputs are read to their end, because kubectl writes a line for each connection, and would block on a full pipe. */
+function forwardedPort(child: ChildProcess, resource: string): Promise<number> {
+  let [output, errors] = ['', '']
+  let timer: NodeJS.Timeout | undefined
+  return new Promise<number>((resolve, reject) => {
+    const fail = (reason: string) => reject(new TunnelError(`kubectl port-forward to ${resource} ${reason}`))
+    const lastError = () => (errors.trim() === '' ? '' : `: ${errors.trim().split('\n').at(-1)?.slice(0, 500)}`)
+    timer = setTimeout(() => fail(`was not ready within ${startTimeoutMs / 1_000} s${lastError()}`), startTimeoutMs)
+    child.stdout?.on('data', (bytes: Buffer) => {
+      output = `${output}${bytes.toString('utf8')}`.slice(-outputCharactersMax)
+      const port = /^Forwarding from 127\.0\.0\.1:(\d+) ->/m.exec(output)?.[1]
+      if (port !== undefined) resolve(Number(port))
+    })
+    child.stderr?.on('data', (bytes: Buffer) => (errors = `${errors}${bytes.toString('utf8')}`.slice(-outputCharactersMax)))
+    child.on('error', ({ code, message }: NodeJS.ErrnoException) =>
+      fail(`cannot start: ${code === 'ENOENT' ? 'kubectl was not found. Install it, or add its folder to PATH' : message}`),
+    )
+    child.on('close', () => fail(`has ended${lastError()}`))
+  }).finally(() => clearTimeout(timer))
+}
+
+/**
+ * kubectl would outlive a process that is killed. So a shell waits for the end of a pipe from this process, and then ends kubectl. It is
+ * given nothing but the process id. Windows ends children by itself.
+ */
+function endWithThisProcess(child: ChildProcess): void {
+  if (child.pid === undefined || process.platform === 'win32') return
+  const script = 'read -r _; kill -9 "$1"'
+  const watcher = spawn('/bin/sh', ['-c', script, 'sh', String(child.pid)], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  watcher.on('error', () => {})
+  child.once('exit', () => watcher.kill('SIGKILL'))
+}

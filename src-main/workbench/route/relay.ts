@@ -1,0 +1,115 @@
+import { randomBytes, timingSafeEqual } from 'node:crypto'
+import { connect, createServer, type Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { Duplex } from 'node:stream'
+import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
+import { type Endpoint, NetworkError, type NetworkErrorKind } from '../../../broker-core/kafka/env/network.ts'
+import type { Tunnel } from './tunnel.ts'
+
+/**
+ * A local socket through which all clients of a connection use its one tunnel, also those in worker processes. A client sends a line with
+ * the token and an address, and gets a line that is empty or has the error. From then on, bytes pass unchanged.
+ */
+export interface RelayAddress {
+  readonly path: string
+  /** Other users of this computer can open the socket too. */
+  readonly token: string
+  /** Names the tunnel in errors. */
+  readonly tunnelName: string
+}
+
+const lineBytesMax = 4_096
+const greetingTimeoutMs = 30_000
+/** Further connections are closed at once. */
+const connectionsMax = 10_000
+
+export function openRelay(tunnel: Tunnel, tunnelName: string): { readonly address: RelayAddress; close(): void } {
+  const address = { path: newSocketPath(), token: randomBytes(24).toString('hex'), tunnelName }
+  const sockets = new Set<Socket>()
+  const server = createServer(socket => {
+    sockets.add(socket)
+    socket.on('error', () => {}).on('close', () => sockets.delete(socket))
+    serve(socket, address.token, tunnel).catch(() => socket.destroy())
+  })
+  server.maxConnections = connectionsMax
+  // If it cannot listen, its clients say so.
+  server.on('error', () => {})
+  server.listen(address.path).unref()
+  return {
+    address,
+    close() {
+      server.close()
+      for (const socket of sockets) socket.destroy()
+    },
+  }
+}
+
+/** On Linux and Windows, the name goes with the process, even if that is killed. */
+function newSocketPath(): string {
+  const name = `brokerbench-${randomBytes(9).toString('hex')}`
+  if (process.platform === 'win32') return `\\\\.\\pipe\\${name}`
+  return process.platform === 'linux' ? `\0${name}` : join(tmpdir(), name)
+}
+
+async function serve(socket: Socket, token: string, tunnel: Tunnel): Promise<void> {
+  const line = await readLine(socket, greetingTimeoutMs)
+  if (!timingSafeEqual(Buffer.from(line.slice(0, token.length)), Buffer.from(token))) return void socket.destroy()
+  try {
+    const stream = await tunnel.open(JSON.parse(line.slice(token.length)) as Endpoint)
+    socket.write('\n')
+    passOn(socket, stream)
+    passOn(stream, socket)
+  } catch (error) {
+    const { kind, detail } = error instanceof NetworkError ? error : { kind: 'unreachable', detail: (error as Error).message }
+    socket.resume().end(`${JSON.stringify({ kind, detail: detail.slice(0, 1_000) })}\n`)
+  }
+}
+
+/** When one side closes, the other still gets what was on its way. */
+function passOn(from: Duplex, to: Duplex): void {
+  const finish = () => to.resume().end(() => to.destroy())
+  from.on('error', () => from.destroy())
+  if (from.closed) finish()
+  else from.once('close', finish).pipe(to)
+}
+
+/** Rejects with NetworkError. */
+export async function dialRelay(relay: RelayAddress, { host, port }: Endpoint, timeoutMs: number): Promise<Socket> {
+  const socket = connect(relay.path).on('error', () => {})
+  socket.write(`${relay.token}${JSON.stringify({ host, port })}\n`)
+  const line = await readLine(socket, timeoutMs).catch((error: NetworkError) => {
+    throw new NetworkError(error.kind, `${endpointText({ host, port })} through ${relay.tunnelName}: ${error.detail}`)
+  })
+  if (line === '') return socket
+  socket.destroy()
+  const { kind, detail } = JSON.parse(line) as { readonly kind: NetworkErrorKind; readonly detail: string }
+  throw new NetworkError(kind, detail)
+}
+
+/** Leaves what follows the line in the socket. Destroys the socket if it rejects. */
+function readLine(socket: Socket, timeoutMs: number): Promise<string> {
+  return new Promise((resolve, reject) => {
+    let bytes = Buffer.alloc(0)
+    const timer = setTimeout(() => fail('timeout', `no connection within ${timeoutMs} ms`), timeoutMs)
+    const onClose = () => fail('reset', 'the tunnel is closed')
+    function settle(): void {
+      clearTimeout(timer)
+      socket.off('readable', read).off('close', onClose)
+    }
+    function fail(kind: NetworkErrorKind, detail: string): void {
+      settle()
+      socket.destroy()
+      reject(new NetworkError(kind, detail))
+    }
+    function read(): void {
+      bytes = Buffer.concat([bytes, (socket.read() as Buffer | null) ?? Buffer.alloc(0)])
+      const end = bytes.indexOf('\n')
+      if (end === -1) return bytes.length > lineBytesMax ? fail('reset', 'the line is too long') : undefined
+      settle()
+      if (end + 1 < bytes.length) socket.unshift(bytes.subarray(end + 1))
+      resolve(bytes.toString('utf8', 0, end))
+    }
+    socket.on('readable', read).on('close', onClose)
+  })
+}

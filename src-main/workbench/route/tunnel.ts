@@ -1,0 +1,96 @@
+import type { Duplex } from 'node:stream'
+import { type Endpoint, NetworkError, type NetworkErrorKind } from '../../../broker-core/kafka/env/network.ts'
+import type { RouteOffer, RouteSecretName } from '../../contract/views/route.ts'
+
+export type RouteSecrets = Readonly<Record<RouteSecretName, string | null>>
+
+/** Carries connections into another network. */
+export interface Tunnel {
+  /** Names are resolved at the other end. Rejects with NetworkError. */
+  open(endpoint: Endpoint): Promise<Duplex>
+  close(): void
+}
+
+interface TunnelErrorOptions {
+  readonly kind?: NetworkErrorKind
+  readonly offer?: RouteOffer
+  /** No new attempt for this long, because servers lock out those who keep failing to sign in. */
+  readonly pauseMs?: number
+}
+
+/** The tunnel itself fails, as opposed to an address behind it. */
+export class TunnelError extends NetworkError {
+  readonly offer: RouteOffer | undefined
+  readonly pauseMs: number | undefined
+  constructor(detail: string, { kind = 'unreachable', offer, pauseMs }: TunnelErrorOptions = {}) {
+    super(kind, detail)
+    this.offer = offer
+    this.pauseMs = pauseMs
+  }
+}
+
+/** Starts a session or a process. It aborts `life` when it ends, and ends when `life` is aborted. */
+export type StartCarrier = (life: AbortController) => Promise<Tunnel['open']>
+
+const pauseMinMs = 250
+const pauseMaxMs = 10_000
+const idleMs = 60_000
+
+/**
+ * Starts the carrier at the first connection, and again at the next one after it has ended. After a failed start, all connections get that
+ * failure for a growing pause. A carrier without connections ends after a minute.
+ */
+export function restartingTunnel(start: StartCarrier, nowMs = (): number => performance.now()): Tunnel {
+  let running: { readonly life: AbortController; readonly open: Promise<Tunnel['open']> } | undefined
+  let failed: { readonly error: unknown; readonly pauseMs: number; readonly atMs: number } | undefined
+  let isClosed = false
+  const users = countedUsers(() => running?.life.abort())
+  const started = async (life: AbortController) => {
+    try {
+      const open = await start(life)
+      failed = undefined
+      return open
+    } catch (error) {
+      const grownMs = Math.min(2 * (failed?.pauseMs ?? pauseMinMs / 2), pauseMaxMs)
+      failed = { error, pauseMs: (error instanceof TunnelError ? error.pauseMs : undefined) ?? grownMs, atMs: nowMs() }
+      life.abort()
+      throw error
+    }
+  }
+  const carrier = () => {
+    if (isClosed) throw new TunnelError('the tunnel was closed')
+    if (running?.life.signal.aborted === false) return running.open
+    if (failed !== undefined && nowMs() - failed.atMs < failed.pauseMs) throw failed.error
+    const life = new AbortController()
+    running = { life, open: started(life) }
+    return running.open
+  }
+  return {
+    open: endpoint => users.count(async () => await (await carrier())(endpoint)),
+    close() {
+      isClosed = true
+      running?.life.abort()
+    },
+  }
+}
+
+function countedUsers(onIdle: () => void) {
+  let count = 0
+  let timer: NodeJS.Timeout | undefined
+  const leave = () => {
+    count -= 1
+    if (count === 0) timer = setTimeout(onIdle, idleMs).unref()
+  }
+  return {
+    async count(open: () => Promise<Duplex>): Promise<Duplex> {
+      count += 1
+      clearTimeout(timer)
+      try {
+        return (await open()).once('close', leave)
+      } catch (error) {
+        leave()
+        throw error
+      }
+    },
+  }
+}

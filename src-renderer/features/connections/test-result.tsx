@@ -1,0 +1,78 @@
+import { useEffect, useRef } from 'react'
+import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
+import type { RouteOffer } from '../../../src-main/contract/views/route.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Status } from '../../widgets/marks.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import styles from './connections.module.css'
+import { dialogTexts } from './dialog-texts.ts'
+import { routeTexts } from './route-texts.ts'
+import { testSummary, type TestStep } from './test-steps.ts'
+import type { ConnectionTest } from './use-test.ts'
+
+/** Lists the steps of the connection test, and shows which one failed. */
+export function TestResult({ test, onOffer }: { readonly test: ConnectionTest } & Pick<OfferProps, 'onOffer'>) {
+  const box = useRef<HTMLDivElement>(null)
+  const { isRunning, steps, failure } = test
+  useEffect(() => {
+    if (isRunning || steps !== undefined || failure !== undefined) box.current?.scrollIntoView({ block: 'nearest' })
+  }, [isRunning, steps, failure])
+  if (!isRunning && steps === undefined && failure === undefined) return null
+  return (
+    <div ref={box} className={styles.walk} role="region" aria-label={dialogTexts.test.title} aria-live="polite">
+      {isRunning && (
+        <div className={styles.walkHead}>
+          <span className="grow">{dialogTexts.test.running}</span>
+          <Button onClick={test.cancel}>{dialogTexts.test.cancel}</Button>
+        </div>
+      )}
+      {failure !== undefined && <FailureText failure={failure} />}
+      {steps !== undefined && <Steps steps={steps} />}
+      <Offer steps={steps} onOffer={onOffer} />
+    </div>
+  )
+}
+
+const tones = { ok: 'good', failed: 'bad', skipped: 'muted', 'not-reached': 'muted' } as const
+
+const Steps = ({ steps }: { readonly steps: readonly TestStep[] }) => (
+  <>
+    <strong className={steps.some(step => step.state === 'failed') ? 'bad' : 'good'}>{testSummary(steps)}</strong>
+    <ol className={styles.steps}>
+      {steps.map(step => (
+        <li key={step.step} data-state={step.state}>
+          <span>{step.title}</span>
+          <Status tone={tones[step.state]}>{dialogTexts.test.states[step.state]}</Status>
+          <span className={step.state === 'failed' ? 'bad' : 'muted'}>{step.state === 'skipped' ? '' : step.detail}</span>
+          <span className="faint number">
+            {step.state === 'ok' || step.state === 'failed' ? formatDuration(step.durationMs) : ''}
+          </span>
+        </li>
+      ))}
+    </ol>
+  </>
+)
+
+interface OfferProps {
+  readonly steps: readonly TestStep[] | undefined
+  readonly onOffer: (offer: RouteOffer) => void
+}
+
+/** What would mend the failed step, with the one button that does it. */
+export function Offer({ steps, onOffer }: OfferProps) {
+  const offer = steps?.find(step => step.offer !== undefined)?.offer
+  if (offer === undefined) return null
+  const words = routeTexts.offer
+  const isKey = offer.kind === 'host-key'
+  return (
+    <div className={styles.offer}>
+      <div className="grow">
+        <p>{isKey ? words.hostKey : words.mappings}</p>
+        {(isKey ? [offer.fingerprint] : offer.mappings).map(line => (
+          <code key={line}>{isKey ? line : line.replace('=', ' → ')}</code>
+        ))}
+      </div>
+      <Button onClick={() => onOffer(offer)}>{isKey ? words.accept : words.mapAndOpen}</Button>
+    </div>
+  )
+}

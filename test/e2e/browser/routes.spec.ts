@@ -1,0 +1,41 @@
+import { expect } from '@playwright/test'
+import { startProxiedBroker } from '../../helpers/proxied-broker.ts'
+import { expectAccessible } from '../accessibility.ts'
+import { forgetSettings, test } from '../shared-serve.ts'
+import { openWorkbench } from '../workbench.ts'
+
+test('gets from an address behind Docker to its topics with one click after the test', { tag: '@full' }, async ({
+  page,
+  serve,
+}) => {
+  await forgetSettings(serve)
+  const broker = await startProxiedBroker({
+    requiresPassword: () => false,
+    properties: { 'advertised.listeners': 'PLAINTEXT://127.0.0.1:1' },
+  })
+  try {
+    await openWorkbench(page, serve.workbench)
+    await page.evaluate(() => location.assign('#/connections'))
+    await page.getByRole('button', { name: 'Add connection' }).click()
+    const dialog = page.getByRole('dialog', { name: 'Add connection' })
+    await dialog.getByLabel('Bootstrap servers').fill(broker.bootstrap)
+    await dialog.getByText('Behind Docker, SSH').click()
+    await dialog.getByLabel('Address mappings').fill('kafka')
+    await dialog.getByRole('button', { name: 'Test' }).click()
+    await expect(dialog.getByText('kafka is not ADVERTISED=REACHABLE')).toBeVisible()
+    await dialog.getByLabel('Address mappings').fill('')
+    await dialog.getByRole('button', { name: 'Test' }).click()
+    await expect(dialog.getByText(`127.0.0.1:1 → ${broker.bootstrap}`)).toBeVisible()
+    await expectAccessible(page)
+    await dialog.getByRole('button', { name: 'Use them and open the topics' }).click()
+    await expect(page).toHaveURL(/topics/)
+
+    await page.evaluate(() => location.assign('#/connections'))
+    await page.getByRole('button', { name: `Edit ${broker.bootstrap}` }).click()
+    await expect(page.getByLabel('Address mappings')).toHaveValue(`127.0.0.1:1=${broker.bootstrap}`)
+    await page.getByRole('dialog').getByRole('button', { name: 'Test' }).click()
+    await expect(page.getByText('The connection works.')).toBeVisible()
+  } finally {
+    await broker.close()
+  }
+})

@@ -1,0 +1,111 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { expect, it, onTestFinished } from 'vitest'
+import { createClient } from '../../../broker-core/client/connect-cluster.ts'
+import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
+import type { KubectlSettings } from '../../../src-main/contract/views/route.ts'
+import { defaultDataDirectory } from '../../../src-main/settings/directories.ts'
+import { openSettings } from '../../../src-main/settings/settings.ts'
+import { noSecrets } from '../../../src-main/workbench/connections/connection-secrets.ts'
+import { routedNetwork } from '../../../src-main/workbench/route/client-route.ts'
+import { openRoute } from '../../../src-main/workbench/route/open-route.ts'
+import { projectFolder } from '../../helpers/serve-process.ts'
+import { steadyEnv } from '../../helpers/steady-env.ts'
+import { hiddenCluster } from '../../helpers/tunnels/hidden-cluster.ts'
+import { isAlive, scratchFolder } from '../../helpers/tunnels/servers.ts'
+
+const standIn = fileURLToPath(new URL('../../helpers/tunnels/kubectl.mjs', import.meta.url))
+const staging: KubectlSettings = { kind: 'kubectl', context: 'staging', namespace: null }
+const podOf = (id: number) => ({ host: `kafka-${id}.brokers.shop.svc.cluster.local`, port: 9092 })
+
+async function inKubernetes() {
+  const cluster = await hiddenCluster({ advertises: id => `${podOf(id).host}:9092` })
+  const folder = scratchFolder()
+  const [first, second] = cluster.ports
+  const behind = { 'shop/service/kafka:9092': first, 'shop/pod/kafka-1:9092': first, 'shop/pod/kafka-2:9092': second }
+  writeFileSync(join(folder, 'cluster.json'), JSON.stringify(behind))
+  writeFileSync(join(folder, 'kubectl'), `#!/bin/sh\nexec "${process.execPath}" "${standIn}" "$@"\n`, { mode: 0o755 })
+  const file = join(folder, 'starts.jsonl')
+  const lines = () => (existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [])
+  const starts = () => lines().map(line => JSON.parse(line) as { pid: number; args: string[] })
+  const environment = { PATH: folder, KUBECTL_FOLDER: folder, HOME: folder, XDG_DATA_HOME: folder }
+  const open = (tunnel = staging, PATH = folder) => {
+    const route = openRoute({ mappings: [], tunnel }, noSecrets, { ...environment, PATH })
+    onTestFinished(route.close)
+    return { route, network: routedNetwork(route.forClients) }
+  }
+  return { cluster, folder, environment, starts, open, living: () => starts().filter(({ pid }) => isAlive(pid)) }
+}
+
+it('starts one kubectl for each address, also for a new broker and after one has ended, and leaves none', async () => {
+  const { cluster, starts, open, living } = await inKubernetes()
+  const { route, network } = open()
+  const client = createClient(
+    { bootstrap: 'kafka.shop.svc:9092', clientId: 'test' },
+    { ...steadyEnv({ write: () => {} }), network },
+  )
+  onTestFinished(() => client.close())
+  await cluster.add()
+  const { brokers } = await client.refresh([])
+  await Promise.all([...brokers.values()].map(endpoint => client.versionsOf(metadata, { to: 'address', endpoint })))
+  const reach = () => network.connect(podOf(2), { timeoutMs: 30_000 }).then(socket => socket.destroy() ?? 'reached', String)
+  await Promise.all([reach(), reach()])
+  expect(
+    starts()
+      .map(({ args }) => args.join(' '))
+      .sort(),
+  ).toEqual(
+    ['pod/kafka-1', 'pod/kafka-2', 'service/kafka'].map(
+      it => `port-forward --address=127.0.0.1 --context=staging --namespace=shop ${it} :9092`,
+    ),
+  )
+  for (const { pid } of living()) process.kill(pid, 'SIGKILL')
+  await expect.poll(living).toEqual([])
+  await expect.poll(reach).toBe('reached')
+  route.close()
+  await expect.poll(living).toEqual([])
+})
+
+it('says why kubectl does not forward, and passes odd names as values only', async () => {
+  const { folder, starts, open } = await inKubernetes()
+  const failure = (opened: ReturnType<typeof open>, host = podOf(1).host) =>
+    opened.network.connect({ host, port: 9092 }, { timeoutMs: 30_000 }).then(() => 'reached', String)
+  expect(await failure(open(staging, join(folder, 'empty')))).toMatch(/kubectl was not found/)
+  expect(await failure(open(), podOf(7).host)).toMatch(/has ended: Error from server \(NotFound\): pods "kafka-7" not found$/)
+  expect(await failure(open({ ...staging, context: '--help $HOME; x' }))).toMatch(/context "--help \$HOME; x" does not exist$/)
+  for (const host of ['--help', '10.1.2.3']) expect(await failure(open(), host)).toMatch(/names no pod or service/)
+  expect(starts()).toHaveLength(2)
+})
+
+it('takes a command with -c along the route, and leaves no kubectl when that is killed', async () => {
+  const { folder, environment: env, living } = await inKubernetes()
+  const data = defaultDataDirectory({ platform: process.platform, home: folder, environment: env })
+  mkdirSync(data, { recursive: true })
+  const saved = {
+    id: 'k',
+    name: 'shop',
+    bootstrap: ['kafka.shop.svc:9092'],
+    readOnly: false,
+    colour: null,
+    security: null,
+    registry: null,
+  }
+  openSettings(join(data, 'settings.json'), () => {}).changeProfiles(() => [
+    { ...saved, route: { mappings: [], tunnel: staging } },
+  ])
+  const run = (...words: string[]) => {
+    const program = join(projectFolder, 'out', 'main', 'kafka-commands.js')
+    const child = spawn(process.execPath, [program, ...words, '-c', 'shop'], { env, stdio: ['ignore', 'ignore', 'inherit'] })
+    onTestFinished(() => void child.kill('SIGKILL'))
+    return child
+  }
+  expect(await once(run('topics', '--create', '--topic', 'orders'), 'exit')).toEqual([0, null])
+  await expect.poll(living).toEqual([])
+  const consumer = run('console-consumer', '--topic', 'orders', '--partition', '0')
+  await expect.poll(() => living().length).toBe(2)
+  consumer.kill('SIGKILL')
+  await expect.poll(living).toEqual([])
+})

@@ -1,0 +1,190 @@
+import { execFileSync, spawn } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { once } from 'node:events'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { join } from 'node:path'
+import ssh from 'ssh2'
+import { expect, it, onTestFinished } from 'vitest'
+import type { SshSettings } from '../../../src-main/contract/views/route.ts'
+import { noSecrets } from '../../../src-main/workbench/connections/connection-secrets.ts'
+import { testConnection } from '../../../src-main/workbench/connections/test-connection.ts'
+import { routedNetwork } from '../../../src-main/workbench/route/client-route.ts'
+import { openRoute } from '../../../src-main/workbench/route/open-route.ts'
+import { mockRegistry } from '../../helpers/mock-registry.ts'
+import { emptyWorkbench, failedStep, hiddenCluster, roundTrip, tlsFixture } from '../../helpers/tunnels/hidden-cluster.ts'
+import { newKey, scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
+
+type Sshd = Awaited<ReturnType<typeof startSshd>>
+const secrets = { sshPassphrase: 'open sesame', jumpPassphrase: 'open sesame' }
+const tunnelOf = ({ host, knownHostsFile }: Sshd): SshSettings => ({ kind: 'ssh', server: host, jump: null, knownHostsFile })
+const count = (text: string, part: string) => text.split(part).length - 1
+
+async function behindSsh(protocol: 'PLAINTEXT' | 'SSL' = 'PLAINTEXT', settings: readonly string[] = []) {
+  const cluster = await hiddenCluster({ advertises: (id, port) => `b${id}.kafka.example:${port}`, protocol })
+  const sshd = await startSshd(settings)
+  const mappings = ['b1.kafka.example=localhost', 'b2.kafka.example=localhost', 'registry.kafka.example=127.0.0.1']
+  const bootstrap = [`b1.kafka.example:${cluster.ports[0]}`]
+  const input = (patch: Partial<SshSettings> = {}) => ({
+    bootstrap,
+    secrets,
+    route: { mappings, tunnel: { ...tunnelOf(sshd), ...patch } },
+  })
+  return { cluster, sshd, input, workbench: emptyWorkbench() }
+}
+
+it('carries brokers with TLS, workers, a new broker and the registry in one session, and comes back by itself', async () => {
+  const { cluster, sshd, input, workbench } = await behindSsh('SSL')
+  const registry = await mockRegistry([], undefined, { cert: tlsFixture('server-certificate'), key: tlsFixture('server-key') })
+  onTestFinished(() => registry.close())
+  const { id: connection } = await workbench.call('connections.add', {
+    ...input(),
+    name: 'far',
+    readOnly: false,
+    security: { protocol: 'tls', caPem: tlsFixture('root-certificate') },
+    registry: { url: `https://registry.kafka.example:${new URL(registry.url).port}` },
+  })
+  expect(await roundTrip(workbench, connection, 'first')).toEqual(['for first'])
+  await cluster.add()
+  expect(await roundTrip(workbench, connection, 'second', 2)).toEqual(['for second'])
+  expect(await workbench.call('registry.subjects', { connection })).toEqual([])
+  expect(sshd.log()).toContain(`target localhost port ${cluster.ports[1]}`)
+  expect(sshd.log()).toContain(`target 127.0.0.1 port ${new URL(registry.url).port}`)
+  expect(count(sshd.log(), 'Accepted publickey')).toBe(1)
+
+  await sshd.stop()
+  const subjects = () => workbench.call('registry.subjects', { connection }).catch((error: Error) => error.message)
+  await expect.poll(subjects).toMatch(/the SSH server 127.0.0.1:\d+ cannot be reached/)
+  await sshd.start()
+  await expect.poll(subjects).toEqual([])
+  expect(await roundTrip(workbench, connection, 'third')).toEqual(['for third'])
+
+  await workbench.call('connections.remove', { connection })
+  await expect.poll(sshd.log).toContain('Received disconnect')
+})
+
+it('asks about an unknown host key and refuses a changed one, both before it signs in', async () => {
+  const { sshd, input, workbench } = await behindSsh()
+  const unknown = input({ server: { ...sshd.host, fingerprint: null } })
+  const offer = { kind: 'host-key', hop: 'server', fingerprint: sshd.host.fingerprint }
+  expect(await failedStep(workbench, unknown)).toMatchObject({ step: 'tunnel', offer })
+  await sshd.stop()
+  const { fingerprint } = sshd.changeKey()
+  await sshd.start()
+  const changed = await failedStep(workbench, input())
+  expect(changed?.detail).toContain(`has changed to ${fingerprint}`)
+  expect(changed?.offer).toBeUndefined()
+  expect(sshd.log()).not.toContain('userauth-request')
+
+  // The file has only the host's second key, under a hashed name.
+  writeFileSync(sshd.knownHostsFile, `[127.0.0.1]:${sshd.host.port} ${sshd.ecdsa.publicKey}\n`)
+  execFileSync('ssh-keygen', ['-q', '-H', '-f', sshd.knownHostsFile], { stdio: 'ignore' })
+  expect(await failedStep(workbench, unknown)).toBeUndefined()
+  writeFileSync(sshd.knownHostsFile, `\n[127.0.0.1]:${sshd.host.port} ${newKey(join(sshd.folder, 'other')).publicKey}\n`)
+  expect((await failedStep(workbench, unknown))?.detail).toMatch(/has changed.*remove line 2 of/)
+})
+
+it('says what is wrong with a key, and when the server forwards nothing', async () => {
+  const { sshd, input, workbench } = await behindSsh('PLAINTEXT', ['AllowTcpForwarding no'])
+  const withKey = (keyFile: string) => input({ server: { ...sshd.host, keyFile } })
+  const cases = [
+    [{ ...input(), secrets: null }, /passphrase of the key .* is missing/],
+    [{ ...input(), secrets: { sshPassphrase: 'not this' } }, /passphrase of the key .* is wrong$/],
+    [withKey(`${sshd.host.keyFile}.pub`), /is a public key/],
+    [withKey(join(sshd.folder, 'none')), /does not exist/],
+    [withKey(newKey(join(sshd.folder, 'other')).path), /does not accept the key/],
+    [input(), /does not forward to localhost/],
+  ] as const
+  for (const [given, detail] of cases)
+    expect(await failedStep(workbench, given)).toMatchObject({ step: 'tunnel', detail: expect.stringMatching(detail) })
+})
+
+it('goes through a jump host, whose key is checked too', async () => {
+  const { sshd, input, workbench } = await behindSsh()
+  const jump = await startSshd()
+  const offer = { hop: 'jump', fingerprint: jump.host.fingerprint }
+  expect(await failedStep(workbench, input({ jump: { ...jump.host, fingerprint: null } }))).toMatchObject({ offer })
+  expect(await failedStep(workbench, input({ jump: jump.host }))).toBeUndefined()
+  expect(jump.log()).toContain(`target 127.0.0.1 port ${sshd.host.port}`)
+  expect(jump.log()).not.toContain('target localhost')
+})
+
+it('signs in with a key of the agent', async () => {
+  const { sshd, input } = await behindSsh()
+  const socket = join(sshd.folder, 'agent')
+  const agent = spawn('ssh-agent', ['-D', '-a', socket], { stdio: 'ignore' })
+  onTestFinished(() => void agent.kill())
+  await expect.poll(() => existsSync(socket)).toBe(true)
+  execFileSync('ssh-keygen', ['-q', '-p', '-P', 'open sesame', '-N', '', '-f', sshd.host.keyFile], { stdio: 'ignore' })
+  execFileSync('ssh-add', [sshd.host.keyFile], { env: { ...process.env, SSH_AUTH_SOCK: socket }, stdio: 'ignore' })
+  const { bootstrap, route: settings } = input({ server: { ...sshd.host, signIn: 'agent', keyFile: null } })
+  const failure = async (environment: Record<string, string>) => {
+    const route = openRoute(settings, noSecrets, environment)
+    onTestFinished(route.close)
+    return (await testConnection(bootstrap, new AbortController().signal, {}, route)).find(it => it.state === 'failed')?.detail
+  }
+  expect(await failure({})).toMatch(/SSH_AUTH_SOCK is not set/)
+  expect(await failure({ SSH_AUTH_SOCK: socket })).toBeUndefined()
+})
+
+it('passes on every byte that was written before the end, also to a slow reader', async () => {
+  const sshd = await startSshd()
+  const received = createHash('sha256')
+  const sink = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void sink.close())
+  await once(sink, 'listening')
+  const ended = once(sink, 'connection').then(async ([socket]) => {
+    for await (const bytes of socket as AsyncIterable<Buffer>)
+      await new Promise(resolve => setImmediate(resolve, received.update(bytes)))
+  })
+  const route = openRoute({ mappings: [], tunnel: tunnelOf(sshd) }, { ...noSecrets, ...secrets })
+  onTestFinished(route.close)
+  const endpoint = { host: '127.0.0.1', port: (sink.address() as AddressInfo).port }
+  const socket = await routedNetwork(route.forClients).connect(endpoint, { timeoutMs: 30_000 })
+  const bytes = Buffer.alloc(20_000_000, 'tunnels')
+  socket.write([bytes])
+  socket.end()
+  await ended
+  expect(received.digest('hex')).toBe(createHash('sha256').update(bytes).digest('hex'))
+})
+
+/** OpenSSH checks passwords only against the users of the system, so this is the server of the library. */
+it.each(['password', 'keyboard-interactive'])('signs in by %s, and does not repeat a wrong password', async method => {
+  const { ports } = await hiddenCluster({ advertises: (_id, port) => `127.0.0.1:${port}` })
+  const folder = scratchFolder()
+  const key = newKey(join(folder, 'host'))
+  const tried: unknown[] = []
+  const server = new ssh.Server({ hostKeys: [readFileSync(key.path)] }, client => {
+    client.on('error', () => {})
+    client.on('authentication', attempt => {
+      const judge = (password: unknown) => (tried.push(password) && password === 'right' ? attempt.accept() : attempt.reject())
+      if (attempt.method !== method) attempt.reject()
+      else if (attempt.method === 'password') judge(attempt.password)
+      else if (attempt.method === 'keyboard-interactive') attempt.prompt('Password: ', ([answer]) => judge(answer))
+    })
+    client.on('tcpip', (accept, _reject, { destPort }) => {
+      const [channel, broker] = [accept(), connect(destPort, '127.0.0.1')]
+      channel.pipe(broker.on('error', () => {})).pipe(channel)
+    })
+  }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  const host = {
+    host: '127.0.0.1',
+    port,
+    username: 'ann',
+    signIn: 'password',
+    keyFile: null,
+    fingerprint: key.fingerprint,
+  } as const
+  const settings = { mappings: [], tunnel: { kind: 'ssh', server: host, jump: null, knownHostsFile: `${key.path}.pub` } } as const
+  const input = { bootstrap: [`127.0.0.1:${ports[0]}`], route: settings, secrets: { sshPassword: 'right' } }
+  expect(await failedStep(emptyWorkbench(), input)).toBeUndefined()
+  const route = openRoute(settings, { ...noSecrets, sshPassword: 'wrong' })
+  onTestFinished(route.close)
+  const attempt = () => routedNetwork(route.forClients).connect({ host: '127.0.0.1', port: ports[0] ?? 0 }, { timeoutMs: 30_000 })
+  await expect(attempt()).rejects.toThrow(/does not accept the password for ann$/)
+  await expect(attempt()).rejects.toThrow(/does not accept the password for ann$/)
+  expect(tried).toEqual(['right', 'wrong'])
+})
