@@ -29,7 +29,7 @@ type Fate = Awaited<ReturnType<DeadLetters['write']>>
 const sharePartitionsMax = 64
 const callsMax = 10_000
 const batchBytesMax = 1024 * 1024
-/** Long enough for the election of a new leader. */
+/** Long enough for the election of a new leader. After that the broker warns, and the records wait for the next call. */
 const patienceMs = 30_000
 const firstPauseMs = 10
 const longestPauseMs = 1_000
@@ -85,19 +85,12 @@ export class DeadLetterWriter implements DeadLetters {
         await this.#pauses.wait(pauseMs)
         pauseMs = Math.min(2 * pauseMs, longestPauseMs)
       } else {
-        const where = {
-          group: id.groupId,
-          topic: source.topic,
-          partition: id.partition,
-          firstOffset,
-          lastOffset: records.lastOffset,
-        }
-        logger.write('warn', 'dead-letters.lost', {
-          ...where,
-          to: topicNameOf(id.groupId, this.#ports),
-          reason: attempt.obstacle,
-        })
-        return 'lost'
+        const where = { group: id.groupId, topic: source.topic, partition: id.partition }
+        const to = topicNameOf(id.groupId, this.#ports)
+        const fields = { ...where, firstOffset, lastOffset: records.lastOffset, to, reason: attempt.obstacle }
+        if (attempt.mayPass) logger.write('warn', 'dead-letters.delayed', fields)
+        else logger.write('warn', 'dead-letters.lost', fields)
+        return attempt.mayPass ? 'later' : 'lost'
       }
     }
     return 'written'

@@ -133,7 +133,7 @@ describe('SH-07: dead letters', () => {
 
   it.each([
     [20, true, ['written', 'written'], ['c', 'a']],
-    [40, true, ['lost', 'written'], ['a']],
+    [40, true, ['later', 'written'], ['a']],
     [20, false, ['later', 'later'], []],
   ])('keep their order while their topic has no leader for %i s (still leader: %s)', async (seconds, leads, fates, written) => {
     const { pass, seen, values, writer } = scene()
