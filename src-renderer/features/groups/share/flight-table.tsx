@@ -53,7 +53,7 @@ function Lock(row: FlightRow) {
     )
   return (
     <>
-      <span className={styles.meter} data-comes-back={row.comesBack} aria-hidden>
+      <span className={styles.meter} data-failing={row.comesBack} aria-hidden>
         <i style={{ width: `${(100 * lock.ageMs) / (lock.ageMs + lock.leftMs)}%` }} />
       </span>
       {lockText(row)}
@@ -61,9 +61,9 @@ function Lock(row: FlightRow) {
   )
 }
 
-const Deliveries = ({ deliveryCount, limit, comesBack }: FlightRow) => (
+const Deliveries = ({ deliveryCount, limit, comesBack, drop }: FlightRow) => (
   <>
-    <span className={styles.dots} data-comes-back={comesBack} aria-hidden>
+    <span className={styles.dots} data-failing={comesBack || drop !== undefined} aria-hidden>
       {Array.from({ length: limit > dotsMax ? 0 : limit }, (_, at) => (
         <i key={at} data-used={at < deliveryCount} />
       ))}

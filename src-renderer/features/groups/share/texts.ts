@@ -54,7 +54,7 @@ export const texts = {
 
   workers: {
     name: 'Workers',
-    rate: (perSecond: number | null) => (perSecond === null ? '—' : formatRate(perSecond).replace('/s', ' records/s')),
+    rate: (perSecond: number | null) => (perSecond === null ? '—' : formatRate(perSecond).replace('/s', ' records/s').replace(/^1 records/, '1 record')),
     rateHint: 'Accepted in the last seconds',
     held: (count: number | null) => (count === null ? 'what it holds is unknown' : `${plural(count, 'record')} in hand`),
     none: 'No member is connected.',
@@ -88,7 +88,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'share.record.lock.duration.ms': 'How long a worker may hold a record before it is delivered again.',
   'share.partition.max.record.locks': 'How many records of a partition may be in flight, from the first open one on.',
   'errors.deadletterqueue.topic.name':
-    'Gets a dead letter for each dropped record. By default its name must begin with “dlq.”, and it needs errors.deadletterqueue.group.enable=true.',
+    'Gets a dead letter for each dropped record. By default its name must begin with “dlq.”. The topic needs errors.deadletterqueue.group.enable=true, and the cluster share.version 2.',
   'errors.deadletterqueue.copy.record.enable':
     'With true, a dead letter has the key and value of its record. With false, it only says where that is.',
   'share.auto.offset.reset': 'Where the group begins in a new partition: latest, earliest, or for example by_duration:PT1H.',
