@@ -53,7 +53,8 @@ function returningFinding(scene: Scene, { partitions }: QueueFacts): Finding[] {
       level: 'risk',
       sentence: isOne ? `One record keeps coming back. ${ending} it.` : `Records keep coming back. ${ending} the first.`,
       evidence: `${nameOf(placeOf(it, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. The limit is ${it.deliveryCountLimit}.`,
-      cure: 'Look at the record. If no worker can ever handle it, reject it at its first delivery.',
+      cure: `Look at the record. If no worker of ${scene.detail.summary.group} can ever handle it, reject it at its first delivery.`,
+      readers: scene.readers.filter(({ member }) => member.memberId === run.lock?.memberId),
       records: returning.map(each => placeOf(each.it, each.run.firstOffset)),
     }),
   ]
@@ -160,7 +161,7 @@ export function dropFindings(scene: Scene): Finding[] {
     return aboutGroup(scene, {
       ...draft,
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${nameOf(record)} ${endOf(drop)} ${lasting(drop.agoMs)} ago. The group does not get it again.`,
+      evidence: `${nameOf(record)} ${endOf(drop)} ${lasting(drop.agoMs)} ago. It is not delivered to ${scene.detail.summary.group} again.`,
       readers: scene.readers.filter(({ member }) => some.some(each => each.drop.memberId === member.memberId)),
       records: [record],
     })

@@ -51,6 +51,7 @@ test('names the record that keeps coming back, and opens it by keyboard', async 
   last?.acknowledge('release')
   await worker.commit()
   await expect(panel(page).getByRole('heading', { name: '1 record was dropped.' })).toBeVisible()
+  await expect(table(page).getByRole('row').last()).toContainText(/parcels-0 @ 3.*dropped/)
   await table(page).press('End')
   await page.keyboard.press('Enter')
   await expect(inspector(page)).toContainText('parcel 3')

@@ -71,3 +71,17 @@ it('asks for many rows in pages, which have each row once', async () => {
   expect(paged.transactionalIds.map(it => it.counts.inits.total)).toEqual(whole.transactionalIds.map(() => 1))
   expect([paged.clients.length, paged.forgotten]).toEqual([whole.clients.length, whole.forgotten])
 })
+
+it('leaves out the share partitions of a broker that fails, and those of a leader that was replaced', async () => {
+  const led = (partition: number, startOffset: number) => ({ groupId: 'g', topic: 't', partition, startOffset })
+  const answers = [[led(0, 9)], [led(0, 5), led(1, 7)], undefined]
+  const run: RunBroker = properties => {
+    const answer = answers[Number(properties.get('node.id'))]
+    const recordsInFlight = () => (answer === undefined ? Promise.reject(new Error('it has ended')) : Promise.resolve(answer))
+    return { ended: new Promise(() => undefined), recordsInFlight } as unknown as BrokerHandle
+  }
+  const host = hostTraffic(run, () => 0)
+  const ignore = () => undefined
+  for (const id of ['0', '1', '2']) host.run(new Map([['node.id', id]]), ignore, ignore)
+  expect(await host.traffic.inFlight({})).toEqual([led(0, 9), led(1, 7)])
+})

@@ -54,7 +54,12 @@ export const texts = {
 
   workers: {
     name: 'Workers',
-    rate: (perSecond: number | null) => (perSecond === null ? '—' : formatRate(perSecond).replace('/s', ' records/s').replace(/^1 records/, '1 record')),
+    rate: (perSecond: number | null) =>
+      perSecond === null
+        ? '—'
+        : formatRate(perSecond)
+            .replace('/s', ' records/s')
+            .replace(/^1 records/, '1 record'),
     rateHint: 'Accepted in the last seconds',
     held: (count: number | null) => (count === null ? 'what it holds is unknown' : `${plural(count, 'record')} in hand`),
     none: 'No member is connected.',

@@ -41,6 +41,17 @@ it('knows only groups on other clusters', () => {
   })
 })
 
+it('takes the workers of a share group as one application, although they have no positions', () => {
+  const acquired = (client: string, records: number) => ({
+    ...read(client, 'orders', records),
+    positions: [],
+    shareGroup: 'labels',
+  })
+  expect(usesOf({ reads: [acquired('l-1', 100), acquired('l-2', 50)] })).toEqual([
+    'group labels reads orders 15/s lag null idle null',
+  ])
+})
+
 it('takes the members of a group as one application, with what they write', () => {
   const rows = {
     members: [member('b-1', 'billing', 'orders'), member('b-2', 'billing', 'orders')],
