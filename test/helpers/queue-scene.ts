@@ -1,4 +1,5 @@
 import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
+import { deleteGroups } from '../../broker-core/client/admin/groups.ts'
 import { Canceller } from '../../broker-core/client/canceller.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { ShareRecord } from '../../broker-core/client/share/acquired-records.ts'
@@ -40,7 +41,12 @@ export async function openQueue(bootstrap: string, { group, topic, settings }: Q
   const close = async () => void (await Promise.all(workers.splice(0).map(it => it.close())))
   return {
     close,
-    [Symbol.asyncDispose]: close,
+    // On a cluster that other tests use, its findings would take the headline.
+    async [Symbol.asyncDispose]() {
+      await close()
+      const client = clientOf('queue-admin')
+      await deleteGroups(client, [group]).finally(() => client.close())
+    },
     worker(clientId) {
       const client = clientOf(clientId)
       const consumer = new ShareConsumer(client, { groupId: group, topics: [topic], rackId: null, ...fetching })

@@ -1,6 +1,6 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import type { Consumer } from 'kafkajs'
-import { openQueue, type Queue } from '../../helpers/queue-scene.ts'
+import { openQueue } from '../../helpers/queue-scene.ts'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { isQuick } from '../../setup/depth.ts'
@@ -23,7 +23,6 @@ const plain = 'walked-by-keys'
 let server: ServeProcess
 let page: Page
 let member: Consumer
-let queue: Queue
 const dialogs: string[] = []
 test.beforeAll(async ({ browser, serve }) => {
   await forgetSettings(serve)
@@ -39,7 +38,7 @@ test.beforeAll(async ({ browser, serve }) => {
 })
 test.afterAll(async () => {
   await page.close()
-  await Promise.all([member.disconnect(), queue.close()])
+  await member.disconnect()
 })
 
 async function fill(): Promise<void> {
@@ -69,8 +68,6 @@ async function fill(): Promise<void> {
   const joined = new Promise(resolve => member.on(member.events.GROUP_JOIN, resolve))
   await member.run({ eachMessage: () => Promise.resolve() })
   await joined
-  queue = await openQueue(server.bootstrap, { group: `queue ${markup}`, topic })
-  await queue.worker(markup).take(1)
   const workbench = await connectWorkbench(server.workbench)
   await workbench.call('connections.add', { name: markup.slice(0, 90), bootstrap: ['127.0.0.1:9'] })
   workbench.close()
@@ -173,7 +170,6 @@ test('shows hostile names as text on every other screen', async () => {
     [['labs'], () => panel().getByRole('region', { name: 'Look inside' })],
     // An address can contain names that do not exist.
     [['local', 'topic', markup, 'messages'], () => panel().getByRole('heading', { name: markup })],
-    [['local', 'group', `queue ${markup}`], () => panel().locator('[data-column="key"]').getByText(markup)],
     [['local', 'group', link], () => panel().getByRole('region', { name: 'Lag' })],
     [['local', 'group', markup], () => panel().getByRole('region', { name: 'Lag' })],
   ]
@@ -191,6 +187,19 @@ test('shows hostile names as text on every other screen', async () => {
   await expect(page.getByRole('option').first()).toBeVisible()
   await expectNothingInterpreted()
   await page.keyboard.press('Escape')
+  await page.setViewportSize({ width: 1_440, height: 900 })
+})
+
+test('shows hostile names as text on the page of a share group', async () => {
+  await page.setViewportSize(narrow)
+  await using queue = await openQueue(server.bootstrap, { group: `queue ${markup}`, topic })
+  await queue.worker(markup).take(1)
+  await open('local', 'group', `queue ${markup}`)
+  await expect(panel().locator('[data-column="key"]').getByText(markup).first()).toBeVisible()
+  await expectNothingInterpreted()
+  await tab('Settings')
+  await expect(panel().getByText('share.delivery.count.limit')).toBeVisible()
+  await expectNothingInterpreted('light')
   await page.setViewportSize({ width: 1_440, height: 900 })
 })
 

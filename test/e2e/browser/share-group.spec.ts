@@ -1,4 +1,5 @@
 import { expect, type Page } from '@playwright/test'
+import { Producer } from '../../../broker-core/client/node/index.ts'
 import { openQueue } from '../../helpers/queue-scene.ts'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible, expectContrast } from '../accessibility.ts'
@@ -11,17 +12,14 @@ const count = (page: Page, name: string) => panel(page).getByRole('group', { nam
 const table = (page: Page) => panel(page).getByRole('grid', { name: 'Records in flight' })
 
 async function fill(serve: ServeProcess, topic: string, partitions: number, records: number): Promise<void> {
-  const kafka = patientKafka(serve.bootstrap)
-  const [admin, producer] = [kafka.admin(), kafka.producer()]
-  await Promise.all([admin.connect(), producer.connect()])
+  const admin = patientKafka(serve.bootstrap).admin()
+  await admin.connect()
   await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 3 }])
-  const messages = Array.from({ length: records }, (_, id) => ({
-    key: `P-${id}`,
-    value: `parcel ${id}`,
-    partition: id % partitions,
-  }))
-  await producer.send({ topic, messages })
-  await Promise.all([admin.disconnect(), producer.disconnect()])
+  // It is idempotent, so a retry at a new leader adds no records.
+  const producer = new Producer({ 'bootstrap.servers': serve.bootstrap })
+  const send = (id: number) => producer.send({ topic, key: `P-${id}`, value: `parcel ${id}`, partition: id % partitions })
+  await Promise.all(Array.from({ length: records }, (_, id) => send(id)))
+  await Promise.all([admin.disconnect(), producer.close()])
 }
 
 async function openGroup(page: Page, serve: ServeProcess, group: string): Promise<void> {
