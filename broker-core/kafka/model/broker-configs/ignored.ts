@@ -177,6 +177,7 @@ const shareMachinery = withoutEffect('share groups have the threads, buffers, pa
   'group.share.persister.class.name': hidden(fixed('string', 'org.apache.kafka.server.share.persister.DefaultStatePersister')),
   'share.coordinator.append.linger.ms': fixed('int', '-1', { min: -1 }),
   'share.coordinator.cached.buffer.max.bytes': open('int', '1048588', { min: 524288 }),
+  'share.coordinator.cold.partition.snapshot.interval.ms': hidden(fixed('int', '300000', { min: 1 })),
   'share.coordinator.load.buffer.size': fixed('int', '5242880', { min: 1 }),
   'share.coordinator.threads': fixed('int', '1', { min: 1 }),
   'share.fetch.purgatory.purge.interval.requests': fixed('int', '1000'),

@@ -165,7 +165,6 @@ export const servedConfigs: BrokerConfigs = {
   'group.share.partition.max.record.locks': fixed('int', '2000', { min: 100, max: 10000 }),
   'group.share.record.lock.duration.ms': fixed('int', '30000', { min: 1000, max: 3600000 }),
   'group.share.session.timeout.ms': fixed('int', '45000', { min: 1 }),
-  'share.coordinator.cold.partition.snapshot.interval.ms': hidden(fixed('int', '300000', { min: 1 })),
   'share.coordinator.snapshot.update.records.per.snapshot': fixed('int', '500', { min: 0, max: 500 }),
   'share.coordinator.state.topic.min.isr': fixed('short', '2', { min: 1 }),
   'share.coordinator.state.topic.num.partitions': fixed('int', '50', { min: 1 }),

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { brokerConfig } from '../../../../broker-core/broker/config/broker-config.ts'
 import { coordinatorSettings } from '../../../../broker-core/broker/cluster/coordinator-settings.ts'
+import { groupRules } from '../../../../broker-core/broker/controller/group-config-rules.ts'
 import { ConfigError } from '../../../../broker-core/broker/config/config-error.ts'
 import { brokerConfigTable, type BrokerConfigEntry } from '../../../../broker-core/kafka/model/broker-config-table.ts'
 import { servedConfigs } from '../../../../broker-core/kafka/model/broker-configs/served.ts'
@@ -85,8 +86,10 @@ describe('the properties of a broker', () => {
     const isRead = (name: string) =>
       text.includes(`'${name}'`) || endsOf(name).some(end => text.includes(`}${end}\``) || text.includes(`}.${end}\``))
     const ownName = Object.keys(servedConfigs).filter(name => servedConfigs[name]?.topicName === undefined)
+    // The defaults and bounds of a group's settings are found from the name of the setting.
+    const isOfGroups = (name: string) => Object.hasOwn(groupRules, name.replace(/^group\.(\w+)\.(min\.|max\.)?/, '$1.'))
     // Read by the name of a constant, or as synonyms of what is read.
-    expect(ownName.filter(name => !isRead(name))).toEqual(['cordoned.log.dirs'])
+    expect(ownName.filter(name => !isRead(name) && !isOfGroups(name))).toEqual(['cordoned.log.dirs'])
   })
 
   it("accept Kafka's values, except for unsupported features", () => {
