@@ -92,7 +92,7 @@ function SshHostFields({ hop, ...props }: Props & { readonly hop: SshHop }) {
       )}
       {isUsed && host.fingerprint !== null && (
         <p className="muted">
-          {words.accepted} <code>{host.fingerprint}</code>{' '}
+          {words.accepted} <code className="mono">{host.fingerprint}</code>{' '}
           <button type="button" className={styles.forget} onClick={() => change({ fingerprint: null })}>
             {words.forgetKey}
           </button>
