@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { endpointText, parseAddressMapping, reachableEndpoint } from '../../../../broker-core/kafka/env/address-mapping.ts'
 import { isAddressMapping } from '../../../../src-main/contract/text/route-text.ts'
