@@ -1,4 +1,6 @@
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
@@ -70,7 +72,16 @@ async function startKafka(folder: string, port: number) {
   return async () => {
     process.kill(pid, 'SIGKILL')
     kafka.close()
+    // A process that counts as ended may hold its sockets a little longer.
+    for (const one of [port, port + controllerOffset]) await expect.poll(() => isListening(one)).toBe(false)
   }
+}
+
+async function isListening(port: number): Promise<boolean> {
+  const socket = connect(port, '127.0.0.1')
+  const [connected] = await Promise.allSettled([once(socket, 'connect')])
+  socket.destroy()
+  return connected.status === 'fulfilled'
 }
 
 it.skipIf(missing !== undefined).each([
