@@ -87,7 +87,7 @@ export async function alterQuotas(
   if (unknown.length > 0) {
     const kinds = first.type === 'users' ? 'quota and SCRAM credential' : 'quota'
     throw new UsageFailure(
-      `Only ${kinds} configs can be added for '${first.type}' using --bootstrap-server. Unexpected config names: Set(${unknown.join(', ')})`,
+      `Only ${kinds} configs can be added for '${first.type}' using --bootstrap-server. Unexpected config names: ${unknown.join(', ')}`,
     )
   }
   if (isAboutScram && (entities.length > 1 || typeof first.name !== 'string'))
