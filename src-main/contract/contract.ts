@@ -5,6 +5,7 @@ import { applicationsCalls } from './calls/applications.ts'
 import { clusterCalls } from './calls/cluster.ts'
 import type { Call, Stream } from './calls/common.ts'
 import { connectCalls } from './calls/connect.ts'
+import { faultsCalls } from './calls/faults.ts'
 import { findingsCalls } from './calls/findings.ts'
 import { groupsCalls } from './calls/groups.ts'
 import { keysCalls } from './calls/keys.ts'
@@ -31,6 +32,7 @@ export const contract = {
   ...applicationsCalls,
   ...clusterCalls,
   ...connectCalls,
+  ...faultsCalls,
   ...findingsCalls,
   ...groupsCalls,
   ...keysCalls,

@@ -47,6 +47,7 @@ const ours = {
   browse: async () => (await import('./records/browse.ts')).browse,
   lag: async () => (await import('./groups/lag.ts')).lag,
   doctor: async () => (await import('./cluster/doctor.ts')).doctor,
+  faults: async () => (await import('./cluster/faults.ts')).faults,
   'install-shims': async () => (await import('./install-shims.ts')).installShims,
 }
 

@@ -3,6 +3,7 @@ import type { SecurityChange } from '../../broker-core/broker/cluster/security-c
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
+import type { FaultOrder } from '../../broker-core/traffic/faults/broker-faults.ts'
 import type { TrafficQuestion } from '../../broker-core/traffic/traffic.ts'
 
 /** A started broker as the host sees it. It runs in its own thread or, in tests, in the current one. */
@@ -34,6 +35,8 @@ export interface BrokerHandle {
   askTraffic(question: TrafficQuestion): Promise<unknown>
   /** See RunningBroker. Rejects if the broker ends before it answers. */
   recordsInFlight(question: InFlightQuestion): Promise<readonly PartitionInFlight[]>
+  /** Replaces its faults. A paused broker answers too. Rejects if the broker ends before it does. */
+  setFaults(order: FaultOrder): Promise<void>
 }
 
 export interface MaintenanceRequest {

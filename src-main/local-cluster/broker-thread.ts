@@ -1,15 +1,17 @@
 import { setFlagsFromString } from 'node:v8'
-import { Worker } from 'node:worker_threads'
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import type { ContinuedOffset } from '../../broker-core/broker/cluster/broker.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
+import type { FaultOrder } from '../../broker-core/traffic/faults/broker-faults.ts'
 import type { TrafficQuestion } from '../../broker-core/traffic/traffic.ts'
 import { deferred } from '../base/deferred.ts'
 import { postponeForcedExit } from '../base/process-end.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { brokersMax } from './cluster-shape.ts'
+import type { ToFaultPort } from './faults/thread-faults.ts'
 import { threadRequests } from './thread-requests.ts'
 import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
@@ -46,8 +48,11 @@ export function brokersInThreads(entryPath: string): BrokerThreads {
       const worker = takePrepared(prepared) ?? newThread()
       const handle = watchThread(worker, { onEvent, onRecovery, beforeLevels })
       const announcesLevels = beforeLevels !== undefined
-      worker.postMessage({ kind: 'start', properties: [...properties], announcesLevels } satisfies ToBrokerThread)
-      return handle
+      const { port1, port2: faultPort } = new MessageChannel()
+      worker.postMessage({ kind: 'start', properties: [...properties], announcesLevels, faultPort } satisfies ToBrokerThread, [
+        faultPort,
+      ])
+      return { ...handle, setFaults: faultOrders(port1, handle.ended) }
     },
     prepare(count) {
       // Opening the cluster reports a number that is too large.
@@ -80,7 +85,7 @@ interface Callbacks {
   readonly beforeLevels: Parameters<RunBroker>[3]
 }
 
-function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Callbacks): BrokerHandle {
+function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Callbacks): Omit<BrokerHandle, 'setFaults'> {
   const send = (message: ToBrokerThread) => worker.postMessage(message)
   const pings = pinger(send)
   const requests = requestsOf(send)
@@ -151,6 +156,13 @@ function problemOf(action: () => void): string | undefined {
   } catch (error) {
     return (error as Error).message
   }
+}
+
+function faultOrders(port: MessagePort, ended: Promise<unknown>): BrokerHandle['setFaults'] {
+  const orders = threadRequests<FaultOrder, void>((id, order) => port.postMessage({ id, order } satisfies ToFaultPort))
+  port.on('message', (id: number) => orders.answered(id, undefined)).unref()
+  void ended.then(() => orders.close('the broker has ended'))
+  return orders.ask
 }
 
 function requestsOf(send: (message: ToBrokerThread) => void) {

@@ -10,6 +10,7 @@ import { StorageFailure } from '../../broker-core/broker/storage/partition-log.t
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import { answerOf } from '../../broker-core/traffic/traffic.ts'
 import type { MaintenanceRequest } from './broker-runner.ts'
+import { threadFaults } from './faults/thread-faults.ts'
 import { threadRequests } from './thread-requests.ts'
 import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
@@ -49,26 +50,29 @@ port.on('message', (message: ToBrokerThread) => {
     send({ kind: 'permissions', id: message.id, report: broker?.permissions(message.learning) })
   else if (message.kind === 'traffic')
     send({ kind: 'traffic', id: message.id, answer: broker && answerOf(broker.traffic, message.question) })
-  else if (message.kind === 'start') void start(message.properties, message.announcesLevels)
+  else if (message.kind === 'start') void start(message)
   else if (message.kind === 'levels-noted') announcements.answered(message.id, message.problem)
   else if (message.kind === 'in-flight')
     send({ kind: 'in-flight', id: message.id, partitions: broker?.recordsInFlight(message.question) ?? [] })
   else void stop(message.handsOver)
 })
 
-async function start(properties: Iterable<readonly [name: string, value: string]>, announcesLevels: boolean): Promise<void> {
+async function start({ properties, announcesLevels, faultPort }: Extract<ToBrokerThread, { kind: 'start' }>): Promise<void> {
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(new Map(properties), () => undefined)
-    opening = startBroker(config, nodeEnv({ logger, timers: sharedTimers }), {
+    const { faults, ready } = threadFaults(faultPort, nodeEnv({ logger, timers: sharedTimers }))
+    const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => send({ kind: 'recovering', progress }),
       beforeLevels: announcesLevels ? announceLevels : undefined,
-    })
+    }
+    opening = startBroker(config, faults.env, observer, faults.requests)
     broker = await opening
     if (isStopping) return await broker.stop()
     void broker.failed.then(error => endWithFailure(error))
     await broker.ready
     send({ kind: 'ready' })
+    ready()
   } catch (error) {
     if (!isStopping) endWithFailure(error)
   }

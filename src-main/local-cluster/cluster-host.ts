@@ -7,6 +7,7 @@ import type { ClusterMembers, MembersOptions } from './cluster-members.ts'
 import { bootstrapOf, securedBootstrapOf } from './cluster-shape.ts'
 import type { ClusterShape } from './cluster-shape.ts'
 import { type HostSecurity, hostSecurity, rehearsalOf, type SecurityActions } from './security/host-security.ts'
+import { HostFaults } from './faults/host-faults.ts'
 import { hostEvents } from './host-events.ts'
 import type { HostEvents } from './host-events.ts'
 import { type HostTraffic, hostTraffic } from './host-traffic.ts'
@@ -22,6 +23,8 @@ export interface ClusterHost extends Omit<HostSecurity, 'createMissingUsers'> {
   /** What happened to the brokers. A reset begins a new list. */
   readonly log: Pick<HostEvents, 'events'>
   readonly traffic: HostTraffic
+  /** They end when the whole cluster stops. */
+  readonly faults: HostFaults['faults']
   /**
    * Starts the brokers that are not running and resolves when all of them accept requests. If some cannot start, it throws the
    * first error and leaves the others running.
@@ -63,8 +66,9 @@ export interface HostOptions extends MembersOptions, Pick<SecurityActions, 'crea
 export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const log = hostEvents(hostOptions.nowMs)
   const { run, traffic } = hostTraffic(hostOptions.run, hostOptions.nowMs)
-  const options = recorded({ ...hostOptions, run }, log, publish)
-  let members = clusterMembers(options, publish)
+  const faulty = new HostFaults(() => members, log)
+  const options = recorded({ ...hostOptions, run: faulty.following(run) }, log, publish)
+  let members: ClusterMembers = clusterMembers(options, publish)
   const gate = resetGate()
   let readyAfterMs: number | null = null
   const view = watched(viewOf(members, log, readyAfterMs))
@@ -88,7 +92,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     readyAfterMs = options.nowMs() - startMs
     publish()
   }
-  const stop = () => stopTogether(members.all())
+  const stop = () => faulty.abandonFor(() => stopTogether(members.all()))
 
   return {
     get shape() {
@@ -100,6 +104,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     view,
     log,
     traffic,
+    faults: faulty.faults,
     get members() {
       return openMembers()
     },
@@ -127,7 +132,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
       members.reshape({ chosen: properties })
     },
     brokersToRestart: () => members.brokersToRestart(),
-    kill: () => killTogether(members.all()),
+    kill: () => faulty.abandonFor(() => killTogether(members.all())),
     releaseLostClients: async () => (await Promise.all(members.all().map(broker => broker.releaseLostClients()))).flat(),
     measureDelays: () => measureTogether(members.all()).then(publish),
   }

@@ -1,4 +1,5 @@
 import { clientSoftware } from '../../broker-core/kafka/wire/client-software.ts'
+import type { FaultStatus } from '../../broker-core/traffic/faults/fault-list.ts'
 import type { LocalBrokerView, LocalClusterView } from '../contract/views/local-cluster.ts'
 import { feed } from '../base/watch.ts'
 import type { Feed } from '../base/watch.ts'
@@ -8,7 +9,7 @@ const eventsMax = 5_000
 /** These events are not kept: thousands can come at once, and the metadata log records the same changes. */
 const leftOut: ReadonlySet<string> = new Set(['isr.changed'])
 
-/** A line of a broker's log, `host.broker-state` (the host has started the broker, or seen it end), or `host.rehearsal` (of no broker). */
+/** A line of a broker's log, `host.broker-state` (the host has started the broker, or seen it end), `host.rehearsal` or `host.fault` (of no broker). */
 export interface HostEvent extends BrokerEvent {
   readonly atMs: number
   readonly brokerId: number
@@ -26,6 +27,12 @@ export interface HostEvents {
   /** Begins a new list, for a new cluster. Readers of the old one get nothing more. */
   beginAgain(): void
 }
+
+export const faultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus): BrokerEvent => ({
+  level: 'info',
+  event: 'host.fault',
+  fields: { id, sentence, broker: fault.broker, hits: hits ?? undefined, hasEnded: ended !== null },
+})
 
 export function hostEvents(nowMs: () => number): HostEvents {
   let events = feed<HostEvent>(eventsMax)

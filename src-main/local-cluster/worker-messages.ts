@@ -1,3 +1,4 @@
+import type { MessagePort } from 'node:worker_threads'
 import type { ContinuedOffset, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
@@ -13,6 +14,7 @@ export type ToBrokerThread =
       readonly kind: 'start'
       readonly properties: readonly (readonly [name: string, value: string])[]
       readonly announcesLevels: boolean
+      readonly faultPort: MessagePort
     }
   /** The answer to `levels`. With a problem, they must not be written. */
   | { readonly kind: 'levels-noted'; readonly id: number; readonly problem: string | undefined }

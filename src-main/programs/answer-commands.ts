@@ -6,19 +6,25 @@ import { listenOnLoopback } from '../base/listen-on-loopback.ts'
 import { messageOf } from '../base/process-end.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import { type ClusterShape, membersOf } from '../local-cluster/cluster-shape.ts'
+import { answerFaultCall } from '../local-cluster/faults/fault-calls.ts'
 import { type RunningFile, runningFileOf, type RunningQuestion, runningQuestion } from '../settings/running-file.ts'
+import { faultsOverHttp } from './faults-over-http.ts'
 
-type Answer = (question: RunningQuestion) => Promise<unknown>
+type Answer<Question = RunningQuestion> = (question: Question) => Promise<unknown>
 type Secrets = Pick<RunningFile, 'token' | 'proof'>
 
 /** Beyond these limits, a connection is closed without an answer. A group may have a name of 32 kB. */
 const [connectionsMax, questionCharactersMax, askedWithinMs] = [64, 200_000, 10_000]
 
 /**
- * Answers `brokerbench doctor` and other commands on a loopback port, until the returned function is called. Findings name clients and
+ * Answers `brokerbench doctor` and other commands on a loopback port, until it is closed. Findings name clients and
  * keys, so only those get an answer who can read `running.json` in the data directory.
  */
-export async function answerCommands(host: Pick<ClusterHost, 'shape' | 'view'>, answer: Answer): Promise<() => void> {
+export async function answerCommands(
+  host: Pick<ClusterHost, 'shape' | 'view' | 'faults'>,
+  answerOther: Answer<Exclude<RunningQuestion, { name: 'faults' }>>,
+): Promise<{ readonly faultsUrl: string; close(): void }> {
+  const answer: Answer = question => (question.name === 'faults' ? answerFaultCall(host.faults, question) : answerOther(question))
   const secrets = { token: newSecret(), proof: newSecret() }
   const path = runningFileOf(host.shape.dataDirectory)
   const ended = new AbortController()
@@ -29,9 +35,10 @@ export async function answerCommands(host: Pick<ClusterHost, 'shape' | 'view'>, 
   })
   server.maxConnections = connectionsMax
   const port = await listenOnLoopback(server.unref(), 0)
+  const http = await faultsOverHttp(host.faults)
   let written = ''
   const announce = (): void => {
-    const text = JSON.stringify({ port, ...secrets, brokerPorts: portsOf(host.shape) } satisfies RunningFile)
+    const text = JSON.stringify({ port, ...secrets, brokerPorts: portsOf(host.shape), faultsUrl: http.url } satisfies RunningFile)
     if (text !== written) writePrivately(path, text)
     written = text
   }
@@ -39,12 +46,14 @@ export async function answerCommands(host: Pick<ClusterHost, 'shape' | 'view'>, 
   void (async () => {
     for await (const _ of host.view.read(ended.signal)) if (!ended.signal.aborted) announce()
   })()
-  return () => {
+  const close = () => {
     ended.abort()
+    http.close()
     server.close()
     for (const socket of sockets) socket.destroy()
     writePrivately(path, undefined)
   }
+  return { faultsUrl: http.url, close }
 }
 
 const newSecret = (): string => randomBytes(24).toString('base64url')

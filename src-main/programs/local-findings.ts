@@ -7,7 +7,7 @@ import type { Workbench } from '../workbench/workbench.ts'
 export interface LocalFindings {
   /** Since the start, or since `beginAgain`. */
   all(): Promise<readonly Finding[]>
-  answer(question: RunningQuestion): Promise<unknown>
+  answer(question: Exclude<RunningQuestion, { name: 'faults' }>): Promise<unknown>
   /** After the reset of a test cluster. `groups` had members, whose records were deleted under their feet. */
   beginAgain(groups: readonly string[]): Promise<void>
 }

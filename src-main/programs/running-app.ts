@@ -61,6 +61,8 @@ export interface RunningApp {
   readonly notices: Notices
   /** Undefined if something else was opened. */
   readonly findings: LocalFindings | undefined
+  /** Undefined before `startCluster`, and if no port could be opened. */
+  faultsUrl(): Promise<string | undefined>
   /** Starts the brokers. Resolves when all of them accept requests; rejects with a one-line error for the user. */
   startCluster(): Promise<void>
   /** Loads the workbench, so that it samples metrics from the beginning. Otherwise, it is loaded with the first window. */
@@ -99,8 +101,8 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   )
   const close = once(async () => {
     // While the data directory is still locked, so that the file of the next program is not removed.
-    const stopAnswering = await listen.started
-    stopAnswering?.()
+    const answering = await listen.started
+    answering?.close()
     await Promise.all([registry?.close(), closeAll({ workbench: load.started, cluster })])
   })
   return {
@@ -108,6 +110,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     registryUrl: registry?.url,
     notices,
     findings,
+    faultsUrl: async () => (await listen.started)?.faultsUrl,
     async startCluster() {
       state.isStarting = true
       await startAll(cluster).finally(async () => {
@@ -167,7 +170,7 @@ async function openRegistry(
   if (registryPort === undefined) {
     if (cluster === undefined || registryPorts.length === 0) return undefined
     const { openLocalRegistryAt } = await import('./local-registry.ts')
-    const registry = await openLocalRegistryAt(registryPorts, cluster.host.view, registryAccess(cluster.host))
+    const registry = await openLocalRegistryAt(registryPorts, cluster.host.view, registryOptions(cluster))
     const tried =
       registryPorts.length === 1 ? `port ${registryPorts[0]} is` : `ports ${registryPorts[0]} to ${registryPorts.at(-1)} are`
     if (registry === undefined) notices.add('warning', 'Schema registry', `It was not started, because ${tried} in use.`)
@@ -176,13 +179,15 @@ async function openRegistry(
   if (cluster === undefined) throw new Error('--registry-port needs a local cluster, and none is started beside another one')
   try {
     const { openLocalRegistry } = await import('./local-registry.ts')
-    return await openLocalRegistry(registryPort, cluster.host.view, registryAccess(cluster.host))
+    return await openLocalRegistry(registryPort, cluster.host.view, registryOptions(cluster))
   } catch (error) {
     await cluster.close()
     if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
     throw new Error(`port ${registryPort} on 127.0.0.1 is already in use: choose another with --registry-port`, { cause: error })
   }
 }
+
+const registryOptions = ({ host }: LocalCluster) => ({ ...registryAccess(host), fault: host.faults.forRegistry() })
 
 async function openCluster(
   options: AppOptions,

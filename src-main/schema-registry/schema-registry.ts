@@ -23,12 +23,14 @@ export interface RegistryOptions {
   readonly signIn?: () => Readonly<Record<string, string>>
   /** Without them, everybody may use the registry. */
   readonly users?: RegistryUsers
+  /** Asked before each answer. It may take its time, and resolves with the HTTP status to fail with, if any. */
+  readonly fault?: (isGone: () => boolean) => Promise<number | undefined>
 }
 
 /** Listens on loopback. `port` 0 chooses a free one. Rejects if the port is in use. */
 export async function openSchemaRegistry(port: number, options: RegistryOptions = {}): Promise<SchemaRegistry> {
   let current: Serving | undefined
-  const server = await serveRegistry(port, options.users, () => current)
+  const server = await serveRegistry(port, options, () => current)
   let content: Promise<Pick<SchemaRegistry, 'connect' | 'disconnect'>> | undefined
   // Loaded with the first cluster, because brokers and window need the processor first.
   const load = () =>
@@ -56,7 +58,7 @@ interface RegistryServer {
 /** Listens on loopback only. `current` returns undefined while the cluster is not running. Rejects if the port is in use. */
 async function serveRegistry(
   requestedPort: number,
-  users: RegistryUsers | undefined,
+  { users, fault }: RegistryOptions,
   current: () => Serving | undefined,
 ): Promise<RegistryServer> {
   const server = createServer({ maxHeaderSize: 32_768, requestTimeout: 60_000 })
@@ -65,6 +67,8 @@ async function serveRegistry(
   const admitAndAnswer = async (request: IncomingMessage) => {
     checkOrigin(request, port)
     if (users?.isSignInRequired() === true) await signIn?.(request.headers.authorization)
+    const status = await fault?.(() => request.socket.destroyed)
+    if (status !== undefined) throw new RegistryRefusal(status, 'A fault of Brokerbench makes the schema registry fail.')
     return await answerOf(request, current())
   }
   server.on('request', (request, response) => {

@@ -13,6 +13,8 @@ export const runningFile = z.object({
   proof: z.string(),
   /** The ports that Kafka clients connect to. */
   brokerPorts: z.array(z.number()),
+  /** Tests in other languages read it here. Missing in older releases. */
+  faultsUrl: z.string().optional(),
 })
 export type RunningFile = z.output<typeof runningFile>
 
@@ -21,5 +23,12 @@ export const runningQuestion = z.discriminatedUnion('name', [
   z.object({ name: z.literal('ping') }),
   z.object({ name: z.literal('findings'), scope: z.enum(['all', 'recent']) }),
   z.object({ name: z.literal('group'), group: z.string() }),
+  z.object({
+    name: z.literal('faults'),
+    action: z.enum(['add', 'list', 'remove', 'clear']),
+    fault: z.unknown().default(null),
+    id: z.number().default(0),
+  }),
 ])
 export type RunningQuestion = z.output<typeof runningQuestion>
+export type AskedQuestion = z.input<typeof runningQuestion>

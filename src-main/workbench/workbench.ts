@@ -39,6 +39,7 @@ import { shopHandlers } from './handlers/shop-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
 import { traceHandlers } from './handlers/trace-handlers.ts'
 import { transactionHandlers } from './handlers/transaction-handlers.ts'
+import { faultHandlers } from './handlers/fault-handlers.ts'
 import { wireHandlers } from './handlers/wire-handlers.ts'
 import { replicaFiles } from './messages/replica-files.ts'
 import { openClients } from './open-clients.ts'
@@ -198,7 +199,8 @@ function ownClusterHandlers(
     throttles,
     forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
   })
-  return { ...local, ...wireHandlers(cluster) }
+  const faults = faultHandlers(connection => (connection === localConnection ? cluster?.faults : undefined))
+  return { ...local, ...faults, ...wireHandlers(cluster) }
 }
 
 interface BesideParts extends Pick<SourceParts, 'connections' | 'routes' | 'clusters' | 'settings'> {

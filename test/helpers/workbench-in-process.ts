@@ -1,3 +1,4 @@
+import { BrokerFaults } from '../../broker-core/traffic/faults/broker-faults.ts'
 import { answerOf } from '../../broker-core/traffic/traffic.ts'
 import { setMaxListeners } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -96,10 +97,13 @@ export async function openLocalWorkbench(
 
 const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeLevels) => {
   const logger: Logger = { write: (level, event, fields = {}) => onEvent({ level, event, fields }) }
+  // In the test's own thread, a broker can neither be paused nor have a slow disk.
+  const faults = new BrokerFaults(steadyEnv(logger), () => undefined)
   const started = startBroker(
     brokerConfig(properties, () => undefined),
-    steadyEnv(logger),
+    faults.env,
     { onRecovery, beforeLevels: levels => Promise.resolve(levels).then(beforeLevels) },
+    faults.requests,
   )
   let end!: (failure: string | undefined) => void
   const ended = new Promise<{ failure: string | undefined }>(resolve => {
@@ -127,6 +131,7 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeL
     changeSecurity: async change => await (await started).changeSecurity(change),
     continueOffsets: async offsets => (await started).continueOffsets(offsets),
     recordsInFlight: async question => (await started).recordsInFlight(question),
+    setFaults: async order => faults.set(order),
     askTraffic: async question => answerOf((await started).traffic, question),
     releaseLostClients: async () => await (await started).releaseLostClients(),
     maintain: async ({ topic, partition, task }) => await (await started).maintainNow(topic, partition, task),

@@ -120,7 +120,7 @@ async function hostsGivenTo(name: string): Promise<string[]> {
 
 const kafkaPorts = (count: number): string[] => Array.from({ length: count }, () => 'kafka')
 
-// Each voter has three ports and an added broker two; the registry, the workbench and the doctor have one each.
+// Each voter has three ports and an added broker two; the registry, the workbench, the doctor and the faults have one each.
 describe('the ports of a secured cluster', () => {
   beforeAll(() => start('--brokers', '2', '--secure'))
   afterAll(async () => {
@@ -130,10 +130,10 @@ describe('the ports of a secured cluster', () => {
 
   it('serve nobody without credentials from the moment it is closed', async ({ skip }) => {
     skip(!canListPorts, 'ports can be listed on Linux and macOS only')
-    await expectPorts(9, [...kafkaPorts(4), 'registry'])
+    await expectPorts(10, [...kafkaPorts(4), 'registry'])
     await expectSignedInClientsToWork('open', 2)
     await bench.call('local.closePlain', { isClosed: true })
-    await expectPorts(9, [])
+    await expectPorts(10, [])
     await expectSignedInClientsToWork('closed', 2)
     expect(await runOurs(['doctor', '--data', dataFolder, '--json'])).toMatchObject({ stdout: expect.stringMatching(/^\[/) })
     expect(await runOurs(['doctor', '-b', serve.bootstrap])).toMatchObject({ status: 2, stdout: '' })
@@ -180,14 +180,14 @@ describe('the ports of a secured cluster', () => {
   it('stay closed with a new broker and after a restart, until the cluster is opened', async ({ skip }) => {
     skip(!canListPorts, 'ports can be listed on Linux and macOS only')
     await bench.call('local.addBroker', {})
-    await expectPorts(11, [])
+    await expectPorts(12, [])
     await stop()
     await start()
-    await expectPorts(11, [])
+    await expectPorts(12, [])
     await expectSignedInClientsToWork('restarted', 3)
     await bench.call('local.closePlain', { isClosed: false })
     await expectSignedInClientsToWork('opened', 3)
-    await expectPorts(11, [...kafkaPorts(5), 'registry'])
+    await expectPorts(12, [...kafkaPorts(5), 'registry'])
   })
 
   it('open to the network only with a name, and only those with TLS; clients get the name by which they came', async ({

@@ -4,6 +4,7 @@ import { type CoordinatorSettings, coordinatorTopics } from '../coordinator/coor
 import type { Env } from '../../kafka/env/env.ts'
 import { cordonedAmong, cordonedDirectoriesProperty } from '../../kafka/model/cordoned-directories.ts'
 import type { InFlightQuestion, PartitionInFlight } from '../../kafka/model/records-in-flight.ts'
+import type { RequestFaults } from '../../traffic/faults/request-faults.ts'
 import { Traffic, type TrafficQuestions } from '../../traffic/traffic.ts'
 import { BrokerLoggers } from '../server/broker-loggers.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
@@ -83,13 +84,13 @@ interface BrokerObserver {
   readonly beforeLevels?: BeforeLevels | undefined
 }
 
-type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver) => Promise<RunningBroker>
+type StartBroker = (config: BrokerConfig, env: Env, observer?: BrokerObserver, faults?: RequestFaults) => Promise<RunningBroker>
 
 /**
  * Opens directories and ports, joins the quorum and registers. Rejects with one clear error (LogDirectoryRefused, StorageFailure,
  * NewerLevelError, ConfigError, NetworkError for a port) and leaves nothing behind. Later events are reported by `ready` and `failed`.
  */
-export const startBroker: StartBroker = async (first, outside, observer = {}) => {
+export const startBroker: StartBroker = async (first, outside, observer = {}, faults) => {
   if (!first.isBroker) return startControllerOnly(first, outside)
   const given = new Map(first.given)
   const config = { ...first, given }
@@ -105,7 +106,7 @@ export const startBroker: StartBroker = async (first, outside, observer = {}) =>
   }
   const traffic = clientTraffic(env, layers)
   const security = await brokerSecurity({ config, env, layers, traffic })
-  const shared = { config, given, env, layers, security, traffic }
+  const shared = { config, given, env, layers, security, traffic, faults }
   const settings = coordinatorSettings(config, layers)
   const diskFailed: { report(failure: StorageFailure): void } = { report: failure.fail }
   const storage = openStorage(config, env, {
@@ -138,6 +139,7 @@ interface SharedParts {
   readonly layers: BrokerLayers
   readonly security: BrokerSecurity
   readonly traffic: Traffic
+  readonly faults: RequestFaults | undefined
 }
 
 interface OpenedParts {

@@ -1,8 +1,10 @@
 import type { Env } from '../../kafka/env/env.ts'
+import type { RequestFaults } from '../../traffic/faults/request-faults.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
 import type { BrokerLoggers } from '../server/broker-loggers.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
 import { createDispatch, type Dispatch } from '../server/dispatch.ts'
+import { faultyDispatch } from '../server/faulty-dispatch.ts'
 import { ClientQuotas } from '../server/quotas/client-quotas.ts'
 import { ConnectionCounts, ConnectionLimits } from '../server/quotas/connection-limits.ts'
 import { ConnectionQuotas } from '../server/quotas/connection-quotas.ts'
@@ -68,6 +70,7 @@ interface DispatchParts {
   readonly coordination: Coordination
   readonly shares: Shares
   readonly traffic: Traffic
+  readonly faults: RequestFaults | undefined
   bug(error: unknown): void
 }
 
@@ -123,7 +126,8 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
     logger: env.logger,
     bug,
   })
-  const throttled = throttling.dispatch(unlimited)
+  const place = { brokerId: config.nodeId, topicNames: (id: string) => image().topicsById.get(id)?.name }
+  const throttled = faultyDispatch(throttling.dispatch(unlimited), parts.faults, place)
   const clientDispatch = (listener: string) => recordedDispatch(security.dispatch(listener, throttled), parts.traffic.recording)
   const controllerDispatch: Dispatch = createDispatch({
     handlers: controllerListenerHandlers({

@@ -39,14 +39,15 @@ interface FaultListOptions {
   admit(fault: Fault, others: readonly Fault[]): void
   /** Puts a fault into effect. `all` includes it. If this rejects, the fault is ended. */
   begin(active: ActiveFault, all: readonly ActiveFault[]): Promise<void> | void
-  /** Undoes it, perhaps before `begin` has resolved. `all` are those that are left. Never rejects. */
+  /** Undoes it; after a removal perhaps before `begin` has resolved. `all` are those that are left. Never rejects. */
   end(active: ActiveFault, all: readonly ActiveFault[]): Promise<void> | void
 }
 
 interface Entry {
   readonly active: ActiveFault
   readonly startedAtMs: number
-  endsMs: number
+  /** Undefined until it is on everywhere: its time counts from then. */
+  endsMs?: number
   ended: FaultStatus['ended']
 }
 
@@ -83,7 +84,6 @@ export class FaultList implements Faults {
       await this.remove(entry.active.id)
       throw error
     }
-    // Its time counts from when it is on everywhere.
     entry.endsMs = this.#options.clock.monotonicMs() + lastsMs(entry.active.fault)
     return this.#statusOf(entry)
   }
@@ -118,7 +118,7 @@ export class FaultList implements Faults {
     admit(fault, others)
     this.#lastId += 1
     const active = { id: this.#lastId, fault, cells: new Int32Array(memory(faultCellsBytes)) }
-    return { active, startedAtMs: clock.nowMs(), endsMs: clock.monotonicMs() + lastsMs(fault), ended: null }
+    return { active, startedAtMs: clock.nowMs(), ended: null }
   }
 
   async #removeAll(entries: readonly Entry[]): Promise<void> {
@@ -134,7 +134,8 @@ export class FaultList implements Faults {
     for (const entry of this.#on()) {
       if (hitsOf(entry.active) === entry.active.fault.count) this.#end(entry, 'count')
       // The monotonic clock stands still while a computer sleeps.
-      else if (clock.monotonicMs() >= entry.endsMs || isLongPast(entry, clock.nowMs())) this.#end(entry, 'time')
+      else if (clock.monotonicMs() >= (entry.endsMs ?? Number.POSITIVE_INFINITY) || isLongPast(entry, clock.nowMs()))
+        this.#end(entry, 'time')
     }
     this.#cancelLook?.()
     this.#cancelLook = this.#on().length === 0 ? undefined : timers.after(lookEveryMs, () => this.#look())
@@ -160,7 +161,8 @@ export class FaultList implements Faults {
   #statusOf({ active, startedAtMs, endsMs, ended }: Entry): FaultStatus {
     const { id, fault } = active
     const isState = (fault.cut ?? fault.pause ?? fault.kill ?? fault.coordinator) !== undefined
-    const leftMs = ended === null ? Math.max(0, Math.round(endsMs - this.#options.clock.monotonicMs())) : 0
+    const untilEndMs = endsMs === undefined ? lastsMs(fault) : endsMs - this.#options.clock.monotonicMs()
+    const leftMs = ended === null ? Math.max(0, Math.round(untilEndMs)) : 0
     return { id, fault, sentence: faultSentence(fault), startedAtMs, hits: isState ? null : hitsOf(active), leftMs, ended }
   }
 }

@@ -24,6 +24,9 @@ export interface FaultPlace {
 
 type Connection = Pick<Peer, 'isClosed'>
 
+/** A Fetch waits for records. It meets the faults that are on when it is answered, or the first record after a new one would escape it. */
+export const isFetch = (frame: Uint8Array): boolean => frame[1] === 1 && frame[0] === 0
+
 /** Applies faults to the requests of a broker or of a proxy. */
 export class RequestFaults {
   readonly #env: Pick<Env, 'clock' | 'timers' | 'crc32c'>
@@ -36,7 +39,7 @@ export class RequestFaults {
     this.#env = env
   }
 
-  /** While it is false, `handle` need not be called. */
+  /** While it is false, `handle` need only be called for what `isFetch`. */
   get isOn(): boolean {
     return this.#isOn
   }
@@ -56,6 +59,13 @@ export class RequestFaults {
   handle(frame: Uint8Array, from: Connection, place: FaultPlace, passOn: PassOn): Answer {
     const silence = this.#silent.get(from)
     if (silence !== undefined) return silence
+    if (!isFetch(frame)) return this.#through(frame, from, place, passOn)
+    const answered = (reply: ReplyChunks) => (this.#isOn ? this.#through(frame, from, place, () => reply) : reply)
+    const answer = passOn(frame)
+    return answer instanceof Promise ? answer.then(answered) : answered(answer)
+  }
+
+  #through(frame: Uint8Array, from: Connection, place: FaultPlace, passOn: PassOn): Answer {
     const header = headerOf(frame)
     const api = header && apisByKey.get(header.apiKey)?.name
     if (header === undefined || api === undefined || api.startsWith('Sasl')) return passOn(frame)

@@ -10,7 +10,7 @@ import { loopback } from '../../base/listen-on-loopback.ts'
 import { messageOf } from '../../base/process-end.ts'
 import type { Finding, GroupDiagnosis } from '../../contract/views/findings.ts'
 import { temporaryClusterPrefix } from '../../settings/directories.ts'
-import { type RunningFile, runningFile, runningFileOf, type RunningQuestion } from '../../settings/running-file.ts'
+import { type RunningFile, runningFile, runningFileOf, type AskedQuestion } from '../../settings/running-file.ts'
 import type { CommandContext } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import type { CommandIo } from '../shell/io.ts'
@@ -23,6 +23,15 @@ export interface RunningCluster {
   findings(scope: 'all' | 'recent'): Promise<readonly Finding[]>
   /** Null if the cluster does not list the group. */
   group(group: string): Promise<GroupDiagnosis | null>
+  faults<Answer>(call: Omit<Extract<AskedQuestion, { name: 'faults' }>, 'name'>): Promise<Answer>
+  faultsUrl(): Promise<string>
+}
+
+interface Known {
+  readonly data?: string | undefined
+  readonly client?: KafkaClient
+  /** For the words of an error. Default: findings. */
+  readonly wanted?: 'faults'
 }
 
 type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
@@ -31,16 +40,22 @@ type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
  * Finds the cluster that the options of a command name, or else the one in the default data directory. `client` is used in place of a
  * new one. Rejects with a CommandFailure that says why if it is not a cluster of this user that runs on this computer.
  */
-export async function runningCluster(context: Context, known: { data?: string | undefined; client?: KafkaClient } = {}) {
+export async function runningCluster(context: Context, known: Known = {}) {
   const { given, io } = context
   const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
   if (known.data !== undefined && isNamed) throw new UsageFailure('--data names the cluster already: leave the address out')
   const isDefault = !isNamed || (given.connection === 'local' && given['bootstrap-server'] === undefined)
-  const folder = isDefault ? resolve(known.data ?? defaultFolder(io)) : await folderAtAddress(context, known.client)
+  const folder = isDefault ? resolve(known.data ?? defaultFolder(io)) : await folderAtAddress(context, known)
   const file = fileIn(folder)
   const cluster: RunningCluster = {
     findings: scope => ask(folder, file, { name: 'findings', scope }),
     group: group => ask(folder, file, { name: 'group', group }),
+    faults: call => ask(folder, file, { name: 'faults', ...call }),
+    async faultsUrl() {
+      // The file outlives a cluster that was killed.
+      await ask(folder, file, { name: 'faults', action: 'list' })
+      return file.faultsUrl ?? ''
+    },
   }
   return cluster
 }
@@ -58,20 +73,24 @@ function fileIn(folder: string): RunningFile {
 }
 
 /** The usual places come first, because they need neither a sign-in nor a broker that runs. Otherwise a broker says where its files are. */
-async function folderAtAddress({ given, io, connect: newClient }: Context, known: KafkaClient | undefined): Promise<string> {
-  let client = known
+async function folderAtAddress({ given, io, connect: newClient }: Context, known: Known): Promise<string> {
+  let { client } = known
+  const [isPossible, isNot] =
+    known.wanted === 'faults'
+      ? ['faults can be added', 'it cannot have faults']
+      : ['findings can be read', 'its clients cannot be seen']
   const connected = async () => (client ??= await newClient())
   const written = given['bootstrap-server']
   const addresses = written === undefined ? (await connected()).settings.bootstrap : addressesIn(written)
   const named = addresses.map(({ host, port }) => `${host}:${port}`).join(',')
   if (!addresses.every(({ host }) => /^(localhost|127\.0\.0\.1|::1)$/i.test(host)))
-    throw new CommandFailure(`findings can be read only where the cluster runs: write localhost there, in place of ${named}`)
+    throw new CommandFailure(`${isPossible} only where the cluster runs: write localhost there, in place of ${named}`)
   const hasPort = (folder: string) => attempt(() => addresses.some(it => fileIn(folder).brokerPorts.includes(it.port))) === true
   for (const folder of usualFolders(io).filter(hasPort)) if (await isAnswering(folder)) return folder
   const folder = await folderOfBrokers(await connected())
   if (folder !== undefined && hasPort(folder)) return folder
   throw new CommandFailure(
-    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so its clients cannot be seen. If it is, name its directory with --data`,
+    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${isNot}. If it is, name its directory with --data`,
   )
 }
 
@@ -109,7 +128,7 @@ async function isAnswering(folder: string): Promise<boolean> {
 
 const answeredWithinMs = 30_000
 
-async function ask<Answer>(folder: string, { port, token, proof }: RunningFile, question: RunningQuestion): Promise<Answer> {
+async function ask<Answer>(folder: string, { port, token, proof }: RunningFile, question: AskedQuestion): Promise<Answer> {
   const signal = AbortSignal.timeout(answeredWithinMs)
   const socket = connect({ host: loopback, port, signal })
   socket.write(`${JSON.stringify({ token, question })}\n`)
@@ -117,6 +136,7 @@ async function ask<Answer>(folder: string, { port, token, proof }: RunningFile, 
   if (signal.aborted) throw new CommandFailure(`the cluster in ${folder} did not answer within ${answeredWithinMs / 1_000} s`)
   const reply = attempt(() => JSON.parse(line) as { proof?: string; answer: Answer; error?: string } | null)
   if (reply?.proof !== proof) throw notRunning(folder)
+  if (reply.error !== undefined && question.name === 'faults') throw new CommandFailure(reply.error)
   if (reply.error !== undefined) throw new CommandFailure(`the cluster in ${folder} cannot tell: ${reply.error}`)
   return reply.answer
 }

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { parentPort, workerData } from 'node:worker_threads'
 import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
+import { answerFaultCall } from '../../local-cluster/faults/fault-calls.ts'
 import { messageOf } from '../../base/process-end.ts'
 import type { ClusterOptions } from './index.ts'
 import type { TestCluster } from './test-cluster.ts'
@@ -23,8 +24,8 @@ try {
   const { startTestCluster } = await import('./test-cluster.ts')
   const cluster = await startTestCluster(options, import.meta.dirname, threads)
   port.on('message', ({ id, call }: ToClusterThread) => void answer(cluster, id, call))
-  const { bootstrap, schemaRegistryUrl, secured, workbenchUrl } = cluster
-  send({ kind: 'ready', bootstrap, schemaRegistryUrl, secured, workbenchUrl })
+  const { bootstrap, faultsUrl, schemaRegistryUrl, secured, workbenchUrl } = cluster
+  send({ kind: 'ready', bootstrap, faultsUrl, schemaRegistryUrl, secured, workbenchUrl })
 } catch (error) {
   threads.discard()
   send({ kind: 'failed', reason: messageOf(error) })
@@ -34,6 +35,7 @@ try {
 async function answer(cluster: TestCluster, id: number, call: ClusterCall): Promise<void> {
   try {
     if (call.name === 'findings') return send({ kind: 'answer', id, result: await cluster.findings() })
+    if (call.name === 'faults') return send({ kind: 'answer', id, result: await answerFaultCall(cluster.faults, call) })
     if (call.name === 'reset') await cluster.reset(call)
     else await ('id' in call ? cluster[call.name](call.id) : cluster[call.name]())
     send({ kind: 'answer', id })

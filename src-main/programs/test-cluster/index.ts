@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { clearInterval, setInterval } from 'node:timers'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
+import { connectThread } from './connect-thread.ts'
 import { isTestRun, threadOptions } from './host-process.ts'
-import type { ClusterCall, FromClusterThread, ToClusterThread } from './thread-messages.ts'
 
 /** A topic that exists when `startCluster` and `reset` resolve. */
 export interface TopicOptions {
@@ -72,6 +71,76 @@ export interface Finding {
   readonly cure: string
 }
 
+// The published types cannot import the brokers' own. `test-cluster.ts` does not compile unless both agree.
+
+/**
+ * One fault, with the same names in tests, on the command line, over HTTP and in the window. `client`, `topic`, `api` and `broker`
+ * choose what it hits, one other name says what happens, and `for` and `count` end it.
+ */
+export interface Fault {
+  /** A `client.id`. `*` stands for any text. */
+  readonly client?: string
+  readonly topic?: string
+  /** Kafka's name, such as `Produce`. */
+  readonly api?: string
+  readonly broker?: number
+
+  /** Responses arrive so much later, such as `200ms`. With `disk`, `follower` or `registry` it says how slow they are. */
+  readonly delay?: string
+  /** Kafka's name of an error that `api` can have, such as `NOT_ENOUGH_REPLICAS`. */
+  readonly error?: string
+  /** With `error`: the request takes effect all the same. */
+  readonly applied?: boolean
+  /** The connection breaks before the request takes effect, or after it. */
+  readonly lose?: 'request' | 'response'
+  /** The connection stays open, but nothing on it takes effect or is answered any more. */
+  readonly silent?: boolean
+  /** Produced records are written twice, so that every consumer gets them twice. */
+  readonly duplicate?: boolean
+
+  readonly disk?: 'slow' | 'full'
+  /** The brokers that `broker` can no longer talk to. Clients still reach all of them. */
+  readonly cut?: readonly number[] | 'all'
+  readonly pause?: boolean
+  readonly kill?: boolean
+  readonly follower?: 'slow'
+  /** A group id: another broker becomes its coordinator. */
+  readonly coordinator?: string
+  /** The schema registry answers with this HTTP status, or late. */
+  readonly registry?: number | 'slow'
+
+  /** Such as `5s`. The default is 5 minutes, the maximum one hour. */
+  readonly for?: string
+  /** It ends after so many hits in the whole cluster. */
+  readonly count?: number
+}
+
+export interface FaultStatus {
+  readonly id: number
+  readonly fault: Fault
+  readonly sentence: string
+  readonly startedAtMs: number
+  /** The requests or writes that it has hit; null for a fault that is a state, such as a pause. */
+  readonly hits: number | null
+  /** 0 once it has ended. */
+  readonly leftMs: number
+  /** Null while it is on. */
+  readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
+}
+
+export interface ClusterFaults {
+  /** Resolves when every broker has the fault. Rejects with the reason if it is not a valid one. */
+  add(fault: Fault): Promise<FaultStatus>
+  /** Those that are on and the 50 that ended last, oldest first. */
+  list(): Promise<FaultStatus[]>
+  /** Ends a fault, and resolves when a broker that it took away is back. */
+  remove(id: number): Promise<void>
+  /** Ends all faults in the same way. */
+  clear(): Promise<void>
+  /** The same over HTTP, for programs in other languages. It holds a secret. */
+  readonly url: string
+}
+
 /** A running cluster with its own ports and its own temporary directory. */
 export interface Cluster extends AsyncDisposable {
   /** For `bootstrap.servers`: `127.0.0.1:PORT`, comma separated. */
@@ -85,6 +154,8 @@ export interface Cluster extends AsyncDisposable {
   readonly workbenchUrl: string
   /** For `schema.registry.url`. Undefined unless the options ask for a schema registry. */
   readonly schemaRegistryUrl: string | undefined
+  /** Errors, delays, lost responses, slow disks and more, each for a time or a count. `reset()` ends them. */
+  readonly faults: ClusterFaults
   /** Shuts a broker down cleanly: it hands its partitions over to other brokers first. Brokers are numbered from 1. */
   stopBroker(id: number): Promise<void>
   /** Ends a broker immediately, as a crash would. */
@@ -117,7 +188,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const workerData = knownOptions(options)
   const thread = new Worker(threadEntry(), { workerData, name: 'brokerbench', ...threadOptions(process) })
   const connection = connectThread(thread, () => isTestRun(process, globalThis))
-  const { bootstrap, schemaRegistryUrl, secured, workbenchUrl } = await connection.ready
+  const { bootstrap, faultsUrl, schemaRegistryUrl, secured, workbenchUrl } = await connection.ready
   let stopped: Promise<void> | undefined
   const stop = () => (stopped ??= connection.call({ name: 'stop' }).then(() => connection.ended))
   return {
@@ -125,6 +196,13 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     schemaRegistryUrl,
     secured,
     workbenchUrl,
+    faults: {
+      add: fault => connection.call({ name: 'faults', action: 'add', fault }),
+      list: () => connection.call({ name: 'faults', action: 'list' }),
+      remove: id => connection.call({ name: 'faults', action: 'remove', id }),
+      clear: () => connection.call({ name: 'faults', action: 'clear' }),
+      url: faultsUrl,
+    },
     stopBroker: id => connection.call({ name: 'stopBroker', id }),
     killBroker: id => connection.call({ name: 'killBroker', id }),
     restartBroker: id => connection.call({ name: 'restartBroker', id }),
@@ -161,63 +239,4 @@ function threadEntry(): string {
   const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.js')
   if (!existsSync(entry)) throw new Error(`Brokerbench is not built: ${entry} is missing. In a checkout, run: npm run build`)
   return entry
-}
-
-const watchEveryMs = 1_000
-
-/**
- * Sends calls to the cluster's thread and returns their answers. If the thread ends, open calls are rejected. While `mayEnd` is true, the process
- * can end if no call is open.
- */
-function connectThread(thread: Worker, mayEnd: () => boolean) {
-  const waiting = new Map<number, { resolve(result: unknown): void; reject(error: Error): void }>()
-  let lastId = 0
-  let isStopping = false
-  let failure = 'the cluster has been stopped'
-  const answer = ({ id, result, reason }: Extract<FromClusterThread, { kind: 'answer' }>) => {
-    if (reason === undefined) waiting.get(id)?.resolve(result)
-    else waiting.get(id)?.reject(new Error(reason))
-    waiting.delete(id)
-  }
-  const release = () => {
-    if (!isStopping && waiting.size === 0 && mayEnd()) thread.unref()
-  }
-  const ready = new Promise<Pick<Cluster, 'bootstrap' | 'schemaRegistryUrl' | 'secured' | 'workbenchUrl'>>((resolve, reject) => {
-    thread.on('message', (message: FromClusterThread) => {
-      if (message.kind === 'answer') answer(message)
-      release()
-      if (message.kind === 'ready') resolve(message)
-      if (message.kind === 'failed') reject(new Error(message.reason))
-    })
-    thread.once('error', error => {
-      failure = `the cluster has failed: ${error.message}`
-      reject(error)
-    })
-  })
-  let watch: NodeJS.Timeout | undefined
-  // A set-up file (`node --import`) starts its cluster before the test runner is loaded.
-  ready.then(() => (watch = setInterval(release, watchEveryMs).unref())).catch(() => undefined)
-  const ended = new Promise<void>(resolve => {
-    thread.once('exit', () => {
-      clearInterval(watch)
-      for (const call of waiting.values()) call.reject(new Error(failure))
-      waiting.clear()
-      resolve()
-    })
-  })
-  return {
-    ready,
-    ended,
-    async call<Result = void>(call: ClusterCall): Promise<Result> {
-      lastId += 1
-      const id = lastId
-      isStopping ||= call.name === 'stop'
-      if (thread.threadId === -1) throw new Error(failure)
-      return await new Promise<Result>((resolve, reject) => {
-        waiting.set(id, { resolve, reject })
-        thread.ref()
-        thread.postMessage({ id, call } satisfies ToClusterThread)
-      })
-    },
-  }
 }

@@ -4,6 +4,8 @@ import type { TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import type { Faults, FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
+import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { BrokerThreads } from '../../local-cluster/broker-thread.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { securedListenerOf } from '../../local-cluster/security/secured-listener.ts'
@@ -20,9 +22,15 @@ import type { TemporaryData } from '../../local-cluster/temporary-data.ts'
 import type { WebServer } from '../web/web-server.ts'
 import type { Cluster, ClusterOptions, ResetOptions, TopicOptions } from './index.ts'
 import { createAll, type CreatedTopic } from './create-topics.ts'
+import type { Fault as PublishedFault, FaultStatus as PublishedStatus } from './index.ts'
 import type { Baseline } from './reset-settings.ts'
 
-export type TestCluster = Omit<Cluster, typeof Symbol.asyncDispose>
+export interface TestCluster extends Omit<Cluster, typeof Symbol.asyncDispose | 'faults'> {
+  readonly faults: Agreed<Required<Fault>, Required<PublishedFault>> & Agreed<FaultStatus, PublishedStatus>
+  readonly faultsUrl: string
+}
+
+type Agreed<Own, Published> = [Own, Published] extends [Published, Own] ? Faults : never
 
 /** Defaults for test suites: groups start without waiting for more members, and internal topics are created quickly. */
 const propertiesForTests = {
@@ -55,6 +63,7 @@ interface Parts {
   readonly host: ClusterHost
   readonly server: WebServer
   readonly client: KafkaClient
+  readonly faultsUrl: string
 }
 
 async function startOnce(options: ClusterOptions, mainFolder: string, threads: BrokerThreads): Promise<TestCluster> {
@@ -118,7 +127,7 @@ async function startParts(options: ClusterOptions, { mainFolder, threads, data }
     })
     await starting
     const client = createClient({ bootstrap: host.bootstrap, clientId: 'brokerbench' }, nodeEnv())
-    return { data, app, host, server, client }
+    return { data, app, host, server, client, faultsUrl: (await app.faultsUrl()) ?? '' }
   } catch (error) {
     await app.close()
     throw error
@@ -128,7 +137,7 @@ async function startParts(options: ClusterOptions, { mainFolder, threads, data }
 const textsOf = (values: Readonly<Record<string, string | number | boolean>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]))
 
-function testCluster({ data, app, host, server, client }: Parts, topics: readonly TopicToCreate[]) {
+function testCluster({ data, app, host, server, client, faultsUrl }: Parts, topics: readonly TopicToCreate[]) {
   const secured = securedListenerOf(host.shape)
   let created: readonly CreatedTopic[] = []
   let baseline = emptyBaseline(host)
@@ -150,11 +159,14 @@ function testCluster({ data, app, host, server, client }: Parts, topics: readonl
     bootstrap: host.bootstrap,
     secured,
     workbenchUrl: server.url,
+    faults: host.faults,
+    faultsUrl,
     stopBroker: (id: number) => host.broker(id).stop(stopWithinMs),
     killBroker: (id: number) => host.broker(id).kill(),
     restartBroker: (id: number) => host.restartBroker(id).then(() => continueOffsets(continued)),
     async reset({ restartOffsets = false }: ResetOptions = {}) {
       const { baselineAtFirstReset, resetCluster } = await import('./reset-cluster.ts')
+      await host.faults.clear()
       const hasRegistry = app.registryUrl !== undefined
       const signedIn = clientIfClosed(host)
       try {

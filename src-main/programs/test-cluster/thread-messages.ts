@@ -5,6 +5,9 @@ export type ClusterCall =
   | { readonly name: 'stopBroker' | 'killBroker' | 'restartBroker'; readonly id: number }
   | { readonly name: 'reset'; readonly restartOffsets: boolean }
   | { readonly name: 'stop' | 'findings' }
+  | { readonly name: 'faults'; readonly action: 'add'; readonly fault: unknown }
+  | { readonly name: 'faults'; readonly action: 'remove'; readonly id: number }
+  | { readonly name: 'faults'; readonly action: 'list' | 'clear' }
 
 export interface ToClusterThread {
   readonly id: number
@@ -16,6 +19,7 @@ export type FromClusterThread =
       readonly kind: 'ready'
       readonly bootstrap: string
       readonly workbenchUrl: string
+      readonly faultsUrl: string
       readonly schemaRegistryUrl: string | undefined
       readonly secured: SecuredListener | undefined
     }

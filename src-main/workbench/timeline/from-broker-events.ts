@@ -1,6 +1,7 @@
 import { noticeOf } from '../../local-cluster/broker-notice.ts'
 import type { HostEvent } from '../../local-cluster/host-events.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
+import { fromFault } from './from-faults.ts'
 import { rebalanceReport } from './from-rebalances.ts'
 import { fromRefusal, fromRehearsal } from './from-refusals.ts'
 import { newEvent, type EventEnd, type ReportedEvent, type NewEvent } from './reported-event.ts'
@@ -50,6 +51,8 @@ export function brokerEventReader(): (event: HostEvent) => (ReportedEvent | Even
       case 'access.refused':
       case 'sign-in.refused':
         return [fromRefusal(event)]
+      case 'host.fault':
+        return [fromFault(event)]
       case 'host.rehearsal':
         return fromRehearsal(event)
       default:

@@ -32,6 +32,8 @@ export interface Timeline extends TimelineView {
   readonly position: ReadPosition | undefined
   /** Whether an event with this name goes on. */
   goesOn(span: string): boolean
+  /** The names of the events that go on. */
+  spans(): string[]
   /** Writes what has grown since it was last written. Called every few seconds. */
   flush(): void
   close(): void
@@ -95,6 +97,7 @@ export function openTimeline({ store, nowMs, after }: TimelineOptions): Timeline
       return store.position
     },
     goesOn: span => store.spans.has(span),
+    spans: () => [...store.spans.keys(), ...waiting.flatMap(it => ('span' in it ? (it.span ?? []) : []))],
     async window(request) {
       take()
       const collector = windowCollector(request)

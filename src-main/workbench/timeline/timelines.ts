@@ -12,6 +12,7 @@ import { brokerDirectory } from '../../local-cluster/cluster-shape.ts'
 import { brokerEventReader, clusterOffSpan } from './from-broker-events.ts'
 import { fromReset } from './from-resets.ts'
 import { fencedSpan } from './from-metadata.ts'
+import { faultSpanPrefix } from './from-faults.ts'
 import { rehearsalSpan } from './from-refusals.ts'
 import { newEvent, type EventEnd, type ReportedEvent } from './reported-event.ts'
 
@@ -60,7 +61,7 @@ export function connectionTimelines(options: TimelinesOptions): Timelines {
     of: connection => views.get(connection),
     close() {
       for (const [connection, timeline] of timelines)
-        if (hostOf(connection) !== undefined) timeline.add(rehearsalOver(nowMs()), clusterOff(nowMs()))
+        if (hostOf(connection) !== undefined) timeline.add(...faultsOver(timeline, nowMs()), clusterOff(nowMs()))
     },
   }
 }
@@ -120,7 +121,7 @@ function localSources(timeline: Timeline, host: ClusterHost, stopped: AbortSigna
   const isFirst = !eventsRead.has(events)
   if (isFirst && timeline.position !== undefined && !timeline.goesOn(clusterOffSpan))
     timeline.add(startAfterCrash(events.items[0]?.atMs ?? host.view.value.brokers[0]?.startedAtMs ?? 0))
-  if (isFirst) timeline.add(rehearsalOver(nowMs()))
+  if (isFirst) timeline.add(...faultsOver(timeline, nowMs()))
   void followBrokers(timeline, events, stopped)
   const settling = settlingCluster(host)
   let tail: ReturnType<typeof metadataTail> | undefined
@@ -181,8 +182,9 @@ async function followBrokers(timeline: Timeline, events: ClusterHost['log']['eve
   }
 }
 
-/** No rehearsal outlasts the program. */
-const rehearsalOver = (atMs: number): EventEnd => ({ finished: rehearsalSpan, atMs })
+/** No fault or rehearsal outlasts the program. */
+const faultsOver = (timeline: Timeline, atMs: number): EventEnd[] =>
+  [rehearsalSpan, ...timeline.spans().filter(span => span.startsWith(faultSpanPrefix))].map(finished => ({ finished, atMs }))
 
 /** The program was closed, and all brokers with it. */
 function clusterOff(atMs: number): ReportedEvent {

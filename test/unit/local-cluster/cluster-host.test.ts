@@ -42,6 +42,7 @@ function fakeBroker(onEvent: Parameters<RunBroker>[1], onRecovery: Parameters<Ru
     changeSecurity: () => Promise.resolve(),
     continueOffsets: () => Promise.resolve(),
     recordsInFlight: () => Promise.resolve([]),
+    setFaults: () => Promise.resolve(),
     askTraffic: () => Promise.resolve(undefined),
     releaseLostClients: () => Promise.resolve([]),
     maintain: ({ topic }) => Promise.resolve({ ok: false, reason: `no replica of ${topic}` }),

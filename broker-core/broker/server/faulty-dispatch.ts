@@ -1,0 +1,14 @@
+import { type FaultPlace, isFetch, type RequestFaults } from '../../traffic/faults/request-faults.ts'
+import type { Dispatch } from './dispatch.ts'
+
+/** Lies behind the sign-in, so that a fault answers nobody who has not signed in. */
+export function faultyDispatch(dispatch: Dispatch, faults: RequestFaults | undefined, place: FaultPlace): Dispatch {
+  if (faults === undefined) return dispatch
+  return {
+    served: dispatch.served,
+    handle: (frame, caller) =>
+      faults.isOn || isFetch(frame)
+        ? faults.handle(frame, caller, place, given => dispatch.handle(given, caller))
+        : dispatch.handle(frame, caller),
+  }
+}

@@ -1,0 +1,86 @@
+import type { FaultView } from '../../contract/views/faults.ts'
+import { formatDuration, plural } from '../../contract/text/numbers.ts'
+import { runningCluster } from '../connection/running-cluster.ts'
+import { withoutControls } from '../shell/columns.ts'
+import { command } from '../shell/command.ts'
+import { UsageFailure } from '../shell/failure.ts'
+import { flag, text, whole } from '../shell/options.ts'
+
+const ofFault = {
+  client: text('ID', 'only this client.id; * stands for any text'),
+  topic: text('NAME', 'only this topic'),
+  api: text('NAME', 'only this API, such as Produce'),
+  broker: whole('ID', 'only this broker'),
+  delay: text('TIME', 'responses arrive so much later, such as 200ms; or how slow a disk, follower or registry is'),
+  error: text('NAME', 'requests of --api fail with this error, such as NOT_ENOUGH_REPLICAS'),
+  applied: flag('with --error: the request takes effect all the same'),
+  lose: text('WHAT', 'request or response: the connection breaks before the request takes effect, or after it'),
+  silent: flag('the connection stays open, and nothing on it is answered'),
+  duplicate: flag('produced records are written twice'),
+  disk: text('HOW', 'slow or full: the disk of --broker'),
+  cut: text('ID,…', 'the brokers that --broker can no longer talk to, or all'),
+  pause: flag('--broker stands still'),
+  kill: flag('--broker crashes, and starts again when the fault ends'),
+  follower: text('HOW', 'slow: --broker gets records from their leaders late'),
+  coordinator: text('GROUP', 'another broker becomes the coordinator of this group'),
+  registry: text('STATUS', 'the schema registry answers with this HTTP status; or slow'),
+  for: text('TIME', 'it ends after this time, such as 5s; 5m without it, and at most 1h'),
+  count: whole('N', 'it ends after so many hits'),
+}
+
+const actions = {
+  add: 'add a fault, and print its id',
+  list: 'the faults that are on, and those that ended last',
+  remove: 'end the fault with the id that follows',
+  clear: 'end all faults',
+  url: 'print the address at which programs in any language add faults over HTTP',
+}
+
+export const faults = command({
+  summary: 'Makes a local cluster misbehave for a while: errors, delays, lost responses, slow disks, dead brokers.',
+  options: {
+    data: text('DIR', 'the data directory of the cluster, instead of an address; with neither, that of the window'),
+    ...ofFault,
+  },
+  actions,
+  example: 'add --client billing --api Produce --error NOT_ENOUGH_REPLICAS --for 5s',
+  async run(context) {
+    const { given, io } = context
+    const named = Object.entries(given).filter(([name, value]) => name in ofFault && value !== undefined && value !== false)
+    const { action, id } = actionIn(context.rest, named[0]?.[0])
+    const cluster = await runningCluster(context, { data: given.data, wanted: 'faults' })
+    const print = (value: unknown, lines: readonly string[]) =>
+      io.write((given.json ? [JSON.stringify(value)] : lines).map(line => `${withoutControls(line)}\n`).join(''))
+    if (action === 'remove' || action === 'clear') return void (await cluster.faults({ action, id }))
+    if (action === 'url') {
+      const url = await cluster.faultsUrl()
+      return await print(url, [url])
+    }
+    const fault = Object.fromEntries(named.map(([name, value]) => [name, typed(name, value)]))
+    const answer = await cluster.faults<FaultView | FaultView[]>({ action, fault })
+    const lines = [answer].flat().map(lineOf)
+    return await print(answer, lines.length === 0 ? ['No faults.'] : lines)
+  },
+})
+
+function actionIn([action = '', ...words]: readonly string[], option: string | undefined) {
+  if (!Object.hasOwn(actions, action)) throw new UsageFailure(`choose one of ${Object.keys(actions).join(', ')}`)
+  if (action !== 'add' && option !== undefined) throw new UsageFailure(`--${option} goes only with add`)
+  if (action === 'remove' && !/^\d{1,9}$/.test(words.join(' ')))
+    throw new UsageFailure('remove takes the id of one fault: see list')
+  if (action !== 'remove' && words.length > 0) throw new UsageFailure(`${action} takes only options, not ${words[0]}`)
+  return { action: action as keyof typeof actions, id: Number(words[0] ?? 0) }
+}
+
+/** What is not a number stays text, and the cluster says what is wrong with it. */
+function typed(name: string, value: unknown): unknown {
+  if (name === 'cut' && /^\d+(,\d+)*$/.test(String(value))) return String(value).split(',').map(Number)
+  return name === 'registry' && /^\d+$/.test(String(value)) ? Number(value) : value
+}
+
+const endings = { time: 'Its time is over', count: 'Its count is used up', removal: 'Removed' }
+
+function lineOf({ id, sentence, hits, leftMs, ended }: FaultView): string {
+  const state = ended === null ? `${formatDuration(Math.ceil(leftMs / 1_000) * 1_000)} left` : endings[ended.by]
+  return `${id}  ${sentence} ${state}${hits === null ? '' : `, ${plural(hits, 'hit')}`}.`
+}
