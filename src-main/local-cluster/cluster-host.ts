@@ -83,7 +83,6 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     gate.pass()
     return members
   }
-  const restart = (brokerId: number) => restarted(openMembers().broker(brokerId))
   const secured = hostSecurity({ ...options, members: openMembers, onChange: publish })
   async function start(): Promise<void> {
     const startMs = options.nowMs()
@@ -125,7 +124,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
       })
       await start()
     },
-    restartBroker: restart,
+    restartBroker: brokerId => restarted(openMembers().broker(brokerId)),
     ...secured,
     setProperties(properties) {
       options.saveProperties({ ...openMembers().shape, chosen: properties })
