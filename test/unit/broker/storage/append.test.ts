@@ -64,9 +64,10 @@ describe('leader append', () => {
 
   it('PROD-03: max.decompressed.message.bytes limits each record of a compressed batch, to the same byte as in Kafka', () => {
     const { log } = createTestLog(testStorage(), { 'max.decompressed.message.bytes': '100' })
-    const errorOf = (length: number, compression: 'gzip' | 'none') =>
-      rejection(log, batchOf([{ value: 'x'.repeat(length) }], { compression }))?.error
-    expect([errorOf(93, 'gzip'), errorOf(94, 'gzip'), errorOf(200, 'none')]).toEqual([undefined, 'INVALID_RECORD', undefined])
+    const record = (length: number) => [{ value: 'x'.repeat(length) }]
+    expect(rejection(log, batchOf(record(94), { compression: 'gzip' }))?.error).toBe('INVALID_RECORD')
+    expect(append(log, record(93), { compression: 'gzip' })).toBe(0)
+    expect(append(log, record(200))).toBe(1)
   })
 
   it('PROD-04: a keyless record on a compacted topic is refused with its index; without compaction it is not', () => {
