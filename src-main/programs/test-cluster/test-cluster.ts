@@ -146,7 +146,7 @@ function testCluster({ data, app, host, server, client, faultsUrl }: Parts, topi
   /** Brokers keep these offsets in memory only, so one that starts has to be told again. */
   const continueOffsets = async (offsets: readonly ContinuedOffset[]): Promise<void> => {
     continued = offsets
-    await Promise.all(host.view.value.brokers.map(({ brokerId }) => host.broker(brokerId).continueOffsets(offsets)))
+    await Promise.all(host.view.value.brokers.map(({ brokerId }) => tellOffsets(host, brokerId, offsets)))
   }
   return {
     async prepare() {
@@ -194,6 +194,14 @@ function testCluster({ data, app, host, server, client, faultsUrl }: Parts, topi
       data.remove()
     },
   }
+}
+
+/** A broker that a fault holds up reads them when it goes on. */
+async function tellOffsets(host: ClusterHost, brokerId: number, offsets: readonly ContinuedOffset[]): Promise<void> {
+  const own = host.faults.list().filter(({ ended, fault }) => ended === null && fault.broker === brokerId)
+  const told = host.broker(brokerId).continueOffsets(offsets)
+  if (own.some(({ fault }) => fault.pause === true || fault.disk === 'slow')) told.catch(() => undefined)
+  else await told
 }
 
 /** Known without asking the brokers, which keeps the start quick. A cluster has its minimum of in-sync replicas from the start. */
