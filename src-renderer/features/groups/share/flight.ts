@@ -56,7 +56,7 @@ export interface Cell {
   readonly comesBack: boolean
 }
 
-export const cellsMax = 50
+const cellsMax = 50
 const weights: Readonly<Record<Look, number>> = { empty: 0, done: 1, waiting: 2, held: 3, dropped: 4 }
 const weightOf = (run: FlightRun): number => (comesBack(run) ? 5 : weights[lookOf(run)]) * 100 + run.deliveryCount
 
