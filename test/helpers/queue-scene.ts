@@ -3,7 +3,7 @@ import { deleteGroups } from '../../broker-core/client/admin/groups.ts'
 import { Canceller } from '../../broker-core/client/canceller.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { ShareRecord } from '../../broker-core/client/share/acquired-records.ts'
-import { ShareConsumer } from '../../broker-core/client/share/share-consumer.ts'
+import { ShareReader } from '../../broker-core/client/share/share-reader.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 
 type Taken = ShareRecord & { acknowledge(type: 'accept' | 'release' | 'reject'): void }
@@ -49,7 +49,7 @@ export async function openQueue(bootstrap: string, { group, topic, settings }: Q
     },
     worker(clientId) {
       const client = clientOf(clientId)
-      const consumer = new ShareConsumer(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
+      const consumer = new ShareReader(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
       const worker = {
         take: (count: number) => take(consumer, count),
         commit: () => consumer.commit(),
@@ -61,7 +61,7 @@ export async function openQueue(bootstrap: string, { group, topic, settings }: Q
   }
 }
 
-async function take(consumer: ShareConsumer, count: number): Promise<Taken[]> {
+async function take(consumer: ShareReader, count: number): Promise<Taken[]> {
   const taken: Taken[] = []
   while (taken.length < count) {
     const fetched = await consumer.poll(takeWithinMs, new Canceller().signal)

@@ -1,7 +1,7 @@
 import { onTestFinished } from 'vitest'
 import { Canceller } from '../../broker-core/client/canceller.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
-import { ShareConsumer } from '../../broker-core/client/share/share-consumer.ts'
+import { ShareReader } from '../../broker-core/client/share/share-reader.ts'
 import { textOf } from './broker-conversation.ts'
 import { steadyEnv } from './steady-env.ts'
 
@@ -10,7 +10,7 @@ export function shareWorker(bootstrap: string, groupId: string, topic: string) {
   const client = createClient({ bootstrap, clientId: 'worker' }, steadyEnv())
   const results: string[] = []
   const fetching = { waitMs: 20, bytesMin: 1, bytesMax: 1_000_000, recordsMax: 500, isStrict: false }
-  const consumer = new ShareConsumer(client, {
+  const consumer = new ShareReader(client, {
     ...fetching,
     groupId,
     topics: [topic],

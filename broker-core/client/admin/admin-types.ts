@@ -58,3 +58,11 @@ export interface GroupDescription {
 export interface PartitionOffset extends TopicPartition {
   readonly offset: number
 }
+
+/** Where a share group stands in a partition. */
+export interface SharePartitionOffset extends TopicPartition {
+  /** All records before it are done. Null while the brokers have stored none. */
+  readonly startOffset: number | null
+  /** The number of records that are not done. Null if the brokers do not know it. */
+  readonly lag: number | null
+}

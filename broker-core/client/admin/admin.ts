@@ -2,10 +2,11 @@ import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { checkLocalBrokers, describeCluster } from './cluster.ts'
 import { alterConfigs, describeConfigs } from './configs.ts'
 import { deleteRecords } from './delete-records.ts'
-import { describeGroup } from './describe-group.ts'
+import { describeGroup, type GroupDescription as DescribedGroup } from './describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from './group-offsets.ts'
-import { deleteGroups, listGroups } from './groups.ts'
+import { deleteGroups, type ListedGroup, listGroups } from './groups.ts'
 import type { IsolationLevel } from './offsets.ts'
+import { alterShareOffsets, deleteShareOffsets, shareOffsets } from './share-offsets.ts'
 import { createPartitions, createTopics, deleteTopics, describeTopics, listTopics } from './topics.ts'
 import { type ClientErrorCode, type ErrorContext, KafkaClientError } from '../client-error.ts'
 import type { ClientEnv } from '../client-options.ts'
@@ -29,6 +30,7 @@ import type {
   GroupDescription,
   NewTopic,
   PartitionOffset,
+  SharePartitionOffset,
   TopicDescription,
 } from './admin-types.ts'
 
@@ -109,21 +111,17 @@ export class KafkaAdmin {
 
   /** Returns the sorted ids of all groups. */
   async listGroups(): Promise<readonly string[]> {
+    return (await this.#groups()).map(group => group.groupId)
+  }
+
+  async #groups(): Promise<readonly ListedGroup[]> {
     const { groups, silentBrokers } = await listGroups(this.#client)
     if (silentBrokers[0] !== undefined) throw silentBrokers[0].error
-    return groups.map(group => group.groupId)
+    return groups
   }
 
   async describeConsumerGroup(groupId: string): Promise<GroupDescription> {
-    const { state, assignor, members } = await describeGroup(this.#client, groupId)
-    const plain = members.map(({ memberId, instanceId: groupInstanceId, clientId, host, assignment }) => ({
-      memberId,
-      groupInstanceId,
-      clientId,
-      host,
-      assignment,
-    }))
-    return { groupId, state, assignor, members: plain }
+    return describedGroup(groupId, await describeGroup(this.#client, groupId))
   }
 
   /** Deletes groups without members, including their offsets. */
@@ -144,6 +142,45 @@ export class KafkaAdmin {
 
   async deleteConsumerGroupOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<void> {
     throwFirst(atPartitions(await deleteGroupOffsets(this.#client, groupId, partitions), groupId))
+  }
+
+  /** Returns the sorted ids of the share groups. */
+  async listShareGroups(): Promise<readonly string[]> {
+    return (await this.#groups()).flatMap(group => (group.type === 'share' ? [group.groupId] : []))
+  }
+
+  async describeShareGroup(groupId: string): Promise<GroupDescription> {
+    const group = await describeGroup(this.#client, groupId)
+    if (group.type === 'share') return describedGroup(groupId, group)
+    throw new KafkaClientError('GROUP_ID_NOT_FOUND', { group: groupId }, 'There is no share group with this id.')
+  }
+
+  /** Deletes share groups without members, including their offsets. */
+  async deleteShareGroups(groupIds: readonly string[]): Promise<void> {
+    // The request is the same for all types, and would delete a consumer group too.
+    const found = await Promise.allSettled(groupIds.map(groupId => this.describeShareGroup(groupId)))
+    await this.deleteConsumerGroups(found.flatMap(it => (it.status === 'fulfilled' ? [it.value.groupId] : [])))
+    for (const it of found) if (it.status === 'rejected') throw it.reason
+  }
+
+  async listShareGroupOffsets(groupId: string): Promise<readonly SharePartitionOffset[]> {
+    return (await shareOffsets(this.#client, groupId)).map(({ topic, partition, startOffset, lag }) => ({
+      topic,
+      partition,
+      startOffset: startOffset < 0 ? null : startOffset,
+      lag: lag < 0 ? null : lag,
+    }))
+  }
+
+  /** Moves the start of a share group without members. All records from there on are delivered, also those that were done. */
+  alterShareGroupOffsets(groupId: string, offsets: readonly PartitionOffset[]): Promise<void> {
+    return alterShareOffsets(this.#client, groupId, offsets)
+  }
+
+  /** Makes a share group without members forget these topics. */
+  async deleteShareGroupOffsets(groupId: string, topics: readonly string[]): Promise<void> {
+    const outcomes = await deleteShareOffsets(this.#client, groupId, topics)
+    throwFirst(outcomes.map(it => ({ ...it, context: { topic: it.topic, group: groupId } })))
   }
 
   /** `at` is the start, the end, or the time of the first record to find (at that time or later). */
@@ -189,6 +226,19 @@ const atPartitions = <T extends TopicPartition & Omit<ItemResult, 'context'>>(
 
 const contextOf = ({ type, name }: ConfigResource): ErrorContext =>
   type === 'topic' ? { topic: name } : type === 'group' ? { group: name } : { broker: `broker ${name}` }
+
+const describedGroup = (groupId: string, { state, assignor, members }: DescribedGroup): GroupDescription => ({
+  groupId,
+  state,
+  assignor,
+  members: members.map(({ memberId, instanceId: groupInstanceId, clientId, host, assignment }) => ({
+    memberId,
+    groupInstanceId,
+    clientId,
+    host,
+    assignment,
+  })),
+})
 
 const describedTopic = ({ name, topicId, isInternal, partitions }: TopicMetadata): TopicDescription => ({
   name,

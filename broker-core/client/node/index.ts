@@ -5,6 +5,8 @@ import { KafkaProducer } from '../producer/producer.ts'
 import type { ClientProperties } from '../properties/client-properties.ts'
 import type { ConsumerProperties } from '../properties/consumer-properties.ts'
 import type { ProducerProperties } from '../properties/producer-properties.ts'
+import type { ShareConsumerProperties } from '../properties/share-properties.ts'
+import { KafkaShareConsumer } from '../share/share-consumer.ts'
 import type { Logger } from '../warnings.ts'
 import { crc32c } from '../../kafka/env/node/checksum.ts'
 import { nodeClock } from '../../kafka/env/node/clock.ts'
@@ -23,6 +25,7 @@ export type {
   GroupDescription,
   NewTopic,
   PartitionOffset,
+  SharePartitionOffset,
   TopicDescription,
 } from '../admin/admin-types.ts'
 export type {
@@ -43,9 +46,16 @@ export type {
   RecordToSend,
 } from '../producer/producer-types.ts'
 export { type Deserializer, deserializers, type Serializer, serializers } from '../serializers.ts'
+export {
+  type AcknowledgementCommitCallback,
+  type AcknowledgeType,
+  type CommittedAcknowledgements,
+  RecordDeserializationError,
+  type ShareConsumerRecord,
+} from '../share/share-types.ts'
 export type { Logger } from '../warnings.ts'
 export type { TopicPartition } from '../../kafka/model/ids.ts'
-export type { ClientProperties, ConsumerProperties, ProducerProperties, SecurityProperties }
+export type { ClientProperties, ConsumerProperties, ProducerProperties, SecurityProperties, ShareConsumerProperties }
 
 /** `String(record.value)` then gives the text. */
 const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -82,6 +92,18 @@ export class Producer<K = Uint8Array | string, V = Uint8Array | string> extends 
 /** Reads records from a Kafka cluster, alone or as a member of a group. It connects at the first poll. */
 export class Consumer<K = Uint8Array, V = Uint8Array> extends KafkaConsumer<K, V> implements AsyncDisposable {
   constructor(properties: ConsumerProperties<K, V> & SecurityProperties) {
+    const { rest, security } = withoutSecurity(properties)
+    super({ ...rest, logger: loggerOf(rest) }, env, security)
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close()
+  }
+}
+
+/** Reads topics like a queue, as a member of a share group. It connects at the first poll. */
+export class ShareConsumer<K = Uint8Array, V = Uint8Array> extends KafkaShareConsumer<K, V> implements AsyncDisposable {
+  constructor(properties: ShareConsumerProperties<K, V> & SecurityProperties) {
     const { rest, security } = withoutSecurity(properties)
     super({ ...rest, logger: loggerOf(rest) }, env, security)
   }

@@ -3,6 +3,7 @@ import { batchIsControl, batchIsLogAppendTime, batchLastOffset } from '../../kaf
 import type { BatchCodecs } from '../../kafka/records/batch-writer.ts'
 import { type RecordHeader, recordsOf } from '../../kafka/records/record-reader.ts'
 import { KafkaClientError } from '../client-error.ts'
+import type { ClientEnv } from '../client-options.ts'
 import { batchesInAnswer } from '../reading/answer-batches.ts'
 
 /** A record that one member of a share group holds until it acknowledges it, or its lock expires. */
@@ -17,8 +18,8 @@ export interface ShareRecord extends TopicPartition {
   readonly deliveryCount: number
 }
 
-/** `release` offers a record to the group again, `reject` gives it up. `gap` is for offsets that have no record. */
-export const acknowledgementCodes = { gap: 0, accept: 1, release: 2, reject: 3 } as const
+/** `gap` is for offsets that have no record. */
+export const acknowledgementCodes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 export type AcknowledgementType = keyof typeof acknowledgementCodes
 
 export interface InclusiveRange {
@@ -42,11 +43,11 @@ export function acquiredRecords(
   at: TopicPartition,
   bytes: Uint8Array,
   ranges: readonly AcquiredRange[],
-  codecs: BatchCodecs,
+  codecs: BatchCodecs & Pick<ClientEnv, 'ownBytes'>,
 ): { readonly records: readonly ShareRecord[]; readonly gaps: readonly InclusiveRange[] } {
   const records: ShareRecord[] = []
   const gaps: InclusiveRange[] = []
-  const stored = storedRecords(at, bytes, ranges[0]?.firstOffset ?? 0, codecs)
+  const stored = storedRecords(at, codecs.ownBytes?.(bytes) ?? bytes, ranges[0]?.firstOffset ?? 0, codecs)
   let current = stored.next()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges) {
     let next = firstOffset

@@ -28,7 +28,7 @@ const noShareGroups = (): KafkaClientError =>
   new KafkaClientError(
     'UNSUPPORTED_VERSION',
     {},
-    'This cluster has no share groups. They need Apache Kafka 4.1 or later with share.version 1; the brokers of Brokerbench do not have them.',
+    'This cluster has no share groups. They need Brokerbench or Apache Kafka 4.1 or later, with the feature share.version at 1 or higher: see kafka-features describe.',
   )
 
 /** Throws UNSUPPORTED_VERSION if the brokers do not know share groups. Asking for a coordinator would create a topic. */

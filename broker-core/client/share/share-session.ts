@@ -9,7 +9,7 @@ import type { KafkaClient } from '../kafka-client.ts'
 import { type Acknowledgement, acknowledgementCodes, joined } from './acquired-records.ts'
 import type { SharePartition } from './share-membership.ts'
 
-/** What became of the acknowledgements of one partition. After an error the records are delivered again. */
+/** What became of the acknowledgements of one partition. After an error the records may be delivered again. */
 export interface AcknowledgementResult extends TopicPartition {
   readonly acknowledgements: readonly Acknowledgement[]
   readonly error: KafkaClientError | undefined
@@ -27,14 +27,20 @@ export interface SessionSettings {
   readonly acknowledged: (results: readonly AcknowledgementResult[]) => void
 }
 
+type SessionReply = Pick<FetchReply, 'errorCode' | 'errorMessage' | 'acquisitionLockTimeoutMs'>
 type FetchReply = ResponseOf<typeof shareFetch>
 export type FetchedShare = SharePartition & FetchReply['responses'][number]['partitions'][number]
 
 interface Pending extends SharePartition {
-  readonly acknowledgements: Acknowledgement[]
+  /** By their first offset: a later one replaces a renewal that has not been sent. */
+  readonly acknowledgements: Map<number, Acknowledgement>
 }
 
 const closeEpoch = -1
+/** A fetch that renews locks may not ask for records (KIP-1222). */
+const fetchingNothing = { waitMs: 0, bytesMin: 0, bytesMax: 0, recordsMax: 0 }
+const renews = (pending: readonly Pending[]): boolean =>
+  pending.some(({ acknowledgements }) => [...acknowledgements.values()].some(it => it.type === 'renew'))
 const keyOf = (topicId: string, partition: number): string => `${topicId} ${partition}`
 const byKey = <T extends SharePartition>(all: readonly T[]) => new Map(all.map(it => [keyOf(it.topicId, it.partition), it]))
 
@@ -49,6 +55,8 @@ export class ShareSession {
   readonly #pending = new Map<string, Pending>()
   #partitions: readonly SharePartition[] = []
   #epoch = 0
+  #isAcknowledging = false
+  #lockMs: number | undefined
   #lastRequest: Promise<unknown> = Promise.resolve()
 
   constructor(client: KafkaClient, brokerId: number, settings: SessionSettings) {
@@ -57,12 +65,17 @@ export class ShareSession {
     this.#settings = settings
   }
 
+  /** How long the broker locks records, once it has said so. */
+  get lockMs(): number | undefined {
+    return this.#lockMs
+  }
+
   /** Keeps an acknowledgement for the next request. */
   add({ topic, topicId, partition }: SharePartition, acknowledgement: Acknowledgement): void {
     const key = keyOf(topicId, partition)
-    const known = this.#pending.get(key)
-    if (known === undefined) this.#pending.set(key, { topic, topicId, partition, acknowledgements: [acknowledgement] })
-    else known.acknowledgements.push(acknowledgement)
+    const pending = this.#pending.get(key) ?? { topic, topicId, partition, acknowledgements: new Map() }
+    pending.acknowledgements.set(acknowledgement.firstOffset, acknowledgement)
+    this.#pending.set(key, pending)
   }
 
   /** Acquires records of these partitions. Throws if the broker does not answer or has lost the session. */
@@ -87,14 +100,14 @@ export class ShareSession {
     })
   }
 
-  /** Sends the acknowledgements that wait. With `close`, the broker also releases all other records of this member. */
+  /** Sends the acknowledgements that wait, and awaits those under way. With `close`, the broker also releases all other records of this member. */
   async acknowledge(ending: 'close' | 'keep'): Promise<void> {
-    if (ending === 'keep' && this.#pending.size === 0) return
+    if (ending === 'keep' && this.#pending.size === 0 && !this.#isAcknowledging) return
     const sent = this.#inTurn(async pending => {
       if (this.#epoch === 0 || (ending === 'keep' && pending.length === 0)) return
       const { groupId, memberId } = this.#settings
       const shareSessionEpoch = ending === 'close' ? closeEpoch : this.#epoch
-      const body = { groupId, memberId, shareSessionEpoch, isRenewAck: false, topics: topicsOf(pending, pending) }
+      const body = { groupId, memberId, shareSessionEpoch, isRenewAck: renews(pending), topics: topicsOf(pending, pending) }
       const { responses } = await this.#send(shareAcknowledge, body, 0)
       this.#report(pending, at => {
         const answer = responses.find(it => it.topicId === at.topicId)?.partitions.find(it => it.partitionIndex === at.partition)
@@ -111,6 +124,7 @@ export class ShareSession {
       this.#pending.clear()
       const pending = this.#epoch === 0 ? [] : waiting
       if (this.#epoch === 0) this.#report(waiting, at => new KafkaClientError('SHARE_SESSION_NOT_FOUND', at))
+      this.#isAcknowledging = pending.length > 0
       try {
         return await request(pending)
       } catch (error) {
@@ -118,27 +132,28 @@ export class ShareSession {
         this.#partitions = []
         if (error instanceof KafkaClientError) this.#report(pending, () => error)
         throw error
+      } finally {
+        this.#isAcknowledging = false
       }
     })
     this.#lastRequest = result.catch(() => undefined)
     return result
   }
 
-  async #send<Req, Res extends { readonly errorCode: number; readonly errorMessage: string | null }>(
-    api: Api<Req, Res>,
-    body: Req,
-    waitMs: number,
-  ): Promise<Res> {
+  async #send<Req, Res extends SessionReply>(api: Api<Req, Res>, body: Req, waitMs: number): Promise<Res> {
     const { groupId, memberId } = this.#settings
     const options = { connectionName: memberId, timeoutMs: waitMs + this.#client.settings.requestTimeoutMs }
     const reply = await this.#client.send(api, body, { to: 'broker', nodeId: this.#brokerId }, options)
     throwOnError(reply.errorCode, { api: api.name, group: groupId }, reply.errorMessage)
     this.#epoch = (this.#epoch % (2 ** 31 - 1)) + 1
+    if (reply.acquisitionLockTimeoutMs > 0) this.#lockMs = reply.acquisitionLockTimeoutMs
     return reply
   }
 
   #fetchRequest(wanted: readonly SharePartition[], pending: readonly Pending[]): typeof shareFetch.request.zero {
-    const { groupId, memberId, waitMs, bytesMin, bytesMax, recordsMax, isStrict } = this.#settings
+    const { groupId, memberId, isStrict } = this.#settings
+    const isRenewAck = renews(pending)
+    const { waitMs, bytesMin, bytesMax, recordsMax } = isRenewAck ? fetchingNothing : this.#settings
     const stays = byKey(wanted)
     // An acknowledgement adds its partition to the session, unless the same request removes it.
     const gone = [...byKey([...this.#partitions, ...pending])].filter(([key]) => !stays.has(key)).map(([, it]) => it)
@@ -152,7 +167,7 @@ export class ShareSession {
       maxRecords: recordsMax,
       batchSize: recordsMax,
       shareAcquireMode: isStrict ? 1 : 0,
-      isRenewAck: false,
+      isRenewAck,
       topics: topicsOf([...byKey([...wanted, ...pending]).values()], pending),
       forgottenTopicsData: gone.map(({ topicId, partition }) => ({ topicId, partitions: [partition] })),
     }
@@ -164,7 +179,7 @@ export class ShareSession {
       pending.map(({ acknowledgements, topic, topicId, partition }) => ({
         topic,
         partition,
-        acknowledgements: joined(acknowledgements),
+        acknowledgements: joined([...acknowledgements.values()]),
         error: errorAt({ topic, topicId, partition }),
       })),
     )
@@ -177,11 +192,13 @@ const errorOf = ({ topic, partition }: TopicPartition, code = 0, message?: strin
 function topicsOf(partitions: readonly SharePartition[], pending: readonly Pending[]) {
   const waiting = byKey(pending)
   const batchesOf = ({ topicId, partition }: SharePartition) =>
-    joined(waiting.get(keyOf(topicId, partition))?.acknowledgements ?? []).map(({ firstOffset, lastOffset, type }) => ({
-      firstOffset,
-      lastOffset,
-      acknowledgeTypes: [acknowledgementCodes[type]],
-    }))
+    joined([...(waiting.get(keyOf(topicId, partition))?.acknowledgements.values() ?? [])]).map(
+      ({ firstOffset, lastOffset, type }) => ({
+        firstOffset,
+        lastOffset,
+        acknowledgeTypes: [acknowledgementCodes[type]],
+      }),
+    )
   // Grouped by id, since a topic that was created again has two.
   return groupByTopic(partitions.map(it => ({ ...it, topic: it.topicId }))).map(([topicId, some]) => ({
     topicId,

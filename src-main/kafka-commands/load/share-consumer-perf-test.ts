@@ -1,4 +1,4 @@
-import type { ShareConsumer } from '../../../broker-core/client/share/share-consumer.ts'
+import type { ShareReader } from '../../../broker-core/client/share/share-reader.ts'
 import { command } from '../shell/command.ts'
 import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -41,7 +41,7 @@ export const shareConsumerPerfTest = command({
       ].join(', ')
     const start = { atMs: Date.now(), count: 0, bytes: 0 }
     const members = Array.from({ length: threads }, () => join())
-    const read = (member: ShareConsumer, index: number) =>
+    const read = (member: ShareReader, index: number) =>
       meter.read(
         () => accepted(member, io.signal),
         (before, now) => `${line(before, now)} for share consumer ${index + 1}`,
@@ -58,7 +58,7 @@ export const shareConsumerPerfTest = command({
   },
 })
 
-async function accepted(member: ShareConsumer, signal: AbortSignal) {
+async function accepted(member: ShareReader, signal: AbortSignal) {
   const polled = await member.poll(100, signal)
   for (const shared of polled) for (const record of shared.records) shared.acknowledge(record, 'accept')
   return polled.flatMap(it => it.records)

@@ -1,6 +1,6 @@
 import { alterConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { SharedRecords } from '../../../broker-core/client/share/share-consumer.ts'
+import type { SharedRecords } from '../../../broker-core/client/share/share-reader.ts'
 import type { AcknowledgementResult } from '../../../broker-core/client/share/share-session.ts'
 import { command } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'

@@ -1,4 +1,4 @@
-import type { ShareConsumer, SharedRecords } from '../../../broker-core/client/share/share-consumer.ts'
+import type { ShareReader, SharedRecords } from '../../../broker-core/client/share/share-reader.ts'
 import { command, type CommandContext } from '../shell/command.ts'
 import { groupOf } from '../connection/client-properties.ts'
 import { UsageFailure } from '../shell/failure.ts'
@@ -47,7 +47,7 @@ export const consoleShareConsumer = command({
 
 const limitOf = (given: number | undefined): number => (given === undefined || given < 0 ? Number.POSITIVE_INFINITY : given)
 
-async function printAll(context: Context, consumer: ShareConsumer, print: PrintRecord): Promise<number> {
+async function printAll(context: Context, consumer: ShareReader, print: PrintRecord): Promise<number> {
   const { given, io } = context
   const recordsMax = limitOf(given['max-messages'])
   const output = new OutputBuffer(io)

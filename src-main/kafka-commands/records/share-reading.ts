@@ -1,6 +1,7 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { readConsumerProperties } from '../../../broker-core/client/properties/consumer-properties.ts'
-import { ShareConsumer, type ShareSettings } from '../../../broker-core/client/share/share-consumer.ts'
+import { refusedInShareGroups, shareSettingsOf } from '../../../broker-core/client/properties/share-properties.ts'
+import { ShareReader, type ShareSettings } from '../../../broker-core/client/share/share-reader.ts'
 import { expectShareGroups } from '../../../broker-core/client/share/share-membership.ts'
 import { consumerProperties } from '../connection/client-properties.ts'
 import type { CommandContext } from '../shell/command.ts'
@@ -8,24 +9,10 @@ import { UsageFailure } from '../shell/failure.ts'
 import type { Options } from '../shell/options.ts'
 import { connectionProperties } from '../shell/properties.ts'
 
-/** For a share group, the brokers decide these. */
-const settingsOfTheGroup = [
-  'auto.offset.reset',
-  'enable.auto.commit',
-  'group.instance.id',
-  'isolation.level',
-  'partition.assignment.strategy',
-  'interceptor.classes',
-  'session.timeout.ms',
-  'heartbeat.interval.ms',
-  'group.protocol',
-  'group.remote.assignor',
-]
-
 export interface ShareReading {
   readonly client: KafkaClient
   /** Adds a member to the group. Without `acknowledged`, acknowledgements that fail are reported as warnings. */
-  readonly join: (acknowledged?: ShareSettings['acknowledged']) => ShareConsumer
+  readonly join: (acknowledged?: ShareSettings['acknowledged']) => ShareReader
 }
 
 /** Checks the properties of a share consumer and connects. Throws if the cluster has no share groups. */
@@ -34,7 +21,7 @@ export async function connectToShare(
   { topic, groupId }: { readonly topic: string; readonly groupId: string },
   given: ReadonlyMap<string, string>,
 ): Promise<ShareReading> {
-  const refused = settingsOfTheGroup.filter(name => given.has(name))
+  const refused = Object.keys(refusedInShareGroups).filter(name => given.has(name))
   if (refused.length > 0) throw new UsageFailure(`${refused.join(', ')} cannot be set when using a share group.`)
   const mode = given.get('share.acquire.mode')?.toLowerCase() ?? 'batch_optimized'
   if (mode !== 'batch_optimized' && mode !== 'record_limit')
@@ -50,15 +37,6 @@ export async function connectToShare(
   const warn: ShareSettings['acknowledged'] = results => {
     for (const { error } of results) if (error !== undefined) io.complain(`WARNING: records will come again: ${error.message}`)
   }
-  const settings = {
-    groupId,
-    topics: [topic],
-    rackId: values['client.rack'] || null,
-    isStrict: mode === 'record_limit',
-    waitMs: values['fetch.max.wait.ms'],
-    bytesMin: values['fetch.min.bytes'],
-    bytesMax: values['fetch.max.bytes'],
-    recordsMax: values['max.poll.records'],
-  }
-  return { client, join: (acknowledged = warn) => new ShareConsumer(client, { ...settings, acknowledged }) }
+  const settings = { ...shareSettingsOf({ ...values, 'share.acquire.mode': mode }), groupId, topics: [topic] }
+  return { client, join: (acknowledged = warn) => new ShareReader(client, { ...settings, acknowledged }) }
 }

@@ -3,7 +3,7 @@ import { describeFeatures } from '../../../broker-core/client/admin/cluster.ts'
 import { alterConfigs, type ConfigChange } from '../../../broker-core/client/admin/configs.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ShareRecord } from '../../../broker-core/client/share/acquired-records.ts'
-import { ShareConsumer, type SharedRecords } from '../../../broker-core/client/share/share-consumer.ts'
+import { ShareReader, type SharedRecords } from '../../../broker-core/client/share/share-reader.ts'
 import { shareFetch } from '../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
 import { closeQuietly } from '../../base/close-quietly.ts'
 import { isUnprintable } from './shop-records.ts'
@@ -61,7 +61,7 @@ export function labelWorker(options: WorkerOptions): { leave(withinMs: number): 
   const { signal } = leaving
   const pause = (ms: number) => sleep(ms, undefined, { signal }).catch(() => undefined)
 
-  async function print(consumer: ShareConsumer, fetched: readonly SharedRecords[]): Promise<void> {
+  async function print(consumer: ShareReader, fetched: readonly SharedRecords[]): Promise<void> {
     const jobs = fetched.flatMap(some => some.records.map(record => ({ some, record, isFailing: isUnprintable(record.value) })))
     // The busier the shop, the faster its printers, so that they always have work and always keep up.
     await pause(Math.min(pollMaxMs, jobs.length * Math.min(labelMaxMs, 5_000 / options.ordersPerSecond())))
@@ -74,7 +74,7 @@ export function labelWorker(options: WorkerOptions): { leave(withinMs: number): 
 
   async function work(): Promise<void> {
     while (!signal.aborted) {
-      const consumer = new ShareConsumer(client, { groupId, topics: [topic], rackId: null, ...fetching })
+      const consumer = new ShareReader(client, { groupId, topics: [topic], rackId: null, ...fetching })
       try {
         while (!signal.aborted) await print(consumer, await consumer.poll(1_000, signal))
       } catch (error) {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
-import { ShareConsumer } from '../../../broker-core/client/share/share-consumer.ts'
+import { ShareReader } from '../../../broker-core/client/share/share-reader.ts'
 import { Canceller } from '../../../broker-core/client/canceller.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { apacheKafkaMissing, startApacheKafka } from '../../helpers/apache-kafka.ts'
@@ -36,7 +36,7 @@ it.skipIf(missing !== undefined).each([
   await call('topics.create', { connection, topic, partitions: 1 })
   const write = (count: number) =>
     Promise.all(Array.from({ length: count }, () => producer.send({ topic, key: null, value: text('v') })))
-  const member = new ShareConsumer(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
+  const member = new ShareReader(client, { groupId: group, topics: [topic], rackId: null, ...fetching })
   const said = () => saidOfGroup(bench, group)
   await expect.poll(said, calmly).toBe('The share group has no offsets yet. 1 member is connected.')
 

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { Canceller } from '../../../broker-core/client/canceller.ts'
 import { acquiredRecords } from '../../../broker-core/client/share/acquired-records.ts'
-import { ShareConsumer } from '../../../broker-core/client/share/share-consumer.ts'
+import { ShareReader } from '../../../broker-core/client/share/share-reader.ts'
 import type { AcknowledgementResult } from '../../../broker-core/client/share/share-session.ts'
 import { errorCode, type KafkaErrorName } from '../../../broker-core/kafka/model/kafka-errors.ts'
 import type { RequestOf } from '../../../broker-core/kafka/protocol/api.ts'
@@ -68,7 +68,7 @@ async function member() {
   const client = script.cluster.client()
   onTestFinished(() => client.close())
   const results: AcknowledgementResult[] = []
-  const consumer = new ShareConsumer(client, {
+  const consumer = new ShareReader(client, {
     groupId: 'g',
     topics: ['t'],
     rackId: null,
