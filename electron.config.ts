@@ -115,6 +115,8 @@ export default defineConfig({
           broker: 'src-main/programs/broker.ts',
           format: 'src-main/programs/format.ts',
           open: 'src-main/programs/open.ts',
+          proxy: 'src-main/programs/proxy.ts',
+          'proxy-thread': 'src-main/workbench/proxy/proxy-thread.ts',
           help: 'src-main/programs/help.ts',
           'kafka-commands': 'src-main/kafka-commands/main.ts',
           'broker-worker': 'src-main/local-cluster/broker-worker-start.ts',

@@ -23,6 +23,9 @@ const pingTimeoutMs = 1_000
  */
 const heapFloorMegabytes = 64
 
+/** Affects every thread that is started later, so it is called only before one that needs it. */
+export const raiseHeapFloor = (): void => setFlagsFromString(`--initial-old-space-size=${heapFloorMegabytes}`)
+
 /** The file name of the thread's entry in the build folder. */
 export const brokerThreadEntry = 'broker-worker.js'
 
@@ -39,8 +42,7 @@ export interface BrokerThreads {
 export function brokersInThreads(entryPath: string): BrokerThreads {
   const prepared = new Set<Worker>()
   const newThread = () => {
-    // Affects every thread that is started later, so it is set only when a broker is started.
-    setFlagsFromString(`--initial-old-space-size=${heapFloorMegabytes}`)
+    raiseHeapFloor()
     return new Worker(entryPath, { name: 'broker' })
   }
   return {

@@ -30,7 +30,8 @@ const [endedMax, endedRowsMax] = [30, 50_000]
 /** A row costs each broker that has it about 10 µs, and this thread as much. Many rows are asked for less often, so that neither is busy with them. */
 const [sharedPerRowMs, sharedMinMs, sharedMaxMs] = [0.3, 500, 10_000]
 
-type EndedRun = Readonly<Record<Scope, TrafficFacts>> & { readonly handle: BrokerHandle }
+type Asked = Pick<BrokerHandle, 'askTraffic' | 'recordsInFlight'>
+type EndedRun = Readonly<Record<Scope, TrafficFacts>> & { readonly handle: Asked }
 
 /** The returned `run` starts brokers like the given one, and asks each for its facts before it is ended. */
 export function hostTraffic(run: RunBroker, nowMs: () => number): { readonly run: RunBroker; readonly traffic: HostTraffic } {
@@ -41,9 +42,9 @@ export function hostTraffic(run: RunBroker, nowMs: () => number): { readonly run
   }
 }
 
-class BrokersTraffic implements HostTraffic {
+export class BrokersTraffic implements HostTraffic {
   readonly #nowMs: () => number
-  readonly #running = new Map<number, BrokerHandle>()
+  readonly #running = new Map<number, Asked>()
   readonly #shared = new Map<Scope, TrafficFacts>()
   #ended: readonly EndedRun[] = []
   /** Resolves when the brokers that are being ended have told their facts. */
@@ -51,6 +52,11 @@ class BrokersTraffic implements HostTraffic {
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs
+  }
+
+  /** For one that is there to the end, such as a port of a proxy. */
+  add(brokerId: number, asked: Asked): void {
+    if (!this.#running.has(brokerId)) this.#running.set(brokerId, asked)
   }
 
   follow(brokerId: number, handle: BrokerHandle): BrokerHandle {
@@ -124,7 +130,7 @@ function sharedForMs(facts: TrafficFacts): number {
 }
 
 /** Between two pages, the broker serves its clients. Undefined if a page does not come in time. */
-async function factsOf(handle: BrokerHandle, scope: Scope, withinMs: number): Promise<TrafficFacts | undefined> {
+async function factsOf(handle: Asked, scope: Scope, withinMs: number): Promise<TrafficFacts | undefined> {
   const count = (await answerOf<'pageCount'>(handle, { name: 'pageCount', args: [] }, withinMs)) ?? 0
   const pages: TrafficFacts[] = []
   for (let index = 0; index < count; index += 1) {
@@ -137,7 +143,7 @@ async function factsOf(handle: BrokerHandle, scope: Scope, withinMs: number): Pr
 }
 
 async function answerOf<Name extends keyof TrafficQuestions>(
-  handle: BrokerHandle,
+  handle: Asked,
   question: TrafficQuestion<Name>,
   withinMs: number,
 ): Promise<TrafficAnswer<Name> | undefined> {

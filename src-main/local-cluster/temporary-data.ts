@@ -28,6 +28,9 @@ export function temporaryData(): TemporaryData {
 
 const lockName = '.lock'
 
+/** For a program without brokers, which would lock it. The lock ends with the process. */
+export const lockTemporaryData = ({ folder }: TemporaryData) => lockFile(join(folder, lockName))
+
 /** A folder that is newer than this may belong to a cluster that has not locked it yet. */
 const youngMs = 60_000
 

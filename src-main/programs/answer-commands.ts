@@ -2,6 +2,7 @@ import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import { rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { z } from 'zod'
+import type { Faults } from '../../broker-core/traffic/faults/fault-list.ts'
 import { listenOnLoopback } from '../base/listen-on-loopback.ts'
 import { messageOf } from '../base/process-end.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
@@ -16,17 +17,33 @@ type Secrets = Pick<RunningFile, 'token' | 'proof'>
 /** Beyond these limits, a connection is closed without an answer. A group may have a name of 32 kB. */
 const [connectionsMax, questionCharactersMax, askedWithinMs] = [64, 200_000, 10_000]
 
+/** A local cluster, or a proxy. */
+interface Answering {
+  readonly faults: Faults
+  readonly folder: string
+  brokerPorts(): number[]
+  /** Yields when the ports may have changed. */
+  changes(signal: AbortSignal): AsyncIterable<unknown>
+}
+
+export const answeringCluster = (host: Pick<ClusterHost, 'shape' | 'view' | 'faults'>): Answering => ({
+  folder: host.shape.dataDirectory,
+  faults: host.faults,
+  brokerPorts: () => portsOf(host.shape),
+  changes: signal => host.view.read(signal),
+})
+
 /**
  * Answers `brokerbench doctor` and other commands on a loopback port, until it is closed. Findings name clients and
  * keys, so only those get an answer who can read `running.json` in the data directory.
  */
 export async function answerCommands(
-  host: Pick<ClusterHost, 'shape' | 'view' | 'faults'>,
+  host: Answering,
   answerOther: Answer<Exclude<RunningQuestion, { name: 'faults' }>>,
 ): Promise<{ readonly faultsUrl: string; close(): void }> {
   const answer: Answer = question => (question.name === 'faults' ? answerFaultCall(host.faults, question) : answerOther(question))
   const secrets = { token: newSecret(), proof: newSecret() }
-  const path = runningFileOf(host.shape.dataDirectory)
+  const path = runningFileOf(host.folder)
   const ended = new AbortController()
   const sockets = new Set<Socket>()
   const server = createServer(socket => {
@@ -38,13 +55,13 @@ export async function answerCommands(
   const http = await faultsOverHttp(host.faults)
   let written = ''
   const announce = (): void => {
-    const text = JSON.stringify({ port, ...secrets, brokerPorts: portsOf(host.shape), faultsUrl: http.url } satisfies RunningFile)
+    const text = JSON.stringify({ port, ...secrets, brokerPorts: host.brokerPorts(), faultsUrl: http.url } satisfies RunningFile)
     if (text !== written) writePrivately(path, text)
     written = text
   }
   announce()
   void (async () => {
-    for await (const _ of host.view.read(ended.signal)) if (!ended.signal.aborted) announce()
+    for await (const _ of host.changes(ended.signal)) if (!ended.signal.aborted) announce()
   })()
   const close = () => {
     ended.abort()

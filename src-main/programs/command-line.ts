@@ -1,5 +1,7 @@
 import { parseArgs } from 'node:util'
+import { parseBootstrap } from '../../broker-core/client/client-options.ts'
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
+import { type AddressMapping, parseAddressMapping } from '../../broker-core/kafka/env/address-mapping.ts'
 import { isHostName } from '../local-cluster/security/host-name.ts'
 import { ownCommands, type Flags, type OwnCommand } from '../setup/flags.mjs'
 
@@ -53,6 +55,38 @@ export function parseServeOptions(args: readonly string[], command: OwnCommand =
     security:
       flags.has('--secure') || values.has('--secure-name') ? { names: hostNames(values.get('--secure-name') ?? []) } : undefined,
     open: nonEmpty(values, '--open'),
+  }
+}
+
+export interface ProxyCommandOptions {
+  readonly to: string | undefined
+  /** The name of a saved connection. */
+  readonly connection: string | undefined
+  readonly configFile: string | undefined
+  readonly port: number
+  readonly mappings: readonly AddressMapping[]
+  readonly isReadOnly: boolean
+}
+
+export function parseProxyOptions(args: readonly string[]): ProxyCommandOptions {
+  const written = args.map(word => (word === '-c' ? '--connection' : word))
+  const { values, flags } = readArguments(written, ownCommands.proxy.flags)
+  const [to, connection, configFile] = ['--to', '--connection', '--command-config'].map(name => nonEmpty(values, name))
+  if ((to ?? connection ?? configFile) === undefined)
+    throw new CommandLineError('proxy needs --to HOST:PORT, or -c with a saved connection')
+  // Otherwise the sign-in of one cluster would be sent to another.
+  if (to !== undefined && connection !== undefined) throw new CommandLineError('-c names the cluster already: leave --to out')
+  if (to !== undefined) valueOf('--to', () => parseBootstrap(to))
+  const mappings = (values.get('--map') ?? []).map(text => valueOf('--map', () => parseAddressMapping(text)))
+  const port = wholeNumber(values, '--port', 0, 65_535) ?? 0
+  return { to, connection, configFile, port, mappings, isReadOnly: flags.has('--read-only') }
+}
+
+function valueOf<T>(name: string, parse: () => T): T {
+  try {
+    return parse()
+  } catch (error) {
+    throw new CommandLineError(`${name}: ${(error as Error).message}`)
   }
 }
 

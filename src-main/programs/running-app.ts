@@ -9,7 +9,7 @@ import { registryAccess } from '../local-cluster/security/registry-access.ts'
 import type { ServeOptions } from './command-line.ts'
 import type { Port, ToWindow } from '../contract/messages.ts'
 import type { AppInfo } from '../contract/views/app.ts'
-import { answerCommands } from './answer-commands.ts'
+import { answerCommands, answeringCluster } from './answer-commands.ts'
 import { type LocalFindings, localFindings } from './local-findings.ts'
 import { closeAll } from './closing.ts'
 import { newNotices } from '../base/notices.ts'
@@ -97,7 +97,8 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   const { load, loadHandlers } = workbench
   const findings = cluster && localFindings({ ...workbench, host: cluster.host })
   const listen = once(
-    async () => cluster && findings && (await answerCommands(cluster.host, findings.answer).catch(() => undefined)),
+    async () =>
+      cluster && findings && (await answerCommands(answeringCluster(cluster.host), findings.answer).catch(() => undefined)),
   )
   const close = once(async () => {
     // While the data directory is still locked, so that the file of the next program is not removed.

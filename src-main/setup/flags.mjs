@@ -37,6 +37,18 @@ export const ownCommands = {
     flags: { data, ...ofServer },
     unused: { ...ofCluster, 'no-ui': noUi, open },
   },
+  proxy: {
+    usage: 'proxy',
+    summary: 'pass clients on to another cluster through local ports, for the doctor and for faults',
+    flags: {
+      to: { value: 'HOST:PORT', help: 'the bootstrap addresses of the cluster' },
+      connection: { value: 'NAME', help: 'or -c: a saved connection, whose TLS, sign-in and tunnel the proxy uses' },
+      'command-config': { value: 'FILE', help: 'client properties with which the proxy signs in' },
+      port: { value: 'P', help: 'the first local port; the brokers get the next ones (default: any free ports)' },
+      map: { value: 'A=B', help: 'reach the advertised address A at B; can be repeated' },
+      'read-only': { help: 'refuse every request that would change the cluster' },
+    },
+  },
   broker: { usage: 'broker', summary: 'run a single broker', flags: ofNode },
   format: {
     usage: 'format',

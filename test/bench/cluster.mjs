@@ -41,6 +41,14 @@ export async function startOurs(
   return { name: 'brokerbench', startMs, bootstrap, registryUrl, workbench, processIds: [child.pid], stop }
 }
 
+/** `brokerbench proxy` in front of a cluster. It can be measured like one. */
+export async function startProxyTo(bootstrap) {
+  const args = [join(projectFolder, 'out', 'main', 'proxy.js'), '--to', bootstrap]
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
+  const line = await readyLine(child)
+  return { bootstrap: /bootstrap=(\S+)/.exec(line)[1], processIds: [child.pid], stop: () => endProcess(child.pid, 'SIGTERM') }
+}
+
 /**
  * Returns undefined and prints the reason if there is no JVM, or no script to start Kafka with. `properties` apply to every node.
  * The brokers listen on `port` (`--kafka-port N`) and the next two ports, their controllers on ports that are 100 higher.

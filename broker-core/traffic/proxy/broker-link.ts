@@ -57,6 +57,7 @@ export class BrokerLink {
   #failure: Error | undefined
   #lost: ConnectionLost | undefined
   #lastOwnId = 0
+  #isEnding = false
 
   constructor(socket: Socket, endpoint: Endpoint, budget: FrameBudget, env: LinkEnv) {
     this.endpoint = endpoint
@@ -102,7 +103,8 @@ export class BrokerLink {
   /** Closes after what was sent so far. */
   end(): void {
     this.#reader.want(true)
-    this.#socket.end()
+    this.#isEnding = true
+    if (this.#held === undefined) this.#socket.end()
     void this.closed.then(this.#env.timers.after(lingerMs, () => this.#socket.destroy()))
   }
 
@@ -124,6 +126,7 @@ export class BrokerLink {
     return () => {
       this.#held = undefined
       for (const entry of held) this.#write(entry)
+      if (this.#isEnding) this.#socket.end()
     }
   }
 

@@ -112,7 +112,7 @@ export class ClientLink {
     do this.#sendReplies()
     while (this.#beginNext())
     if (this.#state === 'open') this.#reader.want(this.#waiting.length === 0)
-    else if (this.#state === 'left' && this.#waiting.length + this.#begun.length === 0) this.#finished(undefined)
+    else if (this.#state === 'left' && this.#waiting.length === 0) this.#finished(undefined)
   }
 
   #beginNext(): boolean {

@@ -71,17 +71,13 @@ export class Upstream {
   /** A connection to this broker, and never to another one. It is signed in if the proxy does that. */
   async open(nodeId: number): Promise<BrokerLink> {
     if (nodeId === anyBroker) return await this.#openAny()
-    const known = this.#addresses.get(nodeId)
-    if (known === undefined) throw new Error(`the address of broker ${nodeId} is not known`)
+    const known = this.#addressOf(nodeId)
     try {
-      await this.check(known)
-      return await this.#link(this.#addresses.get(nodeId) ?? known)
+      return await this.#checkedLink(nodeId)
     } catch (error) {
       await this.#lookAgain().catch(() => undefined)
-      const now = this.#addresses.get(nodeId) ?? known
-      if (isSameEndpoint(now, known) && !(error instanceof OtherCluster)) throw error
-      await this.check(now)
-      return await this.#link(now)
+      if (isSameEndpoint(this.#addressOf(nodeId), known) && !(error instanceof OtherCluster)) throw error
+      return await this.#checkedLink(nodeId)
     }
   }
 
@@ -97,6 +93,21 @@ export class Upstream {
   async topics(topics: NonNullable<RequestOf<typeof metadata>['topics']>): Promise<Metadata | undefined> {
     if (this.#clusterId === undefined) return undefined
     return await this.#ask(await this.#answering(), topics)
+  }
+
+  #addressOf(nodeId: number): Endpoint {
+    const address = this.#addresses.get(nodeId)
+    if (address === undefined) throw new Error(`the address of broker ${nodeId} is not known`)
+    return address
+  }
+
+  async #checkedLink(nodeId: number): Promise<BrokerLink> {
+    const before = this.#addressOf(nodeId)
+    await this.check(before)
+    // Another broker of the cluster may have that address by now, and has then told the new one.
+    const address = this.#addressOf(nodeId)
+    if (!isSameEndpoint(address, before)) await this.check(address)
+    return await this.#link(address)
   }
 
   async #openAny(): Promise<BrokerLink> {

@@ -30,7 +30,15 @@ const noSecurity: ConnectionSecurity = {
  * Combines address, TLS and authentication from a saved connection, a properties file and single properties. The later ones take
  * precedence.
  */
-export async function settingsOf(choice: ConnectionChoice, io: CommandIo): Promise<Settings> {
+export async function settingsOf(choice: SettingsChoice, io: CommandIo): Promise<Settings> {
+  const { bootstrap, security } = await plainSettingsOf(choice, io)
+  return { bootstrap, ...securityOptions(security) }
+}
+
+type SettingsChoice = Pick<ConnectionChoice, 'bootstrap' | 'configFile' | 'saved' | 'writes' | 'properties'>
+
+/** The same as plain data, for another thread. */
+export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo) {
   const saved = choice.saved === undefined ? undefined : savedConnection(choice.saved, io)
   if (saved?.readOnly === true && choice.writes)
     throw new CommandFailure(`${saved.name} is a read-only connection: switch it in the window to change this cluster`)
@@ -41,7 +49,7 @@ export async function settingsOf(choice: ConnectionChoice, io: CommandIo): Promi
   const security: ConnectionSecurity = withLogin(given, login)
   const secrets = { ...noSecrets, ...withoutUndefined(login?.secrets), ...withoutUndefined(read?.secrets) }
   const bootstrap = choice.bootstrap ?? read?.bootstrap?.join(',') ?? saved?.bootstrap.join(',')
-  return { bootstrap, ...securityOptions(clientSecurity(security, secrets)) }
+  return { bootstrap, security: clientSecurity(security, secrets) }
 }
 
 const linesOf = (properties: ConnectionChoice['properties']): readonly string[] =>

@@ -90,7 +90,7 @@ async function folderAtAddress({ given, io, connect: newClient }: Context, known
   const folder = await folderOfBrokers(await connected())
   if (folder !== undefined && hasPort(folder)) return folder
   throw new CommandFailure(
-    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${isNot}. If it is, name its directory with --data`,
+    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${isNot}. If it is, name its directory with --data; if not, put brokerbench proxy in front of it`,
   )
 }
 

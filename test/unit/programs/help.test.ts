@@ -3,7 +3,12 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { commands } from '../../../src-main/kafka-commands/commands.ts'
-import { parseBrokerOptions, parseFormatOptions, parseServeOptions } from '../../../src-main/programs/command-line.ts'
+import {
+  parseBrokerOptions,
+  parseFormatOptions,
+  parseProxyOptions,
+  parseServeOptions,
+} from '../../../src-main/programs/command-line.ts'
 import { programRequest } from '../../../src-main/programs/desktop/program-request.ts'
 import { programHelp } from '../../../src-main/programs/program-help.ts'
 import { ownCommands, startCommand, windowCommand, type Flags } from '../../../src-main/setup/flags.mjs'
@@ -11,13 +16,20 @@ import { projectFolder } from '../../helpers/serve-process.ts'
 
 const request = (args: readonly string[]) => programRequest(args, { hasAppPath: false, isFolder: () => false })
 
-const examples: Readonly<Record<string, string>> = { N: '2', P: '1234', 'name=value': 'a=b', 'name=level': 'group.version=1' }
+const examples: Readonly<Record<string, string>> = {
+  N: '2',
+  P: '1234',
+  'name=value': 'a=b',
+  'A=B': 'a=b',
+  'name=level': 'group.version=1',
+}
 const written = (flags: Flags): string[][] =>
   Object.entries(flags).map(([name, { value }]) => [`--${name}`, ...(value === undefined ? [] : [examples[value] ?? 'other'])])
 
 const parsers: readonly [string, Flags, (args: readonly string[]) => unknown][] = [
   ['serve', ownCommands.serve.flags, parseServeOptions],
   ['open', ownCommands.open.flags, args => parseServeOptions(args, ownCommands.open)],
+  ['proxy', ownCommands.proxy.flags, args => parseProxyOptions(['--command-config', 'file', ...args])],
   ['broker', ownCommands.broker.flags, args => parseBrokerOptions(['--config', 'file', ...args])],
   ['format', ownCommands.format.flags, args => parseFormatOptions(['--config', 'file', ...args])],
   ['the window', windowCommand.flags, request],

@@ -14,6 +14,14 @@ import { allApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import { addressFields } from '../../../../broker-core/traffic/proxy/addresses.ts'
 import { freePortRun } from '../../../helpers/free-ports.ts'
 import { proxyTo, rawClient, requestBytes, scriptedBroker, scriptedScene } from '../../../helpers/proxy-scene.ts'
+import { steadyEnv } from '../../../helpers/steady-env.ts'
+
+/** Every look at its clock is a minute later, so the proxy asks the cluster anew for each connection. */
+function hurriedEnv() {
+  const env = steadyEnv()
+  let nowMs = 0
+  return { ...env, clock: { ...env.clock, monotonicMs: () => (nowMs += 60_000) } }
+}
 
 type Node = { readonly nodeId: number; readonly host: string; readonly port: number }
 const listed = (node: Node) => ({ nodeEndpoints: [{ ...node, rack: 'r' }] })
@@ -165,13 +173,13 @@ it('a broker keeps its port when it comes back at another address, and its port 
   }
   for (const it of [first, second, moved]) it.script = ({ answer }) => answer(heartbeat, {})
   advertise(second)
-  const { portOf } = await proxyTo([first])
+  const { portOf } = await proxyTo([first], {}, hurriedEnv())
   const isAnswered = async () => (await (await rawClient(portOf(2))).call(heartbeat, 0).catch(() => undefined)) !== undefined
   expect(await isAnswered()).toBe(true)
   await second.close()
   expect(await isAnswered()).toBe(false)
   advertise(moved)
-  await expect.poll(isAnswered, { interval: 100 }).toBe(true)
+  expect(await isAnswered()).toBe(true)
   expect([first, second, moved].map(it => it.asked.length)).toEqual([0, 1, 1])
 })
 
@@ -186,7 +194,7 @@ it('sends nothing of a client to another cluster that listens at an advertised a
 })
 
 it('follows a cluster that goes away, and is created again at its address', async () => {
-  const { broker, client, portOf } = await scriptedScene()
+  const { broker, client, portOf } = await scriptedScene({}, hurriedEnv())
   broker.script = ({ answer }) => answer(heartbeat, {})
   await client.call(heartbeat, 0)
   await broker.close()

@@ -14,6 +14,7 @@ import { apiVersions } from '../../../../broker-core/kafka/protocol/messages/18-
 import { allApis } from '../../../../broker-core/kafka/protocol/registry.ts'
 import { markOver } from '../../../../broker-core/traffic/faults/active-fault.ts'
 import type { Fault } from '../../../../broker-core/traffic/faults/fault.ts'
+import { lingerMs } from '../../../../broker-core/traffic/proxy/broker-link.ts'
 import { evictAfterMs } from '../../../../broker-core/traffic/proxy/frame-budget.ts'
 import { admitToProxy } from '../../../../broker-core/traffic/proxy/proxy-faults.ts'
 import { batchOf } from '../../../helpers/broker-conversation.ts'
@@ -48,6 +49,13 @@ describe('closing', () => {
     expect(broker.asked.map(({ frame }, index) => Buffer.from(frame).includes(values[index] ?? '?'))).toEqual(
       values.map(() => true),
     )
+  })
+
+  it('tells the broker at once that a client has left, also while a request waits', async () => {
+    const { broker, client } = await scriptedScene()
+    client.send(heartbeat, 0)
+    client.socket.end()
+    await expect.poll(() => broker.asked[0]?.socket.readableEnded, { timeout: lingerMs / 2 }).toBe(true)
   })
 
   it('sends the last response before the end of the broker', async () => {
@@ -96,7 +104,7 @@ it('tells TLS, HTTP and absurd sizes apart, and sends nothing of them to the clu
 })
 
 describe('the budget for large responses', () => {
-  const sizeBytes = 30_000_000
+  const sizeBytes = 20_000_000
   const assignment = new Uint8Array(sizeBytes)
 
   /** The budget has room for one response, and a client that does not read holds it. */

@@ -1,0 +1,60 @@
+import { parentPort } from 'node:worker_threads'
+import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
+import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { KafkaProxy } from '../../../broker-core/traffic/proxy/proxy.ts'
+import { answerOf } from '../../../broker-core/traffic/traffic.ts'
+import { messageOf } from '../../base/process-end.ts'
+import { securityOptions } from '../connections/sign-in/credentials.ts'
+import { routedNetwork } from '../route/client-route.ts'
+import type { FromProxyThread, ProxyQuestion, ProxyTarget, ToProxyThread } from './proxy-messages.ts'
+
+/** Entry of a proxy's thread. It runs until it is terminated, which closes its ports and connections. */
+const port = parentPort
+if (port === null) throw new Error('this file runs as a worker thread of Brokerbench')
+const send = (message: FromProxyThread) => port.postMessage(message)
+
+let proxy: KafkaProxy | undefined
+let isReadOnly = true
+
+port.on('message', ({ id, question }: ToProxyThread) => {
+  void answerTo(question).then(answer => send({ kind: 'answer', id, answer }))
+})
+
+async function answerTo(question: ProxyQuestion): Promise<unknown> {
+  switch (question.kind) {
+    case 'start':
+      return await start(question.target)
+    case 'traffic':
+      return proxy && answerOf(proxy.traffic(question.nodeId), question.question)
+    case 'topics':
+      return proxy?.topics()
+    case 'faults':
+      return proxy?.setFaults(question.all)
+    case 'read-only':
+      return (isReadOnly = question.isReadOnly)
+  }
+}
+
+/** Resolves with the reason if it cannot start. */
+async function start(target: ProxyTarget): Promise<string | undefined> {
+  isReadOnly = target.isReadOnly
+  proxy = new KafkaProxy(
+    {
+      bootstrap: target.bootstrap,
+      port: target.port,
+      ...securityOptions(target.security),
+      isReadOnly: () => isReadOnly,
+      notice: sentence => send({ kind: 'notice', sentence }),
+      listening: addresses => send({ kind: 'listening', addresses }),
+    },
+    { ...nodeEnv(), network: routedNetwork(target.route) },
+  )
+  try {
+    return void (await proxy.start())
+  } catch (error) {
+    const kind = error instanceof NetworkError ? error.kind : undefined
+    if (kind === 'address-in-use') return `port ${target.port} on 127.0.0.1 is already in use: choose another one`
+    return `cannot use ${target.bootstrap.map(endpointText).join(',')}: ${error instanceof NetworkError ? error.detail : messageOf(error)}`
+  }
+}
