@@ -14,6 +14,7 @@ import { localCalls } from './calls/local.ts'
 import { metadataCalls } from './calls/metadata.ts'
 import { recordsCalls } from './calls/records.ts'
 import { registryCalls } from './calls/registry.ts'
+import { scenariosCalls } from './calls/scenarios.ts'
 import { searchCalls } from './calls/search.ts'
 import { storageCalls } from './calls/storage.ts'
 import { timelineCalls } from './calls/timeline.ts'
@@ -41,6 +42,7 @@ export const contract = {
   ...metadataCalls,
   ...recordsCalls,
   ...registryCalls,
+  ...scenariosCalls,
   ...searchCalls,
   ...storageCalls,
   ...timelineCalls,

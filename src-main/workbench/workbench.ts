@@ -35,6 +35,7 @@ import { produceHandlers } from './handlers/produce-handlers.ts'
 import { recordHandlers } from './handlers/record-handlers.ts'
 import { registryHandlers } from './handlers/registry-handlers.ts'
 import { filePath, searchHandlers } from './handlers/search-handlers.ts'
+import { scenarioHandlers } from './handlers/scenario-handlers.ts'
 import { shopHandlers } from './handlers/shop-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
 import { traceHandlers } from './handlers/trace-handlers.ts'
@@ -200,7 +201,7 @@ function ownClusterHandlers(
     forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
   })
   const faults = faultHandlers(connection => (connection === localConnection ? cluster?.faults : undefined))
-  return { ...local, ...faults, ...wireHandlers(cluster) }
+  return { ...local, ...faults, ...scenarioHandlers(), ...wireHandlers(cluster) }
 }
 
 interface BesideParts extends Pick<SourceParts, 'connections' | 'routes' | 'clusters' | 'settings'> {

@@ -1,0 +1,18 @@
+import { z } from 'zod'
+import type { ScenarioProblem, ScenarioRunView, ShippedScenarioView } from '../views/scenarios.ts'
+import { call, noInput, stream } from './common.ts'
+
+const text = z.string().max(100_000)
+
+/** Scenarios run on the local cluster, with whatever applications are connected, one at a time. */
+export const scenariosCalls = {
+  'scenarios.list': call<readonly ShippedScenarioView[]>()(noInput),
+  /** Empty if the text is a scenario. */
+  'scenarios.check': call<readonly ScenarioProblem[]>()(z.object({ text })),
+  /** Resolves when the run has begun. Refused while another one runs, and if the local cluster does not suit it. */
+  'scenarios.run': call<null>()(z.union([z.object({ name: z.string().min(1).max(100) }), z.object({ text })])),
+  /** Resolves when the run and its faults have ended. */
+  'scenarios.stop': call<null>()(noInput),
+  /** The run, about twice a second, and after its end until the next begins. Null before the first. */
+  'scenarios.watch': stream<ScenarioRunView | null>()(noInput),
+} as const

@@ -1,0 +1,71 @@
+import type { FaultFields } from './faults.ts'
+
+export interface ShippedScenarioView {
+  /** Such as `rolling-restart`. */
+  readonly name: string
+  readonly title: string
+  /** What happens, and what it needs of the application. */
+  readonly about: string
+  /** The YAML file. */
+  readonly text: string
+}
+
+export interface ScenarioProblem {
+  /** From 1. */
+  readonly line: number
+  readonly message: string
+}
+
+/** Times count from the beginning of the time line. */
+export interface ScenarioFaultView {
+  readonly fault: FaultFields
+  readonly sentence: string
+  /** As planned, until it begins. */
+  readonly fromMs: number
+  /** As planned, until it ends. */
+  readonly untilMs: number
+  readonly state: 'planned' | 'on' | 'ended'
+  /** Null before it begins, and for a fault that is a state, such as a pause. */
+  readonly hits: number | null
+}
+
+/** Of the scenario's topics and their groups. Null is unknown: leave a gap. */
+export interface ScenarioSample {
+  readonly atMs: number
+  readonly writtenPerSecond: number | null
+  readonly readPerSecond: number | null
+  readonly lag: number | null
+}
+
+export interface ExpectationView {
+  /** Such as "Nothing acknowledged is lost". */
+  readonly title: string
+  /** `unknown` could not be judged, and never counts as met. */
+  readonly state: 'waiting' | 'met' | 'missed' | 'unknown'
+  /** One sentence. */
+  readonly evidence: string
+}
+
+export interface ScenarioRunView {
+  /** Null for a text that is not shipped. */
+  readonly name: string | null
+  readonly title: string
+  readonly phase: 'preparing' | 'running' | 'judging' | 'ended'
+  /** Null until it has ended. `unknown`: it was stopped, could not run, or could not judge everything. */
+  readonly outcome: 'met' | 'missed' | 'unknown' | null
+  /** The large sentence, and the paler one after it, which may be empty. */
+  readonly headline: { readonly first: string; readonly second: string }
+  /** When the time line began, since 1970. */
+  readonly startedAtMs: number | null
+  readonly elapsedMs: number
+  /** The length of the time line. It grows if the run takes longer than planned. */
+  readonly lengthMs: number
+  readonly faults: readonly ScenarioFaultView[]
+  /** Oldest first, at most 600. */
+  readonly samples: readonly ScenarioSample[]
+  readonly expectations: readonly ExpectationView[]
+  /** What a careful application does; may be empty. */
+  readonly careful: string
+  /** Markdown, once it has ended. */
+  readonly report: string | null
+}
