@@ -120,6 +120,7 @@ async function runOnce<Item>(
 async function tidyUp(brokers: ClusterHost): Promise<void> {
   const { length } = brokers.view.value.brokers
   brokers.setProperties({})
+  await brokers.faults.clear()
   if (length !== practiceBrokers || brokers.brokersToRestart().length > 0) return await emptyAtOnce(brokers)
   await brokers.start()
   await emptyBrokers(brokers)

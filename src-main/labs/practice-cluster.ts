@@ -22,6 +22,8 @@ const quickProperties = {
   'group.consumer.heartbeat.interval.ms': '500',
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
+  'share.coordinator.state.topic.num.partitions': '1',
+  'group.share.min.record.lock.duration.ms': '1000',
   'group.min.session.timeout.ms': '500',
   'log.cleaner.backoff.ms': '200',
   // For labs that write a lot and are left running.

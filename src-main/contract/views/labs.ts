@@ -34,7 +34,7 @@ interface ExperimentVariant {
 }
 
 /** A chapter. In the order in which they are best read. */
-export type ExperimentArea = 'logs' | 'delivery' | 'replication' | 'consumers' | 'transactions' | 'cleaning'
+export type ExperimentArea = 'logs' | 'delivery' | 'replication' | 'consumers' | 'transactions' | 'cleaning' | 'queues'
 
 /** The events of a run. The last one is the outcome. */
 export type ExperimentItem =

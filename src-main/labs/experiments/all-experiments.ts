@@ -3,7 +3,9 @@ import { cleaning } from './cleaning.ts'
 import { controller } from './controller.ts'
 import { delivery } from './delivery.ts'
 import { dyingLeader } from './dying-leader.ts'
+import { dyingWorker } from './dying-worker.ts'
 import type { RunnableExperiment } from './experiment.ts'
+import { fourWorkers } from './four-workers.ts'
 import { growingLag } from './growing-lag.ts'
 import { highWatermark } from './high-watermark.ts'
 import { idleConsumer } from './idle-consumer.ts'
@@ -13,6 +15,7 @@ import { lostAcknowledgement } from './lost-acknowledgement.ts'
 import { minInsync } from './min-insync.ts'
 import { newBroker } from './new-broker.ts'
 import { newGroup } from './new-group.ts'
+import { poisonRecord } from './poison-record.ts'
 import { raiseReplicas } from './raise-replicas.ts'
 import { retryOrder } from './retry-order.ts'
 import { sameKey } from './same-key.ts'
@@ -44,4 +47,7 @@ export const experiments: readonly RunnableExperiment[] = [
   killedCopy,
   zombie,
   cleaning,
+  fourWorkers,
+  dyingWorker,
+  poisonRecord,
 ]

@@ -12,8 +12,9 @@ export const glossary: readonly GlossaryEntry[] = [
   {
     term: 'acknowledgement',
     also: ['acknowledgements', 'acknowledged', 'acknowledges'],
-    meaning: 'The broker’s answer that a record is stored, as safely as acks asks for.',
-    basis: ['PROD-09'],
+    meaning:
+      'The broker’s answer that a record is stored, as safely as acks asks for. In a share group also a worker’s answer: it accepts, releases or rejects a record.',
+    basis: ['PROD-09', 'SH-04'],
   },
   {
     term: 'acks',
@@ -67,6 +68,18 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   { term: 'coordinator', meaning: 'The broker that looks after a group or a transaction.', basis: ['GRP-13', 'TXN-15'] },
   {
+    term: 'dead letter',
+    also: ['dead letters'],
+    meaning: 'A record that the broker writes to another topic when a share group gives a record up. Since Kafka 4.4.',
+    basis: ['SH-07', 'KIP-1191'],
+  },
+  {
+    term: 'delivery count',
+    also: ['share.delivery.count.limit'],
+    meaning: 'How often a share group has been handed a record. One that fails at the limit, 5 by default, is given up.',
+    basis: ['SH-02', 'SH-14'],
+  },
+  {
     term: 'epoch',
     also: ['epochs'],
     meaning: 'A number that grows with each new leader or producer, so that an older one can be told apart and refused.',
@@ -118,6 +131,12 @@ export const glossary: readonly GlossaryEntry[] = [
     basis: ['PROD-10', 'FF-01'],
   },
   {
+    term: 'lock',
+    also: ['locks', 'share.record.lock.duration.ms'],
+    meaning: 'Keeps a record for the worker that has got it, for 30 seconds by default. Then any worker may get it.',
+    basis: ['SH-02', 'SH-14'],
+  },
+  {
     term: 'log end offset',
     also: ['log end'],
     meaning: 'The offset that the next record of a replica will get.',
@@ -150,11 +169,24 @@ export const glossary: readonly GlossaryEntry[] = [
     meaning: 'A part of a topic: a list of records in a fixed order, kept by a leader and its followers.',
     basis: ['REPL-01', 'PROD-07'],
   },
+  { term: 'poison record', meaning: 'A record at which a program fails each time that it tries.', basis: ['KIP-932'] },
   {
     term: 'rebalance',
     also: ['rebalances'],
     meaning: 'Dividing the partitions among the members again, because some came or went.',
     basis: ['GRP-03', 'GRP-08'],
+  },
+  {
+    term: 'reject',
+    also: ['rejects', 'rejected'],
+    meaning: 'A worker’s answer that a record cannot be processed. The share group gives it up at once.',
+    basis: ['SH-04', 'SH-14'],
+  },
+  {
+    term: 'release',
+    also: ['releases', 'released'],
+    meaning: 'To give a record back to its share group, so that it is delivered again, up to the limit of deliveries.',
+    basis: ['SH-12', 'SH-14'],
   },
   { term: 'replica', also: ['replicas'], meaning: 'A copy of a partition on one broker.', basis: ['REPL-01'] },
   { term: 'replication factor', meaning: 'How many brokers have a copy of each partition.', basis: ['META-05'] },
@@ -199,6 +231,7 @@ export const glossary: readonly GlossaryEntry[] = [
     meaning: 'Records and offsets that take effect together or not at all.',
     basis: ['TXN-08', 'TXN-10'],
   },
+  { term: 'worker', also: ['workers'], meaning: 'A consumer in a share group.', basis: ['SH-01', 'KafkaShareConsumer'] },
 ]
 
 export interface GlossaryPart {

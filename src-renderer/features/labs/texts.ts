@@ -16,6 +16,7 @@ export const texts = {
     consumers: 'Reading together',
     transactions: 'Exactly once',
     cleaning: 'Old records',
+    queues: 'Queues',
   },
   noSuchLab: 'There is no lab of this name.',
   notStarted: (reason: string) => `The practice cluster did not start, so no lab can run: ${reason}`,

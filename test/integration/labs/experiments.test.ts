@@ -91,6 +91,22 @@ const expected: Readonly<Record<string, readonly Expected[]>> = {
     [1, 'nothing'],
     [2, 'nothing', 'The topic is empty'],
   ],
+  'four-workers': [
+    [0, 'four', 'and 1 of 4 consumers'],
+    [1, 'one'],
+    [2, 'some', '2 of 4 workers'],
+  ],
+  'dying-worker': [
+    [0, 'at-once', 'as delivery 2'],
+    [1, 'lock', 'as delivery 2'],
+    [2, 'lock', 'Ada got INVALID_RECORD_STATE'],
+  ],
+  // The defaults come last: the settings of the group must not outlive a run.
+  'poison-record': [
+    [1, 'letter', 'after 3 deliveries'],
+    [2, 'letter', 'after 1 delivery'],
+    [0, 'dropped', 'after 5 deliveries'],
+  ],
 }
 
 describe('experiments, on one practice cluster', () => {

@@ -24,6 +24,9 @@ const variants: Readonly<Record<string, readonly string[]>> = {
   'killed-copy': ['Transaction, read_uncommitted', 'Transaction, read_committed', 'No transaction'],
   'zombie-producer': ['The same transactional.id', 'Two transactional.ids'],
   compaction: ['cleanup.policy=compact', 'Compact, and Ada asks to be forgotten', 'cleanup.policy=delete'],
+  'four-workers': ['One order after the other', 'All in one batch', 'One batch, record_limit'],
+  'dying-worker': ['Her process crashes', 'She goes silent', 'She is only slow'],
+  'poison-record': ['Kafka’s defaults', 'A limit of 3, and dead letters', 'Ada rejects it'],
 }
 
 it('the number of each variant keeps its meaning', () => {

@@ -1,0 +1,83 @@
+import { experiment } from './experiment.ts'
+import type { Stage } from './experiment.ts'
+import { accept, allJoined, createQueue, inFlight, nextJob, orderAt, queue, startWorker, tellDelivery } from './workers.ts'
+
+const lockMs = 2_000
+const shortLock = 'share.record.lock.duration.ms is 2,000. The default is 30 seconds.'
+
+interface Settings {
+  readonly ada: 'crashes' | 'silent' | 'slow'
+}
+
+interface Handover {
+  /** From Ada's delivery to Ben's. */
+  readonly afterMs: number
+  readonly deliveryCount: number
+  readonly hasLockRunOut: boolean
+  /** The error code for Ada's late acknowledgement, if there was one. */
+  readonly refusal: string | null
+}
+
+export const dyingWorker = experiment({
+  name: 'dying-worker',
+  area: 'queues',
+  title: 'What if a worker dies with a record?',
+  question:
+    'Ada and Ben are workers of a share group. Ada gets an order, and the broker hears no more of it. Ben has nothing to do. When does he get the order?',
+  choices: { 'at-once': 'At once', lock: 'When its lock runs out', session: 'After Ada’s session timeout' },
+  actors: ['Ada', 'Broker', 'Ben'],
+  variants: [
+    {
+      title: 'Her process crashes',
+      setting: `Ada’s process ends, so her connections close. ${shortLock}`,
+      why: 'When a worker’s connection closes, the broker releases the records that it holds. Nobody has to wait for the lock.',
+      settings: { ada: 'crashes' },
+    },
+    {
+      title: 'She goes silent',
+      setting: `Ada’s connections stay open, but nothing gets through, as when her machine loses its power. ${shortLock}`,
+      why: 'The broker cannot tell a dead worker from a busy one, so it waits until the lock runs out. It does not wait for her session timeout.',
+      settings: { ada: 'silent' },
+    },
+    {
+      title: 'She is only slow',
+      setting: `Ada lives, but her work takes longer than the lock lasts. ${shortLock}`,
+      why: 'Heartbeats do not extend a lock. Both have worked on the order, and Ada’s acknowledgement was refused because the order was no longer hers. For long work, choose a longer lock, or renew it.',
+      settings: { ada: 'slow' },
+    },
+  ],
+  why: 'A record is not done until a worker accepts it. Nobody knows how far Ada had come, so the work must be safe to repeat: a share group delivers at least once.',
+  basis: ['SH-02', 'SH-04', 'SH-09', 'SH-12', 'SH-14', 'SH-17', 'KIP-932', 'KIP-1222'],
+
+  async run(stage: Stage, settings: Settings): Promise<Handover> {
+    await createQueue(stage, { 'share.record.lock.duration.ms': String(lockMs) })
+    const [ada, ben] = [startWorker(stage, 'Ada'), startWorker(stage, 'Ben')]
+    await Promise.all([allJoined(stage, 2), stage.producer({ 'linger.ms': 0 }).send({ topic: queue, value: orderAt(0) })])
+    const first = await nextJob(stage, ada)
+    const startMs = performance.now()
+    await tellDelivery(stage, ada, [first])
+    if (settings.ada === 'crashes') ada.kill()
+    if (settings.ada === 'silent') await stage.brokers.faults.add({ client: ada.name, silent: true })
+    stage.tell({ actor: 'Ada', ...fates[settings.ada] })
+
+    const second = await nextJob(stage, ben)
+    const afterMs = performance.now() - startMs
+    const hasLockRunOut = (await inFlight(stage)).workers.some(({ clientId, expired }) => clientId === ada.name && expired > 0)
+    stage.tell({ actor: 'Broker', text: hasLockRunOut ? 'Ada’s lock has run out' : 'The broker has released Ada’s order' })
+    await tellDelivery(stage, ben, [second])
+    const refusal = settings.ada === 'slow' ? await accept(stage, ada, first) : null
+    await accept(stage, ben, second)
+    return { afterMs, deliveryCount: second.deliveryCount, hasLockRunOut, refusal }
+  },
+
+  conclude({ afterMs, deliveryCount, hasLockRunOut, refusal }) {
+    const got = `Ben got the order ${(afterMs / 1000).toFixed(2)} s after Ada, as delivery ${deliveryCount}.`
+    return { choice: hasLockRunOut ? 'lock' : 'at-once', text: refusal === null ? got : `${got} Ada got ${refusal}.` }
+  },
+})
+
+const fates = {
+  crashes: { text: 'Ada crashes, and her connections close', tone: 'bad', isDown: true },
+  silent: { text: 'Ada goes silent', tone: 'bad', isDown: true },
+  slow: { text: 'Ada works, and works', tone: 'warn' },
+} as const
