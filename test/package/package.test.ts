@@ -25,10 +25,15 @@ function firstLineOf(...args: string[]): Promise<string> {
 }
 
 const typedProgram = `import { startCluster } from 'brokerbench'
-  import { Consumer, deserializers, Producer } from 'brokerbench/client'
+  import { type AcknowledgeType, Consumer, deserializers, Producer, RecordDeserializationError, ShareConsumer } from 'brokerbench/client'
   const consumer = new Consumer({ 'bootstrap.servers': 'a:1', 'value.deserializer': deserializers.integer })
   export const sum = async (): Promise<number> => (await consumer.poll()).reduce((all, { value }) => all + (value ?? 0), 0)
   export const address = async (): Promise<string> => (await startCluster()).bootstrap
+  const worker = new ShareConsumer({ 'bootstrap.servers': 'a:1', 'group.id': 'g', 'value.deserializer': deserializers.integer })
+  export const tries = async (): Promise<number[]> => (await worker.poll()).map(it => it.deliveryCount + (it.value ?? 0))
+  export const end = (error: unknown, type: AcknowledgeType) => error instanceof RecordDeserializationError && worker.acknowledge(error.record, type)
+  // @ts-expect-error -- because it is a setting of the group
+  new ShareConsumer({ 'bootstrap.servers': 'a:1', 'group.id': 'g', 'auto.offset.reset': 'earliest' })
   // @ts-expect-error -- because linger.ms is a number
   new Producer({ 'bootstrap.servers': 'a:1', 'linger.ms': true })`
 
@@ -137,10 +142,14 @@ for (const major of [20, 26])
     programsRun(project, node)
 
     it('a CommonJS script with options for V8, on the command line of Node', async () => {
-      const script = `const { Admin } = require('brokerbench/client')
+      const script = `const { Admin, ShareConsumer } = require('brokerbench/client')
         require('brokerbench').startCluster({ topics: ['orders'] }).then(async cluster => {
           const admin = new Admin({ 'bootstrap.servers': cluster.bootstrap })
-          console.log(String(await admin.listTopics()))
+          const worker = new ShareConsumer({ 'bootstrap.servers': cluster.bootstrap, 'group.id': 'packers' })
+          worker.subscribe(await admin.listTopics())
+          await worker.poll(0)
+          console.log(String(worker.subscription()))
+          await worker.close()
           await admin.close()
           await cluster.stop()
         })`

@@ -3,6 +3,7 @@ import { apiVersions } from '../../kafka/protocol/messages/18-api-versions.ts'
 import { describeQuorum as describeQuorumApi } from '../../kafka/protocol/messages/55-describe-quorum.ts'
 import { unregisterBroker as unregisterBrokerApi } from '../../kafka/protocol/messages/64-unregister-broker.ts'
 import { describeCluster as describeClusterApi } from '../../kafka/protocol/messages/60-describe-cluster.ts'
+import { unregisterController as unregisterControllerApi } from '../../kafka/protocol/messages/94-unregister-controller.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { type Outcome, outcomeOf, throwOnError } from '../client-error.ts'
 import { isOtherCluster } from '../connections/cluster-guard.ts'
@@ -58,6 +59,11 @@ const byId = <T extends { readonly nodeId: number }>(nodes: readonly T[]): reado
 /** Removes a permanently stopped broker from the cluster. BROKER_ID_NOT_REGISTERED means that this has already happened. */
 export async function unregisterBroker(client: KafkaClient, brokerId: number, options: RetryOptions = {}): Promise<Outcome> {
   const reply = await controllerCall(client, unregisterBrokerApi, { brokerId }, it => [it.errorCode], options)
+  return outcomeOf(reply.errorCode, reply.errorMessage)
+}
+
+export async function unregisterController(client: KafkaClient, controllerId: number): Promise<Outcome> {
+  const reply = await controllerCall(client, unregisterControllerApi, { controllerId }, it => [it.errorCode], {})
   return outcomeOf(reply.errorCode, reply.errorMessage)
 }
 

@@ -1,12 +1,13 @@
-import { describeCluster, unregisterBroker } from '../../../broker-core/client/admin/cluster.ts'
+import { describeCluster, unregisterBroker, unregisterController } from '../../../broker-core/client/admin/cluster.ts'
 import { command, runAction, type CommandContext } from '../shell/command.ts'
 import { row, widthOf } from '../shell/columns.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { byLetter, flag, text, whole } from '../shell/options.ts'
 import { expectDone } from '../shell/outcome.ts'
+import { brokerApiVersions } from './broker-api-versions.ts'
 
 const options = {
-  id: byLetter('i', whole('ID', 'with unregister: the broker that is gone for good')),
+  id: byLetter('i', whole('ID', 'with unregister and unregister-controller: the node that is gone for good')),
   'include-fenced-brokers': flag('with list-endpoints: brokers that are not up, too'),
   config: text('FILE', 'the same as --command-config'),
 }
@@ -14,15 +15,24 @@ const options = {
 type Context = CommandContext<typeof options>
 
 export const cluster = command({
-  summary: 'Tells the id of the cluster and the addresses of its brokers, and unregisters brokers.',
+  summary: 'Tells the id of the cluster and the addresses of its brokers, and unregisters brokers and controllers.',
   options,
   actions: {
     'cluster-id': 'print the id of the cluster',
     'list-endpoints': 'list the brokers with their addresses',
     unregister: 'make the cluster forget a broker',
+    'unregister-controller': 'make the cluster forget a controller',
+    'api-versions': 'show which requests each broker knows',
   },
   example: 'cluster-id',
-  run: context => runAction(context, { 'cluster-id': clusterId, 'list-endpoints': listEndpoints, unregister }),
+  run: context =>
+    runAction(context, {
+      'cluster-id': clusterId,
+      'list-endpoints': listEndpoints,
+      unregister: it => unregister(it, 'Broker', unregisterBroker),
+      'unregister-controller': it => unregister(it, 'Controller', unregisterController),
+      'api-versions': it => brokerApiVersions.run({ ...it, connect: () => connected(it) }),
+    }),
 })
 
 const connected = (context: Context, writes = false) => {
@@ -57,9 +67,9 @@ async function listEndpoints(context: Context): Promise<void> {
   await io.write([['ID', 'HOST', 'PORT', 'RACK', 'STATE', 'ENDPOINT_TYPE'], ...rows].map(cells => row(cells, widths)).join(''))
 }
 
-async function unregister(context: Context): Promise<void> {
+async function unregister(context: Context, role: string, request: typeof unregisterController): Promise<void> {
   const { id } = context.given
   if (id === undefined) throw new UsageFailure('argument --id/-i is required')
-  expectDone(await unregisterBroker(await connected(context, true), id))
-  await context.io.write(`Broker ${id} is no longer registered.\n`)
+  expectDone(await request(await connected(context, true), id))
+  await context.io.write(`${role} ${id} is no longer registered.\n`)
 }

@@ -1,3 +1,4 @@
+import { unregisterController } from '../../../broker-core/client/admin/cluster.ts'
 import { throwOnError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ResponseOf } from '../../../broker-core/kafka/protocol/api.ts'
@@ -18,6 +19,7 @@ const options = {
   'human-readable': flag('with --replication: times as "3 ms ago"'),
   'controller-id': byLetter('i', whole('ID', 'with remove-controller: the voter')),
   'controller-directory-id': byLetter('d', text('ID', 'with remove-controller: its directory, as describe --status shows it')),
+  unregister: flag('with remove-controller: also make the cluster forget it'),
   'dry-run': flag('only say what would be done'),
 }
 
@@ -116,7 +118,11 @@ async function removeController(context: Context): Promise<void> {
     throw new UsageFailure('remove-controller needs --controller-id and --controller-directory-id')
   const what = `KRaft controller ${voterId} with directory id ${voterDirectoryId}`
   const client = await context.connect({ writes: true })
-  if (given['dry-run']) return io.write(`DRY RUN of removing ${what}.\n`)
+  if (given['dry-run']) {
+    await io.write(`DRY RUN of removing ${what}.\n`)
+    if (given.unregister) await io.write(`DRY RUN of unregistering KRaft controller ${voterId}\n`)
+    return
+  }
   const reply = await client.send(
     removeRaftVoter,
     { clusterId: client.cluster().clusterId, voterId, voterDirectoryId },
@@ -124,6 +130,16 @@ async function removeController(context: Context): Promise<void> {
   )
   throwOnError(reply.errorCode, { api: removeRaftVoter.name }, reply.errorMessage)
   await io.write(`Removed ${what}.\n`)
+  if (given.unregister) await unregister(client, voterId, context)
+}
+
+async function unregister(client: KafkaClient, id: number, { io }: Context): Promise<void> {
+  const { error, message } = await unregisterController(client, id)
+  if (error !== 'NONE')
+    throw new CommandFailure(
+      `Failed to unregister controller ${id}: ${message} To try again: cluster unregister-controller --id ${id}`,
+    )
+  await io.write(`Unregistered KRaft controller ${id}\n`)
 }
 
 /** Makes the controller of `--command-config` a voter. It runs already, as an observer. */

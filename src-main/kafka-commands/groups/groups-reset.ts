@@ -85,15 +85,19 @@ async function plan(
   target: ResetTarget,
   io: CommandIo,
 ): Promise<readonly NewOffset[]> {
-  if (target.kind === 'file') {
-    const rows = readResetRows(decodeText(io.readFile(target.path)).text, target.path, scope.groups)
-    return await offsetsFromRows(
-      client,
-      rows.filter(it => it.group === group),
-    )
-  }
+  if (target.kind === 'file') return await offsetsInFile(client, { group, groups: scope.groups, path: target.path }, io)
   const [places, committed] = await Promise.all([scope.partitionsOf(group), committedOffsets(client, group)])
   return await plannedOffsets(client, { group, places: inOrder(places), target, committed })
+}
+
+/** The new offsets of one of the groups that the file is for. */
+export function offsetsInFile(
+  client: KafkaClient,
+  { group, groups, path }: { readonly group: string; readonly groups: readonly string[]; readonly path: string },
+  io: CommandIo,
+): Promise<readonly NewOffset[]> {
+  const rows = readResetRows(decodeText(io.readFile(path)).text, path, groups).filter(it => it.group === group)
+  return offsetsFromRows(client, rows)
 }
 
 export const inOrder = <T extends TopicPartition>(all: readonly T[]): readonly T[] =>
@@ -154,7 +158,11 @@ async function commit(client: KafkaClient, group: string, planned: readonly NewO
     expectDone(outcome, { api: 'OffsetCommit', group, topic: outcome.topic })
 }
 
-function outputOf(planned: readonly NewOffset[], { groups, namesWidth }: GroupScope, given: ResetContext['given']): string {
+export function outputOf(
+  planned: readonly NewOffset[],
+  { groups, namesWidth }: Omit<GroupScope, 'partitionsOf'>,
+  given: Pick<ResetContext['given'], 'json' | 'export'>,
+): string {
   if (given.json) return `${JSON.stringify(planned, null, 2)}\n`
   if (given.export) {
     const cells = (it: NewOffset) => [...(groups.length > 1 ? [it.group] : []), it.topic, it.partition, it.offset]

@@ -2,7 +2,7 @@ import { isoDuration } from '../../contract/text/amounts.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import { flag, text, whole } from '../shell/options.ts'
 
-/** What `consumer-groups` and `streams-groups` take with `--reset-offsets`. */
+/** What `consumer-groups` and `streams-groups` take with `--reset-offsets`. `share-groups` takes most of it. */
 export const resetOptions = {
   'to-earliest': flag('to the oldest record'),
   'to-latest': flag('to the end'),
@@ -31,27 +31,28 @@ export interface ResetOptions {
   readonly 'to-latest': boolean
   readonly 'to-current': boolean
   readonly 'to-offset': number | undefined
-  readonly 'shift-by': number | undefined
+  readonly 'shift-by'?: number | undefined
   readonly 'to-datetime': string | undefined
-  readonly 'by-duration': string | undefined
+  readonly 'by-duration'?: string | undefined
   readonly 'from-file': string | undefined
 }
 
-const readers: { readonly [Name in keyof ResetOptions]: (value: NonNullable<ResetOptions[Name]>, nowMs: number) => ResetTarget } =
-  {
-    'to-offset': offset => ({ kind: 'offset', offset }),
-    'shift-by': by => ({ kind: 'shift', by }),
-    'by-duration': (value, nowMs) => ({ kind: 'time', timestampMs: nowMs - durationMs(value) }),
-    'to-datetime': value => ({ kind: 'time', timestampMs: resetTimestampOf(value) }),
-    'to-earliest': () => ({ kind: 'earliest' }),
-    'to-latest': () => ({ kind: 'latest' }),
-    'to-current': () => ({ kind: 'current' }),
-    'from-file': path => ({ kind: 'file', path }),
-  }
+const readers: {
+  readonly [Name in keyof ResetOptions]-?: (value: NonNullable<ResetOptions[Name]>, nowMs: number) => ResetTarget
+} = {
+  'to-offset': offset => ({ kind: 'offset', offset }),
+  'shift-by': by => ({ kind: 'shift', by }),
+  'by-duration': (value, nowMs) => ({ kind: 'time', timestampMs: nowMs - durationMs(value) }),
+  'to-datetime': value => ({ kind: 'time', timestampMs: resetTimestampOf(value) }),
+  'to-earliest': () => ({ kind: 'earliest' }),
+  'to-latest': () => ({ kind: 'latest' }),
+  'to-current': () => ({ kind: 'current' }),
+  'from-file': path => ({ kind: 'file', path }),
+}
 
 /** Throws UsageFailure unless exactly one target is given. */
 export function resetTarget(options: ResetOptions, nowMs: number): ResetTarget {
-  const names = Object.keys(readers) as (keyof ResetOptions)[]
+  const names = (Object.keys(readers) as (keyof ResetOptions)[]).filter(name => name in options)
   const given = names.filter(name => options[name] !== undefined && options[name] !== false)
   const [name] = given
   if (name === undefined || given.length > 1)

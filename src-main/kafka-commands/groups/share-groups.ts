@@ -16,9 +16,11 @@ import {
   printGroups,
   table,
 } from './group-tables.ts'
-import { inOrder, offsetsTable, placesOf, plannedOffsets, groupStateOf } from './groups-reset.ts'
-import { flag, text, texts } from '../shell/options.ts'
-import { resetTimestampOf } from './reset-target.ts'
+import { groupStateOf, inOrder, offsetsInFile, outputOf, placesOf, plannedOffsets } from './groups-reset.ts'
+import { flag, texts } from '../shell/options.ts'
+import { resetOptions, resetTarget, type ResetTarget } from './reset-target.ts'
+
+const { 'shift-by': _shift, 'by-duration': _duration, ...targetOptions } = resetOptions
 
 const options = {
   ...groupOptions,
@@ -27,11 +29,9 @@ const options = {
   'delete-offsets': flag('forget the offsets of topics'),
   topic: texts('TOPIC:0,1', 'with --reset-offsets and --delete-offsets: a topic, or some of its partitions'),
   'all-topics': flag('all topics that the group has offsets of'),
-  'to-earliest': flag('to the oldest record'),
-  'to-latest': flag('to the end'),
-  'to-datetime': text('TIME', 'to the first record from then on: 2026-01-31T08:00:00.000'),
+  ...targetOptions,
+  'to-current': flag('to the start offset that the group has'),
   execute: flag('set the new offsets'),
-  'dry-run': flag('only print them'),
 }
 
 type Context = CommandContext<typeof options>
@@ -145,20 +145,23 @@ async function resetOffsets(context: Context): Promise<void> {
   const [group = ''] = given.group
   if (given.execute === given['dry-run'])
     throw new UsageFailure('Option [reset-offsets] takes the option: [execute] or [dry-run]')
-  if (given.topic.length === 0 && !given['all-topics'])
+  if (given.topic.length === 0 && !given['all-topics'] && given['from-file'] === undefined)
     throw new UsageFailure('Option [reset-offsets] takes one of these options: [all-topics], [topic]')
-  const time = given['to-datetime']
-  if ([given['to-earliest'], given['to-latest'], time !== undefined].filter(Boolean).length !== 1)
-    throw new UsageFailure('Option [reset-offsets] takes one of these options: [to-datetime], [to-earliest], [to-latest]')
-  const edge = { kind: given['to-earliest'] ? 'earliest' : 'latest' } as const
-  const target = time === undefined ? edge : ({ kind: 'time', timestampMs: resetTimestampOf(time) } as const)
+  const target = resetTarget(given, Date.now())
   const client = await connected(context, given.execute)
   if (!['Empty', 'Dead'].includes(await groupStateOf(client, group)))
     throw new CommandFailure(`Share group '${group}' is not empty.`)
-  const places = given.topic.length > 0 ? placesOf(client, given.topic) : await shareOffsets(client, group)
-  const planned = await plannedOffsets(client, { group, places: inOrder(places), target, committed: [] })
+  const planned = await plan(client, group, target, context)
   if (given.execute) await alterShareOffsets(client, group, planned)
-  await io.write(given.json ? `${JSON.stringify(planned, null, 2)}\n` : offsetsTable(planned))
+  await io.write(outputOf(planned, { groups: [group] }, given))
+}
+
+async function plan(client: KafkaClient, group: string, target: ResetTarget, { given, io }: Context) {
+  if (target.kind === 'file') return offsetsInFile(client, { group, groups: [group], path: target.path }, io)
+  const starts = given.topic.length === 0 || target.kind === 'current' ? await shareOffsets(client, group) : []
+  const committed = starts.flatMap(it => (it.startOffset < 0 ? [] : [{ ...it, offset: it.startOffset }]))
+  const places = given.topic.length > 0 ? placesOf(client, given.topic) : starts
+  return plannedOffsets(client, { group, places: inOrder(places), target, committed })
 }
 
 async function deleteOffsets(context: Context): Promise<void> {

@@ -176,6 +176,7 @@ export const streamsGroups = command({
   summary: 'Lists, describes and deletes streams groups, and resets or deletes their offsets.',
   options,
   example: '--describe --group shop --members',
+  removedOptions: { topology: 'is not here: use kafka-streams-groups.sh of Apache Kafka for it' },
   errorPrefix: 'Error: Executing streams group command failed due to ',
   async run(context) {
     const action = chosenAction(actions, context.given, '--list, --describe, --delete, --reset-offsets, or --delete-offsets.')

@@ -1,5 +1,6 @@
-import { randomBytes, randomUUID } from 'node:crypto'
+import { randomUUID } from 'node:crypto'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { type NextFraction, seededRandom } from '../../base/random.ts'
 import { producerProperties } from '../connection/client-properties.ts'
 import { command, type CommandContext } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
@@ -16,6 +17,9 @@ const options = {
   'payload-file': text('FILE', 'values to choose from by chance, a line each'),
   'payload-delimiter': text('TEXT', 'what stands between values in that file, in place of the end of a line'),
   'payload-monotonic': flag('values are numbers that count up'),
+  'key-distribution': text('KIND', 'none (no keys), range (keys in turn) or random'),
+  'record-key-range': whole('COUNT', 'with range and random: keys are the numbers below this'),
+  'random-seed': whole('NUMBER', 'for random keys and values; 0 without it, so that runs are alike'),
   throughput: whole('COUNT', 'at most so many per second; -1: as fast as possible'),
   'command-property': { ...texts('NAME=VALUE…', 'properties of a Kafka producer: acks=1 compression.type=lz4'), takesMany: true },
   'producer-props': { ...texts('NAME=VALUE…', 'the same, by its name of before Kafka 4.2'), takesMany: true },
@@ -38,7 +42,8 @@ export const producerPerfTest = command({
     const { topic, 'num-records': count, throughput } = given
     if (topic === undefined || count === undefined || throughput === undefined)
       throw new UsageFailure('arguments --topic, --num-records and --throughput are required')
-    const valueOf = values(context)
+    const random = seededRandom(given['random-seed'] ?? 0)
+    const [keyOf, valueOf] = [keys(context, random), values(context, random)]
     const file = given['command-config'] ?? given['producer.config']
     const all = new Map(commandProperties(io, file, [...given['producer-props'], ...given['command-property']]))
     const durationMs = transactionDurationMs(context, all)
@@ -62,7 +67,7 @@ export const producerPerfTest = command({
       const value = valueOf(sent)
       const startedAtMs = performance.now()
       const isSteady = sent >= warmup
-      await send({ topic, key: null, value }, error => {
+      await send({ topic, key: keyOf(sent), value }, error => {
         if (error !== undefined) return void failed++
         const tookMs = performance.now() - startedAtMs
         total.add(tookMs, value.length)
@@ -114,7 +119,21 @@ function timedTransactions(producer: KafkaProducer, durationMs: number) {
   }
 }
 
-function values({ given, io }: Context): (index: number) => Uint8Array {
+function keys({ given }: Context, random: NextFraction): (index: number) => Uint8Array | null {
+  const { 'record-key-range': range } = given
+  const kind = given['key-distribution']?.toLowerCase() ?? 'none'
+  if (!['none', 'range', 'random'].includes(kind))
+    throw new UsageFailure(`--key-distribution ${kind}: write none, range or random`)
+  if (kind === 'none' && range === undefined) return () => null
+  if (range === undefined)
+    throw new UsageFailure("--record-key-range is required when --key-distribution is 'range' or 'random'.")
+  if (range < 1) throw new UsageFailure('--record-key-range should be greater than zero.')
+  if (kind === 'none')
+    throw new UsageFailure("--key-distribution must be 'range' or 'random' when --record-key-range is specified.")
+  return index => Buffer.from(String(kind === 'range' ? index % range : Math.floor(random() * range)))
+}
+
+function values({ given, io }: Context, random: NextFraction): (index: number) => Uint8Array {
   const { 'record-size': size, 'payload-file': path, 'payload-monotonic': isCounting } = given
   if ([size !== undefined, path !== undefined, isCounting].filter(Boolean).length !== 1)
     throw new UsageFailure('one of the arguments --record-size --payload-file --payload-monotonic is required')
@@ -126,11 +145,11 @@ function values({ given, io }: Context): (index: number) => Uint8Array {
       .split(delimiter)
       .filter(it => it !== '')
     if (all.length === 0) throw new CommandFailure(`${path} holds no values`)
-    return () => Buffer.from(all[Math.floor(Math.random() * all.length)] ?? '')
+    return () => Buffer.from(all[Math.floor(random() * all.length)] ?? '')
   }
   if (size === undefined || size < 1) throw new UsageFailure('--record-size should be greater than zero')
   // Random letters, as in Kafka's tool, so that compression ratios can be compared.
-  const letters = randomBytes(size + 4_096).map(byte => 65 + (byte % 26))
+  const letters = new Uint8Array(size + 4_096).map(() => 65 + Math.floor(random() * 26))
   return index => letters.subarray(index % 4_096, (index % 4_096) + size)
 }
 

@@ -18,6 +18,7 @@ export const verifiableConsumer = command({
     'group-instance-id': text('ID', 'a static member'),
     'max-messages': whole('COUNT', 'end after so many records; -1: go on until Ctrl-C'),
     'session-timeout': whole('MS', 'when the group gives up a silent member'),
+    'close-timeout': whole('MS', 'how long it may take to commit and leave at the end; 30000 without it'),
     verbose: flag('print each record'),
     'enable-autocommit': flag('commit every 5 s instead of after each answer'),
     'reset-policy': text('POLICY', 'earliest or latest'),
@@ -66,7 +67,7 @@ export const verifiableConsumer = command({
       onPartitionsAssigned: partitions => print('partitions_assigned', { partitions }),
       onPartitionsRevoked: partitions => print('partitions_revoked', { partitions }),
     })
-    await follow(consumer, io.signal, take)
+    await follow(consumer, io.signal, take, given['close-timeout'] ?? 30_000)
     await print('offsets_committed', { success: true, offsets: committed })
     await print('shutdown_complete')
   },

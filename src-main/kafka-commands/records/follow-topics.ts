@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises'
+import { setImmediate, setTimeout } from 'node:timers/promises'
 import type { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
 import type { PolledBatches } from '../../../broker-core/client/consumer/consumer-types.ts'
 import type { Walked } from './walk-records.ts'
@@ -10,7 +10,12 @@ export type TakeRecords = (batches: PolledBatches) => Promise<Walked> | Walked
  * Reads with a consumer that has subscribed or was assigned partitions, until the signal aborts or `take` has enough. Then closes
  * it, which commits the position of each partition of a group: behind the last record that was taken.
  */
-export async function follow(consumer: KafkaConsumer, signal: AbortSignal, take: TakeRecords): Promise<void> {
+export async function follow(
+  consumer: KafkaConsumer,
+  signal: AbortSignal,
+  take: TakeRecords,
+  closeTimeoutMs?: number,
+): Promise<void> {
   const wake = () => consumer.wakeup()
   signal.addEventListener('abort', wake, { once: true })
   try {
@@ -32,6 +37,11 @@ export async function follow(consumer: KafkaConsumer, signal: AbortSignal, take:
     }
   } finally {
     signal.removeEventListener('abort', wake)
-    await consumer.close()
+    await (closeTimeoutMs === undefined ? consumer.close() : closeWithin(consumer, closeTimeoutMs))
   }
+}
+
+async function closeWithin(consumer: KafkaConsumer, timeoutMs: number): Promise<void> {
+  const isClosed = await Promise.race([consumer.close().then(() => true), setTimeout(timeoutMs, false, { ref: false })])
+  if (!isClosed) await consumer.abandon()
 }

@@ -87,7 +87,9 @@ export function storedDataOpens(project: UserProject, node: () => string): void 
 async function runExample(project: UserProject, node: string, { path }: Script, cluster: { bootstrap: string; suffix: string }) {
   const { bootstrap, suffix } = cluster
   const compiled = readFileSync(join(project.folder, `${path}.mjs`), 'utf8')
-  const code = compiled.replaceAll('localhost:9092', bootstrap).replaceAll(/'(orders|bills|billing|billing-1)'/g, `'$1${suffix}'`)
+  const code = compiled
+    .replaceAll('localhost:9092', bootstrap)
+    .replaceAll(/'(orders|bills|billing|billing-1|packers)'/g, `'$1${suffix}'`)
   // A client that an example leaves open would keep it running.
   const end = code.includes('.flush()') ? 'process.exit()' : ''
   const file = project.write(`${path}.run.mjs`, `globalThis.orders = [{ id: 'A-1' }]\n${code}\n${end}`)
