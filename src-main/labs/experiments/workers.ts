@@ -1,6 +1,6 @@
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
-import { ShareConsumer } from '../../../broker-core/client/share/share-consumer.ts'
+import { ShareReader } from '../../../broker-core/client/share/share-reader.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import type { PartitionInFlight } from '../../../broker-core/kafka/model/records-in-flight.ts'
 import type { Picture, PictureTile } from '../../contract/views/labs.ts'
@@ -49,7 +49,7 @@ export function startWorker({ bootstrap, atEnd, signal }: Stage, name: string, r
   const { env, kill } = killableEnv(nodeEnv({ logger: { write: () => undefined } }))
   atEnd(async () => kill())
   let refusal: string | null = null
-  const consumer = new ShareConsumer(createClient({ bootstrap, clientId: name }, env), {
+  const consumer = new ShareReader(createClient({ bootstrap, clientId: name }, env), {
     groupId,
     topics: [queue],
     rackId: null,
