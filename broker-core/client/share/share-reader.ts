@@ -157,7 +157,11 @@ export class ShareReader {
       }
     } catch (error) {
       this.#troubled(error)
-      for (const { topic } of partitions) this.#leaders.markStale(topic)
+      for (const { topic } of partitions) {
+        // The error of a broker that is gone names no topic, so the client would go on taking it for the leader.
+        this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic }))
+        this.#leaders.markStale(topic)
+      }
       await pause(this.#client.env.timers, retryAfterMs)
     }
     this.#fetching.delete(brokerId)
