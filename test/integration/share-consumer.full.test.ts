@@ -35,6 +35,22 @@ it('a share consumer whose leader is killed is told so, and gets again only what
   expect(seen.join(' ')).toBe('a confirmed b failed c failed b confirmed')
 }, 60_000)
 
+it('a share consumer warns of a missing topic, and waits for it', async () => {
+  await using cluster = await library.startCluster()
+  const warnings: string[] = []
+  const properties = {
+    'group.id': 'workers',
+    'allow.auto.create.topics': false,
+    logger: { warn: (it: string) => warnings.push(it) },
+  }
+  await using worker = new ShareConsumer({ ...serversOf(cluster), ...properties })
+  worker.subscribe('jobs')
+  while (warnings.length === 0) await worker.poll(100)
+  expect(warnings).toEqual(['consumer-workers: there is no topic jobs: waiting for it'])
+  await (await workerOn(cluster, 1)).close()
+  expect(await worker.poll(30_000)).toHaveLength(3)
+})
+
 it('a slow loop sends its acknowledgements before the records of its poll are used up', async () => {
   await using cluster = await library.startCluster()
   await using worker = await workerOn(cluster, 1)

@@ -222,7 +222,7 @@ export class KafkaShareConsumer<K = Uint8Array, V = Uint8Array> {
       topics,
       acknowledged: results => this.#reports.add(results),
     })
-    reader.lookForTopics(topics)
+    void reader.lookForTopics(topics)
     return { reader, topics }
   }
 

@@ -11,6 +11,8 @@ import { type FetchedShare, type SessionSettings, ShareSession } from './share-s
 
 export type ShareSettings = ShareSubscription & Omit<SessionSettings, 'memberId'>
 
+const lookAgainMs = 1_000
+
 /** Records of one partition, with the way to acknowledge them. */
 export interface SharedRecords {
   readonly records: readonly ShareRecord[]
@@ -70,16 +72,21 @@ export class ShareReader {
   }
 
   /** Asks for the topics until they exist, so that the client creates them or warns of them. The group itself waits silently. */
-  lookForTopics(names: readonly string[]): void {
-    const options = { timeoutMs: Number.POSITIVE_INFINITY, signal: this.#closing.signal }
-    const look = async (): Promise<void> => {
-      const { topics } = await this.#client.refresh(names, options)
-      for (const topic of names) {
-        const code = topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
-        if (code !== 'NONE') throw new KafkaClientError(code, { topic })
+  async lookForTopics(names: readonly string[]): Promise<void> {
+    const { signal } = this.#closing
+    try {
+      for (let missing = names; missing.length > 0; await pause(this.#client.env.timers, lookAgainMs, signal)) {
+        const { topics } = await this.#client.refresh(missing, { timeoutMs: Number.POSITIVE_INFINITY, signal })
+        const codeOf = (topic: string) => topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION'
+        const errors = missing.flatMap(topic =>
+          codeOf(topic) === 'NONE' ? [] : [new KafkaClientError(codeOf(topic), { topic })],
+        )
+        for (const error of errors) this.#troubled(error)
+        missing = missing.filter(topic => errors.some(it => it.context.topic === topic && it.retriable))
       }
+    } catch (error) {
+      this.#fail(error)
     }
-    this.#client.retry(look, options).catch((error: unknown) => this.#fail(error))
   }
 
   /** Waits for records. Empty after `timeoutMs` or when the signal aborts. Throws a permanent error once, and then tries again. */
