@@ -50,6 +50,13 @@ it('verifiable-share-consumer follows a pattern, and share-groups exports and re
   expect(await run(`${reset} --topic jobs --to-current --dry-run`)).toBe('jobs,0,1\n')
 })
 
+it('e2e-latency sends headers', async () => {
+  const headers = '--num-headers 2 --record-header-key-size 1 --record-header-size 3'
+  await run(`e2e-latency --topic heads --num-records 1 --producer-acks 1 --record-size 1 ${headers}`)
+  const printed = await run('console-consumer --topic heads --from-beginning --max-messages 1 --property print.headers=true')
+  expect(printed).toBe('K:VVV,K:VVV\tA\n')
+})
+
 it.each([
   ['cluster api-versions', 'ShareFetch(78): 1 to 2'],
   ['cluster unregister-controller --id 99', 'is not currently registered'],

@@ -171,7 +171,7 @@ export function outputOf(
   return offsetsTable(planned, namesWidth)
 }
 
-export function offsetsTable(planned: readonly NewOffset[], namesWidth?: number): string {
+function offsetsTable(planned: readonly NewOffset[], namesWidth?: number): string {
   const widths = [namesWidth ?? widthOf(planned.map(it => it.group)), namesWidth ?? widthOf(planned.map(it => it.topic)), 10]
   const head = row(['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], widths)
   return `\n${head}${planned.map(it => row([it.group, it.topic, it.partition, it.offset], widths)).join('')}`

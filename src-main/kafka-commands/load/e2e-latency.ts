@@ -13,6 +13,9 @@ const options = {
   'producer-acks': text('ACKS', '1 or all'),
   'record-size': whole('BYTES', 'of each value'),
   'record-key-size': whole('BYTES', 'of each key; no keys without it'),
+  'num-headers': whole('COUNT', 'headers in each record; none without it'),
+  'record-header-key-size': whole('BYTES', 'of the key of each header'),
+  'record-header-size': whole('BYTES', 'of the value of each header; -1: null'),
 }
 
 export const endToEndLatency = command({
@@ -27,6 +30,7 @@ export const endToEndLatency = command({
     if (acks !== '1' && acks !== 'all')
       throw new UsageFailure('Latency testing requires synchronous acknowledgement. Please use either 1 or all')
     if (count < 1) throw new UsageFailure('Value for --num-records must be a positive integer.')
+    const headers = headersOf(context)
     const client = await context.connect({ topics: [topic], writes: true })
     if (client.cluster().topics.get(topic)?.error !== 'NONE') await createMissing(context, client, topic)
     const producer = new KafkaProducer({ acks: acks === 'all' ? 'all' : 1 }, client)
@@ -37,6 +41,7 @@ export const endToEndLatency = command({
         const key = Buffer.alloc(given['record-key-size'] ?? 0, 65 + (index % 26))
         const placed = await producer.send({
           topic,
+          headers,
           key: key.length === 0 ? null : key,
           value: Buffer.alloc(size, 65 + (index % 26)),
         })
@@ -50,6 +55,15 @@ export const endToEndLatency = command({
     }
   },
 })
+
+function headersOf({ given }: CommandContext<typeof options>) {
+  const { 'num-headers': count = 0, 'record-header-key-size': keySize = 0, 'record-header-size': size = 0 } = given
+  if (count < 0) throw new UsageFailure('Value for --num-headers must be a non-negative integer.')
+  if (keySize < 0) throw new UsageFailure('Value for --record-header-key-size must be a non-negative integer.')
+  if (size < -1)
+    throw new UsageFailure('Value for --record-header-size must be a non-negative integer or -1 for null header value.')
+  return Array.from({ length: count }, () => ({ key: 'K'.repeat(keySize), value: size < 0 ? null : Buffer.alloc(size, 'V') }))
+}
 
 async function createMissing({ io }: CommandContext<typeof options>, client: KafkaClient, topic: string): Promise<void> {
   await io.write(`Topic "${topic}" does not exist. Will create topic with 1 partition(s) and replication factor = 1\n`)
