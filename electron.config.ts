@@ -112,6 +112,7 @@ export default defineConfig({
         input: {
           index: 'src-main/programs/index.ts',
           serve: 'src-main/programs/serve.ts',
+          scenario: 'src-main/programs/scenario.ts',
           broker: 'src-main/programs/broker.ts',
           format: 'src-main/programs/format.ts',
           open: 'src-main/programs/open.ts',

@@ -1,9 +1,16 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { Admin, Consumer, KafkaClientError, Producer } from '../../broker-core/client/node/index.ts'
-import type { ConsumerProperties, NewTopic, ProducerProperties, TopicDescription } from '../../broker-core/client/node/index.ts'
+import type {
+  ConsumerProperties,
+  NewTopic,
+  ProducerProperties,
+  SecurityProperties,
+  TopicDescription,
+} from '../../broker-core/client/node/index.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
+import { localSignIn } from '../local-cluster/security/secured-properties.ts'
 
-/** What a lab may use during a run. Everything created through it is closed and removed when the run ends. */
+/** What a lab or a scenario may use during a run. Everything created through it is closed and removed when the run ends. */
 export interface LabTools {
   /** The brokers, which a lab may stop, kill, add and restart. */
   readonly brokers: ClusterHost
@@ -33,7 +40,7 @@ export function openLabTools(brokers: ClusterHost, signal: AbortSignal): OpenToo
   const close = () => (closing ??= runAll(actions))
   // Pending calls of the lab then fail, so that it ends.
   signal.addEventListener('abort', () => void close(), { once: true })
-  const address = { 'bootstrap.servers': bootstrap }
+  const address = { 'bootstrap.servers': bootstrap, ...signInOf(brokers) }
   return {
     brokers,
     bootstrap,
@@ -49,6 +56,18 @@ export function openLabTools(brokers: ClusterHost, signal: AbortSignal): OpenToo
     },
     atEnd: action => void actions.push(action),
     close,
+  }
+}
+
+/** Scenarios also run on the local cluster, which may be closed to those who do not sign in. */
+function signInOf({ shape }: ClusterHost): SecurityProperties {
+  const { mechanism, username = '', password = '' } = localSignIn(shape.security) ?? {}
+  if (mechanism === undefined) return {}
+  return {
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': mechanism,
+    'sasl.username': username,
+    'sasl.password': password,
   }
 }
 

@@ -140,7 +140,7 @@ export function parseFormatOptions(args: readonly string[]): FormatOptions {
  * Returns values and flags by their names, dashes included. Not strict, because a value may begin with a dash, as every 64th
  * cluster id does. Unknown arguments and missing values are refused here.
  */
-function readArguments(args: readonly string[], known: Flags) {
+export function readArguments(args: readonly string[], known: Flags) {
   const typeOf = (name: string) => (known[name]?.value === undefined ? ('boolean' as const) : ('string' as const))
   const options = Object.fromEntries(Object.keys(known).map(name => [name, { type: typeOf(name) }]))
   const values = new Map<string, string[]>()

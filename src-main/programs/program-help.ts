@@ -6,8 +6,9 @@ const lineWidth = 116
 
 /** The output of `brokerbench --help`. In the desktop program, `open` and no command at all open the window. */
 export function programHelp(program: 'package' | 'desktop'): string {
-  const { serve, open, proxy, broker, format } = ownCommands
-  const commands = program === 'desktop' ? [serve, proxy, broker, format] : [serve, open, proxy, broker, format]
+  const { serve, open, proxy, scenario, broker, format } = ownCommands
+  const commands =
+    program === 'desktop' ? [serve, proxy, scenario, broker, format] : [serve, open, proxy, scenario, broker, format]
   return [
     ...(program === 'desktop' ? [commandHelp(windowCommand, 'brokerbench [open]')] : []),
     'usage: brokerbench <command> [options]\n',

@@ -11,7 +11,8 @@ requireNode()
 const [command, ...args] = process.argv.slice(2)
 const isOurs = Object.hasOwn(ownCommands, command)
 const isHelp = word => word === '--help' || word === '-h'
-if (isOurs && args.some(isHelp)) {
+// What follows `--` belongs to the application of a scenario.
+if (isOurs && args.slice(0, [...args, '--'].indexOf('--')).some(isHelp)) {
   process.stdout.write(commandHelp(ownCommands[command]))
   process.exit(0)
 }

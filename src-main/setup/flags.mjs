@@ -49,6 +49,19 @@ export const ownCommands = {
       'read-only': { help: 'refuse every request that would change the cluster' },
     },
   },
+  scenario: {
+    usage: 'scenario FILE -- COMMAND',
+    summary: 'run your application through the faults of a scenario, and judge it',
+    flags: {
+      list: { help: 'list the shipped scenarios, whose names can stand for FILE' },
+      print: { help: 'print the scenario, to copy and change it' },
+      check: { help: 'only look for mistakes in the scenario' },
+      report: { value: 'FILE', help: 'also write the report to this file, as Markdown' },
+      json: { help: 'print the report as JSON' },
+      restart: { help: 'start the application again when it crashes' },
+      wait: { value: 'TIME', help: 'how long the application may take to connect (default: 1m)' },
+    },
+  },
   broker: { usage: 'broker', summary: 'run a single broker', flags: ofNode },
   format: {
     usage: 'format',
@@ -107,7 +120,8 @@ export function commandHelp(command, program = 'brokerbench') {
     unused === undefined
       ? ''
       : `\nThese options of serve do not apply, since no cluster starts:\n  ${dashed(Object.keys(unused))}\n`
-  return `usage: ${program} ${usage} [options]\n\n${sentence}\n\n${flagLines(command)}${note}`
+  const line = usage.replace(/(?= -- )|$/, ' [options]')
+  return `usage: ${program} ${line}\n\n${sentence}\n\n${flagLines(command)}${note}`
 }
 
 function dashed(names) {

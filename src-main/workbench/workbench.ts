@@ -35,7 +35,7 @@ import { produceHandlers } from './handlers/produce-handlers.ts'
 import { recordHandlers } from './handlers/record-handlers.ts'
 import { registryHandlers } from './handlers/registry-handlers.ts'
 import { filePath, searchHandlers } from './handlers/search-handlers.ts'
-import { scenarioHandlers } from './handlers/scenario-handlers.ts'
+import { localFindings, scenarioHandlers } from './handlers/scenario-handlers.ts'
 import { shopHandlers } from './handlers/shop-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
 import { traceHandlers } from './handlers/trace-handlers.ts'
@@ -111,6 +111,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const workerParts = { workers: store, crashing: crashingValues(tmpdir()), sourceOf }
   const [worker, workers] = [sharedWorker(workerParts), ownWorkers(workerParts)]
   const audit = openAuditLog(join(dataDirectory, 'audit.jsonl'), reportProblem)
+  const scenarios = scenarioHandlers({ host: cluster, version: options.version, findings: () => localFindings(handlers) })
   const handlers: Handlers = {
     ...passedCalls(worker),
     ...appHandlers({
@@ -143,6 +144,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...searchHandlers({ clusters, connections, monitors, workers, pathOf, files: windowFiles(dataDirectory) }),
     ...shops.handlers,
     ...labs.handlers,
+    ...scenarios.handlers,
   }
   return {
     handlers: auditedHandlers(handlers, { log: audit, nowMs, foreignName: foreignNames(connections) }),
@@ -152,7 +154,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       throttles.stop()
       for (const part of [worker, store, folder, timelines, monitors, routes]) part.close()
       shops.close()
-      await labs.close()
+      await Promise.all([labs.close(), scenarios.close()])
       await clusters.close()
     },
   }
@@ -201,7 +203,7 @@ function ownClusterHandlers(
     forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
   })
   const faults = faultHandlers(connection => (connection === localConnection ? cluster?.faults : undefined))
-  return { ...local, ...faults, ...scenarioHandlers(), ...wireHandlers(cluster) }
+  return { ...local, ...faults, ...wireHandlers(cluster) }
 }
 
 interface BesideParts extends Pick<SourceParts, 'connections' | 'routes' | 'clusters' | 'settings'> {

@@ -4,11 +4,15 @@ import type { Dispatch } from './dispatch.ts'
 /** Lies behind the sign-in, so that a fault answers nobody who has not signed in. */
 export function faultyDispatch(dispatch: Dispatch, faults: RequestFaults | undefined, place: FaultPlace): Dispatch {
   if (faults === undefined) return dispatch
+  const handle: Dispatch['handle'] = (frame, caller) =>
+    faults.isOn || isFetch(frame)
+      ? faults.handle(frame, caller, place, given => dispatch.handle(given, caller))
+      : dispatch.handle(frame, caller)
   return {
     served: dispatch.served,
     handle: (frame, caller) =>
-      faults.isOn || isFetch(frame)
-        ? faults.handle(frame, caller, place, given => dispatch.handle(given, caller))
-        : dispatch.handle(frame, caller),
+      faults.receipts === undefined
+        ? handle(frame, caller)
+        : faults.receipts.handle(frame, caller, place.topicNames, () => handle(frame, caller)),
   }
 }

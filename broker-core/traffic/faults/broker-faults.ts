@@ -1,5 +1,6 @@
 import { DiskError } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
+import { ReceiptWriter } from '../receipts.ts'
 import { type ActiveFault, takeHit } from './active-fault.ts'
 import { CutNetwork } from './cut-network.ts'
 import { delayMsOf, type Fault } from './fault.ts'
@@ -12,6 +13,8 @@ export interface FaultOrder {
   readonly faults: readonly ActiveFault[]
   /** All ports of each broker. */
   readonly ports: ReadonlyMap<number, readonly number[]>
+  /** While a scenario runs: where to note what becomes of produced records. */
+  readonly receipts?: ArrayBufferLike | undefined
 }
 
 /** The faults of one broker. It starts on `env` and with `requests`, and knows nothing else about them. */
@@ -40,7 +43,8 @@ export class BrokerFaults {
     return this.#own
   }
 
-  set({ brokerId, faults, ports }: FaultOrder): void {
+  set({ brokerId, faults, ports, receipts }: FaultOrder): void {
+    this.requests.receipts = receipts && new ReceiptWriter(receipts, this.env)
     this.#own = faults.filter(({ fault }) => fault.broker === brokerId)
     this.requests.set(faults)
     const isCutOff = (other: number) => faults.some(({ fault }) => cuts(fault, brokerId, other) || cuts(fault, other, brokerId))

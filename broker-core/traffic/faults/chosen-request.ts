@@ -1,7 +1,9 @@
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
+import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Api } from '../../kafka/protocol/api.ts'
-import { decodeResponse, encodeRequest, encodeResponse } from '../../kafka/protocol/frames.ts'
+import { type DecodedRequest, decodeRequest, decodeResponse, encodeRequest, encodeResponse } from '../../kafka/protocol/frames.ts'
 import type { RequestHeader } from '../../kafka/protocol/headers.ts'
+import { apisByKey } from '../../kafka/protocol/registry.ts'
 import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
 import type { Body, TopicPart } from './topic-parts.ts'
 
@@ -25,6 +27,15 @@ export interface ChosenRequest {
 export class ClosedByFault extends Error {
   override readonly name = 'ClosedByFault'
   override readonly message = 'a fault has closed it'
+}
+
+export function decodedOrNot(frame: Uint8Array): DecodedRequest | undefined {
+  try {
+    return decodeRequest(frame, apisByKey)
+  } catch (error) {
+    if (error instanceof WireFormatError) return undefined
+    throw error
+  }
 }
 
 export const frameWith = ({ api, header }: ChosenRequest, body: Body): Uint8Array =>

@@ -1,14 +1,21 @@
-import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
 import type { Env } from '../../kafka/env/env.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
-import { type DecodedRequest, decodeRequest } from '../../kafka/protocol/frames.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
 import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
 import type { Peer, TopicNames } from '../exchange.ts'
+import type { ReceiptWriter } from '../receipts.ts'
 import { headerOf } from '../recording/recorded-request.ts'
 import { type ActiveFault, heldBy, takeHit } from './active-fault.ts'
 import { isChosenClient } from './chosen-clients.ts'
-import { type Answer, type ChosenRequest, ClosedByFault, type PassOn, replyWith, responseIn } from './chosen-request.ts'
+import {
+  type Answer,
+  type ChosenRequest,
+  ClosedByFault,
+  decodedOrNot,
+  type PassOn,
+  replyWith,
+  responseIn,
+} from './chosen-request.ts'
 import { failedReads } from './failed-reads.ts'
 import { delayMsOf, type Fault, kindOf, lastsMs, touchesOnlyClients } from './fault.ts'
 import { giveError } from './give-error.ts'
@@ -29,6 +36,8 @@ export const isFetch = (frame: Uint8Array): boolean => frame[1] === 1 && frame[0
 
 /** Applies faults to the requests of a broker or of a proxy. */
 export class RequestFaults {
+  /** Set while a scenario runs. */
+  receipts: ReceiptWriter | undefined
   readonly #env: Pick<Env, 'clock' | 'timers' | 'crc32c'>
   #faults: readonly ActiveFault[] = []
   /** Each promise rejects when its connection is to be closed. */
@@ -152,15 +161,6 @@ function chosenRequest(frame: Uint8Array, active: ActiveFault, place: FaultPlace
     passOn,
     isChosen: part => topic === undefined || nameOfPart(part, place.topicNames) === topic,
     takeHit: () => takeHit(active),
-  }
-}
-
-function decodedOrNot(frame: Uint8Array): DecodedRequest | undefined {
-  try {
-    return decodeRequest(frame, apisByKey)
-  } catch (error) {
-    if (error instanceof WireFormatError) return undefined
-    throw error
   }
 }
 

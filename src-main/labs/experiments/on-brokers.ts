@@ -13,21 +13,26 @@ const waitMaxMs = 60_000
 const askEveryMs = 30
 
 /** Asks repeatedly until there is an answer. If none comes in time, throws an error that names `what`. */
-export async function until<T>({ signal }: Stage, what: string, ask: () => Promise<T | undefined> | T | undefined): Promise<T> {
-  const untilMs = performance.now() + waitMaxMs
+export async function until<T>(
+  { signal }: Pick<Stage, 'signal'>,
+  what: string,
+  ask: () => Promise<T | undefined> | T | undefined,
+  limitMs = waitMaxMs,
+): Promise<T> {
+  const untilMs = performance.now() + limitMs
   for (;;) {
     signal.throwIfAborted()
     const answer = await ask()
     if (answer !== undefined) return answer
-    if (performance.now() > untilMs) throw inVain(what)
+    if (performance.now() > untilMs) throw inVain(what, limitMs)
     await pause(askEveryMs)
   }
 }
 
-const inVain = (what: string): FailureError =>
+const inVain = (what: string, limitMs: number): FailureError =>
   new FailureError({
     code: 'REFUSED',
-    message: `The run waited for ${waitMaxMs / 1000} seconds and gave up: ${what} did not come.`,
+    message: `The run waited for ${limitMs / 1000} seconds and gave up: ${what} did not come.`,
     hint: 'This machine may be busy. Run it again.',
   })
 

@@ -17,7 +17,11 @@ type Members = Pick<ClusterMembers, 'all' | 'shape'>
 
 /** The faults of the local cluster: tells its brokers, and does what they cannot do to themselves. */
 export class HostFaults {
-  readonly faults: Faults & { forRegistry(): RegistryFault }
+  readonly faults: Faults & {
+    forRegistry(): RegistryFault
+    /** The brokers note what becomes of produced records in this memory, until they get another or none. */
+    keepReceipts(memory: SharedArrayBuffer | undefined): Promise<void>
+  }
   readonly #list: FaultList
   readonly #env = nodeEnv()
   readonly #members: () => Members
@@ -27,6 +31,7 @@ export class HostFaults {
   /** Aborted when the whole cluster stops. */
   #life = new AbortController()
   #hasRegistry = false
+  #receipts: SharedArrayBuffer | undefined
 
   constructor(members: () => Members, log: Pick<HostEvents, 'add'>) {
     this.#members = members
@@ -38,7 +43,13 @@ export class HostFaults {
       end: active => this.#end(active),
     })
     this.#list.watch(changed => log.add(-1, faultEvent(changed)))
-    this.faults = Object.assign(this.#list, { forRegistry: () => this.#forRegistry() })
+    this.faults = Object.assign(this.#list, {
+      forRegistry: () => this.#forRegistry(),
+      keepReceipts: (memory: SharedArrayBuffer | undefined) => {
+        this.#receipts = memory
+        return this.#tellAll()
+      },
+    })
   }
 
   /** Starts brokers like `run`, and gives each the faults that are on. */
@@ -83,7 +94,7 @@ export class HostFaults {
   #started(brokerId: number): void {
     const active = this.#list.active()
     // All are told, since a new broker has new ports.
-    if (active.length > 0) void this.#tellAll()
+    if (active.length > 0 || this.#receipts !== undefined) void this.#tellAll()
     for (const { id, fault } of active) if (fault.kill === true && fault.broker === brokerId) void this.#list.remove(id)
   }
 
@@ -135,7 +146,8 @@ export class HostFaults {
   }
 
   #tell(brokerId: number, handle: BrokerHandle, faults: readonly ActiveFault[]): Promise<void> {
-    return atMost(toldWithinMs, handle.setFaults({ brokerId, faults, ports: portsOf(this.#members().shape) }))
+    const ports = portsOf(this.#members().shape)
+    return atMost(toldWithinMs, handle.setFaults({ brokerId, faults, ports, receipts: this.#receipts }))
   }
 }
 

@@ -3,7 +3,7 @@ import { CommandLineError, meantFlag } from '../command-line.ts'
 import { commands as clusterCommands } from '../../kafka-commands/commands.ts'
 
 /** Commands that run without a window. Each has a built entry of the same name. */
-const commands = ['serve', 'proxy', 'broker', 'format'] as const
+const commands = ['serve', 'proxy', 'scenario', 'broker', 'format'] as const
 type EntryName = (typeof commands)[number] | 'kafka-commands'
 
 export interface WindowRequest {
@@ -65,9 +65,12 @@ export function programRequest(args: readonly string[], { hasAppPath, isFolder }
   if (first !== undefined && Object.hasOwn(clusterCommands, first.text))
     return { kind: 'command', name: 'kafka-commands', args: [first.text, ...argumentsAfter(args, first.at)] }
   const name = commands.find(command => command === first?.text)
-  if (args.some(argument => ['--help', '-h'].includes(argument)) || first?.text === 'help') return { kind: 'help', of: name }
-  if (args.some(argument => ['--version', '-v'].includes(argument))) return { kind: 'version' }
-  if (first !== undefined && name !== undefined) return { kind: 'command', name, args: argumentsAfter(args, first.at) }
+  // What follows `--` belongs to the application of a scenario.
+  const own = name === 'scenario' ? args.slice(0, [...args, '--'].indexOf('--')) : args
+  if (own.some(argument => ['--help', '-h'].includes(argument)) || first?.text === 'help') return { kind: 'help', of: name }
+  if (own.some(argument => ['--version', '-v'].includes(argument))) return { kind: 'version' }
+  if (first !== undefined && name !== undefined)
+    return { kind: 'command', name, args: [...argumentsAfter(own, first.at), ...args.slice(own.length)] }
   // First, because the value of a mistyped option looks like a command.
   refuseMistakes(args)
   if (first !== undefined && first.text !== 'open')

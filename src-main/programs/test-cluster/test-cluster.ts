@@ -24,6 +24,7 @@ import type { Cluster, ClusterOptions, ResetOptions, TopicOptions } from './inde
 import { createAll, type CreatedTopic } from './create-topics.ts'
 import type { Fault as PublishedFault, FaultStatus as PublishedStatus } from './index.ts'
 import type { Baseline } from './reset-settings.ts'
+import { propertiesForTests } from './test-properties.ts'
 
 export interface TestCluster extends Omit<Cluster, typeof Symbol.asyncDispose | 'faults'> {
   readonly faults: Agreed<Required<Fault>, Required<PublishedFault>> & Agreed<FaultStatus, PublishedStatus>
@@ -31,14 +32,6 @@ export interface TestCluster extends Omit<Cluster, typeof Symbol.asyncDispose | 
 }
 
 type Agreed<Own, Published> = [Own, Published] extends [Published, Own] ? Faults : never
-
-/** Defaults for test suites: groups start without waiting for more members, and internal topics are created quickly. */
-const propertiesForTests = {
-  'group.initial.rebalance.delay.ms': '0',
-  'offsets.topic.num.partitions': '1',
-  'transaction.state.log.num.partitions': '1',
-  'share.coordinator.state.topic.num.partitions': '1',
-}
 
 /** Another program may take a port between the check that it is free and the start of the broker. */
 const attemptsMax = 5

@@ -1,19 +1,21 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
-import { refused } from '../../base/failures.ts'
-import { watched } from '../../base/watch.ts'
-import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
+import { lazyHandlers } from '../../base/calls/lazy-handlers.ts'
+import type { Finding } from '../../contract/views/findings.ts'
+import type { LocalScenarios, ScenarioParts } from '../../scenarios/local-scenarios.ts'
+import { localConnection } from '../connections/connections.ts'
 
-type ScenarioHandlers = Pick<Handlers, Extract<keyof Handlers, `scenarios.${string}`>>
+export async function localFindings(handlers: Handlers): Promise<readonly Finding[]> {
+  const context = { signal: new AbortController().signal, caller: { id: 'scenarios', onClose: () => undefined } }
+  return (await handlers['findings.all']({ connection: localConnection }, context)) as readonly Finding[]
+}
 
-export function scenarioHandlers(): ScenarioHandlers {
-  const run = watched<ScenarioRunView | null>(null)
+/** Loads the scenarios at the first call about them, since most windows never make one. */
+export function scenarioHandlers(parts: ScenarioParts): LocalScenarios {
+  let loaded: Promise<LocalScenarios> | undefined
+  const load = () => (loaded ??= import('../../scenarios/local-scenarios.ts').then(it => it.localScenarios(parts)))
+  const all = Object.entries(lazyHandlers(async () => (await load()).handlers as Handlers))
   return {
-    'scenarios.list': async () => [],
-    'scenarios.check': async () => [],
-    'scenarios.run': async () => {
-      throw refused('There are no scenarios yet.', 'Add faults one by one.')
-    },
-    'scenarios.stop': async () => null,
-    'scenarios.watch': (_input, { signal }) => run.read(signal),
+    handlers: Object.fromEntries(all.filter(([name]) => name.startsWith('scenarios.'))) as unknown as LocalScenarios['handlers'],
+    close: async () => await (await loaded)?.close(),
   }
 }

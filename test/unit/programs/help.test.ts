@@ -11,6 +11,7 @@ import {
 } from '../../../src-main/programs/command-line.ts'
 import { programRequest } from '../../../src-main/programs/desktop/program-request.ts'
 import { programHelp } from '../../../src-main/programs/program-help.ts'
+import { parseScenarioOptions } from '../../../src-main/programs/scenario-options.ts'
 import { ownCommands, startCommand, windowCommand, type Flags } from '../../../src-main/setup/flags.mjs'
 import { projectFolder } from '../../helpers/serve-process.ts'
 
@@ -20,6 +21,7 @@ const examples: Readonly<Record<string, string>> = {
   N: '2',
   P: '1234',
   'name=value': 'a=b',
+  TIME: '5s',
   'A=B': 'a=b',
   'name=level': 'group.version=1',
 }
@@ -30,6 +32,7 @@ const parsers: readonly [string, Flags, (args: readonly string[]) => unknown][] 
   ['serve', ownCommands.serve.flags, parseServeOptions],
   ['open', ownCommands.open.flags, args => parseServeOptions(args, ownCommands.open)],
   ['proxy', ownCommands.proxy.flags, args => parseProxyOptions(['--command-config', 'file', ...args])],
+  ['scenario', ownCommands.scenario.flags, args => parseScenarioOptions(['file', ...args, '--', 'app'])],
   ['broker', ownCommands.broker.flags, args => parseBrokerOptions(['--config', 'file', ...args])],
   ['format', ownCommands.format.flags, args => parseFormatOptions(['--config', 'file', ...args])],
   ['the window', windowCommand.flags, request],

@@ -1,0 +1,168 @@
+import { crc32, murmur2 } from '../kafka/base/bytes/hashes.ts'
+import { joinBytes } from '../kafka/base/bytes/join-bytes.ts'
+import type { Env } from '../kafka/env/env.ts'
+import type { RequestOf, ResponseOf } from '../kafka/protocol/api.ts'
+import { decodeResponse } from '../kafka/protocol/frames.ts'
+import { produce } from '../kafka/protocol/messages/00-produce.ts'
+import { openRecords, type RecordCursor } from '../kafka/records/record-reader.ts'
+import type { ReplyChunks } from '../kafka/wire/inbound-connection.ts'
+import { type Peer, type TopicNames, topicOf } from './exchange.ts'
+import { type Answer, decodedOrNot } from './faults/chosen-request.ts'
+
+/** What became of one record that a broker was sent. A record that is sent again has one for each time. */
+export interface Receipt {
+  /** `topicHash` of its name. */
+  readonly topic: number
+  readonly partition: number
+  /** -1 unless it was acknowledged with one. */
+  readonly offset: number
+  readonly checksum: number
+  /** When it was answered, or else when it arrived. */
+  readonly atMs: number
+  /** 0: acknowledged. Otherwise the error code that its client got, or `unanswered`. */
+  readonly code: number
+  readonly acks: number
+  /** 1 for what the scenario has written itself. */
+  readonly isFed: number
+}
+
+export const unanswered = -1_000
+export const feedingClient = 'brokerbench-scenario'
+
+const fields = ['topic', 'partition', 'offset', 'checksum', 'code', 'acks', 'isFed', 'atMs'] as const
+const [offsetAt, codeAt, timeAt] = [fields.indexOf('offset'), fields.indexOf('code'), fields.indexOf('atMs')]
+const [takenCell, acknowledgedCell, headerBytes] = [0, 1, 8]
+
+export const receiptsBytes = (receiptsMax: number): number => headerBytes + receiptsMax * fields.length * 8
+export const topicHash = (name: string): number => murmur2(Uint8Array.from(name, letter => letter.charCodeAt(0)))
+
+/** 53 bits of key and value. Clients change the rest when they send a record again, and brokers may compress a batch anew. */
+export function checksumOf({
+  bytes,
+  keyAt,
+  valueAt,
+  valueLength,
+}: Pick<RecordCursor, 'bytes' | 'keyAt' | 'valueAt' | 'valueLength'>): number {
+  const content = bytes.subarray(keyAt, valueAt + Math.max(0, valueLength))
+  return (crc32(content) >>> 0) * 2 ** 21 + (murmur2(content) >>> 11)
+}
+
+/** Receipts in memory that all brokers and their host share, so that they outlive a broker. When it is full, it only says so. */
+export class Receipts {
+  readonly #cells: Int32Array
+  readonly #rows: Float64Array
+  readonly capacity: number
+
+  constructor(memory: ArrayBufferLike) {
+    this.#cells = new Int32Array(memory, 0, 2)
+    this.#rows = new Float64Array(memory, headerBytes)
+    this.capacity = this.#rows.length / fields.length
+  }
+
+  get hasOverflowed(): boolean {
+    return Atomics.load(this.#cells, takenCell) > this.capacity
+  }
+
+  get acknowledged(): number {
+    return Atomics.load(this.#cells, acknowledgedCell)
+  }
+
+  /** Without those that a broker is just writing, which have no time yet. */
+  all(): Receipt[] {
+    const length = Math.min(Atomics.load(this.#cells, takenCell), this.capacity)
+    return Array.from({ length }, (_, row) => this.#read(row)).filter(({ atMs }) => atMs !== 0)
+  }
+
+  /** Returns its row, or -1 if there is no room. */
+  add(receipt: Receipt): number {
+    const row = Atomics.add(this.#cells, takenCell, 1)
+    if (row >= this.capacity) return -1
+    for (const [index, field] of fields.entries()) this.#rows[row * fields.length + index] = receipt[field]
+    return row
+  }
+
+  answer(row: number, code: number, offset: number, atMs: number): void {
+    this.#rows[row * fields.length + offsetAt] = offset
+    this.#rows[row * fields.length + timeAt] = atMs
+    this.#rows[row * fields.length + codeAt] = code
+    if (code === 0) Atomics.add(this.#cells, acknowledgedCell, 1)
+  }
+
+  #read(row: number): Receipt {
+    const [topic = 0, partition = 0, offset = 0, checksum = 0, code = 0, acks = 0, isFed = 0, atMs = 0] = this.#rows.subarray(
+      row * fields.length,
+      (row + 1) * fields.length,
+    )
+    return { topic, partition, offset, checksum, code, acks, isFed, atMs }
+  }
+}
+
+interface SentBatch {
+  readonly name: string
+  readonly topicId: string
+  readonly partition: number
+  readonly rows: readonly number[]
+}
+
+/** Writes the receipts of one broker. It lies outside of the faults, and so sees what the client is told. */
+export class ReceiptWriter {
+  readonly #receipts: Receipts
+  readonly #env: Pick<Env, 'clock' | 'compression'>
+
+  constructor(memory: ArrayBufferLike, env: Pick<Env, 'clock' | 'compression'>) {
+    this.#receipts = new Receipts(memory)
+    this.#env = env
+  }
+
+  /** Takes a request frame without its size, and returns what `serve` returns. */
+  handle(frame: Uint8Array, from: Pick<Peer, 'isClosed'>, names: TopicNames, serve: () => Answer): Answer {
+    const isProduce = frame[0] === 0 && frame[1] === produce.key
+    const decoded = isProduce && !this.#receipts.hasOverflowed ? decodedOrNot(frame) : undefined
+    if (decoded?.kind !== 'request') return serve()
+    const sent = this.#arrived(decoded.body as RequestOf<typeof produce>, decoded.header.clientId === feedingClient, names)
+    const answered = (reply: ReplyChunks): ReplyChunks => {
+      if (reply === undefined || from.isClosed()) return reply
+      this.#answered(sent, decodeResponse(produce, decoded.header.apiVersion, joinBytes(reply).subarray(4)).body)
+      return reply
+    }
+    const answer = serve()
+    return answer instanceof Promise ? answer.then(answered) : answered(answer)
+  }
+
+  #arrived({ topicData, acks }: RequestOf<typeof produce>, isFed: boolean, names: TopicNames): SentBatch[] {
+    const common = { offset: -1, code: unanswered, acks, isFed: Number(isFed), atMs: this.#env.clock.nowMs() }
+    return topicData.flatMap(({ name, topicId, partitionData }) => {
+      const topic = topicOf(name, topicId, names)
+      // These belong to Kafka and the schema registry.
+      if (topic === undefined || topic.startsWith('_')) return []
+      return partitionData.map(({ index: partition, records }) => {
+        const rows = this.#add(records?.chunks[0], { ...common, topic: topicHash(topic), partition })
+        return { name, topicId, partition, rows }
+      })
+    })
+  }
+
+  #add(batch: Uint8Array | undefined, common: Omit<Receipt, 'checksum'>): number[] {
+    const rows: number[] = []
+    try {
+      const records = batch && openRecords(batch, 0, this.#env.compression)
+      while (records?.next() === true && !this.#receipts.hasOverflowed)
+        rows.push(this.#receipts.add({ ...common, checksum: checksumOf(records) }))
+    } catch {
+      // The broker refuses a batch that cannot be read.
+    }
+    return rows.filter(row => row >= 0)
+  }
+
+  #answered(sent: readonly SentBatch[], { responses }: ResponseOf<typeof produce>): void {
+    const nowMs = this.#env.clock.nowMs()
+    for (const { name, topicId, partition, rows } of sent) {
+      const topic = responses.find(it => (name === '' ? it.topicId === topicId : it.name === name))
+      const result = topic?.partitionResponses.find(it => it.index === partition)
+      if (result === undefined) continue
+      const { errorCode, baseOffset } = result
+      for (const [delta, row] of rows.entries())
+        this.#receipts.answer(row, errorCode, errorCode === 0 && baseOffset >= 0 ? baseOffset + delta : -1, nowMs)
+    }
+  }
+}

@@ -1,0 +1,78 @@
+import { accessSync, constants, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { complain, messageOf } from '../base/process-end.ts'
+import { decodeText } from '../contract/text/decode-text.ts'
+import { didYouMean } from '../scenarios/fields.ts'
+import { shippedViews } from '../scenarios/local-scenarios.ts'
+import { readScenario, scenarioBytesMax } from '../scenarios/read-scenario.ts'
+import { markdownOf } from '../scenarios/report.ts'
+import { shippedScenarios } from '../scenarios/shipped.ts'
+import { parseScenarioOptions, type ScenarioOptions } from './scenario-options.ts'
+
+/** `brokerbench scenario`: runs a scenario on a temporary cluster, with the application that it starts. */
+const statuses = { met: 0, missed: 1, unknown: 2 }
+
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined)
+// Node's own status would be that of a missed expectation.
+process.on('uncaughtException', error => {
+  complain(`internal error: ${error.stack ?? error.message}`)
+  process.exit(statuses.unknown)
+})
+try {
+  process.exit(await run(parseScenarioOptions(process.argv.slice(2))))
+} catch (error) {
+  complain(messageOf(error))
+  process.exit(statuses.unknown)
+}
+
+function print(text: string): Promise<0> {
+  return new Promise(resolve => process.stdout.write(text, () => resolve(0)))
+}
+
+async function run(options: ScenarioOptions): Promise<number> {
+  const { action, file, reportFile } = options
+  if (action === 'list')
+    return await print(
+      shippedViews()
+        .map(it => `${it.name.padEnd(24)}${it.title}\n`)
+        .join(''),
+    )
+  const { name, text } = textOf(file)
+  if (action === 'print') return await print(text)
+  const { scenario, problems } = readScenario(text, basename(file))
+  for (const { line, message } of problems) complain(`${file}:${line}: ${message}`)
+  if (scenario === undefined) return statuses.unknown
+  if (action === 'check') return await print(`"${scenario.title}" has no mistake.\n`)
+  if (reportFile !== undefined) checkWritable(reportFile)
+  const { runWithApplication } = await import('./scenario-cluster.ts')
+  const report = await runWithApplication(import.meta.dirname, { name, scenario }, options)
+  await print(options.isJson ? `${JSON.stringify(report)}\n` : markdownOf(report))
+  if (reportFile !== undefined) writeFileSync(reportFile, markdownOf(report))
+  return statuses[report.outcome ?? 'unknown']
+}
+
+/** A file comes before a shipped scenario of the same name. */
+function textOf(file: string): { readonly name: string | null; readonly text: string } {
+  const stats = statSync(file, { throwIfNoEntry: false })
+  if (stats === undefined || stats.isDirectory()) {
+    const text = shippedScenarios.get(file)
+    if (text !== undefined) return { name: file, text }
+    throw new Error(`${file} is neither a file nor a scenario of --list.${didYouMean(file, [...shippedScenarios.keys()])}`)
+  }
+  try {
+    if (stats.size > scenarioBytesMax) throw new Error('it is too large for a scenario')
+    return { name: null, text: decodeText(readFileSync(file)).text }
+  } catch (error) {
+    throw new Error(`${file}: ${messageOf(error)}`, { cause: error })
+  }
+}
+
+/** Now, and not when the run is over. */
+function checkWritable(file: string): void {
+  try {
+    if (existsSync(file) && statSync(file).isDirectory()) throw new Error('it is a folder')
+    accessSync(existsSync(file) ? file : dirname(file), constants.W_OK)
+  } catch (error) {
+    throw new Error(`the report cannot be written to ${file}: ${messageOf(error)}`, { cause: error })
+  }
+}

@@ -1,0 +1,101 @@
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { setTimeout as pause } from 'node:timers/promises'
+
+const hasGroups = process.platform !== 'win32'
+const [endWithinMs, restartAfterMs] = [2_000, 1_000]
+
+/**
+ * A program that is killed cannot clean up, so a shell does: its input ends with this process, and its last line is the process
+ * group of the application. It is no Node, because the desktop program cannot run as one.
+ */
+const guardScript = `while read -r line; do group=$line; done
+[ -n "$group" ] && kill -s KILL -- "-$group"
+rm -rf -- "$1"`
+
+export interface Guard {
+  watch(group: number | undefined): void
+}
+
+/** Removes the folder and ends the watched group when this process has ended, however that happens. Not on Windows. */
+export function startGuard(folder: string): Guard {
+  if (!hasGroups) return { watch: () => undefined }
+  const shell = spawn('/bin/sh', ['-c', guardScript, 'brokerbench-guard', folder], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  })
+  for (const part of [shell, shell.stdin]) part.on('error', () => undefined)
+  shell.unref()
+  return { watch: group => void shell.stdin.write(`${group ?? ''}\n`) }
+}
+
+interface ApplicationOptions {
+  readonly command: readonly string[]
+  readonly variables: Readonly<Record<string, string>>
+  readonly guard: Guard
+  /** It has ended by itself, such as "with status 1". Returns whether to start it again. */
+  onEnd(how: string, hasCrashed: boolean): boolean
+  onFailure(reason: string): void
+}
+
+/** The application under test, with the processes that it starts. Its output goes to stderr, because stdout has the report. */
+export class Application {
+  readonly #options: ApplicationOptions
+  #child: ChildProcess | undefined
+  #restart: NodeJS.Timeout | undefined
+  #isEnding = false
+
+  constructor(options: ApplicationOptions) {
+    this.#options = options
+    this.#start()
+  }
+
+  /** Asks all of its processes to end, and kills those that have not soon after. */
+  async end(): Promise<void> {
+    this.#isEnding = true
+    clearTimeout(this.#restart)
+    const untilMs = performance.now() + endWithinMs
+    for (let isAlive = this.#signal('SIGTERM'); isAlive && performance.now() < untilMs; isAlive = this.#signal(0)) await pause(20)
+    this.#kill()
+  }
+
+  #start(): void {
+    const { command, variables, guard, onEnd, onFailure } = this.#options
+    const [program = '', ...args] = command
+    const child = spawn(program, args, { env: { ...process.env, ...variables }, detached: hasGroups, stdio: ['ignore', 2, 2] })
+    this.#child = child
+    guard.watch(child.pid)
+    child.on('error', ({ code }: NodeJS.ErrnoException) =>
+      onFailure(`the application could not be started: ${code === 'ENOENT' ? 'there is no such program' : code}`),
+    )
+    child.on('exit', (status, signal) => {
+      if (this.#isEnding) return
+      // A script may have left the application running in the background.
+      if (status === 0 && hasGroups && this.#signal(0)) return
+      this.#kill()
+      if (onEnd(signal === null ? `with status ${status}` : `by ${signal}`, status !== 0))
+        this.#restart = setTimeout(() => this.#start(), restartAfterMs)
+    })
+  }
+
+  /** Forgets the group, whose number may be given to another. */
+  #kill(): void {
+    this.#signal('SIGKILL')
+    this.#child = undefined
+    this.#options.guard.watch(undefined)
+  }
+
+  /** False if no process is left. */
+  #signal(signal: NodeJS.Signals | 0): boolean {
+    const { pid, exitCode } = this.#child ?? {}
+    if (pid === undefined) return false
+    if (!hasGroups) {
+      if (exitCode === null) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
+      return false
+    }
+    try {
+      return process.kill(-pid, signal)
+    } catch {
+      return false
+    }
+  }
+}

@@ -1,0 +1,180 @@
+import { partitionName } from '../../broker-core/kafka/model/ids.ts'
+import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
+import { type Receipt, topicHash, unanswered } from '../../broker-core/traffic/receipts.ts'
+import { formatCount, plural } from '../contract/text/numbers.ts'
+import type { Log, LoggedRecord } from './read-logs.ts'
+import type { ExpectationOf } from './scenario.ts'
+import { type Evidence, met, missed, unknown, type Verdict } from './verdict.ts'
+
+/** Records are named by their place, since a report must not tell their content. */
+const placeOf = ({ topic, partition }: Log, offset: number): string => `${partitionName(topic, partition)} at offset ${offset}`
+const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
+const contentOf = (topic: number, checksum: number): string => `${topic} ${checksum}`
+
+/** What applications have sent, as opposed to the scenario. */
+function sentTo(topic: string | undefined, { receipts }: Evidence): Receipt[] {
+  const hash = topic === undefined ? undefined : topicHash(topic)
+  return receipts.filter(it => it.isFed === 0 && it.topic === (hash ?? it.topic))
+}
+
+/** An application that was idle, or had gone, has not been tested. */
+function untested(sent: readonly Receipt[], { troubleMs }: Evidence): Verdict | undefined {
+  if (sent.length === 0) return unknown('No application has written a record.')
+  return sent.some(it => it.atMs >= troubleMs) ? undefined : unknown('No application has written a record since the first fault.')
+}
+
+function contentsOf(logs: readonly Log[]): Set<string> {
+  const contents = new Set<string>()
+  for (const { topic, records } of logs) {
+    const hash = topicHash(topic)
+    for (const { state, checksum } of records) if (state !== 'aborted') contents.add(contentOf(hash, checksum))
+  }
+  return contents
+}
+
+/** Only retention and compaction leave gaps. */
+function withGaps(logs: readonly Log[], topics: readonly (string | undefined)[]): Verdict | undefined {
+  const isMeant = (log: Log) => topics.some(topic => log.topic === (topic ?? log.topic))
+  const log = logs.find(it => isMeant(it) && it.records.filter(({ offset }) => offset < it.end).length < it.end - it.from)
+  return log && unknown(`Records of ${log.topic} were deleted or compacted before they could be compared.`)
+}
+
+export function judgeLost(topic: string | undefined, evidence: Evidence): Verdict {
+  const sent = sentTo(topic, evidence)
+  const acknowledged = sent.filter(it => it.code === 0 && it.offset >= 0 && it.atMs <= evidence.endMs)
+  const logs = new Map(
+    evidence.logs.map(log => [
+      `${topicHash(log.topic)} ${log.partition}`,
+      { log, at: new Map(log.records.map(it => [it.offset, it])) },
+    ]),
+  )
+  const found = acknowledged.map(receipt => {
+    const { log, at } = logs.get(`${receipt.topic} ${receipt.partition}`) ?? {}
+    return { ...receipt, log, record: at?.get(receipt.offset) }
+  })
+  const lost = found.filter(({ log, record, offset, checksum }) =>
+    record ? record.checksum !== checksum : log && offset >= log.end,
+  )
+  const [first] = lost
+  if (first?.log !== undefined) {
+    const count = `${formatCount(lost.length)} of ${plural(found.length, 'acknowledged record')} ${isOrAre(lost.length)}`
+    const verdict = missed(
+      `${count} not in the log, first in ${placeOf(first.log, first.offset)} (acks=${first.acks < 0 ? 'all' : first.acks}).`,
+    )
+    // Followers may still be copying what lies behind the end.
+    return lost.some(it => it.record !== undefined) ? verdict : { ...verdict, awaited: lost.length }
+  }
+  if (found.some(it => it.record === undefined))
+    return unknown('Records were deleted or compacted before they could be compared.')
+  const given = givenUp(sent, evidence)
+  const others = given.length === 0 ? '' : `, but ${plural(given.length, 'other')} never got there, ${whyOf(given)}`
+  if (found.length === 0 && sent.length > 0) return unknown(`No record was acknowledged, ${whyOf(sent)}.`)
+  return (
+    untested(found.length === 0 ? sent : found, evidence) ??
+    met(`${formatCount(found.length)} of ${plural(found.length, 'record')} ${isOrAre(found.length)} in the log${others}.`)
+  )
+}
+
+/** The last attempt of each record that was neither acknowledged nor written. */
+function givenUp(sent: readonly Receipt[], { logs, endMs }: Evidence): Receipt[] {
+  const arrived = contentsOf(logs)
+  // What is acknowledged in a transaction may be aborted on purpose; only a failure after that counts.
+  const last = new Map(sent.toSorted((a, b) => a.atMs - b.atMs).map(it => [contentOf(it.topic, it.checksum), it]))
+  const inTime = new Set(sent.filter(it => it.atMs <= endMs).map(it => contentOf(it.topic, it.checksum)))
+  return [...last].filter(([content, it]) => it.code !== 0 && inTime.has(content) && !arrived.has(content)).map(([, it]) => it)
+}
+
+function whyOf([first]: readonly Receipt[]): string {
+  if (first?.acks === 0) return 'the first sent with acks=0'
+  return first === undefined || first.code === unanswered
+    ? 'the first left without an answer'
+    : `the first refused with ${errorName(first.code)}`
+}
+
+export function judgeDropped(topic: string | undefined, evidence: Evidence): Verdict {
+  const sent = sentTo(topic, evidence)
+  const { length } = givenUp(sent, evidence)
+  const unsure = untested(sent, evidence) ?? withGaps(evidence.logs, [topic])
+  if (unsure !== undefined) return unsure
+  if (length > 0)
+    return {
+      ...missed(`${plural(length, 'record')} never got into the log, ${whyOf(givenUp(sent, evidence))}.`),
+      awaited: length,
+    }
+  const failed = new Set(sent.filter(it => it.code !== 0).map(it => contentOf(it.topic, it.checksum))).size
+  return met(
+    failed === 0
+      ? 'Every record that reached a broker was acknowledged.'
+      : `${plural(failed, 'record')} got an error or no answer, and none of them is missing.`,
+  )
+}
+
+interface Placed {
+  readonly log: Log
+  readonly record: LoggedRecord
+}
+
+const visibleIn = (logs: readonly Log[], topic: string | undefined): Placed[] =>
+  logs
+    .filter(log => log.topic === (topic ?? log.topic))
+    .flatMap(log => log.records.filter(it => it.state === 'visible').map(record => ({ log, record })))
+
+export function judgeDuplicated(topic: string | undefined, evidence: Evidence): Verdict {
+  const sent = sentTo(topic, evidence)
+  const ofApplications = new Set(sent.map(it => contentOf(it.topic, it.checksum)))
+  const hashes = new Map(evidence.logs.map(log => [log, topicHash(log.topic)]))
+  const seen = new Set<string>()
+  const copies = visibleIn(evidence.logs, topic).filter(({ log, record }) => {
+    const content = contentOf(hashes.get(log) ?? 0, record.checksum)
+    return ofApplications.has(content) && seen.size === seen.add(content).size
+  })
+  const [first] = copies
+  if (first !== undefined)
+    return missed(
+      `${plural(copies.length, 'record')} ${copies.length === 1 ? 'is a copy' : 'are copies'} of earlier ones, first in ${placeOf(first.log, first.record.offset)}.`,
+    )
+  if (seen.size === 0 && sent.length > 0)
+    return { ...unknown('No record of an application is in the log, or committed.'), awaited: 1 }
+  return (
+    untested(sent, evidence) ??
+    withGaps(evidence.logs, [topic]) ??
+    met(`Each of ${plural(seen.size, 'record')} is in the log once.`)
+  )
+}
+
+/** The records of `some` that have no partner of the same key in `others`. Each partner counts for one record, or for `all`. */
+function unmatched(some: readonly Placed[], others: readonly Placed[], counts: 'one' | 'all'): Placed[] {
+  const left = new Map<number | null, number>()
+  for (const { record } of others) left.set(record.key, (left.get(record.key) ?? 0) + 1)
+  return some.filter(({ record: { key } }) => {
+    const partners = left.get(key) ?? 0
+    if (counts === 'one') left.set(key, partners - 1)
+    return partners <= 0
+  })
+}
+
+/** `later` was read after `evidence`, so that it has the origin of every record there. */
+export function judgeKeys({ from, to, isOnce }: ExpectationOf<'keys'>, evidence: Evidence, later: readonly Log[]): Verdict {
+  const source = visibleIn(later, from).filter(it => it.record.key !== null)
+  const due = source.filter(({ log, record }) => record.offset < (evidence.ends.get(partitionName(from, log.partition)) ?? 0))
+  if (due.length === 0) return unknown(`No record with a key was written to ${from}.`)
+  const gaps = withGaps(later, [from]) ?? withGaps(evidence.logs, [to])
+  if (gaps !== undefined) return gaps
+  const target = visibleIn(evidence.logs, to)
+  const keys = new Set(source.map(it => it.record.key))
+  const surplus = isOnce ? unmatched(target, source, 'one').filter(it => keys.has(it.record.key)) : []
+  const missing = unmatched(due, target, isOnce ? 'one' : 'all')
+  const ofAll = (some: readonly Placed[], what: string) =>
+    some
+      .slice(0, 1)
+      .map(
+        ({ log, record }) =>
+          `${formatCount(some.length)} of ${plural(due.length, 'key')} ${what}, first in ${placeOf(log, record.offset)}`,
+      )
+  const harm = [...ofAll(missing, `did not reach ${to}`), ...ofAll(surplus, 'came again')].join('; ')
+  if (harm !== '') return surplus.length > 0 ? missed(`${harm}.`) : { ...missed(`${harm}.`), awaited: missing.length }
+  return (
+    untested(sentTo(to, evidence), evidence) ??
+    met(`${formatCount(due.length)} of ${plural(due.length, 'key')} ${isOrAre(due.length)} in ${to}.`)
+  )
+}

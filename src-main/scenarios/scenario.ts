@@ -1,0 +1,62 @@
+import type { Fault } from '../../broker-core/traffic/faults/fault.ts'
+import { durationText } from '../contract/text/amounts.ts'
+import { formatCount } from '../contract/text/numbers.ts'
+
+/** A checked scenario (docs/scenarios.md). Times count from the beginning of its time line. */
+export interface Scenario {
+  readonly title: string
+  readonly about: string
+  readonly careful: string
+  readonly brokers: number
+  readonly properties: Readonly<Record<string, string>>
+  readonly topics: readonly ScenarioTopic[]
+  readonly feeds: readonly Feed[]
+  readonly faults: readonly PlannedFault[]
+  readonly expectations: readonly Expectation[]
+  readonly lengthMs: number
+  /** How long it waits after the time line for records that are missing, if none of them arrives. */
+  readonly patienceMs: number
+}
+
+export interface ScenarioTopic {
+  readonly name: string
+  readonly partitions: number
+  /** How many, or the brokers of every partition with the leader first. */
+  readonly replicas: number | readonly number[]
+  readonly configs: Readonly<Record<string, string>>
+}
+
+export type Feed = { readonly topic: string; readonly atMs: number } & (
+  | { readonly poison: string }
+  | { readonly rate: number; readonly forMs: number; readonly value: string }
+)
+
+export interface PlannedFault {
+  readonly atMs: number
+  readonly untilMs: number
+  readonly fault: Fault
+}
+
+export const harms = ['lost', 'dropped', 'duplicated'] as const
+
+/** Without a topic, it is about all of them. */
+export type Expectation =
+  | { readonly kind: (typeof harms)[number]; readonly topic: string | undefined }
+  | { readonly kind: 'keys'; readonly from: string; readonly to: string; readonly isOnce: boolean }
+  | { readonly kind: 'group'; readonly group: string; readonly under: number; readonly withinMs: number }
+  | { readonly kind: 'writable'; readonly topic: string | undefined; readonly withinMs: number }
+
+export type ExpectationOf<Kind> = Expectation & { readonly kind: Kind }
+
+export function titleOf(it: Expectation): string {
+  if (it.kind === 'keys') return `Every key of ${it.from} reaches ${it.to} ${it.isOnce ? 'once' : 'at least once'}`
+  if (it.kind === 'group') return `${it.group} is back under ${formatCount(it.under)} within ${durationText(it.withinMs)}`
+  if (it.kind === 'writable')
+    return `${it.topic === undefined ? 'All topics accept' : `${it.topic} accepts`} records again within ${durationText(it.withinMs)}`
+  const title = {
+    lost: 'Nothing acknowledged is lost',
+    dropped: 'No record is given up',
+    duplicated: 'No record is written twice',
+  }[it.kind]
+  return it.topic === undefined ? title : `${title} in ${it.topic}`
+}

@@ -1,0 +1,29 @@
+import type { Receipt } from '../../broker-core/traffic/receipts.ts'
+import type { ExpectationView } from '../contract/views/scenarios.ts'
+import type { Log, Offsets } from './read-logs.ts'
+
+/** What is known once the time line has ended. Times are since 1970. */
+export interface Evidence {
+  readonly receipts: readonly Receipt[]
+  /** Read after the receipts. */
+  readonly logs: readonly Log[]
+  /** Where the logs ended with the time line. Applications may write on, and what comes later need not have arrived anywhere. */
+  readonly ends: Offsets
+  /** When the first fault or poison record came, and when the last was over. Without any, both are the beginning. */
+  readonly troubleMs: number
+  readonly calmMs: number
+  readonly endMs: number
+  readonly nowMs: number
+  /** By group, oldest first: whenever its lag could be measured. */
+  readonly lags: ReadonlyMap<string, readonly { readonly atMs: number; readonly lag: number }[]>
+}
+
+export interface Verdict extends Omit<ExpectationView, 'title'> {
+  /** Set while waiting may change the verdict: how many records are still to come. */
+  readonly awaited?: number
+}
+
+export const met = (evidence: string): Verdict => ({ state: 'met', evidence })
+export const missed = (evidence: string): Verdict => ({ state: 'missed', evidence })
+export const unknown = (evidence: string): Verdict => ({ state: 'unknown', evidence })
+export const waiting = (evidence: string): Verdict => ({ state: 'waiting', evidence })
