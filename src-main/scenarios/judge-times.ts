@@ -11,7 +11,6 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
   const lags = evidence.lags.get(group) ?? []
   const [last, dueMs] = [lags.at(-1), calmMs + withinMs]
   if (last === undefined) return (nowMs < dueMs ? waiting : unknown)(`${group} has committed no offset.`)
-  if (!evidence.receipts.some(it => it.atMs >= evidence.troubleMs)) return unknown(`There was nothing to read for ${group}.`)
   const high = lags.findLast(it => it.lag >= under)
   const back = lags.find(it => it.atMs >= calmMs && it.atMs > (high?.atMs ?? 0))
   if (high !== undefined && high.atMs >= dueMs)
@@ -20,6 +19,8 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
     return nowMs < Math.max(dueMs, endMs) + measuredWithinMs
       ? waiting(`${group} has ${plural(last.lag, 'record')} to go.`)
       : unknown(`The lag of ${group} could not be measured in the end.`)
+  if (last.read <= (lags.findLast(it => it.atMs < evidence.troubleMs)?.read ?? 0))
+    return unknown(`${group} has read nothing since the first fault.`)
   const peak = lags.reduce((most, it) => Math.max(most, it.lag), 0)
   if (back.atMs > dueMs)
     return unknown(`${group} was back after ${durationText(back.atMs - calmMs)}, but could not be measured just before.`)

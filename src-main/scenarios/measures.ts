@@ -8,6 +8,7 @@ import type { Receipts } from '../../broker-core/traffic/receipts.ts'
 import type { ScenarioSample } from '../contract/views/scenarios.ts'
 import type { LabTools } from '../labs/lab-tools.ts'
 import { endsOf, type Offsets } from './read-logs.ts'
+import type { GroupLag } from './verdict.ts'
 
 const samplesMax = 600
 const everyMs = 500
@@ -34,7 +35,7 @@ interface Figure {
 export class Measures {
   samples: readonly ScenarioSample[] = []
   /** A run has an end, and so has each list. */
-  readonly lags = new Map<string, { readonly atMs: number; readonly lag: number }[]>()
+  readonly lags = new Map<string, GroupLag[]>()
   readonly #parts: Parts
   #lag: Figure | undefined
   #readRate: Figure | undefined
@@ -108,7 +109,8 @@ export class Measures {
     if (ends.size < partitions.length) throw new Error('a leader does not answer')
     const committed = new Map(commits.map(it => [partitionName(it.topic, it.partition), it.offset]))
     const lag = [...ends].reduce((sum, [name, end]) => sum + Math.max(0, end - (committed.get(name) ?? starts.get(name) ?? 0)), 0)
-    if (groups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag }])
+    const read = [...committed].reduce((sum, [name, offset]) => sum + Math.max(0, offset - (starts.get(name) ?? 0)), 0)
+    if (groups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag, read }])
     return lag
   }
 }

@@ -7,9 +7,7 @@ import { partitionName, type TopicPartition } from '../../broker-core/kafka/mode
 import { batchIsControl } from '../../broker-core/kafka/records/batch-header.ts'
 import { openRecords } from '../../broker-core/kafka/records/record-reader.ts'
 import { checksumOf } from '../../broker-core/traffic/receipts.ts'
-
-/** A run that writes more cannot be judged. */
-export const recordsMax = 500_000
+import { recordsMax } from './scenario.ts'
 
 export interface LoggedRecord {
   readonly offset: number

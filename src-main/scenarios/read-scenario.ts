@@ -5,11 +5,12 @@ import { checkedFault } from '../../broker-core/traffic/faults/check-fault.ts'
 import { type Fault, faultMaxMs, FaultRefused, kindOf, lastsMs } from '../../broker-core/traffic/faults/fault.ts'
 import { messageOf } from '../base/process-end.ts'
 import { topicName } from '../contract/calls/common.ts'
+import { formatCount } from '../contract/text/numbers.ts'
 import type { ScenarioProblem } from '../contract/views/scenarios.ts'
 import { brokersMax, defaultBrokers } from '../local-cluster/cluster-shape.ts'
 import { serverProperties, serverPropertiesProblem } from '../local-cluster/server-properties.ts'
 import { didYouMean, Fields, Mistake, type Path } from './fields.ts'
-import { type Expectation, type Feed, harms, type PlannedFault, type Scenario, type ScenarioTopic } from './scenario.ts'
+import { type Expectation, type Feed, harms, type PlannedFault, recordsMax, type Scenario, type ScenarioTopic } from './scenario.ts'
 
 export type ReadScenario =
   | { readonly scenario: Scenario; readonly problems: readonly [] }
@@ -78,6 +79,8 @@ function scenarioOf(file: Fields, name: string, mistakes: Mistake[]): Scenario {
   const [feeds, faults] = [each('feed', 'A feed', feedOf), each('faults', 'A fault', faultOf)]
   const expectations = each('expect', 'An expectation', expectationOf)
   if (file.list('expect').length === 0) file.refuse('expect', 'A scenario needs "expect", with an entry such as "- never: lost".')
+  if (feeds.reduce((sum, it) => sum + ('rate' in it ? (it.rate * it.forMs) / 1_000 : 1), 0) > recordsMax)
+    file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
   const lengthMs = lengthOf(file, feeds, faults)
   return {
     title: file.text('title', name),

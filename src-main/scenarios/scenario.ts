@@ -2,6 +2,9 @@ import type { Fault } from '../../broker-core/traffic/faults/fault.ts'
 import { durationText } from '../contract/text/amounts.ts'
 import { formatCount } from '../contract/text/numbers.ts'
 
+/** A run that sends more cannot be judged. */
+export const recordsMax = 500_000
+
 /** A checked scenario (docs/scenarios.md). Times count from the beginning of its time line. */
 export interface Scenario {
   readonly title: string

@@ -2,6 +2,13 @@ import type { Receipt } from '../../broker-core/traffic/receipts.ts'
 import type { ExpectationView } from '../contract/views/scenarios.ts'
 import type { Log, Offsets } from './read-logs.ts'
 
+export interface GroupLag {
+  readonly atMs: number
+  readonly lag: number
+  /** How many records of this run it has committed. */
+  readonly read: number
+}
+
 /** What is known once the time line has ended. Times are since 1970. */
 export interface Evidence {
   readonly receipts: readonly Receipt[]
@@ -15,7 +22,7 @@ export interface Evidence {
   readonly endMs: number
   readonly nowMs: number
   /** By group, oldest first: whenever its lag could be measured. */
-  readonly lags: ReadonlyMap<string, readonly { readonly atMs: number; readonly lag: number }[]>
+  readonly lags: ReadonlyMap<string, readonly GroupLag[]>
 }
 
 export interface Verdict extends Omit<ExpectationView, 'title'> {

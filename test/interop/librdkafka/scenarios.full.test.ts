@@ -1,0 +1,31 @@
+import { describe, it } from 'vitest'
+import { shippedScenarios } from '../../../src-main/scenarios/shipped.ts'
+import { startScenario } from '../../helpers/scenario-command.ts'
+import { program, pythonPath } from './python.ts'
+
+/** What the careless application of each scenario must be found to have done. */
+const harms: Readonly<Record<string, string>> = {
+  'rolling-restart': 'did not reach payments',
+  'leader-dies-in-commit': 'did not reach payments',
+  'lost-response': 'copies of earlier ones',
+  'slow-follower': 'refused with NOT_ENOUGH_REPLICAS',
+  'poison-record': 'The application crashed',
+  'network-split': 'acknowledged records are not in the log',
+}
+
+describe.concurrent.each([...shippedScenarios.keys()])('%s', name => {
+  const billing = (manner: string) => ['--', pythonPath, program('billing.py'), manner, name]
+
+  it('is failed by a careless application', async context => {
+    const run = startScenario(context, name, billing('careless'))
+    context.expect(await run.status, run.stderr()).toBe(1)
+    const missed = run.report().expectations.filter(({ state }) => state === 'missed')
+    context.expect(missed.map(({ evidence }) => evidence).join(' ')).toContain(harms[name])
+  })
+
+  it('is passed by a careful one', async context => {
+    const run = startScenario(context, name, billing('careful'))
+    context.expect(await run.status, `${run.stderr()}${JSON.stringify(run.report().expectations)}`).toBe(0)
+    context.expect(run.report().samples.some(({ readPerSecond, lag }) => (readPerSecond ?? 0) > 0 && lag !== null)).toBe(true)
+  })
+})
