@@ -75,13 +75,17 @@ export function judgeLost(topic: string | undefined, evidence: Evidence): Verdic
   )
 }
 
-/** The last attempt of each record that was neither acknowledged nor written. */
-function givenUp(sent: readonly Receipt[], { logs, endMs }: Evidence): Receipt[] {
-  const arrived = contentsOf(logs)
-  // What is acknowledged in a transaction may be aborted on purpose; only a failure after that counts.
+/** The last attempt of each record that was sent during the time line, unless it was acknowledged. */
+function unconfirmed(sent: readonly Receipt[], { endMs }: Evidence): Receipt[] {
   const last = new Map(sent.toSorted((a, b) => a.atMs - b.atMs).map(it => [contentOf(it.topic, it.checksum), it]))
   const inTime = new Set(sent.filter(it => it.atMs <= endMs).map(it => contentOf(it.topic, it.checksum)))
-  return [...last].filter(([content, it]) => it.code !== 0 && inTime.has(content) && !arrived.has(content)).map(([, it]) => it)
+  return [...last].filter(([content, it]) => it.code !== 0 && inTime.has(content)).map(([, it]) => it)
+}
+
+/** What was acknowledged in a transaction and then aborted does not count: that may be on purpose. */
+function givenUp(sent: readonly Receipt[], evidence: Evidence): Receipt[] {
+  const arrived = contentsOf(evidence.logs)
+  return unconfirmed(sent, evidence).filter(it => !arrived.has(contentOf(it.topic, it.checksum)))
 }
 
 function whyOf([first]: readonly Receipt[]): string {
@@ -135,11 +139,13 @@ export function judgeDuplicated(topic: string | undefined, evidence: Evidence): 
     )
   if (seen.size === 0 && sent.length > 0)
     return { ...unknown('No record of an application is in the log, or committed.'), awaited: 1 }
-  return (
+  const verdict =
     untested(sent, evidence) ??
     withGaps(evidence.logs, [topic]) ??
     met(`Each of ${plural(seen.size, 'record')} is in the log once.`)
-  )
+  // The copy comes with the retry.
+  const awaited = unconfirmed(sent, evidence).filter(it => it.acks !== 0).length
+  return awaited === 0 ? verdict : { ...verdict, awaited }
 }
 
 /** The records of `some` that have no partner of the same key in `others`. Each partner counts for one record, or for `all`. */

@@ -10,7 +10,15 @@ import type { ScenarioProblem } from '../contract/views/scenarios.ts'
 import { brokersMax, defaultBrokers } from '../local-cluster/cluster-shape.ts'
 import { serverProperties, serverPropertiesProblem } from '../local-cluster/server-properties.ts'
 import { didYouMean, Fields, Mistake, type Path } from './fields.ts'
-import { type Expectation, type Feed, harms, type PlannedFault, recordsMax, type Scenario, type ScenarioTopic } from './scenario.ts'
+import {
+  type Expectation,
+  type Feed,
+  harms,
+  type PlannedFault,
+  recordsMax,
+  type Scenario,
+  type ScenarioTopic,
+} from './scenario.ts'
 
 export type ReadScenario =
   | { readonly scenario: Scenario; readonly problems: readonly [] }
@@ -25,6 +33,8 @@ export function readScenario(text: string, name = 'Scenario'): ReadScenario {
   const problem = (position: number, message: string) => ({ line: Math.max(1, lineCounter.linePos(position).line), message })
   const [error] = document.errors
   if (error !== undefined) {
+    const pasted = pastingMistakes.find(({ pattern }) => pattern.test(text))
+    if (pasted !== undefined) return { scenario: undefined, problems: [problem(text.search(pasted.pattern), pasted.message)] }
     const message = yamlMistakes[error.code] ?? `This is not YAML: ${error.message}.`
     return { scenario: undefined, problems: [problem(error.pos[0], message)] }
   }
@@ -38,6 +48,11 @@ export function readScenario(text: string, name = 'Scenario'): ReadScenario {
   const problems = mistakes.map(({ path, message }) => problem(positionOf(document, path), message))
   return { scenario: undefined, problems: problems.toSorted((a, b) => a.line - b.line) }
 }
+
+const pastingMistakes = [
+  { pattern: /^```/m, message: 'This line belongs to Markdown, not to the scenario. Remove it, and the one that closes it.' },
+  { pattern: /[:-]\u00a0|^ *\u00a0/m, message: 'This line has a no-break space, as in text from a web page. Type a plain one.' },
+]
 
 const yamlMistakes: Readonly<Record<string, string>> = {
   TAB_AS_INDENT: 'YAML does not indent with tabs. Use spaces.',

@@ -10,12 +10,21 @@ import { projectFolder } from './serve-process.ts'
 export const payingProgram = [process.execPath, join(projectFolder, 'test', 'interop', 'kafkajs-payer.mjs')]
 
 /** Starts the built `brokerbench scenario --json` in a folder of its own. A scenario of several lines is saved there as `mine.yaml`. */
-export function startScenario({ onTestFinished }: Pick<TestContext, 'onTestFinished'>, scenario: string, args: readonly string[]) {
+export function startScenario(
+  { onTestFinished }: Pick<TestContext, 'onTestFinished'>,
+  scenario: string,
+  args: readonly string[],
+) {
   const folder = mkdtempSync(join(tmpdir(), 'scenario-test-'))
   const temporary = join(folder, 'tmp')
   mkdirSync(temporary)
   writeFileSync(join(folder, 'mine.yaml'), scenario)
-  const words = [join(projectFolder, 'out', 'main', 'scenario.js'), scenario.includes('\n') ? 'mine.yaml' : scenario, '--json', ...args]
+  const words = [
+    join(projectFolder, 'out', 'main', 'scenario.js'),
+    scenario.includes('\n') ? 'mine.yaml' : scenario,
+    '--json',
+    ...args,
+  ]
   const child = spawn(process.execPath, words, { cwd: folder, env: { ...process.env, TMPDIR: temporary } })
   let [stdout, stderr] = ['', '']
   child.stdout.on('data', (text: Uint8Array) => (stdout += String(text)))

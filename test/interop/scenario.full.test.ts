@@ -20,7 +20,13 @@ const shell = (script: string) => ['sh', '-c', script, 'sh', ...payingProgram]
 it.concurrent.for([
   ['a killed broker keeps its receipts', scenario(kill), payingProgram, 0, 'The expectation is met.'],
   ['a fault that never hits', scenario('client: nobody, delay: 1s'), payingProgram, 2, 'This fault never hit'],
-  ['a group that never appears', scenario(kill, '{ group: billing, under: 1, within: 1s }'), payingProgram, 2, 'committed no offset'],
+  [
+    'a group that never appears',
+    scenario(kill, '{ group: billing, under: 1, within: 1s }'),
+    payingProgram,
+    2,
+    'committed no offset',
+  ],
   ['nothing is acknowledged', scenario(kill), [...payingProgram, '0'], 2, 'sent with acks=0'],
   ['refusals that are not retried', scenario(refusal, 'never: dropped'), payingProgram, 1, '2 records never got into the log'],
   ['a program that does not exist', scenario(kill), ['./no-such-program'], 2, 'there is no such program'],
@@ -38,7 +44,10 @@ it('an application that never connects is given up', async context => {
 
 it('a mistake is told with file and line, and nothing starts', async context => {
   const run = startScenario(context, scenario('brokr: 1, kill: true'), ['--', 'sh', '-c', 'echo started'])
-  expect([await run.status, run.stderr()]).toEqual([2, expect.stringMatching(/^brokerbench: mine.yaml:3: .*Did you mean "broker"\?.*\n$/)])
+  expect([await run.status, run.stderr()]).toEqual([
+    2,
+    expect.stringMatching(/^brokerbench: mine.yaml:3: .*Did you mean "broker"\?.*\n$/),
+  ])
 })
 
 it('the report has the finding about a hot key, but not the key', async context => {
@@ -48,9 +57,16 @@ it('the report has the finding about a hot key, but not the key', async context 
   expect(JSON.stringify(run.report())).not.toContain('customer-4711')
 })
 
-it.for([[[], 1], [['--restart'], 0]] as const)('a crash is reported, with the flags %j', async ([flags, status], context) => {
+it.for([
+  [[], 1],
+  [['--restart'], 0],
+] as const)('a crash is reported, with the flags %j', async ([flags, status], context) => {
   const script = '[ -e crashed ] && exec "$@"; "$@" & until [ -e crashed ]; do sleep 0.1; done; exit 7'
-  const run = startScenario(context, scenario('api: Produce, delay: 1ms', 'never: lost', '6s'), [...flags, '--', ...shell(script)])
+  const run = startScenario(context, scenario('api: Produce, delay: 1ms', 'never: lost', '6s'), [
+    ...flags,
+    '--',
+    ...shell(script),
+  ])
   await expect.poll(run.stderr).toContain('are answered 1 ms late')
   spawn('touch', ['crashed'], { cwd: run.folder })
   expect(await run.status, run.stderr()).toBe(status)
@@ -62,7 +78,10 @@ const isOpen = (port: number) =>
     const socket = connect(port, '127.0.0.1', () => resolve(socket.destroy() && true)).on('error', () => resolve(false))
   })
 
-it.for([['SIGINT', 2], ['SIGKILL', null]] as const)('%s leaves no process, port or folder', async ([signal, status], context) => {
+it.for([
+  ['SIGINT', 2],
+  ['SIGKILL', null],
+] as const)('%s leaves no process, port or folder', async ([signal, status], context) => {
   const stubborn = shell('trap "" TERM; sleep 600 & "$@"; sleep 600')
   const run = startScenario(context, scenario('broker: 1, pause: true', 'never: lost', '5m'), ['--', ...stubborn])
   await expect.poll(run.stderr).toContain('Broker 1 is paused')

@@ -17,7 +17,17 @@ function log(topic: string, letters: string): Log {
 }
 
 function sent(letter: string, offset: number, more: Partial<Receipt> = {}): Receipt {
-  return { topic: topicHash('out'), partition: 0, offset, checksum: letter.charCodeAt(0), code: 0, acks: -1, isFed: 0, atMs: 25_000, ...more }
+  return {
+    topic: topicHash('out'),
+    partition: 0,
+    offset,
+    checksum: letter.charCodeAt(0),
+    code: 0,
+    acks: -1,
+    isFed: 0,
+    atMs: 25_000,
+    ...more,
+  }
 }
 
 const refused = { code: errorCode('NOT_ENOUGH_REPLICAS'), atMs: 15_000 }
@@ -68,6 +78,12 @@ it.each([
   expect(told(judgeDuplicated(undefined, evidence(out, [a, b])))).toContain(wanted)
 })
 
+it('a record without an answer is waited for, since its retry may be a copy', () => {
+  const first = sent('b', -1, { code: unanswered, atMs: 15_000 })
+  const awaited = (receipts: Receipt[]) => judgeDuplicated(undefined, evidence('ab', receipts)).awaited
+  expect([awaited([a, first]), awaited([a, first, b])]).toEqual([1, undefined])
+})
+
 it.each([
   ['ab', 'ba', true, 'met'],
   ['aa', 'aa', true, 'met'],
@@ -94,8 +110,13 @@ it.each([
   [{ 21: 0 }, 60, 'unknown'],
   [{}, 60, 'unknown: billing has committed no offset'],
 ])('lag by second %j, at second %i', (bySecond, now, wanted) => {
-  const lags = new Map([['billing', Object.entries(bySecond).map(([second, lag]) => ({ atMs: Number(second) * 1_000, lag, read: Number(second) }))]])
-  const verdict = judgeGroup({ kind: 'group', group: 'billing', under: 10, withinMs: 5_000 }, evidence('a', [a], { lags, nowMs: now * 1_000 }))
+  const lags = new Map([
+    ['billing', Object.entries(bySecond).map(([second, lag]) => ({ atMs: Number(second) * 1_000, lag, read: Number(second) }))],
+  ])
+  const verdict = judgeGroup(
+    { kind: 'group', group: 'billing', under: 10, withinMs: 5_000 },
+    evidence('a', [a], { lags, nowMs: now * 1_000 }),
+  )
   expect(told(verdict)).toContain(wanted)
 })
 

@@ -54,6 +54,8 @@ it.each([
   ['reach: payments', 'reach: payments\n    within: 5s', 16, 'has no "within"'],
   ['  payments:\n', '\tpayments:\n', 5, 'Use spaces'],
   ['  - keys', '    never', 14, 'there twice'],
+  ['api: ', 'api:\u00a0', 8, 'no-break space'],
+  ['brokers', '```yaml\nbrokers', 1, 'belongs to Markdown'],
   [good, '', 1, 'needs "expect"'],
 ])('%j mistyped as %j is told with its line', (right, wrong, line, message) => {
   expect(readScenario(good.replace(right, wrong))).toEqual({
@@ -64,13 +66,18 @@ it.each([
 
 it('the shipped scenarios and the example of the manual have no mistake', () => {
   const manual = readFileSync(new URL('../../../docs/scenarios.md', import.meta.url), 'utf8')
-  for (const text of [...shippedScenarios.values(), /```yaml\n([^`]*)/.exec(manual)?.[1] ?? '']) expect(readScenario(text).problems).toEqual([])
+  for (const text of [...shippedScenarios.values(), /```yaml\n([^`]*)/.exec(manual)?.[1] ?? ''])
+    expect(readScenario(text).problems).toEqual([])
   for (const name of shippedScenarios.keys()) expect(manual).toContain(`| \`${name}\` |`)
 })
 
 it('what follows -- belongs to the application, also in the desktop program', () => {
   const args = ['--report', 'out.md', 'mine.yaml', '--', 'app', '--help', '-v', '--no-sandbox', '--json', '--']
   expect(parseScenarioOptions(args)).toMatchObject({ file: 'mine.yaml', isJson: false, command: args.slice(4) })
-  expect(programRequest(['scenario', ...args], { hasAppPath: false, isFolder: () => false })).toEqual({ kind: 'command', name: 'scenario', args })
+  expect(programRequest(['scenario', ...args], { hasAppPath: false, isFolder: () => false })).toEqual({
+    kind: 'command',
+    name: 'scenario',
+    args,
+  })
   expect(() => parseScenarioOptions(['mine.yaml', 'node', 'app.js'])).toThrow('write -- between')
 })
