@@ -7,6 +7,7 @@ import { accept, allJoined, createQueue, orderAt, queue, queuePicture, startWork
 import type { Job, Worker } from './workers.ts'
 
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const
+const consumerNames = ['Eva', 'Finn', 'Gus', 'Hana'] as const
 const offsets = [0, 1, 2, 3] as const
 
 interface Settings {
@@ -54,11 +55,16 @@ export const fourWorkers = experiment({
     await createQueue(stage)
     const workers = names.map(name => startWorker(stage, name, recordsMax))
     const [consumed] = await Promise.all([joinConsumers(stage), allJoined(stage, workers.length)])
-    stage.tell({ actor: 'Broker', text: 'All four workers have the partition, but only one of the four consumers' })
+    stage.tell({ actor: 'Broker', text: '4 workers and 1 consumer get the partition' })
 
-    const picture = async (): Promise<Picture> => [...(await queuePicture(stage)), consumersRow(consumed())]
     const producer = stage.producer({ 'linger.ms': 1_000 })
     const held: { readonly worker: Worker; readonly job: Job }[] = []
+    const taken = (): Readings => held.map(({ worker, job }) => ({ name: worker.name, offset: job.offset }))
+    const picture = async (): Promise<Picture> => [
+      ...(await queuePicture(stage)),
+      rowOf('Workers', taken()),
+      rowOf('Consumers', consumed()),
+    ]
     const ask = async (worker: Worker) => {
       const jobs = await worker.poll()
       held.push(...jobs.map(job => ({ worker, job })))
@@ -81,7 +87,7 @@ export const fourWorkers = experiment({
     // The worker that began last is done first.
     for (const worker of new Set(held.map(it => it.worker).toReversed()))
       for (const { job } of held.filter(it => it.worker === worker)) await accept(stage, worker, job, picture)
-    return { workers: held.map(({ worker, job }) => ({ name: worker.name, offset: job.offset })), consumers: consumed() }
+    return { workers: taken(), consumers: consumed() }
   },
 
   conclude({ workers, consumers }) {
@@ -96,8 +102,7 @@ const namesIn = (readings: Readings): readonly string[] => [...new Set(readings.
 /** Resolves when the consumer group has settled, with a function that says what its members have got. */
 async function joinConsumers(stage: Stage): Promise<() => Readings> {
   let readings: Readings = []
-  const members = names.map((_, index) => {
-    const name = `Consumer ${index + 1}`
+  const members = consumerNames.map(name => {
     return joinOnStage(stage, name, queue, { 'fetch.max.wait.ms': 100 }, records => {
       readings = [...readings, ...records.map(({ offset }) => ({ name, offset }))]
     })
@@ -106,7 +111,7 @@ async function joinConsumers(stage: Stage): Promise<() => Readings> {
   return () => readings
 }
 
-const consumersRow = (readings: Readings): Picture[number] => ({
-  label: 'Consumer group',
+const rowOf = (label: string, readings: Readings): Picture[number] => ({
+  label,
   tiles: readings.map(({ name, offset }) => ({ text: orderAt(offset), colour: offset, note: name })),
 })
