@@ -1,7 +1,6 @@
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { producerWithFault } from './faulty-network.ts'
 import { logEntries } from './log-entries.ts'
 import { storedRecords } from './on-brokers.ts'
 
@@ -37,13 +36,12 @@ export const lostAcknowledgement = experiment({
 
   async run(stage: Stage, { isIdempotent }: { readonly isIdempotent: boolean }): Promise<readonly string[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
-    const onFault = () =>
-      stage.tell({ actor: 'Broker', to: 'Producer', text: 'The acknowledgement is lost', tone: 'bad', isLost: true })
-    const properties = { 'linger.ms': 0, 'enable.idempotence': isIdempotent }
-    const producer = producerWithFault(stage, { kind: 'answer lost', text: unlucky, onFault }, properties)
+    const producer = stage.producer({ 'linger.ms': 0, 'enable.idempotence': isIdempotent })
     let attempts = 0
     let payment = ''
     producer.observe(event => {
+      if (event.type === 'batchRetried' && event.error.code === 'NETWORK_EXCEPTION')
+        stage.tell({ actor: 'Broker', to: 'Producer', text: 'The acknowledgement is lost', tone: 'bad', isLost: true })
       if (event.type !== 'requestSent') return
       attempts += 1
       const again = attempts === 1 ? {} : ({ tone: 'warn' } as const)
@@ -51,6 +49,7 @@ export const lostAcknowledgement = experiment({
     })
     for (payment of payments) {
       attempts = 0
+      if (payment === unlucky) await stage.brokers.faults.add({ topic, api: 'Produce', lose: 'response', count: 1 })
       await producer.send({ topic, value: payment })
       await stage.tell({ actor: 'Broker', to: 'Producer', text: 'Acknowledged', tone: 'good' }, () => picture(stage))
     }

@@ -1,7 +1,8 @@
+import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import type { Picture } from '../../contract/views/labs.ts'
 import { experiment } from './experiment.ts'
 import type { Stage } from './experiment.ts'
-import { producerWithFault } from './faulty-network.ts'
 import { logEntries } from './log-entries.ts'
 import { storedRecords } from './on-brokers.ts'
 
@@ -17,7 +18,8 @@ export const retryOrder = experiment({
   name: 'order-under-retries',
   area: 'delivery',
   title: 'Does a retry change the order?',
-  question: 'Order 2 arrives damaged and is sent again. Order 3 is sent right behind it. In which order are they stored?',
+  question:
+    'The broker refuses order 2 as damaged, and it is sent again. Order 3 is sent right behind it. In which order are they stored?',
   choices: { kept: '1, 2, 3', changed: '1, 3, 2' },
   actors: ['Producer', 'Broker'],
   variants: [
@@ -47,17 +49,23 @@ export const retryOrder = experiment({
 
   async run(stage: Stage, { isIdempotent, inFlight }: Settings): Promise<readonly string[]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
-    const fault = { kind: 'damaged', text: orders[1], onFault: () => undefined } as const
-    const producer = producerWithFault(stage, fault, {
+    const properties = {
+      'bootstrap.servers': stage.bootstrap,
       'linger.ms': 0,
       'retry.backoff.ms': 200,
       'enable.idempotence': isIdempotent,
       'max.in.flight.requests.per.connection': inFlight,
-    })
+    }
+    // The stage's producer would warn of the refusal on the terminal.
+    const producer = new KafkaProducer<string, string>(properties, nodeEnv({ logger: { write: () => undefined } }))
+    stage.atEnd(() => producer.close())
     const send = (value: string) => producer.send({ topic, value })
     await send(orders[0])
     await stage.tell({ actor: 'Broker', to: 'Producer', text: `${orders[0]} is stored`, tone: 'good' }, () => picture(stage))
 
+    // The refusal is late, so that the producer has sent everything else by then.
+    await stage.brokers.faults.add({ topic, api: 'Produce', delay: '50ms', count: 1 })
+    await stage.brokers.faults.add({ topic, api: 'Produce', error: 'CORRUPT_MESSAGE', count: 1 })
     const names = new Map<number, string>()
     let third: Promise<unknown> | undefined
     producer.observe(event => {

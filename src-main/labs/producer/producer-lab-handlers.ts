@@ -13,11 +13,11 @@ import { FailureError } from '../../contract/failure.ts'
 import type { FollowedRecord, ProducerLabItem } from '../../contract/views/lab-producer.ts'
 import type { Lab, LabRoom } from '../lab-room.ts'
 import type { LabTools } from '../lab-tools.ts'
+import { NetworkLatency } from './network-latency.ts'
 import { orderMaker, LoadPace, type Order, type ProducerLabSettings } from './load.ts'
 import { PipelineTracker, type TrackedProducer } from './pipeline-tracker.ts'
 import { ProducerMeter } from './producer-meter.ts'
 import { isDone, RecordFollower } from './record-follower.ts'
-import { slowAnswers } from './slow-network.ts'
 
 export function producerLabHandlers(room: LabRoom): Pick<Handlers, 'labs.produce' | 'labs.changeProducer' | 'labs.followRecord'> {
   let present: ProducerRun | undefined
@@ -50,6 +50,7 @@ export function producerLabHandlers(room: LabRoom): Pick<Handlers, 'labs.produce
 /** Two for each broker, so that requests carry batches of several partitions. */
 const partitions = 6
 const topic = 'producer-lab'
+const clientIdOf = (producer: number): string => `producer-lab-${producer}`
 const itemEveryMs = 100
 const sendEveryMs = 10
 
@@ -105,6 +106,7 @@ const propertiesOf = ({ batchSize, lingerMs, compression, acks, inFlightMax, isI
 /** A program that sends orders to one topic. Its settings may change at any time. */
 class ProducerRun {
   readonly #bootstrap: string
+  readonly #latency: NetworkLatency
   readonly #topic: string
   readonly #partitions: number
   readonly #tracker: PipelineTracker
@@ -125,13 +127,15 @@ class ProducerRun {
   #isHeldBack = false
 
   constructor(
-    tools: Pick<LabTools, 'bootstrap' | 'atEnd'>,
+    tools: Pick<LabTools, 'bootstrap' | 'brokers' | 'atEnd'>,
     topic: { readonly name: string; readonly leaders: readonly number[] },
     settings: ProducerLabSettings,
   ) {
     const nowMs = performance.now()
     this.#bootstrap = tools.bootstrap
     tools.atEnd(() => Promise.all([...this.#open].map(producer => producer.close())))
+    this.#latency = new NetworkLatency(tools.brokers.faults)
+    tools.atEnd(() => this.#latency.end())
     this.#topic = topic.name
     this.#partitions = topic.leaders.length
     this.#tracker = new PipelineTracker(topic.leaders, nowMs)
@@ -145,6 +149,8 @@ class ProducerRun {
     this.#settings = settings
     this.#replacing ??= this.#replace().finally(() => (this.#replacing = undefined))
     await this.#replacing
+    // A replaced producer gets its responses without delay, so that it finishes quickly.
+    await this.#latency.set(clientIdOf(this.#producers), this.#settings.answerDelayMs)
   }
 
   async #replace(): Promise<void> {
@@ -164,8 +170,7 @@ class ProducerRun {
     const tracked = { number: ++this.#producers, batchSize: settings.batchSize, acks: settings.acks }
     const producer = openProducer(this.#bootstrap, settings, {
       followed: () => this.#sending,
-      // A replaced producer gets its responses without delay, so that it finishes quickly.
-      answerDelayMs: () => (this.#running?.tracked === tracked ? this.#settings.answerDelayMs : 0),
+      clientId: clientIdOf(tracked.number),
       tell: event => this.#tell(tracked, event),
     })
     this.#open.add(producer)
@@ -209,9 +214,8 @@ class ProducerRun {
   /** Sends one extra record, and reports its progress until it is acknowledged or given up. */
   async *follow(signal: AbortSignal): AsyncGenerator<FollowedRecord, void> {
     await this.#replacing
-    const running = this.#running
-    if (running === undefined) return
-    const { tracked, settings } = running
+    if (this.#running === undefined) return
+    const { tracked, settings } = this.#running
     const order = this.#makeOrder(this.#settings)
     const follower = new RecordFollower({ ...tracked, ...settings, partitions: this.#partitions }, order, () => performance.now())
     this.#followers.add(follower)
@@ -237,7 +241,7 @@ type LabProducer = KafkaProducer<string, Order>
 interface ProducerHooks {
   /** Follower of the record being sent right now, if there is one. */
   readonly followed: () => RecordFollower | undefined
-  readonly answerDelayMs: () => number
+  readonly clientId: string
   readonly tell: (event: ProducerEvent) => void
 }
 
@@ -250,7 +254,7 @@ const isIdempotent = ({ isIdempotent: isWanted, acks }: ProducerLabSettings): bo
 function openProducer(bootstrap: string, settings: ProducerLabSettings, hooks: ProducerHooks): LabProducer {
   const properties: ProducerProperties<string, Order> = {
     'bootstrap.servers': bootstrap,
-    'client.id': 'producer-lab',
+    'client.id': hooks.clientId,
     'batch.size': settings.batchSize,
     'linger.ms': settings.lingerMs,
     // Never reached, since the program stops sending earlier.
@@ -262,11 +266,7 @@ function openProducer(bootstrap: string, settings: ProducerLabSettings, hooks: P
     'partitioner.class': settings.partitioner === 'roundRobin' ? partitioners.roundRobin() : null,
     ...stationsOf(hooks),
   }
-  const env = nodeEnv()
-  const producer = new KafkaProducer<string, Order>(properties, {
-    ...env,
-    network: slowAnswers(env.network, hooks.answerDelayMs),
-  })
+  const producer = new KafkaProducer<string, Order>(properties, nodeEnv())
   producer.observe(hooks.tell)
   return producer
 }

@@ -22,7 +22,8 @@ const settings: ProducerLabSettings = {
 }
 
 it('shows what the settings of a running producer do, and follows one record to its offset', async () => {
-  const room = labRoom(practiceCluster(join(projectFolder, 'out', 'main')))
+  const cluster = practiceCluster(join(projectFolder, 'out', 'main'))
+  const room = labRoom(cluster)
   onTestFinished(() => room.close())
   const lab = producerLabHandlers(room)
   const ending = new AbortController()
@@ -48,6 +49,12 @@ it('shows what the settings of a running producer do, and follows one record to 
   for await (const record of following) followed = record
   expect(followed).toMatchObject({ failure: null, placed: { because: 'key' }, sent: { compression: 'zstd' } })
   expect(followed?.acknowledged?.offset).toBeGreaterThanOrEqual(0)
+
+  const { faults } = await cluster.open()
+  const faultsOn = () => faults.list().filter(({ ended }) => ended === null)
+  for (const answerDelayMs of [20, 50]) await lab['labs.changeProducer']({ ...settings, answerDelayMs }, context)
+  await until(() => faultsOn().some(({ hits }) => (hits ?? 0) > 0))
+  expect(faultsOn().map(({ fault }) => fault.delay)).toEqual(['50ms'])
 
   ending.abort()
   // What the lab had already reported still arrives.
