@@ -42,7 +42,7 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'log-directory.close-failed': ({ directory, error }) => `could not close the log directory ${directory} cleanly: ${error}`,
   'log-directory.open-failed': ({ directory, error }) => `cannot open the log directory ${directory}: ${error}`,
   'log-directory.offline': ({ directory, error }) =>
-    String(error).includes('ENOSPC')
+    /ENOSPC|no-space/.test(String(error))
       ? `stopped, because the disk with ${directory} is full: free some space, then start the broker again`
       : `took the log directory ${directory} offline after an error: ${error}`,
   'log.truncated': ({ partition, offset }) =>

@@ -35,6 +35,10 @@ export const actionTexts = {
   resetCluster: named('Reset the local cluster', 'delete all data'),
   serverProperties: named('Server properties', 'change settings, config of the brokers'),
 
+  addFault: named('Add a fault', 'error, delay, lost response, pause, full disk'),
+  endFaults: named('End all faults', 'clear, remove, heal'),
+  runScenario: named('Run a scenario', 'faults on a time line; rolling restart, network split'),
+
   startShop: named('Start the sample shop', 'demo data'),
   pauseShop: named('Pause the consumers of the sample shop'),
   resumeShop: named('Resume the consumers of the sample shop'),

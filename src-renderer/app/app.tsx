@@ -17,6 +17,7 @@ import { useLink } from '../bridge/bridge.ts'
 import { CompareDialog } from '../features/inspector/compare-dialog.tsx'
 import { KeyHistoryDialog } from '../features/inspector/key-history-dialog.tsx'
 import styles from './app.module.css'
+import { FaultBand } from './fault-band.tsx'
 import { Palette } from './palette.tsx'
 import { ReadOnlyBand } from './read-only-band.tsx'
 import { ShortcutHelp } from './shortcut-help.tsx'
@@ -46,6 +47,7 @@ import { ConnectPage } from '../features/connect/connect-page.tsx'
 import { ConnectorPage } from '../features/connect/connector-page.tsx'
 import { ConnectionsPage } from '../features/connections/connections-page.tsx'
 import { DirectoriesPage } from '../features/storage/directories/directories-page.tsx'
+import { FaultsPage } from '../features/faults/faults-page.tsx'
 import { GroupPage } from '../features/groups/group-page.tsx'
 import { GroupsPage } from '../features/groups/groups-page.tsx'
 import { LagPage } from '../features/groups/lag/lag-page.tsx'
@@ -97,6 +99,7 @@ export function App() {
         <ConnectionLost />
         {isReady && <GettingStarted />}
         {isReady ? <TabContent /> : <Waiting />}
+        <FaultBand />
       </main>
       <StatusBar />
       <Palette />
@@ -248,6 +251,7 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
   transactions: route => <TransactionsPage key={JSON.stringify(route.chosen)} {...route} />,
   'log-directories': DirectoriesPage,
   metadata: MetadataPage,
+  faults: route => <FaultsPage key={route.connection} {...route} />,
   connections: ConnectionsPage,
   labs: LabsPage,
   settings: SettingsPage,

@@ -1,6 +1,7 @@
 import type { SampleShopView } from '../../src-main/contract/views/cluster.ts'
 import type { LocalBrokerView, LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
 import { bridge } from '../bridge/bridge.ts'
+import { endFaults } from '../common/faults.ts'
 import { brokerActions, whyNot } from '../features/overview/broker-actions.ts'
 import { showClientCode } from '../features/overview/use-first-steps.ts'
 import { editConnection } from '../navigation/page-actions.ts'
@@ -36,8 +37,9 @@ export function usualActions({ connection, isWritable, hasConnect, local, shop }
 /** All other actions that are about the whole cluster. Those that end or delete something open the question of their page. */
 export function otherActions(facts: ClusterFacts): Action[] {
   const { connection, isWritable, hasRegistry, local } = facts
-  if (!isWritable) return []
+  if (!isWritable) return faultActions(facts)
   return [
+    ...faultActions(facts),
     ...(local === undefined ? [] : [...localActions(connection, local), ...securityActions(facts)]),
     ...shopActions(facts),
     ...accessActions(connection),
@@ -45,6 +47,16 @@ export function otherActions(facts: ClusterFacts): Action[] {
     toDo(words.newGroup, { kind: 'groups', connection }, 'new-group'),
     ...only(hasRegistry, toDo(words.addSchema, { kind: 'schemas', connection }, 'add-schema')),
     to(words.abortTransaction, { kind: 'transactions', connection }),
+  ]
+}
+
+/** Also for a read-only connection, whose faults touch only the clients of its proxy. */
+function faultActions({ connection, local }: ClusterFacts): Action[] {
+  const page = { kind: 'faults', connection } as const
+  return [
+    toDo(words.addFault, page, 'add-fault'),
+    { ...words.endFaults, run: () => endFaults(connection) },
+    ...only(local !== undefined, toDo(words.runScenario, page, 'choose-scenario')),
   ]
 }
 

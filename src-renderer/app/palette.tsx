@@ -113,7 +113,7 @@ const noneYet: string[] = []
 const isNamed = (route: Route): route is Extract<Route, { kind: 'topic' | 'group' | 'subject' | 'connector' }> =>
   ['topic', 'group', 'subject', 'connector'].includes(route.kind)
 
-const listed = ['first', 'topics', 'groups', 'inside', 'window'] as const
+const listed = ['first', 'topics', 'groups', 'inside', 'test', 'window'] as const
 
 /** All that can be opened or done by name. What there is for each topic, group and connector is only listed once somebody types. */
 function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {

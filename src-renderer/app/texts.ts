@@ -61,6 +61,7 @@ export const texts = {
   tree: {
     label: 'This connection',
     inside: 'Inside',
+    test: 'Test',
     showAll: 'Show all',
     create: 'Create a topic',
     fold: (part: string) => `Fold ${part}`,

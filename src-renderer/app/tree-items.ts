@@ -57,10 +57,11 @@ export function treeItems(input: TreeInput): TreeItem[] {
     ...part('topics', pageOf('topics').title, () => topicItems(input), { kind: 'topics', connection }),
     ...part('groups', pageOf('groups').title, () => groupItems(input), { kind: 'groups', connection }),
     ...part('inside', words.inside, () => pageItems('inside', input)),
+    ...part('test', words.test, () => pageItems('test', input)),
   ]
 }
 
-const pageItems = (place: 'first' | 'inside', { connection, hasFiles }: TreeInput): TreeItem[] =>
+const pageItems = (place: 'first' | 'inside' | 'test', { connection, hasFiles }: TreeInput): TreeItem[] =>
   pagesAt(place, connection, hasFiles).map(route => {
     const { title, icon } = pageOf(route.kind)
     return { kind: 'page', key: route.kind, label: title, icon, route }

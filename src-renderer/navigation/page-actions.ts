@@ -18,6 +18,8 @@ export type PageAction =
   | `${'add' | 'control' | 'retire' | 'empty'}-broker`
   | `${'stop' | 'reset'}-cluster`
   | 'elect-leaders'
+  | 'add-fault'
+  | 'choose-scenario'
   | 'delete-shop'
   | `add-${'acl' | 'user' | 'quota' | 'token'}`
   | 'learn'

@@ -17,6 +17,7 @@ import {
   Users,
   Waypoints,
   Workflow,
+  Zap,
 } from 'lucide-react'
 import type { LucideIcon } from 'lucide-react'
 import {
@@ -38,7 +39,7 @@ import { topicAddress } from './topic-address.ts'
  * Where the tree lists a page: above the topics, as the heading of the topics or groups, or below them. Pages of the `window`
  * belong to no cluster and have a button at the top. Null for pages about a single object, which are only reached by links.
  */
-type Place = 'first' | 'topics' | 'groups' | 'inside' | 'window' | null
+type Place = 'first' | 'topics' | 'groups' | 'inside' | 'test' | 'window' | null
 
 interface Page {
   readonly title: string
@@ -115,6 +116,7 @@ export const pages = {
     needsFiles: true,
   },
   metadata: { title: 'Metadata', icon: Database, place: 'inside', words: 'what the quorum knows', needsFiles: true },
+  faults: { title: 'Faults', icon: Zap, place: 'test', words: 'errors, delays, dead brokers; scenarios' },
   connections: { title: 'Connections', icon: Network, place: 'window', words: 'all clusters and their health' },
   labs: { title: 'Labs', icon: FlaskConical, place: 'window', words: 'see how Kafka works', address: labsAddress },
   settings: { title: 'Settings', icon: Settings, place: 'window', words: 'theme, density, time zone' },

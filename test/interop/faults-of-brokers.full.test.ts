@@ -7,12 +7,11 @@ const properties = { 'replica.lag.time.max.ms': 3_000, 'broker.session.timeout.m
 async function threeBrokers() {
   const parts = await clusterForFaults({ brokers: 3, topics: ['orders'], properties })
   const addressOf = (id: number) => parts.cluster.bootstrap.split(',')[id - 1] ?? ''
-  /** As this broker knows it. */
+  /** As this broker knows it. kafkajs would ask any broker, and wait 30 s for one that stands still. */
   const partition = async (at: number, topic = 'orders') => {
-    const admin = parts.kafka('looking', { brokers: [addressOf(at)] }).admin()
-    const { topics } = await admin.fetchTopicMetadata({ topics: [topic] }).finally(() => admin.disconnect())
-    const { isr = [], leader = -1, replicas = [] } = topics[0]?.partitions[0] ?? {}
-    return { isr: isr.toSorted(), leader, replicas }
+    const { stdout } = await kcat(['-b', addressOf(at), '-L', '-t', topic])
+    const [, leader, replicas = '', isr = ''] = /partition 0, leader (-?\d+), replicas: ([\d,]*), isrs: ([\d,]*\d)/.exec(stdout) ?? []
+    return { isr: isr.split(',').map(Number).toSorted(), leader: Number(leader), replicas }
   }
   const answers = async (id: number) => (await kcat(['-b', addressOf(id), '-L', '-m', '2'])).status === 0
   const { leader } = await partition(1)

@@ -1,3 +1,4 @@
+import { DiskError } from '../../kafka/env/disk.ts'
 import { NewerLevelError } from '../controller/newer-levels.ts'
 
 /** The unexpected end of a broker. The first reason counts, later ones are its consequences. */
@@ -29,6 +30,6 @@ export function brokerFailure(): BrokerFailure {
   }
 }
 
-/** For the log. A level that is too new is no bug, so its sentence needs no stack trace. */
+/** For the log. A level that is too new or a disk that fails is no bug, so its sentence needs no stack trace. */
 export const failureText = (error: Error): string =>
-  error instanceof NewerLevelError ? error.message : (error.stack ?? error.message)
+  error instanceof NewerLevelError || error instanceof DiskError ? error.message : (error.stack ?? error.message)

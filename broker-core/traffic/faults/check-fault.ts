@@ -106,8 +106,10 @@ function checkKind(fault: Fault): void {
   refuse(`"${kind}" does not go with "${extra}", only with ${allowed.join(', ')}`)
 }
 
+export const apisOfClients = (): string[] => allApis.filter(it => it.listeners.includes('broker')).map(it => it.name)
+
 function checkApi(api: string, fault: Fault): void {
-  const names = allApis.filter(it => it.listeners.includes('broker')).map(it => it.name)
+  const names = apisOfClients()
   if (!names.includes(api)) refuse(`clients have no API "${api}".${didYouMean(closestName(api, names))}`)
   if (api.startsWith('Sasl')) refuse(`faults begin after the sign-in, so they cannot hit ${api}`)
   if (fault.duplicate === true && api !== 'Produce') refuse(`"duplicate" writes records twice, so its API is Produce, not ${api}`)

@@ -14,9 +14,10 @@ export interface FaultView {
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
 }
 
-/** An API that can be given an error. */
+/** An API that a fault can choose. */
 export interface ApiErrorsView {
   readonly api: string
+  /** Empty if it cannot be given an error. */
   readonly errors: readonly string[]
   /** Whether a fault can choose a topic in it. */
   readonly hasTopics: boolean

@@ -1,6 +1,8 @@
-import { apisWithErrors, errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
+import { errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
+import { apisOfClients, checkedFault } from '../../../broker-core/traffic/faults/check-fault.ts'
 import type { Faults, FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
-import { FaultRefused } from '../../../broker-core/traffic/faults/fault.ts'
+import { faultSentence } from '../../../broker-core/traffic/faults/fault-sentence.ts'
+import { FaultRefused, lastsMs } from '../../../broker-core/traffic/faults/fault.ts'
 import { topicLists } from '../../../broker-core/traffic/faults/topic-parts.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
@@ -30,11 +32,21 @@ export function faultHandlers(holderOf: (connection: string) => Faults | undefin
       await of(connection)
         .clear()
         .then(() => null),
-    'faults.errors': async () => apisWithErrors.map(api => ({ api, errors: errorsOfApi(api), hasTopics: api in topicLists })),
+    'faults.describe': async ({ fault }) => described(fault),
+    'faults.errors': async () => apisOfClients().filter(api => !api.startsWith('Sasl')).map(api => ({ api, errors: errorsOfApi(api), hasTopics: api in topicLists })),
   }
 }
 
 const viewOf = (status: FaultStatus): FaultView => ({ ...status, fault: { ...status.fault } })
+
+function described(given: unknown) {
+  try {
+    const fault = checkedFault(given)
+    return { sentence: faultSentence(fault), lastsMs: lastsMs(fault) }
+  } catch (error) {
+    return asBadInput(error)
+  }
+}
 
 function asBadInput(error: unknown): never {
   throw error instanceof FaultRefused ? badInput(error.message) : error

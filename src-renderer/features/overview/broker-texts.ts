@@ -67,6 +67,8 @@ export const texts = {
   },
 
   members: {
+    addFault: 'Add a fault…',
+    addFaultHint: 'pause it, cut it off, fill its disk',
     add: 'Add a broker',
     adding: 'Adding a broker…',
     added: (brokerId: number, address: string) => `Broker ${brokerId} is running at ${address}`,

@@ -4,7 +4,8 @@ import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { minuteMs } from '../../../src-main/contract/time-units.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { PictureButton, RangeTools } from '../../charts/chart-tools.tsx'
-import { newestRange, type ChartPoint, type ChartSeries, type TimeRange } from '../../charts/series.ts'
+import { flowOf, flowSeries, isIdle, withStoredLag, type Flow } from '../../charts/flow.ts'
+import { newestRange, type ChartPoint, type TimeRange } from '../../charts/series.ts'
 import { handOverZoom, useShownRange } from '../../charts/shown-range.ts'
 import { formatChartCount } from '../../charts/ticks.ts'
 import { TimeChart } from '../../charts/time-chart.tsx'
@@ -16,7 +17,6 @@ import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { useLast } from '../../widgets/use-settled.ts'
 import { Figure, Figures } from '../../widgets/layout.tsx'
 import findingStyles from './findings.module.css'
-import { flowOf, isIdle, withStoredLag, type Flow } from './flow.ts'
 import styles from './overview.module.css'
 import { PeakLabel } from './peak-label.tsx'
 import { texts } from './texts.ts'
@@ -130,14 +130,4 @@ function useStoredLag(connection: string, period: TimeRange | null): readonly Ch
   const input = period && { connection, group: null, fromMs: rounded(period.fromMs), toMs: rounded(period.toMs), max: 600 }
   const samples = useLast(useCall('timeline.lag', input).data)?.samples
   return useMemo(() => (samples ?? []).map(({ atMs, totalLag }) => ({ atMs, value: totalLag })), [samples])
-}
-
-function flowSeries({ written, read, behind }: Flow): readonly [rates: readonly ChartSeries[], lag: readonly ChartSeries[]] {
-  return [
-    [
-      { id: 'written', name: words.written, colour: 'var(--written)', points: written, isArea: true },
-      { id: 'read', name: words.read, colour: 'var(--read)', points: read },
-    ],
-    [{ id: 'behind', name: words.behind, colour: 'var(--behind)', points: behind, isArea: true }],
-  ]
 }

@@ -3,7 +3,7 @@ import type { BrokerView, ClusterOverview, RateSample } from '../../../src-main/
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { bridge, failureOf } from '../../bridge/bridge.ts'
 import { throttleBytes } from '../../common/throttle.ts'
-import { usePageAction } from '../../navigation/page-actions.ts'
+import { openToDo, usePageAction } from '../../navigation/page-actions.ts'
 import { Button } from '../../widgets/button.tsx'
 import { ConfirmDialog } from '../../widgets/confirm.tsx'
 import { Dialog } from '../../widgets/dialog.tsx'
@@ -43,6 +43,11 @@ export function LocalBrokers({ rows, samples, local, overview, highlighted }: Lo
       const { brokerId } = row
       const isVoter = row.local?.isVoter === true ? words.voterStays : undefined
       return [
+        {
+          label: words.addFault,
+          hint: words.addFaultHint,
+          run: () => openToDo({ kind: 'faults', connection: localOverview.connection }, 'add-fault', String(brokerId)),
+        },
         { kind: 'separator' },
         {
           label: retirements[brokerId] === undefined ? words.retire : words.retiring,

@@ -65,6 +65,8 @@ describe('the tree', () => {
       'Inside',
       'Schemas',
       'Transactions',
+      'Test',
+      'Faults',
     ])
     expect(labels({ showInternal: true })).toContain('__consumer_offsets')
     expect(labels({ hasFiles: true }).slice(-2)).toEqual(['Log directories', 'Metadata'])
@@ -72,7 +74,7 @@ describe('the tree', () => {
 
   it('puts favourites first and folds its parts', () => {
     expect(labels({ favourites: new Set(['payments']) }).slice(9, 11)).toEqual(['payments', 'orders'])
-    expect(labels({ closed: ['topics', 'inside'] }).slice(8)).toEqual(['Topics', 'Groups', 'Inside'])
+    expect(labels({ closed: ['topics', 'inside', 'test'] }).slice(8)).toEqual(['Topics', 'Groups', 'Inside', 'Test'])
   })
 
   it('has a mark for each group, in case something is found in it', () => {

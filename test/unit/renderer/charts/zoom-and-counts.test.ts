@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { formatChartCount, valueTicks } from '../../../../src-renderer/charts/ticks.ts'
 import { movedZoom } from '../../../../src-renderer/charts/time-view.ts'
-import { isIdle, withStoredLag } from '../../../../src-renderer/features/overview/flow.ts'
+import { isIdle, withStoredLag } from '../../../../src-renderer/charts/flow.ts'
 
 it.each([
   [14_000, '0 | 5,000 | 10,000 | 15,000'],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { flowOf } from '../../../../src-renderer/features/overview/flow.ts'
+import { flowOf } from '../../../../src-renderer/charts/flow.ts'
 import { groupOfPeak, largestPeak } from '../../../../src-renderer/features/overview/lag-peak.ts'
 
 it('adds up what all brokers receive, and leaves gaps where nothing is known', () => {

@@ -7,7 +7,7 @@ import { quorumRows } from '../../../../src-renderer/features/overview/quorum-ro
 import { throttleBytes } from '../../../../src-renderer/common/throttle.ts'
 import { retireFraction, retireSteps, retireText } from '../../../../src-renderer/features/overview/retirement.ts'
 import { rateAt, rateStep, shopRates } from '../../../../src-renderer/features/overview/shop-rate.ts'
-import { ratesNow } from '../../../../src-renderer/features/overview/use-rates.ts'
+import { ratesNow } from '../../../../src-renderer/bridge/use-rates.ts'
 
 describe('broker actions', () => {
   it.each([

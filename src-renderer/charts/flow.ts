@@ -1,5 +1,5 @@
-import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
-import type { ChartPoint } from '../../charts/series.ts'
+import type { RateSample } from '../../src-main/contract/views/cluster.ts'
+import type { ChartPoint, ChartSeries } from './series.ts'
 
 /** What happens to the records of a cluster over time. */
 export interface Flow {
@@ -45,4 +45,15 @@ function smoothed(points: readonly ChartPoint[]): readonly ChartPoint[] {
     const near = points.slice(Math.max(0, at - meanOf + 1), at + 1).flatMap(({ value }) => (value === null ? [] : [value]))
     return { atMs: point.atMs, value: near.reduce((sum, value) => sum + value, 0) / near.length }
   })
+}
+
+/** The lines of the two charts, which have the same names and colours on every page. */
+export function flowSeries({ written, read, behind }: Flow): readonly [rates: readonly ChartSeries[], lag: readonly ChartSeries[]] {
+  return [
+    [
+      { id: 'written', name: 'Written', colour: 'var(--written)', points: written, isArea: true },
+      { id: 'read', name: 'Read', colour: 'var(--read)', points: read },
+    ],
+    [{ id: 'behind', name: 'Behind', colour: 'var(--behind)', points: behind, isArea: true }],
+  ]
 }

@@ -1,6 +1,6 @@
 import { useState } from 'react'
-import type { BrokerRate, RateSample } from '../../../src-main/contract/views/cluster.ts'
-import { useStream } from '../../bridge/use-stream.ts'
+import type { BrokerRate, RateSample } from '../../src-main/contract/views/cluster.ts'
+import { useStream } from './use-stream.ts'
 
 /** 15 minutes with one sample per second. When there are more, the oldest are dropped. */
 const samplesMax = 900

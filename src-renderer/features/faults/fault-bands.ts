@@ -1,0 +1,85 @@
+import type { FaultView } from '../../../src-main/contract/views/faults.ts'
+import type { ScenarioRunView } from '../../../src-main/contract/views/scenarios.ts'
+import type { Flow } from '../../charts/flow.ts'
+import type { TimeRange } from '../../charts/series.ts'
+
+/** A fault on the axis of the chart. Its end is the planned one until it has ended. */
+export interface Band extends TimeRange {
+  readonly id: number
+  readonly sentence: string
+  readonly state: 'planned' | 'on' | 'ended'
+}
+
+/** All that the chart shows. */
+export interface FaultPicture {
+  readonly range: TimeRange
+  readonly nowMs: number
+  readonly bands: readonly Band[]
+  readonly flow: Flow
+  /** The axis counts from the beginning of the range, instead of telling the time of day. */
+  readonly isElapsed: boolean
+}
+
+const [pastMinMs, pastMaxMs] = [60_000, 300_000]
+
+/** The last minutes, with room on the right for what is to come. */
+export function livePicture(faults: readonly FaultView[], flow: Flow, nowMs: number): FaultPicture {
+  const pastMs = Math.min(pastMaxMs, Math.max(pastMinMs, nowMs - (flow.written[0]?.atMs ?? nowMs)))
+  const range = { fromMs: nowMs - pastMs, toMs: nowMs + pastMs / 4 }
+  const bands = faults.map(
+    ({ id, sentence, startedAtMs, ended, leftMs }): Band => ({
+      id,
+      sentence,
+      fromMs: startedAtMs,
+      toMs: ended?.atMs ?? nowMs + leftMs,
+      state: ended === null ? 'on' : 'ended',
+    }),
+  )
+  return { range, nowMs, flow, bands: bands.filter(({ toMs }) => toMs > range.fromMs), isElapsed: false }
+}
+
+export function runPicture({ startedAtMs, elapsedMs, lengthMs, faults, samples }: ScenarioRunView): FaultPicture {
+  const zeroMs = startedAtMs ?? 0
+  const line = (name: 'writtenPerSecond' | 'readPerSecond' | 'lag') =>
+    samples.map(sample => ({ atMs: zeroMs + sample.atMs, value: sample[name] }))
+  return {
+    range: { fromMs: zeroMs, toMs: zeroMs + Math.max(1_000, lengthMs) },
+    nowMs: zeroMs + elapsedMs,
+    flow: { written: line('writtenPerSecond'), read: line('readPerSecond'), behind: line('lag') },
+    bands: faults.map(({ sentence, state, fromMs, untilMs }, id) => ({
+      id,
+      sentence,
+      state,
+      fromMs: zeroMs + fromMs,
+      toMs: zeroMs + untilMs,
+    })),
+    isElapsed: true,
+  }
+}
+
+const lanesMax = 6
+
+/** Each gets a line of its own. Of too many, those that are on stay, then those nearest to now. */
+export function bandsWithRoom(bands: readonly Band[], nowMs: number): Band[] {
+  const awayMs = ({ state, fromMs, toMs }: Band) => (state === 'on' ? -1 : Math.abs(nowMs - (state === 'ended' ? toMs : fromMs)))
+  const kept = new Set(bands.toSorted((a, b) => awayMs(a) - awayMs(b)).slice(0, lanesMax))
+  return bands.filter(band => kept.has(band))
+}
+
+const [letterPx, paddingPx] = [6.6, 20]
+
+/** The room for the sentence of a band: inside if it fits, or else the widest of inside, after and before. */
+export function labelPlace(letters: number, leftPx: number, rightPx: number, widthPx: number) {
+  const inside = { left: leftPx, width: rightPx - leftPx, textAlign: 'left' } as const
+  const after = { left: rightPx, width: widthPx - rightPx, textAlign: 'left' } as const
+  const before = { left: 0, width: leftPx, textAlign: 'right' } as const
+  const places = [inside, after, before]
+  const fitting = places.find(({ width }) => width >= letters * letterPx + paddingPx)
+  return fitting ?? places.reduce((widest, place) => (place.width > widest.width ? place : widest))
+}
+
+/** Such as `1:05`. */
+export function elapsedText(ms: number): string {
+  const seconds = Math.floor(ms / 1_000)
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+}

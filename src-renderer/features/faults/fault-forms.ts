@@ -1,0 +1,119 @@
+import type { FaultFields } from '../../../src-main/contract/views/faults.ts'
+
+/** What was typed or chosen, by the names of docs/faults.md. An empty text leaves the name out. */
+export type Draft = Readonly<Partial<Record<FieldName, string>>>
+
+export type FieldName =
+  | ('client' | 'topic' | 'api' | 'broker')
+  | ('delay' | 'error' | 'applied' | 'cut' | 'coordinator' | 'registry')
+  | ('for' | 'count')
+
+export interface FaultForm {
+  readonly title: string
+  readonly hint: string
+  /** What makes it this kind of fault. */
+  readonly fixed?: FaultFields
+  /** The fields that it asks for, in this order, with their first values. */
+  readonly fields: Draft
+  /** A proxy can do it, because it touches nothing but clients. */
+  readonly isOfClients?: true
+}
+
+const requests = { client: '', api: '', topic: '', broker: '', count: '' } as const
+const produces = { ...requests, api: 'Produce' } as const
+
+const forms = {
+  delay: { title: 'Slow network', hint: 'Responses arrive late', fields: { delay: '200ms', ...requests }, isOfClients: true },
+  error: {
+    title: 'Error',
+    hint: 'Requests fail with a Kafka error',
+    fields: { ...produces, error: 'NOT_ENOUGH_REPLICAS', applied: '' },
+    isOfClients: true,
+  },
+  lostResponse: {
+    title: 'Lost response',
+    hint: 'Stored, but not acknowledged',
+    fixed: { lose: 'response' },
+    fields: { ...produces, count: '1' },
+    isOfClients: true,
+  },
+  lostRequest: {
+    title: 'Lost request',
+    hint: 'The connection breaks first',
+    fixed: { lose: 'request' },
+    fields: { ...produces, count: '1' },
+    isOfClients: true,
+  },
+  silent: { title: 'Silence', hint: 'Connected, but never answered', fixed: { silent: true }, fields: requests, isOfClients: true },
+  duplicate: {
+    title: 'Duplicates',
+    hint: 'Records are written twice',
+    fixed: { duplicate: true },
+    fields: { client: '', topic: '', broker: '', count: '' },
+  },
+  kill: { title: 'Crash', hint: 'A broker is killed for a while', fixed: { kill: true }, fields: { broker: '' } },
+  pause: { title: 'Pause', hint: 'A broker stands still', fixed: { pause: true }, fields: { broker: '' } },
+  cut: { title: 'Cut off', hint: 'Brokers cannot reach each other', fields: { broker: '', cut: 'all' } },
+  fullDisk: { title: 'Full disk', hint: 'Writing fails, the broker stops', fixed: { disk: 'full' }, fields: { broker: '' } },
+  slowDisk: { title: 'Slow disk', hint: 'Each write takes its time', fixed: { disk: 'slow' }, fields: { broker: '', delay: '50ms' } },
+  follower: {
+    title: 'Slow follower',
+    hint: 'A broker gets records late',
+    fixed: { follower: 'slow' },
+    fields: { broker: '', delay: '5s', topic: '' },
+  },
+  coordinator: { title: 'Lost coordinator', hint: 'A group has to find another', fields: { coordinator: '' } },
+  registry: { title: 'Failing registry', hint: 'Schemas cannot be fetched', fields: { registry: '503', count: '' } },
+  slowRegistry: {
+    title: 'Slow registry',
+    hint: 'Schemas arrive late',
+    fixed: { registry: 'slow' },
+    fields: { delay: '2s', count: '' },
+  },
+} as const satisfies Readonly<Record<string, FaultForm>>
+
+export type FormName = keyof typeof forms
+export const faultForms: Readonly<Record<FormName, FaultForm>> = forms
+
+export const formsFor = (isLocal: boolean): FormName[] =>
+  (Object.keys(forms) as FormName[]).filter(name => isLocal || faultForms[name].isOfClients === true)
+
+/** For a fault of requests, the broker only narrows down which are hit. */
+export const needsBroker = ({ fields }: FaultForm): boolean => 'broker' in fields && !('client' in fields)
+
+/** The fields of a form: what was entered, or else their first values, or else the first of what exists. */
+export function draftOf(form: FaultForm, entered: Draft, first: { readonly broker?: string; readonly group?: string }): Draft {
+  const usual: Draft = { ...form.fields, for: '1m' }
+  const valueOf = (name: FieldName) => {
+    if (name === 'broker' && needsBroker(form)) return entered.broker || first.broker
+    return entered[name] ?? (name === 'coordinator' ? first.group : usual[name])
+  }
+  return Object.fromEntries((Object.keys(usual) as FieldName[]).map(name => [name, valueOf(name) ?? '']))
+}
+
+export function faultOf({ fixed }: FaultForm, draft: Draft): FaultFields {
+  const given = Object.entries(draft).filter(([, text]) => text.trim() !== '')
+  return { ...fixed, ...Object.fromEntries(given.map(([name, text]) => [name, typed(name, text.trim())])) }
+}
+
+/** What is not a number stays text, and the cluster says what is wrong with it. */
+function typed(name: string, text: string): FaultFields[string] {
+  if (name === 'applied') return true
+  if (name === 'cut' && /^\d+( *, *\d+)*$/.test(text)) return text.split(',').map(Number)
+  return ['broker', 'count', 'registry'].includes(name) && /^\d+$/.test(text) ? Number(text) : text
+}
+
+export function faultAsCode(fault: FaultFields): string {
+  const literal = (value: unknown) =>
+    typeof value === 'string' && /^[\w .*-]*$/.test(value) ? `'${value}'` : JSON.stringify(value)
+  const fields = Object.entries(fault).map(([name, value]) => `${name}: ${literal(value)}`)
+  return `await cluster.faults.add({ ${fields.join(', ')} })`
+}
+
+/** For a POSIX shell. Client ids come from strangers, so nothing in them may be expanded or taken for an option. */
+export function faultAsCommand(fault: FaultFields): string {
+  const option = (name: string, text: string) =>
+    /^\w[\w.,-]*$/.test(text) ? `--${name} ${text}` : `--${name}='${text.replaceAll("'", String.raw`'\''`)}'`
+  const options = Object.entries(fault).map(([name, value]) => (value === true ? `--${name}` : option(name, String(value))))
+  return `brokerbench faults add ${options.join(' ')}`
+}

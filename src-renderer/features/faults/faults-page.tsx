@@ -1,0 +1,128 @@
+import { ArrowLeftRight, CircleX, HardDrive, type LucideIcon, Pause, PowerOff, Turtle, Unplug, Users, VolumeX } from 'lucide-react'
+import { useState } from 'react'
+import { useConnection } from '../../common/connections.ts'
+import { endFaults, isOn, useFaults } from '../../common/faults.ts'
+import { usePageAction } from '../../navigation/page-actions.ts'
+import { openPage } from '../../navigation/tabs.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Bar, Grow, Page, Section, Shelf, Stack, Title } from '../../widgets/layout.tsx'
+import { EmptyState, Skeleton } from '../../widgets/states.tsx'
+import { FaultDialog, type FaultStart } from './fault-dialog.tsx'
+import { faultForms, type FormName, formsFor } from './fault-forms.ts'
+import styles from './faults.module.css'
+import { LiveFaults } from './live-faults.tsx'
+import { ScenarioDialog } from './scenario-dialog.tsx'
+import { RunTools, ScenarioRun } from './scenario-run.tsx'
+import { texts } from './texts.ts'
+
+/** Faults and what they do to a cluster: now, or in the run of a scenario. */
+export function FaultsPage({ connection }: { readonly connection: string }) {
+  const isLocal = useConnection(connection)?.kind === 'local'
+  const { faults, failure, run: lastRun } = useFaults(connection)
+  const [dialog, setDialog] = useState<FaultStart | 'scenarios' | null>(null)
+  const [isRunClosed, setRunClosed] = useState(false)
+  if (isRunClosed && lastRun?.phase !== 'ended') setRunClosed(false)
+  const run = isRunClosed ? undefined : lastRun
+  const route = { kind: 'faults', connection } as const
+  usePageAction(route, 'add-fault', broker => setDialog(broker === '' ? { form: 'error' } : { form: 'pause', entered: { broker } }))
+  usePageAction(route, 'choose-scenario', () => setDialog('scenarios'))
+  const close = () => setDialog(null)
+  const added = () => {
+    close()
+    setRunClosed(true)
+  }
+  if (failure !== undefined)
+    return (
+      <Page label={texts.title}>
+        <EmptyState title={failure.message}>{failure.hint}</EmptyState>
+      </Page>
+    )
+  return (
+    <Page label={texts.title}>
+      <Bar isOpen>
+        <Title>{texts.title}</Title>
+        <Subtitle text={run === undefined ? (isLocal ? '' : texts.ofProxy) : texts.scenario.named(run.title)} />
+        <Grow />
+        {run !== undefined && <RunTools run={run} onClose={() => setRunClosed(true)} />}
+        {isRunClosed && (
+          <Button tone="quiet" onClick={() => setRunClosed(false)}>
+            {texts.scenario.last}
+          </Button>
+        )}
+        {run === undefined && (
+          <Button tone="primary" disabledReason={faults?.some(isOn) ? undefined : texts.noneOn} onClick={() => endFaults(connection)}>
+            {texts.endAll}
+          </Button>
+        )}
+      </Bar>
+      <Stack>
+        {run !== undefined && <ScenarioRun run={run} />}
+        {run === undefined && (faults === undefined ? <Skeleton /> : <LiveFaults connection={connection} faults={faults} />)}
+        <Tiles connection={connection} isLocal={isLocal} onOpen={setDialog} />
+      </Stack>
+      {dialog === 'scenarios' && <ScenarioDialog onClose={close} />}
+      {dialog !== null && dialog !== 'scenarios' && (
+        <FaultDialog connection={connection} isLocal={isLocal} {...dialog} onAdded={added} onClose={close} />
+      )}
+    </Page>
+  )
+}
+
+const Subtitle = ({ text }: { readonly text: string }) => (
+  <span className="muted cut" title={text}>
+    {text}
+  </span>
+)
+
+/** The common faults. The dialog has the others too. */
+const icons: Readonly<Partial<Record<FormName, LucideIcon>>> = {
+  delay: Turtle,
+  error: CircleX,
+  lostResponse: ArrowLeftRight,
+  kill: PowerOff,
+  pause: Pause,
+  cut: Unplug,
+  fullDisk: HardDrive,
+  coordinator: Users,
+}
+const iconsOfProxy: typeof icons = { ...icons, silent: VolumeX }
+
+interface TilesProps {
+  readonly connection: string
+  readonly isLocal: boolean
+  readonly onOpen: (dialog: FaultStart | 'scenarios') => void
+}
+
+function Tiles({ connection, isLocal, onOpen }: TilesProps) {
+  const aside = isLocal && (
+    <>
+      <Grow />
+      <Button tone="quiet" onClick={() => openPage({ kind: 'access', connection })}>
+        {texts.add.security}
+      </Button>
+      <Button tone="quiet" onClick={() => onOpen({ form: 'silent' })}>
+        {texts.add.other}
+      </Button>
+      <Button onClick={() => onOpen('scenarios')}>{texts.scenario.choose}</Button>
+    </>
+  )
+  return (
+    <Shelf>
+      <Section title={texts.add.title} aside={aside}>
+        <div className={styles.tiles}>
+          {formsFor(isLocal).map(form => {
+            const Icon = (isLocal ? icons : iconsOfProxy)[form]
+            return (
+              Icon && (
+                <button key={form} type="button" onClick={() => onOpen({ form })}>
+                  <Icon size={14} aria-hidden />
+                  <b>{faultForms[form].title}</b> <span className="muted">{faultForms[form].hint}</span>
+                </button>
+              )
+            )
+          })}
+        </div>
+      </Section>
+    </Shelf>
+  )
+}

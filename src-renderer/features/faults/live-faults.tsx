@@ -1,0 +1,73 @@
+import { Check, Zap } from 'lucide-react'
+import { useMemo } from 'react'
+import type { FaultView } from '../../../src-main/contract/views/faults.ts'
+import { useRates } from '../../bridge/use-rates.ts'
+import { flowOf } from '../../charts/flow.ts'
+import { useOfDiagnosis } from '../../common/diagnosis.ts'
+import { endFault, isOn, timeLeft } from '../../common/faults.ts'
+import { PageHead } from '../../diagnosis/headline.tsx'
+import { Button } from '../../widgets/button.tsx'
+import { Section } from '../../widgets/layout.tsx'
+import { useNow } from '../../widgets/states.tsx'
+import { livePicture } from './fault-bands.ts'
+import { FaultChart } from './fault-chart.tsx'
+import styles from './faults.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.list
+const endedMax = 3
+
+interface LiveProps {
+  readonly connection: string
+  readonly faults: readonly FaultView[]
+}
+
+/** The last minutes of a cluster, with its faults. */
+export function LiveFaults({ connection, faults }: LiveProps) {
+  const verdict = useOfDiagnosis(connection, it => it?.verdict?.main ?? '')
+  const samples = useRates(connection)
+  const flow = useMemo(() => flowOf(samples), [samples])
+  const nowMs = Math.max(useNow(1_000), samples.at(-1)?.atMs ?? 0)
+  const on = faults.filter(isOn)
+  const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
+  return (
+    <>
+      <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={verdict} isOneLine />
+      <div className={styles.picture}>
+        <FaultChart {...livePicture(faults, flow, nowMs)} />
+        <div className={styles.beside}>
+          <Section title={words.on}>
+            {on.length === 0 ? <p className="muted">{words.none}</p> : <FaultRows connection={connection} faults={on} />}
+          </Section>
+          {ended.length > 0 && (
+            <Section title={words.ended}>
+              <FaultRows connection={connection} faults={ended.slice(0, endedMax)} />
+            </Section>
+          )}
+        </div>
+      </div>
+    </>
+  )
+}
+
+const FaultRows = ({ connection, faults }: LiveProps) => (
+  <ul className={styles.rows}>
+    {faults.map(({ id, sentence, hits, leftMs, ended }) => (
+      <li key={id}>
+        {ended === null ? <Zap className="warn" aria-hidden /> : <Check className="faint" aria-hidden />}
+        <div>
+          <b>{sentence}</b>
+          <p className="muted">
+            {ended === null ? timeLeft(leftMs) : words.endings[ended.by]}
+            {hits !== null && ` · ${words.hits(hits)}`}
+          </p>
+        </div>
+        {ended === null && (
+          <Button aria-label={words.endOne(sentence)} onClick={() => endFault(connection, id)}>
+            {words.end}
+          </Button>
+        )}
+      </li>
+    ))}
+  </ul>
+)

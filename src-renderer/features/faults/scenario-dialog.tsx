@@ -1,0 +1,100 @@
+import { useState } from 'react'
+import type { ScenarioProblem } from '../../../src-main/contract/views/scenarios.ts'
+import { bridge } from '../../bridge/bridge.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { FileButton } from '../../common/file-button.tsx'
+import { Button } from '../../widgets/button.tsx'
+import { CodeBlock } from '../../widgets/code-block.tsx'
+import { Dialog } from '../../widgets/dialog.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { useAction } from '../../widgets/use-action.ts'
+import styles from './faults.module.css'
+import { runScenario } from './scenario-run.tsx'
+import { texts } from './texts.ts'
+
+const words = texts.scenario
+/** As in the contract. */
+const textMax = 100_000
+
+interface Choice {
+  /** Null for a file of one's own. */
+  readonly name: string | null
+  readonly title: string
+  readonly about: string
+  readonly text: string
+  readonly problems?: readonly ScenarioProblem[]
+}
+
+async function choiceOf(file: File): Promise<Choice> {
+  if (file.size > textMax) throw new Error(words.tooLarge)
+  const text = await file.text()
+  return { name: null, title: file.name, about: '', text, problems: await bridge.call('scenarios.check', { text }) }
+}
+
+/** Chooses a shipped scenario or a file, shows it, and runs it. */
+export function ScenarioDialog({ onClose }: { readonly onClose: () => void }) {
+  const shipped = useCall('scenarios.list', undefined)
+  const [own, setOwn] = useState<Choice>()
+  const [name, setName] = useState<string | null>()
+  const choices: readonly Choice[] = [...(shipped.data ?? []), ...(own === undefined ? [] : [own])]
+  const chosen = choices.find(choice => choice.name === name) ?? choices[0]
+  const action = useAction((act: () => Promise<void>) => act())
+  const open = async (file: File) => {
+    setOwn(await choiceOf(file))
+    setName(null)
+  }
+  const canRun = chosen !== undefined && (chosen.problems ?? []).length === 0
+  const run = async () => {
+    if (!canRun) return
+    await runScenario(chosen.name === null ? { text: chosen.text } : { name: chosen.name })
+    onClose()
+  }
+  const failure = action.failure ?? shipped.failure
+  return (
+    <Dialog
+      title={words.choose}
+      isOpen
+      widthPx={880}
+      onClose={onClose}
+      onSubmit={() => void action.run(run)}
+      note={failure === undefined ? words.note : <FailureText failure={failure} />}
+      actions={
+        <>
+          <FileButton label={words.file} accept=".yaml,.yml" onFile={file => void action.run(() => open(file))}>
+            {words.open}
+          </FileButton>
+          <Button tone="primary" submits disabled={!canRun}>
+            {words.run}
+          </Button>
+        </>
+      }
+    >
+      <div className={styles.scenarios}>
+        <div role="radiogroup" aria-label={words.choose}>
+          {choices.map(choice => (
+            <label key={choice.name}>
+              <input type="radio" name="scenario" checked={choice === chosen} onChange={() => setName(choice.name)} />
+              {choice.title}
+            </label>
+          ))}
+        </div>
+        {chosen !== undefined && <Chosen {...chosen} />}
+      </div>
+    </Dialog>
+  )
+}
+
+const Chosen = ({ title, about, text, problems = [] }: Choice) => (
+  <div>
+    {about !== '' && <p className={styles.prose}>{about}</p>}
+    {problems.map(({ line, message }) => (
+      <p key={`${line} ${message}`} role="alert" className={styles.problem}>
+        <span className="bad">
+          <b>{words.line(line)}</b> {message}
+        </span>
+        <code className="mono">{text.split('\n')[line - 1]}</code>
+      </p>
+    ))}
+    <CodeBlock label={title} code={text} language="yaml" />
+  </div>
+)
