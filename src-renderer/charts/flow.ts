@@ -48,7 +48,11 @@ function smoothed(points: readonly ChartPoint[]): readonly ChartPoint[] {
 }
 
 /** The lines of the two charts, which have the same names and colours on every page. */
-export function flowSeries({ written, read, behind }: Flow): readonly [rates: readonly ChartSeries[], lag: readonly ChartSeries[]] {
+export function flowSeries({
+  written,
+  read,
+  behind,
+}: Flow): readonly [rates: readonly ChartSeries[], lag: readonly ChartSeries[]] {
   return [
     [
       { id: 'written', name: 'Written', colour: 'var(--written)', points: written, isArea: true },

@@ -10,7 +10,8 @@ async function threeBrokers() {
   /** As this broker knows it. kafkajs would ask any broker, and wait 30 s for one that stands still. */
   const partition = async (at: number, topic = 'orders') => {
     const { stdout } = await kcat(['-b', addressOf(at), '-L', '-t', topic])
-    const [, leader, replicas = '', isr = ''] = /partition 0, leader (-?\d+), replicas: ([\d,]*), isrs: ([\d,]*\d)/.exec(stdout) ?? []
+    const [, leader, replicas = '', isr = ''] =
+      /partition 0, leader (-?\d+), replicas: ([\d,]*), isrs: ([\d,]*\d)/.exec(stdout) ?? []
     return { isr: isr.split(',').map(Number).toSorted(), leader: Number(leader), replicas }
   }
   const answers = async (id: number) => (await kcat(['-b', addressOf(id), '-L', '-m', '2'])).status === 0

@@ -33,7 +33,10 @@ export function faultHandlers(holderOf: (connection: string) => Faults | undefin
         .clear()
         .then(() => null),
     'faults.describe': async ({ fault }) => described(fault),
-    'faults.errors': async () => apisOfClients().filter(api => !api.startsWith('Sasl')).map(api => ({ api, errors: errorsOfApi(api), hasTopics: api in topicLists })),
+    'faults.errors': async () =>
+      apisOfClients()
+        .filter(api => !api.startsWith('Sasl'))
+        .map(api => ({ api, errors: errorsOfApi(api), hasTopics: api in topicLists })),
   }
 }
 

@@ -11,7 +11,17 @@ import { FailureText } from '../../widgets/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import { useLast } from '../../widgets/use-settled.ts'
 import { FaultField, useExisting } from './fault-fields.tsx'
-import { type Draft, draftOf, faultAsCode, faultAsCommand, faultForms, faultOf, type FieldName, type FormName, formsFor } from './fault-forms.ts'
+import {
+  type Draft,
+  draftOf,
+  faultAsCode,
+  faultAsCommand,
+  faultForms,
+  faultOf,
+  type FieldName,
+  type FormName,
+  formsFor,
+} from './fault-forms.ts'
 import styles from './faults.module.css'
 import { texts } from './texts.ts'
 
@@ -46,7 +56,9 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
     add.clearFailure()
     setName(next)
     // Who is hit stays; the details of one kind may be wrong for the next.
-    setEntered(Object.fromEntries(Object.entries(entered).filter(([field]) => ['client', 'topic', 'broker', 'for'].includes(field))))
+    setEntered(
+      Object.fromEntries(Object.entries(entered).filter(([field]) => ['client', 'topic', 'broker', 'for'].includes(field))),
+    )
   }
   const kinds = formsFor(isLocal).map(value => ({ value, label: faultForms[value].title, hint: faultForms[value].hint }))
   return (
@@ -80,7 +92,15 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
   )
 }
 
-function Preview({ connection, fault, isLocal }: { readonly connection: string; readonly fault: FaultFields; readonly isLocal: boolean }) {
+function Preview({
+  connection,
+  fault,
+  isLocal,
+}: {
+  readonly connection: string
+  readonly fault: FaultFields
+  readonly isLocal: boolean
+}) {
   const { data, failure } = useCall('faults.describe', { connection, fault })
   const described = useLast(data)
   return (

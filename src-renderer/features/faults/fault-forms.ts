@@ -44,7 +44,13 @@ const forms = {
     fields: { ...produces, count: '1' },
     isOfClients: true,
   },
-  silent: { title: 'Silence', hint: 'Connected, but never answered', fixed: { silent: true }, fields: requests, isOfClients: true },
+  silent: {
+    title: 'Silence',
+    hint: 'Connected, but never answered',
+    fixed: { silent: true },
+    fields: requests,
+    isOfClients: true,
+  },
   duplicate: {
     title: 'Duplicates',
     hint: 'Records are written twice',
@@ -55,7 +61,12 @@ const forms = {
   pause: { title: 'Pause', hint: 'A broker stands still', fixed: { pause: true }, fields: { broker: '' } },
   cut: { title: 'Cut off', hint: 'Brokers cannot reach each other', fields: { broker: '', cut: 'all' } },
   fullDisk: { title: 'Full disk', hint: 'Writing fails, the broker stops', fixed: { disk: 'full' }, fields: { broker: '' } },
-  slowDisk: { title: 'Slow disk', hint: 'Each write takes its time', fixed: { disk: 'slow' }, fields: { broker: '', delay: '50ms' } },
+  slowDisk: {
+    title: 'Slow disk',
+    hint: 'Each write takes its time',
+    fixed: { disk: 'slow' },
+    fields: { broker: '', delay: '50ms' },
+  },
   follower: {
     title: 'Slow follower',
     hint: 'A broker gets records late',

@@ -1,4 +1,15 @@
-import { ArrowLeftRight, CircleX, HardDrive, type LucideIcon, Pause, PowerOff, Turtle, Unplug, Users, VolumeX } from 'lucide-react'
+import {
+  ArrowLeftRight,
+  CircleX,
+  HardDrive,
+  type LucideIcon,
+  Pause,
+  PowerOff,
+  Turtle,
+  Unplug,
+  Users,
+  VolumeX,
+} from 'lucide-react'
 import { useState } from 'react'
 import { useConnection } from '../../common/connections.ts'
 import { endFaults, isOn, useFaults } from '../../common/faults.ts'
@@ -24,7 +35,9 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
   if (isRunClosed && lastRun?.phase !== 'ended') setRunClosed(false)
   const run = isRunClosed ? undefined : lastRun
   const route = { kind: 'faults', connection } as const
-  usePageAction(route, 'add-fault', broker => setDialog(broker === '' ? { form: 'error' } : { form: 'pause', entered: { broker } }))
+  usePageAction(route, 'add-fault', broker =>
+    setDialog(broker === '' ? { form: 'error' } : { form: 'pause', entered: { broker } }),
+  )
   usePageAction(route, 'choose-scenario', () => setDialog('scenarios'))
   const close = () => setDialog(null)
   const added = () => {
@@ -50,7 +63,11 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
           </Button>
         )}
         {run === undefined && (
-          <Button tone="primary" disabledReason={faults?.some(isOn) ? undefined : texts.noneOn} onClick={() => endFaults(connection)}>
+          <Button
+            tone="primary"
+            disabledReason={faults?.some(isOn) ? undefined : texts.noneOn}
+            onClick={() => endFaults(connection)}
+          >
             {texts.endAll}
           </Button>
         )}

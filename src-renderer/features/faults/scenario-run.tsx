@@ -43,7 +43,9 @@ export function RunTools({ run, onClose }: { readonly run: ScenarioRunView; read
         {words.close}
       </Button>
       {report !== null && (
-        <Button onClick={() => downloadText(fileNameOf(name ?? title, 'report', 'md'), report, 'text/markdown')}>{words.save}</Button>
+        <Button onClick={() => downloadText(fileNameOf(name ?? title, 'report', 'md'), report, 'text/markdown')}>
+          {words.save}
+        </Button>
       )}
       <Button
         tone="primary"
