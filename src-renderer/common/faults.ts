@@ -5,6 +5,7 @@ import { formatDuration } from '../../src-main/contract/text/numbers.ts'
 import type { FaultView } from '../../src-main/contract/views/faults.ts'
 import type { ScenarioRunView } from '../../src-main/contract/views/scenarios.ts'
 import { bridge, failureOf } from '../bridge/bridge.ts'
+import { useCall } from '../bridge/use-call.ts'
 import { useLatest } from '../bridge/use-stream.ts'
 import { toast } from '../widgets/toasts.ts'
 import { useConnection } from './connections.ts'
@@ -24,12 +25,18 @@ const useFollowed = create<FollowedFaults & { readonly connection?: string | nul
 /** Call it once, in the shell, so that band and page show the same. */
 export function useFollowedFaults(connection: string | null): void {
   const isLocal = useConnection(connection ?? '')?.kind === 'local'
-  const { data, failure } = useLatest('faults.watch', connection === null ? null : { connection })
+  const { faults, failure } = useFaultList(connection)
   const run = useLatest('scenarios.watch', isLocal ? undefined : null).data ?? undefined
-  useEffect(
-    () => useFollowed.setState({ connection, faults: failure === undefined ? data : undefined, failure, run }),
-    [connection, data, failure, run],
-  )
+  useEffect(() => useFollowed.setState({ connection, faults, failure, run }), [connection, faults, failure, run])
+}
+
+/** A refused stream is not opened again, but another cluster can have faults as soon as its proxy starts. So it is asked from then on. */
+function useFaultList(connection: string | null): FollowedFaults {
+  const input = connection === null ? null : { connection }
+  const watched = useLatest('faults.watch', input)
+  const asked = useCall('faults.list', watched.failure === undefined ? null : input, { refreshMs: 1_000 })
+  const { data, failure } = watched.failure === undefined ? watched : asked
+  return { faults: failure === undefined ? data : undefined, failure }
 }
 
 /** Nothing is known while a page of another cluster is in front. */

@@ -27,7 +27,7 @@ const forms = {
   error: {
     title: 'Error',
     hint: 'Requests fail with a Kafka error',
-    fields: { ...produces, error: 'NOT_ENOUGH_REPLICAS', applied: '' },
+    fields: { api: 'Produce', client: '', error: 'NOT_ENOUGH_REPLICAS', topic: '', applied: '', broker: '', count: '' },
     isOfClients: true,
   },
   lostResponse: {

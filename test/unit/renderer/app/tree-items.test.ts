@@ -69,7 +69,7 @@ describe('the tree', () => {
       'Faults',
     ])
     expect(labels({ showInternal: true })).toContain('__consumer_offsets')
-    expect(labels({ hasFiles: true }).slice(-2)).toEqual(['Log directories', 'Metadata'])
+    expect(labels({ hasFiles: true }).slice(-4, -2)).toEqual(['Log directories', 'Metadata'])
   })
 
   it('puts favourites first and folds its parts', () => {

@@ -1,0 +1,118 @@
+import { readFileSync } from 'node:fs'
+import { expect, type Page } from '@playwright/test'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { expectAccessible } from '../accessibility.ts'
+import { createTopics, patientKafka } from '../kafka-client.ts'
+import { forgetSettings, test } from '../shared-serve.ts'
+import { openWorkbench, typeToFind } from '../workbench.ts'
+
+const band = (page: Page) => page.getByRole('region', { name: 'Faults that are on' })
+const goTo = (page: Page, name: string) => page.getByRole('tree').getByText(name, { exact: true }).click()
+
+test.beforeEach(async ({ page, serve }) => {
+  await forgetSettings(serve)
+  await openWorkbench(page, serve.workbench)
+})
+
+test('adds a fault that hits a client, shows it on every page, and ends it', async ({ page, serve }) => {
+  const [topic, clientId] = ['faulty-parcels', 'faulty-<b>scanner</b>']
+  const kafka = patientKafka(serve.bootstrap, { clientId })
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  await createTopics(admin, [{ topic, numPartitions: 1, replicationFactor: 3 }])
+  const send = () => producer.send({ topic, messages: [{ value: 'one' }] })
+
+  await goTo(page, 'Faults')
+  await page.getByRole('button', { name: /^Error/ }).press('Enter')
+  const dialog = page.getByRole('dialog')
+  await dialog.getByLabel('Client id').fill(clientId)
+  await dialog.getByRole('button', { name: /^Error:/ }).press('Enter')
+  await typeToFind(page, 'topic_authorization')
+  await page.keyboard.press('Enter')
+  await dialog.getByLabel('Ends after').fill('soon')
+  await expect(dialog.getByRole('status')).toContainText('"for" must be a time with its unit')
+  await dialog.getByLabel('Ends after').fill('10m')
+  const sentence = `Produce requests of ${clientId} fail with TOPIC_AUTHORIZATION_FAILED.`
+  await expect(dialog.getByRole('status')).toContainText(sentence)
+  await page.keyboard.press('Enter')
+
+  await expect(dialog).toBeHidden()
+  await expect(send()).rejects.toThrow(/authoriz/i)
+  await expect(page.getByRole('region', { name: 'On now' })).toContainText(/left · 1 hit/)
+  await expect(page.getByRole('list', { name: 'Faults over time' })).toContainText(sentence)
+  await goTo(page, 'Lag')
+  await expect(band(page)).toContainText(sentence)
+  await band(page).getByRole('button', { name: 'End the fault' }).click()
+  await expect(band(page)).toBeHidden()
+  await send()
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+})
+
+test('shows faults from outside, refuses in place, and ends all from the palette @full', async ({ page, serve }) => {
+  const workbench = await connectWorkbench(serve.workbench)
+  for (const client of ['faulty-a', 'faulty-b', 'faulty-c'])
+    await workbench.call('faults.add', { connection: 'local', fault: { client, delay: '1s' } })
+  workbench.close()
+  await band(page).getByRole('button', { name: 'Show faults' }).click()
+  await page.getByRole('button', { name: 'End: Requests of faulty-b' }).click()
+  await expect(band(page)).toContainText('2 faults are on')
+  await expectAccessible(page)
+
+  await page.getByRole('button', { name: /^Cut off/ }).click()
+  await page.getByLabel('Cut from brokers').fill('2, 9')
+  await page.keyboard.press('Enter')
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText('no broker 9')
+  await expectAccessible(page)
+  await page.keyboard.press('Escape')
+
+  await goTo(page, 'Lag')
+  await page.keyboard.press('ControlOrMeta+k')
+  await typeToFind(page, 'End all faults clear')
+  await page.keyboard.press('Enter')
+  await expect(band(page)).toBeHidden()
+})
+
+const scenario = (length: string) => `title: Late answers
+topics: { faulty-late: {} }
+feed:
+  - { topic: faulty-late, rate: 20, for: 2s }
+faults:
+  - { at: 1s, client: faulty-nobody, delay: 50ms, for: 1s }
+length: ${length}
+expect:
+  - never: lost
+`
+
+test('runs a file of one’s own, saves its report, and stops a run from another page @full', async ({ page }) => {
+  const open = async (text: string) => {
+    const file = { name: 'mine.yaml', mimeType: 'text/yaml', buffer: Buffer.from(text) }
+    await page.getByLabel('File of a scenario').setInputFiles(file)
+    await expect(page.getByRole('radio', { name: 'mine.yaml' })).toBeChecked()
+  }
+  const run = page.getByRole('button', { name: 'Run the scenario' })
+  await goTo(page, 'Faults')
+  await page.getByRole('button', { name: 'Scenarios' }).click()
+  await expect(page.getByRole('radio', { name: 'Rolling restart' })).toBeChecked()
+  await open(scenario('long'))
+  await expect(page.getByRole('dialog').getByRole('alert')).toContainText(/^Line 7:.*length: long$/)
+  await expect(run).toBeDisabled()
+  await expectAccessible(page)
+  await open(scenario('6s'))
+  await run.click()
+
+  const download = page.waitForEvent('download', { timeout: 0 })
+  await page.getByRole('button', { name: 'Save the report' }).click()
+  expect(readFileSync(await (await download).path(), 'utf8')).toContain('Late answers')
+  const expected = page.getByRole('region', { name: 'What you expect' })
+  await expect(expected.getByRole('img', { name: 'Not judged' })).toBeVisible()
+  await expect(expected).toContainText('No application has written a record.')
+  await expectAccessible(page)
+
+  await page.getByRole('button', { name: 'Run again' }).click()
+  await goTo(page, 'Lag')
+  await band(page).getByRole('button', { name: 'Stop the scenario' }).click()
+  await expect(band(page)).toBeHidden()
+  await goTo(page, 'Faults')
+  await page.getByRole('button', { name: 'Close the run' }).click()
+  await expect(page.getByRole('heading', { name: 'No fault is on.' })).toBeVisible()
+})

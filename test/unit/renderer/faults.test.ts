@@ -1,0 +1,42 @@
+import { execFileSync } from 'node:child_process'
+import { expect, it } from 'vitest'
+import { checkedFault } from '../../../broker-core/traffic/faults/check-fault.ts'
+import { faultKinds, kindOf, touchesOnlyClients } from '../../../broker-core/traffic/faults/fault.ts'
+import { type Band, bandsWithRoom, labelPlace } from '../../../src-renderer/features/faults/fault-bands.ts'
+import { draftOf, faultAsCommand, faultForms, faultOf, formsFor } from '../../../src-renderer/features/faults/fault-forms.ts'
+
+const firstFaults = (isLocal: boolean) =>
+  formsFor(isLocal).map(name =>
+    checkedFault(faultOf(faultForms[name], draftOf(faultForms[name], {}, { broker: '2', group: 'billing' }))),
+  )
+
+it('has a form for every kind of fault, which begins with a valid one', () => {
+  expect(new Set(firstFaults(true).map(kindOf))).toEqual(new Set(faultKinds))
+})
+
+it('offers another cluster exactly the faults that a proxy takes', () => {
+  expect(firstFaults(false)).toEqual(firstFaults(true).filter(touchesOnlyClients))
+})
+
+it.skipIf(process.platform === 'win32')('writes a command in which a shell expands nothing', () => {
+  const client = `-it's $HOME *`
+  const command = faultAsCommand({ client, cut: [1, 3], silent: true }).replace(
+    'brokerbench faults add',
+    String.raw`printf '%s\n'`,
+  )
+  expect(execFileSync('sh', ['-c', command], { encoding: 'utf8' })).toBe(`--client=${client}\n--cut\n1,3\n--silent\n`)
+})
+
+it('keeps the line of a fault that is on, however many have ended since', () => {
+  const band = (id: number): Band => ({ id, sentence: '', fromMs: id, toMs: id + 1, state: id === 0 ? 'on' : 'ended' })
+  const bands = Array.from({ length: 10 }, (_, id) => band(id))
+  expect(bandsWithRoom(bands, 20).map(({ id }) => id)).toEqual([0, 5, 6, 7, 8, 9])
+})
+
+it.each([
+  ['inside', 100, 400, 100],
+  ['after', 100, 120, 120],
+  ['before', 500, 520, 0],
+])('writes the sentence %s its band', (_, leftPx, rightPx, left) => {
+  expect(labelPlace(20, leftPx, rightPx, 600).left).toBe(left)
+})
