@@ -1,7 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { faultyNetwork } from '../helpers/faulty/network.ts'
 import { nodeNetwork } from '../../broker-core/kafka/env/node/network.ts'
-import { nodeTimers } from '../../broker-core/kafka/env/node/timers.ts'
 import type { Network, NetworkError, Socket } from '../../broker-core/kafka/env/network.ts'
 import { createSimWorld } from '../simulation/sim-env.ts'
 import { noDisk } from './no-disk.ts'
@@ -15,9 +13,9 @@ interface Ground {
   settled<T>(promise: Promise<T>): Promise<T>
 }
 
-function nodeGround(near: Network = nodeNetwork): Ground {
+function nodeGround(): Ground {
   return {
-    near,
+    near: nodeNetwork,
     far: nodeNetwork,
     async until(condition) {
       while (!condition()) await new Promise(resolve => setTimeout(resolve, 1))
@@ -82,7 +80,6 @@ const text = (value: string) => Buffer.from(value)
 
 for (const [name, ground] of [
   ['node', () => nodeGround()],
-  ['faulty without faults', () => nodeGround(faultyNetwork(nodeNetwork, nodeTimers))],
   ['simulated', simGround],
 ] as const) {
   describe(`Network: ${name}`, () => {

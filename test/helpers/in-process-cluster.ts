@@ -5,6 +5,7 @@ import { brokerConfig } from '../../broker-core/broker/config/broker-config.ts'
 import { startBroker, type RunningBroker } from '../../broker-core/broker/cluster/broker.ts'
 import type { Env } from '../../broker-core/kafka/env/env.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
+import type { RequestFaults } from '../../broker-core/traffic/faults/request-faults.ts'
 import { freePorts } from './free-ports.ts'
 import { steadyEnv } from './steady-env.ts'
 import { caughtUp } from './caught-up.ts'
@@ -34,6 +35,8 @@ export interface ClusterOptions {
   readonly propertiesOf?: (nodeId: number) => Readonly<Record<string, string>>
   /** The environment of this node, for tests that inject faults. */
   readonly envOf?: (nodeId: number, env: Env) => Env
+  /** Applied to the requests of all nodes. */
+  readonly faults?: RequestFaults
 }
 
 export async function startCluster(options: ClusterOptions = {}): Promise<InProcessCluster> {
@@ -80,6 +83,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<InProc
     const broker = await startBroker(
       brokerConfig(propertiesOf(nodeId), () => {}),
       options.envOf?.(nodeId, env) ?? env,
+      {},
+      options.faults,
     )
     running.set(nodeId, broker)
     void broker.failed.then(error => complaints.push(`[${nodeId}] failed: ${error.stack ?? error.message}`))

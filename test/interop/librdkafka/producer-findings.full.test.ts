@@ -114,13 +114,13 @@ it('finds the duplicates of producers without idempotence that timed out', async
   const { cluster, expectFound, kafkajs, librdkafka } = await scene([{ name: 'orders', assignments: [[1, 2, 3]] }])
   const retry = { retries: 20, maxRetryTime: 300 }
   const producers = [await kafkajs('js', { retry }), await kafkajs('js-twin', { idempotent: true, retry })]
-  const heal = cluster.holdUpReplica()
+  await cluster.faults.add({ broker: 3, follower: 'slow', delay: '1m' })
   librdkafka('rd', 'once', 'orders', { 'enable.idempotence': false, 'request.timeout.ms': 300 })
   librdkafka('rd-twin', 'once', 'orders', { 'request.timeout.ms': 300 })
   const sent = Promise.all(producers.map(producer => producer.send({ topic: 'orders', messages, timeout: 300 })))
   const timedOut = () => cluster.facts().clients.filter(({ errors }) => errors.some(it => it.error === 'REQUEST_TIMED_OUT'))
   await expect.poll(timedOut, { timeout: 20_000 }).toHaveLength(4)
-  heal()
+  await cluster.faults.clear()
   await sent
   await expectFound(['duplicates-written js', 'duplicates-written rd'])
 })
@@ -131,10 +131,8 @@ it('finds the duplicate after an answer that was lost on its way', async () => {
   librdkafka('rd-twin', 'flush_each', 'orders')
   const written = () => cluster.facts().writes.map(it => it.counts.records.total)
   await expect.poll(written, { timeout: 20_000 }).toHaveLength(2)
-  await cluster.loseAnswers(() => {
-    const before = written()
-    return expect.poll(() => written().every((total, index) => total !== before[index]), { timeout: 20_000 }).toBe(true)
-  })
+  for (const client of ['rd', 'rd-twin']) await cluster.faults.add({ client, api: 'Produce', lose: 'response', count: 1 })
+  await expect.poll(() => cluster.faults.list().map(it => it.hits), { timeout: 20_000 }).toEqual([1, 1])
   const duplicates = () =>
     cluster
       .findings()
