@@ -1,4 +1,6 @@
-import type { Faults } from '../../../broker-core/traffic/faults/fault-list.ts'
+import type { LabTools } from '../lab-tools.ts'
+
+type Faults = LabTools['brokers']['faults']
 
 /** Keeps one fault on that delays the responses to produce requests, as if the brokers were far away. */
 export class NetworkLatency {
