@@ -23,11 +23,12 @@ function untested(sent: readonly Receipt[], { troubleMs }: Evidence): Verdict | 
   return sent.some(it => it.atMs >= troubleMs) ? undefined : unknown('No application has written a record since the first fault.')
 }
 
-function contentsOf(logs: readonly Log[]): Set<string> {
+function contentsOf(logs: readonly Log[], wanted: ReadonlySet<number>): Set<string> {
   const contents = new Set<string>()
   for (const { topic, records } of logs) {
     const hash = topicHash(topic)
-    for (const { state, checksum } of records) if (state !== 'aborted') contents.add(contentOf(hash, checksum))
+    for (const { state, checksum } of records)
+      if (state !== 'aborted' && wanted.has(checksum)) contents.add(contentOf(hash, checksum))
   }
   return contents
 }
@@ -76,7 +77,9 @@ export function judgeLost(topic: string | undefined, evidence: Evidence): Verdic
 }
 
 /** The last attempt of each record that was sent during the time line, unless it was acknowledged. */
-function unconfirmed(sent: readonly Receipt[], { endMs }: Evidence): Receipt[] {
+function unconfirmed(all: readonly Receipt[], { endMs }: Evidence): Receipt[] {
+  const failed = new Set(all.filter(it => it.code !== 0).map(it => it.checksum))
+  const sent = all.filter(it => failed.has(it.checksum))
   const last = new Map(sent.toSorted((a, b) => a.atMs - b.atMs).map(it => [contentOf(it.topic, it.checksum), it]))
   const inTime = new Set(sent.filter(it => it.atMs <= endMs).map(it => contentOf(it.topic, it.checksum)))
   return [...last].filter(([content, it]) => it.code !== 0 && inTime.has(content)).map(([, it]) => it)
@@ -84,8 +87,9 @@ function unconfirmed(sent: readonly Receipt[], { endMs }: Evidence): Receipt[] {
 
 /** What was acknowledged in a transaction and then aborted does not count: that may be on purpose. */
 function givenUp(sent: readonly Receipt[], evidence: Evidence): Receipt[] {
-  const arrived = contentsOf(evidence.logs)
-  return unconfirmed(sent, evidence).filter(it => !arrived.has(contentOf(it.topic, it.checksum)))
+  const open = unconfirmed(sent, evidence)
+  const arrived = contentsOf(evidence.logs, new Set(open.map(it => it.checksum)))
+  return open.filter(it => !arrived.has(contentOf(it.topic, it.checksum)))
 }
 
 function whyOf([first]: readonly Receipt[]): string {
@@ -97,12 +101,13 @@ function whyOf([first]: readonly Receipt[]): string {
 
 export function judgeDropped(topic: string | undefined, evidence: Evidence): Verdict {
   const sent = sentTo(topic, evidence)
-  const { length } = givenUp(sent, evidence)
+  const given = givenUp(sent, evidence)
+  const { length } = given
   const unsure = untested(sent, evidence) ?? withGaps(evidence.logs, [topic])
   if (unsure !== undefined) return unsure
   if (length > 0)
     return {
-      ...missed(`${plural(length, 'record')} never got into the log, ${whyOf(givenUp(sent, evidence))}.`),
+      ...missed(`${plural(length, 'record')} never got into the log, ${whyOf(given)}.`),
       awaited: length,
     }
   const failed = new Set(sent.filter(it => it.code !== 0).map(it => contentOf(it.topic, it.checksum))).size

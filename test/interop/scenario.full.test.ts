@@ -93,7 +93,7 @@ it.for([
   expect(await isOpen(port)).toBe(false)
 })
 
-it('the window runs a scenario on its cluster, with the application that is connected', async () => {
+it('the window runs a scenario on its cluster, with the application that is connected, and signs in if it must', async () => {
   const serve = await startServe({ args: ['--brokers', '1', '--ui-port', '0'] })
   const payer = spawn(process.execPath, payingProgram.slice(1), { env: { KAFKA_BROKERS: serve.bootstrap } })
   const workbench = await connectWorkbench(serve.workbench)
@@ -117,4 +117,11 @@ it('the window runs a scenario on its cluster, with the application that is conn
   expect(outcome, report ?? '').toBe('met')
   expect(report).toContain('kept their settings: payments')
   expect(samples.some(({ writtenPerSecond }) => (writtenPerSecond ?? 0) > 0)).toBe(true)
+
+  await workbench.call('local.secure', {})
+  await workbench.call('local.closePlain', { isClosed: true })
+  const fed = `${scenario(kill, '{ writable: payments, within: 1m }', '10s')}feed: [{ topic: payments, rate: 50, for: 10s }]`
+  await workbench.call('scenarios.run', { text: fed })
+  await expect.poll(view).toMatchObject({ phase: 'ended' })
+  expect((await view()).report).toContain('The expectation is met')
 })
