@@ -74,9 +74,10 @@ export class TimeLine {
     await Promise.all([this.#reach(atMs), ...before])
     signal.throwIfAborted()
     const fromMs = this.elapsedMs
-    const { id, sentence, startedAtMs } = await brokers.faults.add({ ...fault, for: `${untilMs - atMs}ms` })
+    const { id, sentence, startedAtMs, hits } = await brokers.faults.add({ ...fault, for: `${untilMs - atMs}ms` })
     const status = () => brokers.faults.list().find(it => it.id === id)
-    this.troubleMs = Math.min(this.troubleMs, startedAtMs)
+    // A broker that is being killed or paused still answers for a moment, which tests nothing.
+    this.troubleMs = Math.min(this.troubleMs, hits === null ? Date.now() : startedAtMs)
     this.#say(sentence)
     try {
       for (let now = status(); now?.ended === null; now = status()) {
