@@ -39,9 +39,12 @@ export function watchClusters(
     nowMs,
     lagStoreOf: connection => openLagStore(folderOf('lag-history', connection), nowMs, reportProblem),
     isStopped: connection => connection === localConnection && isStopped(cluster),
+    hasFaults: connection => connection === localConnection && cluster?.faults.list().some(it => it.ended === null) === true,
     isDirectory: connection => connections.get(connection).kind === 'directory',
     onBegin(connection, monitor) {
       timelines.begin(connection, monitor)
+      if (connection === localConnection && cluster !== undefined)
+        monitor.sampler.stopped.addEventListener('abort', cluster.faults.watch(monitor.sampler.sampleNow))
       if (connection === localConnection && cluster !== undefined && onlyLooks?.() !== true)
         void leadAfterStarts(cluster, monitor)
     },

@@ -36,7 +36,7 @@ export function withStoredLag(flow: Flow, stored: readonly ChartPoint[]): Flow {
   return { ...flow, behind: [...withGaps, ...flow.behind] }
 }
 
-const writtenIn = ({ brokers }: RateSample): number | null =>
+export const writtenIn = ({ brokers }: RateSample): number | null =>
   brokers.length === 0 ? null : brokers.reduce((sum, broker) => sum + broker.recordsInPerSecond, 0)
 
 function smoothed(points: readonly ChartPoint[]): readonly ChartPoint[] {

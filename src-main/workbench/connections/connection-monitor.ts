@@ -37,6 +37,7 @@ interface MonitorOptions {
   readonly lagStoreOf: (connection: string) => LagStore
   /** True while the user has stopped the cluster of this connection. */
   readonly isStopped: (connection: string) => boolean
+  readonly hasFaults: (connection: string) => boolean
   /** Whether it is a log directory, which has no configurations. */
   readonly isDirectory: (connection: string) => boolean
   /** Called when sampling starts for a connection. */
@@ -44,7 +45,7 @@ interface MonitorOptions {
 }
 
 export function connectionMonitors(options: MonitorOptions): ConnectionMonitors {
-  const { clusters, nowMs, lagStoreOf, isStopped, isDirectory, onBegin } = options
+  const { clusters, nowMs, lagStoreOf, isStopped, hasFaults, isDirectory, onBegin } = options
   const monitors = new Map<string, ConnectionMonitor>()
   const leave = (connection: string) => {
     monitors.get(connection)?.sampler.stop()
@@ -59,7 +60,7 @@ export function connectionMonitors(options: MonitorOptions): ConnectionMonitors 
       const refusals = rememberedRefusals(nowMs)
       const polling = pollingClient(client, refusals)
       const probe = kafkaProbe(() => polling, refusals)
-      const sampler = startSampler({ probe, nowMs, isStopped: () => isStopped(connection) })
+      const sampler = startSampler({ probe, nowMs, isStopped: () => isStopped(connection), hasFaults: () => hasFaults(connection) })
       const lagStore = lagStoreOf(connection)
       sampler.onSample(lagStore.add)
       const facts = topicFacts(() => polling, nowMs, !isDirectory(connection))

@@ -121,9 +121,11 @@ async function repeatRounds(state: SamplerState, options: SamplerOptions, signal
   for (let isFirst = true; !signal.aborted; isFirst = false) {
     state.sampleNow = new AbortController()
     const startMs = performance.now()
+    const hadFaults = options.hasFaults?.() === true
     await sampleOnce(state, options, signal)
     for (const wake of [...state.waiting]) wake()
-    const pauseMs = pauseAfter(performance.now() - startMs, isFirst)
+    const isDisturbed = hadFaults || options.hasFaults?.() === true
+    const pauseMs = isDisturbed ? everyMs : pauseAfter(performance.now() - startMs, isFirst)
     await (options.pause ?? pause)(pauseMs, AbortSignal.any([signal, state.sampleNow.signal]))
   }
 }

@@ -43,6 +43,8 @@ export interface SamplerOptions {
   readonly nowMs: () => number
   /** True while the user has stopped the cluster. It then does not respond, which is no fault. */
   readonly isStopped?: () => boolean
+  /** True while a fault is on. Slow answers then do not mean that the cluster needs a rest, and somebody is watching. */
+  readonly hasFaults?: () => boolean
   /** Waits between two rounds; by default in real time. */
   readonly pause?: (ms: number, signal: AbortSignal) => Promise<void>
 }

@@ -1,7 +1,7 @@
 import type { FaultView } from '../../../src-main/contract/views/faults.ts'
 import type { ScenarioRunView } from '../../../src-main/contract/views/scenarios.ts'
 import type { Flow } from '../../charts/flow.ts'
-import type { TimeRange } from '../../charts/series.ts'
+import type { ChartPoint, TimeRange } from '../../charts/series.ts'
 
 /** A fault on the axis of the chart. Its end is the planned one until it has ended. */
 export interface Band extends TimeRange {
@@ -35,7 +35,19 @@ export function livePicture(faults: readonly FaultView[], flow: Flow, nowMs: num
       state: ended === null ? 'on' : 'ended',
     }),
   )
-  return { range, nowMs, flow, bands: bands.filter(({ toMs }) => toMs > range.fromMs), isElapsed: false }
+  const gapped = { written: withGaps(flow.written, bands), read: withGaps(flow.read, bands), behind: withGaps(flow.behind, bands) }
+  return { range, nowMs, flow: gapped, bands: bands.filter(({ toMs }) => toMs > range.fromMs), isElapsed: false }
+}
+
+const gapMs = 5_000
+
+/** A fault can hold up the samples. A straight line through that time would claim that nothing happened. */
+function withGaps(points: readonly ChartPoint[], bands: readonly Band[]): ChartPoint[] {
+  return points.flatMap((point, at) => {
+    const nextMs = points[at + 1]?.atMs ?? point.atMs
+    const isGap = nextMs - point.atMs > gapMs && bands.some(({ fromMs, toMs }) => fromMs < nextMs - gapMs && toMs > point.atMs)
+    return isGap ? [point, { atMs: point.atMs + 1, value: null }] : [point]
+  })
 }
 
 export function runPicture({ startedAtMs, elapsedMs, lengthMs, faults, samples }: ScenarioRunView): FaultPicture {

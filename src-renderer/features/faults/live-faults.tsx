@@ -2,7 +2,7 @@ import { Check, Zap } from 'lucide-react'
 import { useMemo } from 'react'
 import type { FaultView } from '../../../src-main/contract/views/faults.ts'
 import { useRates } from '../../bridge/use-rates.ts'
-import { flowOf } from '../../charts/flow.ts'
+import { flowOf, writtenIn } from '../../charts/flow.ts'
 import { useOfDiagnosis } from '../../common/diagnosis.ts'
 import { endFault, isOn, timeLeft } from '../../common/faults.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
@@ -16,6 +16,8 @@ import { texts } from './texts.ts'
 
 const words = texts.list
 const endedMax = 3
+/** A broker that stands still holds up the samples, and the verdict is then from before the fault. */
+const outdatedAfterMs = 4_000
 
 interface LiveProps {
   readonly connection: string
@@ -25,14 +27,18 @@ interface LiveProps {
 /** The last minutes of a cluster, with its faults. */
 export function LiveFaults({ connection, faults }: LiveProps) {
   const verdict = useOfDiagnosis(connection, it => it?.verdict?.main ?? '')
+  const isGood = useOfDiagnosis(connection, it => it?.verdict?.tone === 'good')
   const samples = useRates(connection)
-  const flow = useMemo(() => flowOf(samples), [samples])
+  // A mean of several samples would hide a short fault.
+  const flow = useMemo(() => ({ ...flowOf(samples), written: samples.map(it => ({ atMs: it.atMs, value: writtenIn(it) })) }), [samples])
   const nowMs = Math.max(useNow(1_000), samples.at(-1)?.atMs ?? 0)
   const on = faults.filter(isOn)
+  const isOutdated = on.length > 0 && nowMs - (samples.at(-1)?.atMs ?? 0) > outdatedAfterMs
+  const rest = isOutdated && isGood ? texts.waiting : verdict
   const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (
     <>
-      <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={verdict} isOneLine />
+      <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={rest} isOneLine />
       <div className={styles.picture}>
         <FaultChart {...livePicture(faults, flow, nowMs)} />
         <div className={styles.beside}>

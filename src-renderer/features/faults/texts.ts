@@ -5,6 +5,7 @@ export const texts = {
   endAll: 'End all faults',
   noneOn: 'No fault is on.',
   countOn: (count: number) => (count === 1 ? 'One fault is on.' : `${count} faults are on.`),
+  waiting: 'Waiting for new figures.',
   ofProxy: 'They touch only the clients of this connection’s proxy, never the cluster.',
 
   chart: {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { expect, it } from 'vitest'
 import { checkedFault } from '../../../broker-core/traffic/faults/check-fault.ts'
 import { faultKinds, kindOf, touchesOnlyClients } from '../../../broker-core/traffic/faults/fault.ts'
-import { type Band, bandsWithRoom, labelPlace } from '../../../src-renderer/features/faults/fault-bands.ts'
+import { type Band, bandsWithRoom, labelPlace, livePicture } from '../../../src-renderer/features/faults/fault-bands.ts'
 import { draftOf, faultAsCommand, faultForms, faultOf, formsFor } from '../../../src-renderer/features/faults/fault-forms.ts'
 
 const firstFaults = (isLocal: boolean) =>
@@ -31,6 +31,13 @@ it('keeps the line of a fault that is on, however many have ended since', () => 
   const band = (id: number): Band => ({ id, sentence: '', fromMs: id, toMs: id + 1, state: id === 0 ? 'on' : 'ended' })
   const bands = Array.from({ length: 10 }, (_, id) => band(id))
   expect(bandsWithRoom(bands, 20).map(({ id }) => id)).toEqual([0, 5, 6, 7, 8, 9])
+})
+
+it('draws no line through the time in which a fault held up the samples', () => {
+  const written = [0, 1_000, 20_000].map(atMs => ({ atMs, value: 7 }))
+  const pause = { id: 1, fault: {}, sentence: '', startedAtMs: 1_500, hits: null, leftMs: 5_000, ended: null }
+  const { flow } = livePicture([pause], { written, read: [], behind: [] }, 20_000)
+  expect(flow.written.map(({ value }) => value)).toEqual([7, 7, null, 7])
 })
 
 it.each([

@@ -55,6 +55,18 @@ describe('the sampler', () => {
     expect(pauseAfter(tookMs, isFirst)).toBe(pauseMs)
   })
 
+  it('does not rest longer after a slow round while a fault is on', async () => {
+    const slow = probe({ metadata: () => new Promise(resolve => setTimeout(resolve, 20, cluster)) })
+    const pauseMs = await new Promise(resolve => {
+      const pause = async (ms: number) => {
+        sampler.stop()
+        resolve(ms)
+      }
+      const sampler = startSampler({ probe: slow, nowMs: () => 1, hasFaults: () => true, pause })
+    })
+    expect(pauseMs).toBe(1_000)
+  })
+
   it('has end offsets, groups and lag after one round', async () => {
     const sampler = startSampler({ probe: probe(), nowMs: () => 5_000 })
     await sampler.nextRound(2_000)
