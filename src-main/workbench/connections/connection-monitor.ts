@@ -60,7 +60,12 @@ export function connectionMonitors(options: MonitorOptions): ConnectionMonitors 
       const refusals = rememberedRefusals(nowMs)
       const polling = pollingClient(client, refusals)
       const probe = kafkaProbe(() => polling, refusals)
-      const sampler = startSampler({ probe, nowMs, isStopped: () => isStopped(connection), hasFaults: () => hasFaults(connection) })
+      const sampler = startSampler({
+        probe,
+        nowMs,
+        isStopped: () => isStopped(connection),
+        hasFaults: () => hasFaults(connection),
+      })
       const lagStore = lagStoreOf(connection)
       sampler.onSample(lagStore.add)
       const facts = topicFacts(() => polling, nowMs, !isDirectory(connection))

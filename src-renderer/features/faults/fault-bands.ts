@@ -35,7 +35,11 @@ export function livePicture(faults: readonly FaultView[], flow: Flow, nowMs: num
       state: ended === null ? 'on' : 'ended',
     }),
   )
-  const gapped = { written: withGaps(flow.written, bands), read: withGaps(flow.read, bands), behind: withGaps(flow.behind, bands) }
+  const gapped = {
+    written: withGaps(flow.written, bands),
+    read: withGaps(flow.read, bands),
+    behind: withGaps(flow.behind, bands),
+  }
   return { range, nowMs, flow: gapped, bands: bands.filter(({ toMs }) => toMs > range.fromMs), isElapsed: false }
 }
 

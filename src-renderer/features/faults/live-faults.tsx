@@ -30,7 +30,10 @@ export function LiveFaults({ connection, faults }: LiveProps) {
   const isGood = useOfDiagnosis(connection, it => it?.verdict?.tone === 'good')
   const samples = useRates(connection)
   // A mean of several samples would hide a short fault.
-  const flow = useMemo(() => ({ ...flowOf(samples), written: samples.map(it => ({ atMs: it.atMs, value: writtenIn(it) })) }), [samples])
+  const flow = useMemo(
+    () => ({ ...flowOf(samples), written: samples.map(it => ({ atMs: it.atMs, value: writtenIn(it) })) }),
+    [samples],
+  )
   const nowMs = Math.max(useNow(1_000), samples.at(-1)?.atMs ?? 0)
   const on = faults.filter(isOn)
   const isOutdated = on.length > 0 && nowMs - (samples.at(-1)?.atMs ?? 0) > outdatedAfterMs
