@@ -150,7 +150,7 @@ test('shows hostile names as text on every other screen', async () => {
       () => panel().getByRole('list', { name: 'Steps' }).getByText('onerror'),
     ],
     [['local', 'log-directories'], () => panel().getByRole('table', { name: 'Topics' }).getByText(topic)],
-    [['local', 'topic', topic, 'config'], () => panel().getByText('retention.ms', { exact: true })],
+    [['local', 'topic', topic, 'config'], () => panel().getByText('cleanup.policy', { exact: true })],
     [['local', 'schemas'], () => panel().getByText('This connection has no schema registry')],
     [['local', 'groups'], () => panel().getByRole('grid', { name: 'Groups' }).getByText(markup)],
     [['local', 'applications'], () => panel().getByRole('grid', { name: 'Who writes and reads' })],
