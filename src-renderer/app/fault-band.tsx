@@ -2,7 +2,7 @@ import { Zap } from 'lucide-react'
 import { endFaults, isOn, stopScenario, timeLeft, useFaults, useFollowedFaults } from '../common/faults.ts'
 import { openPage, useTabs } from '../navigation/tabs.ts'
 import { Button } from '../widgets/button.tsx'
-import styles from './app.module.css'
+import styles from './fault-band.module.css'
 import { useCurrentConnection } from './current-connection.ts'
 
 /**
