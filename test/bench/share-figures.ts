@@ -24,7 +24,10 @@ const [manyGroups, groupsPerConnection] = [1_000, 50]
 export async function measureShareGroups(on: Measured): Promise<readonly Row[]> {
   const client = await connectCluster({ bootstrap: on.bootstrap, clientId: 'bench-share' }, nodeEnv({ logger: { write() {} } }))
   try {
-    await createTopics(client, ['jobs', 'few'].map(name => ({ name, partitions: 1, replicationFactor: 3 })))
+    await createTopics(
+      client,
+      ['jobs', 'few'].map(name => ({ name, partitions: 1, replicationFactor: 3 })),
+    )
     await fill(client, 'jobs', recordCount)
     await fill(client, 'few', 1)
     const parts = { throughput: measureThroughput, locks: measureLocks, memory: measureMemory }
@@ -50,7 +53,11 @@ async function fill(client: KafkaClient, topic: string, count: number): Promise<
 /** A group that reads the topic from its start, and a way to make members for it. */
 async function newGroup(client: KafkaClient, groupId: string, topic: string, settings: Record<string, string> = {}) {
   const all = Object.entries({ 'share.auto.offset.reset': 'earliest', ...settings })
-  await alterConfigs(client, { type: 'group', name: groupId }, all.map(([name, value]) => ({ name, value, operation: 'set' })))
+  await alterConfigs(
+    client,
+    { type: 'group', name: groupId },
+    all.map(([name, value]) => ({ name, value, operation: 'set' })),
+  )
   await joinShareGroup((api, body) => client.send(api, body, { to: 'coordinator', of: 'group', key: groupId }), groupId, [topic])
   const { topicId } = await client.topic(topic)
   return (memberId: string, connectionName = memberId): BareShareMember => {
@@ -130,4 +137,5 @@ async function measureMemory(client: KafkaClient, on: Measured): Promise<Row[]> 
   ]
 }
 
-const median = (values: readonly number[]): number => values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN
+const median = (values: readonly number[]): number =>
+  values.toSorted((one, other) => one - other)[values.length >> 1] ?? Number.NaN

@@ -32,7 +32,11 @@ export class BareShareMember {
 
   async fetch(more: Partial<RequestOf<typeof shareFetch>> = {}) {
     const topics = [...this.#held].map(([topicId, ranges]) => {
-      const acknowledgementBatches = ranges.map(({ firstOffset, lastOffset }) => ({ firstOffset, lastOffset, acknowledgeTypes: [1] }))
+      const acknowledgementBatches = ranges.map(({ firstOffset, lastOffset }) => ({
+        firstOffset,
+        lastOffset,
+        acknowledgeTypes: [1],
+      }))
       return { topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }
     })
     const limits = { maxWaitMs: 500, minBytes: 1, maxBytes: 50 * 1024 * 1024, maxRecords: 500, batchSize: 500 }

@@ -79,7 +79,12 @@ async function servedAt(listeners: Listeners, kind: ListenerKind): Promise<Reado
 /** Sends a request for every served API, in every version. Returns what went wrong. */
 async function walk(caller: Caller, kind: ListenerKind, listeners: Listeners, prepared: Prepared): Promise<readonly string[]> {
   const served = await servedAt(listeners, kind)
-  const all = [...requestsFor(kind, prepared), ...harmfulRequests(prepared), ...shareMemberRequests, ...shareOffsetRequests].filter(({ api }) => served.has(api.key))
+  const all = [
+    ...requestsFor(kind, prepared),
+    ...harmfulRequests(prepared),
+    ...shareMemberRequests,
+    ...shareOffsetRequests,
+  ].filter(({ api }) => served.has(api.key))
   const covered = new Set([...all.map(({ api }) => api), ...beforeSignIn].map(({ key }) => key))
   const problems = [...served.keys()].filter(key => !covered.has(key)).map(key => `there is no request for the API ${key}`)
   const open = [...asksNothing, ...needsNoAcl.both, ...(kind === 'broker' ? needsNoAcl.broker : [])]

@@ -6,7 +6,15 @@ import { deleteAcls } from '../../broker-core/kafka/protocol/messages/31-delete-
 import { alterPartitionReassignments } from '../../broker-core/kafka/protocol/messages/45-alter-partition-reassignments.ts'
 import { alterClientQuotas } from '../../broker-core/kafka/protocol/messages/49-alter-client-quotas.ts'
 import { BareShareMember, type Call, joinShareGroup } from '../helpers/bare-share-member.ts'
-import { batchOf, conversation, createTopic, describeTopic, eventually, portOf, produceTo } from '../helpers/broker-conversation.ts'
+import {
+  batchOf,
+  conversation,
+  createTopic,
+  describeTopic,
+  eventually,
+  portOf,
+  produceTo,
+} from '../helpers/broker-conversation.ts'
 import { type ClusterOptions, startCluster } from '../helpers/in-process-cluster.ts'
 import { connect, passwordSignIn } from '../helpers/permissions/callers.ts'
 import { prepare } from '../helpers/permissions/prepare.ts'
@@ -25,7 +33,10 @@ async function startQueue(options: ClusterOptions) {
   const ports = cluster.bootstrap.map(({ port }) => port)
   const topic = await createTopic(talk, ports[0]!, { name: 'jobs', replicationFactor: ports.length })
   const leaderId = topic.partitions[0]!.leaderId
-  const callTo = (nodeId: number): Call => (api, request) => talk.call(portOf(topic, nodeId), api, request)
+  const callTo =
+    (nodeId: number): Call =>
+    (api, request) =>
+      talk.call(portOf(topic, nodeId), api, request)
   await joinShareGroup(await coordinatorCall(ports.map((_, index) => callTo(index + 1))), 'workers', ['jobs'])
   const member = (id: string, nodeId = leaderId) => new BareShareMember(callTo(nodeId), 'workers', id, [topic.topicId])
   const a = member('a')
@@ -37,7 +48,10 @@ async function startQueue(options: ClusterOptions) {
 async function coordinatorCall(calls: readonly Call[]): Promise<Call> {
   const key = 'workers'
   const request = { ...findCoordinator.request.zero, coordinatorKeys: [key] }
-  const found = await eventually(async () => (await calls[0]!(findCoordinator, request)).coordinators.find(it => it.errorCode === 0), key)
+  const found = await eventually(
+    async () => (await calls[0]!(findCoordinator, request)).coordinators.find(it => it.errorCode === 0),
+    key,
+  )
   return calls[found.nodeId - 1]!
 }
 
@@ -74,14 +88,20 @@ it('SH-20: locks survive a new epoch of the same leader, and end when another br
 })
 
 it('SH-03 SH-13: a broker limits its sessions, and slows a member down that reads beyond its quota', async () => {
-  const { a, call, cluster, member, write } = await startQueue({ brokers: 1, properties: { 'group.share.max.share.sessions': '2' } })
+  const { a, call, cluster, member, write } = await startQueue({
+    brokers: 1,
+    properties: { 'group.share.max.share.sessions': '2' },
+  })
   const opened = [await member('b').fetch({ maxWaitMs: 0 }), await member('c').fetch({ maxWaitMs: 0 })]
   expect(opened.map(({ response }) => errorName(response.errorCode))).toEqual(['NONE', 'SHARE_SESSION_LIMIT_REACHED'])
 
   await write(['x'.repeat(50_000)])
   expect(await a.fetch()).toMatchObject({ recordCount: 1, response: { throttleTimeMs: 0 } })
   const ops = [{ key: 'consumer_byte_rate', value: 1_000, remove: false }]
-  await call(alterClientQuotas, { entries: [{ entity: [{ entityType: 'client-id', entityName: null }], ops }], validateOnly: false })
+  await call(alterClientQuotas, {
+    entries: [{ entity: [{ entityType: 'client-id', entityName: null }], ops }],
+    validateOnly: false,
+  })
   await cluster.caughtUp()
   await write(['x'.repeat(50_000)])
   const { recordCount, response } = await a.fetch()
@@ -93,7 +113,11 @@ it('SH-13: a member needs READ on its group and on each topic, also in a session
   const { idOf } = await prepare(listeners)
   const [admin, reader] = await Promise.all(['admin', 'reader'].map(name => connect(listeners.secured, passwordSignIn(name))))
   onTestFinished(() => [admin, reader].forEach(connection => connection?.close()))
-  const [asAdmin, asReader] = [admin!, reader!].map((it): Call => (api, request) => it.call(api, api.versions[1], request))
+  const [asAdmin, asReader] = [admin!, reader!].map(
+    (it): Call =>
+      (api, request) =>
+        it.call(api, api.versions[1], request),
+  )
   await joinShareGroup(asAdmin!, 'pattern-workers', ['orders', 'secret'])
   const topicIds = [idOf('orders'), idOf('secret')]
   const errorsOf = async (member: BareShareMember) => {

@@ -103,11 +103,17 @@ async function fetchHand(session: Session, context: WorkerContext): Promise<Hand
   const reply = await client.send(shareFetch, body, { to: 'broker', nodeId }, { connectionName: memberId })
   const answer = reply.responses[0]?.partitions[0]
   if (reply.errorCode !== 0 || (answer?.errorCode ?? 0) !== 0) return undefined
-  const { records, gaps } = acquiredRecords(at, answer?.records?.chunks[0] ?? new Uint8Array(), answer?.acquiredRecords ?? [], env)
+  const { records, gaps } = acquiredRecords(
+    at,
+    answer?.records?.chunks[0] ?? new Uint8Array(),
+    answer?.acquiredRecords ?? [],
+    env,
+  )
   if (gaps.length > 0) run.history.violated(`offset ${gaps[0]?.firstOffset} is acquired without its record`)
   for (const { deliveryCount, offset, value } of records) {
     const [text, seen] = [decoder.decode(value ?? undefined), run.history.observed(at.partition)[offset]]
-    if (seen !== undefined && seen !== text) run.history.violated(`a worker got ${text} at ${at.partition}@${offset}, not ${seen}`)
+    if (seen !== undefined && seen !== text)
+      run.history.violated(`a worker got ${text} at ${at.partition}@${offset}, not ${seen}`)
     queue.delivered(`${at.partition}@${offset}`, deliveryCount, askedMs)
   }
   const choices = records.map(({ offset }) => ({ offset, type: typeFor(offset, context) }))
@@ -124,7 +130,11 @@ function typeFor(offset: number, { isCalm, random }: WorkerContext): number {
 /** Returns whether the session goes on. */
 async function acknowledge(session: Session, hand: Hand, { queue, run }: WorkerContext): Promise<boolean> {
   const { at, client, memberId, nodeId } = session
-  const acknowledgementBatches = hand.records.map(it => ({ firstOffset: it.offset, lastOffset: it.offset, acknowledgeTypes: [it.type] }))
+  const acknowledgementBatches = hand.records.map(it => ({
+    firstOffset: it.offset,
+    lastOffset: it.offset,
+    acknowledgeTypes: [it.type],
+  }))
   const topics = [{ topicId: at.topicId, partitions: [{ partitionIndex: at.partition, acknowledgementBatches }] }]
   const body = { groupId: queueGroup, memberId, shareSessionEpoch: session.epoch++, isRenewAck: false, topics }
   for (const { offset, type } of hand.records) if (type === types.accept) queue.processed(`${at.partition}@${offset}`)

@@ -40,7 +40,9 @@ export const startQueue: StartWorkload = async run => {
     const client = await simClient(run.cluster.bootstrap, 'queue', context)
     await setUp(client, context, deliveryCountLimit)
     isSetUp = true
-    const workers = Array.from({ length: workerSlots }, (_, slot) => workerLoop({ ...context, random: random.fork(`slot-${slot}`) }))
+    const workers = Array.from({ length: workerSlots }, (_, slot) =>
+      workerLoop({ ...context, random: random.fork(`slot-${slot}`) }),
+    )
     await Promise.all([...workers, ...watchTopics(client, context)])
   }
   begin().catch(escapeTo(run))
@@ -72,7 +74,9 @@ const escapeTo = (run: Run) => (error: unknown) =>
   run.history.violated(`a worker failed: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`)
 
 async function setUp(client: KafkaClient, { env }: ClientContext, deliveryCountLimit: number): Promise<void> {
-  await createTopics(client, [{ name: deadLetterTopic, partitions: 1, configs: { 'errors.deadletterqueue.group.enable': 'true' } }])
+  await createTopics(client, [
+    { name: deadLetterTopic, partitions: 1, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
+  ])
   const settings = {
     'share.auto.offset.reset': 'earliest',
     'share.record.lock.duration.ms': String(lockMs),
@@ -119,13 +123,21 @@ function watchTopics(client: KafkaClient, context: WorkerContext): Promise<never
 }
 
 /** Reads the committed records of a partition, each once. */
-async function follow(client: KafkaClient, { env, topic }: ClientContext, partition: number, seen: (record: StoredRecord) => void): Promise<never> {
+async function follow(
+  client: KafkaClient,
+  { env, topic }: ClientContext,
+  partition: number,
+  seen: (record: StoredRecord) => void,
+): Promise<never> {
   const options = { isolation: 'read_uncommitted', waitMs: 0, bytesMax: 1e6, connectionName: topic } as const
   for (let offset = 0; ; await pause(env, 500)) {
     await client.refresh([topic], { timeoutMs: 1_000 }).catch(onlyKafkaErrors)
-    const leaderId = (await client.topic(topic, { timeoutMs: 1_000 }).catch(onlyKafkaErrors))?.partitions[partition]?.leaderId ?? -1
+    const leaderId =
+      (await client.topic(topic, { timeoutMs: 1_000 }).catch(onlyKafkaErrors))?.partitions[partition]?.leaderId ?? -1
     if (leaderId < 0) continue
-    const answers = await fetchPartitions(client, leaderId, [{ topic, partition, offset, bytesMax: 1e6 }], options).catch(onlyKafkaErrors)
+    const answers = await fetchPartitions(client, leaderId, [{ topic, partition, offset, bytesMax: 1e6 }], options).catch(
+      onlyKafkaErrors,
+    )
     for (const batch of batchesIn(answers?.[0]?.records ?? new Uint8Array()))
       for (const record of recordsOf(batch, env.compression)) {
         if (record.offset >= offset) seen(record)

@@ -101,7 +101,8 @@ export class Acquisition {
     const isFirst = this.sizeBytes === 0 && this.#wanted.atLeastOneBatch
     this.#isFull = !isFirst && this.sizeBytes + sizeBytes > this.#wanted.bytes
     const before = this.recordCount
-    for (let offset = this.nextOffset; offset <= lastOffset; offset = this.nextOffset) this.#take(offset, { firstOffset: baseOffset, lastOffset })
+    for (let offset = this.nextOffset; offset <= lastOffset; offset = this.nextOffset)
+      this.#take(offset, { firstOffset: baseOffset, lastOffset })
     this.#isFull ||= this.recordCount >= this.#wanted.records
     return this.recordCount > before
   }

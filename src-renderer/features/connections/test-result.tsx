@@ -69,7 +69,9 @@ export function Offer({ steps, onOffer }: OfferProps) {
       <div className="grow">
         <p>{isKey ? words.hostKey : words.mappings}</p>
         {(isKey ? [offer.fingerprint] : offer.mappings).map(line => (
-          <code key={line} className="mono">{isKey ? line : line.replace('=', ' → ')}</code>
+          <code key={line} className="mono">
+            {isKey ? line : line.replace('=', ' → ')}
+          </code>
         ))}
       </div>
       <Button onClick={() => onOffer(offer)}>{isKey ? words.accept : words.mapAndOpen}</Button>

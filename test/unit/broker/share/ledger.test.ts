@@ -89,7 +89,11 @@ class Scene {
   }
 
   acknowledge(member: string, skip: number, codes: readonly number[]): void {
-    const firstOffset = Math.max(0, this.model.findIndex(it => it.holder === member)) + skip
+    const firstOffset =
+      Math.max(
+        0,
+        this.model.findIndex(it => it.holder === member),
+      ) + skip
     const range = { firstOffset, lastOffset: firstOffset + codes.length - 1 }
     const acknowledgements = acknowledgementsOf([{ ...range, acknowledgeTypes: codes }], true)
     if (typeof acknowledgements === 'string') throw new Error(acknowledgements)
@@ -198,7 +202,11 @@ describe('the records in flight of a share partition', () => {
     ledger.acquire({ firstOffset: 0, lastOffset: 1000 }, lock)
     for (let step = 0; step < 1000; step++) {
       const offset = 1 + ((step * 7) % 1000)
-      ledger.acknowledge([{ firstOffset: offset, lastOffset: offset, type: 'accept' }], { ...limits, keepsDeadLetters: false }, lock)
+      ledger.acknowledge(
+        [{ firstOffset: offset, lastOffset: offset, type: 'accept' }],
+        { ...limits, keepsDeadLetters: false },
+        lock,
+      )
     }
     expect(ledger.runs.map(it => [it.firstOffset, it.lastOffset, it.state])).toEqual([
       [0, 0, 'acquired'],

@@ -22,7 +22,10 @@ export interface GroupGround extends Ground {
   failover(options?: { readonly withUncommitted: boolean; readonly settings?: Partial<GroupSettings> }): Promise<void>
 }
 
-export async function groupGround(settings: Partial<GroupSettings> = {}, ports: Partial<CoordinatorPorts> = {}): Promise<GroupGround> {
+export async function groupGround(
+  settings: Partial<GroupSettings> = {},
+  ports: Partial<CoordinatorPorts> = {},
+): Promise<GroupGround> {
   const base = ground(ports)
   const all = { ...defaultGroupSettings, ...settings }
   const start = async (facts: MemoryFactLog, changed: Partial<GroupSettings> = {}): Promise<GroupCoordinator> => {
