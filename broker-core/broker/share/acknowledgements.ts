@@ -2,7 +2,7 @@ import type { OffsetRange } from './runs.ts'
 
 /** SH-04, by their numbers on the wire. */
 const acknowledgeTypes = ['gap', 'accept', 'release', 'reject', 'renew'] as const
-export type AcknowledgeType = (typeof acknowledgeTypes)[number]
+type AcknowledgeType = (typeof acknowledgeTypes)[number]
 
 /** Consecutive records that a member acknowledges in the same way. */
 export interface Acknowledgement extends OffsetRange {

@@ -4,6 +4,7 @@ import type { shareFetch } from '../../../kafka/protocol/messages/78-share-fetch
 import { waitFor } from '../../replication/delayed/wait-for.ts'
 import type { Acquisition } from '../../share/acquisition.ts'
 import type { Deliveries } from '../../share/deliveries.ts'
+import type { SharePartition } from '../../share/share-partition.ts'
 import type { SessionEntry, ShareSession } from '../../share/share-sessions.ts'
 import { ledReplica, type PartitionId, type ShareCaller, type ShareDeps } from './share-requests.ts'
 
@@ -83,7 +84,7 @@ export class ShareFetching {
     for (;;) {
       if (this.#session.isEnded) return []
       this.#noteErrors()
-      const isLoading = this.#entries.some(({ share }) => share?.isLoading === true)
+      const isLoading = this.#usableShares().some(share => share.isLoading)
       const leftMs = startMs + Math.max(this.#request.maxWaitMs, isLoading ? loadWaitMs : 0) - clock.monotonicMs()
       const isLast = leftMs <= 0 || this.#entries.length === 0 || (this.#errors.size > 0 && !isLoading)
       const mayAcquire = isLast || this.#hasEnough()
@@ -97,7 +98,7 @@ export class ShareFetching {
   }
 
   #waitForNews(timeoutMs: number, wasLoading: boolean): Promise<void> {
-    const shares = this.#entries.flatMap(({ share }) => share ?? [])
+    const shares = this.#usableShares()
     const hasLoaded = () => wasLoading && !shares.some(({ isLoading }) => isLoading)
     const hasNews = () => this.#session.isEnded || hasLoaded() || shares.some(({ isClosed }) => isClosed) || this.#hasEnough()
     const lists = [this.#session.ended, ...shares.flatMap(({ changed, replica }) => [changed, replica.watermarkMoved])]
@@ -113,6 +114,11 @@ export class ShareFetching {
       const error = typeof replica === 'string' ? replica : share.isClosed ? 'NOT_LEADER_OR_FOLLOWER' : share.loadError
       if (error !== undefined) this.#errors.set(entry, error)
     }
+  }
+
+  /** A partition whose error is noted has no more news. Waiting for it would end at once, again and again. */
+  #usableShares(): SharePartition[] {
+    return this.#entries.flatMap(entry => (this.#errors.has(entry) ? [] : (entry.share ?? [])))
   }
 
   #deliveriesOf(entry: SessionEntry): Deliveries | undefined {
