@@ -4,10 +4,7 @@ import { type ParsedWords, text, texts } from '../shell/options.ts'
 import { commandProperties } from '../shell/properties.ts'
 import { defaultFormat, type PrintRecord } from './record-format.ts'
 import { decodeGroupRecord } from '../../../broker-core/kafka/protocol/persisted/group/group-record.ts'
-import {
-  decodeTransactionRecord,
-  transactionStatuses,
-} from '../../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
+import { decodeTransactionRecord } from '../../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import { recordJson } from './record-json.ts'
 
 /** The options with which console consumers choose how records are printed. */
@@ -64,17 +61,9 @@ const format =
     output.addText(`{"key":{"type":${firstNumber(key)},"data":${recordJson(record.key)}},"value":${valueJson}}\n`)
   }
 
-/** Since 4.4, Kafka's tools print the status of a transaction by its name. */
-export function readableTransactionRecord(key: Uint8Array, value: Uint8Array | null): InternalRecord | undefined {
-  const record = decodeTransactionRecord(key, value)
-  if (record === undefined || record.value === null) return record
-  const { transactionStatus: status } = record.value
-  return { key: record.key, value: { ...record.value, transactionStatus: transactionStatuses[status] ?? status } }
-}
-
 /** Kafka's formatters for its internal topics, by class name. */
 const internalFormats: Readonly<Record<string, PrintRecord>> = {
   OffsetsMessageFormatter: format([0, 1], decodeGroupRecord),
   GroupMetadataMessageFormatter: format([2], decodeGroupRecord),
-  TransactionLogMessageFormatter: format([0], readableTransactionRecord),
+  TransactionLogMessageFormatter: format([0], decodeTransactionRecord),
 }

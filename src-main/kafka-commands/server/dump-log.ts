@@ -9,6 +9,7 @@ import { leaderChange } from '../../../broker-core/kafka/protocol/persisted/raft
 import { snapshotFooterRecord, snapshotHeaderRecord } from '../../../broker-core/kafka/protocol/persisted/raft/snapshot-ends.ts'
 import { kraftVersionRecord, votersRecord } from '../../../broker-core/kafka/protocol/persisted/raft/voters.ts'
 import { decodeShareRecord } from '../../../broker-core/kafka/protocol/persisted/share/share-record.ts'
+import { decodeTransactionRecord } from '../../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import {
   batchCompression,
   batchCrcIsValid,
@@ -29,7 +30,6 @@ import { dumpIndex, isIndex } from './dump-indexes.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import { flag, perhapsText, text, whole } from '../shell/options.ts'
 import { OutputBuffer } from '../shell/output-buffer.ts'
-import { readableTransactionRecord } from '../records/record-formats.ts'
 import { recordJson } from '../records/record-json.ts'
 import { remoteLogMetadataText } from './remote-log-metadata.ts'
 
@@ -235,7 +235,7 @@ const ofRemoteLog: DecodeRecord = (_, value, offset) => {
 const decoders = {
   'remote-log-metadata-decoder': ofRemoteLog,
   'offsets-decoder': ofCoordinator(decodeGroupRecord),
-  'transaction-log-decoder': ofCoordinator(readableTransactionRecord),
+  'transaction-log-decoder': ofCoordinator(decodeTransactionRecord),
   'share-group-state-decoder': ofCoordinator(decodeShareRecord),
   'cluster-metadata-decoder': ofMetadata,
 }

@@ -1,3 +1,7 @@
+import {
+  type TransactionStatus,
+  transactionStatuses,
+} from '../../../broker-core/kafka/protocol/persisted/transaction/transaction-record.ts'
 import type { CommandLine } from './command-lines.ts'
 import type { Answer } from './kafka-tools.ts'
 
@@ -24,7 +28,13 @@ function comparable({ status, stdout, stderr }: Answer, { compares }: CommandLin
   // Kafka's tools print errors and warnings there, too.
   const data = lines
     .filter(line => !/^(Error\b.*:|Warn|WARNING|\* Group )/.test(line) && line.trim() !== '')
-    .map(line => inOrder(line.trimEnd().replace(/org\.apache\.[\w.]+Exception: /, '')))
+    .map(line =>
+      inOrder(
+        withStatusNumber(line)
+          .trimEnd()
+          .replace(/org\.apache\.[\w.]+Exception: /, ''),
+      ),
+    )
   if (compares === 'labels')
     return {
       status,
@@ -35,6 +45,10 @@ function comparable({ status, stdout, stderr }: Answer, { compares }: CommandLin
     }
   return { status, text: (compares === 'sorted' ? data.map(line => line.trimStart()).sort() : data).join('\n') }
 }
+
+/** Kafka prints a name since 4.4. We keep the number, which scripts for our earlier releases expect. */
+const withStatusNumber = (line: string): string =>
+  line.replace(/(?<="transactionStatus":)"(\w+)"/, (_, name: TransactionStatus) => String(transactionStatuses.indexOf(name)))
 
 /** Some lists are in the order of Java's maps. */
 const inOrder = (line: string): string =>

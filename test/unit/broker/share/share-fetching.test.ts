@@ -20,7 +20,12 @@ it('SH-20: a fetch that waits for the share coordinator is answered when its bro
   const timers = { after: () => () => {} }
   const store = { read: () => new Promise(() => {}) }
   const shares = new SharePartitions({ clock, timers, store } as unknown as SharePorts)
-  const replica = { topicId: 'id', partition: 0, watermarkMoved: new WatchList(), accessRefusal: () => undefined } as unknown as Partition
+  const replica = {
+    topicId: 'id',
+    partition: 0,
+    watermarkMoved: new WatchList(),
+    accessRefusal: () => undefined,
+  } as unknown as Partition
   const image = () => ({ topicsById: new Map([['id', { name: 'jobs' }]]) })
   const deps = { clock, timers, shares, image, replicas: { getById: () => replica } } as unknown as ShareDeps
   const caller = { groupId: 'workers', memberId: 'a', clientId: '', context: {} as RequestContext }
