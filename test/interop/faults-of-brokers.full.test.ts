@@ -38,23 +38,27 @@ it('a count holds for all brokers together, and a restarted broker has the fault
   expect(failed.filter(Boolean)).toHaveLength(6)
 })
 
-it.each([{ pause: true }, { kill: true }, { cut: 'all' }, { disk: 'full' }, { disk: 'slow', delay: '1h' }] as const)(
-  'a leader with %j is replaced, comes back, and nothing acknowledged is lost',
-  async fault => {
-    const { answers, faults, inSync, leader, other, others, read, write } = await threeBrokers()
-    await write('before')
-    const { id } = await faults.add({ broker: leader, ...fault })
-    const during = write('during', 'enable.idempotence=true', 'request.timeout.ms=2000', 'socket.timeout.ms=3000')
-    await inSync(other).toEqual(others)
-    expect(await answers(leader)).toBe('cut' in fault)
-    // A broker that stands still takes further faults too.
-    await faults.add({ client: 'nobody', delay: '1s' })
-    await faults.remove(id)
-    await inSync(other).toEqual([1, 2, 3])
-    expect((await during).status).toBe(0)
-    expect(await read()).toEqual(['before', 'during'])
-  },
-)
+it.each([
+  { pause: true },
+  { kill: true },
+  { stop: true },
+  { cut: 'all' },
+  { disk: 'full' },
+  { disk: 'slow', delay: '1h' },
+] as const)('a leader with %j is replaced, comes back, and nothing acknowledged is lost', async fault => {
+  const { answers, faults, inSync, leader, other, others, read, write } = await threeBrokers()
+  await write('before')
+  const { id } = await faults.add({ broker: leader, ...fault })
+  const during = write('during', 'enable.idempotence=true', 'request.timeout.ms=2000', 'socket.timeout.ms=3000')
+  await inSync(other).toEqual(others)
+  expect(await answers(leader)).toBe('cut' in fault)
+  // A broker that stands still takes further faults too.
+  await faults.add({ client: 'nobody', delay: '1s' })
+  await faults.remove(id)
+  await inSync(other).toEqual([1, 2, 3])
+  expect((await during).status).toBe(0)
+  expect(await read()).toEqual(['before', 'during'])
+})
 
 it('a slow follower leaves the in-sync replicas, and a killed broker is back when its time is over', async () => {
   const { faults, inSync, leader, other, write } = await threeBrokers()

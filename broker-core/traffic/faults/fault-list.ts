@@ -160,7 +160,7 @@ export class FaultList implements Faults {
 
   #statusOf({ active, startedAtMs, endsMs, ended }: Entry): FaultStatus {
     const { id, fault } = active
-    const isState = (fault.cut ?? fault.pause ?? fault.kill ?? fault.coordinator) !== undefined
+    const isState = (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
     const untilEndMs = endsMs === undefined ? lastsMs(fault) : endsMs - this.#options.clock.monotonicMs()
     const leftMs = ended === null ? Math.max(0, Math.round(untilEndMs)) : 0
     return { id, fault, sentence: faultSentence(fault), startedAtMs, hits: isState ? null : hitsOf(active), leftMs, ended }

@@ -21,6 +21,7 @@ const sentences: Readonly<Record<FaultKind, (fault: Fault) => string>> = {
   cut: it => `broker ${it.broker} is cut from ${others(it)}`,
   pause: it => `broker ${it.broker} is paused`,
   kill: it => `broker ${it.broker} is killed`,
+  stop: it => `broker ${it.broker} is stopped`,
   follower: it => `broker ${it.broker} gets records${part('of', it.topic)} from their leaders ${withSpace(it.delay)} late`,
   coordinator: it => `the coordinator of group ${it.coordinator} moves to another broker`,
   registry: it =>

@@ -21,6 +21,7 @@ const ofFault = {
   cut: text('ID,…', 'the brokers that --broker can no longer talk to, or all'),
   pause: flag('--broker stands still'),
   kill: flag('--broker crashes, and starts again when the fault ends'),
+  stop: flag('--broker hands its partitions over and stops, and starts again when the fault ends'),
   follower: text('HOW', 'slow: --broker gets records from their leaders late'),
   coordinator: text('GROUP', 'another broker becomes the coordinator of this group'),
   registry: text('STATUS', 'the schema registry answers with this HTTP status; or slow'),

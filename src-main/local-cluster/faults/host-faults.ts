@@ -10,6 +10,8 @@ import type { LocalBroker } from '../local-broker.ts'
 
 /** A broker that hangs or cannot start must not hold up `add` or `clear` for ever. */
 const [toldWithinMs, backWithinMs, stopWithinMs] = [10_000, 30_000, 3_500]
+/** A broker that has not handed over by then, for example without a quorum, is killed. */
+const handOverWithinMs = 10_000
 
 /** The schema registry calls it before each answer. It resolves with the HTTP status to fail with, if any. */
 type RegistryFault = (isGone: () => boolean) => Promise<number | undefined>
@@ -95,7 +97,8 @@ export class HostFaults {
     const active = this.#list.active()
     // All are told, since a new broker has new ports.
     if (active.length > 0 || this.#receipts !== undefined) void this.#tellAll()
-    for (const { id, fault } of active) if (fault.kill === true && fault.broker === brokerId) void this.#list.remove(id)
+    for (const { id, fault } of active)
+      if ((fault.kill ?? fault.stop) === true && fault.broker === brokerId) void this.#list.remove(id)
   }
 
   async #begin(active: ActiveFault): Promise<void> {
@@ -119,7 +122,7 @@ export class HostFaults {
   }
 
   async #act(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
-    const { broker: brokerId, coordinator, disk, kill } = active.fault
+    const { broker: brokerId, coordinator, disk, kill, stop } = active.fault
     const broker = this.#members()
       .all()
       .find(({ view }) => view.brokerId === brokerId)
@@ -128,6 +131,7 @@ export class HostFaults {
       if (isWanted && hasEnded(broker)) await broker.start()
     }
     if (kill === true) return await broker?.kill().then(() => start)
+    if (stop === true) return await broker?.stop(handOverWithinMs).then(() => start)
     if (disk === 'full')
       return async () => {
         if (hitsOf(active) === 0 || broker?.view.state === 'stopped') return
@@ -181,6 +185,7 @@ function admit(fault: Fault, others: readonly Fault[], members: Members, hasRegi
     [['cut', 'follower', 'coordinator'].includes(kind) && brokers.size === 1, `"${kind}" needs a cluster with several brokers`],
     [kind === 'registry' && !hasRegistry, 'this cluster has no schema registry'],
     [kind === 'kill' && broker?.view.state !== 'running', `broker ${fault.broker} is not running, so it cannot be killed`],
+    [kind === 'stop' && broker?.view.state !== 'running', `broker ${fault.broker} is not running, so it cannot be stopped`],
     [
       kind === 'coordinator' && others.some(other => other.coordinator === fault.coordinator),
       `a fault has moved the coordinator of ${fault.coordinator} already: remove that one first`,

@@ -58,6 +58,7 @@ const forms = {
     fields: { client: '', topic: '', broker: '', count: '' },
   },
   kill: { title: 'Crash', hint: 'A broker is killed for a while', fixed: { kill: true }, fields: { broker: '' } },
+  stop: { title: 'Clean stop', hint: 'A broker hands over, then stops', fixed: { stop: true }, fields: { broker: '' } },
   pause: { title: 'Pause', hint: 'A broker stands still', fixed: { pause: true }, fields: { broker: '' } },
   cut: { title: 'Cut off', hint: 'Brokers cannot reach each other', fields: { broker: '', cut: 'all' } },
   fullDisk: { title: 'Full disk', hint: 'Writing fails, the broker stops', fixed: { disk: 'full' }, fields: { broker: '' } },
