@@ -103,6 +103,8 @@ export interface Fault {
   readonly cut?: readonly number[] | 'all'
   readonly pause?: boolean
   readonly kill?: boolean
+  /** A controlled shutdown: the broker first hands its partitions over. */
+  readonly stop?: boolean
   readonly follower?: 'slow'
   /** A group id: another broker becomes its coordinator. */
   readonly coordinator?: string
