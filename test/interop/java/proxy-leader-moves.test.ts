@@ -23,7 +23,7 @@ import { steadyEnv } from '../../helpers/steady-env.ts'
 import { pythonPath } from '../librdkafka/python.ts'
 import { compileJava, kafkaToolsMissing } from './kafka-jars.mjs'
 
-const moves = Number(process.env.LEADER_MOVES ?? 100)
+const askedMoves = process.env.LEADER_MOVES
 const advertisedHost = '127.0.0.2'
 const sources = join(import.meta.dirname, 'through-proxy')
 const goMissing = spawnSync('go', ['version']).error && 'franz-go needs go, which is not on the PATH'
@@ -133,10 +133,13 @@ async function topicsAt(port: number, names: readonly string[]) {
 
 const everywhere = ['java', 'librdkafka', 'kafkajs', 'franz-go']
 
-describe.each([
-  ['our brokers', ourBrokers, everywhere],
-  ['Apache Kafka', apacheKafka, [...everywhere, 'java-share']],
-])('%s', (title, startBrokers, names) => {
+const clusters = [{ title: 'our brokers', startBrokers: ourBrokers, names: everywhere }]
+// Apache Kafka takes minutes, so it runs only when LEADER_MOVES is set.
+if (askedMoves !== undefined)
+  clusters.push({ title: 'Apache Kafka', startBrokers: apacheKafka, names: [...everywhere, 'java-share'] })
+const moves = Number(askedMoves ?? 100)
+
+describe.each(clusters)('$title', ({ title, startBrokers, names }) => {
   it(`no request goes round the proxy while each leader moves ${moves} times`, { timeout: 900_000 }, async ({ skip }) => {
     const missing = kafkaToolsMissing() ?? goMissing
     skip(missing !== undefined, missing)
