@@ -12,6 +12,7 @@ import { keysCalls } from './calls/keys.ts'
 import { labsCalls } from './calls/labs.ts'
 import { localCalls } from './calls/local.ts'
 import { metadataCalls } from './calls/metadata.ts'
+import { proxyCalls } from './calls/proxy.ts'
 import { recordsCalls } from './calls/records.ts'
 import { registryCalls } from './calls/registry.ts'
 import { scenariosCalls } from './calls/scenarios.ts'
@@ -40,6 +41,7 @@ export const contract = {
   ...labsCalls,
   ...localCalls,
   ...metadataCalls,
+  ...proxyCalls,
   ...recordsCalls,
   ...registryCalls,
   ...scenariosCalls,

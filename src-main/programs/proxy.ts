@@ -1,4 +1,3 @@
-import { EventEmitter, on } from 'node:events'
 import { parseBootstrap } from '../../broker-core/client/client-options.ts'
 import { endpointText } from '../../broker-core/kafka/env/address-mapping.ts'
 import { complain, endWith, messageOf } from '../base/process-end.ts'
@@ -6,17 +5,14 @@ import { plainSettingsOf, savedConnection } from '../kafka-commands/connection/c
 import { commandRoutes } from '../kafka-commands/connection/command-routes.ts'
 import { withoutControls } from '../kafka-commands/shell/columns.ts'
 import { processIo } from '../kafka-commands/shell/node-io.ts'
-import { lockTemporaryData, removeForgottenData, temporaryData } from '../local-cluster/temporary-data.ts'
-import type { RunningQuestion } from '../settings/running-file.ts'
 import type { ProxyTarget } from '../workbench/proxy/proxy-messages.ts'
-import { type RunningProxy, startProxy } from '../workbench/proxy/start-proxy.ts'
-import { answerCommands } from './answer-commands.ts'
+import type { RunningProxy } from '../workbench/proxy/start-proxy.ts'
+import { startAnsweringProxy } from './answering-proxy.ts'
 import { CommandLineError, parseProxyOptions, type ProxyCommandOptions } from './command-line.ts'
 
 /** `brokerbench proxy`: local ports that lead to another cluster. Prints `ready bootstrap=HOST:PORT,…` when they are open. */
 const io = processIo(import.meta.dirname)
 const routes = commandRoutes(io)
-const opened = new EventEmitter()
 /** In the order of their start. They end in the reverse one. */
 const toClose: (() => unknown)[] = [() => routes.close()]
 const ending = endWith(async () => {
@@ -25,10 +21,9 @@ const ending = endWith(async () => {
 
 try {
   const options = parseProxyOptions(process.argv.slice(2))
-  const proxy = await startProxy(await targetOf(options), {
+  const proxy = await startAnsweringProxy(await targetOf(options), {
     mainFolder: import.meta.dirname,
     notice: sentence => complain(withoutControls(sentence)),
-    listening: () => opened.emit('ports'),
   })
   toClose.push(() => proxy.close())
   void proxy.ended.then(failure => {
@@ -36,7 +31,6 @@ try {
     ending.end(1)
   })
   followReadOnly(options, proxy)
-  await answerFor(proxy)
   process.stdout.write(`ready bootstrap=${proxy.addresses().map(endpointText).join(',')}\n`)
 } catch (error) {
   if (!ending.isEnding) complain(withoutControls(messageOf(error)))
@@ -66,30 +60,4 @@ function followReadOnly(options: ProxyCommandOptions, proxy: RunningProxy): void
   if (options.connection === undefined) return
   const timer = setInterval(() => void proxy.setReadOnly(isReadOnlyNow(options)).catch(() => undefined), 1_000)
   toClose.push(() => clearInterval(timer))
-}
-
-/** Commands find a proxy as they find a test cluster: by a temporary directory that names its ports. */
-async function answerFor(proxy: RunningProxy): Promise<void> {
-  const data = temporaryData()
-  const lock = lockTemporaryData(data)
-  toClose.push(
-    () => data.remove(),
-    () => lock?.release(),
-  )
-  const host = {
-    folder: data.folder,
-    faults: proxy.faults,
-    brokerPorts: () => proxy.addresses().map(it => it.port),
-    changes: () => on(opened, 'ports'),
-  }
-  const answering = await answerCommands(host, question => answerOf(proxy, question))
-  toClose.push(() => answering.close())
-  void removeForgottenData()
-}
-
-async function answerOf(proxy: RunningProxy, question: RunningQuestion): Promise<unknown> {
-  if (question.name === 'ping') return true
-  if (question.name === 'findings') return await proxy.findings(question.scope)
-  // The command then looks at the group itself.
-  return null
 }

@@ -146,7 +146,8 @@ function lazyWorkbench(options: AppOptions, opened: Opened) {
   let isForWindows = false
   const load = once(async () => {
     const { openWorkbench } = await import('../workbench/workbench.ts')
-    return openWorkbench({ ...program, ...opened, onlyLooks: () => !isForWindows })
+    const { startAnsweringProxy: startProxy } = await import('./answering-proxy.ts')
+    return openWorkbench({ ...program, ...opened, startProxy, onlyLooks: () => !isForWindows })
   })
   return {
     load,

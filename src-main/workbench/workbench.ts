@@ -44,6 +44,8 @@ import { faultHandlers } from './handlers/fault-handlers.ts'
 import { wireHandlers } from './handlers/wire-handlers.ts'
 import { replicaFiles } from './messages/replica-files.ts'
 import { openClients } from './open-clients.ts'
+import { openProxies, type ProxiesOptions, proxyHandlers } from './open-proxies.ts'
+import type { ConnectionProxies } from './proxy/connection-proxies.ts'
 import { recordSources, registryAddresses, type SourceParts } from './record-sources.ts'
 import { cachedRegistries } from './registry/cached-registries.ts'
 import { demoSchemas } from './registry/demo-schemas.ts'
@@ -57,7 +59,7 @@ import { sharedWorker } from './workers/shared-worker.ts'
 import type { StartWorker } from './workers/worker-process.ts'
 import { workerStore } from './workers/worker-store.ts'
 
-export interface WorkbenchOptions {
+export interface WorkbenchOptions extends Pick<ProxiesOptions, 'startProxy'> {
   readonly cluster: ClusterHost | undefined
   /** The address of the schema registry beside the local cluster. */
   readonly registryUrl?: string | undefined
@@ -95,7 +97,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const reportProblem = (problem: string) => notices.add('warning', 'Settings', problem)
   const clients = openClients(options, reportProblem)
   const { settings, decoders, connections, routes, clusters, stopFollowing } = clients
-  const nowMs = Date.now
+  const [nowMs, proxies] = [Date.now, openProxies(options, clients, reportProblem)]
   const [registryOf, filesOf] = [registryAddresses(connections, routes, cluster), replicaFiles(cluster, opened)]
   const folder = chosenSchemaFolder(options, settings)
   const { timelines, monitors } = watchClusters(options, { clusters, connections, reportProblem })
@@ -127,6 +129,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       onWindow: () => store.prepare(),
     }),
     ...ownClusterHandlers(options, { clusters, connections, monitors, throttles }),
+    ...trafficHandlers(cluster, proxies),
     ...clusterHandlers({ clusters, connections, monitors, throttles, nowMs, host: cluster, memoryBytes: options.memoryBytes }),
     ...groupHandlers({ clusters, monitors, nowMs, timelines, host: cluster }),
     ...applicationHandlers({ monitors, host: cluster }),
@@ -135,7 +138,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...timelineHandlers({ monitors, timelines }),
     ...recordHandlers({ clusters, worker, nowMs, filesOf, registryOf }),
     ...registryHandlers({ registries, connections }),
-    ...besideClusters({ ...clients, monitors, dataDirectory, reportProblem, host: cluster }),
+    ...besideClusters({ ...clients, monitors, proxies, dataDirectory, reportProblem, host: cluster }),
     ...fileHandlers({ cluster, opened, clusters, monitors, nowMs, filesOf, workers }),
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
     ...traceHandlers(clusters, workers),
@@ -154,7 +157,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       throttles.stop()
       for (const part of [worker, store, folder, timelines, monitors, routes]) part.close()
       shops.close()
-      await Promise.all([labs.close(), scenarios.close()])
+      await Promise.all([labs.close(), scenarios.close(), proxies.close()])
       await clusters.close()
     },
   }
@@ -195,29 +198,46 @@ function ownClusterHandlers(
   { cluster, dataDirectory }: WorkbenchOptions,
   { clusters, connections, monitors, throttles }: OwnClusterParts,
 ) {
-  const local = localHandlers({
+  return localHandlers({
     host: cluster,
     clusters,
     connections,
     throttles,
     forgetCluster: () => forgetCluster(clusters, monitors, dataDirectory),
   })
-  const faults = faultHandlers(connection => (connection === localConnection ? cluster?.faults : undefined))
-  return { ...local, ...faults, ...wireHandlers(cluster) }
+}
+
+/** The requests of clients pass through the local brokers, or through the proxy of another cluster. */
+function trafficHandlers(cluster: ClusterHost | undefined, proxies: ConnectionProxies) {
+  const holderOf = (connection: string) => (connection === localConnection ? cluster : proxies.of(connection))
+  return {
+    ...proxyHandlers(proxies),
+    ...faultHandlers(connection => holderOf(connection)?.faults),
+    ...wireHandlers(connection => holderOf(connection)?.traffic),
+  }
 }
 
 interface BesideParts extends Pick<SourceParts, 'connections' | 'routes' | 'clusters' | 'settings'> {
   readonly host: ClusterHost | undefined
   readonly monitors: ConnectionMonitors
+  readonly proxies: ConnectionProxies
   readonly dataDirectory: string
   readonly reportProblem: (problem: string) => void
 }
 
 /** What a connection has beside its records and groups: Kafka Connect, its diagnosis, its health in the list of all, favourites and notes. */
-function besideClusters({ connections, routes, clusters, monitors, settings, dataDirectory, reportProblem, host }: BesideParts) {
+function besideClusters(parts: BesideParts) {
+  const { connections, routes, clusters, monitors, proxies, settings, dataDirectory, reportProblem, host } = parts
   const marks = openTopicMarks(join(dataDirectory, 'topic-notes.json'), settings, reportProblem)
   const connect = connectHandlers(connections, routes)
-  const findingsOf = findingsOfConnections({ connections, monitors, host, connectors: connect.connectors, nowMs: Date.now })
+  const findingsOf = findingsOfConnections({
+    connections,
+    monitors,
+    proxies,
+    host,
+    connectors: connect.connectors,
+    nowMs: Date.now,
+  })
   return {
     ...connect.handlers,
     ...findingHandlers(findingsOf),

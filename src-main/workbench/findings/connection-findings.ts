@@ -7,6 +7,7 @@ import { diagnoseCluster, diagnoseTopic, type OtherFindings } from '../../diagno
 import type { TopicShape } from '../../diagnosis/doctor/check.ts'
 import { doctorFindings } from '../../diagnosis/doctor/doctor.ts'
 import { SteadyHints } from '../../diagnosis/doctor/steady-hints.ts'
+import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import { ClusterFactFinder, type FactSources } from './cluster-fact-finder.ts'
 import { GroupFindings } from './group-findings.ts'
 import { QueueFactFinder } from './queue-facts.ts'
@@ -35,13 +36,15 @@ async function sampledAnew({ sampler }: FactSources['monitor'], withinMs: number
 /** The diagnosis of one connection. It is worked out only when somebody asks. */
 export class ConnectionFindings {
   readonly #sources: FactSources
+  readonly #proxyTraffic: () => HostTraffic | undefined
   readonly #cluster: ClusterFactFinder
   readonly #groups: GroupFindings
   readonly #queues: QueueFactFinder | undefined
   #hints = { sinceMs: 0, steady: new SteadyHints() }
   #last: { readonly atMs: number; readonly look: Promise<Look> } | undefined
 
-  constructor(sources: FactSources) {
+  constructor(sources: FactSources, proxyTraffic: () => HostTraffic | undefined = () => undefined) {
+    this.#proxyTraffic = proxyTraffic
     this.#sources = sources
     this.#cluster = new ClusterFactFinder(sources)
     this.#groups = new GroupFindings(sources.monitor, sources.nowMs)
@@ -73,6 +76,7 @@ export class ConnectionFindings {
     const isWhole = host?.view.value.brokers.every(it => it.state === 'running') ?? true
     await sampledAnew(monitor, isWhole ? sampledWithinMs : sampledWithoutBrokerMs)
     host?.traffic.expire()
+    this.#proxyTraffic()?.expire()
     return (await this.#diagnosed('all')).diagnosis.findings
   }
 
@@ -82,12 +86,18 @@ export class ConnectionFindings {
 
   async #diagnosed(scope: Scope): Promise<Look> {
     const traffic = await this.#sources.host?.traffic.facts(scope)
+    // A proxy sees only some of the clients, so nothing about groups or the cluster follows from it.
+    const seen =
+      traffic ??
+      (await this.#proxyTraffic()
+        ?.facts(scope)
+        .catch(() => undefined))
     const [facts, groups, found] = await Promise.all([
       this.#cluster.now(traffic?.sinceMs),
       this.#ofGroups(scope, traffic),
-      this.#ofClients(traffic),
+      this.#ofClients(seen),
     ])
-    const doctor = scope === 'recent' && traffic !== undefined ? this.#steadied(found, traffic) : found
+    const doctor = scope === 'recent' && seen !== undefined ? this.#steadied(found, seen) : found
     return { facts, groups, doctor, diagnosis: diagnoseCluster(facts, { groups, doctor }) }
   }
 

@@ -17,7 +17,8 @@ const refreshMs = 500
 export function faultHandlers(holderOf: (connection: string) => Faults | undefined): FaultHandlers {
   const of = (connection: string): Faults => {
     const faults = holderOf(connection)
-    if (faults === undefined) throw refused('This cluster cannot have faults.', 'Add them to the local cluster.')
+    if (faults === undefined)
+      throw refused('This cluster cannot have faults.', 'Start its proxy, or add them to the local cluster.')
     return faults
   }
   return {

@@ -5,6 +5,7 @@ import type { ConnectionMonitor } from '../connections/connection-monitor.ts'
 import { localConnection } from '../connections/connections.ts'
 import type { FactSources } from '../findings/cluster-fact-finder.ts'
 import { ConnectionFindings } from '../findings/connection-findings.ts'
+import type { ConnectionProxies } from '../proxy/connection-proxies.ts'
 import type { ClusterSources } from './cluster-handlers.ts'
 
 type FindingHandlers = Pick<Handlers, Extract<keyof Handlers, `findings.${string}`>>
@@ -12,25 +13,29 @@ type FindingHandlers = Pick<Handlers, Extract<keyof Handlers, `findings.${string
 interface FindingSources extends Pick<ClusterSources, 'connections' | 'monitors' | 'nowMs'> {
   readonly connectors: (connection: string, signal: AbortSignal) => ReturnType<FactSources['connectors']>
   readonly host: ClusterHost | undefined
+  readonly proxies: ConnectionProxies
 }
 
 const everyMs = 1_000
 
 /** Finds the diagnosis of a connection. Starts its sampler. */
-export function findingsOfConnections({ connections, connectors, host, monitors, nowMs }: FindingSources) {
+export function findingsOfConnections({ connections, connectors, host, monitors, nowMs, proxies }: FindingSources) {
   // A reset gives the connection a new monitor, and with it a new diagnosis.
   const known = new WeakMap<ConnectionMonitor, ConnectionFindings>()
   return (connection: string): ConnectionFindings => {
     const monitor = monitors.of(connection)
     const findings =
       known.get(monitor) ??
-      new ConnectionFindings({
-        kind: connections.get(connection).kind,
-        connectors: signal => connectors(connection, signal),
-        monitor,
-        host: connection === localConnection ? host : undefined,
-        nowMs,
-      })
+      new ConnectionFindings(
+        {
+          kind: connections.get(connection).kind,
+          connectors: signal => connectors(connection, signal),
+          monitor,
+          host: connection === localConnection ? host : undefined,
+          nowMs,
+        },
+        () => proxies.of(connection)?.traffic,
+      )
     known.set(monitor, findings)
     return findings
   }

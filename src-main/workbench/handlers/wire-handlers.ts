@@ -1,17 +1,22 @@
 import type { Caller, Handlers } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
-import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import { localConnection } from '../connections/connections.ts'
+import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import { KeptRequests } from '../wire/kept-requests.ts'
 import { Wire } from '../wire/wire.ts'
 
 type WireHandlers = Pick<Handlers, Extract<keyof Handlers, `wire.${string}`>>
 
-export function wireHandlers(host: ClusterHost | undefined): WireHandlers {
-  const wire = host && new Wire(host.traffic)
+export function wireHandlers(trafficOf: (connection: string) => HostTraffic | undefined): WireHandlers {
+  const wires = new WeakMap<HostTraffic, Wire>()
+  // One numbering for all clusters, because a window asks for the fields of a request by its id alone.
+  let lastRequestId = 0
   const of = (connection: string): Wire => {
-    if (wire !== undefined && connection === localConnection) return wire
-    throw refused('Only the local cluster can show the requests of its clients.', 'Kafka has no API that tells them.')
+    const traffic = trafficOf(connection)
+    if (traffic === undefined)
+      throw refused('Only the local cluster can show the requests of its clients.', 'For another one, start its proxy.')
+    const wire = wires.get(traffic) ?? new Wire(traffic, () => ++lastRequestId)
+    wires.set(traffic, wire)
+    return wire
   }
   const kept = new Map<string, KeptRequests>()
   const keptFor = (caller: Caller): KeptRequests => {

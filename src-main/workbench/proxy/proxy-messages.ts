@@ -17,6 +17,8 @@ export interface ProxyTarget {
   readonly port: number
 }
 
+export const portInUse = (port: number): string => `port ${port} on 127.0.0.1 is already in use: choose another one`
+
 export type ProxyQuestion =
   | { readonly kind: 'start'; readonly target: ProxyTarget }
   | { readonly kind: 'traffic'; readonly nodeId: number; readonly question: TrafficQuestion }

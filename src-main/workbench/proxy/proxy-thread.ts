@@ -7,7 +7,7 @@ import { answerOf } from '../../../broker-core/traffic/traffic.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { securityOptions } from '../connections/sign-in/credentials.ts'
 import { routedNetwork } from '../route/client-route.ts'
-import type { FromProxyThread, ProxyQuestion, ProxyTarget, ToProxyThread } from './proxy-messages.ts'
+import { type FromProxyThread, portInUse, type ProxyQuestion, type ProxyTarget, type ToProxyThread } from './proxy-messages.ts'
 
 /** Entry of a proxy's thread. It runs until it is terminated, which closes its ports and connections. */
 const port = parentPort
@@ -54,7 +54,7 @@ async function start(target: ProxyTarget): Promise<string | undefined> {
     return void (await proxy.start())
   } catch (error) {
     const kind = error instanceof NetworkError ? error.kind : undefined
-    if (kind === 'address-in-use') return `port ${target.port} on 127.0.0.1 is already in use: choose another one`
+    if (kind === 'address-in-use') return portInUse(target.port)
     return `cannot use ${target.bootstrap.map(endpointText).join(',')}: ${error instanceof NetworkError ? error.detail : messageOf(error)}`
   }
 }

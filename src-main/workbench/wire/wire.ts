@@ -19,13 +19,14 @@ const clientsEveryMs = 2_000
 
 const pause = (ms: number, signal: AbortSignal): Promise<void> => sleep(ms, undefined, { signal }).catch(() => undefined)
 
-/** What the clients of the local cluster send, for all windows. */
+/** What the clients of the local cluster or of a proxy send, for all windows. */
 export class Wire {
   readonly #traffic: HostTraffic
+  readonly #nextRequestId: () => number
   #lastWatcherId = 0
-  #lastRequestId = 0
 
-  constructor(traffic: HostTraffic) {
+  constructor(traffic: HostTraffic, nextRequestId: () => number) {
+    this.#nextRequestId = nextRequestId
     this.#traffic = traffic
   }
 
@@ -38,7 +39,7 @@ export class Wire {
         const requests = answers.flatMap(([brokerId, answer]) =>
           answer.requests
             .filter(it => includesOwn || clients !== null || !isOurOwn(it))
-            .map(it => kept.add(++this.#lastRequestId, brokerId, it)),
+            .map(it => kept.add(this.#nextRequestId(), brokerId, it)),
         )
         const dropped = answers.reduce((sum, [, answer]) => sum + answer.dropped, 0)
         const interrupted = isFirst ? [] : answers.filter(([, answer]) => answer.isFirst).map(([brokerId]) => brokerId)

@@ -25,6 +25,7 @@ import { kindText, secretsText, securityText } from './connection-text.ts'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
 import { FailingStep } from './failing-step.tsx'
+import { ProxyCard } from './proxy-card.tsx'
 import { texts } from './texts.ts'
 
 /** `paste` begins a new connection with the settings of another client. */
@@ -144,6 +145,7 @@ function Clusters({ connections, edition, edit, remove }: ClustersProps) {
           onAgain={() => setTests(tests + 1)}
         />
       )}
+      {shown?.view.kind === 'foreign' && <ProxyCard key={shown.view.id} view={shown.view} />}
     </>
   )
 }

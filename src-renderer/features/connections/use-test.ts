@@ -9,7 +9,8 @@ export interface ConnectionTest {
   readonly isRunning: boolean
   readonly steps: readonly TestStep[] | undefined
   readonly failure: Failure | undefined
-  readonly run: (input: InputOf<'connections.test'>) => Promise<void>
+  /** Resolves with the steps, unless the test has failed or was cancelled. */
+  readonly run: (input: InputOf<'connections.test'>) => Promise<readonly TestStep[] | undefined>
   readonly cancel: () => void
 }
 
@@ -27,11 +28,13 @@ export function useTest(): ConnectionTest {
     running.current = abort
     setState({ isRunning: true, steps: undefined, failure: undefined })
     try {
-      const steps = await bridge.call('connections.test', input, abort.signal)
-      setState({ isRunning: false, steps: testSteps(steps), failure: undefined })
+      const steps = testSteps(await bridge.call('connections.test', input, abort.signal))
+      setState({ isRunning: false, steps, failure: undefined })
+      return steps
     } catch (error) {
       const failure = failureOf(error)
       setState({ isRunning: false, steps: undefined, failure: failure.code === 'CANCELLED' ? undefined : failure })
+      return undefined
     }
   }
   return { ...state, run, cancel: () => running.current?.abort() }

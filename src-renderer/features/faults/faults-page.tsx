@@ -13,6 +13,7 @@ import {
 import { useState } from 'react'
 import { useConnection } from '../../common/connections.ts'
 import { endFaults, isOn, useFaults } from '../../common/faults.ts'
+import { NeedsProxy, useProxy } from '../../common/proxy.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
@@ -28,7 +29,8 @@ import { texts } from './texts.ts'
 
 /** Faults and what they do to a cluster: now, or in the run of a scenario. */
 export function FaultsPage({ connection }: { readonly connection: string }) {
-  const isLocal = useConnection(connection)?.kind === 'local'
+  const kind = useConnection(connection)?.kind
+  const [isLocal, proxy] = [kind === 'local', useProxy(connection)]
   const { faults, failure, run: lastRun } = useFaults(connection)
   const [dialog, setDialog] = useState<FaultStart | 'scenarios' | null>(null)
   const [isRunClosed, setRunClosed] = useState(false)
@@ -44,6 +46,12 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
     close()
     setRunClosed(true)
   }
+  if (kind === 'foreign' && proxy === null)
+    return (
+      <Page label={texts.title}>
+        <NeedsProxy connection={connection} />
+      </Page>
+    )
   if (failure !== undefined)
     return (
       <Page label={texts.title}>

@@ -5,8 +5,6 @@ import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
 export const texts = {
   title: 'Wire',
   elsewhere: {
-    foreign: 'Wire cannot see the clients of this cluster',
-    foreignWhy: 'Only a broker sees requests, and Kafka has no API that tells them. Point your application at the local cluster.',
     directory: 'A log directory has no clients',
     directoryWhy: 'Its files keep records, not the requests that brought them. Point your application at the local cluster.',
   },

@@ -3,6 +3,7 @@ import { type ReactNode, useMemo, useRef, useState } from 'react'
 import type { WireRequest } from '../../../src-main/contract/views/wire.ts'
 import { useLatest } from '../../bridge/use-stream.ts'
 import { useConnection } from '../../common/connections.ts'
+import { NeedsProxy, proxySetting, useProxy } from '../../common/proxy.tsx'
 import type { RouteOf } from '../../navigation/pages.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -29,16 +30,30 @@ const words = texts.requests
 /** What clients send, and what the doctor says about it. */
 export function WirePage({ connection, clients }: RouteOf<'wire'>) {
   const kind = useConnection(connection)?.kind ?? 'foreign'
+  const proxy = useProxy(connection)
   return (
     <Page label={texts.title}>
-      {kind === 'local' ? (
-        <LocalWire connection={connection} keys={clients} />
+      {kind === 'local' || proxy ? (
+        <>
+          {proxy && (
+            <Bar>
+              <span className="muted cut">
+                This page sees only the clients of the proxy: <code className="mono">{proxySetting(proxy)}</code>
+              </span>
+            </Bar>
+          )}
+          <SeenWire connection={connection} keys={clients} />
+        </>
       ) : (
         <>
           <Bar>
             <Title>{texts.title}</Title>
           </Bar>
-          <EmptyState title={texts.elsewhere[kind]}>{texts.elsewhere[`${kind}Why`]}</EmptyState>
+          {kind === 'directory' ? (
+            <EmptyState title={texts.elsewhere.directory}>{texts.elsewhere.directoryWhy}</EmptyState>
+          ) : (
+            proxy === null && <NeedsProxy connection={connection} />
+          )}
         </>
       )}
     </Page>
@@ -51,7 +66,7 @@ interface Chosen {
   readonly keys: readonly string[] | undefined
 }
 
-function LocalWire({ connection, keys }: Chosen) {
+function SeenWire({ connection, keys }: Chosen) {
   const [includesOwn, setIncludesOwn] = useState(false)
   const all = useLatest('wire.clients', { connection }).data
   const choose = (clients: Chosen['keys']) => openPage({ kind: 'wire', connection, ...(clients && { clients }) })

@@ -4,7 +4,7 @@ import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { openWorkbench } from '../workbench.ts'
 
-test('gets from an address behind Docker to its topics with one click after the test', { tag: '@full' }, async ({
+test('gets from an address behind Docker to its topics with one click after the attempt to add it', { tag: '@full' }, async ({
   page,
   serve,
 }) => {
@@ -24,7 +24,7 @@ test('gets from an address behind Docker to its topics with one click after the 
     await dialog.getByRole('button', { name: 'Test' }).click()
     await expect(dialog.getByText('kafka is not ADVERTISED=REACHABLE')).toBeVisible()
     await dialog.getByLabel('Address mappings').fill('')
-    await dialog.getByRole('button', { name: 'Test' }).click()
+    await dialog.getByRole('button', { name: 'Add connection' }).click()
     await expect(dialog.getByText(`127.0.0.1:1 → ${broker.bootstrap}`)).toBeVisible()
     await expectAccessible(page)
     await dialog.getByRole('button', { name: 'Use them and open the topics' }).click()
