@@ -1,4 +1,4 @@
-import { useEffect, useId, useRef, useState, type ComponentProps } from 'react'
+import { useId, useState, type ComponentProps } from 'react'
 import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { RouteOffer } from '../../../src-main/contract/views/route.ts'
@@ -33,6 +33,7 @@ import { SecurityFields, type FieldsProps } from './security-fields.tsx'
 import { serviceProblems } from './service-draft.ts'
 import { ServiceFields } from './service-fields.tsx'
 import { TestResult } from './test-result.tsx'
+import { useSubmitting } from './use-submitting.ts'
 import { useTest } from './use-test.ts'
 
 const words = dialogTexts.dialog
@@ -56,7 +57,7 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
     onClose()
   })
   const test = useTest()
-  const isOpen = useIsOpen()
+  const submitting = useSubmitting(test, view === undefined, saving.run)
   const change = (patch: Partial<Draft>) => setDraft(before => ({ ...before, ...patch }))
   const isReachable = view === undefined || view.kind === 'foreign'
   const hasServices = view?.kind !== 'directory'
@@ -71,12 +72,6 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
     setDraft(next)
     ifValid(() => void (offer.kind === 'mappings' ? saving.run(next, 'topics') : test.run(testOf(next, view?.id ?? null))))
   }
-  // The first attempt to add looks for an offer. Whatever else the test finds, the connection is added.
-  const submitting = useAction(async () => {
-    const isUntested = view === undefined && test.steps === undefined
-    const steps = isUntested ? await Promise.race([test.run(testOf(draft, null)), noAnswerInTime()]) : undefined
-    if (isOpen.current && !steps?.some(step => step.offer !== undefined)) await saving.run(draft)
-  })
   const fields = { draft, change, problems, kept: view?.secretsKept }
   return (
     <Dialog
@@ -84,7 +79,7 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
       isOpen
       onClose={onClose}
       widthPx={720}
-      onSubmit={() => ifValid(() => void submitting.run())}
+      onSubmit={() => ifValid(() => void submitting.run(draft))}
       note={<Note failure={saving.failure} problems={problems} />}
       actions={
         <>
@@ -118,21 +113,6 @@ export function ConnectionDialog({ view, beginsPasting, onSaved, onClose }: Conn
       <TestResult test={test} onOffer={takeOffer} />
     </Dialog>
   )
-}
-
-/** A cluster that does not answer must not hold up adding its connection. */
-const offerWithinMs = 3_000
-const noAnswerInTime = () => new Promise<undefined>(resolve => setTimeout(() => resolve(undefined), offerWithinMs))
-
-function useIsOpen() {
-  const isOpen = useRef(false)
-  useEffect(() => {
-    isOpen.current = true
-    return () => {
-      isOpen.current = false
-    }
-  }, [])
-  return isOpen
 }
 
 /** All connections store their secrets in the same place. */
