@@ -6,7 +6,7 @@ import { clusterMembers } from './cluster-members.ts'
 import type { ClusterMembers, MembersOptions } from './cluster-members.ts'
 import { bootstrapOf, securedBootstrapOf } from './cluster-shape.ts'
 import type { ClusterShape } from './cluster-shape.ts'
-import { type HostSecurity, hostSecurity, rehearsalOf, type SecurityActions } from './security/host-security.ts'
+import { type HostSecurity, hostSecurity, type SecurityActions } from './security/host-security.ts'
 import { HostFaults } from './faults/host-faults.ts'
 import { hostEvents } from './host-events.ts'
 import type { HostEvents } from './host-events.ts'
@@ -16,7 +16,7 @@ import type { LocalBroker } from './local-broker.ts'
 /** A broker that makes no progress in shutting down for this long is killed, so that the whole app ends within 5 s. */
 const stopWithinMs = 3_500
 
-export interface ClusterHost extends Omit<HostSecurity, 'createMissingUsers'> {
+export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFault' | 'permissions'> {
   readonly shape: ClusterShape
   readonly bootstrap: string
   readonly view: Watched<LocalClusterView>
@@ -66,7 +66,8 @@ export interface HostOptions extends MembersOptions, Pick<SecurityActions, 'crea
 export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const log = hostEvents(hostOptions.nowMs)
   const { run, traffic } = hostTraffic(hostOptions.run, hostOptions.nowMs)
-  const faulty = new HostFaults(() => members, log)
+  const secured = hostSecurity({ ...hostOptions, members: () => openMembers(), onChange: publish })
+  const faulty = new HostFaults(() => members, secured, log)
   const options = recorded({ ...hostOptions, run: faulty.following(run) }, log, publish)
   let members: ClusterMembers = clusterMembers(options, publish)
   const gate = resetGate()
@@ -74,16 +75,13 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const view = watched(viewOf(members, log, readyAfterMs))
 
   function publish(): void {
-    // A reset ends a rehearsal with its cluster.
-    const rehearsal = members.shape.fault && rehearsalOf(secured.injectedFault())
-    view.set({ ...viewOf(members, log, readyAfterMs), ...(rehearsal && { rehearsal }) })
+    view.set(viewOf(members, log, readyAfterMs))
     log.compare(view.value)
   }
   const openMembers = (): ClusterMembers => {
     gate.pass()
     return members
   }
-  const secured = hostSecurity({ ...options, members: openMembers, onChange: publish })
   async function start(): Promise<void> {
     const startMs = options.nowMs()
     await startTogether(members.all())

@@ -1,5 +1,6 @@
 import { clientSoftware } from '../../broker-core/kafka/wire/client-software.ts'
 import type { FaultStatus } from '../../broker-core/traffic/faults/fault-list.ts'
+import { isOfSecurity } from '../../broker-core/traffic/faults/fault.ts'
 import type { LocalBrokerView, LocalClusterView } from '../contract/views/local-cluster.ts'
 import { feed } from '../base/watch.ts'
 import type { Feed } from '../base/watch.ts'
@@ -9,7 +10,7 @@ const eventsMax = 5_000
 /** These events are not kept: thousands can come at once, and the metadata log records the same changes. */
 const leftOut: ReadonlySet<string> = new Set(['isr.changed'])
 
-/** A line of a broker's log, `host.broker-state` (the host has started the broker, or seen it end), `host.rehearsal` or `host.fault` (of no broker). */
+/** A line of a broker's log, `host.broker-state` (the host has started the broker, or seen it end) or `host.fault` (of no broker). */
 export interface HostEvent extends BrokerEvent {
   readonly atMs: number
   readonly brokerId: number
@@ -22,7 +23,7 @@ export interface HostEvents {
   /** Whether a client has connected that is not a part of Brokerbench. */
   readonly hasOtherClients: boolean
   add(brokerId: number, event: BrokerEvent): void
-  /** Adds an event for each broker whose state has changed since the last call, and one if the rehearsal has. */
+  /** Adds an event for each broker whose state has changed since the last call. */
   compare(view: LocalClusterView): void
   /** Begins a new list, for a new cluster. Readers of the old one get nothing more. */
   beginAgain(): void
@@ -31,14 +32,20 @@ export interface HostEvents {
 export const faultEvent = ({ id, sentence, fault, hits, ended }: FaultStatus): BrokerEvent => ({
   level: 'info',
   event: 'host.fault',
-  fields: { id, sentence, broker: fault.broker, hits: hits ?? undefined, hasEnded: ended !== null },
+  fields: {
+    id,
+    sentence,
+    broker: fault.broker,
+    hits: hits ?? undefined,
+    hasEnded: ended !== null,
+    isAccess: isOfSecurity(fault),
+  },
 })
 
 export function hostEvents(nowMs: () => number): HostEvents {
   let events = feed<HostEvent>(eventsMax)
   let hasOtherClients = false
   const states = new Map<number, LocalBrokerView['state']>()
-  let rehearsedSinceMs: number | undefined
   const add = (brokerId: number, event: BrokerEvent) => {
     if (!leftOut.has(event.event)) events.push({ ...event, atMs: nowMs(), brokerId })
     if (event.event === 'connection.client' && event.fields['software'] !== clientSoftware.clientSoftwareName)
@@ -52,10 +59,7 @@ export function hostEvents(nowMs: () => number): HostEvents {
       return hasOtherClients
     },
     add,
-    compare({ brokers, rehearsal }) {
-      if (rehearsal?.sinceMs !== rehearsedSinceMs)
-        add(-1, { level: 'info', event: 'host.rehearsal', fields: { what: rehearsal?.what } })
-      rehearsedSinceMs = rehearsal?.sinceMs
+    compare({ brokers }) {
       for (const { brokerId, state, failure } of brokers) {
         if (states.get(brokerId) === state) continue
         states.set(brokerId, state)

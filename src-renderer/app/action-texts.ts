@@ -47,7 +47,7 @@ export const actionTexts = {
   secure: named('Secure this cluster', 'TLS, SASL, sign-in'),
   secureFirst: 'secure the cluster first',
   learn: named('Learn what an application needs', 'ACLs, permissions'),
-  rehearse: named('Rehearse a security fault', 'expired certificate, changed password'),
+  securityFault: named('Add a security fault', 'expired certificate, changed password, refused access'),
   secureSettings: named('Client settings for the secured cluster', 'TLS, SASL, names in the certificate'),
   plainListener: named('Close or open the plain listener'),
   addAcl: named('Add ACL', 'new, create, allow, deny, permission'),

@@ -25,7 +25,7 @@ import { StatusBar } from './status-bar.tsx'
 import { texts } from './texts.ts'
 import { showNotice, Toasts } from './toast-list.tsx'
 import { TopBar } from './top-bar.tsx'
-import { ConnectionLost, RehearsalBand } from './trouble-bands.tsx'
+import { ConnectionLost } from './trouble-bands.tsx'
 import { useAppKeys } from './use-app-keys.ts'
 import { useDroppedFiles } from './use-dropped-files.ts'
 import { useRestoredTabs } from './use-restored-tabs.ts'
@@ -95,7 +95,6 @@ export function App() {
       {isNarrow ? <SideDrawer /> : <Side widthPx={sideWidthPx} onResize={setSideWidth} />}
       <main className={styles.main}>
         <ReadOnlyBand />
-        <RehearsalBand />
         <ConnectionLost />
         {isReady && <GettingStarted />}
         {isReady ? <TabContent /> : <Waiting />}

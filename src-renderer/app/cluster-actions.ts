@@ -106,12 +106,12 @@ function shopActions({ connection, shop }: ClusterFacts): Action[] {
 function securityActions({ connection, isSecured }: ClusterFacts): Action[] {
   const access = { kind: 'access', connection } as const
   if (!isSecured)
-    return [words.secure, ...[words.learn, words.rehearse].map(({ label }) => ({ label, hint: words.secureFirst }))].map(name =>
-      to(name, access),
+    return [words.secure, ...[words.learn, words.securityFault].map(({ label }) => ({ label, hint: words.secureFirst }))].map(
+      name => to(name, access),
     )
   return [
     toDo(words.learn, access, 'learn'),
-    toDo(words.rehearse, access, 'rehearse'),
+    toDo(words.securityFault, { kind: 'faults', connection }, 'add-security-fault'),
     toDo(words.secureSettings, access, 'show-client-settings'),
     toDo(words.plainListener, access, 'show-client-settings'),
   ]

@@ -1,32 +1,15 @@
-import { bridge, failureOf } from '../bridge/bridge.ts'
 import { useClusterStatus } from '../common/cluster-state.ts'
 import { useConnection } from '../common/connections.ts'
 import { useOfDiagnosis } from '../common/diagnosis.ts'
-import { useLocalOf, useLocalState } from '../common/local-cluster.ts'
+import { useLocalState } from '../common/local-cluster.ts'
 import { FindingLink } from '../navigation/finding-link.tsx'
 import { openPage, useTabs } from '../navigation/tabs.ts'
 import { useTimeZone } from '../preferences/use-appearance.ts'
 import { Button } from '../widgets/button.tsx'
 import { Banner } from '../widgets/states.tsx'
 import { formatTime } from '../widgets/time.ts'
-import { toast } from '../widgets/toasts.ts'
 import { useCurrentConnection } from './current-connection.ts'
 import { texts } from './texts.ts'
-
-const undo = () =>
-  void bridge
-    .call('local.rehearse', { mishap: null })
-    .catch((error: unknown) => toast({ level: 'error', title: 'The rehearsal goes on', detail: failureOf(error).message }))
-
-/** Above every page of the local cluster while a rehearsal runs, so that nobody takes its effects for real. */
-export function RehearsalBand() {
-  const rehearsal = useLocalOf(useCurrentConnection())?.rehearsal
-  return rehearsal === undefined ? null : (
-    <Banner tone="warn" actions={<Button onClick={undo}>End the rehearsal</Button>}>
-      <strong>A rehearsal runs:</strong> {rehearsal.what}.
-    </Banner>
-  )
-}
 
 const words = texts.lost
 

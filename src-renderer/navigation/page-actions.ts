@@ -23,7 +23,7 @@ export type PageAction =
   | 'delete-shop'
   | `add-${'acl' | 'user' | 'quota' | 'token'}`
   | 'learn'
-  | 'rehearse'
+  | 'add-security-fault'
   | 'show-client-settings'
   | `${'add' | 'change'}-schema`
   | 'delete-subject'

@@ -174,6 +174,7 @@ it('the closed plain listener refuses applications by name, while brokers, windo
   await produce(plain)
 })
 
+const faultsOn = () => bench.host.faults.list().filter(it => it.ended === null)
 const writing = { principal: 'User:app', operation: 'WRITE', resourceType: 'TOPIC', resource: 'orders' }
 
 it.each<[SecurityFaultView, RegExp, RegExp]>([
@@ -181,11 +182,13 @@ it.each<[SecurityFaultView, RegExp, RegExp]>([
   [{ kind: 'wrong-host-name' }, /does not match/, /certificate|^$/],
   [{ kind: 'changed-password', user: 'app' }, /invalid credentials/, /wrong password/],
   [{ kind: 'removed-permission', permission: writing }, /Not authorized/, /no permission to write the topic orders/],
-])('rehearses %j, and undoes it', async (mishap, error, cause) => {
+])('local.rehearse adds %j as a fault, and removes it', async (mishap, error, cause) => {
   const rules = await bench.call('access.read', { connection: 'local' })
   const connected = application({ clientId: 'connected' }).producer()
   await connected.connect()
   await bench.call('local.rehearse', { mishap })
+  expect(faultsOn()).toMatchObject([{ fault: { for: '1h' }, hits: null }])
+  expect((await bench.call('local.permissions', {})).rehearsal).toEqual({ mishap, sinceMs: expect.any(Number), untilMs: null })
   await expect(produce()).rejects.toThrow(error)
   await expect.poll(async () => (await clients()).map(it => it.refusal?.reason ?? '').join('')).toMatch(cause)
   await expect
@@ -193,8 +196,27 @@ it.each<[SecurityFaultView, RegExp, RegExp]>([
     .toBe(mishap.kind === 'removed-permission' ? 1 : 0)
   expect(await bench.call('access.read', { connection: 'local' })).toEqual(rules)
   await bench.call('local.rehearse', { mishap: null })
+  expect(faultsOn()).toEqual([])
   await produce()
   await connected.disconnect()
+})
+
+it('local.rehearse replaces the fault of security, unless it is refused, and leaves other faults alone', async () => {
+  const sentences = () => faultsOn().map(it => it.sentence)
+  await bench.host.faults.add({ client: 'nobody', silent: true })
+  await bench.host.faults.add({ certificate: 'expired' })
+  await expect(bench.host.faults.add({ password: 'changed', user: 'app' })).rejects.toThrow(/is on already/)
+  for (const wrong of [{ operation: 'WRIT' }, { resourceType: 'ANY' }, { principal: 'User:brokerbench' }])
+    await expect(
+      bench.call('local.rehearse', { mishap: { kind: 'removed-permission', permission: { ...writing, ...wrong } } }),
+    ).rejects.toMatchObject({ failure: { code: 'BAD_INPUT' } })
+  expect(sentences()[1]).toBe('The certificate of the brokers has expired.')
+  await bench.call('local.rehearse', { mishap: { kind: 'removed-permission', permission: writing } })
+  expect(sentences().slice(1)).toEqual(['The user app has lost the permission to write the topic orders.'])
+  await expect(produce()).rejects.toThrow(/Not authorized/)
+  await bench.call('local.rehearse', { mishap: null })
+  expect(sentences()).toEqual([expect.stringContaining('nobody')])
+  await bench.host.faults.clear()
 })
 
 it('quotas are set, changed and deleted', async () => {

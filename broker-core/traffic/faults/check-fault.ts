@@ -1,4 +1,5 @@
 import { closest, closestName } from '../../kafka/base/closest-name.ts'
+import { operationNames, resourceNames } from '../../kafka/model/acls.ts'
 import { allApis } from '../../kafka/protocol/registry.ts'
 import { apisWithErrors, errorsOfApi } from './api-errors.ts'
 import { type Fault, type FaultKind, faultKinds, faultMaxMs, FaultRefused, faultTimeMs, kindOf } from './fault.ts'
@@ -9,13 +10,21 @@ type Rule = readonly [expected: string, accepts: (value: unknown) => boolean]
 
 const isWhole = (value: unknown, min: number, max = 2 ** 31 - 1) =>
   typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
-const text: Rule = ['a text of 1 to 255 characters', it => typeof it === 'string' && it !== '' && it.length <= 255]
+const textUpTo = (max: number): Rule => [
+  `a text of 1 to ${max} characters`,
+  it => typeof it === 'string' && it !== '' && it.length <= max,
+]
+const text = textUpTo(255)
 const flag: Rule = ['true', it => it === true]
 const oneOf = (...words: string[]): Rule => [words.map(word => `"${word}"`).join(' or '), it => words.includes(it as string)]
 const time: Rule = [
   'a time with its unit, such as "200ms", "5s" or "2m", and at most "1h"',
   it => typeof it === 'string' && faultTimeMs(it) >= 1 && faultTimeMs(it) <= faultMaxMs,
 ]
+
+/** The first two names are only for filters. */
+const [operations, resourceTypes] = [operationNames.slice(2), resourceNames.slice(2)]
+const resourceForm = new RegExp(`^(${resourceTypes.join('|')}):.{1,10000}$`, 's')
 
 const rules: Readonly<Record<Name, Rule>> = {
   client: text,
@@ -39,6 +48,14 @@ const rules: Readonly<Record<Name, Rule>> = {
   follower: oneOf('slow'),
   coordinator: text,
   registry: ['an HTTP status from 400 to 599, or "slow"', it => it === 'slow' || isWhole(it, 400, 599)],
+  certificate: oneOf('expired', 'wrong-host'),
+  password: oneOf('changed'),
+  deny: [`one of ${operations.join(', ')}`, it => operations.includes(it as string)],
+  user: textUpTo(1_100),
+  resource: [
+    `one of ${resourceTypes.join(', ')} with a name, such as "TOPIC:orders" or "GROUP:*"`,
+    it => typeof it === 'string' && resourceForm.test(it),
+  ],
   for: time,
   count: ['a whole number from 1', it => isWhole(it, 1)],
 }
@@ -46,20 +63,23 @@ const rules: Readonly<Record<Name, Rule>> = {
 const ofRequests: readonly Name[] = ['client', 'topic', 'api', 'broker', 'count']
 
 /** Beside `for`, and beside `delay` for what is slow. */
-const details: Readonly<Record<FaultKind, { readonly needs?: Name; readonly takes?: readonly Name[] }>> = {
+const details: Readonly<Record<FaultKind, { readonly needs?: readonly Name[]; readonly takes?: readonly Name[] }>> = {
   delay: { takes: ofRequests },
-  error: { needs: 'api', takes: [...ofRequests, 'applied'] },
+  error: { needs: ['api'], takes: [...ofRequests, 'applied'] },
   lose: { takes: ofRequests },
   silent: { takes: ofRequests },
   duplicate: { takes: ofRequests },
-  disk: { needs: 'broker' },
-  cut: { needs: 'broker' },
-  pause: { needs: 'broker' },
-  kill: { needs: 'broker' },
-  stop: { needs: 'broker' },
-  follower: { needs: 'broker', takes: ['topic'] },
+  disk: { needs: ['broker'] },
+  cut: { needs: ['broker'] },
+  pause: { needs: ['broker'] },
+  kill: { needs: ['broker'] },
+  stop: { needs: ['broker'] },
+  follower: { needs: ['broker'], takes: ['topic'] },
   coordinator: {},
   registry: { takes: ['count'] },
+  certificate: {},
+  password: { needs: ['user'] },
+  deny: { needs: ['user', 'resource'] },
 }
 
 /** Returns a copy without the names that are undefined or false. Throws FaultRefused. */
@@ -94,11 +114,8 @@ function checkValue(name: string, value: unknown): void {
 function checkKind(fault: Fault): void {
   const kind = kindOf(fault)
   if (fault[kind] === undefined) refuse(`a fault must say what happens, with one of ${faultKinds.join(', ')}`)
-  const { needs, takes = [] } = details[kind]
-  const needed: Name[] = [
-    ...(needs ? [needs] : []),
-    ...(kind !== 'coordinator' && fault[kind] === 'slow' ? ['delay' as const] : []),
-  ]
+  const { needs = [], takes = [] } = details[kind]
+  const needed: Name[] = [...needs, ...(kind !== 'coordinator' && fault[kind] === 'slow' ? ['delay' as const] : [])]
   const missing = needed.find(name => fault[name] === undefined)
   if (missing !== undefined) refuse(`"${kind}" also needs "${missing}"`)
   const allowed = [...new Set<string>([...needed, ...takes, 'for'])]

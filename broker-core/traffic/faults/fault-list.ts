@@ -2,7 +2,7 @@ import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
 import { type ActiveFault, faultCellsBytes, hitsOf, markOver } from './active-fault.ts'
 import { checkedFault } from './check-fault.ts'
 import { faultSentence } from './fault-sentence.ts'
-import { type Fault, FaultRefused, lastsMs } from './fault.ts'
+import { type Fault, FaultRefused, isOfSecurity, lastsMs } from './fault.ts'
 
 export interface FaultStatus {
   readonly id: number
@@ -160,7 +160,8 @@ export class FaultList implements Faults {
 
   #statusOf({ active, startedAtMs, endsMs, ended }: Entry): FaultStatus {
     const { id, fault } = active
-    const isState = (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
+    const isState =
+      isOfSecurity(fault) || (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
     const untilEndMs = endsMs === undefined ? lastsMs(fault) : endsMs - this.#options.clock.monotonicMs()
     const leftMs = ended === null ? Math.max(0, Math.round(untilEndMs)) : 0
     return { id, fault, sentence: faultSentence(fault), startedAtMs, hits: isState ? null : hitsOf(active), leftMs, ended }

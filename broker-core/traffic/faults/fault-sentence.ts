@@ -1,4 +1,4 @@
-import { type Fault, type FaultKind, kindOf } from './fault.ts'
+import { deniedBy, type Fault, type FaultKind, kindOf } from './fault.ts'
 
 const withSpace = (time = ''): string => time.replace(/(?<=\d)(?=[a-z])/, ' ').replace(/ m$/, ' min')
 const part = (words: string, value: string | number | undefined): string => (value === undefined ? '' : ` ${words} ${value}`)
@@ -9,6 +9,13 @@ function requests({ api, client, topic, broker }: Fault): string {
 
 function others({ cut = [] }: Fault): string {
   return cut === 'all' ? 'the other brokers' : `broker${cut.length === 1 ? '' : 's'} ${cut.join(', ')}`
+}
+
+function denial(fault: Fault): string {
+  const { operation, resourceType, resource } = deniedBy(fault)
+  const words = (name: string) => name.toLowerCase().replaceAll('_', ' ')
+  const on = resource === '*' ? `any ${words(resourceType)}` : `the ${words(resourceType)} ${resource}`
+  return `the user ${fault.user} has lost the permission to ${words(operation)} ${on}`
 }
 
 const sentences: Readonly<Record<FaultKind, (fault: Fault) => string>> = {
@@ -26,6 +33,9 @@ const sentences: Readonly<Record<FaultKind, (fault: Fault) => string>> = {
   coordinator: it => `the coordinator of group ${it.coordinator} moves to another broker`,
   registry: it =>
     `the schema registry answers ${it.registry === 'slow' ? `${withSpace(it.delay)} late` : `with status ${it.registry}`}`,
+  certificate: it => `the certificate of the brokers ${it.certificate === 'expired' ? 'has expired' : 'is for another host'}`,
+  password: it => `the password of ${it.user} has changed`,
+  deny: denial,
 }
 
 /** What a checked fault does, without its end. */

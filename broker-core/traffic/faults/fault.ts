@@ -36,6 +36,16 @@ export interface Fault {
   /** The schema registry answers with this HTTP status, or late. */
   readonly registry?: number | 'slow'
 
+  /** A secured cluster shows a certificate that clients must refuse, and closes their connections. */
+  readonly certificate?: 'expired' | 'wrong-host'
+  /** The password of `user` is refused, and its connections are closed. */
+  readonly password?: 'changed'
+  /** Kafka's name of an operation, such as `WRITE`, that `user` is refused on `resource`. */
+  readonly deny?: string
+  readonly user?: string
+  /** Such as `TOPIC:orders` or `GROUP:*`. */
+  readonly resource?: string
+
   /** Such as `5s`. The default is 5 minutes, the maximum one hour. */
   readonly for?: string
   /** It ends after so many hits in the whole cluster. */
@@ -56,6 +66,9 @@ export const faultKinds = [
   'follower',
   'coordinator',
   'registry',
+  'certificate',
+  'password',
+  'deny',
   'delay',
 ] as const
 export type FaultKind = (typeof faultKinds)[number]
@@ -64,6 +77,15 @@ export const kindOf = (fault: Fault): FaultKind => faultKinds.find(kind => fault
 
 /** Whether it changes nothing but what the chosen clients see. A proxy takes only these. */
 export const touchesOnlyClients = (fault: Fault): boolean => ['delay', 'error', 'lose', 'silent'].includes(kindOf(fault))
+
+/** Only a secured cluster has these, and one at a time. */
+export const isOfSecurity = (fault: Fault): boolean => ['certificate', 'password', 'deny'].includes(kindOf(fault))
+
+/** The permission that `deny` takes away, in the words of Kafka's tools. A `user` with a colon is a whole principal. */
+export function deniedBy({ deny = '', user = '', resource = '' }: Fault) {
+  const [resourceType = '', ...name] = resource.split(':')
+  return { principal: user.includes(':') ? user : `User:${user}`, operation: deny, resourceType, resource: name.join(':') }
+}
 
 const unitsMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 }
 

@@ -54,7 +54,7 @@ const retireBroker = z.object({
 const closePlain = z.object({ isClosed: z.boolean() })
 
 const rehearse = z.object({
-  /** The fault to inject; null ends it. */
+  /** Becomes a fault of one hour, in place of the fault of security that is on; null only ends that. */
   mishap: z
     .discriminatedUnion('kind', [
       z.object({ kind: z.enum(['expired-certificate', 'wrong-host-name']) }),

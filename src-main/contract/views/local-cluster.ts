@@ -17,15 +17,6 @@ export interface LocalClusterView {
   readonly failure: string | null
   /** Whether a client has connected since the app started that is not a part of Brokerbench. */
   readonly hasOtherClients: boolean
-  /** Only while one runs. */
-  readonly rehearsal?: RehearsalView
-}
-
-export interface RehearsalView {
-  readonly kind: SecurityFaultView['kind']
-  /** What the brokers pretend: `the password of app has changed`. */
-  readonly what: string
-  readonly sinceMs: number
 }
 
 /** The listener of the local cluster with TLS and sign-in. */
@@ -74,7 +65,7 @@ export interface LocalPermissions {
   readonly clients: readonly ClientView[]
   /** Applications that are connected to the plain listener. Parts of Brokerbench are left out. */
   readonly plainClients: readonly Pick<ClientView, 'host' | 'clientId' | 'connections'>[]
-  /** The one that runs, or the last one. */
+  /** The fault of certificate, password or permission that is on, or the last one. */
   readonly rehearsal: InjectedFaultView | null
 }
 

@@ -39,7 +39,7 @@ export interface TimelineEvent {
   /** True while it goes on: a broker that is still down, for example. */
   readonly isOpen: boolean
   readonly kind: TimelineKind
-  /** A sign-in or a request was refused, or a fault of security was rehearsed. The kind is then `broker`. */
+  /** A sign-in or a request was refused, or a fault of security was on. The kind is then `broker`. */
   readonly isAccess?: true
   readonly level: Notice['level']
   /** One sentence without a full stop: `orders-3: leader 1 → 2`. */

@@ -1,43 +1,44 @@
 import { formatCount } from '../../contract/text/numbers.ts'
 import type { Finding } from '../../contract/views/findings.ts'
-import type { ClientView, RefusalView, RehearsalView } from '../../contract/views/local-cluster.ts'
+import type { ClientView, RefusalView } from '../../contract/views/local-cluster.ts'
 import { finding } from '../finding.ts'
-import type { ClusterFacts } from './cluster-facts.ts'
+import type { ClusterFacts, SecurityFault } from './cluster-facts.ts'
 
 /** librdkafka waits up to 10 s between two attempts, and kafkajs up to 30 s. Who is silent for longer has given up. */
 export const refusalLastsMs = 35_000
 
 const about = { kind: 'access' } as const
 
-/** Who is locked out of the local cluster. A rehearsal comes first, since it causes refusals. */
+/** Who is locked out of the local cluster. A fault comes first, since it causes refusals. */
 export function accessFindings({ access, local, nowMs }: ClusterFacts): Finding[] {
-  const rehearsal = local?.rehearsal
-  // Refusals that were on their way may arrive a moment after the end of a rehearsal.
+  const fault = local?.securityFault
+  // Refusals that were on their way may arrive a moment after the end of a fault.
   const fromMs = Math.max(nowMs - refusalLastsMs, (access?.rehearsal?.untilMs ?? Number.NEGATIVE_INFINITY) + 1_000)
   const refused = [
     ...(access?.clients.flatMap(client => signInRefused(client, fromMs)) ?? []),
     // The workbench finds out what its user may do by trying.
     ...(access?.refused.filter(it => it.lastMs > fromMs && !/^brokerbench($|-)/.test(it.clientId)).map(permissionRefused) ?? []),
   ]
-  return rehearsal === undefined ? refused : [rehearsed(rehearsal, refused.length > 0), ...refused]
+  return fault === undefined ? refused : [ofFault(fault, refused.length > 0), ...refused]
 }
 
-function rehearsed({ kind, sinceMs, what }: RehearsalView, hasRefused: boolean): Finding {
-  const common = { cure: 'Undo the rehearsal on the page Access.', sinceMs, about }
-  if (kind === 'expired-certificate' || kind === 'wrong-host-name')
+function ofFault({ fault, sentence, startedAtMs }: SecurityFault, hasRefused: boolean): Finding {
+  const common = { cure: 'End the fault.', sinceMs: startedAtMs, about }
+  const what = `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`
+  if (fault.certificate !== undefined)
     return finding({
       ...common,
       id: 'nobody-signs-in',
       level: 'problem',
-      sentence: `Nobody can sign in: ${what}.`,
-      evidence: 'This is a rehearsal. Only clients that do not check the certificate get in at the secure address.',
+      sentence: `Nobody can sign in: ${what}`,
+      evidence: 'A fault is on. Only clients that do not check the certificate get in at the secure address.',
     })
   const evidence = hasRefused ? 'Applications are refused.' : 'Nobody has been refused lately.'
   return finding({
     ...common,
-    id: 'rehearsal',
+    id: 'security-fault',
     level: hasRefused ? 'problem' : 'risk',
-    sentence: `Rehearsal: ${what}.`,
+    sentence: `A fault is on: ${what}`,
     evidence,
   })
 }

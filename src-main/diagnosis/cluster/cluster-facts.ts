@@ -1,4 +1,5 @@
 import type { ConnectorSummary } from '../../contract/views/connect.ts'
+import type { FaultView } from '../../contract/views/faults.ts'
 import type { GroupSummary } from '../../contract/views/groups.ts'
 import type { LocalBrokerView, LocalClusterView, LocalPermissions } from '../../contract/views/local-cluster.ts'
 
@@ -21,7 +22,13 @@ export interface ClusterFacts {
   readonly access: Pick<LocalPermissions, 'clients' | 'refused' | 'rehearsal'> | null
 }
 
-export interface LocalFacts extends Pick<LocalClusterView, 'state' | 'failure' | 'rehearsal'> {
+export interface SecurityFault extends Pick<FaultView, 'sentence' | 'startedAtMs'> {
+  readonly fault: { readonly certificate?: string }
+}
+
+export interface LocalFacts extends Pick<LocalClusterView, 'state' | 'failure'> {
+  /** The fault of certificate, password or permission that is on. */
+  readonly securityFault?: SecurityFault | undefined
   readonly brokers: readonly Pick<LocalBrokerView, 'brokerId' | 'state' | 'isVoter'>[]
 }
 

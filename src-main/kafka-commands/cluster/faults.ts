@@ -25,6 +25,11 @@ const ofFault = {
   follower: text('HOW', 'slow: --broker gets records from their leaders late'),
   coordinator: text('GROUP', 'another broker becomes the coordinator of this group'),
   registry: text('STATUS', 'the schema registry answers with this HTTP status; or slow'),
+  certificate: text('HOW', 'expired or wrong-host: the certificate that a secured cluster shows'),
+  password: text('HOW', 'changed: the password of --user is refused'),
+  deny: text('OPERATION', '--user is refused this on --resource, such as WRITE'),
+  user: text('NAME', 'with --password or --deny: a user of the secured cluster'),
+  resource: text('TYPE:NAME', 'with --deny: such as TOPIC:orders or GROUP:*'),
   for: text('TIME', 'it ends after this time, such as 5s; 5m without it, and at most 1h'),
   count: whole('N', 'it ends after so many hits'),
 }

@@ -1,12 +1,13 @@
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { type ActiveFault, heldBy, hitsOf, takeHit } from '../../../broker-core/traffic/faults/active-fault.ts'
-import { FaultList, type Faults } from '../../../broker-core/traffic/faults/fault-list.ts'
-import { delayMsOf, type Fault, FaultRefused, kindOf } from '../../../broker-core/traffic/faults/fault.ts'
+import { FaultList, type Faults, type FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
+import { delayMsOf, type Fault, FaultRefused, isOfSecurity, kindOf } from '../../../broker-core/traffic/faults/fault.ts'
 import type { BrokerHandle, RunBroker } from '../broker-runner.ts'
 import type { ClusterMembers } from '../cluster-members.ts'
 import { type ClusterShape, membersOf } from '../cluster-shape.ts'
 import { faultEvent, type HostEvents } from '../host-events.ts'
 import type { LocalBroker } from '../local-broker.ts'
+import { admitSecurityFault, type HostSecurity } from '../security/host-security.ts'
 
 /** A broker that hangs or cannot start must not hold up `add` or `clear` for ever. */
 const [toldWithinMs, backWithinMs, stopWithinMs] = [10_000, 30_000, 3_500]
@@ -16,6 +17,7 @@ const handOverWithinMs = 10_000
 /** The schema registry calls it before each answer. It resolves with the HTTP status to fail with, if any. */
 type RegistryFault = (isGone: () => boolean) => Promise<number | undefined>
 type Members = Pick<ClusterMembers, 'all' | 'shape'>
+type Security = Pick<HostSecurity, 'injectFault' | 'endFault'>
 
 /** The faults of the local cluster: tells its brokers, and does what they cannot do to themselves. */
 export class HostFaults {
@@ -27,6 +29,7 @@ export class HostFaults {
   readonly #list: FaultList
   readonly #env = nodeEnv()
   readonly #members: () => Members
+  readonly #security: Security
   readonly #running = new Map<number, BrokerHandle>()
   /** By fault. Each resolves when the fault has begun, with what undoes it. */
   readonly #undo = new Map<number, Promise<Undo | undefined>>()
@@ -35,8 +38,9 @@ export class HostFaults {
   #hasRegistry = false
   #receipts: SharedArrayBuffer | undefined
 
-  constructor(members: () => Members, log: Pick<HostEvents, 'add'>) {
+  constructor(members: () => Members, security: Security, log: Pick<HostEvents, 'add'>) {
     this.#members = members
+    this.#security = security
     this.#list = new FaultList({
       ...this.#env,
       memory: sizeBytes => new SharedArrayBuffer(sizeBytes),
@@ -110,10 +114,11 @@ export class HostFaults {
     await Promise.all([begun, this.#tellAll()])
   }
 
-  async #end({ id }: ActiveFault): Promise<void> {
+  async #end({ id, fault }: ActiveFault): Promise<void> {
     const undo = this.#undo.get(id)
     this.#undo.delete(id)
     await this.#tellAll()
+    if (isOfSecurity(fault)) await atMost(toldWithinMs, this.#security.endFault(fault))
     // A broker that does not come back shows its own failure.
     await atMost(
       backWithinMs,
@@ -122,6 +127,11 @@ export class HostFaults {
   }
 
   async #act(active: ActiveFault, signal: AbortSignal): Promise<Undo | undefined> {
+    if (isOfSecurity(active.fault)) {
+      const injected = this.#security.injectFault(active.fault)
+      // A paused broker gets it when it goes on.
+      return void (await Promise.race([injected, atMost(toldWithinMs, injected)]))
+    }
     const { broker: brokerId, coordinator, disk, kill, stop } = active.fault
     const broker = this.#members()
       .all()
@@ -155,6 +165,9 @@ export class HostFaults {
   }
 }
 
+export const securityFaultOf = (faults: Faults): FaultStatus | undefined =>
+  faults.list().find(({ ended, fault }) => ended === null && isOfSecurity(fault))
+
 type Undo = () => Promise<void>
 
 const hasEnded = ({ view }: LocalBroker): boolean => view.state === 'stopped' || view.state === 'failed'
@@ -176,6 +189,7 @@ const portsOf = (shape: ClusterShape): Map<number, number[]> =>
   )
 
 function admit(fault: Fault, others: readonly Fault[], members: Members, hasRegistry: boolean): void {
+  if (isOfSecurity(fault)) admitSecurityFault(fault, members.shape.security)
   const brokers = new Map(members.all().map(broker => [broker.view.brokerId, broker]))
   const unknown = [fault.broker ?? [], fault.cut === 'all' ? [] : (fault.cut ?? [])].flat().find(id => !brokers.has(id))
   const kind = kindOf(fault)
@@ -189,6 +203,10 @@ function admit(fault: Fault, others: readonly Fault[], members: Members, hasRegi
     [
       kind === 'coordinator' && others.some(other => other.coordinator === fault.coordinator),
       `a fault has moved the coordinator of ${fault.coordinator} already: remove that one first`,
+    ],
+    [
+      isOfSecurity(fault) && others.some(isOfSecurity),
+      'a fault of certificate, password or permission is on already: remove that one first',
     ],
   ]
   const [, reason] = refusals.find(([applies]) => applies) ?? []

@@ -134,11 +134,11 @@ export async function writeFaultyCertificate(
     fault,
     names,
     nowMs,
-  }: { readonly fault: 'expired' | 'wrong-name'; readonly names: readonly string[]; readonly nowMs: number },
+  }: { readonly fault: 'expired' | 'wrong-host'; readonly names: readonly string[]; readonly nowMs: number },
 ): Promise<string> {
   const authority = readPair(authorityOf(dataDirectory))
   if (authority === undefined) throw new Error(`${authorityOf(dataDirectory)} is missing or damaged: restart Brokerbench`)
-  const path = join(folderOf(dataDirectory), 'rehearsal.pem')
+  const path = join(folderOf(dataDirectory), `${fault}.pem`)
   const [shown, issuedMs] = fault === 'expired' ? [names, nowMs - serverLifeMs - dayMs] : [['another-host.invalid'], nowMs]
   writePair(path, await newServerCertificate(authority, shown, issuedMs))
   return path

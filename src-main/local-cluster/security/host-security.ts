@@ -1,11 +1,13 @@
 import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
 import type { AccessFacts, ClientAccess, ClientRefusal } from '../../../broker-core/traffic/sign-ins.ts'
 import type { PermissionReport, RefusedPermission, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
-import { operationName, resourceTypeName } from '../../../broker-core/kafka/model/acls.ts'
+import { operationNames, resourceNames } from '../../../broker-core/kafka/model/acls.ts'
+import { deniedBy, type Fault, FaultRefused } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
-import type { SecurityFaultView, InjectedFaultView, RehearsalView } from '../../contract/views/local-cluster.ts'
+import type { InjectedFaultView } from '../../contract/views/local-cluster.ts'
 import type { ClusterMembers, MembersOptions } from '../cluster-members.ts'
 import type { ClusterShape } from '../cluster-shape.ts'
+import type { LocalBroker } from '../local-broker.ts'
 import { handshakeRefusals } from './abandoned-handshakes.ts'
 import { writeFaultyCertificate, type ClusterSecurity, type SecurityWish } from './cluster-security.ts'
 import { securedListener, type HostFault } from './secured-properties.ts'
@@ -18,16 +20,17 @@ export interface SecurityActions extends Pick<MembersOptions, 'secure' | 'nowMs'
   onChange(): void
 }
 
-/** Like the window's view of a fault, but with Kafka's numbers for operations and resource types. */
-export type SecurityFault = SecurityFaultView<UsedPermission>
-export type InjectedFault = Omit<InjectedFaultView, 'mishap'> & { readonly fault: SecurityFault }
+type How = Parameters<LocalBroker['changeSecurity']>[0]
+export type InjectedFault = Omit<InjectedFaultView, 'mishap'> & { readonly fault: Fault }
 
-/** TLS, users and permissions of the local cluster. No change restarts a broker. Callers make one change at a time. */
+/** TLS, users and permissions of the local cluster. No change restarts a broker. Callers secure it one at a time. */
 export interface HostSecurity {
   /** Opens a listener with TLS and sign-in beside the plain one, or changes a cluster that has one. */
   secure(wish: SecurityWish): Promise<ClusterSecurity>
-  /** Replaces the fault that is in effect; null ends it. Faults are never stored. */
-  injectFault(fault: SecurityFault | null): Promise<void>
+  /** For `HostFaults`. Replaces the fault that is in effect. */
+  injectFault(fault: Fault): Promise<void>
+  /** Does nothing if another one has replaced it. */
+  endFault(fault: Fault): Promise<void>
   /** The fault that is in effect, or the last one. */
   injectedFault(): InjectedFault | undefined
   /** What users needed permission for, on all running brokers. With `learning`, these users may do everything from now on. */
@@ -39,14 +42,14 @@ export interface HostSecurity {
 export function hostSecurity({ createUsers, members, ...options }: SecurityActions): HostSecurity {
   let injected: InjectedFault | undefined
   const brokers = () => members().all()
+  const tell = oneChangeAtATime()
   async function createMissingUsers(): Promise<void> {
     const { security } = members().shape
     const running = brokers().flatMap(({ view }) => (view.state === 'running' ? [{ host: view.host, port: view.port }] : []))
     if (security !== undefined) await createUsers(running, security)
   }
-  /** Waits for all brokers, also when one fails, so that the next change finds none of them busy. */
-  async function tellBrokers(how: Pick<SecurityChange, 'forgetsRefusals' | 'disconnects'>): Promise<void> {
-    const results = await Promise.allSettled(brokers().map(broker => broker.changeSecurity(how)))
+  async function tellBrokers(how: How): Promise<void> {
+    const results = await Promise.allSettled(brokers().map(broker => tell(broker, how)))
     options.onChange()
     for (const result of results) if (result.status === 'rejected') throw result.reason
   }
@@ -61,11 +64,18 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
       return security
     },
     async injectFault(fault) {
-      const nowMs = options.nowMs()
-      members().reshape({ fault: fault === null ? undefined : await hostFaultOf(fault, members().shape, nowMs) })
-      if (fault !== null) injected = { fault, sinceMs: nowMs, untilMs: null }
-      else if (injected?.untilMs === null) injected = { ...injected, untilMs: nowMs }
-      await tellBrokers(fault === null ? {} : { forgetsRefusals: true, disconnects: disconnectsOf(fault) })
+      const begun = { fault, sinceMs: options.nowMs(), untilMs: null }
+      injected = begun
+      const hostFault = await hostFaultOf(fault, members().shape, begun.sinceMs)
+      if (injected !== begun) return
+      members().reshape({ fault: hostFault })
+      await tellBrokers({ forgetsRefusals: true, disconnects: disconnectsOf(fault) })
+    },
+    async endFault(fault) {
+      if (injected?.fault !== fault) return
+      injected = { ...injected, untilMs: options.nowMs() }
+      members().reshape({ fault: undefined })
+      await tellBrokers({})
     },
     injectedFault: () => injected,
     async permissions(learning) {
@@ -78,35 +88,45 @@ export function hostSecurity({ createUsers, members, ...options }: SecurityActio
   }
 }
 
-/** Undefined unless a fault is in effect. */
-export const rehearsalOf = (injected: InjectedFault | undefined): RehearsalView | undefined =>
-  injected?.untilMs === null
-    ? { kind: injected.fault.kind, what: faultText(injected.fault), sinceMs: injected.sinceMs }
-    : undefined
-
-function faultText(fault: SecurityFault): string {
-  if (fault.kind === 'changed-password') return `the password of ${fault.user} has changed`
-  if (fault.kind !== 'removed-permission')
-    return `the certificate of the brokers ${fault.kind === 'expired-certificate' ? 'has expired' : 'is for another host'}`
-  const { principal, operation, resourceType, resource } = fault.permission
-  const words = (name: string) => name.toLowerCase().replaceAll('_', ' ')
-  const on =
-    resource === '*' ? `any ${words(resourceTypeName(resourceType))}` : `the ${words(resourceTypeName(resourceType))} ${resource}`
-  return `${principal.replace(/^User:/, '')} has lost the permission to ${words(operationName(operation))} ${on}`
+/** A fault may end at any moment. Each broker has its own turn, so that a paused one holds up no other. */
+function oneChangeAtATime(): (broker: LocalBroker, how: How) => Promise<void> {
+  const last = new WeakMap<LocalBroker, Promise<unknown>>()
+  return (broker, how) => {
+    const change = async () => (broker.view.state === 'stopping' ? undefined : await broker.changeSecurity(how))
+    const changed = last.get(broker)?.then(change, change) ?? change()
+    last.set(broker, changed)
+    return changed
+  }
 }
 
-async function hostFaultOf(fault: SecurityFault, { dataDirectory, security }: ClusterShape, nowMs: number): Promise<HostFault> {
-  if (fault.kind === 'changed-password') return { changedPassword: fault.user }
-  if (fault.kind === 'removed-permission') return { removedPermission: fault.permission }
-  const flaw = fault.kind === 'expired-certificate' ? 'expired' : 'wrong-name'
-  return { keyStore: await writeFaultyCertificate(dataDirectory, { fault: flaw, names: security?.names ?? [], nowMs }) }
+/** Throws FaultRefused unless a cluster with this security can have the checked fault. */
+export function admitSecurityFault(fault: Fault, security: ClusterSecurity | undefined): void {
+  if (security === undefined)
+    throw new FaultRefused('this cluster is not secured, so it has no certificate and no users: secure it first')
+  const { principal } = deniedBy(fault)
+  if (fault.deny !== undefined && ['User:ANONYMOUS', `User:${security.own.name}`].includes(principal))
+    throw new FaultRefused(`the brokers themselves work as ${principal}: choose another user`)
+}
+
+async function hostFaultOf(fault: Fault, { dataDirectory, security }: ClusterShape, nowMs: number): Promise<HostFault> {
+  if (fault.password !== undefined) return { changedPassword: fault.user ?? '' }
+  if (fault.certificate !== undefined)
+    return {
+      keyStore: await writeFaultyCertificate(dataDirectory, { fault: fault.certificate, names: security?.names ?? [], nowMs }),
+    }
+  const { operation, resourceType, ...names } = deniedBy(fault)
+  return {
+    removedPermission: {
+      ...names,
+      operation: operationNames.indexOf(operation),
+      resourceType: resourceNames.indexOf(resourceType),
+    },
+  }
 }
 
 /** A faulty certificate or password affects only new connections, so the open ones are closed to show the effect now. */
-const disconnectsOf = (fault: SecurityFault): SecurityChange['disconnects'] =>
-  fault.kind === 'removed-permission'
-    ? undefined
-    : { listener: securedListener, principal: fault.kind === 'changed-password' ? `User:${fault.user}` : undefined }
+const disconnectsOf = ({ deny, user }: Fault): SecurityChange['disconnects'] =>
+  deny === undefined ? { listener: securedListener, principal: user && `User:${user}` } : undefined
 
 /** Each broker knows only the requests that it has served, so their reports are merged. */
 const mergedReports = (reports: readonly PermissionReport[], nowMs: number): PermissionReport => ({

@@ -111,6 +111,16 @@ export interface Fault {
   /** The schema registry answers with this HTTP status, or late. */
   readonly registry?: number | 'slow'
 
+  /** A secured cluster shows a certificate that clients must refuse, and closes their connections. */
+  readonly certificate?: 'expired' | 'wrong-host'
+  /** The password of `user` is refused, and its connections are closed. */
+  readonly password?: 'changed'
+  /** Kafka's name of an operation, such as `WRITE`, that `user` is refused on `resource`. */
+  readonly deny?: string
+  readonly user?: string
+  /** Such as `TOPIC:orders` or `GROUP:*`. */
+  readonly resource?: string
+
   /** Such as `5s`. The default is 5 minutes, the maximum one hour. */
   readonly for?: string
   /** It ends after so many hits in the whole cluster. */

@@ -8,6 +8,7 @@ import type { TopicUse } from '../../diagnosis/cluster/verdicts.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../connections/connection-monitor.ts'
 import { groupSummary } from '../groups/group-views.ts'
+import { securityFaultOf } from '../../local-cluster/faults/host-faults.ts'
 import { permissionsOf } from '../local/permissions.ts'
 import { keyOf } from '../sampling/probe.ts'
 import { topicConsumers } from '../topics/topic-readers.ts'
@@ -74,7 +75,7 @@ export class ClusterFactFinder {
     const lostDisks = facts.directories()?.filter(it => it.error === 'KAFKA_STORAGE_ERROR' && cluster.brokers.has(it.brokerId))
     return {
       nowMs: nowMs(),
-      local: host?.view.value ?? null,
+      local: host === undefined ? null : { ...host.view.value, securityFault: securityFaultOf(host.faults) },
       failure,
       brokers: isKnown ? [...cluster.brokers.keys()] : null,
       topics,

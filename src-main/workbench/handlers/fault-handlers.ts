@@ -52,7 +52,7 @@ function described(given: unknown) {
   }
 }
 
-function asBadInput(error: unknown): never {
+export function asBadInput(error: unknown): never {
   throw error instanceof FaultRefused ? badInput(error.message) : error
 }
 

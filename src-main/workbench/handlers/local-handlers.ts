@@ -1,12 +1,16 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { checkedFault } from '../../../broker-core/traffic/faults/check-fault.ts'
+import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import { watched } from '../../base/watch.ts'
 import type { LocalSecurity, RetireProgress } from '../../contract/views/local-cluster.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { securedBootstrapOf, type ClusterShape } from '../../local-cluster/cluster-shape.ts'
+import { securityFaultOf } from '../../local-cluster/faults/host-faults.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
+import { admitSecurityFault } from '../../local-cluster/security/host-security.ts'
 import type { Clusters } from '../connections/clusters.ts'
 import { localConnection, type Connections } from '../connections/connections.ts'
 import { dataDirectorySize } from '../local/data-size.ts'
@@ -16,6 +20,7 @@ import { retireBroker } from '../local/retire-broker.ts'
 import { securedExample, withoutPassword } from '../local/secured-clients.ts'
 import { propertiesOf, settingsAfter } from '../local/server-properties.ts'
 import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
+import { asBadInput } from './fault-handlers.ts'
 
 export type LocalHandlers = SecurityHandlers &
   Pick<
@@ -162,13 +167,10 @@ function securityHandlers({ host, known, once, isOwnClientId }: SecuritySources)
         if (secured().isPlainClosed !== isClosed) await host().secure({ isPlainClosed: isClosed })
         return secured()
       }),
-    'local.rehearse': ({ mishap: fault }) =>
-      once('a rehearsal is being prepared', async () => {
+    'local.rehearse': ({ mishap }) =>
+      once('a fault is being prepared', async () => {
         secured()
-        const principal = fault?.kind === 'removed-permission' ? fault.permission.principal : undefined
-        if (principal === 'User:ANONYMOUS' || principal === `User:${host().shape.security?.own.name}`)
-          throw badInput(`the brokers themselves work as ${principal}: choose another user`)
-        await host().injectFault(fault && faultOf(fault))
+        await replaceSecurityFault(host(), mishap && { ...faultOf(mishap), for: '1h' }).catch(asBadInput)
         return null
       }),
     async 'local.clientSettings'({ client, user, hidesPassword }) {
@@ -184,6 +186,13 @@ function securityHandlers({ host, known, once, isOwnClientId }: SecuritySources)
       return await permissions(principals)
     },
   }
+}
+
+/** One that is refused leaves the old one on. Both change in one step, so that no client gets in between them. */
+async function replaceSecurityFault({ faults, shape }: ClusterHost, next: Fault | null): Promise<void> {
+  if (next !== null) admitSecurityFault(checkedFault(next), shape.security)
+  const old = securityFaultOf(faults)
+  await Promise.all([old && faults.remove(old.id), next && faults.add(next)])
 }
 
 function notSecured(): never {

@@ -1,19 +1,11 @@
-import {
-  aclOperation,
-  aclResource,
-  implies,
-  operationName,
-  operationNames,
-  resourceNames,
-  resourceTypeName,
-} from '../../../broker-core/kafka/model/acls.ts'
+import { aclOperation, aclResource, implies, operationName, resourceTypeName } from '../../../broker-core/kafka/model/acls.ts'
+import { deniedBy, type Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { ClientAccess } from '../../../broker-core/traffic/sign-ins.ts'
 import type { ConnectedClient, PermissionReport, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
 import type { ClientView, LocalPermissions, SecurityFaultView, PermissionView } from '../../contract/views/local-cluster.ts'
 import type { ClusterSecurity } from '../../local-cluster/security/cluster-security.ts'
-import type { SecurityFault, InjectedFault } from '../../local-cluster/security/host-security.ts'
+import type { InjectedFault } from '../../local-cluster/security/host-security.ts'
 import { refusalReason } from '../../local-cluster/security/secured-properties.ts'
-import { codeOf } from '../access/access-acls.ts'
 import { administratorClientId } from './secured-clients.ts'
 
 interface Around {
@@ -92,13 +84,15 @@ function clientOf({ refusal, ...client }: ClientAccess): ClientView {
   return { ...client, refusal: { ...rest, reason: refusalReason(listener, reason) } }
 }
 
-const faultView = (fault: SecurityFault): SecurityFaultView =>
-  fault.kind === 'removed-permission' ? { ...fault, permission: viewOf(fault.permission) } : fault
+function faultView(fault: Fault): SecurityFaultView {
+  if (fault.deny !== undefined) return { kind: 'removed-permission', permission: deniedBy(fault) }
+  if (fault.password !== undefined) return { kind: 'changed-password', user: fault.user ?? '' }
+  return { kind: fault.certificate === 'expired' ? 'expired-certificate' : 'wrong-host-name' }
+}
 
-/** Throws BAD_INPUT for names that Kafka does not have. */
-export function faultOf(view: SecurityFaultView): SecurityFault {
-  if (view.kind !== 'removed-permission') return view
-  const operation = codeOf(operationNames, view.permission.operation, 'operation')
-  const resourceType = codeOf(resourceNames, view.permission.resourceType, 'kind of resource')
-  return { ...view, permission: { ...view.permission, operation, resourceType } }
+export function faultOf(view: SecurityFaultView): Fault {
+  if (view.kind === 'changed-password') return { password: 'changed', user: view.user }
+  if (view.kind !== 'removed-permission') return { certificate: view.kind === 'expired-certificate' ? 'expired' : 'wrong-host' }
+  const { operation, principal, resource, resourceType } = view.permission
+  return { deny: operation, user: principal.replace(/^User:(?=[^:]*$)/, ''), resource: `${resourceType}:${resource}` }
 }

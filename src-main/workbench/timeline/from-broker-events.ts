@@ -3,7 +3,7 @@ import type { HostEvent } from '../../local-cluster/host-events.ts'
 import type { TimelineKind } from '../../contract/views/timeline.ts'
 import { fromFault } from './from-faults.ts'
 import { rebalanceReport } from './from-rebalances.ts'
-import { fromRefusal, fromRehearsal } from './from-refusals.ts'
+import { fromRefusal } from './from-refusals.ts'
 import { newEvent, type EventEnd, type ReportedEvent, type NewEvent } from './reported-event.ts'
 import { bytesText, durationText } from '../../contract/text/amounts.ts'
 import { counted, timesText } from './words.ts'
@@ -53,8 +53,6 @@ export function brokerEventReader(): (event: HostEvent) => (ReportedEvent | Even
         return [fromRefusal(event)]
       case 'host.fault':
         return [fromFault(event)]
-      case 'host.rehearsal':
-        return fromRehearsal(event)
       default:
         return problem(event, topic)
     }

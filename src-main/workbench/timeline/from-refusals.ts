@@ -1,6 +1,6 @@
 import type { HostEvent } from '../../local-cluster/host-events.ts'
 import { refusalReason } from '../../local-cluster/security/secured-properties.ts'
-import { newEvent, type EventEnd, type ReportedEvent } from './reported-event.ts'
+import { newEvent, type ReportedEvent } from './reported-event.ts'
 import { timesText } from './words.ts'
 
 /** A client that a broker refused: who was refused what, and apart from that why, with the cause first. */
@@ -12,16 +12,6 @@ export function fromRefusal({ event, fields, atMs, brokerId }: HostEvent): Repor
     // Not by the whole reason, which names a port that differs with every attempt.
     similar: { key: `${text} ${fields['reason']}`, text: count => `${text} (${timesText(count)})` },
   }
-}
-
-export const rehearsalSpan = 'rehearsal'
-
-/** A rehearsal lasts until it is undone or replaced. */
-export function fromRehearsal({ fields: { what }, atMs }: HostEvent): (ReportedEvent | EventEnd)[] {
-  const end = { finished: rehearsalSpan, atMs }
-  if (what === undefined) return [end]
-  const event = newEvent('broker', `Rehearsal: ${what}`, { isAccess: true, atMs, isOpen: true, level: 'warning' })
-  return [end, { event, similar: { key: '', text: () => '' }, span: rehearsalSpan }]
 }
 
 const lacksPermission = ({ client, clientId, operation, resource, resourceType, user }: HostEvent['fields']) => ({

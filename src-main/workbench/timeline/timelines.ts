@@ -13,7 +13,6 @@ import { brokerEventReader, clusterOffSpan } from './from-broker-events.ts'
 import { fromReset } from './from-resets.ts'
 import { fencedSpan } from './from-metadata.ts'
 import { faultSpanPrefix } from './from-faults.ts'
-import { rehearsalSpan } from './from-refusals.ts'
 import { newEvent, type EventEnd, type ReportedEvent } from './reported-event.ts'
 
 /** How often sources that do not report by themselves are read, and events that have grown are written. */
@@ -182,9 +181,12 @@ async function followBrokers(timeline: Timeline, events: ClusterHost['log']['eve
   }
 }
 
-/** No fault or rehearsal outlasts the program. */
+/** No fault outlasts the program. */
 const faultsOver = (timeline: Timeline, atMs: number): EventEnd[] =>
-  [rehearsalSpan, ...timeline.spans().filter(span => span.startsWith(faultSpanPrefix))].map(finished => ({ finished, atMs }))
+  timeline
+    .spans()
+    .filter(span => span.startsWith(faultSpanPrefix))
+    .map(finished => ({ finished, atMs }))
 
 /** The program was closed, and all brokers with it. */
 function clusterOff(atMs: number): ReportedEvent {

@@ -13,7 +13,7 @@ import { Learning, LearnLine } from './learn-line.tsx'
 import { MatrixView } from './matrix-view.tsx'
 import { QuotasView } from './quotas-view.tsx'
 import { Refusals } from './refusals.tsx'
-import { FaultBanner, RehearseView } from './rehearse-view.tsx'
+import { SignInsView } from './sign-ins-view.tsx'
 import { AclsView } from './acls-view.tsx'
 import { texts } from './texts.ts'
 import { TokensPanel } from './tokens-view.tsx'
@@ -32,7 +32,7 @@ export function AccessPage({ connection }: { readonly connection: string }) {
   )
 }
 
-type View = 'matrix' | 'users' | 'acls' | 'quotas' | 'tokens' | 'clients' | 'rehearse'
+type View = 'matrix' | 'users' | 'acls' | 'quotas' | 'tokens' | 'clients' | 'signIns'
 
 /** Where the actions of the palette are taken. */
 const viewsOfActions = {
@@ -49,7 +49,7 @@ const tabsOf = ({ rules: acls, users }: AccessView, isSecuredHere: boolean): rea
   ...(acls === null ? [] : [{ value: 'acls', label: texts.views.acls, count: acls.length } as const]),
   { value: 'quotas', label: texts.views.quotas },
   { value: 'tokens', label: texts.views.tokens },
-  ...(isSecuredHere ? (['clients', 'rehearse'] as const).map(value => ({ value, label: texts.views[value] })) : []),
+  ...(isSecuredHere ? (['clients', 'signIns'] as const).map(value => ({ value, label: texts.views[value] })) : []),
 ]
 
 interface ViewsProps {
@@ -63,7 +63,6 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
   const [view, setView] = useState<View>('matrix')
   const route = { kind: 'access', connection } as const
   useViewOfAction<View>(route, acls === null ? { ...viewsOfActions, 'add-acl': 'matrix' } : viewsOfActions, setView)
-  usePageAction(route, 'rehearse', () => setView('rehearse'))
   usePageAction(route, 'show-client-settings', () => setView('clients'))
   const known = useConnection(connection)
   const isLocal = known?.kind === 'local'
@@ -75,7 +74,6 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
   const cluster = useAccessCluster(connection, security, reload)
   const names = useMemo(() => users?.map(({ name }) => name) ?? [], [users])
   const summary = acls === null ? undefined : texts.summary(users?.length, topics.length)
-  const running = seen?.rehearsal?.untilMs === null && view !== 'rehearse' ? seen.rehearsal.mishap : undefined
   return (
     <>
       <div className={styles.head}>
@@ -85,7 +83,6 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
         </span>
         <SubTabs label={texts.views.label} tabs={tabsOf(access, security !== undefined)} value={view} onChange={setView} />
       </div>
-      {running !== undefined && <FaultBanner fault={running} reload={permissions.reload} />}
       {showsIamNote && <p className={classes(styles.note, 'warn')}>{texts.iam}</p>}
       {view === 'matrix' && areRulesHidden && <EmptyState title={texts.hidden.title}>{texts.hidden.hint}</EmptyState>}
       {view === 'matrix' && acls === null && !areRulesHidden && (
@@ -108,9 +105,9 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
           <ClientSetup security={security} reload={reload} />
         </Scroll>
       )}
-      {view === 'rehearse' && security !== undefined && seen !== undefined && (
+      {view === 'signIns' && seen !== undefined && (
         <Scroll>
-          <RehearseView security={security} seen={seen} users={names} reload={permissions.reload} />
+          <SignInsView connection={connection} seen={seen} />
         </Scroll>
       )}
       {seen !== undefined && (view === 'matrix' || view === 'acls') && (

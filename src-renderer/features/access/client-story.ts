@@ -1,9 +1,4 @@
-import type {
-  ClientView,
-  SecurityFaultView,
-  PermissionView,
-  InjectedFaultView,
-} from '../../../src-main/contract/views/local-cluster.ts'
+import type { ClientView, SecurityFaultView, InjectedFaultView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatAgo, formatDuration, plural } from '../../../src-main/contract/text/numbers.ts'
 import type { Tone } from '../../widgets/tone.ts'
 
@@ -38,7 +33,7 @@ export function clientStoryOf(client: ClientView, injected: InjectedFaultView | 
   const isBack = connections > 0 && (refusal.step === 'permission' ? isOver : (lastSignInMs ?? 0) > refusal.lastMs)
   if (isBack) return { text: `${refusal.step === 'permission' ? 'Is connected' : 'Is back'}. ${refused}`, tone: 'good' }
   // Without a name, one cannot tell whether it came back.
-  if (isOver && client.user === '') return { text: `Ended with the rehearsal. ${refused}`, tone: undefined }
+  if (isOver && client.user === '') return { text: `Ended with the fault. ${refused}`, tone: undefined }
   if (isOver) return { text: `Has not come back. ${refused}`, tone: 'warn' }
   const isTrying = refusal.count > 1 && nowMs - refusal.lastMs < patienceMs
   const then = isTrying ? ' It keeps trying.' : nowMs - refusal.lastMs < patienceMs ? '' : ' It has stopped trying.'
@@ -67,19 +62,3 @@ const uncheckedBy: Readonly<Partial<Record<SecurityFaultView['kind'], string>>> 
 
 const disconnects = (fault: SecurityFaultView, user: string): boolean =>
   fault.kind === 'changed-password' ? fault.user === user : fault.kind !== 'removed-permission'
-
-const choicesMax = 30
-const urgency = ['WRITE', 'READ']
-
-/** The permissions that a fault can take away: those in use, first the ones that hurt at once. */
-export function removable(used: readonly PermissionView[], application: string): readonly PermissionView[] {
-  const rank = ({ operation, resourceType }: PermissionView) =>
-    resourceType === 'TOPIC' && urgency.includes(operation) ? urgency.indexOf(operation) : urgency.length
-  const anyTopic = urgency.map(operation => ({
-    principal: `User:${application}`,
-    operation,
-    resourceType: 'TOPIC',
-    resource: '*',
-  }))
-  return [...used.toSorted((a, b) => rank(a) - rank(b) || a.resource.localeCompare(b.resource)).slice(0, choicesMax), ...anyTopic]
-}

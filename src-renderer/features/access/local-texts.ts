@@ -1,4 +1,4 @@
-import type { ClientView, PermissionView } from '../../../src-main/contract/views/local-cluster.ts'
+import type { ClientView } from '../../../src-main/contract/views/local-cluster.ts'
 import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
 import { principalName, texts } from './texts.ts'
 
@@ -81,36 +81,9 @@ export const localTexts = {
     more: (count: number) => `and ${plural(count, 'more refusal')}`,
   },
 
-  rehearse: {
-    hint: 'See how your applications take what happens in production. The brokers only pretend: nothing is stored, and one click undoes it.',
-    faults: {
-      'expired-certificate': {
-        title: 'Expired certificate',
-        detail: 'The certificate of the brokers ran out yesterday, and every application has to connect again.',
-        action: 'Let it expire',
-      },
-      'wrong-host-name': {
-        title: 'Wrong host name',
-        detail: 'The certificate is for another host, and every application has to connect again.',
-        action: 'Change the name',
-      },
-      'changed-password': {
-        title: 'Changed password',
-        detail: 'This user has to sign in again, and its password is wrong.',
-        action: 'Change the password',
-      },
-      'removed-permission': {
-        title: 'Removed permission',
-        detail: 'Connections stay, and this is refused.',
-        action: 'Remove the permission',
-      },
-    },
-    whose: 'Whose password',
-    which: 'Which permission',
-    permission: ({ operation: name, principal, resource, resourceType }: PermissionView) =>
-      `${principalName(principal)}: ${operation(name)} ${resource === '*' ? 'any topic' : `${resourceNoun(resourceType)} ${resource}`}`,
-    undo: 'Undo',
-    running: (title: string) => `A rehearsal is running: ${title.toLowerCase()}.`,
+  signIns: {
+    hint: 'See how they take an expired certificate, a changed password or a lost permission.',
+    addFault: 'Add a fault…',
     clients: 'What applications did',
     noClients: 'No application has used the secured address yet. Start yours with the settings under “Client settings”.',
     application: 'Application',

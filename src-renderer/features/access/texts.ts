@@ -60,7 +60,7 @@ export const texts = {
     quotas: 'Quotas',
     tokens: 'Tokens',
     clients: 'Client settings',
-    rehearse: 'Rehearse',
+    signIns: 'Sign-ins',
   },
 
   matrix: {

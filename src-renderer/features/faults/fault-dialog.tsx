@@ -57,7 +57,9 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
     setName(next)
     // Who is hit stays; the details of one kind may be wrong for the next.
     setEntered(
-      Object.fromEntries(Object.entries(entered).filter(([field]) => ['client', 'topic', 'broker', 'for'].includes(field))),
+      Object.fromEntries(
+        Object.entries(entered).filter(([field]) => ['client', 'topic', 'broker', 'user', 'for'].includes(field)),
+      ),
     )
   }
   const kinds = formsFor(isLocal).map(value => ({ value, label: faultForms[value].title, hint: faultForms[value].hint }))

@@ -22,11 +22,17 @@ export function useExisting(connection: string): Existing {
   const local = useLocalOf(connection)
   const overview = useCall('cluster.overview', local === undefined ? { connection } : null).data
   const clients = useLatest('wire.clients', { connection }).data ?? []
+  const access = useCall('access.read', local?.secured === undefined ? null : { connection }).data
+  const topic = (useTopicSummaries(connection) ?? []).filter(({ internal }) => !internal).map(({ name }) => name)
+  const groups = (useCall('groups.list', { connection }).data?.groups ?? []).map(({ group }) => group)
   return {
     broker: (local?.brokers ?? overview?.brokers ?? []).map(({ brokerId }) => String(brokerId)),
     client: [...new Set(clients.filter(({ isOwn }) => !isOwn).map(({ clientId }) => clientId))],
-    topic: (useTopicSummaries(connection) ?? []).filter(({ internal }) => !internal).map(({ name }) => name),
-    coordinator: (useCall('groups.list', { connection }).data?.groups ?? []).map(({ group }) => group),
+    topic,
+    coordinator: groups,
+    user: access?.users?.map(({ name }) => name) ?? [],
+    deny: ['WRITE', 'READ', 'DESCRIBE', 'CREATE'],
+    resource: [...['*', ...groups].map(name => `GROUP:${name}`), ...['*', ...topic].map(name => `TOPIC:${name}`)],
     apis: useCall('faults.errors', { connection }).data ?? [],
   }
 }

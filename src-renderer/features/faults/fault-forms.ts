@@ -6,6 +6,7 @@ export type Draft = Readonly<Partial<Record<FieldName, string>>>
 export type FieldName =
   | ('client' | 'topic' | 'api' | 'broker')
   | ('delay' | 'error' | 'applied' | 'cut' | 'coordinator' | 'registry')
+  | ('user' | 'deny' | 'resource')
   | ('for' | 'count')
 
 export interface FaultForm {
@@ -82,6 +83,19 @@ const forms = {
     fixed: { registry: 'slow' },
     fields: { delay: '2s', count: '' },
   },
+  deny: {
+    title: 'Refused access',
+    hint: 'A user loses a permission',
+    fields: { user: 'app', deny: 'WRITE', resource: 'TOPIC:*' },
+  },
+  password: { title: 'Changed password', hint: 'A user cannot sign in', fixed: { password: 'changed' }, fields: { user: 'app' } },
+  expired: { title: 'Expired certificate', hint: 'TLS handshakes fail', fixed: { certificate: 'expired' }, fields: {} },
+  wrongHost: {
+    title: 'Wrong host name',
+    hint: 'The certificate is for another host',
+    fixed: { certificate: 'wrong-host' },
+    fields: {},
+  },
 } as const satisfies Readonly<Record<string, FaultForm>>
 
 export type FormName = keyof typeof forms
@@ -117,7 +131,7 @@ function typed(name: string, text: string): FaultFields[string] {
 
 export function faultAsCode(fault: FaultFields): string {
   const literal = (value: unknown) =>
-    typeof value === 'string' && /^[\w .*-]*$/.test(value) ? `'${value}'` : JSON.stringify(value)
+    typeof value === 'string' && /^[\w .:*-]*$/.test(value) ? `'${value}'` : JSON.stringify(value)
   const fields = Object.entries(fault).map(([name, value]) => `${name}: ${literal(value)}`)
   return `await cluster.faults.add({ ${fields.join(', ')} })`
 }

@@ -2,9 +2,11 @@ import {
   ArrowLeftRight,
   CircleX,
   HardDrive,
+  Lock,
   type LucideIcon,
   Pause,
   PowerOff,
+  ShieldOff,
   Turtle,
   Unplug,
   Users,
@@ -15,7 +17,6 @@ import { useConnection } from '../../common/connections.ts'
 import { endFaults, isOn, useFaults } from '../../common/faults.ts'
 import { NeedsProxy, useProxy } from '../../common/proxy.tsx'
 import { usePageAction } from '../../navigation/page-actions.ts'
-import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { Bar, Grow, Page, Section, Shelf, Stack, Title } from '../../widgets/layout.tsx'
 import { EmptyState, Skeleton } from '../../widgets/states.tsx'
@@ -40,6 +41,7 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
   usePageAction(route, 'add-fault', broker =>
     setDialog(broker === '' ? { form: 'error' } : { form: 'pause', entered: { broker } }),
   )
+  usePageAction(route, 'add-security-fault', () => setDialog({ form: 'deny' }))
   usePageAction(route, 'choose-scenario', () => setDialog('scenarios'))
   const close = () => setDialog(null)
   const added = () => {
@@ -83,7 +85,7 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
       <Stack>
         {run !== undefined && <ScenarioRun run={run} />}
         {run === undefined && (faults === undefined ? <Skeleton /> : <LiveFaults connection={connection} faults={faults} />)}
-        <Tiles connection={connection} isLocal={isLocal} onOpen={setDialog} />
+        <Tiles isLocal={isLocal} onOpen={setDialog} />
       </Stack>
       {dialog === 'scenarios' && <ScenarioDialog onClose={close} />}
       {dialog !== null && dialog !== 'scenarios' && (
@@ -109,22 +111,20 @@ const icons: Readonly<Partial<Record<FormName, LucideIcon>>> = {
   cut: Unplug,
   fullDisk: HardDrive,
   coordinator: Users,
+  deny: Lock,
+  expired: ShieldOff,
 }
 const iconsOfProxy: typeof icons = { ...icons, silent: VolumeX }
 
 interface TilesProps {
-  readonly connection: string
   readonly isLocal: boolean
   readonly onOpen: (dialog: FaultStart | 'scenarios') => void
 }
 
-function Tiles({ connection, isLocal, onOpen }: TilesProps) {
+function Tiles({ isLocal, onOpen }: TilesProps) {
   const aside = isLocal && (
     <>
       <Grow />
-      <Button tone="quiet" onClick={() => openPage({ kind: 'access', connection })}>
-        {texts.add.security}
-      </Button>
       <Button tone="quiet" onClick={() => onOpen({ form: 'silent' })}>
         {texts.add.other}
       </Button>

@@ -32,7 +32,6 @@ export const texts = {
   add: {
     title: 'Add a fault',
     other: 'Other faults…',
-    security: 'Certificates and passwords',
     kind: 'What happens',
     action: 'Add the fault',
     adding: 'Adding…',
@@ -55,6 +54,9 @@ export const texts = {
       cut: 'Cut from brokers',
       coordinator: 'Group',
       registry: 'HTTP status',
+      user: 'User',
+      deny: 'Refused operation',
+      resource: 'On the resource',
       for: 'Ends after',
       count: 'Hits at most',
     },

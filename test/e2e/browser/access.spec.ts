@@ -116,16 +116,27 @@ test('learns what an application needs', async () => {
 /** By keyboard. */
 const press = (name: string) => page.getByRole('button', { name, exact: true }).press('Enter')
 
-test('a changed password is rehearsed and undone, and the page says what the application did', async () => {
-  await page.getByRole('tab', { name: 'Who may do what' }).press('ArrowLeft')
-  await press('Change the password')
-  await expect(page.getByRole('button', { name: 'Undo', exact: true }).first()).toBeFocused()
+test('a fault changes a password until it is ended in the band, and the page says what the application did', async () => {
+  const band = page.getByRole('region', { name: 'Faults that are on' })
+  const showSignIns = async () => {
+    await page.getByRole('tree').getByText('Access').click()
+    await page.getByRole('tab', { name: 'Sign-ins' }).click()
+  }
+  await showSignIns()
+  await press('Add a fault…')
+  await expect(page.getByRole('dialog')).toContainText('The user app has lost the permission to write any topic.')
+  await page.getByRole('combobox', { name: 'What happens' }).click()
+  await page.getByRole('option', { name: /^Changed password/ }).click()
+  await press('Add the fault')
+  await expect(page.getByRole('dialog')).toBeHidden()
   await expect(produce(settings)).rejects.toThrow(/invalid credentials/)
+  await showSignIns()
+  await expect(band).toContainText('A fault is on: The password of app has changed.')
   await expect(page.getByRole('row', { name: /^shop/ })).toContainText(/Refused .*wrong password/)
   await expectAccessible(page)
-  await page.keyboard.press('Enter')
-  await expect(page.getByRole('button', { name: 'Change the password' })).toBeVisible()
-  await produce(settings)
+  await press('End the fault')
+  await expect(band).toBeHidden()
+  await expect(() => produce(settings)).toPass()
 })
 
 test('with the plain listener closed, a token and a quota are added with a preview', async () => {

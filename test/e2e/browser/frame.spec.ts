@@ -49,11 +49,10 @@ test('begins the actions of other pages from the palette', { tag: '@full' }, asy
     await expect(page.getByRole('button', { name: 'Resume consumers' })).toBeVisible()
     await fromElsewhere('secure', 'Secure this cluster')
     await page.getByRole('button', { name: 'Secure this cluster' }).click()
-    await expect(page.getByRole('tab', { name: 'Rehearse' })).toBeVisible()
-    await fromElsewhere('rehearse', 'Rehearse a security fault')
-    await expect(page.getByRole('tab', { name: 'Rehearse', selected: true })).toBeVisible()
+    await expect(page.getByRole('tab', { name: 'Sign-ins' })).toBeVisible()
     for (const [text, best, dialog] of [
       ['learn', 'Learn what', /^Learn/],
+      ['security fault', 'Add a security fault', /^Add a fault/],
       ['add acl', 'Add ACL', /ACL/],
       ['add user', 'Add user', /user/],
       ['add quota', 'Add quota', /quota/],

@@ -153,7 +153,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [['local', 'transactions'], /payments/],
       [['local', 'connect'], 'Kafka Connect'],
       [['local', 'access'], 'admin'],
-      ...[/^Users/, /^ACLs/, /^Quotas/, /^Client/, /^Rehearse/].map(
+      ...[/^Users/, /^ACLs/, /^Quotas/, /^Client/, /^Sign-ins/].map(
         (tab): State => [['local', 'access'], 'Quotas', showTab(tab)],
       ),
       [['connections'], cluster],

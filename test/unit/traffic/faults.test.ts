@@ -168,6 +168,9 @@ it.each([
   [{ broker: 1, disk: 'slow' }, 'also needs "delay"'],
   [{ broker: 1, pause: true, count: 1 }, 'does not go with "count"'],
   [{ broker: 1, cut: [1] }, 'from itself'],
+  [{ deny: 'WRITE', user: 'app' }, 'also needs "resource"'],
+  [{ deny: 'WRITE', user: 'app', resource: 'orders' }, 'such as "TOPIC:orders"'],
+  [{ certificate: 'expired', broker: 1 }, 'does not go with "broker"'],
   [[], 'a fault is an object'],
 ])('refuses %j', (fault, words) => expect(() => checkedFault(fault)).toThrow(words))
 

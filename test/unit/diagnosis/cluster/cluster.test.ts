@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest'
-import type { ClientView, RefusalView, RehearsalView } from '../../../../src-main/contract/views/local-cluster.ts'
+import { faultSentence } from '../../../../broker-core/traffic/faults/fault-sentence.ts'
+import type { Fault } from '../../../../broker-core/traffic/faults/fault.ts'
+import type { ClientView, RefusalView } from '../../../../src-main/contract/views/local-cluster.ts'
 import { listedBrief } from '../../../../src-main/diagnosis/cluster/brief.ts'
 import type { ClusterFacts } from '../../../../src-main/diagnosis/cluster/cluster-facts.ts'
 import { diagnoseCluster, type OtherFindings } from '../../../../src-main/diagnosis/cluster/verdicts.ts'
@@ -20,8 +22,8 @@ const task = (number: number, state: string) => ({
 const connector = (state: string, ...tasks: ReturnType<typeof task>[]) => ({
   connectors: [{ name: 'sink', state, cause: null, tasks }],
 })
-const rehearsing = (kind: RehearsalView['kind'], what: string) => ({
-  local: { ...running, rehearsal: { kind, what, sinceMs: 1 } },
+const withFault = (fault: Fault) => ({
+  local: { ...running, securityFault: { fault, sentence: faultSentence(fault), startedAtMs: 1 } },
 })
 const refusedAgo = (agoMs: number, more: Partial<ClientView> = {}): ClientView => ({
   host: '10.0.0.1',
@@ -85,7 +87,7 @@ it.each<[string, Partial<ClusterFacts>, string | null]>([
   ['a paused connector', connector('PAUSED', task(0, 'PAUSED')), allGood],
   ['a client that has got in since', access({ clients: [refusedAgo(5_000, { lastSignInMs: nowMs })] }), allGood],
   ['a client that has given up', access({ clients: [refusedAgo(60_000)] }), allGood],
-  ['a rehearsal that is undone', access({ clients: [refusedAgo(1_500)], rehearsal: undone }), allGood],
+  ['a fault that has ended', access({ clients: [refusedAgo(1_500)], rehearsal: undone }), allGood],
   ['the workbench tries what it may do', access({ refused: [forbidden('brokerbench')] }), allGood],
   ['stopped', { local: local('stopped', 'stopped'), failure: 'stopped' }, 'The cluster is stopped. Its data stays on disk.'],
   ['starting', { local: local('starting', 'starting', 'starting'), failure: 'refused' }, 'The cluster is starting.'],
@@ -191,16 +193,16 @@ it.each<[string, Partial<ClusterFacts>, string[], string]>([
   ],
   ['a connector fails', connector('FAILED'), ['connector-failed'], 'The connector sink has failed.'],
   [
-    'an expired certificate is rehearsed',
-    rehearsing('expired-certificate', 'the certificate of the brokers has expired'),
+    'a fault lets the certificate expire',
+    withFault({ certificate: 'expired' }),
     ['nobody-signs-in'],
-    'Nobody can sign in: the certificate of the brokers has expired. This is a rehearsal. Only clients that do not check the certificate get in at the secure address.',
+    'Nobody can sign in: the certificate of the brokers has expired. A fault is on. Only clients that do not check the certificate get in at the secure address.',
   ],
   [
-    'a changed password is rehearsed',
-    { ...rehearsing('changed-password', 'the password of app has changed'), ...access({ clients: [refusedAgo(0)] }) },
-    ['rehearsal', 'sign-in-refused'],
-    'Rehearsal: the password of app has changed. Applications are refused.',
+    'a fault changes a password',
+    { ...withFault({ password: 'changed', user: 'app' }), ...access({ clients: [refusedAgo(0)] }) },
+    ['security-fault', 'sign-in-refused'],
+    'A fault is on: the password of app has changed. Applications are refused.',
   ],
   [
     'a wrong password',

@@ -24,16 +24,16 @@ it.each<[Partial<ClientView>, InjectedFaultView | null, number, RegExp]>([
   [{ connections: 1, lastSignInMs: 50_000, backAtMs: 35_000 }, ended, 60_000, /^Was cut off for 25 s, and came back/],
   [{ connections: 1, lastSignInMs: 11_000, backAtMs: 11_000 }, ended, 60_000, /^Is connected/],
   [{ connections: 1, lastSignInMs: 35_000 }, ended, 60_000, /^Is connected/],
-  [{ user: '', refusal }, ended, 60_000, /^Ended with the rehearsal/],
+  [{ user: '', refusal }, ended, 60_000, /^Ended with the fault/],
   [{ refusal }, running, 20_000, /^Refused 4 times, most recently just now: wrong password. It keeps trying/],
   [{ refusal }, running, 60_000, /stopped trying/],
   [{ refusal }, ended, 60_000, /^Has not come back/],
   [{ refusal, connections: 1, lastSignInMs: 21_000 }, ended, 60_000, /^Is back/],
   [{ refusal: { ...refusal, step: 'permission', lastMs: 59_000 }, connections: 1 }, ended, 60_000, /keeps trying/],
-])('%j', (client, rehearsal, nowMs, text) => {
-  expect(clientStoryOf({ ...before, ...client }, rehearsal, nowMs).text).toMatch(text)
+])('%j', (client, fault, nowMs, text) => {
+  expect(clientStoryOf({ ...before, ...client }, fault, nowMs).text).toMatch(text)
 })
 
-it('raises no alarm for refusals that ended with a rehearsal', () => {
+it('raises no alarm for refusals that ended with a fault', () => {
   expect([running, ended].map(injected => isShutOut({ ...before, refusal }, injected, 21_000))).toEqual([true, false])
 })

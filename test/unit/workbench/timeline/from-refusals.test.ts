@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { faultEvent } from '../../../../src-main/local-cluster/host-events.ts'
 import { lineOf, parsedLine } from '../../../../src-main/workbench/timeline/event-lines.ts'
 import { passes } from '../../../../src-main/workbench/timeline/events-in-window.ts'
 import { brokerEventReader } from '../../../../src-main/workbench/timeline/from-broker-events.ts'
@@ -47,12 +48,10 @@ it('lets a refusal through the filters for brokers and for access, also after it
   expect(filters.map(it => passes({ ...anyEvent, ...it, kinds: [...it.kinds] })(refusal))).toEqual([true, true, false])
 })
 
-it('shows a rehearsal from its start to its end', () => {
-  const read = (what?: string) =>
-    brokerEventReader()({ event: 'host.rehearsal', level: 'info', brokerId: -1, atMs: 5, fields: { what } })
-  expect(read('the password of app has changed').at(-1)).toMatchObject({
-    event: { text: 'Rehearsal: the password of app has changed', isOpen: true, isAccess: true, brokerId: null },
-    span: 'rehearsal',
-  })
-  expect(read()).toEqual([{ finished: 'rehearsal', atMs: 5 }])
+it('files a fault of security under access', () => {
+  const status = { id: 3, sentence: 'It has expired.', startedAtMs: 5, hits: null, leftMs: 1, ended: null }
+  const event = faultEvent({ ...status, fault: { certificate: 'expired' } })
+  expect(brokerEventReader()({ ...event, brokerId: -1, atMs: 5 })).toMatchObject([
+    { event: { text: 'Fault: It has expired', isOpen: true, isAccess: true, brokerId: null } },
+  ])
 })

@@ -1,0 +1,71 @@
+import type { ClientView, InjectedFaultView, LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
+import { openToDo } from '../../navigation/page-actions.ts'
+import { Button } from '../../widgets/button.tsx'
+import { useNow } from '../../widgets/states.tsx'
+import styles from './access.module.css'
+import { clientStoryOf } from './client-story.ts'
+import { localTexts } from './local-texts.ts'
+
+const words = localTexts.signIns
+
+/** What each application did at the secured address, above all during a fault. */
+export function SignInsView({ connection, seen }: { readonly connection: string; readonly seen: LocalPermissions }) {
+  return (
+    <div className={styles.part}>
+      <h2>{words.clients}</h2>
+      {seen.clients.length === 0 ? (
+        <p className="muted">{words.noClients}</p>
+      ) : (
+        <Clients clients={seen.clients} injected={seen.rehearsal} />
+      )}
+      <p className="muted">{words.hint}</p>
+      <div>
+        <Button onClick={() => openToDo({ kind: 'faults', connection }, 'add-security-fault')}>{words.addFault}</Button>
+      </div>
+    </div>
+  )
+}
+
+const orderOf = ({ clientId, host, refusal, user }: ClientView): string =>
+  JSON.stringify([clientId === '', clientId, user, host, clientId === '' ? refusal?.reason : ''])
+
+function Clients({
+  clients,
+  injected,
+}: {
+  readonly clients: readonly ClientView[]
+  readonly injected: InjectedFaultView | null
+}) {
+  const nowMs = useNow(1_000)
+  return (
+    <table className={styles.table} aria-label={words.clients}>
+      <thead>
+        <tr>
+          {[words.application, words.user, words.connections, words.story].map(title => (
+            <th key={title} scope="col">
+              {title}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        {clients
+          .toSorted((a, b) => orderOf(a).localeCompare(orderOf(b)))
+          .map(client => {
+            const { text, tone } = clientStoryOf(client, injected, nowMs)
+            return (
+              <tr key={orderOf(client)}>
+                <th scope="row">
+                  {client.clientId || words.unnamed}
+                  <div>{client.host}</div>
+                </th>
+                <td className={styles.whole}>{client.user}</td>
+                <td>{client.connections}</td>
+                <td className={tone}>{text}</td>
+              </tr>
+            )
+          })}
+      </tbody>
+    </table>
+  )
+}
