@@ -11,14 +11,6 @@ const mutants = [
     about: 'after its acknowledgement was confirmed',
   },
   {
-    name: 'a leader hands out records without asking whether it still leads',
-    why: 'one that was replaced delivers what its successor saw acknowledged (SH-22)',
-    file: `${share}/deliveries.ts`,
-    find: `return (await this.#writer.flush()).error === 'NONE'`,
-    put: `return true`,
-    about: 'after its acknowledgement was confirmed',
-  },
-  {
     name: 'records between stored batches count as acknowledged',
     why: 'what a worker held when its leader died is never delivered again (SH-20)',
     file: `${share}/ledger.ts`,
@@ -40,14 +32,6 @@ const mutants = [
     file: `${share}/ledger.ts`,
     find: `return rules.keepsDeadLetters ? 'archiving' : 'archived'`,
     put: `return how === 'rejected' ? 'archiving' : 'archived'`,
-    about: 'records are lost',
-  },
-  {
-    name: 'a dead letter that has to wait counts as written',
-    why: 'a record is lost while its dead letter topic has no leader (SH-07)',
-    file: `${share}/deliveries.ts`,
-    find: `if (result === 'later') hasFailed = true`,
-    put: `if (result === undefined) hasFailed = true`,
     about: 'records are lost',
   },
   {

@@ -27,7 +27,7 @@ import type { Baseline } from './reset-settings.ts'
 import { propertiesForTests } from './test-properties.ts'
 
 export interface TestCluster extends Omit<Cluster, typeof Symbol.asyncDispose | 'faults'> {
-  readonly faults: Agreed<Required<Fault>, Required<PublishedFault>> & Agreed<FaultStatus, PublishedStatus>
+  readonly faults: Agreed<[Required<Fault>, FaultStatus], [Required<PublishedFault>, PublishedStatus]>
   readonly faultsUrl: string
 }
 

@@ -7,33 +7,80 @@ import type { ShareDeps } from '../../../../broker-core/broker/server/share/shar
 import type { SharePorts } from '../../../../broker-core/broker/share/deliveries.ts'
 import { SharePartitions } from '../../../../broker-core/broker/share/share-partitions.ts'
 import { ShareSession } from '../../../../broker-core/broker/share/share-sessions.ts'
+import type { StoreAnswer } from '../../../../broker-core/broker/coordinator/share-state/store.ts'
 import { shareFetch } from '../../../../broker-core/kafka/protocol/messages/78-share-fetch.ts'
+import { batchOf } from '../../../helpers/broker-conversation.ts'
 
-it('SH-20: a fetch that waits for the share coordinator is answered when its broker stops leading', async () => {
+const settings = { lockDurationMs: 30_000, deliveryCountLimit: 5, recordLocksMax: 100, offsetReset: 'earliest', mayRenew: true }
+const loaded = { error: 'NONE', stateEpoch: 1, startOffset: 0, stateBatches: [] }
+
+/** A leader of a partition with one record. The test decides what the share coordinator and the dead letter topic answer. */
+function scene(read: () => Promise<unknown> = () => Promise.resolve(loaded)) {
+  const outside = { write: 'NONE' as StoreAnswer['error'], deadLetter: 'written', timers: new Map<() => void, number>() }
   let looks = 0
-  const clock = {
-    monotonicMs() {
-      if (++looks > 100) throw new Error('the fetch goes round in circles, and keeps the thread')
-      return 0
-    },
+  const monotonicMs = () => {
+    if (++looks > 100) throw new Error('the fetch goes round in circles, and keeps the thread')
+    return 0
   }
-  const timers = { after: () => () => {} }
-  const store = { read: () => new Promise(() => {}) }
-  const shares = new SharePartitions({ clock, timers, store } as unknown as SharePorts)
-  const replica = {
-    topicId: 'id',
-    partition: 0,
-    watermarkMoved: new WatchList(),
-    accessRefusal: () => undefined,
-  } as unknown as Partition
+  const after = (delayMs: number, callback: () => void) => {
+    outside.timers.set(callback, delayMs)
+    return () => outside.timers.delete(callback)
+  }
+  const time = { clock: { monotonicMs }, timers: { after } }
+  const store = { read, write: () => Promise.resolve({ error: outside.write }) }
+  const deadLetters = { areKeptBy: () => true, write: () => Promise.resolve(outside.deadLetter) }
+  const shares = new SharePartitions({ ...time, store, deadLetters, settingsOf: () => settings } as unknown as SharePorts)
+  const replica = leaderWithOneRecord()
   const image = () => ({ topicsById: new Map([['id', { name: 'jobs' }]]) })
-  const deps = { clock, timers, shares, image, replicas: { getById: () => replica } } as unknown as ShareDeps
+  const deps = { ...time, shares, image, maxBytes: 1e6, replicas: { getById: () => replica } } as unknown as ShareDeps
   const caller = { groupId: 'workers', memberId: 'a', clientId: '', context: {} as RequestContext }
   const session = new ShareSession('workers', 'a', 1)
   session.add('id', 0)
-
   const request = { ...shareFetch.request.zero, maxWaitMs: 500, maxRecords: 10 }
-  const fetched = new ShareFetching(deps, caller, session, request).run(Promise.resolve())
+  const fetch = () => new ShareFetching(deps, caller, session, request).run(Promise.resolve())
+  return { outside, shares, replica, caller, fetch }
+}
+
+function leaderWithOneRecord(): Partition {
+  const batch = batchOf(['job'])
+  return {
+    topicId: 'id',
+    partition: 0,
+    log: { logStartOffset: 0, highWatermark: 1 },
+    watermarkMoved: new WatchList(),
+    accessRefusal: () => undefined,
+    read: () => ({ chunks: [batch], sizeBytes: batch.length, firstBatchBaseOffset: 0, nextOffset: 1 }),
+  } as unknown as Partition
+}
+
+it('SH-20: a fetch that waits for the share coordinator is answered when its broker stops leading', async () => {
+  const { fetch, replica, shares } = scene(() => new Promise(() => {}))
+  const fetched = fetch()
   shares.leadershipChanged(replica, false)
   expect(await fetched).toEqual([{ topicId: 'id', partition: 0, error: 'NOT_LEADER_OR_FOLLOWER' }])
+})
+
+it.each(['FENCED_LEADER_EPOCH', 'COORDINATOR_NOT_AVAILABLE'] as const)(
+  'SH-22: after %s no record is sent, and no delivery is counted',
+  async error => {
+    const { fetch, outside } = scene()
+    outside.write = error
+    expect(await fetch()).toEqual([])
+    outside.write = 'NONE'
+    expect((await fetch())[0]?.acquisition?.ranges).toEqual([{ firstOffset: 0, lastOffset: 0, deliveryCount: 1 }])
+  },
+)
+
+it('SH-07: the start offset waits for a dead letter that cannot be written yet', async () => {
+  const { caller, fetch, outside, replica, shares } = scene()
+  const seen = () => shares.inFlight({}).map(({ dropped, startOffset }) => [startOffset, dropped[0]?.deadLetter])
+  const retry = () => [...outside.timers].find(([, delayMs]) => delayMs < settings.lockDurationMs)?.[0]
+  await fetch()
+  outside.deadLetter = 'later'
+  await shares.find('workers', replica)?.deliveries?.acknowledge(caller, [{ firstOffset: 0, lastOffset: 0, type: 'reject' }])
+  await expect.poll(retry).toBeDefined()
+  expect(seen()).toEqual([[0, 'waiting']])
+  outside.deadLetter = 'written'
+  retry()?.()
+  await expect.poll(seen).toEqual([[1, 'written']])
 })
