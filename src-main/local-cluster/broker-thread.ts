@@ -94,12 +94,16 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
   const { changes, continuations, inFlight, maintenance, permissions, releases, traffic } = requests
   let failure: string | undefined
   let isEndRequested = false
+  let hasLoggedFailure = false
   const ready = deferred<void>()
   // Avoids an unhandled rejection: `ended` reports the failure as well.
   ready.promise.catch(() => undefined)
   worker.on('message', (message: FromBrokerThread) => {
     if (message.kind === 'ready') ready.resolve()
-    else if (message.kind === 'event') onEvent(message.event)
+    else if (message.kind === 'event') {
+ hasLoggedFailure ||= message.event.event === 'broker.failed'
+ onEvent(message.event)
+}
     else if (message.kind === 'recovering') onRecovery(message.progress)
     else if (message.kind === 'levels')
       send({ kind: 'levels-noted', id: message.id, problem: problemOf(() => beforeLevels?.(message.levels)) })
@@ -111,6 +115,8 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
     else if (message.kind === 'offsets-continued') continuations.answered(message.id, undefined)
     else if (message.kind === 'permissions') permissions.answered(message.id, message.report)
     else if (message.kind === 'security-changed') changes.answered(message.id, message.problem)
+    // Without a stack, there is nothing to add to the broker's own line.
+    else if (hasLoggedFailure && message.stack === '') failure = message.message
     else failure = reportFailure(message, onEvent)
   })
   worker.on('error', error => {

@@ -4,14 +4,27 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { brokersInThreads } from '../../../src-main/local-cluster/broker-thread.ts'
 
-it('a broker that reports progress in closing its logs gets more time, and is ended when it falls silent', async () => {
+function entryWith(code: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const entry = join(folder, 'broker.mjs')
-  writeFileSync(
-    entry,
-    `import { parentPort } from 'node:worker_threads'
-    const event = { level: 'info', event: 'broker.closing-logs', fields: {} }
+  writeFileSync(entry, `import { parentPort } from 'node:worker_threads'\n${code}`)
+  return entry
+}
+
+it('a failure that the broker has logged itself is reported once', async () => {
+  const entry = entryWith(
+    `parentPort.postMessage({ kind: 'event', event: { level: 'error', event: 'broker.failed', fields: { error: 'no-space' } } })
+    parentPort.postMessage({ kind: 'failed', message: 'no-space', stack: '' })`,
+  )
+  const onEvent = vi.fn()
+  expect(await brokersInThreads(entry).run(new Map(), onEvent, () => {}).ended).toEqual({ failure: 'no-space' })
+  expect(onEvent).toHaveBeenCalledOnce()
+})
+
+it('a broker that reports progress in closing its logs gets more time, and is ended when it falls silent', async () => {
+  const entry = entryWith(
+    `const event = { level: 'info', event: 'broker.closing-logs', fields: {} }
     parentPort.on('message', ({ kind }) => parentPort.postMessage(kind === 'start' ? { kind: 'ready' } : { kind: 'event', event }))`,
   )
   let reported = () => {}
