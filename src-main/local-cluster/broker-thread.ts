@@ -101,10 +101,9 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
   worker.on('message', (message: FromBrokerThread) => {
     if (message.kind === 'ready') ready.resolve()
     else if (message.kind === 'event') {
- hasLoggedFailure ||= message.event.event === 'broker.failed'
- onEvent(message.event)
-}
-    else if (message.kind === 'recovering') onRecovery(message.progress)
+      hasLoggedFailure ||= message.event.event === 'broker.failed'
+      onEvent(message.event)
+    } else if (message.kind === 'recovering') onRecovery(message.progress)
     else if (message.kind === 'levels')
       send({ kind: 'levels-noted', id: message.id, problem: problemOf(() => beforeLevels?.(message.levels)) })
     else if (message.kind === 'pong') pings.answered(message.id)

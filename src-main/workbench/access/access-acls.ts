@@ -75,7 +75,7 @@ const aclOf = (view: AccessRuleView): AclBinding => ({
 })
 
 /** Refuses ANY as well: in a removal it would match more than one ACL. */
-export function codeOf(names: readonly string[], name: string, what: string): number {
+function codeOf(names: readonly string[], name: string, what: string): number {
   const code = names.indexOf(name)
   if (!isStorable(names, code)) throw badInput(`${JSON.stringify(name)} is no ${what}; there are ${names.slice(2).join(', ')}`)
   return code
