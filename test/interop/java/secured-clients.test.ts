@@ -164,7 +164,7 @@ describe.runIf(missing === undefined)('clients on a secured cluster', () => {
     expect(bench.host.log.events.items.filter(({ fields }) => /session has expired/.test(String(fields['reason'])))).toEqual([])
   })
 
-  it('Java reads a password with quotes from the file, and is refused in the rehearsals of certificates', async () => {
+  it('Java reads a password with quotes from the file, and is refused during faults of the certificate', async () => {
     await bench.call('access.setPassword', { ...local, user: 'app', password })
     expect(await java('write', '')).toEqual(['ok'])
     await bench.call('local.rehearse', { mishap: { kind: 'expired-certificate' } })
