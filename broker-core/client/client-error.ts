@@ -89,6 +89,11 @@ export function withContext(error: KafkaClientError, context: ErrorContext): Kaf
   return new KafkaClientError(error.code, { ...error.context, ...context }, error.detail, error.cause)
 }
 
+/** For a request to a partition's leader. If that broker has left the cluster, fresh metadata will name another one. */
+export function ofLeader(error: KafkaClientError): KafkaClientError {
+  return error.code === 'BROKER_NOT_AVAILABLE' ? new KafkaClientError('LEADER_NOT_AVAILABLE', error.context) : error
+}
+
 function messageOf(text: string, context: ErrorContext): string {
   const partition = context.partition === undefined ? '' : `-${context.partition}`
   const parts = [

@@ -1,7 +1,7 @@
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
 import { listOffsets as listOffsetsApi } from '../../kafka/protocol/messages/02-list-offsets.ts'
-import { type ClientErrorCode, KafkaClientError } from '../client-error.ts'
+import { type ClientErrorCode, KafkaClientError, ofLeader } from '../client-error.ts'
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import type { PartitionMetadata } from '../metadata/cluster-metadata.ts'
 import { groupByTopic } from './group-by-topic.ts'
@@ -197,7 +197,7 @@ async function queryLeader(
   } catch (error) {
     if (!(error instanceof KafkaClientError) || ['CANCELLED', 'CLOSED', 'INCONSISTENT_CLUSTER_ID'].includes(error.code))
       throw error
-    for (const it of queries) note(client, round, it, error.code)
+    for (const it of queries) note(client, round, it, ofLeader(error).code)
   }
 }
 

@@ -4,7 +4,7 @@ import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
-import { KafkaClientError, withContext } from '../client-error.ts'
+import { KafkaClientError, ofLeader, withContext } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 import type { UsedTransactionVersion } from './producer-identity.ts'
 
@@ -76,7 +76,7 @@ export async function sendProduceRequest<Batch extends EncodedBatch>(
     if (!(error instanceof KafkaClientError)) throw error
     for (const batch of batches) {
       const { topic, partition } = batch
-      const failure = withContext(disconnectedBySize(error, batch) ?? error, { topic, partition })
+      const failure = withContext(disconnectedBySize(error, batch) ?? ofLeader(error), { topic, partition })
       if (failure.retriable) client.noteFailure(failure)
       settle(batch, { error: failure })
     }
