@@ -1,6 +1,9 @@
+import type { ReactNode } from 'react'
+import type { ClusterStatus } from '../../src-main/contract/views/cluster.ts'
 import { useClusterState, useClusterStatus, useFollowedStatus } from '../common/cluster-state.ts'
 import { useConnection } from '../common/connections.ts'
 import { useFollowedDiagnosis, useHasNoController } from '../common/diagnosis.ts'
+import { isOn, outdatedAfterMs, useFaults } from '../common/faults.ts'
 import { useLocalState } from '../common/local-cluster.ts'
 import { setPreferences, usePreferences } from '../preferences/preferences.ts'
 import { useTasks } from '../tasks/tasks.ts'
@@ -65,10 +68,7 @@ function ClusterFigures({ connection }: { readonly connection: string | null }) 
         </span>
       )}
       {hasNoController ? null : data.reachable ? (
-        <>
-          <span>{words.written(formatCount(data.recordsInPerSecond))}</span>
-          <span title={words.readHint}>{words.read(formatCount(data.recordsReadPerSecond))}</span>
-        </>
+        <Rates status={data} />
       ) : (
         <span className="warn cut">
           {data.asOfMs > 0 && <LastSeen atMs={data.asOfMs} />}
@@ -77,6 +77,22 @@ function ClusterFigures({ connection }: { readonly connection: string | null }) 
       )}
     </>
   )
+}
+
+function Rates({ status }: { readonly status: ClusterStatus }) {
+  const hasFaults = useFaults(status.connection).faults?.some(isOn) === true
+  const rates = (
+    <>
+      <span>{words.written(formatCount(status.recordsInPerSecond))}</span>
+      <span title={words.readHint}>{words.read(formatCount(status.recordsReadPerSecond))}</span>
+    </>
+  )
+  return hasFaults ? <WhileFresh asOfMs={status.asOfMs}>{rates}</WhileFresh> : rates
+}
+
+function WhileFresh({ asOfMs, children }: { readonly asOfMs: number; readonly children: ReactNode }) {
+  const ageMs = useNow(1_000) - asOfMs
+  return ageMs > outdatedAfterMs ? <span className="warn cut">● {words.heldUp(formatDuration(ageMs))}</span> : children
 }
 
 function LastSeen({ atMs }: { readonly atMs: number }) {

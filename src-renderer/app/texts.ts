@@ -81,6 +81,7 @@ export const texts = {
     connecting: (name: string) => `${name}: connecting…`,
     states: { stopped: 'The cluster is stopped', stopping: 'The cluster is stopping', starting: 'The cluster is starting' },
     lastSeen: (duration: string) => `last seen ${duration} ago: `,
+    heldUp: (duration: string) => `No new figures for ${duration}, while a fault is on`,
     written: (rate: string) => `${rate} records/s written`,
     read: (rate: string) => `${rate} records/s read`,
     readHint: 'Measured by committed offsets. A topic that several groups read counts once, with their mean.',

@@ -43,6 +43,9 @@ function useFaultList(connection: string | null): FollowedFaults {
 export const useFaults = (connection: string | null): FollowedFaults =>
   useFollowed(state => (state.connection === connection ? state : unknown))
 
+/** A broker that stands still holds up the samples, and figures and verdict are then from before the fault. */
+export const outdatedAfterMs = 4_000
+
 export const isOn = ({ ended }: FaultView): boolean => ended === null
 
 export const timeLeft = (leftMs: number): string => `${formatDuration(Math.max(1, Math.ceil(leftMs / 1_000)) * 1_000)} left`

@@ -4,7 +4,7 @@ import type { FaultView } from '../../../src-main/contract/views/faults.ts'
 import { useRates } from '../../bridge/use-rates.ts'
 import { flowOf, writtenIn } from '../../charts/flow.ts'
 import { useOfDiagnosis } from '../../common/diagnosis.ts'
-import { endFault, isOn, timeLeft } from '../../common/faults.ts'
+import { endFault, isOn, outdatedAfterMs, timeLeft } from '../../common/faults.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { Section } from '../../widgets/layout.tsx'
@@ -16,8 +16,6 @@ import { texts } from './texts.ts'
 
 const words = texts.list
 const endedMax = 3
-/** A broker that stands still holds up the samples, and the verdict is then from before the fault. */
-const outdatedAfterMs = 4_000
 
 interface LiveProps {
   readonly connection: string
