@@ -4,7 +4,7 @@ import { type Receipt, topicHash, unanswered } from '../../broker-core/traffic/r
 import { formatCount, plural } from '../contract/text/numbers.ts'
 import type { Log, LoggedRecord } from './read-logs.ts'
 import type { ExpectationOf } from './scenario.ts'
-import { type Evidence, met, missed, unknown, type Verdict } from './verdict.ts'
+import { about, type Evidence, met, missed, unknown, type Verdict } from './verdict.ts'
 
 /** Records are named by their place, since a report must not tell their content. */
 const placeOf = ({ topic, partition }: Log, offset: number): string => `${partitionName(topic, partition)} at offset ${offset}`
@@ -12,10 +12,7 @@ const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
 const contentOf = (topic: number, checksum: number): string => `${topic} ${checksum}`
 
 /** What applications have sent, as opposed to the scenario. */
-function sentTo(topic: string | undefined, { receipts }: Evidence): Receipt[] {
-  const hash = topic === undefined ? undefined : topicHash(topic)
-  return receipts.filter(it => it.isFed === 0 && it.topic === (hash ?? it.topic))
-}
+const sentIn = ({ receipts }: Evidence): Receipt[] => receipts.filter(it => it.isFed === 0)
 
 /** An application that was idle, or had gone, has not been tested. */
 function untested(sent: readonly Receipt[], { troubleMs }: Evidence): Verdict | undefined {
@@ -34,14 +31,14 @@ function contentsOf(logs: readonly Log[], wanted: ReadonlySet<number>): Set<stri
 }
 
 /** Only retention and compaction leave gaps. */
-function withGaps(logs: readonly Log[], topics: readonly (string | undefined)[]): Verdict | undefined {
-  const isMeant = (log: Log) => topics.some(topic => log.topic === (topic ?? log.topic))
+function withGaps(logs: readonly Log[], topic?: string): Verdict | undefined {
+  const isMeant = (log: Log) => log.topic === (topic ?? log.topic)
   const log = logs.find(it => isMeant(it) && it.records.filter(({ offset }) => offset < it.end).length < it.end - it.from)
   return log && unknown(`Records of ${log.topic} were deleted or compacted before they could be compared.`)
 }
 
-export function judgeLost(topic: string | undefined, evidence: Evidence): Verdict {
-  const sent = sentTo(topic, evidence)
+export function judgeLost(evidence: Evidence): Verdict {
+  const sent = sentIn(evidence)
   const acknowledged = sent.filter(it => it.code === 0 && it.offset >= 0 && it.atMs <= evidence.endMs)
   const logs = new Map(
     evidence.logs.map(log => [
@@ -65,8 +62,9 @@ export function judgeLost(topic: string | undefined, evidence: Evidence): Verdic
     // Followers may still be copying what lies behind the end.
     return lost.some(it => it.record !== undefined) ? verdict : { ...verdict, awaited: lost.length }
   }
-  if (found.some(it => it.record === undefined))
-    return unknown('Records were deleted or compacted before they could be compared.')
+  const gone = found.find(it => it.record === undefined)
+  if (gone !== undefined)
+    return unknown(`Records of ${gone.log?.topic ?? 'a topic'} were deleted or compacted before they could be compared.`)
   const given = givenUp(sent, evidence)
   const others = given.length === 0 ? '' : `, but ${plural(given.length, 'other')} never got there, ${whyOf(given)}`
   if (found.length === 0 && sent.length > 0) return unknown(`No record was acknowledged, ${whyOf(sent)}.`)
@@ -99,11 +97,11 @@ function whyOf([first]: readonly Receipt[]): string {
     : `the first refused with ${errorName(first.code)}`
 }
 
-export function judgeDropped(topic: string | undefined, evidence: Evidence): Verdict {
-  const sent = sentTo(topic, evidence)
+export function judgeDropped(evidence: Evidence): Verdict {
+  const sent = sentIn(evidence)
   const given = givenUp(sent, evidence)
   const { length } = given
-  const unsure = untested(sent, evidence) ?? withGaps(evidence.logs, [topic])
+  const unsure = untested(sent, evidence) ?? withGaps(evidence.logs)
   if (unsure !== undefined) return unsure
   if (length > 0)
     return {
@@ -123,17 +121,17 @@ interface Placed {
   readonly record: LoggedRecord
 }
 
-const visibleIn = (logs: readonly Log[], topic: string | undefined): Placed[] =>
+const visibleIn = (logs: readonly Log[], topic?: string): Placed[] =>
   logs
     .filter(log => log.topic === (topic ?? log.topic))
     .flatMap(log => log.records.filter(it => it.state === 'visible').map(record => ({ log, record })))
 
-export function judgeDuplicated(topic: string | undefined, evidence: Evidence): Verdict {
-  const sent = sentTo(topic, evidence)
+export function judgeDuplicated(evidence: Evidence): Verdict {
+  const sent = sentIn(evidence)
   const ofApplications = new Set(sent.map(it => contentOf(it.topic, it.checksum)))
   const hashes = new Map(evidence.logs.map(log => [log, topicHash(log.topic)]))
   const seen = new Set<string>()
-  const copies = visibleIn(evidence.logs, topic).filter(({ log, record }) => {
+  const copies = visibleIn(evidence.logs).filter(({ log, record }) => {
     const content = contentOf(hashes.get(log) ?? 0, record.checksum)
     return ofApplications.has(content) && seen.size === seen.add(content).size
   })
@@ -145,9 +143,7 @@ export function judgeDuplicated(topic: string | undefined, evidence: Evidence): 
   if (seen.size === 0 && sent.length > 0)
     return { ...unknown('No record of an application is in the log, or committed.'), awaited: 1 }
   const verdict =
-    untested(sent, evidence) ??
-    withGaps(evidence.logs, [topic]) ??
-    met(`Each of ${plural(seen.size, 'record')} is in the log once.`)
+    untested(sent, evidence) ?? withGaps(evidence.logs) ?? met(`Each of ${plural(seen.size, 'record')} is in the log once.`)
   // The copy comes with the retry.
   const awaited = unconfirmed(sent, evidence).filter(it => it.acks !== 0).length
   return awaited === 0 ? verdict : { ...verdict, awaited }
@@ -169,8 +165,10 @@ export function judgeKeys({ from, to, isOnce }: ExpectationOf<'keys'>, evidence:
   const source = visibleIn(later, from).filter(it => it.record.key !== null)
   const due = source.filter(({ log, record }) => record.offset < (evidence.ends.get(partitionName(from, log.partition)) ?? 0))
   if (due.length === 0) return unknown(`No record with a key was written to ${from}.`)
-  const gaps = withGaps(later, [from]) ?? withGaps(evidence.logs, [to])
+  const gaps = withGaps(later, from) ?? withGaps(evidence.logs, to)
   if (gaps !== undefined) return gaps
+  const sent = sentIn(about([to], evidence))
+  if (sent.length === 0) return { ...unknown(`No application has written a record to ${to}.`), awaited: due.length }
   const target = visibleIn(evidence.logs, to)
   const keys = new Set(source.map(it => it.record.key))
   const surplus = isOnce ? unmatched(target, source, 'one').filter(it => keys.has(it.record.key)) : []
@@ -185,7 +183,6 @@ export function judgeKeys({ from, to, isOnce }: ExpectationOf<'keys'>, evidence:
   const harm = [...ofAll(missing, `did not reach ${to}`), ...ofAll(surplus, 'came again')].join('; ')
   if (harm !== '') return surplus.length > 0 ? missed(`${harm}.`) : { ...missed(`${harm}.`), awaited: missing.length }
   return (
-    untested(sentTo(to, evidence), evidence) ??
-    met(`${formatCount(due.length)} of ${plural(due.length, 'key')} ${isOrAre(due.length)} in ${to}.`)
+    untested(sent, evidence) ?? met(`${formatCount(due.length)} of ${plural(due.length, 'key')} ${isOrAre(due.length)} in ${to}.`)
   )
 }

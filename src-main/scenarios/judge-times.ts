@@ -11,6 +11,8 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
   const lags = evidence.lags.get(group) ?? []
   const [last, dueMs] = [lags.at(-1), calmMs + withinMs]
   if (last === undefined) return (nowMs < dueMs ? waiting : unknown)(`${group} has committed no offset.`)
+  // Its offsets are left from earlier, so there may be no application at all.
+  if (last.read === 0) return (nowMs < dueMs ? waiting : unknown)(`${group} has read nothing in this run.`)
   const high = lags.findLast(it => it.lag >= under)
   const back = lags.find(it => it.atMs >= calmMs && it.atMs > (high?.atMs ?? 0))
   if (high !== undefined && high.atMs >= dueMs)
@@ -24,13 +26,13 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
   const peak = lags.reduce((most, it) => Math.max(most, it.lag), 0)
   if (back.atMs > dueMs)
     return unknown(`${group} was back after ${durationText(back.atMs - calmMs)}, but could not be measured just before.`)
-  return met(`It was back after ${durationText(back.atMs - calmMs)}, and at most ${formatCount(peak)} behind.`)
+  return met(`It was back after ${durationText(back.atMs - calmMs)}, and the highest lag measured was ${formatCount(peak)}.`)
 }
 
 const measuredWithinMs = 10_000
 
 /** Judged by what was acknowledged, since a partition can have a leader and enough replicas on paper, and take nothing. */
-export function judgeWritable({ topic, withinMs }: ExpectationOf<'writable'>, evidence: Evidence): Verdict {
+export function judgeWritable({ withinMs }: Pick<ExpectationOf<'writable'>, 'withinMs'>, evidence: Evidence): Verdict {
   const byPartition = new Map<string, Receipt[]>()
   for (const it of evidence.receipts) {
     const key = `${it.topic} ${it.partition}`
@@ -41,7 +43,7 @@ export function judgeWritable({ topic, withinMs }: ExpectationOf<'writable'>, ev
         ?.push(it)
   }
   const pauses = evidence.logs.flatMap(log => {
-    const receipts = log.topic === (topic ?? log.topic) ? byPartition.get(`${topicHash(log.topic)} ${log.partition}`) : undefined
+    const receipts = byPartition.get(`${topicHash(log.topic)} ${log.partition}`)
     return receipts === undefined ? [] : [{ name: partitionName(log.topic, log.partition), ...longestPause(receipts, evidence) }]
   })
   const [longest] = pauses.toSorted((a, b) => b.ms - a.ms)

@@ -160,9 +160,14 @@ function replicasOf(topic: Fields, brokers: number): ScenarioTopic['replicas'] {
   return topic.refuse('replicas', `"replicas" must name different brokers from 1 to ${brokers}.`)
 }
 
-function topicAt(entry: Fields, name: string, { topics }: Declared): string {
-  const topic = entry.text(name)
+function topicAt(entry: Fields, name: string, { topics }: Declared, topic = entry.text(name)): string {
   return topics.includes(topic) ? topic : entry.refuse(name, `"${topic}" is not among the "topics".${didYouMean(topic, topics)}`)
+}
+
+function topicsAt(entry: Fields, name: string, declared: Declared): string[] {
+  const given = Array.isArray(entry.values[name]) ? entry.list(name).map(String) : [entry.text(name)]
+  if (given.length === 0) entry.refuse(name, `"${name}" must name a topic.`)
+  return given.map(topic => topicAt(entry, name, declared, topic))
 }
 
 function feedOf(entry: Fields, declared: Declared): Feed {
@@ -212,11 +217,16 @@ function expectationOf(entry: Fields, declared: Declared): Expectation {
   if (kind === undefined) entry.refuse('', `An expectation needs one of ${Object.keys(expectationNames).join(', ')}.`)
   entry.only(itsNames)
   const topic = (name: string) => topicAt(entry, name, declared)
-  if (kind === 'never') return { kind: entry.word('never', harms), topic: entry.has('topic') ? topic('topic') : undefined }
+  if (kind === 'never')
+    return { kind: entry.word('never', harms), topics: entry.has('topic') ? topicsAt(entry, 'topic', declared) : undefined }
   if (kind === 'group')
     return { kind, group: entry.text('group'), under: entry.whole('under', 1, 1e9), withinMs: entry.timeMs('within') }
   if (kind === 'writable')
-    return { kind, topic: entry.text(kind) === 'all' ? undefined : topic(kind), withinMs: entry.timeMs('within') }
+    return {
+      kind,
+      topics: entry.values[kind] === 'all' ? undefined : topicsAt(entry, kind, declared),
+      withinMs: entry.timeMs('within'),
+    }
   const [from, to] = [topic('keys'), topic('reach')]
   if (from === to) entry.refuse('reach', '"reach" must name another topic than "keys".')
   return { kind: 'keys', from, to, isOnce: entry.word('times', ['once', 'at-least-once'], 'once') === 'once' }

@@ -18,12 +18,14 @@ import { allEnds, allPartitions, type Log, type Offsets, readLogs } from './read
 import { concluded } from './report.ts'
 import { type Expectation, recordsMax, type Scenario, type ScenarioTopic, titleOf } from './scenario.ts'
 import { TimeLine } from './time-line.ts'
-import { type Evidence, unknown, type Verdict, waiting } from './verdict.ts'
+import { about, type Evidence, unknown, type Verdict, waiting } from './verdict.ts'
 
 export interface RunOptions {
   readonly name: string | null
   readonly scenario: Scenario
   readonly brokers: ClusterHost
+  /** Why the faults may do less than they are meant to. With it, no expectation counts as met. */
+  readonly doubt?: string | undefined
   /** Called when the topics exist. The time line begins when it resolves. */
   readonly prepared?: (tools: LabTools) => Promise<void>
   /** Gets a sentence for each thing that happens. */
@@ -93,7 +95,8 @@ export class ScenarioRun {
 
   #soFar(expectation: Expectation): Verdict {
     if (this.#phase === 'preparing') return waiting('The time line has not begun.')
-    if (expectation.kind !== 'group') return waiting(`${plural(this.#receipts.acknowledged, 'record')} acknowledged so far.`)
+    if (expectation.kind !== 'group')
+      return waiting(`${plural(this.#receipts.acknowledged, 'record')} acknowledged so far, in all topics.`)
     const last = this.#measures?.lags.get(expectation.group)?.at(-1)
     return waiting(
       `${expectation.group} has ${last === undefined ? 'committed no offset yet' : `${plural(last.lag, 'record')} to go`}.`,
@@ -124,8 +127,8 @@ export class ScenarioRun {
     const { expectations, patienceMs } = this.#options.scenario
     const { troubleMs, calmMs, faults } = this.#timeLine
     const idle = faults.find(it => it.hits === 0)
-    const tested = (it: Verdict) =>
-      it.state === 'met' && idle !== undefined ? unknown(`This fault never hit: ${idle.sentence}`) : it
+    const doubt = idle === undefined ? this.#options.doubt : `This fault never hit: ${idle.sentence}`
+    const tested = (it: Verdict) => (it.state === 'met' && doubt !== undefined ? unknown(doubt) : it)
     const [endMs, ends] = [Date.now(), await allEnds(client)]
     for (
       let [fewest, progressMs] = [Number.POSITIVE_INFINITY, endMs];
@@ -164,8 +167,8 @@ export class ScenarioRun {
 function verdictOf(it: Expectation, evidence: Evidence, later: readonly Log[]): Verdict {
   if (it.kind === 'keys') return judgeKeys(it, evidence, later)
   if (it.kind === 'group') return judgeGroup(it, evidence)
-  if (it.kind === 'writable') return judgeWritable(it, evidence)
-  return { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }[it.kind](it.topic, evidence)
+  if (it.kind === 'writable') return judgeWritable(it, about(it.topics, evidence))
+  return { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }[it.kind](about(it.topics, evidence))
 }
 
 /** Faults leave a client with this id alone. */

@@ -42,24 +42,27 @@ export interface PlannedFault {
 
 export const harms = ['lost', 'dropped', 'duplicated'] as const
 
-/** Without a topic, it is about all of them. */
+/** Without `topics`, it is about all of them. */
 export type Expectation =
-  | { readonly kind: (typeof harms)[number]; readonly topic: string | undefined }
+  | { readonly kind: (typeof harms)[number]; readonly topics: readonly string[] | undefined }
   | { readonly kind: 'keys'; readonly from: string; readonly to: string; readonly isOnce: boolean }
   | { readonly kind: 'group'; readonly group: string; readonly under: number; readonly withinMs: number }
-  | { readonly kind: 'writable'; readonly topic: string | undefined; readonly withinMs: number }
+  | { readonly kind: 'writable'; readonly topics: readonly string[] | undefined; readonly withinMs: number }
 
 export type ExpectationOf<Kind> = Expectation & { readonly kind: Kind }
+
+export const inWords = (names: readonly string[]): string =>
+  names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 
 export function titleOf(it: Expectation): string {
   if (it.kind === 'keys') return `Every key of ${it.from} reaches ${it.to} ${it.isOnce ? 'once' : 'at least once'}`
   if (it.kind === 'group') return `${it.group} is back under ${formatCount(it.under)} within ${durationText(it.withinMs)}`
   if (it.kind === 'writable')
-    return `${it.topic === undefined ? 'All topics accept' : `${it.topic} accepts`} records again within ${durationText(it.withinMs)}`
+    return `${inWords(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
   const title = {
     lost: 'Nothing acknowledged is lost',
     dropped: 'No record is given up',
     duplicated: 'No record is written twice',
   }[it.kind]
-  return it.topic === undefined ? title : `${title} in ${it.topic}`
+  return it.topics === undefined ? title : `${title} in ${inWords(it.topics)}`
 }

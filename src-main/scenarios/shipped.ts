@@ -13,27 +13,28 @@ export const shippedScenarios: ReadonlyMap<string, string> = new Map([
     'rolling-restart',
     `title: Rolling restart
 about: >
-  One broker after the other is killed, without handing over, and starts again.
+  One broker after the other hands its partitions over, stops, and starts again.
   ${application}
-${quickBrokers}
+brokers: 3
 topics:
-  orders: { ${twoInSync} }
+  orders:
   payments: { ${twoInSync} }
 feed:
   - { topic: orders, rate: 40, for: 15s }
 faults:
-  - { at: 2s, broker: 1, kill: true, for: 2s }
-  - { at: 7s, broker: 2, kill: true, for: 2s }
-  - { at: 12s, broker: 3, kill: true, for: 2s }
+  - { at: 2s, broker: 1, stop: true, for: 2s }
+  - { at: 7s, broker: 2, stop: true, for: 2s }
+  - { at: 12s, broker: 3, stop: true, for: 2s }
 length: 16s
 patience: 8s
 expect:
-  - never: lost
+  - { never: lost, topic: payments }
   - { keys: orders, reach: payments, times: at-least-once }
   - { group: billing, under: 10, within: 30s }
 careful: >
-  It lets its producer try again for longer than a broker is away (delivery.timeout.ms, by default minutes), and looks at the
-  result of every record. It commits an offset only when all that it wrote for the records before is acknowledged.
+  It connects again soon to a broker that was away, lets its producer try for long enough (delivery.timeout.ms, by default
+  minutes), and looks at the result of every record.
+  It commits an offset only when all that it wrote for the records before is acknowledged.
 `,
   ],
   [
@@ -54,7 +55,7 @@ faults:
 length: 13s
 patience: 10s
 expect:
-  - never: lost
+  - { never: lost, topic: payments }
   - { keys: orders, reach: payments, times: once }
 careful: >
   It commits its offsets in the transaction (sendOffsetsToTransaction), and never beside it. A commit that times out may still
@@ -80,7 +81,7 @@ faults:
 length: 14s
 patience: 10s
 expect:
-  - never: duplicated
+  - { never: duplicated, topic: payments }
   - { keys: orders, reach: payments, times: once }
 careful: >
   It sets enable.idempotence=true, so that the broker recognises a batch that comes again. It leaves retries to its producer:
@@ -105,8 +106,8 @@ faults:
 length: 14s
 patience: 8s
 expect:
-  - never: lost
-  - never: dropped
+  - { never: lost, topic: payments }
+  - { never: dropped, topic: payments }
   - { keys: orders, reach: payments, times: at-least-once }
   - { writable: payments, within: 30s }
 careful: >
@@ -154,7 +155,7 @@ faults:
 length: 17s
 patience: 10s
 expect:
-  - never: lost
+  - { never: lost, topic: payments }
   - { keys: orders, reach: payments, times: at-least-once }
 careful: >
   It writes with acks=all and idempotence. With acks=1, the old leader acknowledges records that nobody else has, and removes

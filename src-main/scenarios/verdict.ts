@@ -1,4 +1,4 @@
-import type { Receipt } from '../../broker-core/traffic/receipts.ts'
+import { type Receipt, topicHash } from '../../broker-core/traffic/receipts.ts'
 import type { ExpectationView } from '../contract/views/scenarios.ts'
 import type { Log, Offsets } from './read-logs.ts'
 
@@ -23,6 +23,14 @@ export interface Evidence {
   readonly nowMs: number
   /** By group, oldest first: whenever its lag could be measured. */
   readonly lags: ReadonlyMap<string, readonly GroupLag[]>
+}
+
+/** Only what concerns these topics, or all without them. */
+export function about(topics: readonly string[] | undefined, evidence: Evidence): Evidence {
+  if (topics === undefined) return evidence
+  const hashes = new Set(topics.map(topicHash))
+  const receipts = evidence.receipts.filter(it => hashes.has(it.topic))
+  return { ...evidence, receipts, logs: evidence.logs.filter(it => topics.includes(it.topic)) }
 }
 
 export interface Verdict extends Omit<ExpectationView, 'title'> {

@@ -113,7 +113,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const workerParts = { workers: store, crashing: crashingValues(tmpdir()), sourceOf }
   const [worker, workers] = [sharedWorker(workerParts), ownWorkers(workerParts)]
   const audit = openAuditLog(join(dataDirectory, 'audit.jsonl'), reportProblem)
-  const scenarios = scenarioHandlers({ host: cluster, version: options.version, findings: () => localFindings(handlers) })
+  const scenarios = workbenchScenarios(options, { clusters, shops }, () => handlers)
   const handlers: Handlers = {
     ...passedCalls(worker),
     ...appHandlers({
@@ -161,6 +161,20 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       await clusters.close()
     },
   }
+}
+
+function workbenchScenarios(
+  { cluster, version }: WorkbenchOptions,
+  { clusters, shops }: { readonly clusters: Clusters; readonly shops: ReturnType<typeof shopHandlers> },
+  handlers: () => Handlers,
+) {
+  return scenarioHandlers({
+    host: cluster,
+    version,
+    client: () => clusters.client(localConnection),
+    shop: () => shops.of(localConnection).view.value,
+    findings: () => localFindings(handlers()),
+  })
 }
 
 function chosenSchemaFolder({ notices }: WorkbenchOptions, settings: SourceParts['settings']) {

@@ -10,6 +10,15 @@ export interface ShippedScenarioView {
   readonly text: string
 }
 
+export interface ScenarioPlan {
+  /** Why it cannot run now. The lists are empty then. */
+  readonly obstacle: string | null
+  /** What it needs, and what it creates and writes. */
+  readonly steps: readonly string[]
+  /** Why it could be missed here, but not passed. */
+  readonly doubts: readonly string[]
+}
+
 export interface ScenarioProblem {
   /** From 1. */
   readonly line: number

@@ -16,7 +16,11 @@ export interface ShopHandlerSources {
 }
 
 /** One sample shop per connection. */
-export function shopHandlers(sources: ShopHandlerSources): { readonly handlers: ShopHandlers; close(): void } {
+export function shopHandlers(sources: ShopHandlerSources): {
+  readonly handlers: ShopHandlers
+  readonly of: (connection: string) => SampleShop
+  close(): void
+} {
   const { clusters, nowMs } = sources
   const shops = new Map<string, SampleShop>()
   const shopOf = (connection: string): SampleShop => {
@@ -40,6 +44,7 @@ export function shopHandlers(sources: ShopHandlerSources): { readonly handlers: 
     shops.delete(connection)
   })
   return {
+    of: shopOf,
     handlers: {
       'sampleShop.watch': ({ connection }, { signal }) => shopOf(connection).view.read(signal),
       async 'sampleShop.start'({ connection, ordersPerSecond }) {

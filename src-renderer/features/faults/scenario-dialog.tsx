@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { ScenarioProblem } from '../../../src-main/contract/views/scenarios.ts'
+import type { ScenarioPlan, ScenarioProblem } from '../../../src-main/contract/views/scenarios.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { FileButton } from '../../common/file-button.tsx'
@@ -31,6 +31,11 @@ async function choiceOf(file: File): Promise<Choice> {
   return { name: null, title: file.name, about: '', text, problems: await bridge.call('scenarios.check', { text }) }
 }
 
+function wishOf(choice: Choice | undefined) {
+  if (choice === undefined || (choice.problems ?? []).length > 0) return null
+  return choice.name === null ? { text: choice.text } : { name: choice.name }
+}
+
 /** Chooses a shipped scenario or a file, shows it, and runs it. */
 export function ScenarioDialog({ onClose }: { readonly onClose: () => void }) {
   const shipped = useCall('scenarios.list', undefined)
@@ -43,13 +48,15 @@ export function ScenarioDialog({ onClose }: { readonly onClose: () => void }) {
     setOwn(await choiceOf(file))
     setName(null)
   }
-  const canRun = chosen !== undefined && (chosen.problems ?? []).length === 0
+  const wish = wishOf(chosen)
+  const plan = useCall('scenarios.plan', wish, { refreshMs: 2_000 })
+  const canRun = wish !== null && plan.data?.obstacle === null
   const run = async () => {
     if (!canRun) return
-    await runScenario(chosen.name === null ? { text: chosen.text } : { name: chosen.name })
+    await runScenario(wish)
     onClose()
   }
-  const failure = action.failure ?? shipped.failure
+  const failure = action.failure ?? shipped.failure ?? plan.failure
   return (
     <Dialog
       title={words.choose}
@@ -78,15 +85,16 @@ export function ScenarioDialog({ onClose }: { readonly onClose: () => void }) {
             </label>
           ))}
         </div>
-        {chosen !== undefined && <Chosen {...chosen} />}
+        {chosen !== undefined && <Chosen {...chosen} plan={plan.data} />}
       </div>
     </Dialog>
   )
 }
 
-const Chosen = ({ title, about, text, problems = [] }: Choice) => (
+const Chosen = ({ title, about, text, problems = [], plan }: Choice & { readonly plan: ScenarioPlan | undefined }) => (
   <div>
     {about !== '' && <p className={styles.prose}>{about}</p>}
+    {plan !== undefined && <Plan {...plan} />}
     {problems.map(({ line, message }) => (
       <p key={`${line} ${message}`} role="alert" className={styles.problem}>
         <span className="bad">
@@ -97,4 +105,12 @@ const Chosen = ({ title, about, text, problems = [] }: Choice) => (
     ))}
     <CodeBlock label={title} code={text} language="yaml" />
   </div>
+)
+
+const Plan = ({ obstacle, steps, doubts }: ScenarioPlan) => (
+  <section aria-label={words.plan} className={styles.problem}>
+    <b>{words.plan}</b>
+    <p className={obstacle === null ? undefined : 'bad'}>{obstacle ?? steps.join(' ')}</p>
+    {doubts.length > 0 && <p className="warn">{[...doubts, words.doubted].join(' ')}</p>}
+  </section>
 )

@@ -79,6 +79,8 @@ export const texts = {
     file: 'File of a scenario',
     tooLarge: 'This file is too large for a scenario.',
     note: 'It runs on the local cluster, with the applications that are connected.',
+    plan: 'Before it runs',
+    doubted: 'Here it can find harm, but cannot be passed. The command "brokerbench scenario" gives it a cluster that suits it.',
     run: 'Run the scenario',
     line: (line: number) => `Line ${line}:`,
   },

@@ -13,7 +13,7 @@ from confluent_kafka import Consumer, KafkaException, Producer
 is_careful, scenario = sys.argv[1] == "careful", sys.argv[2]
 shared = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": "billing", "log_level": 0, "reconnect.backoff.max.ms": 500}
 mistakes = {
-    "rolling-restart": {"linger.ms": 700, "delivery.timeout.ms": 1500, "retries": 0},
+    "rolling-restart": {"reconnect.backoff.ms": 30000, "reconnect.backoff.max.ms": 30000, "delivery.timeout.ms": 1500},
     "lost-response": {"enable.idempotence": False},
     "slow-follower": {"retries": 0},
     "network-split": {"acks": 1},

@@ -4,7 +4,7 @@ import { type Receipt, Receipts, receiptsBytes, topicHash, unanswered } from '..
 import { judgeDropped, judgeDuplicated, judgeKeys, judgeLost } from '../../../src-main/scenarios/judge-records.ts'
 import { judgeGroup, judgeWritable } from '../../../src-main/scenarios/judge-times.ts'
 import type { Log } from '../../../src-main/scenarios/read-logs.ts'
-import type { Evidence, Verdict } from '../../../src-main/scenarios/verdict.ts'
+import { about, type Evidence, type Verdict } from '../../../src-main/scenarios/verdict.ts'
 
 /** Each letter is a record: a capital one is aborted, and a dot was removed by compaction. */
 function log(topic: string, letters: string): Log {
@@ -45,14 +45,14 @@ it.each([
   ['aB', [a, b], 'met'],
   ['ac', [a, b], 'missed: 1 of 2 acknowledged records is not in the log, first in out-0 at offset 1'],
   ['a', [a, b], 'missed'],
-  ['a.', [a, b], 'unknown: Records were deleted or compacted'],
+  ['a.', [a, b], 'unknown: Records of out were deleted or compacted'],
   ['a', [a, sent('b', -1, refused)], 'met: 1 of 1 record is in the log, but 1 other never got there'],
   ['a', [sent('a', -1, { acks: 0, code: unanswered })], 'unknown: No record was acknowledged, the first sent with acks=0'],
   ['', [], 'unknown'],
   ['a', [sent('a', 0, { isFed: 1 })], 'unknown'],
   ['a', [sent('a', 0, { atMs: 5_000 })], 'unknown: No application has written a record since the first fault'],
 ])('lost, case %#: %j', (out, receipts, wanted) => {
-  expect(told(judgeLost(undefined, evidence(out, receipts)))).toContain(wanted)
+  expect(told(judgeLost(evidence(out, receipts)))).toContain(wanted)
 })
 
 it.each([
@@ -65,7 +65,7 @@ it.each([
   ['a.', [a, sent('b', -1, { code: unanswered })], 'unknown'],
   ['', [], 'unknown'],
 ])('dropped, case %#: %j', (out, receipts, wanted) => {
-  expect(told(judgeDropped('out', evidence(out, receipts)))).toContain(wanted)
+  expect(told(judgeDropped(evidence(out, receipts)))).toContain(wanted)
 })
 
 it.each([
@@ -75,12 +75,12 @@ it.each([
   ['.ba', 'unknown'],
   ['AB', 'unknown'],
 ])('duplicated: %j', (out, wanted) => {
-  expect(told(judgeDuplicated(undefined, evidence(out, [a, b])))).toContain(wanted)
+  expect(told(judgeDuplicated(evidence(out, [a, b])))).toContain(wanted)
 })
 
 it('a record without an answer is waited for, since its retry may be a copy', () => {
   const first = sent('b', -1, { code: unanswered, atMs: 15_000 })
-  const awaited = (receipts: Receipt[]) => judgeDuplicated(undefined, evidence('ab', receipts)).awaited
+  const awaited = (receipts: Receipt[]) => judgeDuplicated(evidence('ab', receipts)).awaited
   expect([awaited([a, first]), awaited([a, first, b])]).toEqual([1, undefined])
 })
 
@@ -134,7 +134,20 @@ it.each([
   [[], 'unknown'],
 ])('acknowledged, or refused if negative, at seconds %j', (seconds, wanted) => {
   const receipts = seconds.map(second => sent('a', 0, { atMs: Math.abs(second) * 1_000, code: second < 0 ? refused.code : 0 }))
-  expect(told(judgeWritable({ kind: 'writable', topic: undefined, withinMs: 8_000 }, evidence('a', receipts)))).toContain(wanted)
+  expect(told(judgeWritable({ withinMs: 8_000 }, evidence('a', receipts)))).toContain(wanted)
+})
+
+it('a compacted topic that an expectation does not name leaves it judged', () => {
+  const all = evidence('', [a, sent('b', 0, { topic: topicHash('other') })], { logs: [log('out', 'a'), log('other', '.c')] })
+  expect(told(judgeLost(all))).toContain('unknown: Records of other')
+  expect(told(judgeLost(about(['out'], all)))).toContain('met: 1 of 1')
+})
+
+it('an application that is not there misses nothing', () => {
+  const lags = new Map([['billing', [21_000, 31_000].map(atMs => ({ atMs, lag: 600, read: 0 }))]])
+  const absent = evidence('', [], { lags })
+  expect(judgeKeys({ kind: 'keys', from: 'in', to: 'out', isOnce: true }, absent, [log('in', 'ab')]).state).toBe('unknown')
+  expect(judgeGroup({ kind: 'group', group: 'billing', under: 10, withinMs: 5_000 }, absent).state).toBe('unknown')
 })
 
 it('receipts are shared through their memory, and tell when it is full', () => {
