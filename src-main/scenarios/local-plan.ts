@@ -9,7 +9,7 @@ export interface Present {
   readonly topics: ReadonlyMap<string, PresentTopic>
 }
 
-export interface PresentTopic {
+interface PresentTopic {
   /** Of each partition. */
   readonly replicas: readonly (readonly number[])[]
   readonly configs: ReadonlyMap<string, string | null>
