@@ -35,8 +35,8 @@ import { produceHandlers } from './handlers/produce-handlers.ts'
 import { recordHandlers } from './handlers/record-handlers.ts'
 import { registryHandlers } from './handlers/registry-handlers.ts'
 import { filePath, searchHandlers } from './handlers/search-handlers.ts'
-import { localFindings, scenarioHandlers } from './handlers/scenario-handlers.ts'
-import { shopHandlers } from './handlers/shop-handlers.ts'
+import { scenarioHandlers } from './handlers/scenario-handlers.ts'
+import { shopHandlers, shopMemory } from './handlers/shop-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
 import { traceHandlers } from './handlers/trace-handlers.ts'
 import { transactionHandlers } from './handlers/transaction-handlers.ts'
@@ -49,7 +49,6 @@ import type { ConnectionProxies } from './proxy/connection-proxies.ts'
 import { recordSources, registryAddresses, type SourceParts } from './record-sources.ts'
 import { cachedRegistries } from './registry/cached-registries.ts'
 import { demoSchemas } from './registry/demo-schemas.ts'
-import type { ShopMemory } from './sample-shop/sample-shop.ts'
 import { replicationThrottles, type ThrottledResources, type ThrottleMemory } from './topics/replication-throttles.ts'
 import { windowFiles } from './transfer/window-files.ts'
 import { historyName, watchClusters } from './watch-clusters.ts'
@@ -113,7 +112,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
   const workerParts = { workers: store, crashing: crashingValues(tmpdir()), sourceOf }
   const [worker, workers] = [sharedWorker(workerParts), ownWorkers(workerParts)]
   const audit = openAuditLog(join(dataDirectory, 'audit.jsonl'), reportProblem)
-  const scenarios = workbenchScenarios(options, { clusters, shops }, () => handlers)
+  const scenarios = scenarioHandlers(options, { clusters, shops }, () => handlers)
   const handlers: Handlers = {
     ...passedCalls(worker),
     ...appHandlers({
@@ -161,20 +160,6 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
       await clusters.close()
     },
   }
-}
-
-function workbenchScenarios(
-  { cluster, version }: WorkbenchOptions,
-  { clusters, shops }: { readonly clusters: Clusters; readonly shops: ReturnType<typeof shopHandlers> },
-  handlers: () => Handlers,
-) {
-  return scenarioHandlers({
-    host: cluster,
-    version,
-    client: () => clusters.client(localConnection),
-    shop: () => shops.of(localConnection).view.value,
-    findings: () => localFindings(handlers()),
-  })
 }
 
 function chosenSchemaFolder({ notices }: WorkbenchOptions, settings: SourceParts['settings']) {
@@ -304,22 +289,6 @@ function throttleMemory(path: string, reportProblem: (problem: string) => void):
     write(next) {
       places = next
       writeJsonFile(path, next)
-    },
-  }
-}
-
-const shopFile = z.record(z.string().max(249), z.string().max(64))
-
-/** Only the sample shop of the local cluster is remembered across restarts. */
-function shopMemory(dataDirectory: string, connection: string, reportProblem: (problem: string) => void): ShopMemory {
-  const path = join(dataDirectory, 'sample-shop.json')
-  let topics: Readonly<Record<string, string>> =
-    connection === localConnection ? readJsonFile(path, shopFile, {}, reportProblem) : {}
-  return {
-    read: () => topics,
-    write(next) {
-      topics = next
-      if (connection === localConnection) writeJsonFile(path, next)
     },
   }
 }

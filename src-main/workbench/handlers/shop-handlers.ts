@@ -1,3 +1,6 @@
+import { join } from 'node:path'
+import { z } from 'zod'
+import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
 import type { Clusters } from '../connections/clusters.ts'
 import { localConnection } from '../connections/connections.ts'
 import { toFailure } from '../../base/failures.ts'
@@ -75,6 +78,22 @@ export function shopHandlers(sources: ShopHandlerSources): {
     close() {
       // Do not wait for the consumers to leave their groups: the local brokers stop at the same moment and would not respond.
       for (const shop of shops.values()) void shop.pause().catch(() => undefined)
+    },
+  }
+}
+
+const shopFile = z.record(z.string().max(249), z.string().max(64))
+
+/** Only the sample shop of the local cluster is remembered across restarts. */
+export function shopMemory(dataDirectory: string, connection: string, reportProblem: (problem: string) => void): ShopMemory {
+  const path = join(dataDirectory, 'sample-shop.json')
+  let topics: Readonly<Record<string, string>> =
+    connection === localConnection ? readJsonFile(path, shopFile, {}, reportProblem) : {}
+  return {
+    read: () => topics,
+    write(next) {
+      topics = next
+      if (connection === localConnection) writeJsonFile(path, next)
     },
   }
 }
