@@ -36,7 +36,7 @@ faults:
 length: 40s
 expect:
   - { never: lost, topic: [${judged.join(', ')}] }
-  - { writable: [${judged.join(', ')}], within: 30s }
+  - { writable: [${judged.join(', ')}], within: 20s }
 ${catchUp.join('\n')}
 `
 }

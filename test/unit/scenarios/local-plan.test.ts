@@ -41,7 +41,7 @@ it('the scenario of the shop has its names, writes nothing, and needs its traffi
   expect(scenario.feeds).toEqual([])
   expect(scenario.expectations.map(titleOf).slice(0, 3)).toEqual([
     'Nothing acknowledged is lost in shop-orders, shop-payments and shipments',
-    'shop-orders, shop-payments and shipments accept records again within 30 s',
+    'shop-orders, shop-payments and shipments accept records again within 20 s',
     'shop-billing is back under 200 within 20 s',
   ])
   const changes = [{}, { state: 'absent' }, { isReading: false }, { ordersPerSecond: 1 }] as const
