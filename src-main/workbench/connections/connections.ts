@@ -158,9 +158,12 @@ function takeOver(list: Connections['list'], next: readonly ConnectionView[], wr
   const now = new Map(next.map(view => [view.id, view]))
   for (const view of before) if (now.get(view.id)?.readOnly !== false) writers.end(view)
   const wayOf = (view?: ConnectionView) =>
-    view && [view.bootstrap, view.route, view.security, view.registry, view.glue, view.secretsKept]
+    view && withoutNulls([view.bootstrap, view.route, view.security, view.registry, view.glue, view.secretsKept])
   return before.filter(view => !isDeepStrictEqual(wayOf(view), wayOf(now.get(view.id)))).map(view => view.id)
 }
+
+/** What was saved as null may be missing when it is read again, and is the same. */
+const withoutNulls = (value: unknown): unknown => JSON.parse(JSON.stringify(value, (_key, part: unknown) => part ?? undefined))
 
 function refuseFixedParts({ kind }: ConnectionView, patch: Partial<ConnectionSettings>): void {
   if (kind === 'local' && patch.readOnly === true) throw refused('the local cluster cannot be made read-only')

@@ -25,8 +25,9 @@ export function shopHandlers(sources: ShopHandlerSources): {
   close(): void
 } {
   const { clusters, nowMs } = sources
-  const shops = new Map<string, SampleShop>()
-  const shopOf = (connection: string): SampleShop => {
+  const shops = new Map<string, { readonly shop: SampleShop; readonly replaced: AbortController }>()
+  const shopOf = (connection: string): SampleShop => entryOf(connection).shop
+  const entryOf = (connection: string) => {
     const known = shops.get(connection)
     if (known !== undefined) return known
     clusters.client(connection)
@@ -38,18 +39,27 @@ export function shopHandlers(sources: ShopHandlerSources): {
       schemas: connection === localConnection ? sources.schemas : undefined,
       nowMs,
     })
-    shops.set(connection, shop)
+    const entry = { shop, replaced: new AbortController() }
+    shops.set(connection, entry)
     void shop.findRest()
-    return shop
+    return entry
   }
   clusters.onClosed(connection => {
-    void shops.get(connection)?.pause()
+    const entry = shops.get(connection)
     shops.delete(connection)
+    void entry?.shop.pause()
+    entry?.replaced.abort()
   })
   return {
     of: shopOf,
     handlers: {
-      'sampleShop.watch': ({ connection }, { signal }) => shopOf(connection).view.read(signal),
+      async *'sampleShop.watch'({ connection }, { signal }) {
+        // A connection that was edited gets a new shop.
+        while (!signal.aborted) {
+          const { shop, replaced } = entryOf(connection)
+          yield* shop.view.read(AbortSignal.any([signal, replaced.signal]))
+        }
+      },
       async 'sampleShop.start'({ connection, ordersPerSecond }) {
         const writable = clusters.whileWritable(connection)
         const shop = shopOf(connection)
@@ -77,7 +87,7 @@ export function shopHandlers(sources: ShopHandlerSources): {
     },
     close() {
       // Do not wait for the consumers to leave their groups: the local brokers stop at the same moment and would not respond.
-      for (const shop of shops.values()) void shop.pause().catch(() => undefined)
+      for (const { shop } of shops.values()) void shop.pause().catch(() => undefined)
     },
   }
 }

@@ -1,8 +1,10 @@
 import { fileURLToPath } from 'node:url'
 import { expect, type Page } from '@playwright/test'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
 import { recordedWorker, signIn } from '../../helpers/recorded-connect.ts'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { brokerRows, openWorkbench, typeToFind } from '../workbench.ts'
@@ -136,13 +138,19 @@ test('tests and adds a foreign cluster, opens it read-only, and removes it', asy
   await expect(overviews).toHaveCount(1)
 })
 
-test('lists changes to a foreign cluster in the audit', { tag: '@full' }, async ({ page }) => {
+test('lists changes to a foreign cluster in the audit', { tag: '@full' }, async ({ page, serve }) => {
   const dialog = await openDialog(page)
   await dialog.getByLabel('Name', { exact: true }).fill('changed')
   await dialog.getByLabel('Bootstrap servers').fill(other.bootstrap)
   await dialog.getByRole('button', { name: 'Add connection' }).click()
   await page.getByRole('button', { name: 'Allow changes…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Allow changes to changed' }).click()
+  // An edit, here as from another window, gives the connection a new client and a new shop.
+  const workbench = await connectWorkbench(serve.workbench)
+  const all = (await workbench.first('connections.watch')) as readonly ConnectionView[]
+  await expect(page.getByRole('button', { name: 'Start the sample shop' })).toBeEnabled()
+  await workbench.call('connections.update', { connection: all.find(it => it.name === 'changed')?.id, route: null })
+  workbench.close()
   await page.getByRole('button', { name: 'Start the sample shop' }).click()
   await expect(page.getByRole('button', { name: 'Stop and delete the shop' })).toBeEnabled()
   await page.getByRole('button', { name: 'Stop and delete the shop' }).click()

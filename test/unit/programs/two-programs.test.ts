@@ -48,6 +48,14 @@ it('a connection that another program saves, changes and removes does the same h
   await expect.poll(() => first.list.value).toEqual([])
 })
 
+it('a connection that was added here keeps its client when the settings are read again', async () => {
+  const { first, second, outdated } = await twoPrograms()
+  first.add({ ...staging, route: null }, null)
+  second.settings.change({ theme: 'light' })
+  await expect.poll(() => first.settings.preferences().theme).toBe('light')
+  expect(outdated).toEqual([])
+})
+
 it('settings that somebody is editing are not set aside while they are incomplete', async () => {
   const { path, first } = await twoPrograms()
   // Listeners of one file are called in the order of their start, so this one comes after that of the program.
