@@ -95,7 +95,7 @@ async function attempts(setupName: string, { listeners }: Setup, ports: readonly
   return answers
 }
 
-async function addScramUsers(port: number): Promise<void> {
+export async function addScramUsers(port: number): Promise<void> {
   const connection = await openConnection({ host, port }, options, env)
   const [salt, iterations] = [Buffer.from('salt'), 4096]
   const upsertions = scramUsers.map(name => {

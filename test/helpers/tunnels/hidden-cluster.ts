@@ -17,7 +17,7 @@ interface HiddenOptions {
   readonly brokers?: number
   /** What a broker tells clients, given the port at which it listens for them. */
   readonly advertises: (nodeId: number, port: number) => string
-  /** With SASL, the user is zoe and her password s3cret. The certificate is for localhost and *.kafka.example. */
+  /** With SASL, the user is zoe and her password s3cret, for PLAIN. The certificate is for localhost and *.kafka.example. */
   readonly protocol?: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT'
 }
 
@@ -25,7 +25,8 @@ const security = {
   'ssl.keystore.type': 'PEM',
   'ssl.keystore.key': tlsFixture('server-key'),
   'ssl.keystore.certificate.chain': tlsFixture('server-certificate'),
-  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+  'listener.name.outside.scram-sha-256.sasl.jaas.config': 'org.apache.kafka.common.security.scram.ScramLoginModule required;',
   'listener.name.outside.plain.sasl.jaas.config':
     'org.apache.kafka.common.security.plain.PlainLoginModule required user_zoe="s3cret";',
 }
@@ -61,7 +62,7 @@ export async function hiddenCluster({ brokers = 1, advertises, protocol = 'PLAIN
     await caughtUp(inside.slice(0, running.length))
   }
   while (running.length < brokers) await add()
-  return { ports, add, caughtUp: () => caughtUp(inside.slice(0, running.length)) }
+  return { ports, insidePorts: inside, add, caughtUp: () => caughtUp(inside.slice(0, running.length)) }
 }
 
 /** A workbench without a cluster of its own. Its opened connection is never used. */

@@ -1,0 +1,85 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { Client } from '@modelcontextprotocol/client'
+import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
+import { expect, it, onTestFinished } from 'vitest'
+import { defaultDataDirectory } from '../../../src-main/settings/directories.ts'
+import { openSettings } from '../../../src-main/settings/settings.ts'
+import { createTopics, patientKafka } from '../../e2e/kafka-client.ts'
+import { projectFolder } from '../../helpers/serve-process.ts'
+import { addScramUsers } from '../../helpers/sign-in/play.ts'
+import { hiddenCluster } from '../../helpers/tunnels/hidden-cluster.ts'
+import { scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
+
+const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
+const count = (text: string, part: string) => text.split(part).length - 1
+
+/** A user whose saved connection `far` leads through SSH to two brokers that want SCRAM. */
+async function userOfFarCluster() {
+  const advertises = (id: number, port: number) => `b${id}.kafka.example:${port}`
+  const cluster = await hiddenCluster({ brokers: 2, advertises, protocol: 'SASL_PLAINTEXT' })
+  await addScramUsers(cluster.insidePorts[0] ?? 0)
+  await cluster.caughtUp()
+  const [sshd, home] = [await startSshd(), scratchFolder()]
+  const env = { HOME: home, XDG_DATA_HOME: home, TMPDIR: home, BROKERBENCH_SSH_PASSPHRASE: 'open sesame' }
+  const data = defaultDataDirectory({ platform: process.platform, home, environment: env })
+  mkdirSync(data, { recursive: true })
+  const tunnel = { kind: 'ssh', server: sshd.host, jump: null, knownHostsFile: sshd.knownHostsFile } as const
+  const route = { mappings: ['b1.kafka.example=localhost', 'b2.kafka.example=localhost'], tunnel }
+  const saved = { id: 'f', name: 'far', readOnly: false, colour: null, security: null, registry: null, route }
+  openSettings(join(data, 'settings.json'), () => {}).changeProfiles(() => [
+    { ...saved, bootstrap: [advertises(1, cluster.ports[0] ?? 0)] },
+  ])
+  function signedInWith(password: string): string[] {
+    const file = join(home, `${password}.properties`)
+    const login = `org.apache.kafka.common.security.scram.ScramLoginModule required username="alice" password="${password}";`
+    writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=${login}\n`)
+    return ['-c', 'far', '--command-config', file]
+  }
+  return { ports: cluster.ports, sshd, env, signedInWith }
+}
+
+function startProxy(args: readonly string[], env: Record<string, string>) {
+  const child = spawn(process.execPath, [program('proxy'), ...args], { env })
+  onTestFinished(() => void child.kill('SIGKILL'))
+  let stderr = ''
+  child.stderr.on('data', part => (stderr += String(part)))
+  const ended = once(child, 'close').then(([status]) => ({ status: status as number, stderr }))
+  const ready = once(createInterface({ input: child.stdout }), 'line').then(String)
+  return { child, ended, firstLine: Promise.race([ready, ended.then(() => stderr)]) }
+}
+
+it('takes the proxy and MCP through SSH to brokers that want SCRAM', async () => {
+  const { ports, sshd, env, signedInWith } = await userOfFarCluster()
+  const refusal = await startProxy(signedInWith('not-this'), env).ended
+  expect(refusal).toEqual({ status: 1, stderr: expect.stringMatching(/password|credentials/i) as string })
+  expect(refusal.stderr).not.toContain('not-this')
+
+  const proxy = startProxy(signedInWith('alice-secret'), env)
+  const line = await proxy.firstLine
+  expect(line).toMatch(/^ready bootstrap=(127\.0\.0\.1:\d+,?){3}$/)
+  // This client knows neither the tunnel nor the password.
+  const kafka = patientKafka(line.split(/[=,]/)[1] ?? '')
+  const [topic, admin, producer] = ['parcels', kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  await createTopics(admin, [{ topic, replicaAssignment: [{ partition: 0, replicas: [2] }] }])
+  await producer.send({ topic, messages: [{ value: 'from afar' }] })
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+  await expect.poll(sshd.log).toContain(`target localhost port ${ports[1]}`)
+  proxy.child.kill('SIGTERM')
+  expect(await proxy.ended).toEqual({ status: 0, stderr: '' })
+
+  const agent = new Client({ name: 'test', version: '1' })
+  onTestFinished(() => agent.close())
+  const args = [program('kafka-commands'), 'mcp', ...signedInWith('alice-secret')]
+  await agent.connect(new StdioClientTransport({ command: process.execPath, args, env }))
+  const { content } = await agent.callTool({ name: 'read_records', arguments: { topic } })
+  expect(content).toMatchObject([{ text: expect.stringContaining('from afar') as string }])
+  await agent.close()
+
+  // One session for each of the three programs, and none is left.
+  await expect.poll(() => ['Accepted publickey', 'Disconnected from user'].map(it => count(sshd.log(), it))).toEqual([3, 3])
+})
