@@ -14,6 +14,8 @@ export interface DoctorFacts {
   /** Only rows of applications: those of Brokerbench itself, and of clients that were forgotten, are left out. */
   readonly traffic: TrafficFacts
   readonly topics: ReadonlyMap<string, TopicShape>
+  /** False behind a proxy: other clients, also members of the same groups, may go to the cluster directly. */
+  readonly seesAllClients: boolean
   /** The client of a row. */
   clientOf(row: { readonly client: string }): ClientFacts
 }

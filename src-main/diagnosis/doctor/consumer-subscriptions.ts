@@ -78,8 +78,9 @@ function findingOf(facts: DoctorFacts, all: readonly Subscriber[], pair: readonl
   })
 }
 
-/** The topic of each partition that no subscriber has. Empty if a rebalance may not have reached everybody. */
-function unreadPartitions({ topics }: DoctorFacts, members: readonly Subscriber[]): string[] {
+/** The topic of each partition that no subscriber has. Empty if a rebalance may not have reached everybody, or members may be unseen. */
+function unreadPartitions({ seesAllClients, topics }: DoctorFacts, members: readonly Subscriber[]): string[] {
+  if (!seesAllClients) return []
   if (members.some(it => it.protocol !== 'classic' || it.joiningSinceMs !== null || it.heartbeatMs === null)) return []
   return [...new Set(members.flatMap(it => it.topics))].flatMap(topic => {
     const owned = members.flatMap(it => (it.topics.includes(topic) ? (it.assigned ?? []) : [])).filter(it => it.topic === topic)

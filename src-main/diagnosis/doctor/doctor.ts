@@ -26,11 +26,12 @@ const forgottenFacts: Check = ({ traffic }) =>
 const checks: readonly Check[] = [...producerChecks, ...consumerChecks, ...connectionChecks, forgottenFacts]
 
 /** What applications do wrong, judged from their requests. */
-export function doctorFindings(traffic: TrafficFacts, topics: DoctorFacts['topics']): Finding[] {
+export function doctorFindings(traffic: TrafficFacts, topics: DoctorFacts['topics'], { seesAllClients = true } = {}): Finding[] {
   const clients = new Map(traffic.clients.filter(client => !isOurOwn(client)).map(client => [client.key, client]))
   const facts: DoctorFacts = {
     traffic: ofClients(traffic, clients),
     topics,
+    seesAllClients,
     clientOf: row => clients.get(row.client) as ClientFacts,
   }
   return worstFirst(checks.flatMap(check => check(facts)))

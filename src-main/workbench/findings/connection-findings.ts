@@ -124,6 +124,6 @@ export class ConnectionFindings {
       name,
       { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1 },
     ])
-    return doctorFindings(traffic, new Map(shapes))
+    return doctorFindings(traffic, new Map(shapes), { seesAllClients: this.#sources.host !== undefined })
   }
 }

@@ -82,7 +82,8 @@ class ProxyThread implements RunningProxy {
   async findings(scope: Scope): Promise<Finding[]> {
     if (scope === 'all') this.traffic.expire()
     const facts = await this.traffic.facts(scope)
-    return doctorFindings(facts, await this.ask<ReadonlyMap<string, KnownTopic>>({ kind: 'topics' }))
+    const topics = await this.ask<ReadonlyMap<string, KnownTopic>>({ kind: 'topics' })
+    return doctorFindings(facts, topics, { seesAllClients: false })
   }
 
   async setReadOnly(isReadOnly: boolean): Promise<void> {

@@ -64,7 +64,7 @@ export function FaultsPage({ connection }: { readonly connection: string }) {
     <Page label={texts.title}>
       <Bar isOpen>
         <Title>{texts.title}</Title>
-        <Subtitle text={run === undefined ? (isLocal ? '' : texts.ofProxy) : texts.scenario.named(run.title)} />
+        <Subtitle text={run === undefined ? (proxy ? texts.ofProxy(proxy.bootstrap) : '') : texts.scenario.named(run.title)} />
         <Grow />
         {run !== undefined && <RunTools run={run} onClose={() => setRunClosed(true)} />}
         {isRunClosed && (

@@ -3,6 +3,7 @@ import { useMemo } from 'react'
 import type { FaultView } from '../../../src-main/contract/views/faults.ts'
 import { useRates } from '../../bridge/use-rates.ts'
 import { flowOf, writtenIn } from '../../charts/flow.ts'
+import { useConnection } from '../../common/connections.ts'
 import { useOfDiagnosis } from '../../common/diagnosis.ts'
 import { endFault, isOn, outdatedAfterMs, timeLeft } from '../../common/faults.ts'
 import { PageHead } from '../../diagnosis/headline.tsx'
@@ -26,6 +27,7 @@ interface LiveProps {
 export function LiveFaults({ connection, faults }: LiveProps) {
   const verdict = useOfDiagnosis(connection, it => it?.verdict?.main ?? '')
   const isGood = useOfDiagnosis(connection, it => it?.verdict?.tone === 'good')
+  const isProxied = useConnection(connection)?.kind === 'foreign'
   const samples = useRates(connection)
   // A mean of several samples would hide a short fault.
   const flow = useMemo(
@@ -35,7 +37,9 @@ export function LiveFaults({ connection, faults }: LiveProps) {
   const nowMs = Math.max(useNow(1_000), samples.at(-1)?.atMs ?? 0)
   const on = faults.filter(isOn)
   const isOutdated = on.length > 0 && nowMs - (samples.at(-1)?.atMs ?? 0) > outdatedAfterMs
-  const rest = isOutdated && isGood ? texts.waiting : verdict
+  // The clients of a proxy may fail while nothing is wrong in the cluster.
+  const good = isProxied && on.length > 0 ? texts.clusterIsUntouched : verdict
+  const rest = isGood ? (isOutdated ? texts.waiting : good) : verdict
   const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (
     <>

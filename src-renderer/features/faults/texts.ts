@@ -6,7 +6,8 @@ export const texts = {
   noneOn: 'No fault is on.',
   countOn: (count: number) => (count === 1 ? 'One fault is on.' : `${count} faults are on.`),
   waiting: 'Waiting for new figures.',
-  ofProxy: 'They touch only the clients of this connection’s proxy, never the cluster.',
+  ofProxy: (bootstrap: string) => `They touch only the clients of the proxy at ${bootstrap}, never the cluster.`,
+  clusterIsUntouched: 'The cluster itself is not touched.',
 
   chart: {
     rates: 'Records written and read',

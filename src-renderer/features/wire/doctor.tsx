@@ -2,6 +2,7 @@ import { Copy } from 'lucide-react'
 import type { Cost, Finding, FindingLevel } from '../../../src-main/contract/views/findings.ts'
 import type { WireClient } from '../../../src-main/contract/views/wire.ts'
 import { useCall } from '../../bridge/use-call.ts'
+import { useConnection } from '../../common/connections.ts'
 import { useDiagnosis } from '../../common/diagnosis.ts'
 import { Headline } from '../../diagnosis/headline.tsx'
 import { IconButton } from '../../widgets/button.tsx'
@@ -29,6 +30,7 @@ interface DoctorProps {
 /** The findings about some clients: those of now as cards, and earlier ones folded away. */
 export function Doctor({ connection, keys, clients }: DoctorProps) {
   const diagnosis = useDiagnosis(connection)
+  const isLocal = useConnection(connection)?.kind === 'local'
   const all = useCall('findings.all', { connection }, { refreshMs: earlierEveryMs }).data ?? []
   const isTheirs = ({ about, clients: ids }: Finding): boolean => {
     if (about.kind === 'clients') return keys === undefined || about.keys.some(key => keys.includes(key))
@@ -36,7 +38,7 @@ export function Doctor({ connection, keys, clients }: DoctorProps) {
   }
   const now = diagnosis?.findings.filter(isTheirs)
   const earlier = all.filter(it => isTheirs(it) && now?.every(({ key }) => key !== it.key))
-  const sentence = now && clients && sentenceOf(now, clients, keys === undefined)
+  const sentence = now && clients && sentenceOf(now, clients, keys === undefined, isLocal)
   return (
     <section className={styles.doctor} aria-label={words.label} tabIndex={0}>
       <Headline tone="muted" main={'\u00a0'} rest="" {...sentence} />
@@ -53,7 +55,7 @@ export function Doctor({ connection, keys, clients }: DoctorProps) {
 
 const list = new Intl.ListFormat('en-GB')
 
-function sentenceOf(findings: readonly Finding[], clients: readonly WireClient[], isAll: boolean) {
+function sentenceOf(findings: readonly Finding[], clients: readonly WireClient[], isAll: boolean, isLocal: boolean) {
   const who = isAll ? undefined : (commonName(clients) ?? (clients.length === 0 ? 'this client' : 'these clients'))
   const [worst] = findings
   if (worst !== undefined) {
@@ -61,9 +63,10 @@ function sentenceOf(findings: readonly Finding[], clients: readonly WireClient[]
     const what = list.format(counts.filter(([, count]) => count > 0).map(([level, count]) => plural(count, level)))
     return { tone: tones[worst.level], main: words.found(what, who) }
   }
-  if (isAll && clients.length === 0) return { main: words.nobody, rest: words.nobodyRest }
+  const { nobody, notConnected, well } = isLocal ? words : words.ofProxy
+  if (isAll && clients.length === 0) return { main: nobody, rest: words.nobodyRest }
   const isThere = clients.some(it => it.connections > 0 || (it.requestsPerSecond ?? 0) > 0)
-  return { main: isThere ? words.well(who) : words.notConnected(isAll ? undefined : (commonName(clients) ?? 'The client')) }
+  return { main: isThere ? well(who) : notConnected(isAll ? undefined : (commonName(clients) ?? 'The client')) }
 }
 
 const Cards = ({ findings }: { readonly findings: readonly Finding[] }) =>

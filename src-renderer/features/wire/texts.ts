@@ -27,6 +27,13 @@ export const texts = {
     notConnected: (who: string | undefined) => (who === undefined ? 'No application is connected.' : `${who} is not connected.`),
     well: (who: string | undefined) => `The doctor finds nothing wrong${who === undefined ? '' : ` with ${who}`} now.`,
     found: (what: string, who: string | undefined) => `The doctor finds ${what}${who === undefined ? '' : ` for ${who}`}.`,
+    /** Other clients may go to the cluster directly. */
+    ofProxy: {
+      nobody: 'No application has connected to the proxy yet.',
+      notConnected: (who: string | undefined) =>
+        who === undefined ? 'No application is connected to the proxy.' : `${who} is not connected to the proxy.`,
+      well: (who: string | undefined) => `The doctor finds nothing wrong with ${who ?? 'the clients of the proxy'} now.`,
+    },
     levels: { problem: 'Problem', risk: 'Risk', hint: 'Hint' } satisfies Record<FindingLevel, string>,
     earlier: (count: number) => plural(count, 'earlier finding'),
     now: 'now',

@@ -1,22 +1,25 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect } from '@playwright/test'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { openWorkbench } from '../workbench.ts'
 
+const profileOf = ({ bootstrap }: ServeProcess) => ({
+  name: 'staging',
+  bootstrap: bootstrap.split(','),
+  readOnly: false,
+  colour: null,
+  security: null,
+  registry: null,
+})
+
 test('starts the proxy of a connection, shows its client, follows read-only, and ends with it', async ({ page, serve }) => {
   await forgetSettings(serve)
   const workbench = await connectWorkbench(serve.workbench)
-  const profile = {
-    name: 'staging',
-    bootstrap: serve.bootstrap.split(','),
-    readOnly: false,
-    colour: null,
-    security: null,
-    registry: null,
-  }
+  const profile = profileOf(serve)
   const { id: connection } = (await workbench.call('connections.add', profile)) as { id: string }
   await openWorkbench(page, serve.workbench)
   await page.evaluate(() => location.assign('#/connections'))
@@ -38,20 +41,52 @@ test('starts the proxy of a connection, shows its client, follows read-only, and
   await card.getByRole('button', { name: 'Open Wire' }).click()
   await expect(page.getByText('sees only the clients of the proxy')).toBeVisible()
 
+  await page.getByRole('treeitem', { name: 'Faults', exact: true }).click()
+  await expect(page.getByText(`They touch only the clients of the proxy at ${bootstrap}`)).toBeVisible()
   await workbench.call('faults.add', { connection, fault: { api: 'Produce', error: 'TOPIC_AUTHORIZATION_FAILED' } })
   expect(await send()).toMatch(/authoriz/i)
-  await workbench.call('faults.clear', { connection })
+  await expect(page.getByRole('list', { name: 'Faults over time' })).toContainText('TOPIC_AUTHORIZATION_FAILED')
+  await expect(page.getByText('The cluster itself is not touched.')).toBeVisible()
+  await expect(page.getByText(/left · \d+ hit/)).toBeVisible()
+  await page.getByRole('button', { name: 'End all faults' }).first().click()
+  await expect.poll(send).toBe('written')
   await workbench.call('connections.update', { connection, readOnly: true })
   await expect.poll(send).toMatch(/authoriz/i)
   await Promise.all([admin.disconnect(), producer.disconnect()])
 
   await workbench.call('proxy.stop', { connection })
   await page.getByRole('button', { name: 'Start proxy' }).click()
+  await page.getByRole('treeitem', { name: 'Wire', exact: true }).click()
   await expect(page.getByRole('region', { name: 'Wire' }).getByText(`bootstrap.servers=${bootstrap}`)).toBeVisible()
+
+  await expect(page.getByText('No application has connected to the proxy yet.')).toBeVisible()
+
+  await workbench.call('connections.update', { connection, bootstrap: profile.bootstrap.slice(0, 1) })
+  await expect.poll(() => knock(bootstrap)).toMatch(/ECONNREFUSED/)
+  await page.getByRole('button', { name: 'Start proxy' }).click()
+  await expect.poll(() => knock(bootstrap)).toBe('open')
 
   await workbench.call('connections.remove', { connection })
   await expect.poll(() => knock(bootstrap)).toMatch(/ECONNREFUSED/)
   workbench.close()
+})
+
+test('quits while a client is connected to a proxy, and closes its port', { tag: '@full' }, async ({ serve }) => {
+  const app = await startServe({ args: ['--brokers', '1'] })
+  try {
+    const workbench = await connectWorkbench(app.workbench)
+    const { id: connection } = (await workbench.call('connections.add', profileOf(serve))) as { id: string }
+    const { bootstrap } = (await workbench.call('proxy.start', { connection })) as { bootstrap: string }
+    workbench.close()
+    const admin = patientKafka(bootstrap).admin()
+    await admin.connect()
+    expect(await app.stop()).toBe(0)
+    expect(await knock(bootstrap)).toMatch(/ECONNREFUSED/)
+    await admin.disconnect()
+  } finally {
+    app.process.kill('SIGKILL')
+    removeDataFolder(app.dataFolder)
+  }
 })
 
 async function knock(address: string): Promise<string> {

@@ -347,6 +347,13 @@ table('connections', [
   ['many instances that start', s => s.repeat(60, 100, () => lookUp(s.start().fetch(0).connection, 'orders'))],
 ])
 
+it('does not say that nobody reads a partition when members may go round the proxy', () => {
+  const stage = staged()
+  twoMembers(stage, ['refunds'], 4, [])
+  const found = doctorFindings(stage.traffic.facts('all'), topics, { seesAllClients: false })
+  expect(found.map(it => it.id)).toEqual(['mixed-subscriptions'])
+})
+
 it('a finding goes from the present when its cause has gone, and stays in the whole', () => {
   const stage = staged()
   const consumer = stage
