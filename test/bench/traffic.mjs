@@ -23,6 +23,12 @@ const ours = await startOurs(undefined, options, { hasWorkbench: true })
 const browser = await openBrowser()
 try {
   await compare('facts', ['other release', async () => other], ['this one', async () => ours])
+  if (!process.argv.includes('--no-wire')) await compareWire()
+} finally {
+  await Promise.all([browser.close(), other.stop(), ours.stop()])
+}
+
+async function compareWire() {
   const page = await openPage(browser, ours.workbench)
   const showing = address => async () => {
     await goTo(page, address)
@@ -33,8 +39,6 @@ try {
     return ours
   }
   await compare('wire', ['Trace open', showing('trace')], ['Wire open', showing('wire')])
-} finally {
-  await Promise.all([browser.close(), other.stop(), ours.stop()])
 }
 
 /** Each side is a name, and a function that prepares its turn and returns its cluster. The first turn only warms up. */

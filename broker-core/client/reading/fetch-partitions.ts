@@ -5,7 +5,7 @@ import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
 import { groupByTopic } from '../admin/group-by-topic.ts'
 import { isolationCodes, type IsolationLevel } from '../admin/offsets.ts'
-import { throwOnError } from '../client-error.ts'
+import { KafkaClientError, ofLeader, throwOnError } from '../client-error.ts'
 import type { KafkaClient, SendOptions } from '../kafka-client.ts'
 
 export interface FetchPosition extends TopicPartition {
@@ -63,7 +63,7 @@ export async function fetchPartitions(
 ): Promise<readonly FetchedPartition[]> {
   const topicIds = new Map(positions.map(({ topic }) => [topic, client.cluster().topics.get(topic)?.topicId ?? zeroUuid]))
   const { connectionName, signal } = options
-  const reply = await client.send(
+  const sent = client.send(
     fetch,
     fetchRequest(positions, topicIds, options),
     { to: 'broker', nodeId },
@@ -74,6 +74,7 @@ export async function fetchPartitions(
       ...(signal === undefined ? {} : { signal }),
     },
   )
+  const reply = await sent.catch((error: unknown) => Promise.reject(error instanceof KafkaClientError ? ofLeader(error) : error))
   throwOnError(reply.errorCode, { api: fetch.name, broker: `broker ${nodeId}` })
   const names = new Map([...topicIds].map(([name, id]) => [id, name]))
   const partitions = reply.responses.flatMap(topic => {

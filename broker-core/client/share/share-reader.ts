@@ -1,7 +1,7 @@
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import { type CancelSignal, pause } from '../cancel.ts'
 import { Canceller } from '../canceller.ts'
-import { KafkaClientError } from '../client-error.ts'
+import { KafkaClientError, ofLeader } from '../client-error.ts'
 import { WakeablePause } from '../consumer/wakeable-pause.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import { retryAfterMs, TopicLeaders } from '../topic-leaders.ts'
@@ -163,7 +163,7 @@ export class ShareReader {
         throw new KafkaClientError(errorName(errorCode), { topic, partition }, errorMessage)
       }
     } catch (error) {
-      this.#troubled(error)
+      this.#troubled(error instanceof KafkaClientError ? ofLeader(error) : error)
       for (const { topic } of partitions) {
         // The error of a broker that is gone names no topic, so the client would go on taking it for the leader.
         this.#client.noteFailure(new KafkaClientError('NOT_LEADER_OR_FOLLOWER', { topic }))
