@@ -19,6 +19,7 @@ export const loggerNames = [
   'connection',
   'controller',
   'coordinator',
+  'dead-letters',
   'follower',
   'internal-topic',
   'isr',

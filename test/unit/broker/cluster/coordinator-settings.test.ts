@@ -24,9 +24,10 @@ describe('settings of the coordinators', () => {
   })
 
   it("have Kafka's defaults", () => {
-    const { groups, shareState, transactions } = defaultCoordinatorSettings
-    const consumerAssignmentIntervalMs = expect.any(Function) as () => number
-    expect(settingsOf({})).toEqual({ shareState, transactions, groups: { ...groups, consumerAssignmentIntervalMs } })
+    // What may change while the broker runs is a function.
+    const values = (settings: object): unknown =>
+      JSON.parse(JSON.stringify(settings, (_, it: unknown) => (typeof it === 'function' ? (it as () => number)() : it)))
+    expect(values(settingsOf({}))).toEqual(values(defaultCoordinatorSettings))
     expect(settingsOf({}).groups.consumerAssignmentIntervalMs()).toBe(0)
   })
 

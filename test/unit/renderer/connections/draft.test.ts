@@ -91,6 +91,7 @@ describe('the draft of a connection', () => {
     expect(changedConnection.parse(changeOf(connectionDraftOf(view), view))).toEqual({
       connection: 'x',
       glue: null,
+      route: null,
       name: 'staging',
       colour: 'info',
       readOnly: true,
