@@ -31,9 +31,9 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'coordinator.append-failed': fields => `could not write to ${partitionOf(fields)}: ${fields['error']}`,
   'coordinator.unknown-records': fields =>
     `skipped ${fields['count']} records of an unknown kind in ${partitionOf(fields)}; a newer version may have written them`,
-  'dead-letters.delayed': fields =>
+  'coordinator.dead-letters-delayed': fields =>
     `keeps trying to write dead letters for ${partitionOf(fields)}, and the share group ${fields['group']} cannot pass offset ${fields['firstOffset']} until then: ${deadLetterObstacle(fields)}`,
-  'dead-letters.lost': fields =>
+  'coordinator.dead-letters-lost': fields =>
     `wrote no dead letters for offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${partitionOf(fields)}, which the share group ${fields['group']} gave up: ${deadLetterObstacle(fields)}`,
   'replica-directories.refused': ({ error }) => `the controller rejected its choice of log directories: ${error}`,
   'follower.corrupt-records': fields =>

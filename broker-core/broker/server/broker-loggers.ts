@@ -19,7 +19,6 @@ export const loggerNames = [
   'connection',
   'controller',
   'coordinator',
-  'dead-letters',
   'follower',
   'internal-topic',
   'isr',

@@ -16,7 +16,10 @@ const profileOf = ({ bootstrap }: ServeProcess) => ({
   registry: null,
 })
 
-test('starts the proxy of a connection, shows its client, follows read-only, and ends with it', async ({ page, serve }) => {
+test('starts the proxy of a connection, shows its client, follows read-only, and ends with it', { tag: '@full' }, async ({
+  page,
+  serve,
+}) => {
   await forgetSettings(serve)
   const workbench = await connectWorkbench(serve.workbench)
   const profile = profileOf(serve)

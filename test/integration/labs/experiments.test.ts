@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
+import { itInFullRun } from '../../helpers/long-test.ts'
 import { isQuick } from '../../setup/depth.ts'
 import type { ExperimentItem, ExperimentView } from '../../../src-main/contract/views/labs.ts'
 import { experiments } from '../../../src-main/labs/experiments/all-experiments.ts'
@@ -113,8 +114,9 @@ describe('experiments, on one practice cluster', () => {
   const room = labRoom(practiceCluster(join(projectFolder, 'out', 'main')))
   afterAll(() => room.close())
 
+  const firstOfChapters = new Set(experiments.map(({ view }) => experiments.find(other => other.view.area === view.area)?.view))
   for (const { view, lab } of experiments)
-    it(view.title, async () => {
+    (firstOfChapters.has(view) || view.name === 'dying-leader' ? it : itInFullRun)(view.title, async () => {
       expect(expected[view.name], `${view.name} has a row above`).toBeDefined()
       const variants = expected[view.name] ?? []
       for (const [variant, choice, measured = ''] of isQuick ? variants.slice(0, 1) : variants) {

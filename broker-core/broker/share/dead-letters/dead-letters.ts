@@ -88,8 +88,8 @@ export class DeadLetterWriter implements DeadLetters {
         const where = { group: id.groupId, topic: source.topic, partition: id.partition }
         const to = topicNameOf(id.groupId, this.#ports)
         const fields = { ...where, firstOffset, lastOffset: records.lastOffset, to, reason: attempt.obstacle }
-        if (attempt.mayPass) logger.write('warn', 'dead-letters.delayed', fields)
-        else logger.write('warn', 'dead-letters.lost', fields)
+        if (attempt.mayPass) logger.write('warn', 'coordinator.dead-letters-delayed', fields)
+        else logger.write('warn', 'coordinator.dead-letters-lost', fields)
         return attempt.mayPass ? 'later' : 'lost'
       }
     }

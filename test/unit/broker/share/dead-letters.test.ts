@@ -116,7 +116,7 @@ describe('SH-07: dead letters', () => {
   ])('are lost with %j, and a warning says why', async (settings, reason) => {
     const { at, letters, writer } = scene(settings)
     expect([await writer.write(id, rejected(10)), letters]).toEqual(['lost', []])
-    expect(at.logged).toEqual([expect.stringMatching(new RegExp(`^warn dead-letters.lost .*"reason":"${reason}"`))])
+    expect(at.logged).toEqual([expect.stringMatching(new RegExp(`^warn coordinator.dead-letters-lost .*"reason":"${reason}"`))])
   })
 
   it('get their topic if the cluster allows that', async () => {

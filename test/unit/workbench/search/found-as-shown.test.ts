@@ -198,7 +198,7 @@ describe('a search finds any text that a row or the inspector shows', () => {
     const reader = readers[index] as Reader
     const { decoding, part, around } = reader
     for (const [at, sample] of reader.samples.entries()) {
-      if (sample.length === 0 || (isQuick && at > 1)) continue
+      if (sample.length === 0 || (isQuick && at > 0)) continue
       serve(recordOf(reader, sample))
       const shown = [decoding.preview(part, sample, around).text, decoding.whole(part, sample, around).text ?? '']
       await expectFound(pieceOf(shown.filter(Boolean), 25 + index * 13 + at * 5), decoding)
