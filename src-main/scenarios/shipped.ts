@@ -32,8 +32,8 @@ expect:
   - { keys: orders, reach: payments, times: at-least-once }
   - { group: billing, under: 10, within: 30s }
 careful: >
-  It connects again soon to a broker that was away, lets its producer try for long enough (delivery.timeout.ms, by default
-  minutes), and looks at the result of every record.
+  It does not need every broker to be up, not in its health check either. It connects again soon to one that was away, lets its
+  producer try for long enough (delivery.timeout.ms, by default minutes), and looks at the result of every record.
   It commits an offset only when all that it wrote for the records before is acknowledged.
 `,
   ],

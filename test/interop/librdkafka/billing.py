@@ -13,7 +13,6 @@ from confluent_kafka import Consumer, KafkaException, Producer
 is_careful, scenario = sys.argv[1] == "careful", sys.argv[2]
 shared = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"], "client.id": "billing", "log_level": 0, "reconnect.backoff.max.ms": 500}
 mistakes = {
-    "rolling-restart": {"reconnect.backoff.ms": 30000, "reconnect.backoff.max.ms": 30000, "delivery.timeout.ms": 1500},
     "lost-response": {"enable.idempotence": False},
     "slow-follower": {"retries": 0},
     "network-split": {"acks": 1},
@@ -84,6 +83,9 @@ def carefully_in_transaction(orders):
 
 
 def carelessly(orders):
+    # A clean restart hardly disturbs librdkafka itself, but it does fail this health check.
+    if scenario == "rolling-restart" and len(producer.list_topics(timeout=2).brokers) < 3:
+        sys.exit("a broker is missing")
     pay(orders, [])
     producer.poll(0)
 

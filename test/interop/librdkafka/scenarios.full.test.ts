@@ -5,7 +5,7 @@ import { program, pythonPath } from './python.ts'
 
 /** What the careless application of each scenario must be found to have done. */
 const harms: Readonly<Record<string, string>> = {
-  'rolling-restart': 'did not reach payments',
+  'rolling-restart': 'The application crashed',
   'leader-dies-in-commit': 'did not reach payments',
   'lost-response': 'copies of earlier ones',
   'slow-follower': 'refused with NOT_ENOUGH_REPLICAS',
