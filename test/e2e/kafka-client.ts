@@ -26,7 +26,10 @@ export const quickConsumer = (kafka: Kafka, groupId: string): Consumer => kafka.
  */
 export async function createTopics(admin: Admin, topics: ITopicConfig[]): Promise<void> {
   // A topic of the same name may not be completely deleted yet.
-  await expect(async () => expect(await admin.createTopics({ topics, waitForLeaders: false, timeout })).toBe(true)).toPass()
+  await expect(async () => {
+    const isNew = await admin.createTopics({ topics, waitForLeaders: false, timeout })
+    expect(isNew, 'The topic exists. Does another file of the shared cluster use its name?').toBe(true)
+  }).toPass({ timeout })
   await expect(() => admin.fetchTopicMetadata({ topics: topics.map(({ topic }) => topic) })).toPass()
 }
 

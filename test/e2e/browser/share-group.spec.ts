@@ -29,8 +29,8 @@ async function openGroup(page: Page, serve: ServeProcess, group: string): Promis
 }
 
 test('names the record that keeps coming back, and opens it by keyboard', async ({ page, serve }) => {
-  await fill(serve, 'parcels', 1, 10)
-  await using queue = await openQueue(serve.bootstrap, { group: 'printers', topic: 'parcels' })
+  await fill(serve, 'labels-to-print', 1, 10)
+  await using queue = await openQueue(serve.bootstrap, { group: 'printers', topic: 'labels-to-print' })
   const worker = queue.worker('printer-1')
   for (const record of await worker.take(10))
     if (record.offset > 0) record.acknowledge(record.offset === 3 ? 'release' : 'accept')
@@ -42,14 +42,14 @@ test('names the record that keeps coming back, and opens it by keyboard', async 
   ).toBeVisible()
   await expect(count(page, 'With a worker')).toContainText('2 records')
   await expect(count(page, 'Acknowledged')).toContainText('8 records')
-  await expect(table(page).getByRole('row').nth(1)).toContainText(/parcels-0 @ 3P-3printer-1[\d.]+ of 60 s5 of 5/)
+  await expect(table(page).getByRole('row').nth(1)).toContainText(/labels-to-print-0 @ 3P-3printer-1[\d.]+ of 60 s5 of 5/)
   await expectAccessible(page)
   await expectContrast(page, 'dark')
 
   last?.acknowledge('release')
   await worker.commit()
   await expect(panel(page).getByRole('heading', { name: '1 record was dropped.' })).toBeVisible()
-  await expect(table(page).getByRole('row').last()).toContainText(/parcels-0 @ 3.*dropped/)
+  await expect(table(page).getByRole('row').last()).toContainText(/labels-to-print-0 @ 3.*dropped/)
   await table(page).press('End')
   await page.keyboard.press('Enter')
   await expect(inspector(page)).toContainText('parcel 3')
