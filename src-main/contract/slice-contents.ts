@@ -1,0 +1,57 @@
+import { z } from 'zod'
+
+const count = z.number().int().min(0).max(Number.MAX_SAFE_INTEGER)
+const name = z.string().min(1).max(32_767)
+const topicName = z.string().regex(/^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/)
+const partitionsMax = 100_000
+const partition = z.number().int().min(0).max(partitionsMax)
+const settings = z.record(z.string().min(1).max(200), z.string().max(32_767))
+
+/** The log begins at `from`, and the next record gets `to`. Offsets between them may have no record. */
+const slicedPartition = z.object({ from: count, to: count, records: count })
+
+const slicedTopic = z.object({
+  name: topicName,
+  /** As at the source, also those that would delete the slice. */
+  settings,
+  /** All partitions of the source, by number, so that keys go where they went there. */
+  partitions: z.array(slicedPartition).min(1).max(partitionsMax),
+})
+
+const subjectVersion = z.object({ subject: name, version: z.number().int().min(1) })
+
+const slicedSchema = z.object({
+  id: z.number().int().min(0).max(2_147_483_647),
+  type: z.enum(['AVRO', 'PROTOBUF', 'JSON']),
+  schema: z.string(),
+  references: z.array(subjectVersion.extend({ name })),
+  /** Where it is registered. Empty if the source's registry does not tell. */
+  versions: z.array(subjectVersion),
+})
+
+const slicedGroup = z.object({
+  name,
+  kind: z.enum(['consumer', 'share']),
+  /** As at the source, also where that is outside the slice. */
+  positions: z.array(z.object({ topic: topicName, partition, offset: count, metadata: z.string().max(32_767) })),
+})
+
+/** Everything of a slice but its records. A bundle stores it, so a change must keep reading what was stored (docs/bundles.md). */
+export const sliceContents = z.object({
+  takenAtMs: count,
+  /** What people call the source, such as the name of a connection or snapshot. Never a password. */
+  source: z.string().max(1_000),
+  topics: z.array(slicedTopic),
+  /** Each comes after those that it refers to. */
+  schemas: z.array(slicedSchema),
+  groups: z.array(slicedGroup),
+  /** The fields that hold stand-ins, as people read them, such as `value.customer.email`. */
+  masked: z.array(name),
+  /** Records of the chosen span that are not in the slice. The reason completes "left out because …". */
+  leftOut: z.array(z.object({ reason: name, records: count })),
+})
+
+export type SliceContents = z.output<typeof sliceContents>
+export type SlicedTopic = z.output<typeof slicedTopic>
+export type SlicedSchema = z.output<typeof slicedSchema>
+export type SlicedGroup = z.output<typeof slicedGroup>
