@@ -17,6 +17,7 @@ import { recordsCalls } from './calls/records.ts'
 import { registryCalls } from './calls/registry.ts'
 import { scenariosCalls } from './calls/scenarios.ts'
 import { searchCalls } from './calls/search.ts'
+import { snapshotsCalls } from './calls/snapshots.ts'
 import { storageCalls } from './calls/storage.ts'
 import { timelineCalls } from './calls/timeline.ts'
 import { topicsCalls } from './calls/topics.ts'
@@ -46,6 +47,7 @@ export const contract = {
   ...registryCalls,
   ...scenariosCalls,
   ...searchCalls,
+  ...snapshotsCalls,
   ...storageCalls,
   ...timelineCalls,
   ...topicsCalls,

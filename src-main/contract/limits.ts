@@ -12,3 +12,5 @@ export const jobsMax = 16
 export const tailsMax = 64
 /** The length of a note on a topic. */
 export const noteCharsMax = 2_000
+/** The characters of the name of a snapshot. */
+export const snapshotNameMax = 100

@@ -21,8 +21,10 @@ import { securedExample, withoutPassword } from '../local/secured-clients.ts'
 import { propertiesOf, settingsAfter } from '../local/server-properties.ts'
 import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
 import { asBadInput } from './fault-handlers.ts'
+import { type SnapshotHandlers, snapshotHandlers } from './snapshot-handlers.ts'
 
 export type LocalHandlers = SecurityHandlers &
+  SnapshotHandlers &
   Pick<
     Handlers,
     | 'local.addBroker'
@@ -55,6 +57,7 @@ export function localHandlers(sources: LocalSources): LocalHandlers {
   const once = oneAtATime()
   return {
     ...securityHandlers({ host, once, known: sources.host, isOwnClientId: clusters.isOwnClientId }),
+    ...snapshotHandlers(),
     'local.dataSize': (_input, { signal }) =>
       sources.host === undefined ? Promise.resolve(null) : dataDirectorySize(sources.host.shape.dataDirectory, signal),
     async 'local.addBroker'({ brokerId }) {
