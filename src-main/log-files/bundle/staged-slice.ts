@@ -1,0 +1,52 @@
+import { appendFile, mkdir, open, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { PieceCollector } from './piece-collector.ts'
+import type { Slice, SliceWriter } from './slice.ts'
+import { bytesOf, contentsPath, contentsText, type Piece, piecesByPartition, type TableOfContents } from './table-of-contents.ts'
+import { writingTo } from './write-failure.ts'
+
+/*
+ * A slice for the local cluster waits in a folder until it is whole, so that a source that goes away leaves no trace in the
+ * cluster. All pieces are in one file, as they came. Only the program that wrote the folder reads it, so it has no promise.
+ */
+const recordsPath = 'records'
+
+/** `abandon` removes the folder. */
+export function stagingWriter(folder: string): SliceWriter {
+  const pieces: Piece[] = []
+  const inFolder = (write: () => Promise<void>) =>
+    writingTo(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }).then(write))
+  const append = (bytes: Uint8Array) => inFolder(() => appendFile(join(folder, recordsPath), bytes))
+  const collector = new PieceCollector(async (topic, partition, bytes) => {
+    pieces.push({ path: recordsPath, topic, partition, bytes: bytes.length })
+    await append(bytes)
+  })
+  return {
+    write: (topic, partition, batches) => collector.add(topic, partition, batches),
+    async finish(contents) {
+      await collector.storeAll()
+      await append(new Uint8Array(0))
+      await inFolder(() => writeFile(join(folder, contentsPath), contentsText(contents, pieces)))
+    },
+    abandon: () => rm(folder, { recursive: true, force: true }),
+  }
+}
+
+/** Closing it leaves the folder. */
+export async function openStaged(folder: string): Promise<Slice> {
+  const { pieces, ...contents } = JSON.parse(await readFile(join(folder, contentsPath), 'utf8')) as TableOfContents
+  let end = 0
+  const piecesOf = piecesByPartition(pieces.map(piece => ({ ...piece, position: (end += piece.bytes) - piece.bytes })))
+  const file = await open(join(folder, recordsPath))
+  return {
+    contents,
+    bytes: bytesOf(pieces),
+    async *batchesOf(topic, partition) {
+      for (const { bytes, position } of piecesOf(topic, partition)) {
+        const { buffer, bytesRead } = await file.read(Buffer.allocUnsafeSlow(bytes), 0, bytes, position)
+        yield buffer.subarray(0, bytesRead)
+      }
+    },
+    close: () => file.close(),
+  }
+}
