@@ -1,3 +1,5 @@
+import { setTimeout } from 'node:timers/promises'
+
 /**
  * Limits the records in flight: few enough for the memory, but enough for full batches. The next call that waits throws the first
  * error.
@@ -42,5 +44,20 @@ export function newFlow(): ProduceFlow {
       })
     },
     fail,
+  }
+}
+
+/** Waits until the record with this index is due, in a run that began at `startMs`. */
+export async function dueAt(ratePerSecond: number | null, index: number, startMs: number, signal: AbortSignal): Promise<void> {
+  if (ratePerSecond === null) return
+  const waitMs = startMs + (index / ratePerSecond) * 1_000 - performance.now()
+  // Timers are not more precise than this, so records that are due almost together are sent together.
+  if (waitMs <= 2) return
+  try {
+    await setTimeout(waitMs, undefined, { signal })
+  } catch (error) {
+    // The signal's reason is more helpful than a plain AbortError.
+    signal.throwIfAborted()
+    throw error
   }
 }

@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { ProducerRecord, RecordMetadata } from '../../../broker-core/client/producer/producer-types.ts'
@@ -8,7 +8,7 @@ import { openTextFile } from '../files/text-file.ts'
 import { textLines } from '../files/text-lines.ts'
 import { typedBytes } from './typed-bytes.ts'
 import type { Typed } from './typed-bytes.ts'
-import { newFlow } from './flow.ts'
+import { dueAt, newFlow } from './flow.ts'
 import type { RunCounts } from './run-counts.ts'
 import { compileTemplate } from './template.ts'
 import type { RecordContext, Template } from './template.ts'
@@ -108,20 +108,6 @@ export async function sendAll(sending: Sending): Promise<void> {
     await flow.empty()
   } finally {
     signal.removeEventListener('abort', stop)
-  }
-}
-
-async function dueAt(ratePerSecond: number | null, index: number, startMs: number, signal: AbortSignal): Promise<void> {
-  if (ratePerSecond === null) return
-  const waitMs = startMs + (index / ratePerSecond) * 1_000 - performance.now()
-  // Timers are not more precise than this, so records that are due almost together are sent together.
-  if (waitMs <= 2) return
-  try {
-    await setTimeout(waitMs, undefined, { signal })
-  } catch (error) {
-    // The signal's reason is more helpful than a plain AbortError.
-    signal.throwIfAborted()
-    throw error
   }
 }
 

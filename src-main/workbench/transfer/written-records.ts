@@ -18,7 +18,10 @@ interface OpenLine {
   isDone: boolean
 }
 
-/** Tracks which records the cluster has, so that an import can be continued without losing or duplicating a record. */
+/** The most that a position may have. */
+const partitionsMax = 10_000
+
+/** Tracks which records the cluster has, so that an import or a copy can be continued without losing or duplicating a record. */
 export class WrittenRecords {
   readonly #crc32c: Crc32c
   readonly #partitions = new Map<number, PartitionState>()
@@ -29,12 +32,14 @@ export class WrittenRecords {
   /** Acknowledged records, including those of earlier runs. */
   records = 0
 
-  constructor(crc32c: Crc32c, earlier: ImportPosition['partitions']) {
+  constructor(crc32c: Crc32c, earlier: ImportPosition['partitions'], partitionCount: number) {
     this.#crc32c = crc32c
     for (const { partition, records, sum } of earlier) {
       this.#partitions.set(partition, { records, sum, sentSum: sum, sent: 0, acknowledged: 0 })
       this.records += records
     }
+    // A position may be the last one that anybody sees, so it also names the partitions that get their first record after it.
+    for (let partition = 0; partition < Math.min(partitionCount, partitionsMax); partition += 1) this.#stateOf(partition)
   }
 
   /** Notes that a record is sent. Call the returned function when it is acknowledged. */
@@ -63,7 +68,8 @@ export class WrittenRecords {
 
   /** `isFinal` says that no more records will be sent, so that counts without open records are final. */
   partitions(isFinal: boolean): ImportPosition['partitions'] {
-    return [...this.#partitions].map(([partition, { records, sum, sent, acknowledged }]) => ({
+    const named = [...this.#partitions].filter(([, { records, sent }]) => !isFinal || records + sent > 0)
+    return named.map(([partition, { records, sum, sent, acknowledged }]) => ({
       partition,
       records,
       sum,
