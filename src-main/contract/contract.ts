@@ -11,6 +11,7 @@ import { groupsCalls } from './calls/groups.ts'
 import { keysCalls } from './calls/keys.ts'
 import { labsCalls } from './calls/labs.ts'
 import { localCalls } from './calls/local.ts'
+import { maskingCalls } from './calls/masking.ts'
 import { metadataCalls } from './calls/metadata.ts'
 import { proxyCalls } from './calls/proxy.ts'
 import { recordsCalls } from './calls/records.ts'
@@ -41,6 +42,7 @@ export const contract = {
   ...keysCalls,
   ...labsCalls,
   ...localCalls,
+  ...maskingCalls,
   ...metadataCalls,
   ...proxyCalls,
   ...recordsCalls,

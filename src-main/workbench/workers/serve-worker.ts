@@ -8,6 +8,7 @@ import { type CustomDecoder, customDecoders } from '../../formats/decoders/custo
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { noGuard, type DecodeGuard } from './decode-guard.ts'
 import { remember, type FromWorker, type ToWorker } from './messages.ts'
+import { maskingCalls } from './masking-calls.ts'
 import { pageCalls } from './page-calls.ts'
 import type { ParentPort } from './parent-port.ts'
 import { schemaCalls } from './schema-calls.ts'
@@ -52,6 +53,7 @@ export function serveWorker(parent: ParentPort): void {
   const handlers: Partial<Handlers> = {
     ...pageCalls(context),
     ...schemaCalls(context),
+    ...maskingCalls(),
     ...searchCalls(context),
     ...transferCalls(context),
     'decoders.add': async ({ path }) => await Promise.resolve(loadedName(decoderAt(path))),

@@ -1,0 +1,19 @@
+import { z } from 'zod'
+import { masking } from '../masking.ts'
+import type { MaskPreview, MaskProposal } from '../views/masking.ts'
+import { call, onTopic, topicName } from './common.ts'
+
+const preview = onTopic.extend({
+  /** Null shows the fields as they are. */
+  masking: masking.nullable(),
+  /** The other topics of the same slice, since stand-ins of keys depend on their numbers of partitions too. */
+  otherTopics: z.array(topicName).max(1_000).readonly().default([]),
+  records: z.number().int().min(1).max(20).default(3),
+})
+
+export const maskingCalls = {
+  /** All fields of the newest records of a topic, and which of them look private. */
+  'masking.propose': call<MaskProposal>()(onTopic),
+  /** The newest records of a topic, field by field, before and after masking. */
+  'masking.preview': call<MaskPreview>()(preview),
+} as const

@@ -1,0 +1,28 @@
+import { z } from 'zod'
+import { topicName } from './calls/common.ts'
+import { standInKinds } from './views/masking.ts'
+
+/** `key`, `value`, `key.id`, `value.items[].note`, `value.contacts.*.phone` or `header.user-id`. */
+const field = z
+  .string()
+  .max(1_000)
+  .regex(/^(?:(?:key|value)(?:\[\])*(?:\..+)?|header\..+)$/s, 'must look like key, value.customer.email or header.user-id')
+
+/** Strict, because a misspelt property must not change what is hidden. */
+export const maskRule = z.strictObject({
+  /** Null means every topic. */
+  topic: topicName.nullable().default(null),
+  field,
+  /** Null chooses by the name of the field. */
+  as: z.enum(standInKinds).nullable().default(null),
+  /** Otherwise a rule whose field no sampled record has is taken for a typo, and refused. */
+  isOptional: z.boolean().default(false),
+})
+
+const rulesMax = 1_000
+
+/** What slices and copies take. To mask nothing, leave it out. */
+export const masking = z.strictObject({ rules: z.array(maskRule).min(1, 'needs at least one rule').max(rulesMax).readonly() })
+
+export type MaskRule = z.output<typeof maskRule>
+export type Masking = z.output<typeof masking>

@@ -1,0 +1,57 @@
+export const standInKinds = ['id', 'name', 'email', 'address', 'phone', 'number', 'date', 'text'] as const
+export type StandInKind = (typeof standInKinds)[number]
+
+/** Records that cannot be masked. The reason completes "left out because …", and never quotes a record. */
+export interface LeftOutRecords {
+  readonly reason: string
+  readonly records: number
+}
+
+export interface SampledField {
+  /** As a rule names it: `value.items[].note`. */
+  readonly field: string
+  /** Up to three different values, cut to 200 characters. */
+  readonly examples: readonly string[]
+  /** How many of the sampled records have it. */
+  readonly records: number
+  /** The stand-in that suits it best, also if it does not look private. */
+  readonly as: StandInKind
+  /** Completes "looks private because …". Null if it does not. */
+  readonly privateBecause: string | null
+}
+
+export interface MaskProposal {
+  /** The number of records that were sampled. */
+  readonly records: number
+  /** In the order of the records: key, value, headers. */
+  readonly fields: readonly SampledField[]
+  /** Sampled records of which a part could not be read. A rule about that part leaves them out. */
+  readonly unread: readonly LeftOutRecords[]
+}
+
+export interface PreviewedField {
+  readonly field: string
+  /** Cut to 200 characters. */
+  readonly before: string
+  /** Null if no rule is about it. */
+  readonly after: string | null
+}
+
+export interface PreviewedRecord {
+  readonly partition: number
+  readonly offset: number
+  readonly fields: readonly PreviewedField[]
+}
+
+export interface MaskPreview {
+  /** The number of records that were sampled. */
+  readonly sampled: number
+  /** The newest of those that can be masked. */
+  readonly records: readonly PreviewedRecord[]
+  /** Of the sampled records. */
+  readonly leftOut: readonly LeftOutRecords[]
+  /** The fields of rules that no sampled record has. A slice or copy refuses these, unless they are optional. */
+  readonly unmatched: readonly string[]
+  /** Whole sentences, such as that masked keys will not hash to their partitions. */
+  readonly warnings: readonly string[]
+}
