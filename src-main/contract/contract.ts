@@ -18,6 +18,7 @@ import { recordsCalls } from './calls/records.ts'
 import { registryCalls } from './calls/registry.ts'
 import { scenariosCalls } from './calls/scenarios.ts'
 import { searchCalls } from './calls/search.ts'
+import { slicesCalls } from './calls/slices.ts'
 import { snapshotsCalls } from './calls/snapshots.ts'
 import { storageCalls } from './calls/storage.ts'
 import { timelineCalls } from './calls/timeline.ts'
@@ -49,6 +50,7 @@ export const contract = {
   ...registryCalls,
   ...scenariosCalls,
   ...searchCalls,
+  ...slicesCalls,
   ...snapshotsCalls,
   ...storageCalls,
   ...timelineCalls,

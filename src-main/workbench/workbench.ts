@@ -37,6 +37,7 @@ import { registryHandlers } from './handlers/registry-handlers.ts'
 import { filePath, searchHandlers } from './handlers/search-handlers.ts'
 import { scenarioHandlers } from './handlers/scenario-handlers.ts'
 import { shopHandlers, shopMemory } from './handlers/shop-handlers.ts'
+import { sliceHandlers } from './handlers/slice-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
 import { traceHandlers } from './handlers/trace-handlers.ts'
 import { transactionHandlers } from './handlers/transaction-handlers.ts'
@@ -144,6 +145,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...keyHandlers(workers),
     ...decoderHandlers(decoders, worker),
     ...searchHandlers({ clusters, connections, monitors, workers, pathOf, files: windowFiles(dataDirectory) }),
+    ...sliceHandlers(),
     ...shops.handlers,
     ...labs.handlers,
     ...scenarios.handlers,

@@ -1,0 +1,61 @@
+import { z } from 'zod'
+import { snapshotNameMax } from '../limits.ts'
+import { masking } from '../masking.ts'
+import type { BundleView, SlicePreview, SliceProgress } from '../views/slices.ts'
+import { call, connection, offset, partition, stream, timestampMs, topicName } from './common.ts'
+
+const path = z.string().min(1).max(4_096)
+
+/** Which records of each topic are taken. A null end is open. */
+const span = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('all') }),
+  /** For each topic, shared among its partitions by time. Counts offsets, so markers and gaps make it fewer records. */
+  z.object({ kind: z.literal('newest'), records: z.number().int().min(1).max(Number.MAX_SAFE_INTEGER) }),
+  /** From the first record at or after `fromMs`, up to and without the first at or after `untilMs`. */
+  z.object({ kind: z.literal('times'), fromMs: timestampMs.nullable(), untilMs: timestampMs.nullable() }),
+  /** Both ends are included. The same in each partition. */
+  z.object({ kind: z.literal('offsets'), first: offset.nullable(), last: offset.nullable() }),
+  /** The records whose key has exactly these bytes. */
+  z.object({ kind: z.literal('key'), key: z.string().max(65_536), encoding: z.enum(['text', 'hex']).default('text') }),
+])
+
+const chosenRecords = z.object({
+  /** The source: a cluster or an opened directory. With `snapshot`, the local connection. */
+  connection,
+  /** Reads this snapshot of the local cluster instead. A slice of all its topics also has all its schemas. */
+  snapshot: z.string().min(1).max(snapshotNameMax).nullable().default(null),
+  /** Null means all topics but the internal ones. */
+  topics: z.array(topicName).min(1).max(10_000).nullable(),
+  span: span.default({ kind: 'all' }),
+  /** The other partitions exist in the slice, but are empty. Null means all. */
+  partitions: z.array(partition).min(1).max(10_000).nullable().default(null),
+})
+
+/** Other names for the local topics, by their names in the slice. */
+const names = z.record(topicName, topicName).default({})
+
+const takeSlice = chosenRecords.extend({
+  /** Consumer and share groups whose positions come along. Null means all that have positions in these topics. */
+  groups: z.array(z.string().min(1).max(10_000)).max(10_000).nullable().default([]),
+  masking: masking.nullable().default(null),
+  /** The most that is read from the source, on average. Null means no limit. */
+  bytesPerSecond: z.number().int().min(1_024).max(Number.MAX_SAFE_INTEGER).nullable().default(null),
+  target: z.discriminatedUnion('kind', [
+    z.object({ kind: z.literal('local'), names }),
+    /** A name without a path is in the exports folder, from where `transfer.download` gets it. */
+    z.object({ kind: z.literal('bundle'), path, overwrite: z.boolean().default(false) }),
+  ]),
+  /** Where a slice for the local cluster waits to be placed. The main process sets it for its worker, whatever was given. */
+  stagingFolder: path.optional(),
+})
+
+export const slicesCalls = {
+  /** What `slices.take` would take. Reads a little of each topic, and writes nothing. */
+  'slices.preview': call<SlicePreview>()(chosenRecords),
+  /** Only reads from the source. If it fails or is cancelled, nothing is left behind. */
+  'slices.take': stream<SliceProgress>()(takeSlice),
+  /** What a bundle holds. `transfer.upload` gives the path for a file that was chosen in the window. */
+  'slices.inspect': call<BundleView>()(z.object({ path })),
+  /** Places a bundle in the local cluster. */
+  'slices.open': stream<SliceProgress>()(z.object({ path, names })),
+} as const

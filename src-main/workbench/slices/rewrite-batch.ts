@@ -1,0 +1,121 @@
+import {
+  batchCompression,
+  batchHeaderBytes,
+  batchIsLogAppendTime,
+  readBatchHeader,
+  stampCrc,
+  writeBatchHeader,
+  type BatchHeader,
+} from '../../../broker-core/kafka/records/batch-header.ts'
+import { blockBytes, writeBlock, type BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
+import { CorruptRecords, openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
+import { varintBytes, VarintReader, writeVarint } from '../../../broker-core/kafka/records/record-varint.ts'
+import type { LogHeader } from '../../formats/log-record.ts'
+
+/** Its bytes are views of the batch. */
+export interface BatchRecord {
+  readonly offset: number
+  readonly timestampMs: number
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers: readonly LogHeader[]
+}
+
+/** What is not named stays as it is. */
+export interface RecordChange {
+  readonly key?: Uint8Array | null
+  readonly value?: Uint8Array | null
+  /** One for each header, in their order. The names keep their bytes, which need not be UTF-8. */
+  readonly headerValues?: readonly (Uint8Array | null)[]
+}
+
+export type Rewrite = (record: BatchRecord) => 'same' | 'dropped' | RecordChange
+
+/**
+ * The batch with some records changed or dropped. All others keep their bytes, and every record its offset and time. As after
+ * compaction, the batch keeps its first and last offset, its producer and its codec, even if no record is left. Returns `batch`
+ * itself if nothing changed. Not for control batches. Throws CorruptRecords or CompressionError.
+ */
+export function rewriteBatch(batch: Uint8Array, rewrite: Rewrite, codecs: BatchCodecs): Uint8Array {
+  const header = readBatchHeader(batch)
+  const isAppendTime = batchIsLogAppendTime(batch, 0)
+  const cursor = openRecords(batch, 0, codecs.compression)
+  const kept: Uint8Array[] = []
+  let isChanged = false
+  let maxTimestampMs = -1
+  while (cursor.next()) {
+    const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta
+    const offset = header.baseOffset + cursor.offsetDelta
+    const outcome = rewrite({ offset, timestampMs, key: cursor.key(), value: cursor.value(), headers: headersOf(cursor) })
+    isChanged ||= outcome !== 'same'
+    if (outcome === 'dropped') continue
+    kept.push(outcome === 'same' ? cursor.bytes.subarray(cursor.start, cursor.end) : changedRecord(cursor, outcome))
+    maxTimestampMs = Math.max(maxTimestampMs, timestampMs)
+  }
+  if (!isChanged) return batch
+  return withRecords(batch, kept, kept.length === 0 ? header : { ...header, maxTimestampMs }, codecs)
+}
+
+/** The same records under another header. The caller sees to it that they still fit. */
+export function withHeader(batch: Uint8Array, changes: Partial<BatchHeader>, { crc32c }: BatchCodecs): Uint8Array {
+  const bytes = new Uint8Array(batch)
+  writeBatchHeader(bytes, 0, { ...readBatchHeader(batch), ...changes })
+  stampCrc(bytes, 0, crc32c)
+  return bytes
+}
+
+const compressionBits = 0x07
+
+function withRecords(batch: Uint8Array, records: readonly Uint8Array[], header: BatchHeader, codecs: BatchCodecs): Uint8Array {
+  // Like Kafka's cleaner, names no codec for an empty batch: some clients would try to decompress nothing.
+  const codec = records.length === 0 ? 'none' : (batchCompression(batch, 0) ?? 'none')
+  const attributes = codec === 'none' ? header.attributes & ~compressionBits : header.attributes
+  const block = codec === 'none' ? records : [codecs.compression.compress(codec, Buffer.concat(records))]
+  const bytes = Buffer.concat([new Uint8Array(batchHeaderBytes), ...block])
+  writeBatchHeader(bytes, 0, { ...header, attributes, sizeBytes: bytes.length, recordCount: records.length })
+  stampCrc(bytes, 0, codecs.crc32c)
+  return bytes
+}
+
+const noHeaders: readonly LogHeader[] = []
+
+const headersOf = (cursor: RecordCursor): readonly LogHeader[] =>
+  cursor.headerCount === 0 ? noHeaders : cursor.headers().map(({ key, value }) => ({ name: key, value }))
+
+function changedRecord(cursor: RecordCursor, change: RecordChange): Uint8Array {
+  const { key = cursor.key(), value = cursor.value(), headerValues } = change
+  const headers =
+    headerValues === undefined ? cursor.bytes.subarray(cursor.headersAt, cursor.end) : changedHeaders(cursor, headerValues)
+  const frontBytes = 1 + varintBytes(cursor.timestampDelta) + varintBytes(cursor.offsetDelta)
+  const bodyBytes = frontBytes + blockBytes(key) + blockBytes(value) + varintBytes(cursor.headerCount) + headers.length
+  const bytes = Buffer.allocUnsafe(varintBytes(bodyBytes) + bodyBytes)
+  let at = writeVarint(bytes, 0, bodyBytes)
+  bytes[at++] = 0
+  at = writeVarint(bytes, at, cursor.timestampDelta)
+  at = writeVarint(bytes, at, cursor.offsetDelta)
+  at = writeBlock(bytes, at, key)
+  at = writeBlock(bytes, at, value)
+  bytes.set(headers, writeVarint(bytes, at, cursor.headerCount))
+  return bytes
+}
+
+function changedHeaders(cursor: RecordCursor, values: readonly (Uint8Array | null)[]): Uint8Array {
+  if (values.length !== cursor.headerCount) throw new Error(`${values.length} values for ${cursor.headerCount} headers`)
+  const numbers = new VarintReader(cursor.bytes, cursor.headersAt, cursor.end)
+  const blocks = values.flatMap(value => {
+    const name = takeBlock(numbers)
+    takeBlock(numbers)
+    return [name, value]
+  })
+  const bytes = Buffer.allocUnsafe(blocks.reduce((sum, block) => sum + blockBytes(block), 0))
+  blocks.reduce((at, block) => writeBlock(bytes, at, block), 0)
+  return bytes
+}
+
+function takeBlock(numbers: VarintReader): Uint8Array | null {
+  const length = numbers.next()
+  if (length < 0) return null
+  if (numbers.at + length > numbers.limit) throw new CorruptRecords('header exceeds its record')
+  numbers.at += length
+  return numbers.bytes.subarray(numbers.at - length, numbers.at)
+}
