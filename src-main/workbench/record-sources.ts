@@ -33,6 +33,7 @@ export function recordSources(parts: SourceParts): (connection: string) => Recor
     return glue ? glueAddress(glue, parts.securityOf(connection)) : null
   }
   return connection => ({
+    name: connections.get(connection).name,
     edition: editionOf(connection),
     bootstrap: connections.get(connection).bootstrap.join(','),
     cluster: clusters.identity(connection),

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
-import { idKey, subjectIn, versionsPath, type SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
+import { familyOf, idKey, subjectIn, versionsPath, type SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import { HttpError } from '../http/http-error.ts'
 import type { RegistryClient } from './client.ts'
 import { answeredSchema, answeredVersions, inContextOf, parsed } from './schema-answers.ts'
@@ -18,6 +18,8 @@ const id = z.number().int().min(0).max(2_147_483_647)
 const maybeWithId = answeredSchema.extend({ id: id.nullish() })
 const answeredIds = z.array(z.object({ id }))
 const depthMax = 100
+/** Binary keys can look like thousands of ids. After so many unknown ones in a topic's keys or values, the rest count as unknown. */
+const missesMax = 20
 
 /**
  * Fetches the schemas that records name (`Framing.schema`), with all that they refer to and the subjects that have them. One request
@@ -31,15 +33,18 @@ export async function schemasById(
   const fetching: Fetching = { ask: path => client.ask(path, { signal }), schemas: new Map(), referred: new Set() }
   const ids = new Map<SchemaKey, number>()
   const problems: FetchedSchemas['problems'][number][] = []
+  const misses = new Map<string, number>()
   let outage: Error | undefined
   for (const key of keys) {
     try {
       if (outage !== undefined) throw outage
+      if ((misses.get(familyOf(key)) ?? 0) >= missesMax) throw new HttpError('missing', 'too many others were unknown')
       ids.set(key, await fetchNamed(fetching, key))
     } catch (error) {
       signal.throwIfAborted()
       if (!(error instanceof HttpError)) throw error
       if (error.kind === 'outage') outage = error
+      if (error.kind === 'missing') misses.set(familyOf(key), (misses.get(familyOf(key)) ?? 0) + 1)
       problems.push({ key, problem: error.message, isMissing: error.kind === 'missing' })
     }
   }

@@ -1,8 +1,11 @@
 import {
+  batchBaseOffset,
   batchCompression,
   batchHeaderBytes,
   batchIsLogAppendTime,
+  batchLastOffsetDelta,
   readBatchHeader,
+  sequenceAfter,
   stampCrc,
   writeBatchHeader,
   type BatchHeader,
@@ -36,20 +39,35 @@ export type Rewrite = (record: BatchRecord) => 'same' | 'dropped' | RecordChange
  * compaction, the batch keeps its first and last offset, its producer and its codec, even if no record is left. Returns `batch`
  * itself if nothing changed. Not for control batches. Throws CorruptRecords or CompressionError.
  */
-export function rewriteBatch(batch: Uint8Array, rewrite: Rewrite, codecs: BatchCodecs): Uint8Array {
+export const rewriteBatch = (batch: Uint8Array, rewrite: Rewrite, codecs: BatchCodecs): Uint8Array =>
+  rewritten(batch, readBatchHeader(batch), rewrite, codecs)
+
+/** The part of a batch from the offset `from` up to and without `to`. The two must overlap. Throws like `rewriteBatch`. */
+export function cutBatch(batch: Uint8Array, { from, to }: { readonly from: number; readonly to: number }, codecs: BatchCodecs) {
   const header = readBatchHeader(batch)
-  const isAppendTime = batchIsLogAppendTime(batch, 0)
+  const baseOffset = Math.max(from, header.baseOffset)
+  const lastOffsetDelta = Math.min(to - 1, header.baseOffset + header.lastOffsetDelta) - baseOffset
+  if (lastOffsetDelta === header.lastOffsetDelta) return batch
+  const baseSequence = header.baseSequence < 0 ? -1 : sequenceAfter(header.baseSequence, baseOffset - header.baseOffset)
+  const inside: Rewrite = ({ offset }) => (offset >= from && offset < to ? {} : 'dropped')
+  return rewritten(batch, { ...header, baseOffset, lastOffsetDelta, baseSequence }, inside, codecs)
+}
+
+/** `header` may begin at a later offset than `batch`, if no record is left as the same. */
+function rewritten(batch: Uint8Array, header: BatchHeader, rewrite: Rewrite, codecs: BatchCodecs): Uint8Array {
+  const [baseOffset, isAppendTime] = [batchBaseOffset(batch, 0), batchIsLogAppendTime(batch, 0)]
   const cursor = openRecords(batch, 0, codecs.compression)
   const kept: Uint8Array[] = []
-  let isChanged = false
+  let isChanged = header.lastOffsetDelta !== batchLastOffsetDelta(batch, 0)
   let maxTimestampMs = -1
   while (cursor.next()) {
     const timestampMs = isAppendTime ? header.maxTimestampMs : header.baseTimestampMs + cursor.timestampDelta
-    const offset = header.baseOffset + cursor.offsetDelta
+    const offset = baseOffset + cursor.offsetDelta
     const outcome = rewrite({ offset, timestampMs, key: cursor.key(), value: cursor.value(), headers: headersOf(cursor) })
     isChanged ||= outcome !== 'same'
     if (outcome === 'dropped') continue
-    kept.push(outcome === 'same' ? cursor.bytes.subarray(cursor.start, cursor.end) : changedRecord(cursor, outcome))
+    if (outcome === 'same') kept.push(cursor.bytes.subarray(cursor.start, cursor.end))
+    else kept.push(changedRecord(cursor, offset - header.baseOffset, outcome))
     maxTimestampMs = Math.max(maxTimestampMs, timestampMs)
   }
   if (!isChanged) return batch
@@ -82,17 +100,17 @@ const noHeaders: readonly LogHeader[] = []
 const headersOf = (cursor: RecordCursor): readonly LogHeader[] =>
   cursor.headerCount === 0 ? noHeaders : cursor.headers().map(({ key, value }) => ({ name: key, value }))
 
-function changedRecord(cursor: RecordCursor, change: RecordChange): Uint8Array {
+function changedRecord(cursor: RecordCursor, offsetDelta: number, change: RecordChange): Uint8Array {
   const { key = cursor.key(), value = cursor.value(), headerValues } = change
   const headers =
     headerValues === undefined ? cursor.bytes.subarray(cursor.headersAt, cursor.end) : changedHeaders(cursor, headerValues)
-  const frontBytes = 1 + varintBytes(cursor.timestampDelta) + varintBytes(cursor.offsetDelta)
+  const frontBytes = 1 + varintBytes(cursor.timestampDelta) + varintBytes(offsetDelta)
   const bodyBytes = frontBytes + blockBytes(key) + blockBytes(value) + varintBytes(cursor.headerCount) + headers.length
   const bytes = Buffer.allocUnsafe(varintBytes(bodyBytes) + bodyBytes)
   let at = writeVarint(bytes, 0, bodyBytes)
   bytes[at++] = 0
   at = writeVarint(bytes, at, cursor.timestampDelta)
-  at = writeVarint(bytes, at, cursor.offsetDelta)
+  at = writeVarint(bytes, at, offsetDelta)
   at = writeBlock(bytes, at, key)
   at = writeBlock(bytes, at, value)
   bytes.set(headers, writeVarint(bytes, at, cursor.headerCount))

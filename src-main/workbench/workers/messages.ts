@@ -13,6 +13,8 @@ import type { DecodeGuard } from './decode-guard.ts'
  * slow down the screens.
  */
 export interface RecordSource {
+  /** What people call it. */
+  readonly name: string
   readonly bootstrap: string
   /** The cluster that the main process shows under this connection, once it has reached one. */
   readonly cluster?: ClusterIdentity | undefined

@@ -12,6 +12,7 @@ import { maskingCalls } from './masking-calls.ts'
 import { pageCalls } from './page-calls.ts'
 import type { ParentPort } from './parent-port.ts'
 import { schemaCalls } from './schema-calls.ts'
+import { sliceCalls } from './slice-calls.ts'
 import { openSources, type OpenSource } from './sources.ts'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { ScanItem } from '../../contract/views/search.ts'
@@ -56,6 +57,7 @@ export function serveWorker(parent: ParentPort): void {
     ...maskingCalls(),
     ...searchCalls(context),
     ...transferCalls(context),
+    ...sliceCalls(context),
     'decoders.add': async ({ path }) => await Promise.resolve(loadedName(decoderAt(path))),
   }
   const ports = new Map<string, WorkerPort>()

@@ -71,6 +71,7 @@ export const source: RecordSource = {
   schemaFolder: null,
   decoders: [],
   timeZone: 'UTC',
+  name: 'Shop',
   edition: 0,
   schemasEdition: 0,
 }

@@ -1,0 +1,90 @@
+import { committedOffsets, committedOffsetsAt, type CommittedOffset } from '../../../broker-core/client/admin/group-offsets.ts'
+import { listGroups, type ListedGroup } from '../../../broker-core/client/admin/groups.ts'
+import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import { notFound, reasonOf } from '../../base/failures.ts'
+import type { SlicedGroup } from '../../contract/slice-contents.ts'
+import type { Slicing } from './slice-source.ts'
+
+/** The positions of groups in these topics. Null means all that have some. A group that was named must have some. */
+export async function sliceGroups(slicing: Slicing, topics: readonly string[], names: readonly string[] | null) {
+  const wanted = new Set(topics)
+  const inTopics = (group: SlicedGroup) => ({ ...group, positions: group.positions.filter(it => wanted.has(it.topic)) })
+  if (names === null) return (await allGroups(slicing)).map(inTopics).filter(it => it.positions.length > 0)
+  const groups: SlicedGroup[] = []
+  for (const name of new Set(names)) {
+    const group = inTopics(await namedGroup(slicing, name))
+    if (group.positions.length === 0)
+      throw notFound(
+        `${slicing.name} has no group ${name} with a position in ${topics.length === 1 ? topics[0] : 'these topics'}`,
+      )
+    groups.push(group)
+  }
+  return groups
+}
+
+/** Does not list the groups, which this user may not be allowed to. */
+async function namedGroup(slicing: Slicing, name: string): Promise<SlicedGroup> {
+  const ifOtherKind = (error: unknown) => {
+    if (error instanceof KafkaClientError && ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'].includes(error.code)) return undefined
+    throw error
+  }
+  const consumers = await consumerGroup(slicing, name).catch(ifOtherKind)
+  if (consumers !== undefined && consumers.positions.length > 0) return consumers
+  return (await shareGroup(slicing, name).catch(ifOtherKind)) ?? { name, kind: 'consumer', positions: [] }
+}
+
+const consumerGroup = async ({ client, signal }: Slicing, name: string): Promise<SlicedGroup> =>
+  withOffsets(name, await committedOffsets(client, name, { signal }))
+
+const withOffsets = (name: string, offsets: readonly CommittedOffset[]): SlicedGroup => ({
+  name,
+  kind: 'consumer',
+  positions: offsets
+    .filter(it => it.offset >= 0)
+    .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
+})
+
+async function shareGroup({ client, signal }: Slicing, name: string): Promise<SlicedGroup> {
+  const known = (await shareOffsets(client, name, { signal })).filter(it => it.startOffset >= 0)
+  const positions = known.map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset, metadata: '' }))
+  return { name, kind: 'share', positions }
+}
+
+async function allGroups(slicing: Slicing): Promise<SlicedGroup[]> {
+  const { client, signal, note } = slicing
+  const noted = (what: string) => (error: unknown) => {
+    if (signal.aborted || !(error instanceof KafkaClientError)) throw error
+    note(`${what} cannot be read: ${reasonOf(error)}.`)
+    return undefined
+  }
+  const { groups = [], silentBrokers = [] } = (await listGroups(client, { signal }).catch(noted('The list of groups'))) ?? {}
+  for (const { brokerId, error } of silentBrokers) noted(`The groups of broker ${brokerId}`)(error)
+  const together = await offsetsOfMany(
+    slicing,
+    groups.filter(it => it.type !== 'share'),
+  )
+  const found: SlicedGroup[] = []
+  for (const { groupId, type } of groups.filter(it => it.groupId !== '')) {
+    const known = together.get(groupId)
+    const read = type === 'share' ? shareGroup : consumerGroup
+    const group = known ? withOffsets(groupId, known) : await read(slicing, groupId).catch(noted(`The positions of ${groupId}`))
+    if (group !== undefined) found.push(group)
+  }
+  return found
+}
+
+const groupsPerRequest = 100
+
+/** A cluster can have thousands of groups. Those that are missing in the result have to be asked for alone. */
+async function offsetsOfMany({ client, signal }: Slicing, groups: readonly ListedGroup[]) {
+  const found = new Map<string, readonly CommittedOffset[]>()
+  for (const [brokerId, some] of groupedBy(groups, it => it.coordinatorId))
+    for (let at = 0; at < some.length; at += groupsPerRequest) {
+      const names = some.slice(at, at + groupsPerRequest).map(it => it.groupId)
+      const answered = await committedOffsetsAt(client, brokerId, names, { signal }).catch(() => [])
+      for (const [name, offsets] of answered) found.set(name, offsets)
+    }
+  return found
+}

@@ -1,0 +1,125 @@
+import type { ClientEnv } from '../../../broker-core/client/client-options.ts'
+import { recordsOf, type RecordView } from '../../../broker-core/kafka/records/record-reader.ts'
+import type { SliceContents } from '../../contract/slice-contents.ts'
+import type { RecentRecord, ShownRecord, SliceProgress, SliceSummary } from '../../contract/views/slices.ts'
+import type { Decoding } from '../../formats/decoders/decoding.ts'
+import { isUnreadable, recordsIn } from './partition-slice.ts'
+import type { TakenBatches } from './read-topic.ts'
+
+export interface MeterOptions {
+  readonly onProgress?: (progress: SliceProgress) => void
+  /** Without it, the progress has no recent record. */
+  readonly decodingOf?: (topic: string) => Decoding
+}
+
+const reportEveryMs = 250
+
+export const noProgress: SliceProgress = {
+  phase: 'planning',
+  records: 0,
+  fraction: null,
+  recordsTotal: null,
+  bytes: 0,
+  tookMs: 0,
+  recent: null,
+  report: null,
+}
+
+/** Counts what a slice has read, and reports it a few times a second. */
+export class SliceMeter {
+  readonly #env: Pick<ClientEnv, 'clock' | 'compression'>
+  readonly #options: MeterOptions
+  readonly #startMs: number
+  #progress = noProgress
+  #reading = { sinceMs: 0, offsets: 0, offsetsTotal: 0 }
+  #reportedAtMs = -Infinity
+
+  constructor(env: Pick<ClientEnv, 'clock' | 'compression'>, options: MeterOptions) {
+    this.#env = env
+    this.#options = options
+    this.#startMs = env.clock.monotonicMs()
+    this.#report({})
+  }
+
+  /** `takesAll`: every offset that is read may be a record of the slice. */
+  beginReading(offsetsTotal: number, takesAll: boolean): void {
+    this.#reading = { sinceMs: this.#env.clock.monotonicMs(), offsets: 0, offsetsTotal }
+    this.#report({ phase: 'reading', fraction: 0, recordsTotal: takesAll ? offsetsTotal : null })
+  }
+
+  beginDescribing(): void {
+    this.#report({ phase: 'describing', fraction: null })
+  }
+
+  /** How long to wait until what was read so far is within this rate. */
+  aheadOfRateMs(bytesPerSecond: number): number {
+    return (this.#progress.bytes / bytesPerSecond) * 1_000 - (this.#env.clock.monotonicMs() - this.#reading.sinceMs)
+  }
+
+  /** `masked` has a batch for each that was taken. */
+  async add(taken: TakenBatches, records: number, masked: readonly Uint8Array[] | undefined): Promise<void> {
+    const before = this.#progress
+    const offsets = (this.#reading.offsets += taken.readOffsets)
+    const fraction = Math.min(1, offsets / Math.max(1, this.#reading.offsetsTotal))
+    this.#progress = { ...before, fraction, records: before.records + records, bytes: before.bytes + taken.readBytes }
+    const nowMs = this.#env.clock.monotonicMs()
+    const isFirstRecord = before.records === 0 && records > 0
+    if (nowMs - this.#reportedAtMs < reportEveryMs && !isFirstRecord) return
+    this.#reportedAtMs = nowMs
+    this.#report({ recent: (await this.#recent(taken, masked)) ?? before.recent })
+  }
+
+  #report(changes: Partial<SliceProgress>): void {
+    this.#progress = { ...this.#progress, ...changes, tookMs: this.#env.clock.monotonicMs() - this.#startMs }
+    this.#options.onProgress?.(this.#progress)
+  }
+
+  async #recent(taken: TakenBatches, masked: readonly Uint8Array[] | undefined): Promise<RecentRecord | undefined> {
+    const { topic, partition, batches } = taken
+    const decoding = this.#options.decodingOf?.(topic)
+    const index = (masked ?? batches).findLastIndex(batch => recordsIn(batch) > 0)
+    if (decoding === undefined || index === -1) return undefined
+    const after = this.#recordIn(masked?.[index], 0)
+    const before = this.#recordIn(batches[index], after?.offset ?? 0)
+    if (before === undefined) return undefined
+    const { offset } = before
+    return { topic, partition, offset, before: await shown(before, decoding), after: after ? await shown(after, decoding) : null }
+  }
+
+  #recordIn(batch: Uint8Array | undefined, from: number): RecordView | undefined {
+    try {
+      for (const record of batch === undefined ? [] : recordsOf(batch, this.#env.compression))
+        if (record.offset >= from) return record
+    } catch (error) {
+      if (!isUnreadable(error)) throw error
+    }
+    return undefined
+  }
+}
+
+const wholeBytesMax = 16_384
+
+async function shown({ key, value, headers: given }: RecordView, decoding: Decoding): Promise<ShownRecord> {
+  const record = { key, value, headers: given.map(it => ({ name: it.key, value: it.value })) }
+  await decoding.prepare([record])
+  const textOf = (part: 'key' | 'value', bytes: Uint8Array | null) => {
+    if (bytes === null) return null
+    const whole = bytes.length > wholeBytesMax ? null : decoding.whole(part, bytes, record).text
+    return whole?.slice(0, 4 * wholeBytesMax) ?? decoding.preview(part, bytes, record).text
+  }
+  return { key: textOf('key', key), value: textOf('value', value) }
+}
+
+export const summaryOf = ({ takenAtMs, source, masked, leftOut, topics, groups, schemas }: SliceContents): SliceSummary => ({
+  takenAtMs,
+  source,
+  masked,
+  leftOut,
+  topics: topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.length,
+    records: partitions.reduce((sum, it) => sum + it.records, 0),
+  })),
+  groups: groups.map(({ name, kind }) => ({ name, kind })),
+  schemas: schemas.length,
+})

@@ -1,0 +1,32 @@
+import { emitted, newest } from '../../base/calls/emitted.ts'
+import type { Handlers } from '../../base/calls/handlers.ts'
+import type { SliceProgress } from '../../contract/views/slices.ts'
+import { previewSlice } from '../slices/preview-slice.ts'
+import type { SliceSource } from '../slices/slice-source.ts'
+import { writeSlice } from '../slices/write-slice.ts'
+import type { OpenSource } from './sources.ts'
+import { automatic, decodingOf, type WorkerContext } from './worker-context.ts'
+
+/** Reads slices. The main process gives full paths, and places what was staged. */
+export const sliceCalls = (context: WorkerContext) => {
+  const { sources } = context
+  const sourceOf = (connection: string, { client }: OpenSource): SliceSource => {
+    const { name, registry, directory } = sources.get(connection)
+    return { name, client, registry, directory }
+  }
+  return {
+    'slices.preview': async (request, { signal }) =>
+      await previewSlice(request, sourceOf(request.connection, await sources.open(request.connection)), signal),
+    'slices.take': (request, { signal }) =>
+      sources.run(request.connection, 'brokerbench-slice', opened => {
+        const { target, stagingFolder = '' } = request
+        const files = target.kind === 'bundle' ? target : { stagingFolder }
+        const shown = (topic: string) => decodingOf(context, automatic(topic), opened.schemas)
+        const take = async (emit: (progress: SliceProgress) => void, both: AbortSignal) => {
+          const options = { signal: both, onProgress: emit, decodingOf: shown }
+          emit(await writeSlice(request, sourceOf(request.connection, opened), files, options))
+        }
+        return emitted(signal, take, newest)
+      }),
+  } satisfies Partial<Handlers>
+}
