@@ -65,7 +65,7 @@ class Client implements KafkaClient {
     })
     this.#metadata = new MetadataCache(
       this.settings,
-      env.clock,
+      env,
       (endpoint, body) => this.#request(metadata, body, endpoint, {}, { versionMin: metadataVersionMin }),
       this.#pool,
     )

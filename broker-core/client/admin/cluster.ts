@@ -86,8 +86,10 @@ export interface QuorumDescription {
 /** The metadata quorum (KIP-595). Throws UNSUPPORTED_VERSION on clusters without one. */
 export async function describeQuorum(client: KafkaClient, options: RetryOptions = {}): Promise<QuorumDescription> {
   const body = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
+  // The broker passes it on. While the controller stands still, it would hold up all that follows on the shared connection.
+  const sendOptions = { connectionName: 'quorum', ...signalOf(options) }
   return client.retry(async () => {
-    const reply = await client.send(describeQuorumApi, body, { to: 'controller' }, signalOf(options))
+    const reply = await client.send(describeQuorumApi, body, { to: 'controller' }, sendOptions)
     const context = { api: describeQuorumApi.name }
     throwOnError(reply.errorCode, context, reply.errorMessage)
     const quorum = reply.topics[0]?.partitions[0]

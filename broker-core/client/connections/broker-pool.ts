@@ -17,6 +17,7 @@ export const sharedConnection = 'general'
 const connectionsMax = 256
 
 const avoidFailedMs = 5_000
+const avoidSilentMs = 30_000
 
 /** The longest throttle time that is respected. */
 const throttleMaxMs = 60_000
@@ -39,6 +40,8 @@ export class BrokerPool {
   readonly #slots = new Map<string, Slot>()
   /** The time of the last failed attempt to connect, by address. */
   readonly #failures = new Map<string, number>()
+  /** When a broker was found to be silent, by address. Its next response removes it. */
+  readonly #silences = new Map<string, number>()
   #isClosed = false
   #cancelSweep: CancelTimer | undefined
 
@@ -93,10 +96,15 @@ export class BrokerPool {
     }
   }
 
-  /** True for some seconds after a failed attempt to connect, so that other brokers are tried first. */
+  /** True for some seconds after a failed attempt to connect or a silence, so that other brokers are tried first. */
   failedRecently(endpoint: Endpoint): boolean {
-    const atMs = this.#failures.get(addressOf(endpoint))
-    return atMs !== undefined && this.#env.clock.monotonicMs() - atMs < avoidFailedMs
+    const agoMs = (times: ReadonlyMap<string, number>) =>
+      this.#env.clock.monotonicMs() - (times.get(addressOf(endpoint)) ?? Number.NEGATIVE_INFINITY)
+    return agoMs(this.#failures) < avoidFailedMs || agoMs(this.#silences) < avoidSilentMs
+  }
+
+  noteSilent(endpoint: Endpoint): void {
+    this.#silences.set(addressOf(endpoint), this.#env.clock.monotonicMs())
   }
 
   /**
@@ -104,6 +112,7 @@ export class BrokerPool {
    * that time (KIP-219).
    */
   answered(endpoint: Endpoint, name: string, throttleTimeMs: number): void {
+    if (this.#silences.size > 0) this.#silences.delete(addressOf(endpoint))
     const slot = this.#slots.get(this.#keyOf(endpoint, name))
     if (slot === undefined) return
     slot.usedAtMs = this.#env.clock.monotonicMs()

@@ -1,5 +1,5 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
-import type { Clock } from '../../kafka/env/clock.ts'
+import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Endpoint } from '../../kafka/env/network.ts'
 import { errorCode } from '../../kafka/model/kafka-errors.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
@@ -9,16 +9,25 @@ import type { ClientSettings } from '../client-options.ts'
 import type { BrokerPool } from '../connections/broker-pool.ts'
 import { isOtherCluster } from '../connections/cluster-guard.ts'
 import { type BrokerNode, type ClusterMetadata, noMetadata, withLeader, withReply } from './cluster-metadata.ts'
+import { firstAnswer } from './first-answer.ts'
 
 /** Sends a metadata request to one broker. Rejects with KafkaClientError. */
 type SendRequest = (endpoint: Endpoint, body: RequestOf<typeof metadata>) => Promise<ResponseOf<typeof metadata>>
+
+type Pool = Pick<BrokerPool, 'failedRecently' | 'checkRefused' | 'noteSilent'>
+
+/** The next broker is asked as well after this time and twice that of the last answer, which may be large. */
+const patienceMs = 500
 
 /** Keeps the latest metadata. Old topics are kept for `cluster()`, so their number is not limited. */
 export class MetadataCache {
   readonly #settings: Pick<ClientSettings, 'bootstrap' | 'createsTopics'>
   readonly #send: SendRequest
-  readonly #pool: Pick<BrokerPool, 'failedRecently' | 'checkRefused'>
+  readonly #pool: Pool
   readonly #clock: Pick<Clock, 'monotonicMs'>
+  readonly #timers: Timers
+  /** How long the last answer about all topics took, and that about some. */
+  readonly #tookMs = { all: 0, some: 0 }
   readonly #listeners = new Set<(cluster: ClusterMetadata) => void>()
   readonly #running = new Map<string, Promise<ClusterMetadata>>()
   readonly #topicAtMs = new Map<string, number>()
@@ -30,12 +39,13 @@ export class MetadataCache {
 
   constructor(
     settings: Pick<ClientSettings, 'bootstrap' | 'createsTopics'>,
-    clock: Pick<Clock, 'monotonicMs'>,
+    { clock, timers }: { readonly clock: Pick<Clock, 'monotonicMs'>; readonly timers: Timers },
     send: SendRequest,
-    pool: Pick<BrokerPool, 'failedRecently' | 'checkRefused'>,
+    pool: Pool,
   ) {
     this.#settings = settings
     this.#clock = clock
+    this.#timers = timers
     this.#send = send
     this.#pool = pool
   }
@@ -121,16 +131,29 @@ export class MetadataCache {
   /** Goes on after an address of another cluster, because a broker may have moved away from it. */
   async #firstReply(body: RequestOf<typeof metadata>): Promise<ResponseOf<typeof metadata>> {
     let failure: unknown = new KafkaClientError('CONNECTION_FAILED')
-    for (const endpoint of this.#candidates()) {
-      try {
-        const reply = await this.#send(endpoint, body)
-        if (reply.errorCode !== errorCode('REBOOTSTRAP_REQUIRED')) return reply
-      } catch (error) {
-        if (!(error instanceof KafkaClientError) || isFinal(error)) throw error
-        if (!isOtherCluster(failure)) failure = error
-      }
-    }
-    throw failure
+    const size = body.topics === null ? 'all' : 'some'
+    const first = await firstAnswer(this.#candidates(), {
+      ask: endpoint =>
+        this.#timedReply(endpoint, body).catch((error: unknown) => {
+          if (!(error instanceof KafkaClientError) || isFinal(error)) throw error
+          if (!isOtherCluster(failure)) failure = error
+          return undefined
+        }),
+      // The first answer decides which cluster the client belongs to, so the bootstrap addresses keep their order.
+      patienceMs: () => (this.#cluster.brokers.size > 1 ? patienceMs + 2 * this.#tookMs[size] : undefined),
+      onOvertaken: endpoint => this.#pool.noteSilent(endpoint),
+      timers: this.#timers,
+    })
+    if (first === undefined) throw failure
+    this.#tookMs[size] = first.tookMs
+    return first.reply
+  }
+
+  async #timedReply(endpoint: Endpoint, body: RequestOf<typeof metadata>) {
+    const sentAtMs = this.#clock.monotonicMs()
+    const reply = await this.#send(endpoint, body)
+    if (reply.errorCode === errorCode('REBOOTSTRAP_REQUIRED')) return undefined
+    return { reply, tookMs: this.#clock.monotonicMs() - sentAtMs }
   }
 
   /** Marks the list of brokers as stale, because one of them cannot be reached. */

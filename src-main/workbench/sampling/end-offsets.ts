@@ -40,6 +40,8 @@ export function endOffsets(): EndOffsets {
   const topicTrends = new Map<string, Growth>()
   const brokerTrends = new Map<number, Growth>()
   const total = newGrowth()
+  /** Brokers and topics of which no partition answered in the last round. Their rates are unknown. */
+  let unheard: ReadonlySet<number | string> = new Set()
   const topicRates = rateHistories()
   /** Ids of the topics in the previous round; undefined in the first round. */
   let topicIds: ReadonlySet<string> | undefined
@@ -55,6 +57,7 @@ export function endOffsets(): EndOffsets {
     add(atMs, cluster, answered, groups) {
       removeDeleted(cluster)
       lastAnswered = answered
+      unheard = unheardOf(cluster, answered)
       const read = new Set(groups.flatMap(group => group.committed.map(it => keyOf(it.topic, it.partition))))
       for (const nodeId of cluster.brokers.keys()) if (!brokerTrends.has(nodeId)) brokerTrends.set(nodeId, newGrowth())
       for (const topic of cluster.topics.values()) {
@@ -87,15 +90,23 @@ export function endOffsets(): EndOffsets {
     isCurrent: at => lastAnswered.has(keyOf(at.topic, at.partition)),
     end: at => now.get(keyOf(at.topic, at.partition)),
     history: at => histories.get(keyOf(at.topic, at.partition)),
-    topicRate: topic => topicTrends.get(topic)?.trend.perSecond() ?? null,
+    topicRate: topic => (unheard.has(topic) ? null : (topicTrends.get(topic)?.trend.perSecond() ?? null)),
     topicRates: topicRates.now,
     total: () => total.trend.perSecond(),
     byBroker: () =>
       [...brokerTrends].flatMap(([brokerId, broker]) => {
-        const recordsInPerSecond = broker.trend.perSecond()
+        const recordsInPerSecond = unheard.has(brokerId) ? null : broker.trend.perSecond()
         return recordsInPerSecond === null ? [] : [{ brokerId, recordsInPerSecond, bytesInPerSecond: null }]
       }),
   }
+}
+
+function unheardOf(cluster: ClusterMetadata, answered: ReadonlyMap<string, number>): ReadonlySet<number | string> {
+  const [asked, heard] = [new Set<number | string>(), new Set<number | string>()]
+  for (const { name, partitions } of cluster.topics.values())
+    for (const { partition, leaderId } of partitions)
+      if (leaderId >= 0) (answered.has(keyOf(name, partition)) ? heard : asked).add(name).add(leaderId)
+  return new Set([...asked].filter(it => !heard.has(it)))
 }
 
 function remember(

@@ -16,6 +16,7 @@ import { keyOf } from './probe.ts'
 import type { Committed, DescribedGroup, PartitionKey, Probe, SampledGroup } from './probe.ts'
 import { rememberedRefusals } from './refusals.ts'
 import type { Refusals } from './refusals.ts'
+import { silentBrokers } from './silent-brokers.ts'
 
 /** How many groups are requested at the same time. */
 const groupsAtOnce = 16
@@ -23,16 +24,19 @@ const groupsAtOnce = 16
 const groupsPerRequest = 200
 
 /** Uses only the Kafka protocol, so that it works with every cluster. */
-export function kafkaProbe(client: () => KafkaClient, refusals: Refusals = rememberedRefusals(Date.now)): Probe {
+export function kafkaProbe(patient: () => KafkaClient, refusals: Refusals = rememberedRefusals(Date.now)): Probe {
+  const silent = silentBrokers()
+  const client = () => silent.skipping(patient())
+  const within = (usualMs: number, signal: AbortSignal) => ({ signal, timeoutMs: silent.retryForMs(patient(), usualMs) })
   let leaderId = -1
   return {
     metadata: async signal => await client().refresh(null, { signal, timeoutMs: 10_000 }),
-    ends: (partitions, signal) => offsetsAt('latest', client(), partitions, signal),
-    starts: (partitions, signal) => offsetsAt('earliest', client(), partitions, signal),
-    timeOfNext: (place, signal) => refusals.ask(`Fetch ${place.topic}`, () => timeOfNextRecord(client(), place, signal)),
+    ends: (partitions, signal) => offsetsAt('latest', client(), partitions, within(1_500, signal)),
+    starts: (partitions, signal) => offsetsAt('earliest', client(), partitions, within(1_500, signal)),
+    timeOfNext: (place, signal) => refusals.ask(`Fetch ${place.topic}`, () => timeOfNextRecord(patient(), place, signal)),
     async controllerId(signal) {
       try {
-        leaderId = (await describeQuorum(client(), { signal, timeoutMs: 1_500 })).leaderId
+        leaderId = (await describeQuorum(client(), within(1_500, signal))).leaderId
       } catch (error) {
         if (hasNoQuorum(error)) return undefined
         // After other errors the last leader is kept, so that the next answer can be compared with it.
@@ -40,14 +44,19 @@ export function kafkaProbe(client: () => KafkaClient, refusals: Refusals = remem
       }
       return leaderId
     },
-    describeGroup: (group, signal) => describedGroup(client(), group, signal),
+    describeGroup: (group, signal) => describedGroup(patient(), group, signal),
     async groups(signal) {
-      const { groups, silentBrokers } = await listGroups(client(), { signal, timeoutMs: 5_000 })
-      const batched = await batchedOffsets(client(), groups, signal)
+      const listed = await listGroups(client(), within(5_000, signal))
+      const batched = await batchedOffsets(client(), listed.groups, signal)
+      const reasons = new Map(listed.silentBrokers.map(it => [it.brokerId, reasonOf(it.error)]))
+      // A broker may fall silent between the two requests.
+      for (const { coordinatorId } of listed.groups)
+        if (silent.hasCoordinator(coordinatorId)) reasons.set(coordinatorId, 'it is silent')
+      const groups = listed.groups.filter(it => !reasons.has(it.coordinatorId))
       const sampled = await inTurns(groups, groupsAtOnce, group =>
-        sampledGroup(client(), group, { signal, known: batched.get(group.groupId) }),
+        sampledGroup(client(), group, { ...within(3_000, signal), known: batched.get(group.groupId) }),
       )
-      return { groups: sampled, silent: new Map(silentBrokers.map(it => [it.brokerId, reasonOf(it.error)])) }
+      return { groups: sampled, silent: reasons }
     },
   }
 }
@@ -59,11 +68,11 @@ async function offsetsAt(
   at: 'earliest' | 'latest',
   client: KafkaClient,
   partitions: readonly PartitionKey[],
-  signal: AbortSignal,
+  options: RetryOptions,
 ): Promise<ReadonlyMap<string, number>> {
   if (partitions.length === 0) return new Map()
   const questions = partitions.map(({ topic, partition }) => ({ topic, partition, at }))
-  const answers = await listOffsets(client, questions, { signal, timeoutMs: 1_500 })
+  const answers = await listOffsets(client, questions, options)
   const known = answers.filter(answer => answer.error === 'NONE')
   return new Map(known.map(answer => [keyOf(answer.topic, answer.partition), answer.offset]))
 }
@@ -137,14 +146,13 @@ export async function sharePositions(client: KafkaClient, group: string, options
 async function sampledGroup(
   client: KafkaClient,
   group: ListedGroup,
-  { signal, known }: { readonly signal: AbortSignal; readonly known: readonly CommittedOffset[] | undefined },
+  { known, ...options }: RetryOptions & { readonly signal: AbortSignal; readonly known: readonly CommittedOffset[] | undefined },
 ): Promise<SampledGroup> {
   const { groupId, state, type, protocolType, coordinatorId } = group
   const facts = { group: groupId, state, type, protocolType, coordinatorId }
   try {
-    if (type === 'share')
-      return { ...facts, committed: await sharePositions(client, groupId, { signal, timeoutMs: 3_000 }), error: null }
-    const offsets = known ?? (await committedOffsets(client, groupId, { signal, timeoutMs: 3_000 }))
+    if (type === 'share') return { ...facts, committed: await sharePositions(client, groupId, options), error: null }
+    const offsets = known ?? (await committedOffsets(client, groupId, options))
     const committed = offsets
       .filter(it => it.error === 'NONE' && it.offset >= 0)
       .map(({ topic, partition, offset, metadata }) => ({
@@ -155,7 +163,7 @@ async function sampledGroup(
       }))
     return { ...facts, committed, error: null }
   } catch (error) {
-    signal.throwIfAborted()
+    options.signal.throwIfAborted()
     return { ...facts, committed: [], error: reasonOf(error) }
   }
 }

@@ -62,11 +62,22 @@ const questionsByApi: Readonly<Record<string, Questions<unknown, unknown>>> = {
 }
 
 /**
+ * A broker answers these only when it has heard from others, and it answers in order. On the shared connection, they would make
+ * a healthy broker silent while another one stands still.
+ */
+export function connectionFor(api: string): string | undefined {
+  if (api === 'DescribeShareGroupOffsets') return 'share offsets'
+  return api === 'OffsetFetch' || api.includes('Group') ? 'groups' : undefined
+}
+
+/**
  * The client for questions that are asked again and again. It leaves out of its requests what was refused a moment ago, and puts
  * that refusal into the response, so that callers see no difference. It is not for changes.
  */
 export function pollingClient(client: KafkaClient, refusals: Refusals): KafkaClient {
-  function send<Req, Res>(api: Api<Req, Res>, body: RequestBody<Req>, to: Destination, options?: SendOptions): Promise<Res> {
+  function send<Req, Res>(api: Api<Req, Res>, body: RequestBody<Req>, to: Destination, given?: SendOptions): Promise<Res> {
+    const connectionName = connectionFor(api.name)
+    const options = connectionName === undefined ? given : { connectionName, ...given }
     // The search for a coordinator is refused before the request is sent.
     const transmit = (some: RequestBody<Req>): Promise<Res> =>
       to.to === 'coordinator'
@@ -75,6 +86,11 @@ export function pollingClient(client: KafkaClient, refusals: Refusals): KafkaCli
     const questions = questionsByApi[api.name] as Questions<Req, Res> | undefined
     return questions === undefined ? transmit(body) : sendUnrefused({ api, body, questions, transmit }, refusals)
   }
+  return withSend(client, send)
+}
+
+/** The same client with another way to send. */
+export function withSend(client: KafkaClient, send: KafkaClient['send']): KafkaClient {
   return new Proxy(client, {
     get(target, name) {
       const member: unknown = Reflect.get(target, name)

@@ -108,7 +108,8 @@ export async function sampleOnce(
     }
     // A cluster hides the topics that its user may not describe, and then also its controller.
     const isBlind = answered.size === 0 && (cluster.topics.size > 0 || controllerId === -1)
-    rates.push({ atMs, brokers: isBlind ? [] : ends.byBroker(), ...totalsOf([...state.trackers.values()]) })
+    const unread = [...kept, ...groups.filter(it => it.error !== null)]
+    rates.push({ atMs, brokers: isBlind ? [] : ends.byBroker(), ...currentTotals(state.trackers, unread) })
     publish(state, atMs, {
       asOfMs: atMs,
       failure: null,
@@ -124,6 +125,14 @@ export async function sampleOnce(
     const failure = isStopped?.() === true ? clusterStopped : signal.aborted ? tooSlow : roundFailure(error)
     publish(state, nowMs(), { ...now.value, failure })
   }
+}
+
+/** Groups that could not be read in this round have no rate, and without them the lag of all is unknown. */
+function currentTotals(trackers: SamplerState['trackers'], unread: readonly SampledGroup[]): ReturnType<typeof totalsOf> {
+  const names = new Set(unread.map(it => it.group))
+  const totals = totalsOf([...trackers].filter(([name]) => !names.has(name)).map(([, tracker]) => tracker))
+  const isLagUnknown = unread.some(it => (trackers.get(it.group)?.now.totalLag ?? null) !== null)
+  return isLagUnknown ? { ...totals, lagTotal: null } : totals
 }
 
 /** How fast all groups together read, and how far they are behind. */

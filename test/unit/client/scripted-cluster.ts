@@ -50,6 +50,8 @@ export interface ScriptedCluster {
   readonly finalized: Map<string, number>
   answer<A extends Api>(api: A, answer: Answer<A>): void
   client(options?: Partial<ClientOptions>): KafkaClient
+  /** The broker holds its answers back until the returned function is called. */
+  standStill(nodeId: number): () => void
   count(api: Api): number
   /** The number of metadata requests about topics. Each new connection begins with one about none, to learn the cluster id. */
   topicLookups(): number
@@ -61,6 +63,7 @@ export async function scriptedCluster(brokers = 2): Promise<ScriptedCluster> {
   const heard: ReceivedRequest[] = []
   const answers = new Map<number, Answer<Api>>()
   const servers: Server[] = []
+  const stills = new Map<number, Promise<void>>()
   const cluster: ScriptedCluster = {
     servers,
     heard,
@@ -71,6 +74,11 @@ export async function scriptedCluster(brokers = 2): Promise<ScriptedCluster> {
     versions: new Map(),
     finalized: new Map(),
     answer: (api, answer) => answers.set(api.key, answer as Answer<Api>),
+    standStill(nodeId) {
+      let goOn = () => {}
+      stills.set(nodeId, new Promise(resolve => (goOn = resolve)))
+      return goOn
+    },
     count: api => heard.filter(it => it.api === api.name).length,
     topicLookups: () =>
       heard.filter(it => it.api === metadata.name && (it.body as RequestOf<typeof metadata>).topics?.length !== 0).length,
@@ -90,7 +98,8 @@ export async function scriptedCluster(brokers = 2): Promise<ScriptedCluster> {
       heard.push({ nodeId, api: api.name, version, body })
       const answer = answers.get(api.key)
       if (answer === undefined) throw new Error(`the script has no answer to ${api.name}`)
-      return answer(body, { nodeId, version, count: cluster.count(api) })
+      const at = { nodeId, version, count: cluster.count(api) }
+      return stills.get(nodeId)?.then(() => answer(body, at)) ?? answer(body, at)
     })
     servers.push(await server({ dispatch }))
   }

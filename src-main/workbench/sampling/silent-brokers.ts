@@ -1,0 +1,78 @@
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { Destination, KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { connectionFor, withSend } from './polling-client.ts'
+
+/** A broker has this long to answer, and twice the time of its last answer, so that a slow one is not taken for silent. */
+const patienceMs = 1_000
+const unsettledMs = 15_000
+const unsettledRetryMs = 300
+
+interface Asked {
+  /** How long the last answer took, by API. */
+  readonly tookMs: Map<string, number>
+  open: number
+  isSilent: boolean
+  silentAtMs?: number
+}
+
+export interface SilentBrokers {
+  /**
+   * The same client, but a request to a silent broker fails at once with TIMED_OUT. One request stays on its way, whose answer
+   * ends the silence.
+   */
+  skipping(client: KafkaClient): KafkaClient
+  /** Whether this broker is silent about its groups. */
+  hasCoordinator(brokerId: number): boolean
+  /** After a silence, leaders and coordinators move. A round does not wait for that: the next one asks again. */
+  retryForMs(client: KafkaClient, usualMs: number): number
+}
+
+/** Keeps a broker that stands still from holding back what the others have to say. */
+export function silentBrokers(): SilentBrokers {
+  const all = new Map<string, Asked>()
+  const keyOf = (to: Destination, api: string) => `${to.to === 'broker' ? to.nodeId : to.to} ${connectionFor(api) ?? ''}`
+  function askedAt(key: string): Asked {
+    const asked: Asked = all.get(key) ?? { tookMs: new Map(), open: 0, isSilent: false }
+    all.set(key, asked)
+    return asked
+  }
+  return {
+    hasCoordinator: nodeId => askedAt(keyOf({ to: 'broker', nodeId }, 'OffsetFetch')).isSilent,
+    retryForMs({ env }, usualMs) {
+      const sinceMs = env.clock.monotonicMs() - unsettledMs
+      return [...all.values()].some(it => it.silentAtMs !== undefined && it.silentAtMs > sinceMs) ? unsettledRetryMs : usualMs
+    },
+    skipping: client =>
+      withSend(client, (api, body, to, options) => {
+        const send = () => client.send(api, body, to, options)
+        return client.cluster().brokers.size < 2 ? send() : answerInTime(client, askedAt(keyOf(to, api.name)), api.name, send)
+      }),
+  }
+}
+
+function answerInTime<T>({ env }: KafkaClient, asked: Asked, api: string, send: () => Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => {
+      asked.isSilent = true
+      asked.silentAtMs = env.clock.monotonicMs()
+      reject(new KafkaClientError('TIMED_OUT', { api }, 'it is silent'))
+    }
+    if (asked.isSilent) giveUp()
+    if (asked.isSilent && asked.open > 0) return
+    const sentAtMs = env.clock.monotonicMs()
+    const cancelTimer = env.timers.after(patienceMs + 2 * (asked.tookMs.get(api) ?? 0), giveUp)
+    const end = (isSilent: boolean) => {
+      cancelTimer()
+      asked.open--
+      asked.isSilent &&= isSilent
+      if (!isSilent) asked.tookMs.set(api, env.clock.monotonicMs() - sentAtMs)
+    }
+    asked.open++
+    const answer = send()
+    answer.then(resolve, reject)
+    answer.then(
+      () => end(false),
+      (error: unknown) => end(error instanceof KafkaClientError && error.retriable),
+    )
+  })
+}
