@@ -1,4 +1,5 @@
-import type { ContinuedOffset, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { KafkaErrorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../../broker-core/broker/storage/requested-maintenance.ts'
@@ -31,6 +32,8 @@ export interface BrokerHandle {
   releaseLostClients(): Promise<readonly string[]>
   /** See RunningBroker. Rejects if the broker ends before it is done. */
   continueOffsets(offsets: readonly ContinuedOffset[]): Promise<void>
+  /** See RunningBroker. Rejects if the broker ends before it is done. */
+  place(placed: PlacedBatches): Promise<KafkaErrorName>
   /** Undefined while it starts. Rejects if the broker ends before it answers. */
   askTraffic(question: TrafficQuestion): Promise<unknown>
   /** See RunningBroker. Rejects if the broker ends before it answers. */

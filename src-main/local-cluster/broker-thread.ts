@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import type { ContinuedOffset } from '../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches } from '../../broker-core/broker/cluster/broker.ts'
+import type { KafkaErrorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
@@ -110,6 +111,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
     else if (message.kind === 'maintained') maintenance.answered(message.id, message.result)
     else if (message.kind === 'traffic') traffic.answered(message.id, message.answer)
     else if (message.kind === 'in-flight') inFlight.answered(message.id, message.partitions)
+    else if (message.kind === 'placed') requests.placings.answered(message.id, message.error)
     else if (message.kind === 'released') releases.answered(message.id, message.transactionalIds)
     else if (message.kind === 'offsets-continued') continuations.answered(message.id, undefined)
     else if (message.kind === 'permissions') permissions.answered(message.id, message.report)
@@ -146,6 +148,7 @@ function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Call
     maintain: maintenance.ask,
     releaseLostClients: () => releases.ask(undefined),
     continueOffsets: continuations.ask,
+    place: requests.placings.ask,
     permissions: permissions.ask,
     askTraffic: traffic.ask,
     recordsInFlight: inFlight.ask,
@@ -190,7 +193,8 @@ function requestsOf(send: (message: ToBrokerThread) => void) {
   const inFlight = threadRequests<InFlightQuestion, readonly PartitionInFlight[]>((id, question) =>
     send({ kind: 'in-flight', id, question }),
   )
-  return { changes, continuations, inFlight, maintenance, permissions, releases, traffic }
+  const placings = threadRequests<PlacedBatches, KafkaErrorName>((id, placed) => send({ kind: 'place', id, placed }))
+  return { changes, continuations, placings, inFlight, maintenance, permissions, releases, traffic }
 }
 
 /** Terminates a thread that makes no progress in closing its logs for `withinMs`. */

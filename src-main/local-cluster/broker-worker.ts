@@ -45,6 +45,8 @@ port.on('message', (message: ToBrokerThread) => {
   else if (message.kind === 'maintain') void maintain(message.id, message.request)
   else if (message.kind === 'release-lost-clients') void releaseLostClients(message.id)
   else if (message.kind === 'continue-offsets') continueOffsets(message.id, message.offsets)
+  else if (message.kind === 'place')
+    send({ kind: 'placed', id: message.id, error: broker?.place(message.placed) ?? 'NOT_LEADER_OR_FOLLOWER' })
   else if (message.kind === 'change-security') void changeSecurity(message.id, message.change)
   else if (message.kind === 'permissions')
     send({ kind: 'permissions', id: message.id, report: broker?.permissions(message.learning) })

@@ -1,7 +1,8 @@
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { BrokerFault } from '../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
-import type { ContinuedOffset, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { KafkaErrorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { LocalBrokerState, LocalBrokerView, UncleanableView } from '../contract/views/local-cluster.ts'
 import { FailureError } from '../contract/failure.ts'
@@ -35,6 +36,8 @@ export interface LocalBroker {
   releaseLostClients(): Promise<readonly string[]>
   /** See RunningBroker. Does nothing if the broker is not running. */
   continueOffsets(offsets: readonly ContinuedOffset[]): Promise<void>
+  /** See RunningBroker. BROKER_NOT_AVAILABLE if the broker is not running, or ends meanwhile. */
+  place(placed: PlacedBatches): Promise<KafkaErrorName>
   /** What users needed permission for; undefined when it is not running, or has no authorizer. */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
   /** Applies the current security without a restart. A stopped broker gets it at its next start. Throws FailureError. */
@@ -125,6 +128,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     permissions: async learning => (view.state === 'running' ? await handle?.permissions(learning) : undefined),
     changeSecurity,
     continueOffsets: async offsets => (view.state === 'running' ? await handle?.continueOffsets(offsets) : undefined),
+    place: async placed => (await handle?.place(placed).catch(() => undefined)) ?? 'BROKER_NOT_AVAILABLE',
     releaseLostClients: async () => (view.state === 'running' ? ((await handle?.releaseLostClients()) ?? []) : []),
     maintain: request => maintainReplica(view.state === 'running' ? handle : undefined, view, request),
   }

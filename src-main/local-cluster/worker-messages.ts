@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads'
-import type { ContinuedOffset, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { KafkaErrorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
@@ -29,6 +30,8 @@ export type ToBrokerThread =
   | { readonly kind: 'change-security'; readonly id: number; readonly change: SecurityChange }
   /** Answered with `offsets-continued`. */
   | { readonly kind: 'continue-offsets'; readonly id: number; readonly offsets: readonly ContinuedOffset[] }
+  /** Answered with `placed`. */
+  | { readonly kind: 'place'; readonly id: number; readonly placed: PlacedBatches }
   /** Answered with `traffic`. */
   | { readonly kind: 'traffic'; readonly id: number; readonly question: TrafficQuestion }
   /** Answered with `in-flight`. */
@@ -46,6 +49,7 @@ export type FromBrokerThread =
   | { readonly kind: 'maintained'; readonly id: number; readonly result: MaintenanceResult }
   | { readonly kind: 'permissions'; readonly id: number; readonly report: PermissionReport | undefined }
   | { readonly kind: 'security-changed'; readonly id: number; readonly problem: string | undefined }
+  | { readonly kind: 'placed'; readonly id: number; readonly error: KafkaErrorName }
   | { readonly kind: 'offsets-continued'; readonly id: number }
   | { readonly kind: 'traffic'; readonly id: number; readonly answer: unknown }
   | { readonly kind: 'in-flight'; readonly id: number; readonly partitions: readonly PartitionInFlight[] }

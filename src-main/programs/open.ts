@@ -1,11 +1,17 @@
+import { isBundle } from '../log-files/bundle/is-bundle.ts'
 import { ownCommands } from '../setup/flags.mjs'
 import { CommandLineError, parseServeOptions } from './command-line.ts'
 import { serveWorkbench } from './serve-workbench.ts'
 import { parseOpenTarget } from '../workbench/connections/open-target.ts'
 
-/** `brokerbench open DIR|HOST:PORT`: the browser workbench on another cluster, or read-only on a log directory. */
+/** `brokerbench open`: the browser workbench on another cluster, read-only on a log directory, or on a new cluster with a bundle. */
 await serveWorkbench(import.meta.dirname, () => {
   const [target, ...rest] = process.argv.slice(2)
-  if (target === undefined || target.startsWith('--')) throw new CommandLineError('open needs a log directory or HOST:PORT')
-  return { ...parseServeOptions(rest, ownCommands.open), ui: true, open: parseOpenTarget(target) }
+  if (target === undefined || target.startsWith('--'))
+    throw new CommandLineError('open needs a log directory or HOST:PORT, or a bundle')
+  const options = parseServeOptions(rest, ownCommands.open)
+  const open = parseOpenTarget(target)
+  if (open.kind !== 'directory' || !isBundle(open.path)) return { ...options, ui: true, open }
+  const brokers = options.brokers ?? (options.dataDirectory === undefined ? 1 : undefined)
+  return { ...options, brokers, hasRegistry: true, open: undefined, bundle: open.path }
 })

@@ -132,6 +132,8 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
 
 /** Reports a directory that cannot be opened now, not on the first screen. */
 async function checkOpenable(path: string): Promise<void> {
+  const { isBundle } = await import('../log-files/bundle/is-bundle.ts')
+  if (isBundle(path)) throw new Error(`${path} is a bundle: use brokerbench open, or "Open a file…" on the page Snapshots`)
   const { openDirectoryFiles, refuseNewerRoots } = await import('../log-files/opened-directory.ts')
   refuseNewerRoots(path)
   openDirectoryFiles(path)

@@ -15,7 +15,11 @@ import { fstatSync } from 'node:fs'
 /** The default port of the browser workbench. If it is in use, any free port is chosen. */
 const defaultUiPort = 9080
 
-export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & { readonly open: OpenTarget | undefined }
+export type ServedWorkbenchOptions = Omit<ServeOptions, 'open'> & {
+  readonly open: OpenTarget | undefined
+  /** The path of a bundle for the cluster, which is then temporary unless a data directory is named. */
+  readonly bundle?: string
+}
 
 /**
  * Serves the workbench until a signal ends it. Prints a `ready` line to stdout when every broker accepts requests. If the start
@@ -36,10 +40,9 @@ export async function serveWorkbench(
   if (isOwnNpmScript) watchParent(() => ending.end(0))
   try {
     const asked = parse()
-    if (asked.isEphemeral) {
-      temporary = temporaryData()
-      watchParent(() => ending.end(0), process.stdin)
-    }
+    const place = asked.bundle === undefined ? undefined : await placerOf(asked.bundle)
+    if (asked.isEphemeral || (place !== undefined && asked.dataDirectory === undefined)) temporary = temporaryData()
+    if (asked.isEphemeral) watchParent(() => ending.end(0), process.stdin)
     const options = temporary === undefined ? asked : withTemporary(asked, temporary.folder)
     const runtime = `Node ${process.versions.node}`
     const version = versionOf(mainFolder)
@@ -51,8 +54,9 @@ export async function serveWorkbench(
     starting.catch(() => undefined)
     server = await opening
     await starting
+    await place?.(app)
     process.stdout.write(`${options.readyJson ? readyJson(app, server, options.dataDirectory) : readyLine(app, server)}\n`)
-    if (options.isEphemeral) void removeForgottenData()
+    if (temporary !== undefined) void removeForgottenData()
     if (options.ui) await app.loadWorkbench()
   } catch (error) {
     // Being stopped during the start is not an error.
@@ -70,9 +74,17 @@ const isOwnNpmScript = process.env['npm_package_name'] === 'brokerbench' && proc
 const withTemporary = (options: ServedWorkbenchOptions, dataDirectory: string): ServedWorkbenchOptions => ({
   ...options,
   dataDirectory,
-  port: options.port ?? 0,
-  uiPort: options.uiPort ?? 0,
+  ...(options.isEphemeral && { port: options.port ?? 0, uiPort: options.uiPort ?? 0 }),
 })
+
+/** Checks the bundle now, and returns what places it once the cluster runs. */
+async function placerOf(path: string): Promise<(app: RunningApp) => Promise<void>> {
+  const { bundleContents, placeBundle } = await import('./place-bundle.ts')
+  await bundleContents(path)
+  return async ({ cluster, registryUrl }) => {
+    if (cluster !== undefined) for (const note of await placeBundle(path, cluster.host, registryUrl)) complain(note)
+  }
+}
 
 async function registryPortsOf(options: ServedWorkbenchOptions): Promise<readonly number[]> {
   if (!options.hasRegistry) return []

@@ -32,8 +32,8 @@ export const ownCommands = {
     flags: { ...ofCluster, data, ...ofServer, 'no-ui': noUi, open },
   },
   open: {
-    usage: 'open DIR | HOST:PORT',
-    summary: 'open the workbench on a log directory (read-only) or on another cluster',
+    usage: 'open DIR | HOST:PORT | BUNDLE',
+    summary: 'open the workbench on a log directory (read-only), on another cluster, or on a new cluster with a bundle',
     flags: { data, ...ofServer },
     unused: { ...ofCluster, 'no-ui': noUi, open },
   },
@@ -119,7 +119,7 @@ export function commandHelp(command, program = 'brokerbench') {
   const note =
     unused === undefined
       ? ''
-      : `\nThese options of serve do not apply, since no cluster starts:\n  ${dashed(Object.keys(unused))}\n`
+      : `\nThese options of serve apply only to a bundle, since otherwise no cluster starts:\n  ${dashed(Object.keys(unused).filter(name => name !== 'open'))}\n`
   const line = usage.replace(/(?= -- )|$/, ' [options]')
   return `usage: ${program} ${line}\n\n${sentence}\n\n${flagLines(command)}${note}`
 }

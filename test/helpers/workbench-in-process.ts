@@ -130,6 +130,7 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeL
     permissions: async learning => (await started).permissions(learning),
     changeSecurity: async change => await (await started).changeSecurity(change),
     continueOffsets: async offsets => (await started).continueOffsets(offsets),
+    place: async placed => (await started).place(placed),
     recordsInFlight: async question => (await started).recordsInFlight(question),
     setFaults: async order => faults.set(order),
     askTraffic: async question => answerOf((await started).traffic, question),

@@ -22,6 +22,8 @@ import { type DataPlane, dataPlane } from './data-plane.ts'
 import { listenerDispatches } from './listener-dispatch.ts'
 import type { PermissionReport } from '../security/usage.ts'
 import { brokerSecurity, type BrokerSecurity } from '../security/broker-security.ts'
+import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
+import type { PlacedBatches } from '../replication/placed-batches.ts'
 import { closeListeners, openListeners, type ListenerPair } from './listener-pair.ts'
 import { type MetadataNode, metadataNode } from './metadata-node.ts'
 import type { SecurityChange } from './security-change.ts'
@@ -33,7 +35,7 @@ import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 
 export type { RecoveryProgress } from '../storage/log-directory-port.ts'
 
-export type { ContinuedOffset }
+export type { ContinuedOffset, PlacedBatches }
 
 /** One broker in this thread, and a voter of the metadata quorum if the configuration says so. */
 export interface RunningBroker {
@@ -61,6 +63,8 @@ export interface RunningBroker {
   recordsInFlight(question: InFlightQuestion): readonly PartitionInFlight[]
   /** For the reset of a test cluster: see ContinuedOffsets. Replaces those that it was told before. */
   continueOffsets(offsets: readonly ContinuedOffset[]): void
+  /** For slices: appends batches at the offsets that they have, if this broker leads the partition. */
+  place(placed: PlacedBatches): KafkaErrorName
   /** Does one task for one replica now. Rejects with StorageFailure. */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult>
   /**

@@ -108,6 +108,7 @@ const withoutReplicas = ({ clock, compression }: Env) =>
     maintainNow: () => Promise.resolve({ ok: false, reason: 'a controller has no replicas' }),
     traffic: noTraffic({ clock, compression }),
     recordsInFlight: () => [],
+    place: () => 'NOT_LEADER_OR_FOLLOWER',
     continueOffsets: () => undefined,
     releaseLostClients: () => Promise.resolve([]),
   }) satisfies Partial<RunningBroker>

@@ -97,6 +97,7 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       changeSecurity: change => changeSecurity(parts, change, ready),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
       recordsInFlight: question => parts.shares.partitions.inFlight(question),
+      place: placed => data.replicas.getById(placed.topicId, placed.partition)?.place(placed) ?? 'NOT_LEADER_OR_FOLLOWER',
       continueOffsets(offsets) {
         data.replicas.continued.replace(offsets)
         parts.shares.partitions.continueAt(offsets)

@@ -5,6 +5,7 @@ import { WatchList } from './delayed/watch-list.ts'
 import { startWithWhole } from './follower-rules.ts'
 import { Leadership } from './leadership.ts'
 import type { AppendOptions, AppendOutcome, PartitionAssignment, PartitionPorts } from './partition-types.ts'
+import { appendPlaced, type PlacedBatches } from './placed-batches.ts'
 import type { FetchSeen, ReplicaProgress } from './replica-progress.ts'
 
 /**
@@ -128,6 +129,14 @@ export class Partition {
     }
   }
 
+  /** The followers fetch these batches like any others. */
+  place(placed: PlacedBatches): KafkaErrorName {
+    if (!this.isLeader) return this.#offlineError ?? 'NOT_LEADER_OR_FOLLOWER'
+    const outcome = this.#guardDisk(() => appendPlaced(this.#log, placed, this.leaderEpoch))
+    if (outcome === 'NONE') this.#appended()
+    return outcome ?? 'KAFKA_STORAGE_ERROR'
+  }
+
   /**
    * PROD-09: the state of a write that ends at `lastOffset`: `waiting` until the high watermark has passed it. The epoch may rise
    * meanwhile without a change of leader, when a replica is removed (REPL-10).
@@ -152,14 +161,6 @@ export class Partition {
   /** Whole batches as stored; undefined when the disk failed. The caller must have checked the offset (FETCH-02). */
   read(query: ReadQuery): ReadResult | undefined {
     return this.#guardDisk(() => this.#log.read(query))
-  }
-
-  /** FETCH-07: the end of the history that the follower shares with this leader; undefined when it has not diverged. */
-  divergence(fetchOffset: number, lastFetchedEpoch: number): { epoch: number; endOffset: number } | undefined {
-    if (lastFetchedEpoch < 0) return undefined
-    const end = this.#log.endOffsetOfEpoch(lastFetchedEpoch)
-    const isSame = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset
-    return isSame ? undefined : end
   }
 
   /** REPL-01: a follower fetched. `leaderLogEndOffset` is the log end at the time of the read. */

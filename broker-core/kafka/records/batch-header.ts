@@ -89,6 +89,12 @@ export function stampMaxTimestamp(bytes: Uint8Array, at: number, timestampMs: nu
   stampCrc(bytes, at, crc32c)
 }
 
+/** Gives the batch to another producer, and recalculates the CRC. */
+export function stampProducerId(bytes: Uint8Array, at: number, producerId: number, crc32c: Crc32c): void {
+  setInt64(bytes, at + producerIdAt, producerId)
+  stampCrc(bytes, at, crc32c)
+}
+
 /** KIP-534: sets bit 6 and writes the horizon instead of baseTimestamp. The records' deltas must already be relative to it. */
 export const attributesWithDeleteHorizon = (attributes: number): number => attributes | deleteHorizonBit
 

@@ -25,8 +25,10 @@ export interface ClusterOptions {
   readonly properties?: Readonly<Record<string, string | number | boolean>>
   /** Opens a listener with TLS and sign-in beside the plain one. `names` are names of this computer besides `localhost`, for its certificate. */
   readonly security?: boolean | { readonly names?: readonly string[] }
-  /** Starts a schema registry beside the brokers. Default: false. */
+  /** Starts a schema registry beside the brokers. Default: only for a bundle with schemas. */
   readonly schemaRegistry?: boolean
+  /** The path of a bundle. Its topics, schemas and positions are there after the start and after each `reset()`. */
+  readonly from?: string
 }
 
 export interface ResetOptions {
@@ -226,7 +228,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   }
 }
 
-const optionNames = ['brokers', 'topics', 'properties', 'schemaRegistry', 'security'] satisfies (keyof ClusterOptions)[]
+const optionNames = ['brokers', 'topics', 'properties', 'schemaRegistry', 'security', 'from'] satisfies (keyof ClusterOptions)[]
 
 /** A suite may pass its own settings along. They stay here, because a function among them could not be sent to a thread. */
 function knownOptions(options: ClusterOptions): ClusterOptions {

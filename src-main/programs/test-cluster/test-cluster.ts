@@ -24,6 +24,7 @@ import type { Cluster, ClusterOptions, ResetOptions, TopicOptions } from './inde
 import { createAll, type CreatedTopic } from './create-topics.ts'
 import type { Fault as PublishedFault, FaultStatus as PublishedStatus } from './index.ts'
 import type { Baseline } from './reset-settings.ts'
+import { bundleAt, type TestBundle } from './test-bundle.ts'
 import { propertiesForTests } from './test-properties.ts'
 
 export interface TestCluster extends Omit<Cluster, typeof Symbol.asyncDispose | 'faults'> {
@@ -59,11 +60,15 @@ interface Parts {
   readonly faultsUrl: string
 }
 
-async function startOnce(options: ClusterOptions, mainFolder: string, threads: BrokerThreads): Promise<TestCluster> {
+async function startOnce(asked: ClusterOptions, mainFolder: string, threads: BrokerThreads): Promise<TestCluster> {
+  const bundle = asked.from === undefined ? undefined : await bundleAt(asked.from)
+  const options = { schemaRegistry: bundle?.hasSchemas === true, ...asked }
   const data = temporaryData()
   try {
-    const topics = (options.topics ?? []).map(topic => topicToCreate(typeof topic === 'string' ? { name: topic } : topic))
-    const cluster = testCluster(await startParts(options, { mainFolder, threads, data }), topics)
+    const topics = (options.topics ?? [])
+      .map(topic => topicToCreate(typeof topic === 'string' ? { name: topic } : topic))
+      .filter(topic => bundle?.topics.has(topic.name) !== true)
+    const cluster = testCluster(await startParts(options, { mainFolder, threads, data }), topics, bundle)
     await cluster.prepare().catch(async (error: unknown) => {
       await cluster.stop()
       throw error
@@ -130,7 +135,11 @@ async function startParts(options: ClusterOptions, { mainFolder, threads, data }
 const textsOf = (values: Readonly<Record<string, string | number | boolean>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]))
 
-function testCluster({ data, app, host, server, client, faultsUrl }: Parts, topics: readonly TopicToCreate[]) {
+function testCluster(
+  { data, app, host, server, client, faultsUrl }: Parts,
+  topics: readonly TopicToCreate[],
+  bundle: TestBundle | undefined,
+) {
   const secured = securedListenerOf(host.shape)
   let created: readonly CreatedTopic[] = []
   let baseline = emptyBaseline(host)
@@ -144,6 +153,7 @@ function testCluster({ data, app, host, server, client, faultsUrl }: Parts, topi
   return {
     async prepare() {
       created = await createAll(client, topics)
+      await bundle?.place(host, app.registryUrl)
       if (secured === undefined) return
       const { presentBaseline } = await import('./reset-settings.ts')
       baseline = await presentBaseline(client, [secured.application, secured.administrator])
@@ -172,8 +182,9 @@ function testCluster({ data, app, host, server, client, faultsUrl }: Parts, topi
           baseline,
           continueOffsets,
           hasRegistry,
-          restartOffsets,
+          restartOffsets: restartOffsets || bundle !== undefined,
         })
+        await bundle?.place(host, app.registryUrl)
         await app.findings?.beginAgain(runningGroups)
       } finally {
         await signedIn?.close()

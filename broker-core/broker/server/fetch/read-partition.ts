@@ -83,7 +83,7 @@ export function readForFetch(
   if (refusal !== undefined) return failed(directory, reader, entry, refusal)
   const isFollower = reader.replicaId >= 0
   if (isFollower && !replica.isReplica(reader.replicaId)) return failed(directory, reader, entry, 'UNKNOWN_TOPIC_OR_PARTITION')
-  const diverging = replica.divergence(target.fetchOffset, target.lastFetchedEpoch)
+  const diverging = divergence(replica, target.fetchOffset, target.lastFetchedEpoch)
   if (diverging !== undefined) return withoutRecords(entry, { ...responseOf(replica, entry), divergingEpoch: diverging })
   const now = replica.log
   if (target.fetchOffset < now.logStartOffset || target.fetchOffset > now.logEndOffset) {
@@ -261,4 +261,12 @@ function failed(directory: PartitionDirectory, reader: FetchReader, entry: Fetch
     records: noRecords,
   }
   return withoutRecords(entry, response)
+}
+
+/** FETCH-07: the end of the history that the follower shares with this leader; undefined when it has not diverged. */
+function divergence({ log }: Partition, fetchOffset: number, lastFetchedEpoch: number) {
+  if (lastFetchedEpoch < 0) return undefined
+  const end = log.endOffsetOfEpoch(lastFetchedEpoch)
+  const isSame = end.epoch === lastFetchedEpoch && end.endOffset >= fetchOffset
+  return isSame ? undefined : end
 }

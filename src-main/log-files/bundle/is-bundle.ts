@@ -1,0 +1,22 @@
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
+
+/** Whether a path is meant as a bundle: by its name, or by how a zip file begins, since ticket systems rename attachments. */
+export function isBundle(path: string): boolean {
+  try {
+    if (!statSync(path).isFile()) return false
+    return path.endsWith('.bundle') || beginningOf(path) === 'PK\u0003\u0004'
+  } catch {
+    return path.endsWith('.bundle')
+  }
+}
+
+function beginningOf(path: string): string {
+  const file = openSync(path, 'r')
+  try {
+    const bytes = Buffer.alloc(4)
+    readSync(file, bytes)
+    return bytes.toString('latin1')
+  } finally {
+    closeSync(file)
+  }
+}

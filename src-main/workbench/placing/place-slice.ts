@@ -1,0 +1,162 @@
+import { alterConfigs, describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
+import { createTopics, deleteTopics } from '../../../broker-core/client/admin/topics.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { brokerRefusal, cancelled } from '../../base/failures.ts'
+import type { SliceContents } from '../../contract/slice-contents.ts'
+import { everyBrokerKnows, until } from '../../local-cluster/brokers-in-step.ts'
+import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
+import type { Slice } from '../../log-files/bundle/slice.ts'
+import type { RegistryClient } from '../registry/client.ts'
+import { orFailure } from '../registry/registry-failure.ts'
+import { checkPlace, checkRoom } from './check-place.ts'
+import { placeGroup } from './place-groups.ts'
+import { type LocalTopic, placeRecords } from './place-records.ts'
+import { SchemaPlacer } from './place-schemas.ts'
+import { placedSettings, whilePlacing } from './placed-settings.ts'
+
+/** The local cluster. */
+export interface PlaceTarget {
+  readonly host: Pick<ClusterHost, 'broker' | 'shape'>
+  readonly client: KafkaClient
+  /** Undefined if none runs beside it. */
+  readonly registry: RegistryClient | undefined
+}
+
+export interface PlaceOptions {
+  /** Other local names for topics of the slice. */
+  readonly names?: Readonly<Record<string, string>>
+  readonly signal?: AbortSignal
+  /** `fraction` is from 0 to 1. */
+  readonly onProgress?: (progress: { readonly records: number; readonly fraction: number }) => void
+}
+
+/**
+ * Gives the local cluster the topics, schemas and positions of a slice. Returns sentences about what is not as at the source. If
+ * it fails or is stopped, it removes what it has added. Throws FailureError or KafkaClientError.
+ */
+export async function placeSlice(slice: Slice, target: PlaceTarget, options: PlaceOptions = {}): Promise<readonly string[]> {
+  const placing = new Placing(slice, target, options)
+  try {
+    return await placing.run()
+  } catch (error) {
+    // The first failure says more than one that follows from it.
+    await placing.undo().catch(() => undefined)
+    throw options.signal?.aborted === true ? cancelled(options.signal) : error
+  }
+}
+
+class Placing {
+  readonly #slice: Slice
+  readonly #contents: SliceContents
+  readonly #target: PlaceTarget
+  readonly #names: ReadonlyMap<string, string>
+  readonly #signal: AbortSignal
+  readonly #onProgress: PlaceOptions['onProgress']
+  readonly #schemas: SchemaPlacer | undefined
+  readonly #topics: LocalTopic[] = []
+  readonly #notes: string[] = []
+  readonly #placed = { records: 0, bytes: 0 }
+
+  constructor(slice: Slice, target: PlaceTarget, { names = {}, onProgress, signal }: PlaceOptions) {
+    this.#slice = slice
+    this.#contents = slice.contents
+    this.#target = target
+    this.#names = new Map(Object.entries(names))
+    this.#signal = signal ?? new AbortController().signal
+    this.#onProgress = onProgress
+    this.#schemas = target.registry && new SchemaPlacer(target.registry, subject => this.#localSubject(subject))
+  }
+
+  async run(): Promise<readonly string[]> {
+    const { groups, topics } = this.#contents
+    const { client } = this.#target
+    await checkPlace(client, { topics: topics.map(topic => this.#localName(topic.name)), groups })
+    await this.#createTopics()
+    await this.#placeSchemas()
+    for (const topic of this.#topics) await this.#fill(topic)
+    for (const group of groups) this.#notes.push(...(await placeGroup(client, group, this.#topics)))
+    this.#signal.throwIfAborted()
+    await this.#openTopics()
+    return this.#notes
+  }
+
+  /** Positions go with their topics. */
+  async undo(): Promise<void> {
+    const names = this.#topics.map(topic => topic.name)
+    await Promise.all([names.length > 0 && deleteTopics(this.#target.client, names), this.#schemas?.undo()])
+  }
+
+  #localName(topic: string): string {
+    return this.#names.get(topic) ?? topic
+  }
+
+  /** Serializers name subjects after the topic. */
+  #localSubject(subject: string): string {
+    return subject.replace(/^.+(?=-(?:key|value)$)/, topic => this.#localName(topic))
+  }
+
+  async #createTopics(): Promise<void> {
+    const { client, host } = this.#target
+    let replicas = 1
+    for (const source of this.#contents.topics) {
+      this.#signal.throwIfAborted()
+      const name = this.#localName(source.name)
+      const [created] = await createTopics(client, [{ name, partitions: source.partitions.length, configs: whilePlacing }])
+      if (created?.error !== 'NONE')
+        throw brokerRefusal(created?.error ?? 'UNKNOWN_SERVER_ERROR', created?.message ?? 'it was not created', { topic: name })
+      this.#topics.push({ name, topicId: created.topicId, source })
+      replicas = created.replicationFactor
+    }
+    await checkRoom(host.shape.dataDirectory, replicas * this.#slice.bytes)
+  }
+
+  async #placeSchemas(): Promise<void> {
+    const { schemas } = this.#contents
+    const placer = this.#schemas
+    if (placer === undefined) {
+      if (schemas.length > 0) this.#notes.push('The schemas were left out, because no schema registry runs beside this cluster.')
+      return
+    }
+    await orFailure('register the schemas of the slice', () => placer.place(schemas, this.#signal))
+    for (const [id, newId] of placer.newIds)
+      this.#notes.push(`The id ${id} belongs to another schema here, so that of the slice is now ${newId}, also in the records.`)
+  }
+
+  async #fill(topic: LocalTopic): Promise<void> {
+    const placed = this.#placed
+    const onPiece = (records: number, bytes: number) => {
+      placed.records += records
+      placed.bytes += bytes
+      this.#onProgress?.({ records: placed.records, fraction: Math.min(1, placed.bytes / this.#slice.bytes) })
+    }
+    const newIds = this.#schemas?.newIds ?? new Map<number, number>()
+    const ends = await placeRecords({ ...this.#target, slice: this.#slice, newIds, signal: this.#signal, onPiece }, topic)
+    if (topic.source.partitions.some(({ to }, partition) => ends[partition] !== to))
+      this.#notes.push(`${topic.name} ends within a transaction. Its abort marker takes an offset after the slice.`)
+  }
+
+  /** Nothing is undone from here on, since producers may write as soon as a topic has its settings. */
+  async #openTopics(): Promise<void> {
+    const { client } = this.#target
+    const topics = this.#topics.splice(0)
+    this.#schemas?.keep()
+    for (const { name, source } of topics) {
+      const { refused, settings } = placedSettings(source.settings)
+      if (refused.length > 0) this.#notes.push(`${name} lacks settings that these brokers do not take: ${refused.join(', ')}.`)
+      await replaceSettings(client, name, settings)
+    }
+    await everyBrokerKnows(client)
+  }
+}
+
+async function replaceSettings(client: KafkaClient, topic: string, settings: Readonly<Record<string, string>>): Promise<void> {
+  const changes = Object.keys({ ...whilePlacing, ...settings }).map(name => {
+    const value = settings[name] ?? null
+    return { name, value, operation: value === null ? 'remove' : 'set' } as const
+  })
+  const { error, message } = await alterConfigs(client, { type: 'topic', name: topic }, changes)
+  if (error !== 'NONE') throw brokerRefusal(error, message ?? 'its settings could not be changed', { topic })
+  const limitNow = async () => (await describeTopicConfigs(client, topic)).find(it => it.name === 'max.message.bytes')?.value
+  const isOpen = async () => settings['max.message.bytes'] === '0' || (await limitNow()) !== '0'
+  await until(isOpen, `the brokers have not applied the settings of ${topic}`)
+}
