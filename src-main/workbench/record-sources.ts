@@ -1,6 +1,7 @@
 import type { SchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import type { DecoderFiles } from '../settings/decoder-files.ts'
+import { maskingSecretFile } from '../settings/masking-secret.ts'
 import type { Settings } from '../settings/settings.ts'
 import type { Clusters } from './connections/clusters.ts'
 import type { ConnectionRoutes } from './connections/connection-routes.ts'
@@ -18,6 +19,7 @@ export interface SourceParts {
   readonly routes: ConnectionRoutes
   readonly registryOf: ReturnType<typeof registryAddresses>
   readonly settings: Settings
+  readonly dataDirectory: string
   readonly folder: SchemaFolder
   readonly decoders: DecoderFiles
   readonly opened: OpenTarget | undefined
@@ -44,6 +46,7 @@ export function recordSources(parts: SourceParts): (connection: string) => Recor
     registry: parts.registryOf(connection),
     glue: glueOf(connection),
     schemaFolder: settings.preferences().schemaFolder,
+    maskingSecretFile: maskingSecretFile(parts.dataDirectory),
     schemasEdition: folder.view.value.asOfMs,
     decoders: parts.decoders.list.value,
     timeZone: zoneOf(settings),

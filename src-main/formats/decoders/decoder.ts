@@ -1,6 +1,8 @@
 import type { DecoderName } from '../../contract/decoders.ts'
 import type { ProtobufMessage } from '../../contract/views/records.ts'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
+import type { AvroType } from './avro/avro-type.ts'
+import type { MessageType } from './protobuf/proto-types.ts'
 import type { SpanTree } from './spans/span-tree.ts'
 
 /** Turns the bytes of a key, value or header into text. Has no side effects. On malformed bytes, it throws nothing but DecodeError. */
@@ -21,6 +23,8 @@ export interface Decoder {
   compact?(bytes: Uint8Array): string
   /** Finds the bytes of each value in the decoded text. Undefined when they are not known. Throws DecodeError. */
   spans?(bytes: Uint8Array): SpanTree | undefined
+  /** For those who change a value in place. Undefined if it is not of this schema. Throws DecodeError. */
+  layout?(bytes: Uint8Array): Layout | undefined
   /** The registered schema that it uses, where that is known. */
   readonly schema?: SubjectVersion | undefined
   /** Which message of a Protobuf schema the value is. */
@@ -30,6 +34,13 @@ export interface Decoder {
   /** One line for a table, which may have been given only the first bytes. */
   preview(bytes: Uint8Array, isWhole: boolean): string
 }
+
+/** The type of a value, and where it begins after its framing. */
+export type Layout = { readonly start: number } & (
+  | { readonly format: 'json' | 'bytes' }
+  | { readonly format: 'avro'; readonly type: AvroType }
+  | { readonly format: 'protobuf'; readonly type: MessageType }
+)
 
 /** What in a value does not fit its schema, or why that is not known. Undefined: all of it fits. */
 export type SchemaCheck = { readonly misfit: string } | { readonly unchecked: string } | undefined

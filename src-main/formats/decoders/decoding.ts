@@ -226,7 +226,13 @@ function namedSchema(local: LocalSchemas | undefined, name: string): Decoder {
 
 const none: readonly Decoder[] = []
 
-function extraDecoders(choice: DecodingChoice, part: Part, bytes: Uint8Array, around: Around | undefined): readonly Decoder[] {
+/** The decoders of the schemas that may describe a part, the likeliest first. */
+export function extraDecoders(
+  choice: DecodingChoice,
+  part: Part,
+  bytes: Uint8Array,
+  around: Around | undefined,
+): readonly Decoder[] {
   const { topic, schemas, local } = choice
   if (part === 'header') return none
   if (hasInternalDecoder(topic)) {

@@ -1,6 +1,19 @@
 import type { Handlers } from '../../base/calls/handlers.ts'
-import { badInput } from '../../base/failures.ts'
+import { maskingSecret } from '../../settings/masking-secret.ts'
+import { previewMasking, proposeMasking } from '../masking/preview-masking.ts'
+import type { WorkerContext } from './worker-context.ts'
 
-const refused = () => Promise.reject(badInput('masking is not available yet'))
+/** Only the path of the secret travels between the processes. */
+export const secretOf = ({ sources }: WorkerContext, connection: string): string =>
+  maskingSecret(sources.get(connection).maskingSecretFile, process.env)
 
-export const maskingCalls = () => ({ 'masking.propose': refused, 'masking.preview': refused }) satisfies Partial<Handlers>
+/** As with `pageCalls`, the main process passes every call on, and repeats it if the worker is lost. */
+export const maskingCalls = (context: WorkerContext) =>
+  ({
+    'masking.propose': async ({ connection, topic }, { signal }) =>
+      await proposeMasking({ ...(await context.sources.open(connection)), signal }, topic),
+    async 'masking.preview'(request, { signal }) {
+      const source = { ...(await context.sources.open(request.connection)), signal }
+      return await previewMasking(source, request, () => secretOf(context, request.connection))
+    },
+  }) satisfies Partial<Handlers>

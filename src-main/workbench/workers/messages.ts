@@ -28,6 +28,7 @@ export interface RecordSource {
   readonly registry: HttpAddress | null
   readonly glue: GlueAddress | null
   readonly schemaFolder: string | null
+  readonly maskingSecretFile: string
   readonly decoders: readonly CustomDecoderFile[]
   /** The time zone of the window, for files whose times have none. */
   readonly timeZone: string

@@ -54,7 +54,7 @@ export function serveWorker(parent: ParentPort): void {
   const handlers: Partial<Handlers> = {
     ...pageCalls(context),
     ...schemaCalls(context),
-    ...maskingCalls(),
+    ...maskingCalls(context),
     ...searchCalls(context),
     ...transferCalls(context),
     ...sliceCalls(context),

@@ -3,7 +3,7 @@ import { avroFileSchemas, typeOfBytes, type AvroFileSchema } from '../avro/avro-
 import { avroFingerprint, canonicalForm, singleObjectFingerprint } from '../avro/avro-fingerprint.ts'
 import { writeAvro } from '../avro/avro-write.ts'
 import { readAvro } from '../avro/avro.ts'
-import { DecodeError, type Decoder } from '../decoder.ts'
+import type { Decoder } from '../decoder.ts'
 import { json } from '../json.ts'
 import { parseProto, type ProtoMessage } from '../protobuf/proto-source.ts'
 import { ProtoTypes, type KnownProto, type MessageType } from '../protobuf/proto-types.ts'
@@ -11,9 +11,7 @@ import { hasKnownField, messageIndexes, readProtobuf } from '../protobuf/protobu
 import { writeProtobuf } from '../protobuf/protobuf-write.ts'
 import { avroSpans } from '../spans/avro-spans.ts'
 import { protobufSpans } from '../spans/protobuf-spans.ts'
-import type { SpanTree } from '../spans/span-tree.ts'
-import { structuredDecoder } from '../structured.ts'
-import { framedSchemaId } from './framings.ts'
+import { localDecoder } from './local-decoder.ts'
 import { sortFiles, type SchemaFile } from './schema-files.ts'
 
 /** Decoders for the schemas of a folder. They are updated when the folder changes. */
@@ -94,6 +92,7 @@ function avroSchema(schema: AvroFileSchema): Found {
     name: 'avro',
     read: bytes => readAvro(typeOfBytes(schema, bytes), bytes),
     spans: (bytes, from) => avroSpans(typeOfBytes(schema, bytes.subarray(from)), bytes, from),
+    layout: (bytes, start) => ({ format: 'avro', type: typeOfBytes(schema, bytes.subarray(start)), start }),
   })
   return {
     name: schema.name ?? base,
@@ -165,6 +164,7 @@ function codecOf(path: string, type: MessageType): Pick<LocalMessage, 'decoder' 
     name: 'protobuf',
     read: bytes => readProtobuf(type, bytes),
     spans: (bytes, from) => protobufSpans(bytes, type, from),
+    layout: (_bytes, start) => ({ format: 'protobuf', type, start }),
     indexBytes: bytes => messageIndexes(bytes).size,
     isLikely: bytes => hasKnownField(type, bytes),
   })
@@ -246,51 +246,3 @@ function* looseNames(topic: string, part: Part, record: string): Generator<reado
 
 /** Ignores case and the separators between words. */
 const plain = (name: string): string => name.toLowerCase().replace(/[._-]/g, '')
-
-const framingBytes = 5
-const fingerprintBytes = 10
-
-interface BareFormat {
-  readonly name: 'avro' | 'protobuf'
-  readonly read: (bytes: Uint8Array) => string
-  readonly spans: (bytes: Uint8Array, from: number) => SpanTree
-  /** The number of bytes between a registry's schema id and the value. */
-  readonly indexBytes?: (bytes: Uint8Array) => number
-  /** Says whether decodable bytes are likely to be of this schema. Used only for automatic choice. */
-  readonly isLikely?: (bytes: Uint8Array) => boolean
-}
-
-/** Decodes bytes with a schema of the folder. They may begin with the framing of a registry, which is skipped. */
-function localDecoder(path: string, { name, read: readBare, spans, indexBytes, isLikely }: BareFormat): Decoder {
-  const read = (bytes: Uint8Array): { readonly text: string; readonly how: string; readonly from: number } => {
-    const fingerprint = singleObjectFingerprint(bytes)
-    const inner = fingerprint === undefined ? undefined : tried(() => readBare(bytes.subarray(fingerprintBytes)))
-    if (typeof inner === 'string') return { text: inner, how: ', after its fingerprint', from: fingerprintBytes }
-    const bare = tried(() => readBare(bytes))
-    if (typeof bare === 'string') return { text: bare, how: '', from: 0 }
-    if (framedSchemaId(bytes) === undefined) throw new DecodeError(`does not match the schema in ${path}: ${reasonOf(bare)}`)
-    const from = framingBytes + (indexBytes?.(bytes.subarray(framingBytes)) ?? 0)
-    return { text: readBare(bytes.subarray(from)), how: ', after a 5-byte header', from }
-  }
-  return structuredDecoder({
-    name,
-    recognise(bytes) {
-      const { text, how, from } = read(bytes)
-      if (isLikely?.(bytes.subarray(from)) === false) return undefined
-      return { reason: `${name === 'avro' ? 'Avro' : 'Protobuf'}, schema ${path}${how}`, text }
-    },
-    read: bytes => read(bytes).text,
-    spans: bytes => spans(bytes, read(bytes).from),
-  })
-}
-
-function tried(read: () => string): string | Error {
-  try {
-    return read()
-  } catch (error) {
-    return error as Error
-  }
-}
-
-/** The message without its introduction, since the caller names the schema itself. */
-const reasonOf = ({ message }: Error): string => message.replace(/^does not match its \w+ schema: /, '')

@@ -1,7 +1,7 @@
 import type { SchemaKey } from './schema-keys.ts'
 import type { ProtobufMessage } from '../../../contract/views/records.ts'
 import type { SubjectVersion } from '../../../contract/views/registry.ts'
-import type { Decoder, SchemaCheck } from '../decoder.ts'
+import type { Decoder, Layout, SchemaCheck } from '../decoder.ts'
 import { decoderOf } from '../decode.ts'
 import type { Framing } from './framings.ts'
 import { readAvro } from '../avro/avro.ts'
@@ -104,6 +104,7 @@ function newFramedDecoder(framing: Framing, registered: RegisteredSchema, elsewh
       schema,
       check: bytes => check(Buffer.from(inner(bytes)).toString('utf8')),
       recognise: () => `JSON ${words}`,
+      layout: () => ({ format: 'json', start }),
       decode: bytes => json.decode(inner(bytes)),
       decodeStart: (bytes, charsMax) => json.decodeStart?.(inner(bytes), charsMax) ?? json.decode(inner(bytes)),
       spans(bytes) {
@@ -141,6 +142,7 @@ function isRead(read: FramedReader['read'], bytes: Uint8Array): boolean {
 interface FramedReader {
   readonly read: (bytes: Uint8Array) => string
   readonly spans: (bytes: Uint8Array) => SpanTree
+  readonly layout: (bytes: Uint8Array) => Layout
   readonly check?: (bytes: Uint8Array) => SchemaCheck
   readonly message?: (bytes: Uint8Array) => ProtobufMessage
 }
@@ -151,10 +153,12 @@ function avroReader(registered: RegisteredSchema, start: number): FramedReader {
     return {
       read: bytes => readAvro(type, withLength(bytes.subarray(start))),
       spans: bytes => leaf(start, bytes.length),
+      layout: () => ({ format: 'bytes', start }),
     }
   return {
     read: bytes => readAvro(type, bytes.subarray(start)),
     spans: bytes => avroSpans(type, bytes, start),
+    layout: () => ({ format: 'avro', type, start }),
   }
 }
 
@@ -208,6 +212,10 @@ function protobufReader({ schema, references }: RegisteredSchema, framing: Frami
     spans(bytes) {
       const { type, rest } = messageIn(bytes)
       return protobufSpans(bytes, type, bytes.length - rest.length)
+    },
+    layout(bytes) {
+      const { type, rest } = messageIn(bytes)
+      return { format: 'protobuf', type, start: bytes.length - rest.length }
     },
     check(bytes) {
       const { type, rest } = messageIn(bytes)

@@ -74,4 +74,5 @@ export const source: RecordSource = {
   name: 'Shop',
   edition: 0,
   schemasEdition: 0,
+  maskingSecretFile: '',
 }

@@ -1,0 +1,131 @@
+import type { StandInKind } from '../../../contract/views/masking.ts'
+import { remembering } from '../remembering.ts'
+import { movedDate, movedTime, timeUnits, type TimeUnit } from './dates.ts'
+import { keysOfSecret, type DeriveKey } from './keyed.ts'
+import { emails, sameShape, shapeOf, type Candidates } from './same-shape.ts'
+import { fillerText, inventedName, inventedStreet } from './words.ts'
+
+/** What a field can hold. `hex` stands for bytes, and a unit for a time since 1970. */
+export type LeafType = 'text' | 'number' | 'hex' | TimeUnit
+
+export type StandIns = (text: string, type: LeafType, kind: StandInKind) => string
+
+/** What the stand-in of a value has to keep, because the value may be a key. */
+export interface Placement {
+  /** One of this many candidates fits. */
+  readonly odds: number
+  fits(candidate: string): boolean
+}
+
+/** Has the kinds that keys are masked with. */
+export type Placements = ReadonlyMap<StandInKind, (text: string, type: LeafType) => Placement>
+
+const anywhere: Placement = { odds: 1, fits: () => true }
+
+const isEmail = (text: string): boolean => text.length <= 320 && text.includes('@') && /^[^\s@]+@[^\s@]+$/.test(text)
+
+/** An email address gets the same stand-in under every rule. */
+export const kindOfValue = (text: string, type: LeafType, kind: StandInKind): StandInKind =>
+  type === 'text' && isEmail(text) ? 'email' : kind
+
+interface Keys {
+  readonly derive: DeriveKey
+  /** For purposes that many values share. */
+  readonly shared: DeriveKey
+}
+
+/** The result depends on nothing but the secret, the placements and the arguments. */
+export function standInsOf(secret: string, placements: Placements): StandIns {
+  const derive = keysOfSecret(secret)
+  const keys = { derive, shared: remembering(derive, { entriesMax: 2_000, charsMax: 200 }) }
+  const known: Partial<Record<StandInKind, Partial<Record<LeafType, (text: string) => string>>>> = {}
+  return (text, type, kind) => {
+    const ofKind = (known[kind] ??= {})
+    // Short values come again and again, and take longest.
+    ofKind[type] ??= remembering(it => standIn(it, type, kind, placements, keys), { entriesMax: 20_000, charsMax: 12 })
+    return ofKind[type](text)
+  }
+}
+
+function standIn(text: string, type: LeafType, asked: StandInKind, placements: Placements, keys: Keys): string {
+  const kind = kindOfValue(text, type, asked)
+  const placementOf = placements.get(kind)
+  const special = timeFor(text, type, kind, keys) ?? (type === 'text' && !placementOf ? wordsFor(text, kind, keys) : undefined)
+  if (special !== undefined && special !== text) return special
+  const placement = placementOf?.(text, type) ?? anywhere
+  if (type === 'text' && isEmail(text)) return firstFitting(emails(keys.derive(`email ${text}`)), placement)
+  if (type === 'text' && ipv4Pattern.test(text)) return firstFitting(ipv4Addresses(text, keys), placement)
+  const exponentAt = type === 'number' ? text.search(/e/i) : -1
+  if (exponentAt > 0) return shaped(text.slice(0, exponentAt), false, anywhere, keys) + text.slice(exponentAt)
+  return shaped(text, type === 'hex', placement, keys)
+}
+
+function timeFor(text: string, type: LeafType, kind: StandInKind, { shared }: Keys): string | undefined {
+  if (type in timeUnits) return movedTime(text, type as TimeUnit, shared)
+  return kind === 'date' && type !== 'hex' ? movedDate(text, shared) : undefined
+}
+
+/** Two values may get the same words, so these are not for keys. */
+function wordsFor(text: string, kind: StandInKind, { derive }: Keys): string | undefined {
+  if (kind === 'text') return fillerText(derive(`words ${text}`), text.length)
+  if (kind === 'name' || (kind === 'address' && !/\d/.test(text))) return inventedName(derive(`words ${text}`), text)
+  // What remains has no long word, and is a postcode or the number of a house.
+  return kind === 'address' && /\p{L}{4}/u.test(text) ? inventedStreet(derive(`words ${text}`)) : undefined
+}
+
+/** With fewer values of its shape in a partition, the partition would nearly give a key away. */
+const peersMin = 100
+/** Fits into 32 bits. */
+const widenedChars = 9
+
+function shaped(text: string, isHex: boolean, placement: Placement, { derive, shared }: Keys): string {
+  const own = shapeOf(text, isHex)
+  if (own.size === 1) return text
+  const isNarrow = !isHex && placement.odds > 1 && own.size < placement.odds * peersMin
+  const shape = isNarrow ? shapeOf(widened(text), false) : own
+  const next = sameShape(shape, derive, shared)
+  const range = isHex || isNarrow ? undefined : rangeOf(text)
+  return firstFitting(range === undefined ? next : inRange(next, range), placement)
+}
+
+/** The last digit says how many were added, which keeps 1 and 10 apart. */
+function widened(text: string): string {
+  const added = Math.max(3, widenedChars - text.replace(/\D/g, '').length)
+  return text === '0' ? '100000000' : text + String(added).padStart(added, '0')
+}
+
+/** Where the usual types of integers end. */
+const limits = [-(2n ** 63n), 1n - 2n ** 53n, -(2n ** 31n), 2n ** 31n, 2n ** 32n, 2n ** 53n, 2n ** 63n, 2n ** 64n]
+
+/** Undefined unless the text is an integer with as many digits as one of the limits. */
+function rangeOf(text: string): number | undefined {
+  if (text.length < 10 || !/^-?[1-9](?:\d{9}|\d{15}|\d{18,19})$/.test(text)) return undefined
+  const number = BigInt(text)
+  return limits.findIndex(limit => number < limit)
+}
+
+const inRange =
+  (next: Candidates, range: number): Candidates =>
+  () => {
+    for (;;) {
+      const candidate = next()
+      if (rangeOf(candidate) === range) return candidate
+    }
+  }
+
+/** So many more than expected are needed only if none fits. The key is then counted as a stray. */
+const triesFactor = 40
+
+function firstFitting(next: Candidates, { odds, fits }: Placement): string {
+  const first = next()
+  for (let candidate = first, tries = odds * triesFactor; tries > 0; tries -= 1, candidate = next())
+    if (fits(candidate)) return candidate
+  return first
+}
+
+export const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+
+function ipv4Addresses(text: string, { derive, shared }: Keys): Candidates {
+  const next = sameShape(shapeOf(Buffer.from(text.split('.').map(Number)).toString('hex'), true), derive, shared)
+  return () => Buffer.from(next(), 'hex').join('.')
+}

@@ -1,0 +1,53 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { badInput } from '../base/failures.ts'
+import { decodeText } from '../contract/text/decode-text.ts'
+
+export const maskingSecretFile = (dataDirectory: string): string => join(dataDirectory, 'masking-secret')
+
+const secretVariable = 'BROKERBENCH_MASKING_SECRET'
+const fileVariable = `${secretVariable}_FILE`
+const secretCharsMin = 16
+
+/**
+ * The secret from which stand-ins are derived: that of the environment, or that in `ownFile`, which is made at its first use. It is not in
+ * the keychain, because commands cannot open that, and have to give the same stand-ins as the window.
+ */
+export function maskingSecret(ownFile: string, environment: Readonly<Record<string, string | undefined>>): string {
+  const [given, named] = [environment[secretVariable], environment[fileVariable]]
+  if (given !== undefined && named !== undefined)
+    throw badInput(`both ${secretVariable} and ${fileVariable} are set`, 'Set only one.')
+  const secret = (given ?? secretIn(named ?? ownFile, named === undefined)).trim()
+  if (secret.length >= secretCharsMin) return secret
+  const source = given === undefined ? (named ?? ownFile) : secretVariable
+  throw badInput(
+    `the secret for masking in ${source} has fewer than ${secretCharsMin} characters`,
+    'Use a random one, such as the output of: openssl rand -hex 32',
+  )
+}
+
+function secretIn(path: string, isOwn: boolean): string {
+  try {
+    if (isOwn && !existsSync(path)) create(path)
+    return decodeText(readFileSync(path)).text
+  } catch (error) {
+    const reason = (error as NodeJS.ErrnoException).code ?? 'it is not text'
+    throw badInput(`cannot use ${path} as the secret for masking: ${reason}`, `Name another file in ${fileVariable}.`)
+  }
+}
+
+/** A link fails if the file exists, so that two programs that begin at once agree on one secret. */
+function create(path: string): void {
+  mkdirSync(dirname(path), { recursive: true })
+  const temporary = `${path}.${process.pid}.tmp`
+  try {
+    writeFileSync(temporary, `${randomBytes(32).toString('hex')}\n`, { mode: 0o600, flush: true })
+    linkSync(temporary, path)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall !== 'link') throw error
+    if (!existsSync(path)) renameSync(temporary, path)
+  } finally {
+    rmSync(temporary, { force: true })
+  }
+}

@@ -1,0 +1,86 @@
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { badInput, toFailure } from '../../base/failures.ts'
+import { FailureError } from '../../contract/failure.ts'
+import type { Masking } from '../../contract/masking.ts'
+import { newDecoding, type SchemaSources } from '../../formats/decoders/decoding.ts'
+import { newMasker, ruleName, type Masker } from '../../formats/masking/masker.ts'
+import { automaticDecoding, type SampledRecord, type SampledTopic } from '../../formats/masking/topic-parts.ts'
+import { kafkaSource } from '../reading/kafka-source.ts'
+import { newestOfPartitions } from '../reading/newest-records.ts'
+
+export interface MaskSource {
+  readonly client: KafkaClient
+  readonly schemas: SchemaSources
+  readonly signal: AbortSignal
+}
+
+export interface ChosenTopic {
+  readonly name: string
+  /** Where the records begin that will be masked. They may have other fields than the newest ones. */
+  readonly starts?: readonly { readonly partition: number; readonly offset: number }[]
+}
+
+const newestMax = 200
+const startsMax = 4
+const startLimits = { bytesMax: 262_144, recordsMax: 50 }
+
+/** The newest records of a topic, newest first, and then some from its `starts`. */
+export async function sampleTopic(
+  { client, schemas, signal }: MaskSource,
+  { name, starts = [] }: ChosenTopic,
+): Promise<SampledTopic> {
+  const { partitions } = await client.topic(name, { signal })
+  const { taken, missing } = await newestOfPartitions(client, name, { count: newestMax, signal })
+  const sample: SampledRecord[] = taken.map(({ partition, record }) => ({ ...record, partition }))
+  const source = kafkaSource(client, name, 'read-uncommitted')
+  for (const { partition, offset } of starts.slice(0, startsMax)) {
+    const { records } = await source.read(partition, offset, { ...startLimits, signal })
+    sample.push(...records.filter(it => it.control === null && it.damage === undefined).map(it => ({ ...it, partition })))
+  }
+  if (sample.length === 0 && missing.length > 0)
+    throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${missing[0]}` })
+  await newDecoding(automaticDecoding(name, schemas)).prepare(sample)
+  return { name, partitionCount: partitions.length, sample }
+}
+
+export interface MaskWish {
+  readonly masking: Masking
+  readonly secret: string
+}
+
+/** Takes the rules as they are, also those that match nothing. */
+export async function sampledMasker(source: MaskSource, wish: MaskWish, topics: readonly SampledTopic[]): Promise<Masker> {
+  const others = wish.masking.rules.filter(({ topic }) => topic !== null && !topics.some(({ name }) => name === topic))
+  const keyedElsewhere: SampledTopic[] = []
+  for (const [name, rules] of groupedByTopic(others)) {
+    try {
+      if (rules.some(({ field }) => field.startsWith('key'))) keyedElsewhere.push(await sampleTopic(source, { name }))
+      else await source.client.topic(name, { signal: source.signal })
+    } catch (error) {
+      if (toFailure(error).code !== 'NOT_FOUND') throw error
+      if (rules.some(({ isOptional }) => !isOptional))
+        throw badInput(`a rule for masking is about the topic ${name}, which does not exist`, 'Check its spelling.')
+    }
+  }
+  return newMasker({ ...wish, schemas: source.schemas, topics, keyedElsewhere })
+}
+
+const groupedByTopic = (rules: Masking['rules']) =>
+  new Map(rules.map(({ topic }) => [topic as string, rules.filter(it => it.topic === topic)]))
+
+/** Refuses rules that would hide nothing. That has to be known now: at the end, the originals would have been written. */
+export async function openMasker(source: MaskSource, wish: MaskWish, chosen: readonly ChosenTopic[]): Promise<Masker> {
+  const topics: SampledTopic[] = []
+  for (const topic of chosen) topics.push(await sampleTopic(source, topic))
+  const masker = await sampledMasker(source, wish, topics)
+  const names = chosen.map(({ name }) => name)
+  if (names.every(name => masker.of(name) === undefined)) throw badInput(`no rule for masking is about ${names.join(', ')}`)
+  const missed = masker.unmatched.filter(({ isOptional }) => !isOptional).map(ruleName)
+  if (missed.length === 0) return masker
+  const [unread] = masker.ofSample.leftOut
+  throw badInput(
+    `no sampled record has the field ${missed.join(', ')}, so nothing would be masked there` +
+      (unread === undefined ? '' : `; ${unread.records} could not be read, because ${unread.reason}`),
+    'Check its spelling. If only rare records have it, make the rule optional.',
+  )
+}
