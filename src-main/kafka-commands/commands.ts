@@ -48,6 +48,7 @@ const ours = {
   lag: async () => (await import('./groups/lag.ts')).lag,
   doctor: async () => (await import('./cluster/doctor.ts')).doctor,
   faults: async () => (await import('./cluster/faults.ts')).faults,
+  slice: async () => (await import('./slices/slice.ts')).slice,
   'install-shims': async () => (await import('./install-shims.ts')).installShims,
 }
 

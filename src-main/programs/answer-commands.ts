@@ -11,7 +11,8 @@ import { answerFaultCall } from '../local-cluster/faults/fault-calls.ts'
 import { type RunningFile, runningFileOf, type RunningQuestion, runningQuestion } from '../settings/running-file.ts'
 import { faultsOverHttp } from './faults-over-http.ts'
 
-type Answer<Question = RunningQuestion> = (question: Question) => Promise<unknown>
+/** `signal` aborts when the command has gone away. */
+type Answer<Question = RunningQuestion> = (question: Question, signal: AbortSignal) => Promise<unknown>
 type Secrets = Pick<RunningFile, 'token' | 'proof'>
 
 /** Beyond these limits, a connection is closed without an answer. A group may have a name of 32 kB. */
@@ -41,7 +42,8 @@ export async function answerCommands(
   host: Answering,
   answerOther: Answer<Exclude<RunningQuestion, { name: 'faults' }>>,
 ): Promise<{ readonly faultsUrl: string; close(): void }> {
-  const answer: Answer = question => (question.name === 'faults' ? answerFaultCall(host.faults, question) : answerOther(question))
+  const answer: Answer = (question, signal) =>
+    question.name === 'faults' ? answerFaultCall(host.faults, question) : answerOther(question, signal)
   const secrets = { token: newSecret(), proof: newSecret() }
   const path = runningFileOf(host.folder)
   const ended = new AbortController()
@@ -109,9 +111,11 @@ async function reply(socket: Socket, line: string, { token, proof }: Secrets, an
   const asked = requestIn(line)
   if (asked === undefined || !timingSafeEqual(hashOf(asked.token), hashOf(token))) return void socket.destroy()
   const question = runningQuestion.safeParse(asked.question).data
+  const gone = new AbortController()
+  socket.once('close', () => gone.abort())
   try {
     if (question === undefined) throw new Error('it runs another version of Brokerbench, which does not know this question')
-    socket.end(JSON.stringify({ proof, answer: await answer(question) }))
+    socket.end(JSON.stringify({ proof, answer: await answer(question, gone.signal) }))
   } catch (error) {
     socket.end(JSON.stringify({ proof, error: messageOf(error) }))
   }

@@ -2,12 +2,13 @@ import type { Finding } from '../contract/views/findings.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import type { RunningQuestion } from '../settings/running-file.ts'
 import type { Workbench } from '../workbench/workbench.ts'
+import { answerAboutSlice } from './answer-slices.ts'
 
 /** The diagnosis of the local cluster for those who have no window: `cluster.findings()` and the commands. */
 export interface LocalFindings {
   /** Since the start, or since `beginAgain`. */
   all(): Promise<readonly Finding[]>
-  answer(question: Exclude<RunningQuestion, { name: 'faults' }>): Promise<unknown>
+  answer(question: Exclude<RunningQuestion, { name: 'faults' }>, signal: AbortSignal): Promise<unknown>
   /** After the reset of a test cluster. `groups` had members, whose records were deleted under their feet. */
   beginAgain(groups: readonly string[]): Promise<void>
 }
@@ -37,8 +38,10 @@ export function localFindings({ host, load, forgetSamples }: Parts): LocalFindin
   }
   return {
     all,
-    async answer(question) {
+    async answer(question, signal) {
       if (question.name === 'ping') return true
+      if (question.name === 'topics' || question.name === 'place')
+        return await answerAboutSlice((await load()).handlers, question, { ...context, signal })
       if (question.name === 'findings') return await (question.scope === 'all' ? all() : recent())
       return await (await load()).handlers['findings.group']({ connection, group: question.group }, context)
     },

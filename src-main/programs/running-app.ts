@@ -18,6 +18,7 @@ import type { LocalRegistry } from './local-registry.ts'
 import { complain, messageOf } from '../base/process-end.ts'
 import { refuseNewerFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
+import { removeAbandonedStaging } from '../settings/staging-folders.ts'
 import { createPrivate, dataDirectoryOf } from './data-directory.ts'
 import type { Handlers } from '../base/calls/handlers.ts'
 import type { OpenTarget } from '../workbench/connections/open-target.ts'
@@ -86,6 +87,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   const state = { isStarting: false }
   const threads = options.threads ?? brokersInThreads(join(options.mainFolder, brokerThreadEntry))
   const cluster = options.open === undefined ? await openCluster(options, dataDirectory, threads, { notices, state }) : undefined
+  if (cluster !== undefined) await removeAbandonedStaging(dataDirectory)
   const registry = await openRegistry(options, cluster, notices)
   const workbench = lazyWorkbench(options, {
     cluster: cluster?.host,

@@ -23,6 +23,9 @@ export const runningQuestion = z.discriminatedUnion('name', [
   z.object({ name: z.literal('ping') }),
   z.object({ name: z.literal('findings'), scope: z.enum(['all', 'recent']) }),
   z.object({ name: z.literal('group'), group: z.string() }),
+  z.object({ name: z.literal('topics') }),
+  /** Places a bundle, and is undone if the command goes away before the answer. */
+  z.object({ name: z.literal('place'), path: z.string(), names: z.record(z.string(), z.string()) }),
   z.object({
     name: z.literal('faults'),
     action: z.enum(['add', 'list', 'remove', 'clear']),

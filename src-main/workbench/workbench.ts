@@ -145,7 +145,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...keyHandlers(workers),
     ...decoderHandlers(decoders, worker),
     ...searchHandlers({ clusters, connections, monitors, workers, pathOf, files: windowFiles(dataDirectory) }),
-    ...sliceHandlers(),
+    ...sliceHandlers({ host: cluster, clusters, workerParts, pathOf, registries }),
     ...shops.handlers,
     ...labs.handlers,
     ...scenarios.handlers,

@@ -104,7 +104,7 @@ type WithoutUndefined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undef
 const withoutUndefined = <T extends object>(given: T | undefined): WithoutUndefined<T> =>
   Object.fromEntries(Object.entries(given ?? {}).filter(([, value]) => value !== undefined)) as WithoutUndefined<T>
 
-type Saved = Pick<ConnectionProfile, 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route'>
+type Saved = Pick<ConnectionProfile, 'name' | 'bootstrap' | 'readOnly' | 'security' | 'route' | 'registry'>
 
 /** Finds a connection by its name in the window. Only reads: an invalid file stays unchanged. */
 export function savedConnection(name: string, io: CommandIo): Saved {
@@ -125,7 +125,7 @@ const localCluster = (folder: string, io: CommandIo): readonly Saved[] =>
     const { ports } = JSON.parse(text) as { readonly ports?: unknown }
     const isWhole = Array.isArray(ports) && ports.length > 0 && ports.every(Number.isInteger)
     if (!isWhole) return []
-    return [{ name: 'local', bootstrap: ports.map(port => `127.0.0.1:${port}`), readOnly: false, security: null }]
+    return [{ name: 'local', bootstrap: ports.map(port => `127.0.0.1:${port}`), readOnly: false, security: null, registry: null }]
   })
 
 /** Empty if the file is missing or invalid. */

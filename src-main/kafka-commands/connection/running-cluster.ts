@@ -60,14 +60,22 @@ export async function runningCluster(context: Context, known: Known = {}) {
   return cluster
 }
 
-const notRunning = (folder: string): CommandFailure =>
-  new CommandFailure(`no cluster is running in ${folder}: start it, or name another one with --bootstrap-server or --data`)
+/** For commands whose address names another cluster. With a signal, a question may take any time. `advice` is given if none runs. */
+export function clusterRunningIn(folder: string, advice: string) {
+  const file = fileIn(folder, advice)
+  return <Answer>(question: AskedQuestion, until?: AbortSignal) => ask<Answer>(folder, file, question, { until, advice })
+}
 
-function fileIn(folder: string): RunningFile {
+const usualAdvice = 'start it, or name another one with --bootstrap-server or --data'
+
+const notRunning = (folder: string, advice = usualAdvice): CommandFailure =>
+  new CommandFailure(`no cluster is running in ${folder}: ${advice}`)
+
+function fileIn(folder: string, advice?: string): RunningFile {
   try {
     return runningFile.parse(JSON.parse(readFileSync(runningFileOf(folder), 'utf8')))
   } catch (error) {
-    if (!['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw notRunning(folder)
+    if (!['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw notRunning(folder, advice)
     throw new CommandFailure(`the cluster in ${folder} belongs to another user, and only its owner may read its findings`)
   }
 }
@@ -128,15 +136,21 @@ async function isAnswering(folder: string): Promise<boolean> {
 
 const answeredWithinMs = 30_000
 
-async function ask<Answer>(folder: string, { port, token, proof }: RunningFile, question: AskedQuestion): Promise<Answer> {
-  const signal = AbortSignal.timeout(answeredWithinMs)
+async function ask<Answer>(
+  folder: string,
+  { port, token, proof }: RunningFile,
+  question: AskedQuestion,
+  { until, advice }: { readonly until?: AbortSignal | undefined; readonly advice?: string } = {},
+): Promise<Answer> {
+  const signal = until ?? AbortSignal.timeout(answeredWithinMs)
   const socket = connect({ host: loopback, port, signal })
   socket.write(`${JSON.stringify({ token, question })}\n`)
   const line = await text(socket).catch(() => '')
+  if (until?.aborted === true) throw new CommandFailure('stopped: the cluster undoes what it has not finished')
   if (signal.aborted) throw new CommandFailure(`the cluster in ${folder} did not answer within ${answeredWithinMs / 1_000} s`)
   const reply = attempt(() => JSON.parse(line) as { proof?: string; answer: Answer; error?: string } | null)
-  if (reply?.proof !== proof) throw notRunning(folder)
-  if (reply.error !== undefined && question.name === 'faults') throw new CommandFailure(reply.error)
+  if (reply?.proof !== proof) throw notRunning(folder, advice)
+  if (reply.error !== undefined && ['faults', 'place'].includes(question.name)) throw new CommandFailure(reply.error)
   if (reply.error !== undefined) throw new CommandFailure(`the cluster in ${folder} cannot tell: ${reply.error}`)
   return reply.answer
 }

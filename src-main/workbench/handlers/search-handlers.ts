@@ -84,7 +84,7 @@ export function searchHandlers({ clusters, connections, monitors, workers, pathO
 }
 
 /** Runs a stream that counts against a limit of concurrent jobs, from its first item to its last. */
-async function* inside<Item>(
+export async function* inside<Item>(
   enter: () => () => void,
   items: () => AsyncIterable<Item>,
   refusalOf: (error: unknown) => unknown = filterRefusal,

@@ -1,11 +1,13 @@
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
+import type { SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import { isApicurio } from '../registry/address.ts'
 import { registryClient } from '../registry/client.ts'
 import { schemasById, type FetchedSchemas } from '../registry/schemas-by-id.ts'
 import { addNamedSchemas, NamedSchemas } from './named-schemas.ts'
 import { recordsIn } from './partition-slice.ts'
 import type { Slicing } from './slice-source.ts'
-import { storedRegistry } from './stored-schemas.ts'
+import { hasSchemasTopic, storedRegistry } from './stored-schemas.ts'
 
 export interface SchemaGatherer {
   /** Notes which schemas the records name. */
@@ -14,12 +16,13 @@ export interface SchemaGatherer {
   fetch(): Promise<SlicedSchema[]>
 }
 
-/** Schemas come from the registry, or else from `_schemas` in the directory. With `takesAll`, a directory gives all that it has. */
+/** Schemas come from the registry, or else from the topic `_schemas`. With `takesAll`, a directory gives all that it has. */
 export async function schemaGatherer(slicing: Slicing, takesAll: boolean): Promise<SchemaGatherer> {
-  const { registry, client, signal } = slicing
-  const stored = registry === null ? await storedRegistry(slicing) : undefined
-  if (stored !== undefined && takesAll) return { see: () => undefined, fetch: () => Promise.resolve(stored.all()) }
-  const hasRegistry = registry !== null || stored !== undefined
+  const { registry, client, directory } = slicing
+  const isStored = registry === null && (await hasSchemasTopic(slicing))
+  if (isStored && takesAll && directory !== null)
+    return { see: () => undefined, fetch: async () => (await storedRegistry(slicing)).all() }
+  const hasRegistry = registry !== null || isStored
   const hasGlobalIds = registry !== null && isApicurio(registry)
   const named = new Map<string, readonly [NamedSchemas, NamedSchemas]>()
   return {
@@ -38,11 +41,23 @@ export async function schemaGatherer(slicing: Slicing, takesAll: boolean): Promi
     async fetch() {
       const parts = [...named.values()].flat()
       const keys = parts.flatMap(part => part.all().map(([key]) => key))
-      const fetched = registry === null ? stored?.named(keys) : await schemasById(registryClient(registry), keys, signal)
+      const fetched = hasRegistry && keys.length > 0 ? await fetchNamed(slicing, keys) : undefined
       if (fetched === undefined) noteNoRegistry(slicing, named)
       else for (const part of parts) noteProblems(slicing, part, fetched.problems)
       return [...(fetched?.schemas ?? [])]
     },
+  }
+}
+
+/** Undefined if there is no registry, and this user may not read its topic. */
+async function fetchNamed(slicing: Slicing, keys: readonly SchemaKey[]) {
+  const { registry, signal } = slicing
+  if (registry !== null) return await schemasById(registryClient(registry), keys, signal)
+  try {
+    return (await storedRegistry(slicing)).named(keys)
+  } catch (error) {
+    if (error instanceof KafkaClientError && error.code === 'TOPIC_AUTHORIZATION_FAILED') return undefined
+    throw error
   }
 }
 

@@ -14,15 +14,19 @@ import { readChunks } from './read-topic.ts'
 import type { Slicing } from './slice-source.ts'
 
 /** The schemas of the default context. Other contexts use the same ids for other schemas, and a slice has one schema for each id. */
-export interface StoredRegistry {
+interface StoredRegistry {
   all(): SlicedSchema[]
   named(keys: readonly SchemaKey[]): Pick<FetchedSchemas, 'schemas' | 'problems'>
 }
 
-/** The registry whose topic is in the directory. Undefined if there is none, and for a cluster. */
-export async function storedRegistry(slicing: Slicing): Promise<StoredRegistry | undefined> {
-  const { client, directory, signal, note } = slicing
-  if (directory === null || !(await client.refresh(null, { signal })).topics.has(schemasTopic)) return undefined
+/** Registries of Confluent and Brokerbench keep their schemas in a topic. */
+export async function hasSchemasTopic({ client, signal }: Slicing): Promise<boolean> {
+  return (await client.refresh([schemasTopic], { signal })).topics.get(schemasTopic)?.error === 'NONE'
+}
+
+/** The registry whose topic the source has. */
+export async function storedRegistry(slicing: Slicing): Promise<StoredRegistry> {
+  const { note } = slicing
   const state = await readState(slicing)
   const subjects = state.subjects().filter(subject => contextPrefix(subject) === '')
   if (subjects.length < state.subjects().length) note('Schemas in other contexts than the default one are not in the slice.')

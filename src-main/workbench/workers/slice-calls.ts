@@ -1,3 +1,4 @@
+import { basename, isAbsolute } from 'node:path'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
@@ -12,7 +13,8 @@ export const sliceCalls = (context: WorkerContext) => {
   const { sources } = context
   const sourceOf = (connection: string, { client }: OpenSource): SliceSource => {
     const { name, registry, directory } = sources.get(connection)
-    return { name, client, registry, directory }
+    // The path of a directory would tell whoever gets the bundle about this computer.
+    return { name: isAbsolute(name) ? basename(name) : name, client, registry, directory }
   }
   return {
     'slices.preview': async (request, { signal }) =>
