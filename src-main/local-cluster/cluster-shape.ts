@@ -91,6 +91,19 @@ function quorumProperty({ controllerPorts, host, voterDirectoryIds }: ClusterSha
     : ['controller.quorum.bootstrap.servers', controllerPorts.map(port => `${host}:${port}`).join(',')]
 }
 
+/** Kafka's defaults for internal topics need three brokers. */
+export function replicationProperties(voters: number): [name: string, value: string][] {
+  const replicationFactor = String(Math.min(3, voters))
+  return [
+    ['default.replication.factor', replicationFactor],
+    ['offsets.topic.replication.factor', replicationFactor],
+    ['transaction.state.log.replication.factor', replicationFactor],
+    ['transaction.state.log.min.isr', String(Math.min(2, voters))],
+    ['share.coordinator.state.topic.replication.factor', replicationFactor],
+    ['share.coordinator.state.topic.min.isr', String(Math.min(2, voters))],
+  ]
+}
+
 /** The `server.properties` of one node. */
 export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string, string> {
   const { host, ports, controllerPorts } = shape
@@ -100,14 +113,8 @@ export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string,
   const listenersAt = (securedHost: string) =>
     securedPort === undefined ? plain : `${plain},SASL_SSL://${securedHost}:${securedPort}`
   const bound = listenersAt(shape.security === undefined ? host : securedBindHost(shape.security, host))
-  const replicationFactor = String(Math.min(3, ports.length))
   return new Map([
-    ['default.replication.factor', replicationFactor],
-    ['offsets.topic.replication.factor', replicationFactor],
-    ['transaction.state.log.replication.factor', replicationFactor],
-    ['transaction.state.log.min.isr', String(Math.min(2, ports.length))],
-    ['share.coordinator.state.topic.replication.factor', replicationFactor],
-    ['share.coordinator.state.topic.min.isr', String(Math.min(2, ports.length))],
+    ...replicationProperties(ports.length),
     ...(shape.security === undefined ? [] : securedProperties(shape.security, shape.fault)),
     ...Object.entries(shape.chosen ?? {}),
     ...Object.entries(shape.overrides),

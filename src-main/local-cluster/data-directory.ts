@@ -26,7 +26,7 @@ import {
 } from './directory-format.ts'
 
 const port = z.number().int().min(1).max(65_535)
-const clusterFile = z.object({
+export const clusterFile = z.object({
   version: z.literal([firstFormat, secondFormat]),
   isUnsecured: z.literal(true).optional(),
   clusterId: z.string().regex(/^[A-Za-z0-9_-]{22}$/),

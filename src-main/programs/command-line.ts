@@ -90,6 +90,21 @@ function valueOf<T>(name: string, parse: () => T): T {
   }
 }
 
+export function parseExportOptions(args: readonly string[]) {
+  // Every flag has a value, so the folder is the first word that follows none.
+  const at = args.findIndex((word, index) => !word.startsWith('-') && !/^--[^=]+$/.test(args[index - 1] ?? ''))
+  const { values } = readArguments(at < 0 ? args : args.toSpliced(at, 1), ownCommands.export.flags)
+  const folder = args[at]
+  if (nonEmpty(values, '--for') !== 'kafka' || !folder)
+    throw new CommandLineError('write export --for kafka DIR, where DIR is a new or empty folder')
+  return {
+    folder,
+    dataDirectory: nonEmpty(values, '--data'),
+    port: wholeNumber(values, '--port', 1, 65_535),
+    overrides: parseOverrides(values.get('--override') ?? []),
+  }
+}
+
 export interface BrokerOptions {
   readonly configFile: string
   readonly overrides: Readonly<Record<string, string>>

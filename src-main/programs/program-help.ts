@@ -8,7 +8,9 @@ const lineWidth = 116
 export function programHelp(program: 'package' | 'desktop'): string {
   const { serve, open, proxy, scenario, broker, format } = ownCommands
   const commands =
-    program === 'desktop' ? [serve, proxy, scenario, broker, format] : [serve, open, proxy, scenario, broker, format]
+    program === 'desktop'
+      ? [serve, proxy, scenario, ownCommands.export, broker, format]
+      : [serve, open, proxy, scenario, ownCommands.export, broker, format]
   return [
     ...(program === 'desktop' ? [commandHelp(windowCommand, 'brokerbench [open]')] : []),
     'usage: brokerbench <command> [options]\n',

@@ -15,7 +15,7 @@ export interface OwnCommand {
   readonly unused?: Flags
 }
 
-export const ownCommands: Readonly<Record<'serve' | 'open' | 'proxy' | 'scenario' | 'broker' | 'format', OwnCommand>>
+export const ownCommands: Readonly<Record<'serve' | 'open' | 'proxy' | 'scenario' | 'export' | 'broker' | 'format', OwnCommand>>
 /** The desktop program without a command. */
 export const windowCommand: OwnCommand
 /** `npm start` */

@@ -62,6 +62,16 @@ export const ownCommands = {
       wait: { value: 'TIME', help: 'how long the application may take to connect (default: 1m)' },
     },
   },
+  export: {
+    usage: 'export --for kafka DIR',
+    summary: 'write the cluster to DIR, with a compose file that runs it on Apache Kafka',
+    flags: {
+      for: { value: 'kafka', help: 'what will run the cluster' },
+      data: { value: 'DIR', help: 'the data directory of the cluster' },
+      port: { value: 'P', help: 'port of the first broker in Kafka (default: the ports that clients use now)' },
+      override: ofCluster.override,
+    },
+  },
   broker: { usage: 'broker', summary: 'run a single broker', flags: ofNode },
   format: {
     usage: 'format',

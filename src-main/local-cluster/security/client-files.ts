@@ -50,7 +50,7 @@ const lines = (settings: Readonly<Record<string, string>>, escape = (value: stri
 const javaValue = (text: string): string =>
   text.replaceAll('\\', '\\\\').replaceAll(/[^ -~]/g, letter => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`)
 
-const javaLines = (settings: Readonly<Record<string, string>>): string => lines(settings, javaValue)
+export const javaLines = (settings: Readonly<Record<string, string>>): string => lines(settings, javaValue)
 
 const javaProperties = (files: ClientFiles, { name, password }: ClusterUser): string =>
   javaLines({

@@ -10,7 +10,7 @@ import { dayMs } from '../../contract/time-units.ts'
 
 const port = z.number().int().min(1).max(65_535)
 const user = z.object({ name: z.string().min(1), password: z.string().min(1) })
-const securityFile = z.object({
+export const securityFile = z.object({
   version: z.literal(1),
   /** By broker id. */
   ports: z.record(z.string().regex(/^\d+$/), port),
@@ -24,7 +24,7 @@ const securityFile = z.object({
   /** Missing in files of earlier releases, whose names must not open a port to the network unasked. */
   isReachable: z.boolean().optional(),
 })
-type SecurityFile = z.output<typeof securityFile>
+export type SecurityFile = z.output<typeof securityFile>
 
 /** The secured listeners of a local cluster, their users and certificates. The file that holds them is for its owner only. */
 export interface ClusterSecurity {

@@ -1,10 +1,12 @@
 import type { BrokerFault } from '../../../broker-core/broker/security/broker-security.ts'
+import type { ClusterUser } from './client-files.ts'
 import type { ClusterSecurity } from './cluster-security.ts'
 import { isLoopbackName } from './host-name.ts'
 
 const plainListener = 'PLAINTEXT'
 const controllerListener = 'CONTROLLER'
 export const securedListener = 'SASL_SSL'
+export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 export const localListeners: readonly string[] = [plainListener, securedListener, controllerListener]
 
 /** A fault that is injected into all brokers. */
@@ -27,7 +29,7 @@ export function securedProperties(security: ClusterSecurity, fault: HostFault | 
     ['ssl.keystore.type', 'PEM'],
     ['ssl.keystore.location', fault?.keyStore ?? security.keyStore],
     ['delegation.token.secret.key', security.tokenKey],
-    ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
+    ['authorizer.class.name', standardAuthorizer],
     ['super.users', superUsers.map(name => `User:${name}`).join(';')],
     ...(security.isReachable ? aliasesOf(security) : []),
     ...(security.isPlainClosed ? onlyOwnUser(security) : []),
@@ -48,20 +50,22 @@ export function securedBindHost(security: ClusterSecurity, loopback: string): st
  * On a closed cluster, the plain listener and the controllers' accept only Brokerbench's own user. Brokers, the window and the
  * schema registry stay on these listeners, so that no injected fault can lock them out.
  */
-function onlyOwnUser({ own: { name, password } }: ClusterSecurity): Properties {
-  const login = `username="${name}" password="${password}" user_${name}="${password}"`
-  const jaas = `org.apache.kafka.common.security.plain.PlainLoginModule required ${login};`
+function onlyOwnUser({ own }: ClusterSecurity): Properties {
   return [
     ['sasl.mechanism.inter.broker.protocol', 'PLAIN'],
     ['sasl.mechanism.controller.protocol', 'PLAIN'],
     ...[plainListener, controllerListener].flatMap(
       (listener): Properties => [
         [`listener.name.${listener.toLowerCase()}.sasl.enabled.mechanisms`, 'PLAIN'],
-        [`listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`, jaas],
+        [`listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`, plainLogin(own)],
       ],
     ),
   ]
 }
+
+/** The JAAS line of a listener that signs in as this user, and accepts no other. */
+export const plainLogin = ({ name, password }: ClusterUser): string =>
+  `org.apache.kafka.common.security.plain.PlainLoginModule required username="${name}" password="${password}" user_${name}="${password}";`
 
 /** Why a client was refused. The brokers advise it to sign in, but applications cannot do that on the closed plain listener. */
 export const refusalReason = (listener: string, reason: string): string =>

@@ -3,7 +3,7 @@ import { CommandLineError, meantFlag } from '../command-line.ts'
 import { commands as clusterCommands } from '../../kafka-commands/commands.ts'
 
 /** Commands that run without a window. Each has a built entry of the same name. */
-const commands = ['serve', 'proxy', 'scenario', 'broker', 'format'] as const
+const commands = ['serve', 'proxy', 'scenario', 'export', 'broker', 'format'] as const
 type EntryName = (typeof commands)[number] | 'kafka-commands'
 
 export interface WindowRequest {

@@ -17,7 +17,7 @@ export async function runWithoutWindow(mainFolder: string, request: Exclude<Prog
   const entry = join(mainFolder, `${request.name}.js`)
   process.argv = [process.execPath, entry, ...request.args]
   await import(/* @vite-ignore */ pathToFileURL(entry).href)
-  if (request.name === 'format') return process.exit()
+  if (request.name === 'format' || request.name === 'export') return process.exit()
   return await new Promise<never>(() => undefined)
 }
 

@@ -1,0 +1,100 @@
+import { voterSet } from '../../../broker-core/broker/consensus/voter-set.ts'
+import type { MetadataImage } from '../../../broker-core/broker/controller/image.ts'
+import { ownProperties } from '../cluster-shape.ts'
+import { endpointsOf, fixedProperties, type KafkaCluster, type KafkaNode, nodeFiles } from './kafka-nodes.ts'
+import { chosenForKafka, configsForKafka } from './kafka-settings.ts'
+import { needsStart, type SourceCluster } from './source-cluster.ts'
+import type { StoredMetadata } from './stored-metadata.ts'
+
+export interface ExportWish {
+  /** The published port of the first broker. Undefined: clients keep their addresses. */
+  readonly port: number | undefined
+  readonly overrides: Readonly<Record<string, string>>
+}
+
+export interface ExportPlan extends KafkaCluster {
+  readonly metadata: StoredMetadata
+  /** What is different in Kafka, as sentences. */
+  readonly notes: readonly string[]
+}
+
+/** Decides what Kafka gets. `secret` becomes the password between its nodes. Throws an Error for a cluster that cannot move. */
+export function planExport(source: SourceCluster, stored: StoredMetadata, wish: ExportWish, secret: string): ExportPlan {
+  refuseIncomplete(source, stored)
+  refuseOpening(source, stored.image)
+  const { security } = source
+  const notes = securityNotes(source, stored.image)
+  const cluster: KafkaCluster = {
+    nodes: nodesOf(source, stored, wish.port),
+    hasStaticVoters: stored.voters === undefined,
+    security: security && {
+      administrator: security.administrator,
+      own: { name: security.own?.name ?? 'brokerbench', password: secret },
+      tokenKey: security.tokenKey,
+    },
+    chosen: chosenForKafka({ ...source.file.properties, ...wish.overrides }, note => notes.push(note)),
+  }
+  refuseFixed(cluster, Object.keys(wish.overrides))
+  const image = { ...stored.image, configs: configsForKafka(stored.image.configs, note => notes.push(note)) }
+  return { ...cluster, metadata: withNewAddresses({ ...stored, image }, cluster), notes }
+}
+
+function nodesOf({ file, members, security }: SourceCluster, { voters }: StoredMetadata, first: number | undefined): KafkaNode[] {
+  if ((first ?? 0) + members.length - 1 > 65_535) throw new Error(`--port ${first} leaves no room for ${members.length} brokers`)
+  return members.map(({ brokerId, port }, index) => ({
+    nodeId: brokerId,
+    isVoter: voters?.has(brokerId) ?? brokerId <= file.brokers,
+    publishedPort: first === undefined ? (security?.ports[brokerId] ?? port) : first + index,
+  }))
+}
+
+function refuseIncomplete({ members }: SourceCluster, { image, voters }: StoredMetadata): void {
+  if (image.brokers.size === 0) throw needsStart('the metadata log has no brokers')
+  const replicas = [...image.topicsById.values()].flatMap(topic => topic.partitions.flatMap(partition => partition.replicas))
+  const needed = new Set([...(voters?.keys() ?? []), ...replicas])
+  const foreign = [...needed].find(nodeId => !members.some(member => member.brokerId === nodeId))
+  if (foreign !== undefined)
+    throw new Error(
+      `node ${foreign} is a voter or has replicas, but its files are not in the data directory: move its replicas to other brokers, and remove it from the quorum`,
+    )
+}
+
+/** `serve --override` can secure a cluster too, and its properties are not stored. The metadata shows the traces. */
+function refuseOpening({ security }: SourceCluster, { accessControlEntries, brokers }: MetadataImage): void {
+  const endpoints = [...brokers.values()].flatMap(broker => broker.endpoints)
+  if (security !== undefined || (accessControlEntries.size === 0 && endpoints.every(it => it.securityProtocol === 0))) return
+  throw new Error(
+    'the cluster has ACLs or a secured listener from --override, and would be open to everybody in Kafka: start it once with --secure, and export it then',
+  )
+}
+
+function refuseFixed(cluster: KafkaCluster, names: readonly string[]): void {
+  const fixed = cluster.nodes.flatMap(node => fixedProperties(cluster, node).map(([name]) => name))
+  const own = names.find(name => fixed.includes(name) || ownProperties.includes(name))
+  if (own !== undefined) throw new Error(`--override ${own} is not allowed: change it in ${nodeFiles.properties} afterwards`)
+}
+
+function securityNotes({ security }: SourceCluster, { accessControlEntries }: MetadataImage): string[] {
+  const notes: string[] = []
+  const hosts = new Set([...accessControlEntries.values()].map(acl => acl.host).filter(host => host !== '*'))
+  if (security !== undefined && security.isPlainClosed !== true)
+    notes.push('The plain listener is gone: every client has to sign in.')
+  if (security?.isReachable === true) notes.push('Only this computer can reach the published ports.')
+  if (hosts.size > 0)
+    notes.push(`Check the ACLs for ${[...hosts].join(', ')}: in a container, Kafka sees clients at another address.`)
+  return notes
+}
+
+/** No node may look for another at an old address, where the source may still answer. Controllers register again by themselves. */
+function withNewAddresses({ image, voters }: StoredMetadata, cluster: KafkaCluster): StoredMetadata {
+  const brokers = new Map(image.brokers)
+  const movedVoters = new Map(voters)
+  for (const node of cluster.nodes) {
+    const { clients, controller, internal } = endpointsOf(cluster, node)
+    const [broker, voter] = [brokers.get(node.nodeId), movedVoters.get(node.nodeId)]
+    const listeners = [{ name: controller.listener, host: controller.host, port: controller.port }]
+    if (broker !== undefined) brokers.set(node.nodeId, { ...broker, endpoints: [clients, internal] })
+    if (voter !== undefined) movedVoters.set(node.nodeId, { ...voter, listeners })
+  }
+  return { image: { ...image, brokers, controllers: new Map() }, voters: voters && voterSet(movedVoters.values()) }
+}

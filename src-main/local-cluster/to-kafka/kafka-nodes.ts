@@ -1,0 +1,117 @@
+import type { BrokerEndpoint } from '../../../broker-core/broker/controller/image.ts'
+import { replicationProperties } from '../cluster-shape.ts'
+import type { ClusterUser } from '../security/client-files.ts'
+import { plainLogin, securedListener, standardAuthorizer } from '../security/secured-properties.ts'
+
+export interface KafkaNode {
+  readonly nodeId: number
+  readonly isVoter: boolean
+  /** Where clients on the host reach it. */
+  readonly publishedPort: number
+}
+
+export interface KafkaSecurity {
+  readonly administrator: ClusterUser
+  /** The user with which the nodes sign in to each other. */
+  readonly own: ClusterUser
+  readonly tokenKey: string | undefined
+}
+
+/** The cluster as Apache Kafka will run it. */
+export interface KafkaCluster {
+  readonly nodes: readonly KafkaNode[]
+  readonly hasStaticVoters: boolean
+  readonly security: KafkaSecurity | undefined
+  /** Server properties that the user chose. */
+  readonly chosen: ReadonlyMap<string, string>
+}
+
+type Properties = [name: string, value: string][]
+
+export const publishedHost = '127.0.0.1'
+/** Each node has an address of its own, so all of them use the same ports. */
+export const nodePorts = { clients: 9092, internal: 19_092, controller: 19_093 }
+/** In the folder of a node, which is also its working directory. So the folder can be moved to any place. */
+export const nodeFiles = { properties: 'server.properties', data: 'data', keyStore: 'broker.pem' }
+
+/** The name of its folder, of its service in the compose file, and of its host. */
+export const nodeName = (nodeId: number): string => `kafka-${nodeId}`
+
+export const publishedBootstrap = ({ nodes }: KafkaCluster): string =>
+  nodes.map(node => `${publishedHost}:${node.publishedPort}`).join()
+
+/** In the order of their numbers in the metadata. */
+const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']
+
+/** The listener for clients keeps its name, so that settings for it still apply. */
+export function endpointsOf({ security }: KafkaCluster, { nodeId, publishedPort }: KafkaNode) {
+  const [outer, inner] = security === undefined ? ['PLAINTEXT', 'PLAINTEXT'] : [securedListener, 'SASL_PLAINTEXT']
+  const inside = (listener: string, port: number): BrokerEndpoint => ({
+    listener,
+    host: nodeName(nodeId),
+    port,
+    securityProtocol: protocols.indexOf(inner),
+  })
+  return {
+    clients: { listener: outer, host: publishedHost, port: publishedPort, securityProtocol: protocols.indexOf(outer) },
+    internal: inside('INTERNAL', nodePorts.internal),
+    controller: inside('CONTROLLER', nodePorts.controller),
+  }
+}
+
+/** The `server.properties` of one node. */
+export const kafkaProperties = (cluster: KafkaCluster, node: KafkaNode): Map<string, string> =>
+  new Map([
+    ...replicationProperties(cluster.nodes.filter(it => it.isVoter).length),
+    ...cluster.chosen,
+    ...fixedProperties(cluster, node),
+  ])
+
+/** Those that the user cannot choose. */
+export function fixedProperties(cluster: KafkaCluster, node: KafkaNode): Properties {
+  const { clients, controller, internal } = endpointsOf(cluster, node)
+  const bound = { ...clients, host: internal.host, port: nodePorts.clients }
+  const listed = (...endpoints: BrokerEndpoint[]) =>
+    [...endpoints, ...(node.isVoter ? [controller] : [])].map(it => `${it.listener}://${it.host}:${it.port}`).join()
+  const protocolMap = [clients, internal, controller].map(it => `${it.listener}:${protocols[it.securityProtocol]}`)
+  return [
+    ['node.id', String(node.nodeId)],
+    ['process.roles', node.isVoter ? 'broker,controller' : 'broker'],
+    ['log.dirs', nodeFiles.data],
+    ['listeners', listed(bound, internal)],
+    ['advertised.listeners', listed(clients, internal)],
+    ['listener.security.protocol.map', protocolMap.join()],
+    ['inter.broker.listener.name', internal.listener],
+    ['controller.listener.names', controller.listener],
+    quorumProperty(cluster),
+    ...(cluster.security === undefined ? [] : securityProperties(cluster.security)),
+  ]
+}
+
+function quorumProperty({ hasStaticVoters, nodes }: KafkaCluster): Properties[number] {
+  const voters = nodes.filter(node => node.isVoter)
+  const addressOf = ({ nodeId }: KafkaNode) => `${nodeName(nodeId)}:${nodePorts.controller}`
+  return hasStaticVoters
+    ? ['controller.quorum.voters', voters.map(node => `${node.nodeId}@${addressOf(node)}`).join()]
+    : ['controller.quorum.bootstrap.servers', voters.map(addressOf).join()]
+}
+
+/** Every listener asks for a sign-in, also if the plain listener of the source is open. */
+function securityProperties({ administrator, own, tokenKey }: KafkaSecurity): Properties {
+  const scram = ['SCRAM-SHA-512', 'SCRAM-SHA-256']
+  const accepting = (listener: string, mechanisms: readonly string[], login: string): Properties => [
+    [`listener.name.${listener}.sasl.enabled.mechanisms`, mechanisms.join()],
+    ...mechanisms.map((it): Properties[number] => [`listener.name.${listener}.${it.toLowerCase()}.sasl.jaas.config`, login]),
+  ]
+  return [
+    ['authorizer.class.name', standardAuthorizer],
+    ['super.users', `User:${administrator.name};User:${own.name}`],
+    ['ssl.keystore.type', 'PEM'],
+    ['ssl.keystore.location', nodeFiles.keyStore],
+    ['sasl.mechanism.inter.broker.protocol', 'PLAIN'],
+    ['sasl.mechanism.controller.protocol', 'PLAIN'],
+    ...accepting(securedListener.toLowerCase(), scram, 'org.apache.kafka.common.security.scram.ScramLoginModule required;'),
+    ...['internal', 'controller'].flatMap(listener => accepting(listener, ['PLAIN'], plainLogin(own))),
+    ...(tokenKey === undefined ? [] : ([['delegation.token.secret.key', tokenKey]] satisfies Properties)),
+  ]
+}

@@ -1,0 +1,57 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { z } from 'zod'
+import { type AddedBroker, membersOf } from '../cluster-shape.ts'
+import { type ClusterFile, clusterFile } from '../data-directory.ts'
+import { hasSecuredFormat, secondFormat } from '../directory-format.ts'
+import { refuseNewerFile } from '../../settings/json-file.ts'
+import { isSecured, type SecurityFile, securityFile, securityFileOf } from '../security/cluster-security.ts'
+
+export interface SourceSecurity extends SecurityFile {
+  /** The brokers' certificate with its key. */
+  readonly keyStorePem: string
+  readonly authorityPem: string
+}
+
+/** What the data directory says about its cluster. */
+export interface SourceCluster {
+  readonly file: ClusterFile
+  readonly members: readonly AddedBroker[]
+  readonly security: SourceSecurity | undefined
+}
+
+/** Unlike a start, this repairs nothing: it throws an Error for a directory that needs it. */
+export function readSourceCluster(dataDirectory: string): SourceCluster {
+  const path = join(dataDirectory, 'cluster.json')
+  refuseNewerFile(path, secondFormat)
+  refuseNewerFile(securityFileOf(dataDirectory))
+  const file = readJson(path, clusterFile)
+  if (!file.isFormatted || file.isResetting) throw needsStart(`the cluster in ${dataDirectory} is not complete`)
+  const security = hasSecuredFormat(file) || isSecured(dataDirectory) ? readSecurity(dataDirectory) : undefined
+  return { file, members: membersOf(file), security }
+}
+
+export const needsStart = (problem: string): Error => new Error(`${problem}: start the cluster once, and export it then`)
+
+function readSecurity(dataDirectory: string): SourceSecurity {
+  return {
+    ...readJson(securityFileOf(dataDirectory), securityFile),
+    keyStorePem: readText(join(dataDirectory, 'security', 'brokers.pem')),
+    authorityPem: readText(join(dataDirectory, 'security', 'clients', 'ca.pem')),
+  }
+}
+
+function readText(path: string): string {
+  if (!existsSync(path)) throw needsStart(`${path} is missing`)
+  return readFileSync(path, 'utf8')
+}
+
+function readJson<Schema extends z.ZodType>(path: string, schema: Schema): z.output<Schema> {
+  const text = readText(path)
+  try {
+    return schema.parse(JSON.parse(text))
+  } catch {
+    // The parser's message could quote a password.
+    throw needsStart(`${path} is damaged`)
+  }
+}

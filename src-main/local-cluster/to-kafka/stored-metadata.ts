@@ -1,0 +1,62 @@
+import type { MembershipChange } from '../../../broker-core/broker/consensus/voter-history.ts'
+import type { VoterSet } from '../../../broker-core/broker/consensus/voter-set.ts'
+import { metadataVersionOf } from '../../../broker-core/broker/controller/feature-levels.ts'
+import { evolveImage } from '../../../broker-core/broker/controller/image-draft.ts'
+import { eachImageRecord } from '../../../broker-core/broker/controller/image-records.ts'
+import { emptyImage, type MetadataImage } from '../../../broker-core/broker/controller/image.ts'
+import { decodeMetadataRecord, encodeMetadataRecord } from '../../../broker-core/broker/controller/metadata-record-codec.ts'
+import { openRaftLog } from '../../../broker-core/broker/metadata-log/raft-log.ts'
+import { snapshotFiles } from '../../../broker-core/broker/metadata-log/raft-snapshot-files.ts'
+import type { Env } from '../../../broker-core/kafka/env/env.ts'
+
+/** The state at the end of a metadata log. */
+export interface StoredMetadata {
+  readonly image: MetadataImage
+  /** Undefined for static voters (kraft.version 0). */
+  readonly voters: VoterSet | undefined
+}
+
+/** Opening a log repairs it, so `directory` must be a copy. */
+export function readMetadata(directory: string, clusterId: string, env: Env): StoredMetadata {
+  const log = openRaftLog({ directory, disk: env.disk, clock: env.clock, codecs: env, logger: env.logger })
+  try {
+    const snapshot = log.latestSnapshot()
+    const fromOffset = snapshot?.endOffset ?? 0
+    const batches = log.readBatches(fromOffset, log.endOffset, Number.POSITIVE_INFINITY)
+    const values = [...(snapshot ? log.readSnapshotValues(snapshot) : []), ...batches.flatMap(batch => batch.values)]
+    const membership = [
+      ...(snapshot ? log.readSnapshotMembership(snapshot) : []),
+      ...log.readMembership(fromOffset).map(({ change }) => change),
+    ]
+    const end = { offset: log.endOffset, epoch: log.lastEpoch }
+    return {
+      image: evolveImage(emptyImage(clusterId), values.map(decodeMetadataRecord), end),
+      voters: membership.findLast(change => change.kind === 'voters')?.voters,
+    }
+  } finally {
+    log.close()
+  }
+}
+
+/** The log that would win an election. It has every record that was committed. */
+export const mostComplete = (copies: readonly StoredMetadata[]): StoredMetadata | undefined =>
+  copies.toSorted((a, b) => b.image.epoch - a.image.epoch || b.image.offset - a.image.offset)[0]
+
+/**
+ * Writes a metadata log that consists of one snapshot. Kafka's voters look for each other only at the addresses in their log, and
+ * need a leader to change them. So every node gets the same snapshot, which has the new addresses already.
+ */
+export function writeMetadata(directory: string, { image, voters }: StoredMetadata, env: Env): void {
+  const level = metadataVersionOf(image)
+  const values = Array.from(eachImageRecord(image), record => encodeMetadataRecord(record, level))
+  const membership: MembershipChange[] =
+    voters === undefined
+      ? []
+      : [
+          { kind: 'kraft-version', level: 1 },
+          { kind: 'voters', voters },
+        ]
+  env.disk.makeDirectory(directory)
+  const content = { values, membership, lastAppendTimeMs: env.clock.nowMs() }
+  snapshotFiles(directory, env.disk, env).write({ endOffset: image.offset, epoch: image.epoch }, content)
+}

@@ -1,0 +1,43 @@
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
+import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { complain, messageOf } from '../base/process-end.ts'
+import { checkFolder } from '../local-cluster/to-kafka/export-folder.ts'
+import { adviceOf } from '../local-cluster/to-kafka/export-texts.ts'
+import { readSourceCluster } from '../local-cluster/to-kafka/source-cluster.ts'
+import { writeExport } from '../local-cluster/to-kafka/write-export.ts'
+import { CommandLineError, parseExportOptions } from './command-line.ts'
+import { dataDirectoryOf } from './data-directory.ts'
+
+/** `brokerbench export --for kafka DIR`: the local cluster as directories, property files and a compose file for Apache Kafka. */
+const interruption = new AbortController()
+for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort(new Error('it was interrupted')))
+
+try {
+  const options = parseExportOptions(process.argv.slice(2))
+  const [dataDirectory, to] = [dataDirectoryOf(options), resolve(options.folder)]
+  if (!['cluster.json', 'broker-1'].some(name => existsSync(join(dataDirectory, name))))
+    throw new Error(`there is no cluster in ${dataDirectory}: name its directory with --data`)
+  await checkFolder(to, dataDirectory)
+  const plan = await withFilesAtRest(dataDirectory, from => {
+    const job = { ...options, source: readSourceCluster(dataDirectory), from, to, signal: interruption.signal }
+    return writeExport(job, nodeEnv({ logger: { write: () => undefined } }))
+  })
+  const start = `Exported the cluster to ${to}. To start it there: docker compose up -d`
+  process.stdout.write(`${[start, ...adviceOf(plan)].join('\n')}\n`)
+} catch (error) {
+  complain(messageOf(error))
+  process.exitCode = error instanceof CommandLineError ? 2 : 1
+}
+
+/** Gives `use` a folder with the brokers' files, which do not change until it is done. */
+async function withFilesAtRest<T>(dataDirectory: string, use: (folder: string) => Promise<T>): Promise<T> {
+  const lock = lockFile(join(dataDirectory, '.lock'))
+  if (lock === undefined) throw new Error(`the cluster in ${dataDirectory} is running: stop it, and export it then`)
+  try {
+    return await use(dataDirectory)
+  } finally {
+    lock.release()
+  }
+}
