@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { commands } from '../../../src-main/kafka-commands/commands.ts'
 import {
   parseBrokerOptions,
+  parseExportOptions,
   parseFormatOptions,
   parseProxyOptions,
   parseServeOptions,
@@ -28,11 +29,15 @@ const examples: Readonly<Record<string, string>> = {
 const written = (flags: Flags): string[][] =>
   Object.entries(flags).map(([name, { value }]) => [`--${name}`, ...(value === undefined ? [] : [examples[value] ?? 'other'])])
 
+/** `--for` has only one value. */
+const { for: _, ...flagsOfExport } = ownCommands.export.flags
+
 const parsers: readonly [string, Flags, (args: readonly string[]) => unknown][] = [
   ['serve', ownCommands.serve.flags, parseServeOptions],
   ['open', ownCommands.open.flags, args => parseServeOptions(args, ownCommands.open)],
   ['proxy', ownCommands.proxy.flags, args => parseProxyOptions(['--command-config', 'file', ...args])],
   ['scenario', ownCommands.scenario.flags, args => parseScenarioOptions(['file', ...args, '--', 'app'])],
+  ['export', flagsOfExport, args => parseExportOptions(['--for', 'kafka', 'folder', ...args])],
   ['broker', ownCommands.broker.flags, args => parseBrokerOptions(['--config', 'file', ...args])],
   ['format', ownCommands.format.flags, args => parseFormatOptions(['--config', 'file', ...args])],
   ['the window', windowCommand.flags, request],

@@ -1,0 +1,85 @@
+import { execFileSync } from 'node:child_process'
+import { createHash } from 'node:crypto'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
+import { checkFolder, fillFolder } from '../../src-main/local-cluster/to-kafka/export-folder.ts'
+import { readSourceCluster } from '../../src-main/local-cluster/to-kafka/source-cluster.ts'
+import { readMetadata } from '../../src-main/local-cluster/to-kafka/stored-metadata.ts'
+import { writeExport } from '../../src-main/local-cluster/to-kafka/write-export.ts'
+import { runBuilt, scratchFolder, servicesIn } from '../helpers/exported-cluster.ts'
+import { recordingFolder } from '../helpers/recorded-directories.ts'
+
+/** `interop/java` has the tests in which Apache Kafka runs an export. */
+const env = nodeEnv({ logger: { write: () => undefined } })
+
+/** A start would repair its metadata log. */
+function oldCluster(): string {
+  const folder = scratchFolder()
+  execFileSync('tar', ['-xzf', join(recordingFolder, 'release-0.1.0.tar.gz'), '-C', folder, 'three'])
+  return join(folder, 'three')
+}
+
+const filesIn = (folder: string): string[] =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map(name => join(folder, name))
+    .filter(path => statSync(path).isFile() && !path.endsWith('.lock'))
+
+const contentOf = (folder: string) =>
+  filesIn(folder).map(path => [path, createHash('sha1').update(readFileSync(path)).digest('hex')])
+
+it('writes private copies with new addresses, and leaves the source as it is', async () => {
+  const [data, to] = [oldCluster(), join(scratchFolder(), 'new', 'export')]
+  const before = contentOf(data)
+  const { status, stderr, stdout } = await runBuilt('export', to, '--for', 'kafka', '--data', data)
+  expect([status, stderr]).toEqual([0, ''])
+  expect(stdout).toContain('Clients connect to 127.0.0.1:31092,127.0.0.1:31093,127.0.0.1:31094')
+  expect(contentOf(data)).toEqual(before)
+  expect(readdirSync(to)).toEqual(['README.md', 'compose.yaml', 'kafka-1', 'kafka-2', 'kafka-3'])
+  expect(servicesIn(to)['kafka-2']?.ports).toEqual(['127.0.0.1:31093:9092'])
+  expect(filesIn(to).filter(path => statSync(path).nlink > 1)).toEqual([])
+  expect(statSync(join(to, 'kafka-2')).mode & 0o077).toBe(0)
+  const segment = join('orders-0', '00000000000000000000.log')
+  expect(readFileSync(join(to, 'kafka-1', 'data', segment))).toEqual(readFileSync(join(data, 'broker-1', segment)))
+  const { image, voters } = readMetadata(join(to, 'kafka-2', 'data', '__cluster_metadata-0'), '', env)
+  expect([...(voters?.values() ?? [])].map(voter => voter.listeners[0]?.host)).toEqual(['kafka-1', 'kafka-2', 'kafka-3'])
+  expect(image.brokers.get(3)?.endpoints.map(it => it.host)).toEqual(['127.0.0.1', 'kafka-3'])
+  expect(image.topicsByName.has('orders')).toBe(true)
+})
+
+it('refuses a folder that is not empty, or inside the data directory', async () => {
+  const [data, other] = [scratchFolder(), scratchFolder()]
+  symlinkSync(data, join(other, 'link'))
+  await expect(checkFolder(other, data)).rejects.toThrow('is not empty')
+  for (const folder of [data, join(data, 'a', 'b'), join(other, 'link', 'a')])
+    await expect(checkFolder(folder, data)).rejects.toThrow('is inside the data directory')
+  await checkFolder(`${data}-export`, data)
+  writeFileSync(join(other, 'UNFINISHED'), '')
+  await expect(checkFolder(other, data)).rejects.toThrow('was not finished')
+  await expect(checkFolder(join(other, 'UNFINISHED'), data)).rejects.toThrow('is a file')
+})
+
+it('leaves nothing behind when it is interrupted, or the disk is full', async () => {
+  const [data, parent] = [oldCluster(), scratchFolder()]
+  const to = join(parent, 'new', 'export')
+  const throwIfAborted = () => {
+    if (existsSync(join(to, 'kafka-2'))) throw new Error('it was interrupted')
+  }
+  const job = { source: readSourceCluster(data), from: data, to, port: undefined, overrides: {} }
+  await expect(writeExport({ ...job, signal: { throwIfAborted } as AbortSignal }, env)).rejects.toThrow('was interrupted')
+  expect(readdirSync(parent)).toEqual([])
+  const failing = fillFolder(parent, () => {
+    mkdirSync(join(parent, 'kafka-1'))
+    return Promise.reject(new Error('ENOSPC: no space left on device'))
+  })
+  await expect(failing).rejects.toThrow(`nothing was exported: the disk of ${parent} is full`)
+  expect(readdirSync(parent)).toEqual([])
+})
+
+it('does not take a secured cluster that lost its passwords for an open one', () => {
+  const data = oldCluster()
+  const path = join(data, 'cluster.json')
+  writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), version: 2 }))
+  expect(() => readSourceCluster(data)).toThrow('security.json is missing')
+})
