@@ -5,6 +5,7 @@ import { applicationsCalls } from './calls/applications.ts'
 import { clusterCalls } from './calls/cluster.ts'
 import type { Call, Stream } from './calls/common.ts'
 import { connectCalls } from './calls/connect.ts'
+import { copyCalls } from './calls/copy.ts'
 import { faultsCalls } from './calls/faults.ts'
 import { findingsCalls } from './calls/findings.ts'
 import { groupsCalls } from './calls/groups.ts'
@@ -37,6 +38,7 @@ export const contract = {
   ...applicationsCalls,
   ...clusterCalls,
   ...connectCalls,
+  ...copyCalls,
   ...faultsCalls,
   ...findingsCalls,
   ...groupsCalls,

@@ -45,6 +45,7 @@ const ours = {
   mcp: async () => (await import('./mcp/mcp.ts')).mcp,
   completion: async () => (await import('./completion.ts')).completion,
   browse: async () => (await import('./records/browse.ts')).browse,
+  copy: async () => (await import('./records/copy.ts')).copy,
   lag: async () => (await import('./groups/lag.ts')).lag,
   doctor: async () => (await import('./cluster/doctor.ts')).doctor,
   faults: async () => (await import('./cluster/faults.ts')).faults,

@@ -58,7 +58,7 @@ async function runLoaded(name: string, command: Command, words: readonly string[
     ...parsed,
     words,
     io,
-    route: () => routes.of(given.connection),
+    route: (saved = given.connection) => routes.of(saved),
     async connect(choice = {}) {
       const client = await connect(
         {

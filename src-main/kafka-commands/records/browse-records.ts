@@ -121,7 +121,7 @@ async function readAll(reading: Reading, take: (records: readonly Browsed[]) => 
     })
 }
 
-function filterOf(given: BrowseChoice, decoding: Decoding): RecordFilter | undefined {
+export function filterOf(given: BrowseChoice, decoding: Decoding): RecordFilter | undefined {
   const filters: Filter[] = []
   if (given.text !== undefined) filters.push({ kind: 'text', text: given.text, in: 'any', caseSensitive: false })
   if (given.regex !== undefined) filters.push({ kind: 'regex', pattern: given.regex, in: 'any', caseSensitive: true })
@@ -161,10 +161,10 @@ async function rangeOf({ client, topic, choice, signal }: BrowseRequest): Promis
   return { ...question, groups, notes }
 }
 
-const startAt = (from: string | undefined): Range['start'] =>
+export const startAt = (from: string | undefined): Range['start'] =>
   from === undefined || from === 'earliest' ? { kind: 'oldest' } : { kind: 'time', timestampMs: timeOf(from) }
 
-function timeOf(written: string): number {
+export function timeOf(written: string): number {
   const found = parseTime(written, { timeZone: Intl.DateTimeFormat().resolvedOptions().timeZone, nowMs: Date.now() })
   if ('problem' in found) throw new UsageFailure(`${written}: ${found.problem}`)
   return found.timestampMs

@@ -6,12 +6,8 @@ import { UsageFailure } from '../shell/failure.ts'
 import { text, whole } from '../shell/options.ts'
 import { OutputBuffer } from '../shell/output-buffer.ts'
 
-const options = {
-  topic: text('TOPIC', 'the topic; may stand alone'),
-  newest: whole('COUNT', 'the last so many records that match, in order of time; 20 without --from'),
-  from: text('TIME', 'from this time on: 2026-01-31 08:00, 14:03, -15m, or earliest'),
-  until: text('TIME', 'up to this time'),
-  partition: whole('NUMBER', 'only this partition'),
+/** The options that choose records by what is in them. */
+export const filterOptions = {
   text: text('TEXT', 'only records with this text in key, value or headers'),
   regex: text('PATTERN', 'only records that match'),
   key: text('KEY', 'only records with this key'),
@@ -21,6 +17,15 @@ const options = {
     'a format such as cbor, steps such as base64>json, a JavaScript file, or custom:NAME of the window',
   ),
   'key-decoder': text('DECODER', 'the same for keys'),
+}
+
+const options = {
+  topic: text('TOPIC', 'the topic; may stand alone'),
+  newest: whole('COUNT', 'the last so many records that match, in order of time; 20 without --from'),
+  from: text('TIME', 'from this time on: 2026-01-31 08:00, 14:03, -15m, or earliest'),
+  until: text('TIME', 'up to this time'),
+  partition: whole('NUMBER', 'only this partition'),
+  ...filterOptions,
   ...schemaOptions,
 }
 
@@ -56,5 +61,5 @@ export const browse = command({
 })
 
 /** Replaces the path of a JavaScript file, alone or at the end of a chain, with the choice of that decoder. */
-const withFile = (choice: string | undefined, decoders: CommandDecoders): string | undefined =>
+export const withFile = (choice: string | undefined, decoders: CommandDecoders): string | undefined =>
   choice?.replace(/(?<=^|>)(?!custom:)[^>]+\.[cm]?[jt]s$/i, path => decoders.addFile(path))

@@ -8,6 +8,7 @@ import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { type ChosenDecoder, type Decoding, newDecoding } from '../../formats/decoders/decoding.ts'
 import { decoderFilesName, savedDecoderFiles, withDecoderFile } from '../../settings/decoder-files.ts'
 import { defaultDataDirectory } from '../../settings/directories.ts'
+import type { HttpAddress } from '../../workbench/http/http-address.ts'
 import { addressInUrl } from '../../workbench/registry/address.ts'
 import { glueAddress, glueSchemas } from '../../workbench/registry/glue.ts'
 import { registrySchemas } from '../../workbench/registry/registry-schemas.ts'
@@ -39,8 +40,9 @@ export function commandDecoders(
   given: SchemaChoice,
   io: Pick<CommandIo, 'environment' | 'readFile'>,
   route?: ClientRoute,
+  registry: HttpAddress | null = given.registry === undefined ? null : { ...addressInUrl(given.registry), route },
 ): CommandDecoders {
-  const schemas = given.registry === undefined ? undefined : registrySchemas({ ...addressInUrl(given.registry), route })
+  const schemas = registry === null ? undefined : registrySchemas(registry)
   const glue = glueOf(given, io)
   const decoderAt = customDecoders()
   let named: readonly CustomDecoderFile[] = []

@@ -38,8 +38,8 @@ export interface CommandContext<O extends Options> extends ParsedWords<O & typeo
    * ends. Throws CommandFailure if no broker responds within 10 s.
    */
   connect(choice?: Partial<ConnectionChoice>): Promise<KafkaClient>
-  /** The route of the saved connection, if it has one, for what the command reaches beside the brokers. */
-  route(): Promise<ClientRoute | undefined>
+  /** The route of the saved connection, if it has one, for what the command reaches beside the brokers. Default: that of `--connection`. */
+  route(saved?: string): Promise<ClientRoute | undefined>
 }
 
 /** Options of every command. */

@@ -2,12 +2,8 @@ import { basename, resolve } from 'node:path'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { snapshotFolder } from '../../local-cluster/snapshots/saved-snapshots.ts'
-import { noSecrets } from '../../workbench/connections/connection-secrets.ts'
-import type { HttpAddress } from '../../workbench/http/http-address.ts'
-import { addressInUrl } from '../../workbench/registry/address.ts'
-import { registryAddress } from '../../workbench/registry/registry-settings.ts'
 import type { SliceSource } from '../../workbench/slices/slice-source.ts'
-import { savedConnection } from '../connection/client-settings.ts'
+import { commandRegistry } from '../connection/command-registry.ts'
 import { defaultFolder } from '../connection/default-folder.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import type { SliceContext } from './slice-options.ts'
@@ -19,7 +15,7 @@ export async function withSource<T>(context: SliceContext, use: (source: SliceSo
   const cluster = given.connection ?? given['bootstrap-server'] ?? given['command-config']
   if ([cluster, directory, snapshot].filter(it => it !== undefined).length !== 1)
     throw new UsageFailure('name one source: -b with an address, -c with a saved connection, --directory or --snapshot')
-  const registry = await registryOf(context)
+  const registry = await commandRegistry(context, given.registry, given.connection)
   if (directory !== undefined)
     return await withDirectory(resolve(directory), { name: basename(resolve(directory)), registry }, use)
   if (snapshot !== undefined)
@@ -31,16 +27,6 @@ export async function withSource<T>(context: SliceContext, use: (source: SliceSo
   const client = await context.connect()
   const name = given.connection ?? client.settings.bootstrap.map(({ host, port }) => `${host}:${port}`)[0] ?? ''
   return await use({ name, client, registry, directory: null })
-}
-
-/** Commands cannot read the keychain, so the registry of a saved connection is asked without its password. */
-async function registryOf(context: SliceContext): Promise<HttpAddress | null> {
-  const { given, io } = context
-  const route = await context.route()
-  if (given.registry !== undefined) return { ...addressInUrl(given.registry), route }
-  if (given.connection === undefined) return null
-  const { registry, security } = savedConnection(given.connection, io)
-  return registryAddress(registry, security, noSecrets, route)
 }
 
 async function withDirectory<T>(

@@ -42,7 +42,7 @@ type NoteOf = (input: unknown) => Note
 
 function newNote(call: string, input: unknown, target: string | undefined, { log, nowMs, foreignName }: AuditOptions): Note {
   const isOwn = call.startsWith('local.')
-  const connection = isOwn ? localConnection : (input as { readonly connection: string }).connection
+  const connection = isOwn ? localConnection : changedConnection(call, input)
   const connectionName = isOwn ? 'Local' : foreignName(connection)
   if (target === undefined || connectionName === undefined) return { ended: () => undefined }
   const atMs = nowMs()
@@ -62,6 +62,10 @@ function newNote(call: string, input: unknown, target: string | undefined, { log
     },
   }
 }
+
+/** A copy only reads its own connection. */
+const changedConnection = (call: string, input: unknown): string =>
+  (call === 'transfer.copy' ? (input as ParsedOf<'transfer.copy'>).to : (input as { readonly connection: string })).connection
 
 function auditedCall(handler: AnyCall, noteOf: NoteOf): AnyCall {
   return async (input, context) => {
@@ -161,6 +165,7 @@ const auditedCalls: Targets = {
   'records.produceMany': input =>
     `${input.count ?? (input.file === null ? 'one' : 'all')} records ${input.file === null ? '' : `of ${input.file} `}to topic ${input.topic}`,
   'transfer.import': input => `records of ${input.path} to topic ${input.topic}`,
+  'transfer.copy': input => `records of topic ${input.topic} to ${input.createsTopic ? 'new ' : ''}topic ${input.to.topic}`,
   'registry.register': input => `schema for subject ${input.subject}`,
   'registry.setLevel': input =>
     `compatibility of ${input.subject === null ? 'all subjects' : `subject ${input.subject}`}: ${input.level ?? 'the default'}`,

@@ -17,6 +17,7 @@ import { continuedTail } from '../search/continued-tail.ts'
 import { histogram } from '../search/histogram.ts'
 import { histogramCache } from '../search/histogram-cache.ts'
 import { checkExpression } from '../search/javascript-filter.ts'
+import { runningCopies } from './running-copies.ts'
 
 export type SearchHandlers = Pick<
   Handlers,
@@ -29,6 +30,9 @@ export type SearchHandlers = Pick<
   | 'transfer.import'
   | 'transfer.upload'
   | 'transfer.download'
+  | 'transfer.previewCopy'
+  | 'transfer.copy'
+  | 'transfer.stopCopy'
 >
 
 export interface SearchSources {
@@ -43,8 +47,9 @@ export interface SearchSources {
 
 /** Handlers that read many records or run a filter. Each has its own worker process. */
 export function searchHandlers({ clusters, connections, monitors, workers, pathOf, files }: SearchSources): SearchHandlers {
-  const enterJob = atMost(jobsMax, `${jobsMax} searches, imports and exports are already running`)
+  const enterJob = atMost(jobsMax, `${jobsMax} searches, imports, exports and copies are already running`)
   const enterTail = atMost(tailsMax, `${tailsMax} live views are already open`)
+  const copies = runningCopies(connections, workers)
   const histograms = histogramCache(Date.now)
   return {
     'records.scan': (request, { signal }) => inside(enterJob, () => scanned(workers, request, signal)),
@@ -80,6 +85,20 @@ export function searchHandlers({ clusters, connections, monitors, workers, pathO
       const written = () => workers.stream('transfer.import', () => input, options)
       yield* inside(enterJob, written, error => writeRefusal(error, 'the import'))
     },
+    async 'transfer.previewCopy'(request, { signal }) {
+      if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
+      connections.writable(request.to.connection)
+      return await alone(enterJob, () => workers.call('transfer.previewCopy', request, signal))
+    },
+    async *'transfer.copy'(request, { signal }) {
+      if (request.filter?.kind === 'javascript') checkExpression(request.filter.expression)
+      yield* inside(
+        enterJob,
+        () => copies.run(request, signal),
+        error => writeRefusal(error, 'the copy'),
+      )
+    },
+    'transfer.stopCopy': ({ run }, { signal }) => copies.stop(run, signal),
   }
 }
 

@@ -13,6 +13,8 @@ export interface Arrival {
   readonly signal: AbortSignal
   /** The error for a partition whose leader cannot tell. Without a reason, it no longer remembers the writer. */
   readonly unknownOutcome: (partition: number, reason?: string) => Error
+  /** For a partition whose leader does not know the writer: its last sequence number in the unsure part of the log, or -1. */
+  readonly lastInLog?: (partition: number) => Promise<number>
 }
 
 /**
@@ -23,14 +25,16 @@ export async function arrivedRecords(arrival: Arrival): Promise<ReadonlyMap<numb
   const { producerId, partitions } = arrival.position
   const counted = await inTurns(partitions, askedAtOnce, async ({ partition, records, unsureAfter }) => {
     if (unsureAfter === null || producerId === null) return [partition, records] as const
-    const last = await lastSequence(arrival, partition, producerId)
+    const known = await lastSequence(arrival, partition, producerId)
+    const last =
+      known >= 0 || arrival.lastInLog === undefined ? known : Math.max(unsureAfter - 1, await arrival.lastInLog(partition))
     if (last + 1 < unsureAfter) throw arrival.unknownOutcome(partition)
     return [partition, records + last + 1 - unsureAfter] as const
   })
   return new Map(counted)
 }
 
-/** -1 when the producer has written nothing to the partition. */
+/** -1 when the producer has written nothing to the partition, or the leader has forgotten it. */
 async function lastSequence(
   { client, topic, signal, unknownOutcome }: Arrival,
   partition: number,

@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { RecordMetadata } from '../../../broker-core/client/producer/producer-types.ts'
+import type { CompressionName } from '../../../broker-core/kafka/env/codec.ts'
 import type { ImportPosition } from '../../contract/views/transfer.ts'
 import { dueAt, newFlow } from '../produce/flow.ts'
 import type { ImportedRecord } from './imported-record.ts'
@@ -11,6 +12,7 @@ import { WrittenRecords } from './written-records.ts'
 /** After a failure or a stop, acknowledgements are awaited for this long. */
 const settleMs = 2_000
 const batchBytes = 262_144
+const bufferBytes = 33_554_432
 /** After a pause, a writer with a rate makes up for this much time at most. */
 const catchUpMs = 100
 
@@ -25,6 +27,7 @@ export interface Writing {
   readonly ratePerSecond?: number | null
   /** The topic's `max.message.bytes`. Default: Kafka's default for producers. */
   readonly batchBytesMax?: number
+  readonly compression?: CompressionName
   /** What earlier writers of the same records have written; see `arrivedRecords`. */
   readonly earlier?: ImportPosition['partitions']
   /** Stops the writer. */
@@ -46,12 +49,14 @@ export interface WriteOptions<Item> {
 }
 
 export async function openWriter(writing: Writing): Promise<RecordWriter> {
-  const { client, batchBytesMax = 1_048_576 } = writing
+  const { client, batchBytesMax = 1_048_576, compression = 'none' } = writing
   const properties = {
     'linger.ms': 20,
     'batch.size': Math.min(batchBytes, batchBytesMax),
-    'max.request.size': Math.max(batchBytesMax, 1_048_576),
-    'buffer.memory': Math.max(batchBytesMax, 33_554_432),
+    'compression.type': compression,
+    // The producer measures a record before it is compressed.
+    'max.request.size': Math.max(batchBytesMax, compression === 'none' ? 1_048_576 : bufferBytes),
+    'buffer.memory': Math.max(batchBytesMax, bufferBytes),
     // With one request at a time, the acknowledged records of a partition are always the first ones.
     'max.in.flight.requests.per.connection': 1,
   }

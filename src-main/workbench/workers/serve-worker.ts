@@ -30,6 +30,7 @@ import { produceOne } from '../produce/produce-one.ts'
 import { exportRecords } from '../transfer/export.ts'
 import { importRecords } from '../transfer/import.ts'
 import { previewImport } from '../transfer/preview.ts'
+import { copyCalls } from './copy-calls.ts'
 import { exportKeys } from './export-keys.ts'
 
 /** Answers the calls of all windows that have a port to this process. The main program may kill it at any time. */
@@ -58,6 +59,7 @@ export function serveWorker(parent: ParentPort): void {
     ...searchCalls(context),
     ...transferCalls(context),
     ...sliceCalls(context),
+    ...copyCalls(context),
     'decoders.add': async ({ path }) => await Promise.resolve(loadedName(decoderAt(path))),
   }
   const ports = new Map<string, WorkerPort>()

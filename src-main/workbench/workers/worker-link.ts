@@ -149,12 +149,13 @@ function sourceTeller({ sourceOf, named = new Set() }: LinkOptions, post: (messa
     told.set(connection, text)
   }
   return input => {
-    const connection = (input as { readonly connection?: string }).connection
-    if (connection !== undefined) {
-      tell(connection, sourceOf(connection))
-      named.add(connection)
+    const { connection, to } = input as { readonly connection?: string; readonly to?: { readonly connection?: string } | null }
+    const used = [connection, to?.connection].filter(it => it !== undefined)
+    for (const one of used) {
+      tell(one, sourceOf(one))
+      named.add(one)
     }
-    for (const other of named) if (other !== connection) tell(other, sourceIfKnown(other, sourceOf))
+    for (const other of named) if (!used.includes(other)) tell(other, sourceIfKnown(other, sourceOf))
   }
 }
 

@@ -1,4 +1,5 @@
 import { useEffect, useMemo, useState } from 'react'
+import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useComparePair, markForCompare } from '../../common/compare-pair.ts'
 import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
@@ -17,6 +18,8 @@ import { progressOf } from './scan/scan-state.ts'
 import type { ScanResult } from './scan/use-search.ts'
 import { noSearch } from './scan/search.ts'
 import type { ColumnsInView } from './toolbar/view-menu.tsx'
+import { CopyDialog } from './transfer/copy-dialog.tsx'
+import type { CopyOrigin } from './transfer/copy-form.ts'
 import type { Messages } from './use-messages.ts'
 import { texts } from './texts.ts'
 
@@ -40,17 +43,38 @@ export function MessagesBody({ messages, onColumns, onCopyLink }: MessagesBodyPr
     isLive: live !== null,
   })
   const { all, choice } = columns
+  const [copied, setCopied] = useState<CopyOrigin['selected']>()
   useEffect(() => onColumns({ all, choice }), [all, choice, onColumns])
   return (
     <>
       <NoteLine messages={messages} />
-      <Rows messages={messages} columns={columns} />
+      <Rows messages={messages} columns={columns} onCopyTo={row => setCopied(withMarked(context, row))} />
+      {copied !== undefined && (
+        <CopyDialog
+          context={context}
+          scanFilter={messages.scan?.request.filter ?? null}
+          selected={copied}
+          onClose={() => setCopied(undefined)}
+        />
+      )}
       <MessagesFoot messages={messages} columns={columns} onCopyLink={onCopyLink} />
     </>
   )
 }
 
-function Rows({ messages, columns }: { readonly messages: Messages; readonly columns: MessageColumns }) {
+/** The menu of a marked row stands for all marked records of the topic. */
+function withMarked({ connection, topic }: Messages['context'], row: RecordRow): CopyOrigin['selected'] {
+  const marked = useComparePair.getState().records.filter(it => it.connection === connection && it.topic === topic)
+  return marked.some(it => rowKey(it) === rowKey(row)) ? marked : [row]
+}
+
+interface RowsProps {
+  readonly messages: Messages
+  readonly columns: MessageColumns
+  readonly onCopyTo: (row: RecordRow) => void
+}
+
+function Rows({ messages, columns, onCopyTo }: RowsProps) {
   const { context, rows, session, isReading, live, selected, filter, following } = messages
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
@@ -115,6 +139,7 @@ function Rows({ messages, columns }: { readonly messages: Messages; readonly col
           row,
           part,
           readOnlyReason,
+          onCopyTo: () => onCopyTo(row),
           fields: columns.fields,
           setFields: next => messages.setFields([...new Set([...columns.automaticFields, ...next])]),
         })

@@ -185,6 +185,7 @@ export const texts = {
     codeOf: (language: string) => `${language} code`,
     noValue: 'A tombstone has no value.',
     noKey: 'This record has no key.',
+    copyTo: 'Copy to…',
     resend: 'Edit and resend…',
     resendFailed: 'The record could not be opened for editing',
     keys: 'Keys',

@@ -36,6 +36,8 @@ export interface RowMenuOptions {
   readonly setFields: (fields: readonly string[]) => void
   /** Called when the menu starts a scan, so that a view which does not show matches can switch to one that does. */
   readonly onScan?: () => void
+  /** Asks where to copy the record. */
+  readonly onCopyTo?: () => void
 }
 
 /** The context menu of a row. */
@@ -50,6 +52,7 @@ export function rowMenu(options: RowMenuOptions): readonly MenuEntry[] {
     ...copyEntries(context, row),
     { kind: 'separator' },
     { label: words.resend, disabledReason: options.readOnlyReason, run: () => void resend(context, row) },
+    ...(options.onCopyTo === undefined ? [] : [{ label: words.copyTo, run: options.onCopyTo }]),
     keyEntry(options, record),
     traceEntry(connection, row),
     {

@@ -15,7 +15,7 @@ import { EncodingSelect, ImportChoices } from './import-choices.tsx'
 import { ImportPreviewView } from './import-preview.tsx'
 import { TransferActions } from './transfer-actions.tsx'
 import { TransferState } from './transfer-progress.tsx'
-import { continueImport, startTransfer, unfinishedImport, useTransferRuns } from './transfer-runs.ts'
+import { continueTransfer, startTransfer, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
@@ -40,7 +40,7 @@ const settledMs = 300
 export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) {
   const zone = useTimeZone()
   const [form, setForm] = useState<ImportForm>(emptyImport)
-  const [id, setId] = useState<number | null>(() => unfinishedImport(connection, topic)?.id ?? null)
+  const [id, setId] = useState<number | null>(() => unfinishedTransfer('import', connection, topic)?.id ?? null)
   const run = useTransferRuns(state => state.runs.find(one => one.id === id))
   const input = run === undefined ? previewInput({ connection, topic }, form, zone) : null
   const settled = useSettled(input, settledMs)
@@ -66,7 +66,7 @@ export function ImportDialog({ connection, topic, onClose }: ImportDialogProps) 
           <TransferActions
             run={run}
             onAgain={() => setId(null)}
-            onContinue={() => setId(continueImport(run))}
+            onContinue={() => setId(continueTransfer(run))}
             onClose={onClose}
           />
         )

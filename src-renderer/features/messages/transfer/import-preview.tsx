@@ -31,7 +31,8 @@ export function ImportPreviewView({ preview }: { readonly preview: ImportPreview
   )
 }
 
-const sentence = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`
+export const sentence = (text: string): string =>
+  `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`
 
 function countsText({ records, nullKeys, nullValues, isWhole }: ImportCounts, isBroken: boolean): string {
   if (records === 0) return isBroken ? words.noneBefore : words.noRecords
@@ -41,14 +42,15 @@ function countsText({ records, nullKeys, nullValues, isWhole }: ImportCounts, is
   return `${of}: ${keys}${values}.`
 }
 
-function RowTable({ rows }: { readonly rows: readonly ImportRow[] }) {
+/** The rows of a copy have the partition of the source, and their offset there as `line`. */
+export function RowTable({ rows }: { readonly rows: readonly (ImportRow & { readonly sourcePartition?: number })[] }) {
   const zone = useTimeZone()
   return (
     <div className={styles.rows} role="region" aria-label={words.firstRecords} tabIndex={0}>
       <table>
         <thead>
           <tr>
-            <th scope="col">{words.line}</th>
+            <th scope="col">{rows[0]?.sourcePartition === undefined ? words.line : transferTexts.copy.from}</th>
             <th scope="col">{words.parts.partition}</th>
             <th scope="col">{words.parts.timestamp}</th>
             <th scope="col">{words.parts.key}</th>
@@ -58,8 +60,8 @@ function RowTable({ rows }: { readonly rows: readonly ImportRow[] }) {
         </thead>
         <tbody>
           {rows.map(row => (
-            <tr key={row.line}>
-              <td className="muted">{row.line}</td>
+            <tr key={`${row.sourcePartition} ${row.line}`}>
+              <td className="muted">{row.sourcePartition === undefined ? row.line : `${row.sourcePartition}:${row.line}`}</td>
               <td>
                 {row.partition === null ? (
                   <span className="faint">{row.key === null ? words.anyPartition : words.byKey}</span>

@@ -1,6 +1,7 @@
 import { formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
+import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
 
-/** The texts of export and import, in the order in which a person meets them. */
+/** The texts of export, import and copy, in the order in which a person meets them. */
 export const texts = {
   transfer: {
     menu: 'Export and import',
@@ -85,17 +86,69 @@ export const texts = {
     emptyText: 'empty text',
   },
 
+  copy: {
+    ask: 'Copy to…',
+    title: (topic: string) => `Copy records of ${topic}`,
+    selected: (rows: readonly { readonly partition: number; readonly offset: number }[]) =>
+      `${rows.length === 1 ? 'This record' : 'These records'}: ${rows.map(it => `partition ${it.partition}, offset ${formatCount(it.offset)}`).join('; ')}`,
+    offsets: 'A range of offsets',
+    offsetFields: {
+      partition: { label: 'Partition', placeholder: 'all' },
+      firstOffset: { label: 'First offset', placeholder: 'oldest' },
+      lastOffset: { label: 'Last offset', placeholder: 'newest' },
+    },
+    connection: 'To connection',
+    topic: 'To topic',
+    topicHint: 'an existing or a new one',
+    rate: 'Records per second',
+    noRate: 'no limit',
+    options: {
+      keepPartition: 'Keep the partitions; otherwise partition by key',
+      keepTimestamp: 'Keep the times',
+      withSchemas: 'Take the schemas along',
+      skipsRefused: 'Leave out records that the target refuses',
+    },
+    noConnection: 'All connections are read-only. Allow changes in one of them to copy records there.',
+    noTopic: 'Name the topic to copy to.',
+    badTopic: 'The name of a topic has up to 249 letters, digits, dots, underscores and hyphens.',
+    badOffsets: 'Partition and offsets must be whole numbers.',
+    lastBeforeFirst: 'The last offset is before the first.',
+    badRate: 'The rate must be a whole number from 1 to 100,000,000.',
+    reading: 'Reading the records…',
+    noRecords: 'There is no record to copy. Records of aborted transactions are never copied.',
+    summary({ records, isWhole, offsetsTotal, target }: CopyPreview, topic: string) {
+      const count = isWhole ? plural(records, 'record') : `Up to ${plural(offsetsTotal, 'record')}`
+      const where = target.exists
+        ? topic
+        : `the new topic ${topic}, which gets the ${plural(target.partitionCount, 'partition')} and the retention of this one`
+      const how = target.keepsPartitions ? 'Each keeps its partition.' : 'The key decides the partition.'
+      return `${count} will go to ${where}. ${how}${isWhole ? '' : ` The first ${formatCount(records)} were checked.`}`
+    },
+    from: 'From',
+    start: (records: number | undefined, isNew: boolean) =>
+      `${isNew ? 'Create topic and copy' : 'Copy'}${records === undefined || records === 0 ? '' : ` ${plural(records, 'record')}`}`,
+    runTitle: (from: string, to: string, connection: string | undefined) =>
+      `Copy ${from} to ${to}${connection === undefined ? '' : ` of ${connection}`}`,
+    open: 'Open the target',
+  },
+
   transferState: {
     download: 'Download',
     notDownloaded: 'The file could not be downloaded',
-    names: { export: 'Export', import: 'Import' },
-    task: { export: (topic: string) => `exporting ${topic}`, import: (topic: string) => `importing ${topic}` },
+    names: { export: 'Export', import: 'Import', copy: 'Copy' },
+    task: {
+      export: (topic: string) => `exporting ${topic}`,
+      import: (topic: string) => `importing ${topic}`,
+      copy: (topic: string) => `copying ${topic}`,
+    },
     checking: 'Checking the whole file. Nothing has been written yet.',
-    running: { export: 'Writing…', import: 'Sending…' },
-    done: { export: 'The file is complete.', import: 'All records were acknowledged.' },
+    checkingCopy: 'Checking the first records and the target…',
+    running: { export: 'Writing…', import: 'Sending…', copy: 'Copying…' },
+    done: { export: 'The file is complete.', import: 'All records were acknowledged.', copy: 'The copy has ended.' },
     cancelled: {
       export: 'Cancelled. No file was written.',
       import: 'Cancelled. Records that were already sent stay in the topic.',
+      copy: 'Stopped. Records that were already copied stay in the target.',
     },
     failed: 'Failed.',
     starting: 'starting',
@@ -109,17 +162,22 @@ export const texts = {
     readFrom: 'Read from',
     copyPath: 'Copy path',
     copiedPath: 'Copied the path',
-    rest: 'You can import the rest. Brokerbench first checks which records have arrived, so none is written twice or left out.',
+    rest: (kind: string) =>
+      `You can ${kind} the rest. Brokerbench first checks which records have arrived, so none is written twice or left out.`,
     exported: (records: number, topic: string) => `Exported ${plural(records, 'record')} from ${topic}`,
     imported: (records: number, topic: string) => `Imported ${plural(records, 'record')} into ${topic}`,
-    exportFailed: (topic: string) => `Export of ${topic} failed`,
-    importFailed: (topic: string) => `Import into ${topic} failed`,
-    cancel: { export: 'Cancel export', import: 'Cancel import' },
+    copied: (records: number, topic: string) => `Copied ${plural(records, 'record')} to ${topic}`,
+    failedTitle: {
+      export: (topic: string) => `Export of ${topic} failed`,
+      import: (topic: string) => `Import into ${topic} failed`,
+      copy: (topic: string) => `Copy of ${topic} failed`,
+    },
+    cancel: { export: 'Cancel export', import: 'Cancel import', copy: 'Stop' },
     background: 'Continue in the background',
     close: 'Done',
     startOver: 'Start over',
     change: 'Change and try again',
     discard: 'Discard',
-    continue: 'Import the rest',
+    continue: { import: 'Import the rest', copy: 'Copy the rest' },
   },
 } as const

@@ -29,7 +29,7 @@ export interface TransferActionsProps {
   readonly run: TransferRun
   /** Returns to the form. */
   readonly onAgain: () => void
-  /** Continues an import that was interrupted. */
+  /** Continues an import or a copy that was interrupted. */
   readonly onContinue?: () => void
   readonly onClose: () => void
 }
@@ -82,7 +82,7 @@ export function TransferActions({ run, onAgain, onContinue, onClose }: TransferA
           </Button>
           {onContinue !== undefined && canContinue(run) && (
             <Button key="continue" tone="primary" onClick={onContinue}>
-              {words.continue}
+              {words.continue[run.request.kind === 'copy' ? 'copy' : 'import']}
             </Button>
           )}
         </>

@@ -4,6 +4,7 @@ import { Button } from '../../../widgets/button.tsx'
 import { Menu } from '../../../widgets/menu.tsx'
 import type { ReadContext } from '../reading/read-context.ts'
 import { type ScanFilter, filterText } from '../scan/filter-draft.ts'
+import { CopyDialog } from './copy-dialog.tsx'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -17,14 +18,15 @@ interface TransferMenuProps {
   readonly scanFilter: ScanFilter | null
 }
 
-/** Exports messages to a file, and imports them from one. */
+/** Exports messages to a file, imports them from one, and copies them to a topic. */
 export function TransferMenu({ context, scanFilter }: TransferMenuProps) {
-  const [asked, ask] = useState<'export' | 'import' | null>(null)
+  const [asked, ask] = useState<'export' | 'import' | 'copy' | null>(null)
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
   const entries = [
     { label: texts.transfer.export, run: () => ask('export') },
     { label: texts.transfer.import, disabledReason: readOnlyReason, run: () => ask('import') },
+    { label: texts.copy.ask, run: () => ask('copy') },
   ]
   return (
     <>
@@ -34,6 +36,7 @@ export function TransferMenu({ context, scanFilter }: TransferMenuProps) {
         </Button>
       </Menu>
       {asked === 'export' && <ExportDialog context={context} scanFilter={scanFilter} onClose={() => ask(null)} />}
+      {asked === 'copy' && <CopyDialog context={context} scanFilter={scanFilter} onClose={() => ask(null)} />}
       {asked === 'import' && <ImportDialog connection={connection} topic={topic} onClose={() => ask(null)} />}
     </>
   )

@@ -5,7 +5,7 @@ import { copyText } from '../../../widgets/clipboard.ts'
 import { formatBytes, formatDuration } from '../../../../src-main/contract/text/numbers.ts'
 import { ProgressBar } from '../../../widgets/progress-bar.tsx'
 import { FailureState } from '../../../widgets/states.tsx'
-import { canContinue, fractionOf, rateText } from './transfer-runs.ts'
+import { canContinue, fractionOf, lacksOf, rateText } from './transfer-runs.ts'
 import type { TransferRun } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 import styles from './transfer.module.css'
@@ -18,7 +18,7 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
     return (
       <>
         <FailureState failure={run.failure} />
-        {canContinue(run) && <p className={styles.note}>{words.rest}</p>}
+        {canContinue(run) && <p className={styles.note}>{words.rest(run.request.kind)}</p>}
       </>
     )
   const fraction = run.phase === 'done' ? 1 : fractionOf(run.progress)
@@ -30,10 +30,15 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
       {run.progress?.damaged !== undefined && <LeftOut damaged={run.progress.damaged} />}
       {run.progress?.notes?.map(note => (
         <p key={note} className={styles.note}>
-          {words.note(note)}
+          {run.request.kind === 'copy' ? note : words.note(note)}
         </p>
       ))}
-      {run.phase === 'done' && run.progress !== null && <FinalPath run={run} path={run.progress.path} />}
+      {lacksOf(run.progress).map(lack => (
+        <p key={lack} className="warn">
+          {lack}
+        </p>
+      ))}
+      {run.phase === 'done' && run.progress?.path !== undefined && <FinalPath run={run} path={run.progress.path} />}
     </div>
   )
 }
@@ -41,7 +46,8 @@ export function TransferState({ run }: { readonly run: TransferRun }) {
 function statusText({ phase, request, progress }: TransferRun): string {
   switch (phase) {
     case 'running':
-      return progress?.phase === 'checking' ? words.checking : words.running[request.kind]
+      if (progress?.phase !== 'checking') return words.running[request.kind]
+      return request.kind === 'copy' ? words.checkingCopy : words.checking
     case 'done':
       return words.done[request.kind]
     case 'cancelled':
@@ -57,9 +63,11 @@ function Figures({ run: { progress, phase, request } }: { readonly run: Transfer
   const figures = [
     words.records(progress.records),
     isFiltered ? words.scanned(progress.scanned) : undefined,
-    progress.recordsTotal === null || progress.done ? undefined : words.ofAbout(progress.recordsTotal),
+    progress.recordsTotal === null || progress.done || (request.kind === 'copy' && request.filter)
+      ? undefined
+      : words.ofAbout(progress.recordsTotal),
     formatBytes(progress.bytes),
-    rateText(progress),
+    request.kind === 'copy' && request.continueFrom !== undefined ? undefined : rateText(progress),
     formatDuration(progress.tookMs),
   ]
   return <span className={styles.figures}>{figures.filter(Boolean).join(' · ')}</span>

@@ -1,0 +1,34 @@
+import type { z } from 'zod'
+import type { copyPosition } from '../calls/copy.ts'
+import type { ImportRow, TransferProgress } from './transfer.ts'
+
+export type CopyPosition = z.output<typeof copyPosition>
+
+/** `scanned` and `recordsTotal` count offsets of the source. `records` includes those of earlier runs. */
+export interface CopyProgress extends Omit<TransferProgress, 'path' | 'line' | 'position' | 'damaged'> {
+  readonly leftOut: CopyPosition['leftOut']
+  /** Offsets whose records were deleted before they were read. */
+  readonly expired: number
+  /** In the last item of a copy that did not finish: pass it as `continueFrom`. */
+  readonly rest?: CopyPosition
+}
+
+/** The preview of a copy. Nothing was written. */
+export interface CopyPreview {
+  /** The records that would be written, of those that were read. */
+  readonly records: number
+  /** False if only the first of `offsetsTotal` offsets were read. */
+  readonly isWhole: boolean
+  readonly offsetsTotal: number
+  readonly target: { readonly exists: boolean; readonly partitionCount: number; readonly keepsPartitions: boolean }
+  /** Why the copy would be refused; null if it would not. */
+  readonly problem: string | null
+  /** The records that the target would refuse: see `skipsRefused`. */
+  readonly refused: number
+  /** What will be different in the target, as sentences. */
+  readonly warnings: readonly string[]
+  /** What happens to each schema, as sentences. */
+  readonly schemas: readonly string[]
+  /** The first records. `line` is the offset in the source, and `partition` that of the target. */
+  readonly rows: readonly (ImportRow & { readonly sourcePartition: number })[]
+}

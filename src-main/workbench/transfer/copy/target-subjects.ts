@@ -1,0 +1,79 @@
+import { z } from 'zod'
+import { refused } from '../../../base/failures.ts'
+import type { SlicedSchema } from '../../../contract/slice-contents.ts'
+import { HttpError } from '../../http/http-error.ts'
+import { registerSchema, schemaBody } from '../../registry/changes.ts'
+import type { RegistryClient } from '../../registry/client.ts'
+import { orFailure } from '../../registry/registry-failure.ts'
+import { contextPrefix, parsed, type SubjectSchema } from '../../registry/schema-answers.ts'
+import { subjectPath } from '../../registry/subjects.ts'
+import { judgeSchema } from '../../schema-check/judge.ts'
+
+const withoutContext = (subject: string): string => subject.slice(contextPrefix(subject).length)
+
+/** The subject under which producers of the target topic would register a schema, if they name subjects as those of the source did. */
+export function targetSubject(subjects: readonly string[], part: 'key' | 'value', from: string, to: string): string {
+  const names = subjects.map(withoutContext)
+  const ofRecords = names.includes(`${from}-${part}`) ? [] : names.filter(name => !/-(key|value)$/.test(name))
+  const withTopic = ofRecords.find(name => name.startsWith(`${from}-`))
+  if (withTopic !== undefined) return `${to}${withTopic.slice(from.length)}`
+  // The name of a record has no hyphen, so one with a hyphen begins with another topic.
+  const [first] = ofRecords
+  return first === undefined ? `${to}-${part}` : first.replace(/^.*-/, `${to}-`)
+}
+
+const placedSchema = z.object({ id: z.number().int(), version: z.number().int(), guid: z.guid().nullish().catch(null) })
+export type PlacedSchema = z.output<typeof placedSchema>
+
+export interface Placing {
+  readonly registry: RegistryClient
+  /** The schema, and all that it refers to. */
+  readonly known: readonly SlicedSchema[]
+  /** Otherwise it only checks. */
+  readonly registers: boolean
+  readonly signal: AbortSignal
+}
+
+/**
+ * Finds a schema under a subject of the target's registry, or registers it there after its references. Undefined if it is not there and
+ * was only checked. Throws REFUSED if the subject does not take it.
+ */
+export async function placeSchema(placing: Placing, schema: SlicedSchema, subject: string): Promise<PlacedSchema | undefined> {
+  const references: SlicedSchema['references'] = []
+  for (const { name, subject: named, version } of schema.references) {
+    const referred = placing.known.find(it => it.versions.some(at => at.subject === named && at.version === version))
+    if (referred === undefined)
+      throw refused(`schema ${schema.id} refers to version ${version} of ${named}, which the source lacks`)
+    const placed = await placeSchema(placing, referred, withoutContext(named))
+    if (placed !== undefined) references.push({ name, subject: withoutContext(named), version: placed.version })
+  }
+  // No registry can judge a schema before it has its references.
+  if (references.length < schema.references.length) return undefined
+  const given = { subject, type: schema.type, schema: schema.schema, references }
+  return await orFailure(`register schema ${schema.id} of the source under ${subject}`, async () => {
+    const found = await lookUp(placing, given).catch(unlessMissing)
+    if (found !== undefined) return found
+    await refuseIncompatible(placing, given, schema.id)
+    if (!placing.registers) return undefined
+    await registerSchema(placing.registry, given, placing.signal)
+    return await lookUp(placing, given)
+  })
+}
+
+const lookUp = async ({ registry, signal }: Placing, given: SubjectSchema): Promise<PlacedSchema> =>
+  parsed(await registry.ask(subjectPath(given.subject), { method: 'POST', body: schemaBody(given), signal }), placedSchema)
+
+function unlessMissing(error: unknown): undefined {
+  if (error instanceof HttpError && error.kind === 'missing') return undefined
+  throw error
+}
+
+async function refuseIncompatible({ registry, signal }: Placing, given: SubjectSchema, id: number): Promise<void> {
+  const { state, level, reason, messages } = await judgeSchema(registry, given, signal)
+  if (state !== 'incompatible') return
+  const why = (reason?.problems[0]?.text ?? messages[0])?.replace(/\.$/, '')
+  throw refused(
+    `schema ${id} of the source is not compatible with ${given.subject} of the target${level === null ? '' : ` (${level})`}${why === undefined ? '' : `: ${why}`}`,
+    'Change the compatibility of that subject, or copy to another topic.',
+  )
+}

@@ -1,0 +1,99 @@
+import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import type { ReadContext } from '../reading/read-context.ts'
+import type { ScanFilter } from '../scan/filter-draft.ts'
+import { isWholeTopic } from '../scan/scan-range.ts'
+import { texts } from './texts.ts'
+
+const words = texts.copy
+
+/** What the list of messages shows when somebody asks for a copy. */
+export interface CopyOrigin {
+  readonly context: ReadContext
+  /** The search whose hits are shown. */
+  readonly scanFilter: ScanFilter | null
+  /** The row of the menu, with those that are marked beside it. */
+  readonly selected?: readonly { readonly partition: number; readonly offset: number }[]
+}
+
+/** Numbers stay text until they are parsed. */
+export interface CopyForm {
+  readonly part: 'selected' | 'scan' | 'view' | 'offsets' | 'all'
+  readonly partition: string
+  readonly firstOffset: string
+  readonly lastOffset: string
+  /** Undefined if all are read-only. */
+  readonly connection: string | undefined
+  readonly topic: string
+  readonly keepPartition: boolean
+  readonly keepTimestamp: boolean
+  readonly withSchemas: boolean
+  readonly skipsRefused: boolean
+  readonly rate: string
+}
+
+export function firstForm({ context, scanFilter, selected = [] }: CopyOrigin, writable: readonly string[]): CopyForm {
+  const [row] = selected
+  const connection = writable.includes(context.connection) ? context.connection : writable[0]
+  return {
+    part: row !== undefined ? 'selected' : scanFilter !== null ? 'scan' : isWholeTopic(context) ? 'all' : 'view',
+    partition: String(row?.partition ?? ''),
+    firstOffset: String(row?.offset ?? ''),
+    lastOffset: '',
+    connection,
+    topic: connection === context.connection ? '' : context.topic,
+    keepPartition: true,
+    keepTimestamp: true,
+    withSchemas: true,
+    skipsRefused: false,
+    rate: '',
+  }
+}
+
+/** Null for an empty field, and NaN for anything but a whole number. */
+export function wholeIn(text: string): number | null {
+  const typed = text.trim()
+  if (typed === '') return null
+  return /^(\d{1,15}|\d{1,3}([,. ]\d{3}){1,4})$/.test(typed) ? Number(typed.replace(/\D/g, '')) : Number.NaN
+}
+
+type CopyChoice = InputOf<'transfer.previewCopy'>
+
+/** The input for the preview, or what the form lacks for it. The preview says if the topic is new, and so does the button. */
+export function choiceOf(origin: CopyOrigin, form: CopyForm): CopyChoice | string {
+  const { connection, topic, keyDecoder, valueDecoder } = origin.context
+  const { keepPartition, keepTimestamp, withSchemas, skipsRefused } = form
+  if (form.connection === undefined) return words.noConnection
+  const to = { connection: form.connection, topic: form.topic.trim() }
+  if (to.topic === '') return words.noTopic
+  if (!/^[\w.-]{1,249}$/.test(to.topic)) return words.badTopic
+  const records = recordsOf(origin, form)
+  if (typeof records === 'string') return records
+  const choices = { keepPartition, keepTimestamp, withSchemas, skipsRefused, createsTopic: true }
+  return { connection, topic, keyDecoder, valueDecoder, to, ...records, ...choices }
+}
+
+function recordsOf({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyChoice> | string {
+  const { partitions, start, untilMs } = context
+  switch (form.part) {
+    case 'all':
+      return {}
+    case 'selected':
+      return { ranges: selected.map(({ partition, offset }) => ({ partition, fromOffset: offset, toOffset: offset + 1 })) }
+    case 'scan':
+    case 'view':
+      return { partitions: partitions && [...partitions], start, untilMs, filter: form.part === 'scan' ? scanFilter : null }
+    case 'offsets':
+      return offsetsOf(form)
+  }
+}
+
+function offsetsOf(form: CopyForm): Partial<CopyChoice> | string {
+  const [partition, first, last] = [wholeIn(form.partition), wholeIn(form.firstOffset), wholeIn(form.lastOffset)]
+  if ([partition, first, last].some(Number.isNaN)) return words.badOffsets
+  if (first !== null && last !== null && last < first) return words.lastBeforeFirst
+  return {
+    partitions: partition === null ? null : [partition],
+    start: first === null ? { kind: 'oldest' } : { kind: 'offset', offset: first },
+    untilOffset: last === null ? null : last + 1,
+  }
+}
