@@ -75,8 +75,8 @@ interface Replica {
 }
 
 /**
- * If several directories contain the same partition, the largest replica is used. `known` has the replicas that were found before, by
- * directory: they are not read again, because there can be tens of thousands.
+ * If several directories contain the same partition, the most recent replica is used. `known` has the replicas that were found before,
+ * by directory: they are not read again, because there can be tens of thousands.
  */
 function topicsIn(roots: readonly LogRoot[], known: Map<string, Replica>): ReadonlyMap<string, DirectoryTopic> {
   const replicas = new Map<string, Replica>()
@@ -90,7 +90,7 @@ function topicsIn(roots: readonly LogRoot[], known: Map<string, Replica>): Reado
       known.set(directory, replica)
       found.add(directory)
       const other = replicas.get(name)
-      if (other === undefined || bytesIn(directory) > bytesIn(other.files.directory)) replicas.set(name, replica)
+      if (other === undefined || isAhead(replica.files, other.files)) replicas.set(name, replica)
     }
   }
   for (const directory of known.keys()) if (!found.has(directory)) known.delete(directory)
@@ -130,6 +130,19 @@ function topicOf(name: string, replicas: Replica[]): DirectoryTopic {
     topicId: replicas[0]?.topicId ?? zeroUuid,
     partitions: replicas.map(({ partition, files }) => ({ partition, files })),
     filesOf: new Map(replicas.map(({ partition, files }) => [partition, files])),
+  }
+}
+
+/** The size alone would mislead: the replica of a broker that was down has missed retention and compaction too. */
+const isAhead = (one: PartitionFiles, other: PartitionFiles): boolean =>
+  (endOf(one) - endOf(other) || bytesIn(one.directory) - bytesIn(other.directory)) > 0
+
+function endOf(files: PartitionFiles): number {
+  try {
+    return files.endOffset()
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === undefined) throw error
+    return -1
   }
 }
 

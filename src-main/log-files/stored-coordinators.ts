@@ -8,6 +8,7 @@ import { fetchOffsetsIn } from '../../broker-core/broker/coordinator/groups/offs
 import { defaultGroupSettings } from '../../broker-core/broker/coordinator/groups/settings.ts'
 import { consumerGroupIn, type GroupsState } from '../../broker-core/broker/coordinator/groups/state.ts'
 import type { CoordinatorTopic } from '../../broker-core/broker/coordinator/ports.ts'
+import { shareStateMachine } from '../../broker-core/broker/coordinator/share-state/machine.ts'
 import { describeTransactionIn, listTransactionsIn } from '../../broker-core/broker/coordinator/transactions/describe.ts'
 import { transactionMachine } from '../../broker-core/broker/coordinator/transactions/machine.ts'
 import { defaultTransactionSettings } from '../../broker-core/broker/coordinator/transactions/settings.ts'
@@ -98,6 +99,18 @@ export function storedTransactions(parts: StoredParts): Pick<TransactionCoordina
       return state && describeTransactionIn(state, transactionalId)
     },
   }
+}
+
+/** Where the share groups start in each partition, as `__share_group_state` has it. */
+export async function storedShareStarts(parts: StoredParts) {
+  const states = await storedStates({ ...parts, topic: '__share_group_state' }, shareStateMachine(0))()
+  const names = new Map(parts.directory.topics().map(({ topicId, name }) => [topicId, name]))
+  return states
+    .flatMap(state => [...state.values()])
+    .flatMap(({ id: { groupId, topicId, partition }, startOffset }) => {
+      const topic = names.get(topicId)
+      return topic === undefined ? [] : [{ groupId, topic, partition, startOffset }]
+    })
 }
 
 type StoredMachine<State, Fact> = Pick<Machine<State, never, Fact, never>, 'initial' | 'evolve' | 'decode'>

@@ -52,10 +52,10 @@ export async function readTopic(slicing: Slicing, topic: PlannedTopic, reading: 
     state.records += await reading.keep(takenOf(chunk, topic.name, state))
     return true
   })
-  for (const state of states) if (state.next < state.range.to) await refuseIfGone(slicing, topic.name, state)
   // Old brokers name topics only by name in a fetch, so nothing else would tell.
   await client.refresh([topic.name], { signal })
   if (isOtherTopic({ id: topic.topicId }, (await client.topic(topic.name, { signal })).topicId)) throw topicRecreated(topic.name)
+  for (const state of states) if (state.next < state.range.to) await refuseIfGone(slicing, topic.name, state)
   const partitions: ReadTopic['partitions'] = []
   for (const state of states) partitions.push(await ended(slicing, topic, state, reading))
   return { partitions, damaged: states.reduce((sum, { slice }) => sum + slice.damaged, 0) }

@@ -5,6 +5,8 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { notFound, reasonOf } from '../../base/failures.ts'
 import type { SlicedGroup } from '../../contract/slice-contents.ts'
+import { openDirectoryFiles } from '../../log-files/opened-directory.ts'
+import { storedShareStarts } from '../../log-files/stored-coordinators.ts'
 import type { Slicing } from './slice-source.ts'
 
 /** The positions of groups in these topics. Null means all that have some. A group that was named must have some. */
@@ -46,8 +48,14 @@ const withOffsets = (name: string, offsets: readonly CommittedOffset[]): SlicedG
     .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
 })
 
-async function shareGroup({ client, signal }: Slicing, name: string): Promise<SlicedGroup> {
-  const known = (await shareOffsets(client, name, { signal })).filter(it => it.startOffset >= 0)
+async function shareGroup({ client, directory, signal }: Slicing, name: string): Promise<SlicedGroup> {
+  const startsIn = async (path: string) => {
+    const { compression, clock } = client.env
+    const starts = await storedShareStarts({ directory: openDirectoryFiles(path), compression, nowMs: () => clock.nowMs() })
+    return starts.filter(it => it.groupId === name)
+  }
+  const starts = directory === null ? await shareOffsets(client, name, { signal }) : await startsIn(directory)
+  const known = starts.filter(it => it.startOffset >= 0)
   const positions = known.map(({ topic, partition, startOffset }) => ({ topic, partition, offset: startOffset, metadata: '' }))
   return { name, kind: 'share', positions }
 }
