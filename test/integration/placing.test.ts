@@ -75,7 +75,6 @@ describe('a placed slice', () => {
       { name: 'billing', kind: 'consumer' as const, positions: [at(0, 48_120), at(1, 3)] },
       { name: 'packers', kind: 'share' as const, positions: [at(0, 48_001)] },
     ]
-    // The first local producer gets the id 0 too.
     const ofProducer = { producerId: 0, producerEpoch: 9, baseSequence: 500, compression: 'lz4' } as const
     const batches = [batchAt(48_000, ['a', 'b'], ofProducer), batchAt(48_120, ['poison'])]
     const notes = await place({ topics: [topicOf('orders', spans, settings)], groups }, [['orders', 0, batches]])
