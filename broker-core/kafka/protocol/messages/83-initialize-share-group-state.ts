@@ -1,19 +1,6 @@
 import { api } from '../api.ts'
-import { array } from '../schema/array.ts'
-import { int16, int32, int64, nullableString, string, uuid } from '../schema/primitives.ts'
-import { field, struct } from '../schema/struct.ts'
-
-const partitionData = struct({
-  partition: int32,
-  stateEpoch: int32,
-  startOffset: int64,
-})
-
-const partitionResult = struct({
-  partition: int32,
-  errorCode: int16,
-  errorMessage: field(nullableString, { default: null }),
-})
+import { int32, int64 } from '../schema/primitives.ts'
+import { stateRequest, stateResponse } from '../share-state-parts.ts'
 
 /** A group coordinator has the state of share partitions begun anew (KIP-932). */
 export const initializeShareGroupState = api({
@@ -22,11 +9,6 @@ export const initializeShareGroupState = api({
   versions: [0, 0],
   flexibleSince: 0,
   listeners: ['broker'],
-  request: struct({
-    groupId: string,
-    topics: array(struct({ topicId: uuid, partitions: array(partitionData) })),
-  }),
-  response: struct({
-    results: array(struct({ topicId: uuid, partitions: array(partitionResult) })),
-  }),
+  request: stateRequest({ stateEpoch: int32, startOffset: int64 }),
+  response: stateResponse({}),
 })

@@ -25,7 +25,7 @@ interface Field<T> extends FieldOptions<T> {
 }
 
 /** A codec alone stands for a field in all versions. */
-type Fields = Readonly<Record<string, AnyCodec | Field<unknown>>>
+export type Fields = Readonly<Record<string, AnyCodec | Field<unknown>>>
 
 type Shape<F extends Fields> = {
   readonly [K in keyof F]: F[K] extends Codec<infer T> ? T : F[K] extends Field<infer T> ? T : never
