@@ -50,6 +50,7 @@ const ours = {
   doctor: async () => (await import('./cluster/doctor.ts')).doctor,
   faults: async () => (await import('./cluster/faults.ts')).faults,
   slice: async () => (await import('./slices/slice.ts')).slice,
+  mask: async () => (await import('./masking/mask.ts')).mask,
   'install-shims': async () => (await import('./install-shims.ts')).installShims,
 }
 

@@ -14,8 +14,8 @@ const secretCharsMin = 16
  * The secret from which stand-ins are derived: that of the environment, or that in `ownFile`, which is made at its first use. It is not in
  * the keychain, because commands cannot open that, and have to give the same stand-ins as the window.
  */
-export function maskingSecret(ownFile: string, environment: Readonly<Record<string, string | undefined>>): string {
-  const [given, named] = [environment[secretVariable], environment[fileVariable]]
+export function maskingSecret(ownFile: string, environment: (name: string) => string | undefined): string {
+  const [given, named] = [environment(secretVariable), environment(fileVariable)]
   if (given !== undefined && named !== undefined)
     throw badInput(`both ${secretVariable} and ${fileVariable} are set`, 'Set only one.')
   const secret = (given ?? secretIn(named ?? ownFile, named === undefined)).trim()

@@ -2,6 +2,7 @@ import { topicName } from '../../contract/calls/common.ts'
 import { typedSize } from '../../contract/text/amounts.ts'
 import { parseTime } from '../../contract/text/typed-time.ts'
 import type { SliceWish } from '../../workbench/slices/take-slice.ts'
+import { maskOptions } from '../masking/mask-options.ts'
 import type { CommandContext } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag, text, texts, whole } from '../shell/options.ts'
@@ -21,6 +22,7 @@ export const sliceOptions = {
   group: texts('GROUP', 'take the position of this consumer or share group along; may be repeated'),
   'all-groups': flag('every group that has a position in these topics'),
   registry: text('URL', 'the schema registry of the source'),
+  ...maskOptions,
   rate: text('SIZE', 'read at most so much per second, such as 10MB'),
   out: text('FILE', 'the bundle to write; without it, the slice goes into the local cluster, which must be running'),
   overwrite: flag('replace the file if it exists'),

@@ -2,8 +2,12 @@ import { resolve } from 'node:path'
 import { FailureError } from '../../contract/failure.ts'
 import { formatBytes, formatCount, plural } from '../../contract/text/numbers.ts'
 import type { SliceProgress, SliceReport } from '../../contract/views/slices.ts'
+import type { PlannedTopic } from '../../workbench/slices/plan-slice.ts'
+import { sliceMask } from '../../workbench/slices/slice-mask.ts'
+import type { SliceSource } from '../../workbench/slices/slice-source.ts'
 import type { TakeOptions } from '../../workbench/slices/take-slice.ts'
 import { writeSlice } from '../../workbench/slices/write-slice.ts'
+import { maskingOf, maskSourceOf, secretOf, wantsMasking } from '../masking/mask-options.ts'
 import { withoutControls } from '../shell/columns.ts'
 import { command } from '../shell/command.ts'
 import { CommandFailure } from '../shell/failure.ts'
@@ -36,13 +40,28 @@ async function taken(context: SliceContext): Promise<SliceReport> {
   const options: TakeOptions = { signal: io.signal, onProgress: progressPrinter(io) }
   const write = async (path: string) => {
     const files = { path, overwrite: given.overwrite }
-    return (await withSource(context, source => writeSlice(wish, source, files, options))).report as SliceReport
+    return (
+      await withSource(context, source => writeSlice(wish, source, files, { ...options, maskFor: maskFor(context, source) }))
+    ).report as SliceReport
   }
   const names = namesOf(context)
   if (given.out !== undefined) return await write(resolve(given.out))
   const { intoLocalCluster } = await import('./into-local-cluster.ts')
   return await intoLocalCluster(context, { topics: wish.topics ?? [], names }, write)
 }
+
+const maskFor =
+  (context: SliceContext, { client, registry }: SliceSource) =>
+  async (topics: readonly PlannedTopic[]) => {
+    if (!wantsMasking(context)) return undefined
+    const source = maskSourceOf(client, registry, context.io)
+    const masking = await maskingOf(
+      context,
+      source,
+      topics.map(it => it.name),
+    )
+    return await sliceMask(source, { masking, secret: secretOf(context.io, context.given.data) }, topics)
+  }
 
 const commandFailure = ({ failure: { code, message, hint } }: FailureError): CommandFailure =>
   code === 'CANCELLED'

@@ -21,7 +21,7 @@ export interface SliceMask {
   /** Gets each batch that has records, and returns it with the same offsets, as `rewriteBatch` does. */
   batch(topic: string, partition: number, batch: Uint8Array): Promise<Uint8Array>
   /** Asked after the last batch. */
-  summary(): Pick<SliceContents, 'masked' | 'leftOut'>
+  summary(): Pick<SliceContents, 'masked' | 'leftOut'> & { readonly warnings?: readonly string[] }
 }
 
 export interface TakeOptions extends MeterOptions {
@@ -80,7 +80,8 @@ async function readSlice(wish: SliceWish, slicing: Slicing, writer: SliceWriter,
       slicing.note(`No record of ${topic.name} was taken.`)
   }
   meter.beginDescribing()
-  const { masked = [], leftOut = [] } = mask?.summary() ?? {}
+  const { masked = [], leftOut = [], warnings = [] } = mask?.summary() ?? {}
+  for (const warning of warnings) slicing.note(warning)
   const lost = damaged === 0 ? [] : [{ reason: 'they are damaged at the source', records: damaged }]
   return {
     takenAtMs,

@@ -5,7 +5,7 @@ import type { WorkerContext } from './worker-context.ts'
 
 /** Only the path of the secret travels between the processes. */
 export const secretOf = ({ sources }: WorkerContext, connection: string): string =>
-  maskingSecret(sources.get(connection).maskingSecretFile, process.env)
+  maskingSecret(sources.get(connection).maskingSecretFile, name => process.env[name])
 
 /** As with `pageCalls`, the main process passes every call on, and repeats it if the worker is lost. */
 export const maskingCalls = (context: WorkerContext) =>

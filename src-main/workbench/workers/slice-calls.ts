@@ -3,8 +3,11 @@ import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
 import { previewSlice } from '../slices/preview-slice.ts'
+import { sliceMask } from '../slices/slice-mask.ts'
 import type { SliceSource } from '../slices/slice-source.ts'
+import type { TakeOptions } from '../slices/take-slice.ts'
 import { writeSlice } from '../slices/write-slice.ts'
+import { secretOf } from './masking-calls.ts'
 import type { OpenSource } from './sources.ts'
 import { automatic, decodingOf, type WorkerContext } from './worker-context.ts'
 
@@ -21,11 +24,15 @@ export const sliceCalls = (context: WorkerContext) => {
       await previewSlice(request, sourceOf(request.connection, await sources.open(request.connection)), signal),
     'slices.take': (request, { signal }) =>
       sources.run(request.connection, 'brokerbench-slice', opened => {
-        const { target, stagingFolder = '' } = request
+        const { target, masking, stagingFolder = '' } = request
         const files = target.kind === 'bundle' ? target : { stagingFolder }
         const shown = (topic: string) => decodingOf(context, automatic(topic), opened.schemas)
         const take = async (emit: (progress: SliceProgress) => void, both: AbortSignal) => {
-          const options = { signal: both, onProgress: emit, decodingOf: shown }
+          const maskFor: TakeOptions['maskFor'] = async topics =>
+            masking === null
+              ? undefined
+              : await sliceMask({ ...opened, signal: both }, { masking, secret: secretOf(context, request.connection) }, topics)
+          const options = { signal: both, onProgress: emit, decodingOf: shown, maskFor }
           emit(await writeSlice(request, sourceOf(request.connection, opened), files, options))
         }
         return emitted(signal, take, newest)
