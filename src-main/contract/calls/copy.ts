@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { masking } from '../masking.ts'
 import type { CopyPreview, CopyProgress } from '../views/copy.ts'
 import { call, offset, onTopic, partition, stream, timestampMs } from './common.ts'
 import { decoder, start } from './records.ts'
@@ -49,6 +50,8 @@ const copyChoice = onTopic.extend({
   keepTimestamp: z.boolean().default(true),
   /** Registers the schemas of the records with the target's registry, and writes its ids into them. */
   withSchemas: z.boolean().default(true),
+  /** Puts stand-ins in place of private fields. The filter sees the originals. */
+  masking: masking.optional(),
   /** Creates a missing target like the source. */
   createsTopic: z.boolean().default(false),
   /** Leaves out and counts the records that the target would refuse. Otherwise the copy ends before them. */

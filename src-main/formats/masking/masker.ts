@@ -1,4 +1,5 @@
 import type { Masking, MaskRule } from '../../contract/masking.ts'
+import { plural } from '../../contract/text/numbers.ts'
 import type { LeftOutRecords } from '../../contract/views/masking.ts'
 import type { SchemaSources } from '../decoders/decoding.ts'
 import { keyHashes, placementsOf, type KeyedTopic } from './key-placements.ts'
@@ -12,8 +13,8 @@ export interface TopicMasker {
   readonly parts: TopicParts
   /** The place of a whole record. */
   readonly root: Place
-  /** Undefined for a record that has to be left out; it is counted. Await `parts.prepare` first. */
-  mask(record: RecordParts, partition: number): RecordParts | undefined
+  /** Or the reason why the record is left out, which is counted. Await `parts.prepare` first. */
+  mask(record: RecordParts, partition: number): RecordParts | string
 }
 
 export interface MaskSummary {
@@ -95,8 +96,7 @@ function plan(topic: SampledTopic, all: Masking['rules'], schemas: SchemaSources
 const newTally = () => ({ leftOut: reasonCounts(), strays: new Map<string, number>() })
 
 const straysInWords = ([topic, keys]: readonly [string, number]): string =>
-  `${keys === 1 ? '1 masked key' : `${keys.toLocaleString('en-US')} masked keys`} of ${topic} would be sent to another ` +
-  'partition by a producer. The records stay where they were.'
+  `${plural(keys, 'masked key')} of ${topic} would hash to another partition than before.`
 
 function topicMasker({ topic, parts, keyed }: Plan, root: Place, tally: () => ReturnType<typeof newTally>): TopicMasker {
   const hashes = (keyed?.hashes ?? []).map(hash => keyHashes[hash])
@@ -112,7 +112,7 @@ function topicMasker({ topic, parts, keyed }: Plan, root: Place, tally: () => Re
         headers: parts.headers(record, root),
       }))
       const { leftOut, strays } = tally()
-      if (masked instanceof Unmaskable) return void leftOut.add(masked)
+      if (masked instanceof Unmaskable) return leftOut.add(masked)
       if (record.key !== null && masked.key !== null && isStray(record.key, masked.key, partition))
         strays.set(topic.name, (strays.get(topic.name) ?? 0) + 1)
       return masked

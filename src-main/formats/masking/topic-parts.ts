@@ -91,7 +91,10 @@ export function orUnmaskable<T>(work: () => T): T | Unmaskable {
 export function reasonCounts() {
   const counts = new Map<string, number>()
   return {
-    add: ({ message }: Unmaskable): void => void counts.set(message, (counts.get(message) ?? 0) + 1),
+    add({ message }: Unmaskable): string {
+      counts.set(message, (counts.get(message) ?? 0) + 1)
+      return message
+    },
     all: () => Array.from(counts, ([reason, records]) => ({ reason, records })),
   }
 }

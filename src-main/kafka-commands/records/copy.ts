@@ -9,9 +9,11 @@ import { formatCount, formatDuration, plural } from '../../contract/text/numbers
 import type { CopyPosition, CopyPreview, CopyProgress } from '../../contract/views/copy.ts'
 import { copyRecords } from '../../workbench/transfer/copy/copy-records.ts'
 import type { Copying, CopyRequest } from '../../workbench/transfer/copy/copying.ts'
+import { withMasking } from '../../workbench/transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../workbench/transfer/copy/preview-copy.ts'
 import { damagedReason } from '../../workbench/transfer/copy/sift-records.ts'
 import { commandRegistry } from '../connection/command-registry.ts'
+import { maskingOf, maskOptions, maskSourceOf, secretOf, wantsMasking } from '../masking/mask-options.ts'
 import { withoutControls } from '../shell/columns.ts'
 import { command, type CommandContext } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
@@ -30,6 +32,7 @@ const choiceOptions = {
   offsets: text('FIRST..LAST', 'these offsets of each partition, both included: 48000..49000, 48000.., 48120'),
   partition: whole('NUMBER', 'only this partition'),
   ...filterOptions,
+  ...maskOptions,
   'by-key': flag('let the key choose the partition, instead of keeping it'),
   'new-times': flag('give the records the time of the copy, instead of keeping theirs'),
   'no-schemas': flag('copy schema ids as they are, and register nothing'),
@@ -109,10 +112,12 @@ function spanOf({ offsets, from }: Context['given']): Pick<CopyRequest, 'start' 
   return { start: { kind: 'offset', offset: Number(first) }, untilOffset: last === '' ? null : Number(last) + 1 }
 }
 
+const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0
+
 function choiceText({ given }: Context, { topic, to }: CopyRequest): string {
   const values = { ...given, topic, 'to-topic': to.topic }
   const names = Object.keys(choiceOptions) as (keyof typeof choiceOptions)[]
-  const chosen = names.filter(name => values[name] !== undefined && values[name] !== false)
+  const chosen = names.filter(name => values[name] !== undefined && values[name] !== false && !isEmptyList(values[name]))
   return chosen.map(name => (values[name] === true ? `--${name}` : `--${name} ${values[name]}`)).join(' ')
 }
 
@@ -130,14 +135,17 @@ async function copyingOf(context: Context, request: CopyRequest): Promise<Copyin
   const [key, value] = [given['key-decoder'], given['value-decoder']].map(choice => withFile(choice, decoders))
   const decoding = decoders.decoding(request.topic, key, value)
   setMaxListeners(0, io.signal)
-  return {
+  const sampled = maskSourceOf(source, registry, io)
+  const masking = wantsMasking(context) ? await maskingOf(context, sampled, [request.topic]) : undefined
+  const copying = {
     source: { client: source, registry },
     target: { client: target, registry: isOther || given['to-registry'] !== undefined ? ofTarget : registry },
-    request,
+    request: { ...request, masking },
     filter: filterOf(given, decoding),
     decoding,
     signal: io.signal,
   }
+  return await withMasking(copying, sampled.schemas, () => secretOf(io))
 }
 
 async function printPreview({ given, io }: Context, preview: CopyPreview, { topic, to }: CopyRequest): Promise<number> {

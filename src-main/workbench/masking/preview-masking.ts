@@ -19,7 +19,7 @@ export async function previewMasking(source: MaskSource, wish: PreviewWish, secr
     if (name !== topic.name) topics.push(await sampleTopic(source, { name }))
   const masker = masking === null ? undefined : await sampledMasker(source, { masking, secret: secret() }, topics)
   const own = masker?.of(topic.name)
-  const kept = topic.sample.filter(record => own === undefined || own.mask(record, record.partition) !== undefined)
+  const kept = topic.sample.filter(record => typeof own?.mask(record, record.partition) !== 'string')
   const parts = own?.parts ?? topicParts(topic, source.schemas)
   const { leftOut = [], warnings = [] } = masker?.summary() ?? {}
   return {

@@ -27,7 +27,7 @@ async function maskedBatch(batch: Uint8Array, partition: number, masker: TopicMa
     batch,
     record => {
       const masked = masker.mask(record, partition)
-      if (masked === undefined) return 'dropped'
+      if (typeof masked === 'string') return 'dropped'
       const { key, value, headers } = masked
       return headers === record.headers ? { key, value } : { key, value, headerValues: headers.map(it => it.value) }
     },

@@ -57,7 +57,7 @@ export interface Schemas {
 /** The header of the Confluent wire format: a zero byte and four bytes of id. */
 const framingBytes = 5
 
-/** Readers by the message that the headers name. */
+/** Readers by where the value begins, and by the message that the headers name. */
 const decoders = new WeakMap<RegisteredSchema, Map<string, Decoder>>()
 const messagesMax = 1_000
 
@@ -68,7 +68,7 @@ export function framedDecoder(framing: Framing, found: SchemaAnswer, bytes: Uint
   if (!isSchema(found)) return (hasNoSchema(found) ? numberOrUuid(bytes) : undefined) ?? unread(framing, found)
   const known = decoders.get(found) ?? new Map<string, Decoder>()
   decoders.set(found, known)
-  const indexes = framing.messageIndexes?.join(' ') ?? ''
+  const indexes = `${framing.start} ${framing.messageIndexes?.join(' ') ?? ''}`
   const made = known.get(indexes) ?? newFramedDecoder(framing, found, elsewhere)
   if (known.size < messagesMax) known.set(indexes, made)
   return made

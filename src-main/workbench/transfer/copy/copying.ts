@@ -36,6 +36,8 @@ export interface Copying {
    * write, or the reason for leaving it out, which completes "left out because …". It may see a record more than once.
    */
   readonly change?: ((records: readonly SourceRecord[]) => Promise<readonly (LogRecord | string)[]>) | undefined
+  /** Sentences about what `change` does. */
+  readonly changeNotes?: readonly string[]
   /** Stops the copy so that it can be continued. */
   readonly signal: AbortSignal
 }

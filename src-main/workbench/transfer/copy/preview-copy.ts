@@ -66,7 +66,11 @@ export async function surveyCopy(copying: Copying, readsAll: boolean): Promise<C
   await schemas.place(false).catch(noteSchemaProblem)
   const found = { from, target, keepsPartitions, codec: codec ?? 'none', schemas, counts, problem: problems[0] }
   const differences = [...partitionWarnings(copying, found, partitions.length), ...settingWarnings(copying, found)]
-  return { ...found, warnings: [...differences, ...notes], counted: [...filterNotes, ...schemas.takeNotes()] }
+  return {
+    ...found,
+    warnings: [...(copying.changeNotes ?? []), ...differences, ...notes],
+    counted: [...filterNotes, ...schemas.takeNotes()],
+  }
 }
 
 class Counts {

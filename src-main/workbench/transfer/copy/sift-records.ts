@@ -23,6 +23,7 @@ export async function siftRecords(
   { target, codec }: { readonly target: CopyTarget; readonly codec: CompressionName },
   records: readonly SourceRecord[],
 ): Promise<Sifted> {
+  if (request.masking !== undefined && change === undefined) throw new Error('a copy that is to be masked needs withMasking')
   const damaged = records.filter(it => it.record.damage !== undefined)
   const leftOut = damaged.map(({ record }) => ({ reason: damagedReason, records: endOf(record) - record.offset }))
   const sound = records.filter(it => it.record.damage === undefined)
