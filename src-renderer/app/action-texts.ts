@@ -39,6 +39,11 @@ export const actionTexts = {
   endFaults: named('End all faults', 'clear, remove, heal'),
   runScenario: named('Run a scenario', 'faults on a time line; rolling restart, network split'),
 
+  saveState: named('Save the present state', 'snapshot, backup'),
+  goBack: named('Go back to a saved state', 'restore a snapshot'),
+  takeSlice: named('Take a slice of this cluster', 'copy records with their offsets, mask private fields'),
+  openBundle: named('Open a bundle', 'file with a slice or snapshot'),
+
   startShop: named('Start the sample shop', 'demo data'),
   pauseShop: named('Pause the consumers of the sample shop'),
   resumeShop: named('Resume the consumers of the sample shop'),
@@ -70,6 +75,7 @@ export const actionTexts = {
   importInto: (topic: string) => named(`Import into ${topic}`, 'upload records from a file'),
   addPartitions: (topic: string) => named(`Add partitions to ${topic}`),
   reassign: (topic: string) => named(`Reassign ${topic}`, 'move replicas, replication factor'),
+  sliceOf: (topic: string) => named(`Take a slice of ${topic}`),
   clone: (topic: string) => named(`Clone topic ${topic}`),
   empty: (topic: string) => named(`Empty topic ${topic}`, 'purge all records'),
   deleteTopic: (topic: string) => named(`Delete topic ${topic}`),

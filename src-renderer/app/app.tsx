@@ -51,6 +51,7 @@ import { FaultsPage } from '../features/faults/faults-page.tsx'
 import { GroupPage } from '../features/groups/group-page.tsx'
 import { GroupsPage } from '../features/groups/groups-page.tsx'
 import { LagPage } from '../features/groups/lag/lag-page.tsx'
+import { SnapshotsPage } from '../features/snapshots/snapshots-page.tsx'
 import { LabsPage } from '../features/labs/labs-page.tsx'
 import { MetadataPage } from '../features/metadata/metadata-page.tsx'
 import { OverviewPage } from '../features/overview/overview-page.tsx'
@@ -251,6 +252,7 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
   'log-directories': DirectoriesPage,
   metadata: MetadataPage,
   faults: route => <FaultsPage key={route.connection} {...route} />,
+  snapshots: route => <SnapshotsPage key={route.connection} {...route} />,
   connections: ConnectionsPage,
   labs: LabsPage,
   settings: SettingsPage,

@@ -37,9 +37,10 @@ export function usualActions({ connection, isWritable, hasConnect, local, shop }
 /** All other actions that are about the whole cluster. Those that end or delete something open the question of their page. */
 export function otherActions(facts: ClusterFacts): Action[] {
   const { connection, isWritable, hasRegistry, local } = facts
-  if (!isWritable) return faultActions(facts)
+  if (!isWritable) return [...faultActions(facts), ...snapshotActions(facts)]
   return [
     ...faultActions(facts),
+    ...snapshotActions(facts),
     ...(local === undefined ? [] : [...localActions(connection, local), ...securityActions(facts)]),
     ...shopActions(facts),
     ...accessActions(connection),
@@ -58,6 +59,12 @@ function faultActions({ connection, local }: ClusterFacts): Action[] {
     { ...words.endFaults, run: () => endFaults(connection) },
     ...only(local !== undefined, toDo(words.runScenario, page, 'choose-scenario')),
   ]
+}
+
+function snapshotActions({ connection, local }: ClusterFacts): Action[] {
+  const page = { kind: 'snapshots', connection } as const
+  const ofLocal = [toDo(words.saveState, page, 'save-state'), to(words.goBack, page), toDo(words.openBundle, page, 'open-bundle')]
+  return [toDo(words.takeSlice, page, 'take-slice'), ...only(local !== undefined, ...ofLocal)]
 }
 
 function localActions(connection: string, local: LocalClusterView): Action[] {

@@ -89,6 +89,7 @@ export function topicPaletteActions({ connection, isWritable }: Target, topic: s
     { ...words.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
     toDo(words.noteOn(topic), route, 'edit-note'),
     toDo(words.exportOf(topic), route, 'export-topic'),
+    toDo(words.sliceOf(topic), { kind: 'snapshots', connection }, 'take-slice', topic),
     ...only(
       isWritable,
       toDo(words.importInto(topic), route, 'import-records'),

@@ -7,6 +7,8 @@ export const texts = {
   file: {
     choose: 'Choose a file…',
     drop: 'or drop one here',
+    download: 'Download',
+    notDownloaded: 'The file could not be downloaded',
     taking: (share: number) => `Reading… ${Math.floor(share * 100)}%`,
   },
   favouriteNotSaved: 'The favourite could not be saved',

@@ -20,6 +20,9 @@ export type PageAction =
   | 'elect-leaders'
   | 'add-fault'
   | 'choose-scenario'
+  | 'save-state'
+  | 'take-slice'
+  | 'open-bundle'
   | 'delete-shop'
   | `add-${'acl' | 'user' | 'quota' | 'token'}`
   | 'learn'

@@ -3,6 +3,7 @@ import { formatCount, formatCountShort, plural } from '../../../src-main/contrac
 /** Every text about topics: the list, the dialogs, and the views of one topic. */
 export const texts = {
   clone: 'Clone…',
+  slice: 'Take a slice…',
   empty: 'Empty…',
   delete: 'Delete…',
   edit: 'Edit…',

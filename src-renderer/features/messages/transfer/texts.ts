@@ -133,8 +133,6 @@ export const texts = {
   },
 
   transferState: {
-    download: 'Download',
-    notDownloaded: 'The file could not be downloaded',
     names: { export: 'Export', import: 'Import', copy: 'Copy' },
     task: {
       export: (topic: string) => `exporting ${topic}`,

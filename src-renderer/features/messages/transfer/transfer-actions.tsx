@@ -1,29 +1,10 @@
-import { useEffect } from 'react'
-import { useCall } from '../../../bridge/use-call.ts'
-import { toast } from '../../../widgets/toasts.ts'
-import { useAction } from '../../../widgets/use-action.ts'
-import { download } from '../../../common/carried-file.ts'
+import { DownloadButton } from '../../../common/download-button.tsx'
 import { Button } from '../../../widgets/button.tsx'
 import { canContinue, cancelTransfer, dismissTransfer } from './transfer-runs.ts'
 import type { TransferRun } from './transfer-runs.ts'
 import { texts } from './texts.ts'
 
 const words = texts.transferState
-
-/** For files in the exports folder. The user has put others where they should be. */
-function DownloadButton({ path }: { readonly path: string }) {
-  const { data } = useCall('app.info', undefined)
-  const save = useAction(() => download(path))
-  useEffect(() => {
-    if (save.failure !== undefined) toast({ level: 'error', title: words.notDownloaded, detail: save.failure.message })
-  }, [save.failure])
-  if (data === undefined || data.dataDirectory === null || !path.startsWith(`${data.dataDirectory}/exports`)) return null
-  return (
-    <Button disabled={save.isRunning} onClick={() => void save.run()}>
-      {words.download}
-    </Button>
-  )
-}
 
 export interface TransferActionsProps {
   readonly run: TransferRun

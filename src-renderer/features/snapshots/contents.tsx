@@ -1,0 +1,64 @@
+import type { ReactNode } from 'react'
+import { formatBytes, formatCount } from '../../../src-main/contract/text/numbers.ts'
+import type { SliceReport, SliceSummary } from '../../../src-main/contract/views/slices.ts'
+import { PageLink } from '../../navigation/page-link.tsx'
+import type { Route } from '../../navigation/pages.ts'
+import { useTimeZone } from '../../preferences/use-appearance.ts'
+import { Facts } from '../../widgets/layout.tsx'
+import { formatTime } from '../../widgets/time.ts'
+import { shortField } from './shown-fields.ts'
+import styles from './snapshots.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.contents
+const itemsMax = 50
+
+interface ContentsProps {
+  readonly summary: SliceSummary
+  readonly file?: SliceReport['bundle']
+  readonly notes?: readonly string[]
+  /** The connection that has these topics and groups now. */
+  readonly placedIn?: string | undefined
+}
+
+/** What a slice holds, and what it lacks. A stranger may have written these texts. */
+export function Contents({ summary, file, notes = [], placedIn: connection }: ContentsProps) {
+  const zone = useTimeZone()
+  const linked = (name: string, route: (connection: string) => Route) =>
+    connection === undefined ? name : <PageLink route={route(connection)}>{name}</PageLink>
+  const topics = list(summary.topics, ({ name: topic, records, partitions }) => (
+    <>
+      {linked(topic, connection => ({ kind: 'topic', connection, topic, view: 'messages' }))}{' '}
+      <span className="muted">{words.topic(records, partitions)}</span>
+    </>
+  ))
+  const facts: [string, ReactNode][] = [
+    [words.file, file && `${file.path} (${formatBytes(file.sizeBytes)})`],
+    [words.source, `${summary.source}, ${formatTime(summary.takenAtMs, zone).slice(0, 16)}`],
+    [words.topics, topics ?? words.none],
+    [
+      words.groups,
+      list(summary.groups, ({ name: group }) => linked(group, connection => ({ kind: 'group', connection, group }))),
+    ],
+    [words.schemas, summary.schemas > 0 && formatCount(summary.schemas)],
+    [words.masked, summary.masked.slice(0, 1_000).map(shortField).join(', ') || words.nothing],
+    [words.leftOut, list(summary.leftOut, it => <span className="warn">{words.because(it.records, it.reason)}</span>)],
+    [words.notes, list(notes, note => note)],
+  ]
+  return (
+    <div className={styles.contents}>
+      <Facts facts={facts.filter(([, value]) => Boolean(value))} />
+    </div>
+  )
+}
+
+const list = <T,>(items: readonly T[], show: (item: T) => ReactNode): ReactNode =>
+  items.length === 0 ? undefined : (
+    <ul>
+      {items.slice(0, itemsMax).map((item, at) => (
+        // oxlint-disable-next-line react/no-array-index-key -- the list never changes, and may repeat itself
+        <li key={at}>{show(item)}</li>
+      ))}
+      {items.length > itemsMax && <li className="muted">{words.more(items.length - itemsMax)}</li>}
+    </ul>
+  )

@@ -1,0 +1,137 @@
+import { useEffect, useState } from 'react'
+import type { MaskRule } from '../../../src-main/contract/masking.ts'
+import type { MaskProposal, SampledField } from '../../../src-main/contract/views/masking.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Checkbox } from '../../widgets/fields.tsx'
+import { Select } from '../../widgets/select.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { useLast } from '../../widgets/use-settled.ts'
+import { Line, Tags } from './parts.tsx'
+import { RecordCards, type Side } from './record-cards.tsx'
+import { fewFields, shortField } from './shown-fields.ts'
+import { maskingOf, type SliceForm } from './slice-form.ts'
+import styles from './snapshots.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.masking
+const previewedFieldsMax = 40
+
+interface PrivateFieldsProps {
+  readonly form: SliceForm
+  readonly onForm: (change: (form: SliceForm) => SliceForm) => void
+  readonly source: Side
+  readonly targetOf: (topic: string) => Side
+}
+
+/** The fields that get stand-ins, for each topic, and a record before and after. */
+export function PrivateFields({ form, onForm, source, targetOf }: PrivateFieldsProps) {
+  const { connection, topics, isMasked } = form
+  const [previewed, setPreviewed] = useState('')
+  const shown = topics.includes(previewed) ? previewed : topics[0]
+  if (shown === undefined) return null
+  const choose = (topic: string, fields: readonly MaskRule[]) =>
+    onForm(now => ({ ...now, privateFields: new Map(now.privateFields).set(topic, fields) }))
+  return (
+    <section className={styles.masking} aria-label={words.title}>
+      <div className={styles.tags}>
+        <Checkbox label={<b>{words.isOn}</b>} checked={isMasked} onChange={isOn => onForm(now => ({ ...now, isMasked: isOn }))} />
+        <span className="muted grow">{isMasked && words.check}</span>
+        {topics.length > 1 && (
+          <Select
+            label={words.preview}
+            value={shown}
+            options={topics.map(value => ({ value, label: value }))}
+            onChange={setPreviewed}
+          />
+        )}
+      </div>
+      {isMasked &&
+        topics.map(topic => (
+          <Line key={`${connection} ${topic}`} name={topic}>
+            <FieldsOfTopic
+              connection={connection}
+              topic={topic}
+              chosen={form.privateFields.get(topic)}
+              onChange={it => choose(topic, it)}
+            />
+          </Line>
+        ))}
+      <Preview key={`${connection} ${shown}`} form={form} topic={shown} source={source} target={targetOf(shown)} />
+    </section>
+  )
+}
+
+interface FieldsOfTopicProps {
+  readonly connection: string
+  readonly topic: string
+  readonly chosen: readonly MaskRule[] | undefined
+  readonly onChange: (chosen: readonly MaskRule[]) => void
+}
+
+/** A field that some records lack may be missing from the next sample, which must not be taken for a typo. */
+const rulesFor = (topic: string, { fields, records }: MaskProposal, isWanted: (field: SampledField) => boolean): MaskRule[] =>
+  fields.filter(isWanted).map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < records }))
+
+function FieldsOfTopic({ connection, topic, chosen, onChange }: FieldsOfTopicProps) {
+  const { data, failure, reload } = useCall('masking.propose', { connection, topic })
+  useEffect(() => {
+    if (data !== undefined && chosen === undefined) onChange(rulesFor(topic, data, it => it.privateBecause !== null))
+  }, [topic, data, chosen, onChange])
+  if (data === undefined && failure !== undefined)
+    return (
+      <>
+        <FailureText failure={failure} />
+        <Button onClick={() => void reload()}>{words.again}</Button>
+      </>
+    )
+  if (data === undefined || chosen === undefined) return <span className="muted">{words.looking}</span>
+  const known = new Map([...rulesFor(topic, data, () => true), ...chosen].map(it => [it.field, it]))
+  const options = data.fields.map(({ field, privateBecause, examples }) => ({
+    value: field,
+    label: shortField(field),
+    hint: privateBecause === null ? (examples[0] ?? '').slice(0, 40) : words.because(privateBecause),
+  }))
+  return (
+    <>
+      {chosen.length === 0 && <span className="muted">{data.records === 0 ? words.noRecords : words.none}</span>}
+      <Tags
+        chosen={chosen.map(it => it.field)}
+        options={options}
+        add={words.add}
+        onChange={names => onChange(names.flatMap(it => known.get(it) ?? []))}
+      />
+    </>
+  )
+}
+
+function Preview({
+  form,
+  topic,
+  ...sides
+}: {
+  readonly form: SliceForm
+  readonly topic: string
+  readonly source: Side
+  readonly target: Side
+}) {
+  const isKnown = !form.isMasked || form.privateFields.has(topic)
+  const otherTopics = form.topics.filter(it => it !== topic)
+  const input = { connection: form.connection, topic, otherTopics, masking: maskingOf(form), records: 1 }
+  const { data, failure } = useCall('masking.preview', isKnown ? input : null)
+  const preview = useLast(data)
+  if (failure !== undefined) return <FailureText failure={failure} />
+  if (preview === undefined) return null
+  const [record] = preview.records
+  const warnings = [...preview.warnings, ...preview.leftOut.map(it => words.sampleLeftOut(it.records, it.reason))]
+  return (
+    <>
+      {warnings.map(warning => (
+        <p key={warning} className="warn">
+          {warning}
+        </p>
+      ))}
+      {record !== undefined && <RecordCards {...sides} fields={fewFields(record.fields, previewedFieldsMax)} />}
+    </>
+  )
+}

@@ -1,0 +1,53 @@
+import { shellText } from '../../../src-main/contract/text/shell-text.ts'
+import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
+import type { SliceRequest, Span } from './slice-form.ts'
+
+type Option = readonly [name: string, value?: string | number]
+type Source = Pick<ConnectionView, 'kind' | 'name' | 'bootstrap' | 'security' | 'route' | 'registry'>
+
+/** The same slice for a terminal. */
+export function sliceCommand({ topics, span, groups, masking, bytesPerSecond, target }: SliceRequest, source: Source): string {
+  const options: Option[] = [
+    ...sourceOptions(source),
+    ...(topics ?? []).map((topic): Option => ['--topic', topic]),
+    ...spanOptions(span ?? { kind: 'all' }),
+    ...(groups ?? []).map((group): Option => ['--group', group]),
+    ...(masking?.rules ?? []).map(({ topic, field, as, isOptional }): Option => {
+      const where = topic && topics?.length !== 1 ? `${topic}:` : ''
+      return [isOptional ? '--mask-optional' : '--mask', `${where}${field}${as ? `=${as}` : ''}`]
+    }),
+    ...given('--rate', bytesPerSecond ? `${bytesPerSecond / 1_000}kB` : null),
+    ...targetOptions(target),
+  ]
+  return ['brokerbench', 'slice', ...options.flat()].map(word => shellText(String(word))).join(' ')
+}
+
+const given = (name: string, value: string | null): Option[] => (value === null ? [] : [[name, value]])
+
+/** An address works on every computer, but only a saved connection has a sign-in or a route. */
+function sourceOptions({ kind, name, bootstrap, security, route, registry }: Source): Option[] {
+  if (kind === 'directory') return [['--directory', name]]
+  const isPlain = (security?.protocol ?? 'plaintext') === 'plaintext' && !route && !registry?.username
+  return isPlain ? [['-b', bootstrap.join(',')], ...given('--registry', registry?.url ?? null)] : [['-c', name]]
+}
+
+function spanOptions(span: Span): Option[] {
+  const time = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString())
+  switch (span.kind) {
+    case 'all':
+      return []
+    case 'newest':
+      return [['--newest', span.records]]
+    case 'key':
+      return [['--key', span.key]]
+    case 'times':
+      return [...given('--from', time(span.fromMs)), ...given('--until', time(span.untilMs))]
+    case 'offsets':
+      return (span.first ?? span.last) === null ? [] : [['--offsets', `${span.first ?? ''}..${span.last ?? ''}`]]
+  }
+}
+
+function targetOptions(target: SliceRequest['target']): Option[] {
+  if (target.kind === 'local') return Object.entries(target.names ?? {}).map(([topic, name]) => ['--as', `${topic}=${name}`])
+  return [['--out', target.path], ...(target.overwrite === true ? [['--overwrite'] as const] : [])]
+}

@@ -1,0 +1,127 @@
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import { parseTime, type TimeReading } from '../../../src-main/contract/text/typed-time.ts'
+import type { Masking, MaskRule } from '../../../src-main/contract/masking.ts'
+import { plainName } from './state-text.ts'
+import { texts } from './texts.ts'
+
+const words = texts.problems
+
+export type SliceRequest = InputOf<'slices.take'>
+export type Span = NonNullable<SliceRequest['span']>
+export type SpanField = keyof typeof texts.slice.fields
+type Problem = { readonly problem: string }
+
+export interface FileWish {
+  readonly path: string
+  readonly overwrite: boolean
+}
+
+/** What was entered in the dialog. */
+export interface SliceForm {
+  readonly connection: string
+  readonly topics: readonly string[]
+  readonly span: Span['kind']
+  readonly typed: Readonly<Record<SpanField, string>>
+  readonly groups: readonly string[]
+  readonly isMasked: boolean
+  /** By topic. A topic is missing until its fields have been proposed. */
+  readonly privateFields: ReadonlyMap<string, readonly MaskRule[]>
+  readonly bytesPerSecond: number | null
+  readonly target: 'local' | 'bundle'
+  /** Typed local names. */
+  readonly names: ReadonlyMap<string, string>
+  readonly file: FileWish
+}
+
+export const newForm = (connection: string, topics: readonly string[], target: SliceForm['target']): SliceForm => ({
+  connection,
+  topics,
+  span: 'newest',
+  typed: { records: '10000', from: '', until: '', first: '', last: '', key: '' },
+  groups: [],
+  isMasked: true,
+  privateFields: new Map(),
+  bytesPerSecond: null,
+  target,
+  names: new Map(),
+  file: { path: 'slice.bundle', overwrite: false },
+})
+
+export const spanFields: Readonly<Record<Span['kind'], readonly SpanField[]>> = {
+  newest: ['records'],
+  times: ['from', 'until'],
+  offsets: ['first', 'last'],
+  key: ['key'],
+  all: [],
+}
+
+/** Null for an empty field. Digits may be grouped as the window shows them. */
+function wholeNumber(text: string, problem: string): number | null | Problem {
+  if (text.trim() === '') return null
+  return /^(?:\d{1,15}|\d{1,3}(?:,\d{3}){1,4})$/.test(text.trim()) ? Number(text.replaceAll(',', '')) : { problem }
+}
+
+function moment(text: string, reading: TimeReading): number | null | Problem {
+  if (text.trim() === '') return null
+  const time = parseTime(text, reading)
+  return 'problem' in time ? { problem: time.problem } : time.timestampMs
+}
+
+const isProblem = (value: number | null | Problem): value is Problem => typeof value === 'object' && value !== null
+
+function between(start: number | null | Problem, end: typeof start, span: (start: number | null, end: number | null) => Span) {
+  if (isProblem(start)) return start
+  if (isProblem(end)) return end
+  return start !== null && end !== null && end < start ? { problem: words.order } : span(start, end)
+}
+
+export function spanOf({ span: kind, typed }: SliceForm, reading: TimeReading): Span | Problem {
+  switch (kind) {
+    case 'all':
+      return { kind }
+    case 'key':
+      return typed.key === '' ? { problem: words.key } : { kind, key: typed.key }
+    case 'newest': {
+      const records = wholeNumber(typed.records, words.records)
+      return typeof records === 'number' && records > 0 ? { kind, records } : { problem: words.records }
+    }
+    case 'times':
+      return between(moment(typed.from, reading), moment(typed.until, reading), (fromMs, untilMs) => ({ kind, fromMs, untilMs }))
+    case 'offsets': {
+      const offset = (text: string) => wholeNumber(text, words.offset)
+      return between(offset(typed.first), offset(typed.last), (first, last) => ({ kind, first, last }))
+    }
+  }
+}
+
+export function maskingOf({ isMasked, topics, privateFields }: SliceForm): Masking | null {
+  const rules = topics.flatMap(topic => privateFields.get(topic) ?? [])
+  return isMasked && rules.length > 0 ? { rules } : null
+}
+
+/** The local name of each topic whose own is taken: the typed one, or one such as `orders-from-production`. */
+export const localNames = (
+  taken: readonly string[],
+  typed: ReadonlyMap<string, string>,
+  source: string,
+): Record<string, string> =>
+  Object.fromEntries(taken.map(topic => [topic, typed.get(topic) ?? `${topic.slice(0, 180)}-from-${plainName(source)}`]))
+
+export function namesProblem(names: Readonly<Record<string, string>>): string | undefined {
+  const [topic] = Object.entries(names).find(([, name]) => !/^(?!\.{1,2}$)[\w.-]{1,249}$/.test(name)) ?? []
+  return topic === undefined ? undefined : words.localName(topic)
+}
+
+/** Refuses while private fields are still unknown, so that a quick click cannot copy them as they are. */
+export function requestOf(form: SliceForm, span: Span | Problem, names: Record<string, string>): SliceRequest | Problem {
+  const { connection, topics, bytesPerSecond, file } = form
+  if (topics.length === 0) return { problem: words.noTopic }
+  if ('problem' in span) return span
+  const unproposed = form.isMasked ? topics.find(topic => !form.privateFields.has(topic)) : undefined
+  if (unproposed !== undefined) return { problem: words.unproposed(unproposed) }
+  const path = file.path.trim()
+  const problem = form.target === 'local' ? namesProblem(names) : path === '' ? texts.file.missing : undefined
+  if (problem !== undefined) return { problem }
+  const target = form.target === 'local' ? { kind: form.target, names } : { kind: form.target, path, overwrite: file.overwrite }
+  return { connection, topics: [...topics], span, groups: [...form.groups], masking: maskingOf(form), bytesPerSecond, target }
+}

@@ -1,0 +1,87 @@
+import { formatCount } from '../../../src-main/contract/text/numbers.ts'
+import { DownloadButton } from '../../common/download-button.tsx'
+import { PageHead } from '../../diagnosis/headline.tsx'
+import { Button } from '../../widgets/button.tsx'
+import { ProgressBar } from '../../widgets/progress-bar.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { Contents } from './contents.tsx'
+import { Tag } from './parts.tsx'
+import { RecordCards } from './record-cards.tsx'
+import { fewFields, fieldsOf, shortField } from './shown-fields.ts'
+import type { SliceForm } from './slice-form.ts'
+import { closeRun, leftMs, sentenceOf, type SliceRun } from './slice-run.ts'
+import styles from './snapshots.module.css'
+import { targetSide, useLocalConnection } from './target-side.ts'
+import { texts } from './texts.ts'
+
+const words = texts.run
+const fieldsMax = 6
+
+/** A copy while it runs, and then what came of it. */
+export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly onChange: (form: SliceForm) => void }) {
+  const { end, form } = run
+  const report = end !== null && end !== 'stopped' && 'report' in end ? end.report : undefined
+  const failure = end !== null && end !== 'stopped' && 'failure' in end ? end.failure : undefined
+  const local = useLocalConnection()
+  return (
+    <section className={styles.copying} aria-label={words.task(run.source.name)}>
+      <PageHead {...sentenceOf(run)} note={failure && <FailureText failure={failure} />}>
+        {report?.bundle && <DownloadButton path={report.bundle.path} />}
+        {end !== null && report === undefined && form !== undefined && (
+          <Button onClick={() => onChange(form)}>{words.change}</Button>
+        )}
+        {end === null ? (
+          <Button key="stop" onClick={run.stop}>
+            {words.stop}
+          </Button>
+        ) : (
+          <Button key="close" onClick={closeRun}>
+            {words.close}
+          </Button>
+        )}
+      </PageHead>
+      {end === null && <OnItsWay run={run} />}
+      {report !== undefined && (
+        <div className={styles.picture}>
+          <Contents
+            summary={report}
+            file={report.bundle}
+            notes={report.notes}
+            placedIn={report.bundle === null ? local?.id : undefined}
+          />
+        </div>
+      )}
+    </section>
+  )
+}
+
+function OnItsWay({ run }: { readonly run: SliceRun }) {
+  const { progress, masked } = run
+  const recent = progress?.recent ?? null
+  const target = targetSide(run, useLocalConnection(), recent?.topic ?? '')
+  const waitMs = leftMs(run)
+  const step = [words.phases[progress?.phase ?? 'planning'], waitMs === null ? '' : words.left(waitMs)].filter(Boolean).join(', ')
+  return (
+    <div className={styles.picture}>
+      <RecordCards source={run.source} target={target} fields={recent === null ? [] : fewFields(fieldsOf(recent), fieldsMax)}>
+        <b>{formatCount(progress?.records ?? 0)}</b>
+        <ProgressBar name={words.progress} share={progress?.fraction ?? null} className={styles.pipe} />
+        <span className="muted">
+          {words.of(progress?.recordsTotal ?? null)}
+          <br />
+          {step}&nbsp;
+        </span>
+      </RecordCards>
+      {masked.length > 0 && (
+        <div className={styles.tags}>
+          <span className="muted">{texts.masking.replaced}</span>
+          {masked.map(field => (
+            <Tag key={field} label={shortField(field)} />
+          ))}
+          <span className="grow" />
+          <span className="muted">{texts.masking.same}</span>
+        </div>
+      )}
+    </div>
+  )
+}
