@@ -68,6 +68,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
     shows: 'Broker 3 is paused',
   },
   connect: { prepare: addConnectWorker, shopSeconds: 245, address: 'local/connect', shows: 'writer' },
+  snapshots: { prepare: prepareSlice, address: 'local/snapshots', act: startSlice, shows: /about .* left/ },
   connections: { address: 'connections', act: click('Add connection'), shows: 'Bootstrap servers' },
   access: { prepare: stage => stage.call('local.secure', {}), address: 'local/access', shows: 'admin' },
   labs: { address: 'labs', shows: 'Can two programs read one topic?' },
@@ -132,4 +133,19 @@ async function addConnectWorker(stage: Stage): Promise<void> {
     connect: { url: worker.url, username: signIn.username },
     secrets: { connectPassword: signIn.password },
   })
+}
+
+/** The cluster is its own source, under another name. */
+async function prepareSlice(stage: Stage): Promise<void> {
+  await stage.call('snapshots.save', { name: 'Before the test' })
+  await stage.call('connections.add', { name: 'Production', bootstrap: stage.bootstrap.split(',') })
+}
+
+async function startSlice(page: Page): Promise<void> {
+  await click('Copy from a cluster…')(page)
+  await click('Add topic')(page)
+  await page.getByRole('option', { name: 'orders', exact: true }).click()
+  await page.getByRole('combobox', { name: 'Reading speed' }).click()
+  await page.getByRole('option', { name: '100 kB/s' }).click()
+  await click(/^Copy$/)(page)
 }

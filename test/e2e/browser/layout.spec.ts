@@ -141,6 +141,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [['local', 'log-directories'], topic],
       [['local', 'metadata'], topic],
       [['local', 'faults'], 'No fault is on.', openDialog('Lost response')],
+      [['local', 'snapshots'], 'No state is saved yet', openDialog('Copy from a cluster…')],
       [['connections'], cluster, openDialog('Add connection')],
       [ofTopic('storage'), /partition/i],
       [ofTopic('storage', 'record', '0', '0'), 'Segment'],

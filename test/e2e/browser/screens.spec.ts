@@ -164,6 +164,7 @@ test('shows hostile names as text on every other screen', async () => {
     [['local', 'transactions'], () => panel().getByRole('searchbox', { name: 'Filter transactions' })],
     [['local', 'metadata'], () => panel().getByRole('slider', { name: 'Offset of the metadata log' })],
     [['local', 'faults'], () => panel().getByText('No fault is on.')],
+    [['local', 'snapshots'], () => panel().getByText('No state is saved yet')],
     [['local', 'trace', 'any', markup], () => panel().getByRole('button', { name: topic })],
     [['local', 'produce', topic], () => panel().getByRole('button', { name: 'Send record' })],
     [['connections'], () => panel().getByText(markup.slice(0, 90)).first()],

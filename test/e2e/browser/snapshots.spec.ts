@@ -1,0 +1,135 @@
+import { readFileSync } from 'node:fs'
+import { expect, type Page, test } from '@playwright/test'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { expectAccessible } from '../accessibility.ts'
+import { commitOffsets, createTopics, patientKafka } from '../kafka-client.ts'
+import { layoutFaults } from '../layout-faults.ts'
+import { patient } from '../shared-serve.ts'
+import { openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
+
+const markup = '<img src=x onerror=alert(1)>'
+const servers: ServeProcess[] = []
+
+/** Going back restarts the brokers, so these tests have clusters of their own. */
+async function ownCluster(): Promise<ServeProcess> {
+  const serve = await startServe({ args: [...patient, '--brokers', '1'] })
+  servers.push(serve)
+  return serve
+}
+
+test.afterEach(async () => {
+  for (const serve of servers.splice(0)) await serve.stop().then(() => removeDataFolder(serve.dataFolder))
+})
+
+async function fillOrders({ bootstrap }: ServeProcess, count: number): Promise<void> {
+  const kafka = patientKafka(bootstrap)
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  await createTopics(admin, [{ topic: 'orders', numPartitions: 1, replicationFactor: 1 }])
+  const order = (id: number) => ({ value: JSON.stringify({ id, email: `ada${id}@real.example`, colour: 'ultramarine' }) })
+  for (let from = 0; from < count; from += 100)
+    await producer.send({ topic: 'orders', messages: Array.from({ length: 100 }, (_, at) => order(from + at)) })
+  await commitOffsets(kafka, markup, 'orders', [{ partition: 0, offset: '50' }])
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+}
+
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
+const goToSnapshots = (page: Page) => page.getByRole('tree').getByText('Snapshots', { exact: true }).click()
+
+async function choose(page: Page, button: string, text: string): Promise<void> {
+  await press(page, button)
+  await typeToFind(page, text)
+  await page.keyboard.press('Enter')
+}
+
+async function fromMenu(page: Page, state: string, entry: string): Promise<void> {
+  await press(page, `More about ${state}`)
+  await page.getByRole('menuitem', { name: entry }).click()
+}
+
+async function expectUsable(page: Page): Promise<void> {
+  await expectAccessible(page)
+  for (const width of [720, 1_024, 1_440]) {
+    await page.setViewportSize({ width, height: 900 })
+    await expect.poll(() => layoutFaults(page)).toEqual([])
+  }
+}
+
+test('saves a state, goes back to it, and carries it in a file', { tag: '@full' }, async ({ page }) => {
+  const serve = await ownCluster()
+  await fillOrders(serve, 100)
+  await openWorkbench(page, serve.workbench)
+  const dialog = page.getByRole('dialog')
+  await goToSnapshots(page)
+  await press(page, 'Save now')
+  await dialog.getByLabel('Name').fill('Seeded')
+  await press(page, 'Save')
+  await workbench(page).createTopic('later', 1)
+  await goToSnapshots(page)
+  await expect(page.getByRole('row', { name: /^Seeded/ })).toContainText('1 new topic')
+  await press(page, 'Go back… to Seeded')
+  await press(page, 'Go back')
+  await expect(page.getByRole('row', { name: /automatic/ })).toContainText('1 deleted topic')
+  await fromMenu(page, 'Seeded', 'Rename…')
+  await dialog.getByLabel('Name').fill(markup)
+  await press(page, 'Rename')
+
+  await fromMenu(page, markup, 'Save as a file…')
+  await press(page, 'Save the file')
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download')])
+  await expectUsable(page)
+  const bundle = readFileSync(await download.path())
+  await fromMenu(page, markup, 'Remove…')
+  await press(page, 'Remove')
+  await expect(page.getByRole('rowheader')).toHaveCount(1)
+
+  const open = (buffer: Buffer) =>
+    dialog.getByLabel('Choose a file…').setInputFiles({ name: 'bug.bundle', mimeType: 'application/zip', buffer })
+  await press(page, 'Open a file…')
+  await open(bundle.subarray(0, -30))
+  await expect(dialog.getByRole('alert')).toContainText('cut short')
+  await open(bundle)
+  await expect(dialog).toContainText(`snapshot ${markup}`)
+  await expect(dialog.getByLabel('Local name of orders')).toHaveValue('orders-from-bug')
+  await expectUsable(page)
+  await press(page, 'Add to the local cluster')
+  await expect(page.getByRole('heading', { name: /^100 records arrived from bug.bundle/ })).toBeVisible()
+  await expect(page.locator('img[src="x"]')).toHaveCount(0)
+})
+
+test('copies a slice of another cluster with stand-ins, after a first attempt was stopped', { tag: '@full' }, async ({ page }) => {
+  const [source, serve] = [await ownCluster(), await ownCluster()]
+  await fillOrders(source, 30_000)
+  const calls = await connectWorkbench(serve.workbench)
+  await calls.call('connections.add', { name: 'Production', bootstrap: [source.bootstrap] })
+  calls.close()
+  await openWorkbench(page, serve.workbench)
+  const dialog = page.getByRole('dialog', { name: 'Copy from a cluster' })
+  await goToSnapshots(page)
+  await press(page, 'Copy from a cluster…')
+  await choose(page, 'Add topic', 'orders')
+  await choose(page, 'Add group', 'img')
+  await choose(page, 'Add field', 'colour')
+  await expect(dialog.getByRole('group', { name: 'Production is only read' })).toContainText('@real.example')
+  await expect(dialog.getByRole('group', { name: /^Local.* orders$/ })).not.toContainText(/@real.example|ultramarine/)
+  await dialog.getByRole('radio', { name: 'All' }).check()
+  await dialog.getByRole('combobox', { name: 'Reading speed' }).click()
+  await page.getByRole('option', { name: '100 kB/s' }).click()
+  await expectUsable(page)
+  await press(page, 'Copy')
+  await expect(page.getByRole('heading', { name: /arrive from Production. 2 private fields are replaced/ })).toBeVisible()
+  await press(page, 'Stop')
+
+  await press(page, 'Change…')
+  await dialog.getByRole('radio', { name: 'Offsets' }).check()
+  await dialog.getByLabel('First offset').fill('40')
+  await dialog.getByLabel('Last offset').fill('59')
+  await press(page, 'Copy')
+  const report = page.getByRole('region', { name: 'Copy from Production' })
+  await expect(report).toContainText('20 records arrived from Production.')
+  await expect(report.getByRole('button', { name: markup })).toBeVisible()
+  await report.getByRole('button', { name: 'orders' }).click()
+  await expect(recordRows(page).first()).toContainText('59')
+  await expect(page.getByRole('tabpanel').first()).not.toContainText(/@real.example|ultramarine/)
+})

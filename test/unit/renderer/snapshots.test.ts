@@ -1,0 +1,100 @@
+import { execFileSync } from 'node:child_process'
+import { describe, expect, it } from 'vitest'
+import type { ChangesSince } from '../../../src-main/contract/views/snapshots.ts'
+import { fewFields, fieldsOf } from '../../../src-renderer/features/snapshots/shown-fields.ts'
+import { sliceCommand } from '../../../src-renderer/features/snapshots/slice-command.ts'
+import { localNames, newForm, requestOf, type SliceForm, spanOf } from '../../../src-renderer/features/snapshots/slice-form.ts'
+import { savedText, sinceText } from '../../../src-renderer/features/snapshots/state-text.ts'
+
+const nowMs = Date.UTC(2026, 11, 26, 14, 5)
+const email = { topic: 'orders', field: 'value.email', as: 'email', isOptional: false } as const
+const proposed: SliceForm = { ...newForm('prod', ['orders'], 'local'), privateFields: new Map([['orders', [email]]]) }
+const typed = (span: SliceForm['span'], fields: Partial<SliceForm['typed']>) => ({ span, typed: { ...proposed.typed, ...fields } })
+
+function request(changed: Partial<SliceForm>, names: Record<string, string> = {}) {
+  const form = { ...proposed, ...changed }
+  return requestOf(form, spanOf(form, { timeZone: 'UTC', nowMs }), names)
+}
+
+/** The words that a shell makes of the command. */
+function words(changed: Partial<SliceForm>, names: Record<string, string> = {}): string[] {
+  const wanted = request(changed, names)
+  if ('problem' in wanted) throw new Error(wanted.problem)
+  const source = { kind: 'foreign', name: 'Production', bootstrap: ['prod:9092'], security: null, registry: null } as const
+  return String(execFileSync('sh', ['-c', `printf '%s\\n' ${sliceCommand(wanted, source)}`])).split('\n').slice(4, -1)
+}
+
+describe('the form of a slice', () => {
+  it.each<[Partial<SliceForm>, string]>([
+    [{ topics: [] }, 'Add a topic'],
+    [{ topics: ['orders', 'payments'] }, 'The private fields of payments are not known yet'],
+    [typed('newest', { records: '0' }), 'above 0'],
+    [typed('offsets', { first: '1,5' }), 'whole number'],
+    [typed('offsets', { first: '9', last: '0' }), 'before the start'],
+    [typed('times', { from: '-1m', until: '-2m' }), 'before the start'],
+    [typed('key', {}), 'Enter a key'],
+  ])('refuses %j', (changed, problem) => {
+    expect(request(changed)).toEqual({ problem: expect.stringContaining(problem) })
+  })
+
+  it('masks only while that is ticked', () => {
+    expect(request({})).toMatchObject({ masking: { rules: [email] } })
+    expect(request({ isMasked: false, topics: ['orders', 'payments'] })).toMatchObject({ masking: null })
+  })
+
+  it('proposes a possible name for a topic that is taken, and refuses an impossible one', () => {
+    expect(localNames(['constructor'], new Map(), 'Prod (EU)')).toEqual({ constructor: 'constructor-from-prod-eu' })
+    expect(request({}, { orders: 'my orders' })).toEqual({ problem: expect.stringContaining('local name of orders') })
+  })
+})
+
+describe('the command of a slice', () => {
+  it('reaches the program as it was typed', () => {
+    const hostile = `it's "$(echo x)" *; y`
+    const chosen = { ...typed('key', { key: hostile }), groups: [hostile], isMasked: false }
+    expect(words(chosen)).toEqual(['--topic', 'orders', '--key', hostile, '--group', hostile])
+  })
+
+  it('has the offsets, rules, rate and names', () => {
+    const chosen = { ...typed('offsets', { first: '0', last: '49,000' }), bytesPerSecond: 1_000_000 }
+    expect(words(chosen, { orders: 'mine' }).join(' ')).toBe(
+      '--topic orders --offsets 0..49000 --mask value.email=email --rate 1000kB --as orders=mine',
+    )
+  })
+})
+
+describe('a record on its way', () => {
+  it('keeps the digits of numbers, and gives replaced fields the places there are', () => {
+    const record = (name: string) => ({ key: null, value: `{"id":9007199254740993,"total":447.90,"who":[{"name":"${name}"}]}` })
+    expect(fewFields(fieldsOf({ before: record('Ada 1'), after: record('Eve') }), 2)).toEqual([
+      { field: 'value.id', before: '9007199254740993', after: null },
+      { field: 'value.who[0].name', before: 'Ada 1', after: 'Eve' },
+    ])
+  })
+
+  it('does not show an original as arriving when the copy was cut off', () => {
+    const fields = fieldsOf({ before: { key: null, value: '{"name":"Ada"}' }, after: { key: null, value: '{"name":"Ev' } })
+    expect(fields).toEqual([{ field: 'value.name', before: 'Ada', after: '…' }])
+  })
+})
+
+describe('a saved state', () => {
+  const lists = { newTopics: [], deletedTopics: [], newGroups: [], deletedGroups: [], movedGroups: [] }
+  const unchanged: ChangesSince = { ...lists, records: 0, removedRecords: 0, changedSettings: 0, schemaChanges: 0 }
+
+  it.each<[Partial<ChangesSince>, string]>([
+    [{}, 'no change to records, topics or groups'],
+    [{ newTopics: ['a'], changedSettings: 2 }, '1 new topic, 2 changed settings'],
+    [{ records: null }, 'not known'],
+    [{ records: 1_200, movedGroups: null }, '1,200 new records; the rest is not known'],
+  ])('says what has changed: %j', (changed, text) => {
+    expect(sinceText({ ...unchanged, ...changed })).toBe(text)
+  })
+
+  it('says when it was saved, in the chosen time zone', () => {
+    const evening = Date.UTC(2026, 11, 25, 23, 30)
+    expect(savedText(evening, nowMs, 'Europe/Berlin')).toBe('today, 00:30')
+    expect(savedText(evening, nowMs, 'UTC')).toBe('25 Dec, 23:30')
+    expect(savedText(Date.UTC(2025, 11, 26), nowMs, 'UTC')).toBe('26 Dec 2025, 00:00')
+  })
+})
