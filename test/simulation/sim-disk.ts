@@ -221,6 +221,10 @@ export class SimulatedDisk implements Disk {
     this.#journal = []
   }
 
+  isShared(): boolean {
+    return false
+  }
+
   space(): { totalBytes: number; freeBytes: number } {
     return { totalBytes: 2e12, freeBytes: this.freeBytes }
   }

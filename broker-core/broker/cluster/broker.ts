@@ -9,7 +9,7 @@ import { Traffic, type TrafficQuestions } from '../../traffic/traffic.ts'
 import { BrokerLoggers } from '../server/broker-loggers.ts'
 import type { BrokerLayers } from '../server/config-layers.ts'
 import { brokerValue, effectiveTopicConfig } from '../server/config-layers.ts'
-import type { RecoveryProgress } from '../storage/log-directory-port.ts'
+import type { RecoveryProgress, StopFiles } from '../storage/log-directory-port.ts'
 import type { StorageFailure } from '../storage/partition-log.ts'
 import type { MaintenanceResult, MaintenanceTask } from '../storage/requested-maintenance.ts'
 import { configNumber, type BrokerConfig } from '../config/broker-config.ts'
@@ -33,7 +33,7 @@ import { topicDefaults } from './static-defaults.ts'
 import { topicCreation } from './topic-creation.ts'
 import type { BeforeLevels } from '../server/handlers/57-update-features.ts'
 
-export type { RecoveryProgress } from '../storage/log-directory-port.ts'
+export type { RecoveryProgress, StopFiles } from '../storage/log-directory-port.ts'
 
 export type { ContinuedOffset, PlacedBatches }
 
@@ -65,6 +65,11 @@ export interface RunningBroker {
   continueOffsets(offsets: readonly ContinuedOffset[]): void
   /** For slices: appends batches at the offsets that they have, if this broker leads the partition. */
   place(placed: PlacedBatches): KafkaErrorName
+  /**
+   * After this, and until the thread goes on, the files of its first log directory may be copied or linked. Empty if that has
+   * failed: the copy is then like the directory after a crash.
+   */
+  readyForCopy(): StopFiles
   /** Does one task for one replica now. Rejects with StorageFailure. */
   maintainNow(topic: string, partition: number, task: MaintenanceTask): Promise<MaintenanceResult>
   /**

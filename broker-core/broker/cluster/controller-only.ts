@@ -109,6 +109,7 @@ const withoutReplicas = ({ clock, compression }: Env) =>
     traffic: noTraffic({ clock, compression }),
     recordsInFlight: () => [],
     place: () => 'NOT_LEADER_OR_FOLLOWER',
+    readyForCopy: () => new Map(),
     continueOffsets: () => undefined,
     releaseLostClients: () => Promise.resolve([]),
   }) satisfies Partial<RunningBroker>

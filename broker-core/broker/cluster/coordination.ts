@@ -200,6 +200,7 @@ function coordinatorLog(replica: Partition, leaderEpoch: number, batchBytesMax: 
     partition: replica.partition,
     leaderEpoch,
     batchBytesMax,
+    isJustRestored: replica.log.isRestored(replica.log.logEndOffset - 1),
     get logStartOffset() {
       return replica.log.logStartOffset
     },

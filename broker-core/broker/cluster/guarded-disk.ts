@@ -23,6 +23,7 @@ export function guardedDisk(disk: Disk, failed: (error: unknown) => void): Disk 
     list: path => guard(() => disk.list(path)),
     isDirectory: path => disk.isDirectory(path),
     sizeOf: path => guard(() => disk.sizeOf(path)),
+    isShared: path => guard(() => disk.isShared(path)),
     modifiedMs: path => guard(() => disk.modifiedMs(path)),
     setModifiedMs: (path, modifiedMs) => guard(() => disk.setModifiedMs(path, modifiedMs)),
     makeDirectory: path => guard(() => disk.makeDirectory(path)),

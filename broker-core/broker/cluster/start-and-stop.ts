@@ -2,8 +2,8 @@ import { resourceTypes } from '../../kafka/model/config-values.ts'
 import type { Dispatch } from '../server/dispatch.ts'
 import type { ConnectionLimits } from '../server/quotas/connection-limits.ts'
 import type { Env } from '../../kafka/env/env.ts'
-import type { LogDirectory } from '../storage/log-directory-port.ts'
-import type { StorageFailure } from '../storage/partition-log.ts'
+import type { LogDirectory, StopFiles } from '../storage/log-directory-port.ts'
+import { StorageFailure } from '../storage/partition-log.ts'
 import { configBoolean, type BrokerConfig } from '../config/broker-config.ts'
 import { type BrokerFailure, failureText } from './broker-failure.ts'
 import type { RunningRegistration } from '../registration/broker-registration.ts'
@@ -96,6 +96,7 @@ export function runBroker(parts: BrokerParts): BrokerRun {
       permissions: learning => permissionReport(parts, learning),
       changeSecurity: change => changeSecurity(parts, change, ready),
       maintainNow: (...request) => storage.directories.maintainNow(...request),
+      readyForCopy: () => readyForCopy(parts),
       recordsInFlight: question => parts.shares.partitions.inFlight(question),
       place: placed => data.replicas.getById(placed.topicId, placed.partition)?.place(placed) ?? 'NOT_LEADER_OR_FOLLOWER',
       continueOffsets(offsets) {
@@ -148,6 +149,15 @@ function closeDirectory({ config, env, node }: BrokerParts, directory: LogDirect
   } catch (error) {
     const { path } = directory
     env.logger.write('error', 'log-directory.close-failed', { broker: config.nodeId, directory: path, error: String(error) })
+  }
+}
+
+function readyForCopy({ node, storage }: BrokerParts): StopFiles {
+  try {
+    return storage.directories.all[0]?.readyForCopy(node.brokerEpoch()) ?? new Map()
+  } catch (error) {
+    if (error instanceof StorageFailure) return new Map()
+    throw error
   }
 }
 

@@ -37,6 +37,8 @@ export interface FactLog {
   readonly logStartOffset: number
   readonly logEndOffset: number
   readonly highWatermark: number
+  /** Nothing was written since a restore of the local cluster brought it back. */
+  readonly isJustRestored?: boolean
   /** The largest record batch that `append` accepts, in bytes (the topic's max.message.bytes). */
   readonly batchBytesMax: number
   /**

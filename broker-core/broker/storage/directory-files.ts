@@ -85,6 +85,9 @@ export class DirectoryFiles {
   exists(path: string): boolean {
     return this.#guard(() => this.#disk.exists(path))
   }
+  isShared(path: string): boolean {
+    return this.#guard(() => this.#disk.isShared(path))
+  }
   isDirectory(path: string): boolean {
     return this.#guard(() => this.#disk.isDirectory(path))
   }

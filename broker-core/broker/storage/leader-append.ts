@@ -39,19 +39,26 @@ export const batchRulesOf = (config: LogConfig): BatchRules => ({
   timestampAfterMaxMs: config.timestampAfterMaxMs,
 })
 
+interface JudgedLog {
+  readonly producerStates: ProducerStates
+  isRestored(offset: number): boolean
+}
+
 /** Checks what a leader was asked to append, without touching the log. Sets the append time if the topic requires it. */
 export function judgeLeaderAppend(
   given: Uint8Array,
   options: LeaderAppend,
   config: LogConfig,
   rules: BatchRules,
-  producers: ProducerStates,
+  log: JudgedLog,
   env: StorageEnv,
 ): LeaderVerdict {
   const nowMs = env.clock.nowMs()
   if (options.origin !== 'client') {
     const rejection =
-      options.origin === 'coordinator' ? markerRejection(given, options.transactionVersion ?? 0, producers, env) : undefined
+      options.origin === 'coordinator'
+        ? markerRejection(given, options.transactionVersion ?? 0, log.producerStates, env)
+        : undefined
     return rejection === undefined ? withAppendTime(given, options, config, nowMs, env) : { kind: 'rejected', rejection }
   }
   const rejection = clientBatchRejection(given, rules, {
@@ -61,7 +68,7 @@ export function judgeLeaderAppend(
     produceVersion: options.produceVersion,
   })
   if (rejection !== undefined) return { kind: 'rejected', rejection }
-  const sequence = sequenceVerdict(given, options, producers)
+  const sequence = sequenceVerdict(given, options, log)
   if (sequence !== undefined) return sequence
   correctMaxTimestamp(given, config, nowMs, env)
   return withAppendTime(recompressed(given, config, env), options, config, nowMs, env)
@@ -81,13 +88,18 @@ function correctMaxTimestamp(bytes: Uint8Array, config: LogConfig, nowMs: number
   stampMaxTimestamp(bytes, 0, maxTimestampMs, env.crc32c)
 }
 
-function sequenceVerdict(bytes: Uint8Array, options: LeaderAppend, producers: ProducerStates): LeaderVerdict | undefined {
+function sequenceVerdict(bytes: Uint8Array, options: LeaderAppend, log: JudgedLog): LeaderVerdict | undefined {
   const producerId = batchProducerId(bytes, 0)
   if (producerId < 0) return undefined
   const mustStartAtZero = batchIsTransactional(bytes, 0) && (options.produceVersion ?? 0) >= transactionsV2ProduceVersion
-  const verdict = judgeSequence(producers.get(producerId), bytes, 0, mustStartAtZero)
+  const entry = log.producerStates.get(producerId)
+  const verdict = judgeSequence(entry, bytes, 0, mustStartAtZero)
   if (verdict.kind === 'append') return undefined
   if (verdict.kind === 'duplicate') return verdict
+  // A restore has removed the batches in between, and a refusal would end a producer of librdkafka. A transaction must not go on
+  // without them.
+  const last = verdict.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER' ? entry?.batches.at(-1) : undefined
+  if (last !== undefined && !batchIsTransactional(bytes, 0) && log.isRestored(last.lastOffset)) return undefined
   return { kind: 'rejected', rejection: { error: verdict.error, message: verdict.message } }
 }
 

@@ -18,6 +18,8 @@ export interface LogContext {
   /** The same for compacted offsets and log starts, after a truncation lowered them. */
   writeCleanerOffsets(): void
   writeLogStartOffsets(): void
+  /** See `DirectoryCheckpoints`. */
+  restoredEpoch(log: { readonly topicId: string; readonly partition: number }): number | undefined
 }
 
 /** Enough to open segments and read producer snapshots. */

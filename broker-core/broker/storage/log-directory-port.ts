@@ -104,11 +104,16 @@ export interface LogDirectory {
   runRetention(): void
   /** Compacts everything that is due at once, however long it takes. Does nothing while another pass is running. */
   runCompaction(): void
+  /** After this, and until the thread goes on, its files may be copied or linked. Throws StorageFailure. */
+  readyForCopy(brokerEpoch: number): StopFiles
   /** Syncs all logs, writes all checkpoints and the clean-shutdown marker, and releases the lock. Calls `onProgress` after each log. */
   close(brokerEpoch: number, onProgress?: () => void): void
   /** Releases files and lock without the marker, like a crash. */
   abandon(): void
 }
+
+/** What a clean stop would write now, by path below the log directory. A copy of the directory that has them needs no recovery. */
+export type StopFiles = ReadonlyMap<string, string | Uint8Array>
 
 /** Kafka's broker properties, in milliseconds. */
 export interface MaintenanceIntervals {

@@ -14,7 +14,7 @@ import {
 } from './directory-opening.ts'
 import { FutureLogs, type PartitionIdentity } from './future-logs.ts'
 import type { LogContext } from './log-context.ts'
-import type { LogDirectory, LogDirectoryOptions, MaintenanceIntervals, StorageEnv } from './log-directory-port.ts'
+import type { LogDirectory, LogDirectoryOptions, MaintenanceIntervals, StopFiles, StorageEnv } from './log-directory-port.ts'
 import { loadLog } from './log-loading.ts'
 import type { Log } from './log.ts'
 import { startMaintenance } from './maintenance.ts'
@@ -23,6 +23,7 @@ import { DirectoryCheckpoints } from './offset-checkpoints.ts'
 import { StorageFailure, type LogConfigInput, type PartitionLog } from './partition-log.ts'
 import { maintainNow, type MaintenanceResult, type MaintenanceTask } from './requested-maintenance.ts'
 import { deleteExpired } from './retention-run.ts'
+import { readyForCopy } from './stop-files.ts'
 import { TailBudget } from './tail-cache.ts'
 import { runInSteps } from './work-in-steps.ts'
 
@@ -81,6 +82,7 @@ class OpenLogDirectory implements LogDirectory {
       makeNamesDurable: () => this.#makeNamesDurable(),
       writeRecoveryPoints: () => this.checkpoints.writeRecoveryPoints(),
       writeCleanerOffsets: () => this.checkpoints.writeCleanerOffsets(),
+      restoredEpoch: log => this.checkpoints.restoredEpoch(log),
       writeLogStartOffsets: () => this.checkpoints.writeLogStartOffsets(),
     }
     this.#cleaner = new Cleaner(this, this.#context, options.cleanerMapBytesMax ?? cleanerMapBytesMaxDefault)
@@ -198,6 +200,10 @@ class OpenLogDirectory implements LogDirectory {
 
   runCompaction(): void {
     for (const step of this.#cleaner.cleanAll('now')) if (this.#isClosed || step === 'wait') return
+  }
+
+  readyForCopy(brokerEpoch: number): StopFiles {
+    return readyForCopy([...this.#logsAndFutures()], this.#context, { checkpoints: this.checkpoints.atStop(), brokerEpoch })
   }
 
   close(brokerEpoch: number, onProgress?: () => void): void {

@@ -35,7 +35,7 @@ function endOfRun(log: LogState, bytes: Uint8Array, at: number): number {
   assert(end !== -1, 'whole batches are appended')
   const lastOffset = batchLastOffset(bytes, at)
   const first = { sizeBytes: end - at, timestampMs: batchMaxTimestamp(bytes, at), lastOffset }
-  if (mustRoll(log.segments.active, first, log.config, log.context.env.clock.nowMs())) {
+  if (isInSnapshot(log) || mustRoll(log.segments.active, first, log.config, log.context.env.clock.nowMs())) {
     // Segments follow each other without gaps, unless a leader's gap is too large for an index entry (DISK-36).
     roll(log, lastOffset - log.logEndOffset <= offsetRangeMax ? log.logEndOffset : batchBaseOffset(bytes, at))
   }
@@ -45,6 +45,11 @@ function endOfRun(log: LogState, bytes: Uint8Array, at: number): number {
     end = next
   }
   return end
+}
+
+/** An append to a segment that a snapshot shares would have to copy it first. Asked only once after loading or sealing. */
+function isInSnapshot({ segments: { active }, context }: LogState): boolean {
+  return !active.isActive && active.sizeBytes > 0 && context.files.isShared(active.logPath)
 }
 
 function appendRun(log: LogState, bytes: Uint8Array, role: 'leader' | 'follower'): void {

@@ -106,8 +106,8 @@ export class Log implements PartitionLog {
 
   appendAsLeader(batches: Uint8Array, options: LeaderAppend): AppendResult {
     assertOpen(this.#state)
-    const { config, producers, context } = this.#state
-    const verdict = judgeLeaderAppend(batches, options, config, this.#rules, producers, context.env)
+    const { config, context } = this.#state
+    const verdict = judgeLeaderAppend(batches, options, config, this.#rules, this, context.env)
     if (verdict.kind === 'rejected') return { ok: false, rejection: verdict.rejection }
     if (verdict.kind === 'duplicate') {
       const { lastOffset, offsetDelta, timestampMs } = verdict.batch
@@ -195,6 +195,11 @@ export class Log implements PartitionLog {
 
   epochOfOffset(offset: number): number | undefined {
     return this.epochs.epochOf(offset)
+  }
+
+  isRestored(offset: number): boolean {
+    const epoch = this.epochOfOffset(Math.max(offset, this.logStartOffset)) ?? Number.POSITIVE_INFINITY
+    return epoch < (this.#state.context.restoredEpoch(this) ?? 0)
   }
 
   offsetForTime(timestampMs: number, belowOffset: number): TimedOffset | undefined {

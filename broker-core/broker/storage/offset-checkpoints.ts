@@ -9,6 +9,9 @@ type OffsetCheckpointName =
   | 'replication-offset-checkpoint'
   | 'cleaner-offset-checkpoint'
 
+/** Written by a restore of the local cluster, and only read here. It has topic ids in place of names, and leader epochs in place of offsets. */
+export const restoredEpochsName = 'restored-epoch-checkpoint'
+
 /** `now`: durable when the call returns. `background`: the thread does not wait for the disk; used by periodic work. */
 export type CheckpointWrite = 'now' | 'background'
 
@@ -19,6 +22,7 @@ export class DirectoryCheckpoints {
   readonly #logStartOffsets: OffsetCheckpoint
   readonly #highWatermarks: OffsetCheckpoint
   readonly #cleanerOffsets: OffsetCheckpoint
+  readonly #restoredEpochs: OffsetCheckpoint
   readonly #all: readonly OffsetCheckpoint[]
 
   constructor(files: DirectoryFiles, logs: () => Iterable<Log>) {
@@ -27,6 +31,7 @@ export class DirectoryCheckpoints {
     this.#logStartOffsets = new OffsetCheckpoint(files, 'log-start-offset-checkpoint')
     this.#highWatermarks = new OffsetCheckpoint(files, 'replication-offset-checkpoint')
     this.#cleanerOffsets = new OffsetCheckpoint(files, 'cleaner-offset-checkpoint')
+    this.#restoredEpochs = new OffsetCheckpoint(files, restoredEpochsName)
     this.#all = [this.#recoveryPoints, this.#logStartOffsets, this.#highWatermarks, this.#cleanerOffsets]
   }
 
@@ -60,11 +65,7 @@ export class DirectoryCheckpoints {
   }
 
   writeLogStartOffsets(how: CheckpointWrite = 'now'): void {
-    const isInside = (log: Log) => log.logStartOffset > log.segments.first.baseOffset
-    this.#logStartOffsets.write(
-      this.#offsetsOf(log => (isInside(log) ? log.logStartOffset : undefined)),
-      how,
-    )
+    this.#logStartOffsets.write(this.#offsetsOf(startInsideSegment), how)
   }
 
   writeHighWatermarks(how: CheckpointWrite = 'now'): void {
@@ -81,6 +82,22 @@ export class DirectoryCheckpoints {
     )
   }
 
+  /** The files by name, as a clean stop would write them now. */
+  atStop(): ReadonlyMap<OffsetCheckpointName, string> {
+    const textOf = (offsetOf: (log: Log) => number | undefined) => encodePartitionOffsets(this.#offsetsOf(offsetOf))
+    return new Map([
+      ['recovery-point-offset-checkpoint', textOf(log => log.logEndOffset)],
+      ['log-start-offset-checkpoint', textOf(startInsideSegment)],
+      ['replication-offset-checkpoint', textOf(log => log.highWatermark)],
+      ['cleaner-offset-checkpoint', textOf(log => log.firstDirtyOffset)],
+    ])
+  }
+
+  /** The first leader epoch of a log after the local cluster was restored; undefined for a log that was not. */
+  restoredEpoch({ topicId, partition }: { readonly topicId: string; readonly partition: number }): number | undefined {
+    return this.#restoredEpochs.offsets.get(`${topicId}-${partition}`)
+  }
+
   stop(): void {
     for (const checkpoint of this.#all) checkpoint.stop()
   }
@@ -93,6 +110,9 @@ export class DirectoryCheckpoints {
   }
 }
 
+const startInsideSegment = (log: Log): number | undefined =>
+  log.logStartOffset > log.segments.first.baseOffset ? log.logStartOffset : undefined
+
 /** One of the four checkpoints of a log directory, by `<topic>-<partition>`. Written only after a change. */
 class OffsetCheckpoint {
   readonly #files: DirectoryFiles
@@ -104,7 +124,7 @@ class OffsetCheckpoint {
   readonly offsets: ReadonlyMap<string, number>
 
   /** A corrupt file takes the directory offline (docs/rules/files.md). */
-  constructor(files: DirectoryFiles, name: OffsetCheckpointName) {
+  constructor(files: DirectoryFiles, name: OffsetCheckpointName | typeof restoredEpochsName) {
     this.#files = files
     this.#path = `${files.root}/${name}`
     this.#written = files.readText(this.#path)

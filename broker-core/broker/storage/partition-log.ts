@@ -46,6 +46,8 @@ export interface PartitionLog {
   /** REPL-12: the largest known epoch <= `epoch` and its end offset; (-1, -1) when unknown. */
   endOffsetOfEpoch(epoch: number): { epoch: number; endOffset: number }
   epochOfOffset(offset: number): number | undefined
+  /** Whether a restore of the local cluster has brought this offset back. */
+  isRestored(offset: number): boolean
   /** LO-05: the first record below `belowOffset` with a timestamp >= `timestampMs`. */
   offsetForTime(timestampMs: number, belowOffset: number): TimedOffset | undefined
   /** -3 MAX_TIMESTAMP. */

@@ -11,6 +11,11 @@ export interface Disk {
   list(path: string): string[]
   isDirectory(path: string): boolean
   sizeOf(path: string): number
+  /**
+   * Whether the file has another name too, as in a snapshot of the local cluster. Changing it then begins with a copy, so that the other
+   * name keeps its content. A file that gets another name while it is open must be opened again before `writeAt`.
+   */
+  isShared(path: string): boolean
   /** Time of the last change of a file's content, in milliseconds. */
   modifiedMs(path: string): number
   /** Sets this time. It need not be durable before the file is. */

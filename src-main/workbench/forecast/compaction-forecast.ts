@@ -247,6 +247,7 @@ function readOnlyDisk(disk: Disk, onRead: (bytes: number) => void): Disk {
     list: path => disk.list(path),
     isDirectory: path => disk.isDirectory(path),
     sizeOf: path => disk.sizeOf(path),
+    isShared: path => disk.isShared(path),
     modifiedMs: path => disk.modifiedMs(path),
     space: path => disk.space(path),
     remove: () => undefined,

@@ -38,6 +38,8 @@ export function groupMachine(context: ConsumerContext): GroupMachine {
     encode: encodeGroupFact,
     decode: decodeGroupFact,
     loaded: (state, nowMs) => loaded(state, nowMs, context),
+    // Members that are gone would hold their partitions, and those that still run would commit positions that no longer exist.
+    isDueAfterRestore: ({ kind }) => ['session-expired', 'consumer-session-expired', 'share-session-expired'].includes(kind),
   }
 }
 

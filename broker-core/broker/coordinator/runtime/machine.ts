@@ -16,6 +16,8 @@ export interface Machine<State, Command, Fact, Effect> {
   decode(persisted: PersistedFact, timestampMs: number): Fact | undefined
   /** Called once after loading: returns timers and unfinished work from the log. */
   loaded(state: State, nowMs: number): Decision<Command, Fact, Effect>
+  /** After a restore of the local cluster, the timers of `loaded` with such a command run before any request. */
+  isDueAfterRestore?(command: Command): boolean
 }
 
 export interface Decision<Command, Fact, Effect = never> {

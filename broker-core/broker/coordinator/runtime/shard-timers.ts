@@ -36,6 +36,11 @@ export class ShardTimers<Command> {
     this.#armed.set(key, armed)
   }
 
+  /** Its command is queued at once, and nothing can withdraw it. */
+  fireNow({ key, command }: { readonly key: string; readonly command: Command }): void {
+    this.#fired({ key, command, take: () => true })
+  }
+
   close(): void {
     for (const { cancel } of this.#armed.values()) cancel()
     this.#armed.clear()

@@ -289,5 +289,7 @@ export class Shard<State, Command, Fact, Effect> {
     assert(!decision.facts.some(fact => this.#machine.encode(fact) !== undefined), 'loading writes nothing')
     this.#apply(decision, undefined, replies, effects)
     this.#awaitCommit(replies, effects)
+    for (const timer of this.#log.isJustRestored === true ? decision.timers : [])
+      if ('command' in timer && this.#machine.isDueAfterRestore?.(timer.command) === true) this.#timers.fireNow(timer)
   }
 }

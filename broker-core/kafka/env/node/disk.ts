@@ -1,5 +1,5 @@
 import * as fs from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { bytesAfter } from '../../base/bytes/bytes-after.ts'
 import type { Disk, DiskFile } from '../disk.ts'
 import { systemCodeOf, diskError, withDiskErrors } from './disk-error.ts'
@@ -16,15 +16,12 @@ let removals: Promise<void> = Promise.resolve()
 
 /** The file system of this machine. On Windows, Node accepts `/` between parts. */
 export const nodeDisk: Disk = {
-  open: (path, mode) =>
-    diskFile(
-      path,
-      withDiskErrors(path, () => fs.openSync(path, openFlags[mode], 0o644)),
-    ),
+  open: diskFile,
   exists: path => fs.existsSync(path),
   list: path => withDiskErrors(path, () => fs.readdirSync(path)),
   isDirectory: path => fs.statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false,
   sizeOf: path => withDiskErrors(path, () => fs.statSync(path).size),
+  isShared: path => withDiskErrors(path, () => fs.statSync(path).nlink > 1),
   modifiedMs: path => withDiskErrors(path, () => Math.round(fs.statSync(path).mtimeMs)),
   setModifiedMs(path, modifiedMs) {
     withDiskErrors(path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000))
@@ -55,8 +52,8 @@ export const nodeDisk: Disk = {
   lock: path => lockFile(path),
 }
 
-function syncDescriptor(path: string): void {
-  const fd = fs.openSync(path, fs.constants.O_RDONLY)
+function syncDescriptor(path: string, flags = fs.constants.O_RDONLY): void {
+  const fd = fs.openSync(path, flags)
   try {
     fs.fsyncSync(fd)
   } finally {
@@ -71,18 +68,52 @@ function nearestExisting(path: string): string {
   return at
 }
 
-function diskFile(path: string, fd: number): DiskFile {
+/** Gives the name a file of its own with the same content. After a crash it has the one or the other. */
+function copyInPlace(path: string, close: () => void): void {
+  const copy = `${path}.own.tmp`
+  try {
+    fs.copyFileSync(path, copy, fs.constants.COPYFILE_FICLONE)
+    syncDescriptor(copy, fs.constants.O_RDWR)
+    close()
+    fs.renameSync(copy, path)
+  } finally {
+    fs.rmSync(copy, { force: true })
+  }
+  nodeDisk.syncDirectory(dirname(path))
+}
+
+function diskFile(path: string, mode: keyof typeof openFlags): DiskFile {
+  let fd = withDiskErrors(path, () => fs.openSync(path, openFlags[mode], 0o644))
   let isOpen = true
+  /** Appends ask only once: they must stay one system call. */
+  let isOwn = false
+  const close = (): void => {
+    if (isOpen) fs.closeSync(fd)
+    isOpen = false
+  }
+  function makeOwn(): void {
+    if (mode !== 'read' && fs.fstatSync(fd).nlink > 1) {
+      copyInPlace(path, close)
+      fd = fs.openSync(path, openFlags.write)
+      isOpen = true
+    }
+    isOwn = true
+  }
+  function resize(sizeBytes: number): void {
+    const { nlink, size } = fs.fstatSync(fd)
+    if (nlink > 1 && size === sizeBytes) return
+    if (nlink > 1) makeOwn()
+    fs.ftruncateSync(fd, sizeBytes)
+  }
   return {
     path,
     size: () => withDiskErrors(path, () => fs.fstatSync(fd).size),
     readAt: (into, position) => withDiskErrors(path, () => readFully(fd, into, position)),
     writeAt(chunks, position) {
+      if (!isOwn) withDiskErrors(path, makeOwn)
       withDiskErrors(path, () => writeFully(fd, chunks, position))
     },
-    resize(sizeBytes) {
-      withDiskErrors(path, () => fs.ftruncateSync(fd, sizeBytes))
-    },
+    resize: sizeBytes => withDiskErrors(path, () => resize(sizeBytes)),
     sync() {
       withDiskErrors(path, () => fs.fdatasyncSync(fd))
     },
@@ -94,10 +125,7 @@ function diskFile(path: string, fd: number): DiskFile {
           else reject(diskError(path, error))
         })
       }),
-    close() {
-      if (isOpen) withDiskErrors(path, () => fs.closeSync(fd))
-      isOpen = false
-    },
+    close: () => withDiskErrors(path, close),
   }
 }
 
