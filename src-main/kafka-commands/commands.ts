@@ -48,6 +48,7 @@ const ours = {
   copy: async () => (await import('./records/copy.ts')).copy,
   lag: async () => (await import('./groups/lag.ts')).lag,
   doctor: async () => (await import('./cluster/doctor.ts')).doctor,
+  snapshots: async () => (await import('./cluster/snapshots.ts')).snapshots,
   faults: async () => (await import('./cluster/faults.ts')).faults,
   slice: async () => (await import('./slices/slice.ts')).slice,
   mask: async () => (await import('./masking/mask.ts')).mask,

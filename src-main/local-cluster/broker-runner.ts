@@ -1,4 +1,4 @@
-import type { ContinuedOffset, PlacedBatches, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches, RecoveryProgress, StopFiles } from '../../broker-core/broker/cluster/broker.ts'
 import type { KafkaErrorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
@@ -6,6 +6,7 @@ import type { MaintenanceResult, MaintenanceTask } from '../../broker-core/broke
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import type { FaultOrder } from '../../broker-core/traffic/faults/broker-faults.ts'
 import type { TrafficQuestion } from '../../broker-core/traffic/traffic.ts'
+import type { Latch } from './snapshots/broker-hold.ts'
 
 /** A started broker as the host sees it. It runs in its own thread or, in tests, in the current one. */
 export interface BrokerHandle {
@@ -38,6 +39,8 @@ export interface BrokerHandle {
   askTraffic(question: TrafficQuestion): Promise<unknown>
   /** See RunningBroker. Rejects if the broker ends before it answers. */
   recordsInFlight(question: InFlightQuestion): Promise<readonly PartitionInFlight[]>
+  /** See `RunningBroker.readyForCopy`. The broker then stands still until the latch opens. Rejects if it ends before it answers. */
+  hold(latch: Latch): Promise<StopFiles>
   /** Replaces its faults. A paused broker answers too. Rejects if the broker ends before it does. */
   setFaults(order: FaultOrder): Promise<void>
 }

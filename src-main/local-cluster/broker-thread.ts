@@ -13,6 +13,7 @@ import type { MaintenanceResult } from '../../broker-core/broker/storage/request
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { brokersMax } from './cluster-shape.ts'
 import type { ToFaultPort } from './faults/thread-faults.ts'
+import { holdsOver } from './snapshots/broker-hold.ts'
 import { threadRequests } from './thread-requests.ts'
 import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
@@ -52,10 +53,10 @@ export function brokersInThreads(entryPath: string): BrokerThreads {
       const handle = watchThread(worker, { onEvent, onRecovery, beforeLevels })
       const announcesLevels = beforeLevels !== undefined
       const { port1, port2: faultPort } = new MessageChannel()
-      worker.postMessage({ kind: 'start', properties: [...properties], announcesLevels, faultPort } satisfies ToBrokerThread, [
-        faultPort,
-      ])
-      return { ...handle, setFaults: faultOrders(port1, handle.ended) }
+      const { port1: holds, port2: holdPort } = new MessageChannel()
+      const start: ToBrokerThread = { kind: 'start', properties: [...properties], announcesLevels, faultPort, holdPort }
+      worker.postMessage(start, [faultPort, holdPort])
+      return { ...handle, setFaults: faultOrders(port1, handle.ended), hold: holdsOver(holds, handle.ended) }
     },
     prepare(count) {
       // Opening the cluster reports a number that is too large.
@@ -88,7 +89,7 @@ interface Callbacks {
   readonly beforeLevels: Parameters<RunBroker>[3]
 }
 
-function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Callbacks): Omit<BrokerHandle, 'setFaults'> {
+function watchThread(worker: Worker, { onEvent, onRecovery, beforeLevels }: Callbacks): Omit<BrokerHandle, 'setFaults' | 'hold'> {
   const send = (message: ToBrokerThread) => worker.postMessage(message)
   const pings = pinger(send)
   const requests = requestsOf(send)

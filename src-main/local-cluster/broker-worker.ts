@@ -11,6 +11,7 @@ import type { MaintenanceResult } from '../../broker-core/broker/storage/request
 import { answerOf } from '../../broker-core/traffic/traffic.ts'
 import type { MaintenanceRequest } from './broker-runner.ts'
 import { threadFaults } from './faults/thread-faults.ts'
+import { answerHolds } from './snapshots/broker-hold.ts'
 import { threadRequests } from './thread-requests.ts'
 import type { FromBrokerThread, ToBrokerThread } from './worker-messages.ts'
 
@@ -59,11 +60,17 @@ port.on('message', (message: ToBrokerThread) => {
   else void stop(message.handsOver)
 })
 
-async function start({ properties, announcesLevels, faultPort }: Extract<ToBrokerThread, { kind: 'start' }>): Promise<void> {
+async function start({
+  properties,
+  announcesLevels,
+  faultPort,
+  holdPort,
+}: Extract<ToBrokerThread, { kind: 'start' }>): Promise<void> {
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(new Map(properties), () => undefined)
-    const { faults, ready } = threadFaults(faultPort, nodeEnv({ logger, timers: sharedTimers }))
+    const takeHold = answerHolds(holdPort, () => broker?.readyForCopy() ?? new Map())
+    const { faults, ready } = threadFaults(faultPort, nodeEnv({ logger, timers: sharedTimers }), takeHold)
     const observer: Parameters<typeof startBroker>[2] = {
       onRecovery: progress => send({ kind: 'recovering', progress }),
       beforeLevels: announcesLevels ? announceLevels : undefined,

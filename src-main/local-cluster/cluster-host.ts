@@ -12,6 +12,16 @@ import { hostEvents } from './host-events.ts'
 import type { HostEvents } from './host-events.ts'
 import { type HostTraffic, hostTraffic } from './host-traffic.ts'
 import type { LocalBroker } from './local-broker.ts'
+import {
+  brokerReplacement,
+  type HostParts,
+  replacementGate,
+  type Replacing,
+  resetReasons,
+  restoreReasons,
+} from './broker-replacement.ts'
+import { type HostSnapshots, hostSnapshots } from './snapshots/host-snapshots.ts'
+import type { SnapshotStore } from './snapshots/snapshot-store.ts'
 
 /** A broker that makes no progress in shutting down for this long is killed, so that the whole app ends within 5 s. */
 const stopWithinMs = 3_500
@@ -20,7 +30,7 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
   readonly shape: ClusterShape
   readonly bootstrap: string
   readonly view: Watched<LocalClusterView>
-  /** What happened to the brokers. A reset begins a new list. */
+  /** What happened to the brokers. A reset or a restore begins a new list. */
   readonly log: Pick<HostEvents, 'events'>
   readonly traffic: HostTraffic
   /** They end when the whole cluster stops. */
@@ -47,6 +57,7 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
    * FailureError. If some files could not be removed, no broker starts until a reset succeeds.
    */
   reset(): Promise<void>
+  readonly snapshots: HostSnapshots
   /** Ends all running brokers at once, as crashes would. */
   kill(): Promise<void>
   /** Calls `RunningBroker.releaseLostClients` on all brokers, and returns the transactional ids of connected producers. */
@@ -58,6 +69,9 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
 export interface HostOptions extends MembersOptions, Pick<SecurityActions, 'createUsers'> {
   /** Removes the files of all brokers, which must be stopped, and returns the shape of the new cluster. */
   readonly renew: (shape: ClusterShape) => Promise<ClusterShape>
+  readonly snapshotStore: () => Promise<SnapshotStore>
+  /** So many brokers are about to start. */
+  readonly prepare?: ((brokers: number) => void) | undefined
   /** Checks the server properties of the settings and saves them. Throws FailureError. */
   readonly saveProperties: (shape: ClusterShape) => void
 }
@@ -70,7 +84,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const faulty = new HostFaults(() => members, secured, log)
   const options = recorded({ ...hostOptions, run: faulty.following(run) }, log, publish)
   let members: ClusterMembers = clusterMembers(options, publish)
-  const gate = resetGate()
+  const gate = replacementGate()
   let readyAfterMs: number | null = null
   const view = watched(viewOf(members, log, readyAfterMs))
 
@@ -90,6 +104,10 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
     publish()
   }
   const stop = () => faulty.abandonFor(() => stopTogether(members.all()))
+  function adopt(shape: ClusterShape): void {
+    members = clusterMembers({ ...options, shape }, publish)
+    publish()
+  }
 
   return {
     get shape() {
@@ -111,28 +129,20 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
       await start()
     },
     stop,
-    async reset() {
-      await gate.closedFor(async () => {
-        await stop()
-        const shape = await options.renew(members.shape)
-        log.beginAgain()
-        await traffic.forget()
-        members = clusterMembers({ ...options, shape }, publish)
-        publish()
-      })
-      await start()
-    },
+    ...resetAndSnapshots(options, { gate, members: () => members, stop, start, adopt, log, traffic }),
     restartBroker: brokerId => restarted(openMembers().broker(brokerId)),
     ...secured,
-    setProperties(properties) {
-      options.saveProperties({ ...openMembers().shape, chosen: properties })
-      members.reshape({ chosen: properties })
-    },
+    setProperties: chosen => choose(openMembers(), chosen, options),
     brokersToRestart: () => members.brokersToRestart(),
     kill: () => faulty.abandonFor(() => killTogether(members.all())),
     releaseLostClients: async () => (await Promise.all(members.all().map(broker => broker.releaseLostClients()))).flat(),
     measureDelays: () => measureTogether(members.all()).then(publish),
   }
+}
+
+function choose(members: ClusterMembers, chosen: Readonly<Record<string, string>>, { saveProperties }: HostOptions): void {
+  saveProperties({ ...members.shape, chosen })
+  members.reshape({ chosen })
 }
 
 const hasEnded = (broker: LocalBroker): boolean => ['stopped', 'failed'].includes(broker.view.state)
@@ -185,30 +195,34 @@ function viewOf(members: ClusterMembers, log: HostEvents, readyAfterMs: number |
   }
 }
 
-/** Refuses to start or change brokers during a reset and after a reset that failed. */
-function resetGate() {
-  let reason: string | undefined
+function resetAndSnapshots(options: HostOptions, parts: HostParts): Pick<ClusterHost, 'reset' | 'snapshots'> {
+  const replace = brokerReplacement(parts, options.prepare)
   return {
-    /** Throws FailureError when closed. */
-    pass(): void {
-      if (reason !== undefined) throw new FailureError({ code: 'REFUSED', message: reason })
-    },
-    async closedFor(reset: () => Promise<void>): Promise<void> {
-      if (reason === resetRunning) throw new FailureError({ code: 'REFUSED', message: resetRunning })
-      reason = resetRunning
-      try {
-        await reset()
-        reason = undefined
-      } catch (error) {
-        reason = resetFailed
-        throw resetFailure(error)
-      }
-    },
+    reset: () => replace(resetReasons, host => emptied(host, options.renew)),
+    snapshots: hostSnapshots({
+      store: options.snapshotStore,
+      brokers() {
+        parts.gate.pass()
+        return parts.members().all()
+      },
+      replaceBrokers: work => replace(restoreReasons, async host => await withSecuredPorts(await work(host), options)),
+    }),
   }
 }
 
-const resetRunning = 'the data directory is being reset'
-const resetFailed = 'the last reset of the data directory failed halfway: reset it again'
+async function emptied(host: Replacing, renew: HostOptions['renew']): Promise<ClusterShape> {
+  host.commit()
+  try {
+    await host.stop()
+    return await renew(host.shape)
+  } catch (error) {
+    throw resetFailure(error)
+  }
+}
+
+/** Security is no part of a snapshot, so that no restore opens a cluster. But a broker that comes back needs its secured port. */
+const withSecuredPorts = async (shape: ClusterShape, { secure }: HostOptions): Promise<ClusterShape> =>
+  shape.security === undefined ? shape : { ...shape, security: await secure(shape, {}) }
 
 function resetFailure(error: unknown): FailureError {
   const message = `the data directory could not be emptied, so no broker was started: ${(error as Error).message}`

@@ -68,6 +68,8 @@ export interface DataDirectory {
   readonly file: ClusterFile
   /** Applies the change and writes it to `cluster.json`. */
   remember(change: Partial<Omit<ClusterFile, 'brokers'>>): void
+  /** Takes over what a restore has put into `cluster.json`. */
+  adopt(file: ClusterFile): void
   /** Releases the lock. Safe to call again. */
   release(): void
 }
@@ -134,6 +136,7 @@ export function openDataDirectory(
         writeJsonFile(filePath, next)
         file = next
       },
+      adopt: next => void (file = next),
       release: held.release,
     }
   } catch (error) {
@@ -175,7 +178,7 @@ function checkBrokers(count = defaultBrokers): void {
     throw new DataDirectoryError(`brokers must be a whole number from 1 to ${brokersMax}, not ${count}`)
 }
 
-function takeLock(path: string, lock: (path: string) => Lock | undefined): Lock {
+export function takeLock(path: string, lock: (path: string) => Lock | undefined): Lock {
   let held: Lock | undefined
   try {
     held = lock(join(path, '.lock'))

@@ -12,6 +12,9 @@ export const firstFormat = 1
  */
 export const secondFormat = 2
 
+/** Only while a restore swaps the folders of the brokers, and only together with `restoring`. Older releases refuse it. */
+export const restoringFormat = 3
+
 /** The part of `cluster.json` that says what kind of directory this is. */
 interface Format {
   readonly version: typeof firstFormat | typeof secondFormat

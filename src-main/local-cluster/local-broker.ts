@@ -1,7 +1,7 @@
 import type { SecurityChange } from '../../broker-core/broker/cluster/security-change.ts'
 import type { BrokerFault } from '../../broker-core/broker/security/broker-security.ts'
 import type { PermissionReport } from '../../broker-core/broker/security/usage.ts'
-import type { ContinuedOffset, PlacedBatches, RecoveryProgress } from '../../broker-core/broker/cluster/broker.ts'
+import type { ContinuedOffset, PlacedBatches, RecoveryProgress, StopFiles } from '../../broker-core/broker/cluster/broker.ts'
 import type { KafkaErrorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { LocalBrokerState, LocalBrokerView, UncleanableView } from '../contract/views/local-cluster.ts'
@@ -9,6 +9,7 @@ import { FailureError } from '../contract/failure.ts'
 import type { BrokerEvent, BrokerHandle, MaintenanceRequest, RunBroker } from './broker-runner.ts'
 import { trackRecovery } from './recovery-progress.ts'
 import { withSecurityOf } from './security/secured-properties.ts'
+import type { Latch } from './snapshots/broker-hold.ts'
 
 /** The allowed state transitions. */
 const transitions: Readonly<Record<LocalBrokerState, readonly LocalBrokerState[]>> = {
@@ -38,6 +39,8 @@ export interface LocalBroker {
   continueOffsets(offsets: readonly ContinuedOffset[]): Promise<void>
   /** See RunningBroker. BROKER_NOT_AVAILABLE if the broker is not running, or ends meanwhile. */
   place(placed: PlacedBatches): Promise<KafkaErrorName>
+  /** See BrokerHandle. Does nothing if the broker is not running. */
+  hold(latch: Latch): Promise<StopFiles>
   /** What users needed permission for; undefined when it is not running, or has no authorizer. */
   permissions(learning?: readonly string[]): Promise<PermissionReport | undefined>
   /** Applies the current security without a restart. A stopped broker gets it at its next start. Throws FailureError. */
@@ -67,10 +70,13 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
   let handle: BrokerHandle | undefined
   let startedWith: ReadonlyMap<string, string> = new Map()
 
+  const patch = (change: Partial<LocalBrokerView>) => {
+    view = { ...view, ...change }
+    options.onChange()
+  }
   const move = (state: LocalBrokerState, more: Partial<LocalBrokerView> = {}) => {
     if (!transitions[view.state].includes(state)) throw new Error(`broker ${brokerId} cannot go from ${view.state} to ${state}`)
-    view = { ...view, ...more, state }
-    options.onChange()
+    patch({ ...more, state })
   }
   const end = async (how: (running: BrokerHandle) => Promise<void>) => {
     const running = handle
@@ -87,10 +93,6 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
       if (failure === undefined) move('stopped', ended)
       else move('failed', { ...ended, failure })
     })
-  const patch = (change: Partial<LocalBrokerView>) => {
-    view = { ...view, ...change }
-    options.onChange()
-  }
   const changeSecurity: LocalBroker['changeSecurity'] = async how => {
     const properties = withSecurityOf(options.properties(), startedWith)
     if (await changedSecurity(handle, () => view, { ...how, properties, fault: options.fault() })) startedWith = properties
@@ -127,6 +129,7 @@ export function localBroker(options: LocalBrokerOptions): LocalBroker {
     },
     permissions: async learning => (view.state === 'running' ? await handle?.permissions(learning) : undefined),
     changeSecurity,
+    hold: async latch => (await handle?.hold(latch)) ?? new Map(),
     continueOffsets: async offsets => (view.state === 'running' ? await handle?.continueOffsets(offsets) : undefined),
     place: async placed => (await handle?.place(placed).catch(() => undefined)) ?? 'BROKER_NOT_AVAILABLE',
     releaseLostClients: async () => (view.state === 'running' ? ((await handle?.releaseLostClients()) ?? []) : []),

@@ -29,6 +29,9 @@ import {
   isPortFree,
   type IsPortFree,
 } from './port-choice.ts'
+import { realVolume, type Volume } from './snapshots/linked-copy.ts'
+import { removeLeftovers } from './snapshots/saved-snapshots.ts'
+import { finishEarlierRestore } from './snapshots/swap-brokers.ts'
 import { readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 
@@ -48,6 +51,10 @@ export interface LocalClusterOptions {
 
 export interface LocalClusterEnv {
   readonly run: RunBroker
+  /** So many brokers are about to start. */
+  readonly prepare?: (brokers: number) => void
+  /** Default: the real one. */
+  readonly volume?: Volume | undefined
   readonly lock: (path: string) => Lock | undefined
   readonly notice: (level: 'info' | 'warning', title: string, detail: string) => void
   readonly onEvent: (brokerId: number, event: BrokerEvent) => void
@@ -68,6 +75,7 @@ export async function openLocalCluster(wish: LocalClusterOptions, env: LocalClus
   if (own !== undefined) throw new ClusterRefusal(`--override ${own} is not allowed: Brokerbench sets it for each broker`)
   const directory = openDirectory(wish, env)
   try {
+    await removeLeftovers(directory.path)
     if (directory.file.isResetting) await finishReset(directory)
     const securing: SecuringParts = {
       directory,
@@ -88,11 +96,14 @@ export async function openLocalCluster(wish: LocalClusterOptions, env: LocalClus
       secure: (shape, change) => secureDirectory(shape, change, securing),
       createUsers,
       renew: shape => resetShape(shape, directory),
+      snapshotStore: () => snapshotStoreOf(directory, env),
+      prepare: env.prepare,
       saveProperties: shape => saveProperties(shape, directory),
     })
     return {
       host: cluster,
       async close() {
+        await cluster.snapshots.settled()
         await cluster.stop()
         directory.release()
       },
@@ -101,6 +112,11 @@ export async function openLocalCluster(wish: LocalClusterOptions, env: LocalClus
     directory.release()
     throw error
   }
+}
+
+async function snapshotStoreOf(directory: DataDirectory, { nowMs, volume = realVolume }: LocalClusterEnv) {
+  const { SnapshotStore } = await import('./snapshots/snapshot-store.ts')
+  return new SnapshotStore(directory, nowMs, volume)
 }
 
 /** Raises the format before the levels, so that no crash leaves levels that an older release would meet. */
@@ -229,6 +245,7 @@ function withCheckedProperties(shape: ClusterShape, env: LocalClusterEnv): Clust
 function openDirectory(wish: LocalClusterOptions, env: LocalClusterEnv) {
   try {
     const onProblem = (problem: string) => env.notice('warning', 'Data directory', problem)
+    finishEarlierRestore(wish.dataDirectory, env.lock)
     return openDataDirectory(wish.dataDirectory, { brokers: wish.brokers }, env.lock, onProblem)
   } catch (error) {
     throw error instanceof DataDirectoryError ? new ClusterRefusal(error.message) : error

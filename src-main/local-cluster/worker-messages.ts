@@ -16,6 +16,7 @@ export type ToBrokerThread =
       readonly properties: readonly (readonly [name: string, value: string])[]
       readonly announcesLevels: boolean
       readonly faultPort: MessagePort
+      readonly holdPort: MessagePort
     }
   /** The answer to `levels`. With a problem, they must not be written. */
   | { readonly kind: 'levels-noted'; readonly id: number; readonly problem: string | undefined }

@@ -41,6 +41,7 @@ async function answerUntilItEnds(proxy: RunningProxy, opened: EventEmitter): Pro
 async function answerOf(proxy: RunningProxy, question: RunningQuestion): Promise<unknown> {
   if (question.name === 'ping') return true
   if (question.name === 'findings') return await proxy.findings(question.scope)
+  if (question.name === 'snapshots') throw new Error('a proxy has no snapshots: only a local cluster has')
   // The command then looks at the group itself.
   return null
 }

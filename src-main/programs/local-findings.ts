@@ -8,7 +8,7 @@ import { answerAboutSlice } from './answer-slices.ts'
 export interface LocalFindings {
   /** Since the start, or since `beginAgain`. */
   all(): Promise<readonly Finding[]>
-  answer(question: Exclude<RunningQuestion, { name: 'faults' }>, signal: AbortSignal): Promise<unknown>
+  answer(question: Exclude<RunningQuestion, { name: 'faults' | 'snapshots' }>, signal: AbortSignal): Promise<unknown>
   /** After the reset of a test cluster. `groups` had members, whose records were deleted under their feet. */
   beginAgain(groups: readonly string[]): Promise<void>
 }

@@ -1,5 +1,5 @@
 import { deferred } from '../base/deferred.ts'
-import type { Watched } from '../base/watch.ts'
+import { type Watched, watched } from '../base/watch.ts'
 import type { LocalClusterView } from '../contract/views/local-cluster.ts'
 import { messageOf } from '../base/process-end.ts'
 import { openSchemaRegistry } from '../schema-registry/schema-registry.ts'
@@ -10,10 +10,13 @@ export interface LocalRegistry {
   readonly url: string
   /** Resolves when the schemas have been read for the first time. Rejects if that fails; later failures are retried. */
   readonly ready: Promise<void>
+  /** Resolves when the schemas of the brokers that run now have been read, or after some seconds without that. */
+  caughtUp(): Promise<void>
   close(): Promise<void>
 }
 
 const pauseAfterFailureMs = 1_000
+const caughtUpWithinMs = 30_000
 
 /**
  * Opens the registry and connects it once the brokers run. After all brokers were down, the schemas are read again, because the
@@ -29,10 +32,23 @@ export async function openLocalRegistry(
   const { promise: ready, resolve, reject } = deferred<void>()
   // Avoids an unhandled rejection if nobody waits for `ready`.
   ready.catch(() => undefined)
-  void followCluster(registry, cluster, { signal: end.signal, onConnected: resolve, onFailure: reject })
+  const isConnected = watched(false)
+  const onConnected = () => {
+    isConnected.set(true)
+    resolve()
+  }
+  void followCluster(registry, cluster, {
+    signal: end.signal,
+    onConnected,
+    onLost: () => isConnected.set(false),
+    onFailure: reject,
+  })
   return {
     url: registry.url,
     ready,
+    async caughtUp() {
+      for await (const is of isConnected.read(AbortSignal.timeout(caughtUpWithinMs))) if (is) return
+    },
     async close() {
       end.abort()
       resolve()
@@ -59,6 +75,7 @@ export async function openLocalRegistryAt(
 interface Following {
   readonly signal: AbortSignal
   readonly onConnected: () => void
+  readonly onLost: () => void
   readonly onFailure: (error: Error) => void
 }
 
@@ -70,6 +87,7 @@ async function followCluster(registry: SchemaRegistry, cluster: Watched<LocalClu
     if (current !== undefined && (current.signsIn !== signsIn || brokers.every(broker => broker.state !== 'running'))) {
       current.end.abort()
       current = undefined
+      following.onLost()
       await registry.disconnect().catch(following.onFailure)
     }
     if (current !== undefined || state !== 'running' || following.signal.aborted) continue

@@ -11,6 +11,7 @@ import type { Port, ToWindow } from '../contract/messages.ts'
 import type { AppInfo } from '../contract/views/app.ts'
 import { answerCommands, answeringCluster } from './answer-commands.ts'
 import { type LocalFindings, localFindings } from './local-findings.ts'
+import { type LocalSnapshots, localSnapshots } from './local-snapshots.ts'
 import { closeAll } from './closing.ts'
 import { newNotices } from '../base/notices.ts'
 import type { Notices } from '../base/notices.ts'
@@ -62,6 +63,7 @@ export interface RunningApp {
   readonly notices: Notices
   /** Undefined if something else was opened. */
   readonly findings: LocalFindings | undefined
+  readonly snapshots: LocalSnapshots | undefined
   /** Undefined before `startCluster`, and if no port could be opened. */
   faultsUrl(): Promise<string | undefined>
   /** Starts the brokers. Resolves when all of them accept requests; rejects with a one-line error for the user. */
@@ -98,21 +100,21 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   })
   const { load, loadHandlers } = workbench
   const findings = cluster && localFindings({ ...workbench, host: cluster.host })
-  const listen = once(
-    async () =>
-      cluster && findings && (await answerCommands(answeringCluster(cluster.host), findings.answer).catch(() => undefined)),
-  )
+  const snapshots = cluster && localSnapshots({ host: cluster.host, load, schemasRead: () => registry?.caughtUp() })
+  const listen = once(async () => cluster && findings && snapshots && (await answerFor(cluster, findings, snapshots)))
   const close = once(async () => {
     // While the data directory is still locked, so that the file of the next program is not removed.
     const answering = await listen.started
     answering?.close()
     await Promise.all([registry?.close(), closeAll({ workbench: load.started, cluster })])
+    threads.discard()
   })
   return {
     cluster,
     registryUrl: registry?.url,
     notices,
     findings,
+    snapshots,
     faultsUrl: async () => (await listen.started)?.faultsUrl,
     async startCluster() {
       state.isStarting = true
@@ -131,6 +133,11 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     close,
   }
 }
+
+const answerFor = ({ host }: LocalCluster, findings: LocalFindings, snapshots: LocalSnapshots) =>
+  answerCommands(answeringCluster(host), (it, signal) =>
+    it.name === 'snapshots' ? snapshots(it) : findings.answer(it, signal),
+  ).catch(() => undefined)
 
 /** Reports a directory that cannot be opened now, not on the first screen. */
 async function checkOpenable(path: string): Promise<void> {
@@ -206,6 +213,7 @@ async function openCluster(
     { dataDirectory, brokers: options.brokers, port: options.port, overrides: options.overrides, security: options.security },
     {
       run: threads.run,
+      prepare: threads.prepare,
       lock: lockFile,
       notice: (level, title, detail) => notices.add(level, title, detail),
       onEvent(brokerId, event) {

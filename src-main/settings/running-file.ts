@@ -32,6 +32,12 @@ export const runningQuestion = z.discriminatedUnion('name', [
     fault: z.unknown().default(null),
     id: z.number().default(0),
   }),
+  z.object({
+    name: z.literal('snapshots'),
+    action: z.enum(['list', 'save', 'restore', 'remove']),
+    snapshot: z.string(),
+    replaces: z.boolean(),
+  }),
 ])
 export type RunningQuestion = z.output<typeof runningQuestion>
 export type AskedQuestion = z.input<typeof runningQuestion>

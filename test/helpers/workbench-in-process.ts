@@ -13,6 +13,7 @@ import type { ClusterHost } from '../../src-main/local-cluster/cluster-host.ts'
 import { openLocalCluster } from '../../src-main/local-cluster/open-local-cluster.ts'
 import type { LocalClusterOptions } from '../../src-main/local-cluster/open-local-cluster.ts'
 import { registryAccess } from '../../src-main/local-cluster/security/registry-access.ts'
+import type { Volume } from '../../src-main/local-cluster/snapshots/linked-copy.ts'
 import type { CallName, InputOf, ItemOf, OutputOf, StreamName } from '../../src-main/contract/contract.ts'
 import { contract } from '../../src-main/contract/contract.ts'
 import type { CallContext } from '../../src-main/base/calls/handlers.ts'
@@ -64,7 +65,11 @@ export interface LocalWorkbench extends WorkbenchInProcess {
  */
 export async function openLocalWorkbench(
   folder: string,
-  { hasRegistry = false, ...options }: Partial<LocalClusterOptions> & { readonly hasRegistry?: boolean } = {},
+  {
+    hasRegistry = false,
+    volume,
+    ...options
+  }: Partial<LocalClusterOptions> & { readonly hasRegistry?: boolean; readonly volume?: Volume } = {},
   run: RunBroker = brokersInThisThread,
 ): Promise<LocalWorkbench> {
   const complaints: string[] = []
@@ -72,6 +77,7 @@ export async function openLocalWorkbench(
     { dataDirectory: folder, brokers: undefined, port: undefined, overrides: {}, ...options },
     {
       run,
+      volume,
       lock: lockFile,
       notice: (_level, title, detail) => complaints.push(`${title}: ${detail}`),
       onEvent(brokerId, { level, event, fields }) {
@@ -132,6 +138,8 @@ const brokersInThisThread: RunBroker = (properties, onEvent, onRecovery, beforeL
     continueOffsets: async offsets => (await started).continueOffsets(offsets),
     place: async placed => (await started).place(placed),
     recordsInFlight: async question => (await started).recordsInFlight(question),
+    // The host copies before this thread does anything else, so no latch is needed.
+    hold: async () => (await started).readyForCopy(),
     setFaults: async order => faults.set(order),
     askTraffic: async question => answerOf((await started).traffic, question),
     releaseLostClients: async () => await (await started).releaseLostClients(),

@@ -1,4 +1,4 @@
-/** What is different now. Null is unknown: the cluster did not answer, now or when the snapshot was saved. */
+/** What is different now. Null is unknown: the files of the snapshot or of the cluster could not be read. */
 export interface ChangesSince {
   /** Offsets that were added to topics other than the internal ones. A transaction's end takes one too. */
   readonly records: number | null
@@ -7,7 +7,7 @@ export interface ChangesSince {
   readonly newTopics: readonly string[] | null
   /** A topic that was deleted and created again is in both lists. */
   readonly deletedTopics: readonly string[] | null
-  /** Settings of topics and brokers, and numbers of partitions. */
+  /** Settings of topics, groups and brokers, numbers of partitions, quotas, and users, ACLs and brokers that came or went. */
   readonly changedSettings: number | null
   readonly newGroups: readonly string[] | null
   readonly deletedGroups: readonly string[] | null

@@ -25,14 +25,21 @@ export interface RunningCluster {
   group(group: string): Promise<GroupDiagnosis | null>
   faults<Answer>(call: Omit<Extract<AskedQuestion, { name: 'faults' }>, 'name'>): Promise<Answer>
   faultsUrl(): Promise<string>
+  snapshots(call: Omit<Extract<AskedQuestion, { name: 'snapshots' }>, 'name'>): Promise<unknown>
 }
 
 interface Known {
   readonly data?: string | undefined
   readonly client?: KafkaClient
   /** For the words of an error. Default: findings. */
-  readonly wanted?: 'faults'
+  readonly wanted?: keyof typeof wordsOfErrors
 }
+
+const wordsOfErrors = {
+  findings: ['findings can be read', 'its clients cannot be seen'],
+  faults: ['faults can be added', 'it cannot have faults'],
+  snapshots: ['snapshots can be used', 'it cannot have snapshots'],
+} as const
 
 type Context = Pick<CommandContext<Options>, 'given' | 'io' | 'connect'>
 
@@ -51,6 +58,7 @@ export async function runningCluster(context: Context, known: Known = {}) {
     findings: scope => ask(folder, file, { name: 'findings', scope }),
     group: group => ask(folder, file, { name: 'group', group }),
     faults: call => ask(folder, file, { name: 'faults', ...call }),
+    snapshots: call => ask(folder, file, { name: 'snapshots', ...call }, { withinMs: copiedWithinMs }),
     async faultsUrl() {
       // The file outlives a cluster that was killed.
       await ask(folder, file, { name: 'faults', action: 'list' })
@@ -83,10 +91,7 @@ function fileIn(folder: string, advice?: string): RunningFile {
 /** The usual places come first, because they need neither a sign-in nor a broker that runs. Otherwise a broker says where its files are. */
 async function folderAtAddress({ given, io, connect: newClient }: Context, known: Known): Promise<string> {
   let { client } = known
-  const [isPossible, isNot] =
-    known.wanted === 'faults'
-      ? ['faults can be added', 'it cannot have faults']
-      : ['findings can be read', 'its clients cannot be seen']
+  const [isPossible, isNot] = wordsOfErrors[known.wanted ?? 'findings']
   const connected = async () => (client ??= await newClient())
   const written = given['bootstrap-server']
   const addresses = written === undefined ? (await connected()).settings.bootstrap : addressesIn(written)
@@ -98,7 +103,7 @@ async function folderAtAddress({ given, io, connect: newClient }: Context, known
   const folder = await folderOfBrokers(await connected())
   if (folder !== undefined && hasPort(folder)) return folder
   throw new CommandFailure(
-    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${isNot}. If it is, name its directory with --data; if not, put brokerbench proxy in front of it`,
+    `${named} is not a cluster that you started with the app, brokerbench serve or startCluster, so ${isNot}. If it is, name its directory with --data${known.wanted === 'snapshots' ? '' : '; if not, put brokerbench proxy in front of it'}`,
   )
 }
 
@@ -135,22 +140,30 @@ async function isAnswering(folder: string): Promise<boolean> {
 }
 
 const answeredWithinMs = 30_000
+/** On a disk without links, a snapshot is copied. */
+const copiedWithinMs = 3_600_000
+
+interface Asking {
+  readonly until?: AbortSignal | undefined
+  readonly advice?: string
+  readonly withinMs?: number
+}
 
 async function ask<Answer>(
   folder: string,
   { port, token, proof }: RunningFile,
   question: AskedQuestion,
-  { until, advice }: { readonly until?: AbortSignal | undefined; readonly advice?: string } = {},
+  { until, advice, withinMs = answeredWithinMs }: Asking = {},
 ): Promise<Answer> {
-  const signal = until ?? AbortSignal.timeout(answeredWithinMs)
+  const signal = until ?? AbortSignal.timeout(withinMs)
   const socket = connect({ host: loopback, port, signal })
   socket.write(`${JSON.stringify({ token, question })}\n`)
   const line = await text(socket).catch(() => '')
   if (until?.aborted === true) throw new CommandFailure('stopped: the cluster undoes what it has not finished')
-  if (signal.aborted) throw new CommandFailure(`the cluster in ${folder} did not answer within ${answeredWithinMs / 1_000} s`)
+  if (signal.aborted) throw new CommandFailure(`the cluster in ${folder} did not answer within ${withinMs / 1_000} s`)
   const reply = attempt(() => JSON.parse(line) as { proof?: string; answer: Answer; error?: string } | null)
   if (reply?.proof !== proof) throw notRunning(folder, advice)
-  if (reply.error !== undefined && ['faults', 'place'].includes(question.name)) throw new CommandFailure(reply.error)
+  if (reply.error !== undefined && ['faults', 'place', 'snapshots'].includes(question.name)) throw new CommandFailure(reply.error)
   if (reply.error !== undefined) throw new CommandFailure(`the cluster in ${folder} cannot tell: ${reply.error}`)
   return reply.answer
 }

@@ -11,8 +11,15 @@ export interface ToFaultPort {
 
 const lookEveryMs = 20
 
-/** The faults of the broker in this thread. It is paused only after `ready`, so that whoever starts it does not wait for ever. */
-export function threadFaults(port: MessagePort, env: Env): { readonly faults: BrokerFaults; ready(): void } {
+/**
+ * The faults of the broker in this thread. It is paused only after `ready`, so that whoever starts it does not wait for ever.
+ * `betweenTasks` is called now and then during a pause, unless that has begun in the middle of a write.
+ */
+export function threadFaults(
+  port: MessagePort,
+  env: Env,
+  betweenTasks: () => void,
+): { readonly faults: BrokerFaults; ready(): void } {
   const faults = new BrokerFaults(env, (active, forMs) => {
     block(active, forMs)
     // An order that came meanwhile may be a pause.
@@ -30,27 +37,28 @@ export function threadFaults(port: MessagePort, env: Env): { readonly faults: Br
     for (let next = receiveMessageOnPort(port); next !== undefined; next = receiveMessageOnPort(port))
       take(next.message as ToFaultPort)
   }
-  function block(active: ActiveFault, forMs: number): void {
+  function block(active: ActiveFault, forMs: number, meanwhile?: () => void): void {
     const endMs = env.clock.monotonicMs() + forMs
     for (let leftMs = forMs; leftMs > 0 && isOn(active); leftMs = endMs - env.clock.monotonicMs()) {
       blockThread(active, Math.min(leftMs, lookEveryMs))
       takeWaiting()
+      meanwhile?.()
     }
   }
-  function pause(): void {
-    for (let active = pauseNow(); active !== undefined; active = pauseNow()) block(active, Number.POSITIVE_INFINITY)
+  function pause(meanwhile?: () => void): void {
+    for (let active = pauseNow(); active !== undefined; active = pauseNow()) block(active, Number.POSITIVE_INFINITY, meanwhile)
   }
 
   port.on('message', (message: ToFaultPort) => {
     take(message)
-    pause()
+    pause(betweenTasks)
   })
   takeWaiting()
   return {
     faults,
     ready() {
       isReady = true
-      pause()
+      pause(betweenTasks)
     },
   }
 }

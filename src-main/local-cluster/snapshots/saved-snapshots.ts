@@ -1,13 +1,114 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { notFound } from '../../base/failures.ts'
+import { z } from 'zod'
+import { badInput, notFound, refused } from '../../base/failures.ts'
+import { snapshotNameMax } from '../../contract/limits.ts'
+import type { SnapshotView } from '../../contract/views/snapshots.ts'
+import { writeJsonFile } from '../../settings/json-file.ts'
+import { clusterFile } from '../data-directory.ts'
+
+/** Raised when older releases would misread a snapshot. */
+export const snapshotFormat = 1
+const descriptionName = 'snapshot.json'
+
+/** Every format has these, so that a snapshot of a newer release can be listed and removed. */
+const heading = z.object({ version: z.number(), name: z.string(), savedAtMs: z.number(), bytes: z.number() })
+const description = heading.extend({
+  isAutomatic: z.boolean(),
+  /** The part of `cluster.json` that comes back. */
+  cluster: clusterFile.pick({ clusterId: true, brokers: true, voterDirectoryIds: true, added: true, properties: true }),
+})
+export type SnapshotDescription = z.output<typeof description>
+
+export interface SavedSnapshot {
+  readonly folder: string
+  readonly view: SnapshotView
+  /** Undefined if the view has a problem. */
+  readonly description: SnapshotDescription | undefined
+}
+
+export const snapshotsFolderOf = (dataDirectory: string): string => join(dataDirectory, 'snapshots')
+
+/** One level deeper than `brokerbench open` looks, in every release: it would mix these brokers with the present ones. */
+export const brokersFolderOf = (snapshot: string): string => join(snapshot, 'brokers')
+
+/** Folders are named by chance, never after what a user typed. Those with other names are unfinished or being removed. */
+export const newSnapshotId = (): string => randomBytes(8).toString('hex')
+const idPattern = /^[0-9a-f]{16}$/
+
+/** Newest first. */
+export function savedSnapshots(dataDirectory: string): SavedSnapshot[] {
+  const root = snapshotsFolderOf(dataDirectory)
+  const ids = existsSync(root) ? readdirSync(root).filter(id => idPattern.test(id)) : []
+  return ids.map(id => savedIn(join(root, id), id)).sort((a, b) => b.view.savedAtMs - a.view.savedAtMs)
+}
+
+function savedIn(folder: string, id: string): SavedSnapshot {
+  const content = jsonIn(join(folder, descriptionName))
+  const { version, ...known } = heading.safeParse(content).data ?? { version: 0, name: id, savedAtMs: 0, bytes: 0 }
+  const whole = version === snapshotFormat ? description.safeParse(content).data : undefined
+  const cause =
+    version > snapshotFormat
+      ? 'It was saved by a newer version of Brokerbench.'
+      : `Its description ${join(folder, descriptionName)} is missing or damaged.`
+  const view = { ...known, isAutomatic: whole?.isAutomatic ?? false, problem: whole === undefined ? cause : null }
+  return { folder, view, description: whole }
+}
+
+/** Undefined for a file that is missing or damaged. */
+export function jsonIn(path: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'))
+  } catch {
+    return undefined
+  }
+}
+
+/** Throws FailureError. */
+export function snapshotNamed(dataDirectory: string, name: string): SavedSnapshot {
+  const found = savedSnapshots(dataDirectory).find(({ view }) => view.name === name.trim())
+  if (found === undefined) throw notFound(`there is no snapshot “${name}”`)
+  return found
+}
+
+/** Throws FailureError for one that this release cannot read. */
+export function descriptionOf({ description: known, view }: SavedSnapshot): SnapshotDescription {
+  if (known === undefined) throw refused(`the snapshot “${view.name}” cannot be used. ${view.problem}`)
+  return known
+}
 
 /** The folder that has the `broker-N` folders of a snapshot. It must only be read. Throws FailureError. */
 export function snapshotFolder(dataDirectory: string, name: string): string {
-  const root = join(dataDirectory, 'snapshots')
-  const folders = existsSync(root) ? readdirSync(root).map(id => join(root, id)) : []
-  const isIt = (file: string) => existsSync(file) && (JSON.parse(readFileSync(file, 'utf8')) as { name?: string }).name === name
-  const found = folders.find(folder => isIt(join(folder, 'snapshot.json')))
-  if (found === undefined) throw notFound(`there is no snapshot “${name}”`)
-  return found
+  const found = snapshotNamed(dataDirectory, name)
+  descriptionOf(found)
+  return brokersFolderOf(found.folder)
+}
+
+export function describeSnapshot(folder: string, content: SnapshotDescription): void {
+  writeJsonFile(join(folder, descriptionName), content)
+}
+
+/** Throws FailureError. */
+export function checkedName(given: unknown): string {
+  const name = typeof given === 'string' ? given.trim() : ''
+  if (name === '' || name.length > snapshotNameMax || /\p{Cc}/u.test(name))
+    throw badInput(`the name of a snapshot is one line of 1 to ${snapshotNameMax} characters`)
+  return name
+}
+
+/** It is gone at once. Its files follow, or else at the next start. Never rejects after the first step. */
+export function discard(folder: string): Promise<void> {
+  if (!existsSync(folder)) return Promise.resolve()
+  const aside = join(folder, '..', `${newSnapshotId()}.removed`)
+  renameSync(folder, aside)
+  return rm(aside, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined)
+}
+
+/** What a crash has left of a save, of a removal, or of a restore that had not changed anything yet. */
+export async function removeLeftovers(dataDirectory: string): Promise<void> {
+  const root = snapshotsFolderOf(dataDirectory)
+  const names = existsSync(root) ? readdirSync(root).filter(name => /\.(unfinished|removed)$/.test(name)) : []
+  for (const name of names) await rm(join(root, name), { recursive: true, force: true }).catch(() => undefined)
 }

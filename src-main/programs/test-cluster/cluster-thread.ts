@@ -37,6 +37,7 @@ async function answer(cluster: TestCluster, id: number, call: ClusterCall): Prom
     if (call.name === 'findings') return send({ kind: 'answer', id, result: await cluster.findings() })
     if (call.name === 'faults') return send({ kind: 'answer', id, result: await answerFaultCall(cluster.faults, call) })
     if (call.name === 'reset') await cluster.reset(call)
+    else if ('snapshot' in call) await cluster[call.name](call.snapshot)
     else await ('id' in call ? cluster[call.name](call.id) : cluster[call.name]())
     send({ kind: 'answer', id })
   } catch (error) {

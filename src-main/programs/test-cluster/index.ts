@@ -183,6 +183,13 @@ export interface Cluster extends AsyncDisposable {
    * that were made before the first reset stay, if no record was written and no request was refused until then.
    */
   reset(options?: ResetOptions): Promise<void>
+  /** Saves the whole cluster under this name, in place of an earlier snapshot with the same name. Clients go on meanwhile. */
+  snapshot(name: string): Promise<void>
+  /**
+   * Goes back to a snapshot: records, offsets, groups, transactions, schemas, users and settings. The brokers restart on their ports, and
+   * faults end. Consumers that still run join their groups again and read from the committed offsets of the snapshot.
+   */
+  restore(name: string): Promise<void>
   /**
    * What clients have done wrong since the start or the last `reset()`, and what is wrong with the cluster and its groups now. The worst
    * comes first. Every request that was answered before the call counts.
@@ -222,6 +229,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     restartBroker: id => connection.call({ name: 'restartBroker', id }),
     // With the default, the function has no parameter that a test runner would take for a callback: `beforeEach(cluster.reset)`.
     reset: (how = {}) => connection.call({ name: 'reset', restartOffsets: how?.restartOffsets === true }),
+    snapshot: name => connection.call({ name: 'snapshot', snapshot: String(name) }),
+    restore: name => connection.call({ name: 'restore', snapshot: String(name) }),
     findings: () => connection.call<Finding[]>({ name: 'findings' }),
     stop,
     [Symbol.asyncDispose]: stop,

@@ -190,6 +190,12 @@ function testCluster(
         await signedIn?.close()
       }
     },
+    snapshot: async (snapshot: string) => void (await app.snapshots?.({ action: 'save', snapshot, replaces: true })),
+    async restore(snapshot: string) {
+      await app.snapshots?.({ action: 'restore', snapshot, replaces: false })
+      continued = []
+      await app.findings?.beginAgain([])
+    },
     findings: async () => ((await app.findings?.all()) ?? []).map(promisedPart),
     async stop() {
       // Nothing is left to keep, so no broker has to end in order.

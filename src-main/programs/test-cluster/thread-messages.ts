@@ -4,6 +4,7 @@ import type { SecuredListener } from './index.ts'
 export type ClusterCall =
   | { readonly name: 'stopBroker' | 'killBroker' | 'restartBroker'; readonly id: number }
   | { readonly name: 'reset'; readonly restartOffsets: boolean }
+  | { readonly name: 'snapshot' | 'restore'; readonly snapshot: string }
   | { readonly name: 'stop' | 'findings' }
   | { readonly name: 'faults'; readonly action: 'add'; readonly fault: unknown }
   | { readonly name: 'faults'; readonly action: 'remove'; readonly id: number }

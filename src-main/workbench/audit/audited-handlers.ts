@@ -41,7 +41,7 @@ interface Note {
 type NoteOf = (input: unknown) => Note
 
 function newNote(call: string, input: unknown, target: string | undefined, { log, nowMs, foreignName }: AuditOptions): Note {
-  const isOwn = call.startsWith('local.')
+  const isOwn = call.startsWith('local.') || call.startsWith('snapshots.')
   const connection = isOwn ? localConnection : changedConnection(call, input)
   const connectionName = isOwn ? 'Local' : foreignName(connection)
   if (target === undefined || connectionName === undefined) return { ended: () => undefined }
@@ -180,5 +180,9 @@ const auditedCalls: Targets = {
   'sampleShop.start': () => 'sample shop: topics and groups created',
   'sampleShop.read': input => `sample shop: consumers ${input.isReading ? 'started' : 'stopped'}`,
   'local.reset': input => `all files of the brokers in ${input.confirm}`,
+  'snapshots.save': input => `snapshot ${input.name} saved`,
+  'snapshots.restore': input => `the whole cluster, from snapshot ${input.name}`,
+  'snapshots.rename': input => `snapshot ${input.name} renamed to ${input.to}`,
+  'snapshots.remove': input => `snapshot ${input.name} deleted`,
   'sampleShop.stop': () => 'sample shop: topics and groups removed',
 }

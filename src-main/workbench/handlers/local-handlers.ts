@@ -55,9 +55,13 @@ export function localHandlers(sources: LocalSources): LocalHandlers {
   }
   const client = () => clusters.client(localConnection)
   const once = oneAtATime()
+  const replaced = async () => {
+    connections.localMoved(host().bootstrap)
+    await sources.forgetCluster()
+  }
   return {
     ...securityHandlers({ host, once, known: sources.host, isOwnClientId: clusters.isOwnClientId }),
-    ...snapshotHandlers(),
+    ...snapshotHandlers({ host, once, known: sources.host, replaced }),
     'local.dataSize': (_input, { signal }) =>
       sources.host === undefined ? Promise.resolve(null) : dataDirectorySize(sources.host.shape.dataDirectory, signal),
     async 'local.addBroker'({ brokerId }) {
@@ -86,9 +90,8 @@ export function localHandlers(sources: LocalSources): LocalHandlers {
         await sources.forgetCluster()
         // A reset cannot be cancelled, because a half-deleted cluster is useless.
         await host().reset()
-        connections.localMoved(host().bootstrap)
         // Calls during the reset may have stored data of the old cluster again.
-        await sources.forgetCluster()
+        await replaced()
         return null
       }),
   }

@@ -125,6 +125,8 @@ export class MetadataReader {
     if (topic === undefined) return []
     const { name } = topic
     const count = topic.partitions.length
+    // A restore of a snapshot writes the same partitions again.
+    if (!isNew && count === before) return []
     // The settings of internal topics are always the same.
     const shown = name.startsWith('__') ? [] : configs.slice(0, settingsShownMax)
     const others = configs.length > settingsShownMax ? [counted(configs.length - settingsShownMax, 'other setting')] : []

@@ -43,6 +43,7 @@ function fakeBroker(onEvent: Parameters<RunBroker>[1], onRecovery: Parameters<Ru
     continueOffsets: () => Promise.resolve(),
     place: () => Promise.resolve('NONE'),
     recordsInFlight: () => Promise.resolve([]),
+    hold: () => Promise.resolve(new Map()),
     setFaults: () => Promise.resolve(),
     askTraffic: () => Promise.resolve(undefined),
     releaseLostClients: () => Promise.resolve([]),
@@ -77,6 +78,7 @@ function host(added: readonly AddedBroker[] = []) {
       if (renewal.problem !== undefined) throw new Error(renewal.problem)
       return { ...present, clusterId: `${present.clusterId}2`, added: [] }
     },
+    snapshotStore: () => Promise.reject(new Error('no files here')),
     createUsers: () => Promise.resolve(),
     secure: () => Promise.reject(new Error('not secured here')),
     remember: now => void actions.push(`remember ${now.map(({ brokerId, port }) => `${brokerId}@${port}`).join()}`),

@@ -1,0 +1,69 @@
+import { formatAgo, formatBytes, plural } from '../../contract/text/numbers.ts'
+import type { ChangesSince, ListedSnapshot, RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
+import { runningCluster } from '../connection/running-cluster.ts'
+import { withoutControls } from '../shell/columns.ts'
+import { command } from '../shell/command.ts'
+import { UsageFailure } from '../shell/failure.ts'
+import { flag, text } from '../shell/options.ts'
+
+const actions = {
+  list: 'the snapshots, newest first, with what has changed since',
+  save: 'save the cluster under the name that follows; clients go on meanwhile',
+  restore: 'go back to the snapshot whose name follows; what it replaces is saved first',
+  remove: 'delete the snapshot whose name follows',
+}
+
+export const snapshots = command({
+  summary: 'Saves the state of a local cluster, and goes back to it.',
+  options: {
+    data: text('DIR', 'the data directory of the cluster, instead of an address; with neither, that of the window'),
+    replace: flag('with save: replace a snapshot that has this name'),
+  },
+  actions,
+  example: 'save seeded',
+  async run(context) {
+    const { given, io } = context
+    const question = questionIn(context.rest, given.replace === true)
+    const cluster = await runningCluster(context, { data: given.data, wanted: 'snapshots' })
+    const answer = await cluster.snapshots(question)
+    const lines = given.json ? [JSON.stringify(answer ?? null)] : linesOf(question, answer)
+    return await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+  },
+})
+
+function questionIn([action = '', ...words]: readonly string[], replaces: boolean) {
+  if (!Object.hasOwn(actions, action)) throw new UsageFailure(`choose one of ${Object.keys(actions).join(', ')}`)
+  if (replaces && action !== 'save') throw new UsageFailure('--replace goes only with save')
+  if (action === 'list' && words.length > 0) throw new UsageFailure(`list takes only options, not ${words[0]}`)
+  if (action !== 'list' && words.length !== 1)
+    throw new UsageFailure(`${action} takes one name: put it in quotes if it has spaces`)
+  return { action: action as keyof typeof actions, snapshot: words[0] ?? '', replaces }
+}
+
+function linesOf({ action, snapshot }: ReturnType<typeof questionIn>, answer: unknown): string[] {
+  if (action === 'remove') return [`Removed “${snapshot}”.`]
+  if (action === 'save') return [`Saved “${snapshot}”, ${formatBytes((answer as SnapshotView).bytes)}.`]
+  if (action === 'restore')
+    return [`Restored “${snapshot}”. What it replaced is saved as “${(answer as RestoredSnapshot).replaced.name}”.`]
+  const all = answer as readonly ListedSnapshot[]
+  return all.length === 0 ? ['No snapshots.'] : all.map(lineOf)
+}
+
+const lineOf = ({ name, savedAtMs, bytes, problem, since }: ListedSnapshot): string =>
+  `“${name}”, saved ${formatAgo(savedAtMs, Date.now())}, ${formatBytes(bytes)}. ${problem ?? `Since then: ${changesText(since)}.`}`
+
+function changesText(since: ChangesSince): string {
+  const counts: readonly (readonly [number | null | undefined, string])[] = [
+    [since.records, 'new record'],
+    [since.removedRecords, 'removed record'],
+    [since.newTopics?.length, 'new topic'],
+    [since.deletedTopics?.length, 'deleted topic'],
+    [since.changedSettings, 'changed setting'],
+    [since.newGroups?.length, 'new group'],
+    [since.deletedGroups?.length, 'deleted group'],
+    [since.movedGroups?.length, 'moved group'],
+    [since.schemaChanges, 'schema change'],
+  ]
+  if (counts.some(([count]) => typeof count !== 'number')) return 'unknown'
+  return counts.flatMap(([count, word]) => (count === 0 ? [] : plural(count as number, word))).join(', ') || 'no changes'
+}

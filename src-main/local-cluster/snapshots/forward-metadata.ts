@@ -1,0 +1,115 @@
+import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { RaftLog } from '../../../broker-core/broker/consensus/ports.ts'
+import { metadataVersionOf } from '../../../broker-core/broker/controller/feature-levels.ts'
+import { evolveImage } from '../../../broker-core/broker/controller/image-draft.ts'
+import { eachImageRecord } from '../../../broker-core/broker/controller/image-records.ts'
+import { emptyImage, type MetadataImage, scramKey } from '../../../broker-core/broker/controller/image.ts'
+import { decodeMetadataRecord, encodeMetadataRecords } from '../../../broker-core/broker/controller/metadata-record-codec.ts'
+import type { MetadataRecord } from '../../../broker-core/broker/controller/metadata-records.ts'
+import { openRaftLog } from '../../../broker-core/broker/metadata-log/raft-log.ts'
+import { encodePartitionOffsets } from '../../../broker-core/broker/storage/checkpoints.ts'
+import { metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
+import { restoredEpochsName } from '../../../broker-core/broker/storage/offset-checkpoints.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { brokerFoldersIn } from './linked-copy.ts'
+
+const batchRecordsMax = 1_000
+
+/** What a metadata log says, committed or not. */
+interface Stored {
+  readonly image: MetadataImage
+  /** Of any partition, also of one that has been deleted. */
+  readonly highestLeaderEpoch: number
+}
+
+/**
+ * Appends to the metadata of the brokers in `incoming` what must not go back behind that of the stopped brokers in `present`. Clients
+ * ignore a leader whose epoch is lower than one that they have seen, running producers keep their ids, and the files for clients have
+ * the present passwords of `users`.
+ */
+export function forwardMetadata(incoming: string, present: string, users: readonly string[]): void {
+  const newest = newestLogIn(incoming)
+  if (newest === undefined) return
+  const now = storedIfReadable(present)
+  const records = withLog(newest, log => {
+    const then = storedIn(log)
+    const forward = forwardRecords(then, now ?? then, users)
+    const values = encodeMetadataRecords(forward, metadataVersionOf(then.image))
+    for (let at = 0; at < values.length; at += batchRecordsMax)
+      log.appendValues(values.slice(at, at + batchRecordsMax), log.lastEpoch)
+    return forward
+  })
+  // All get the same log and no votes, so whoever wins the election has these records.
+  rmSync(join(newest, 'quorum-state'), { force: true })
+  const epochs = encodePartitionOffsets(
+    records.flatMap(it =>
+      it.type === 'PartitionRecord' ? { topic: it.topicId, partition: it.partitionId, offset: it.leaderEpoch } : [],
+    ),
+  )
+  for (const broker of brokerFoldersIn(incoming)) {
+    writeFileSync(join(incoming, broker, restoredEpochsName), epochs)
+    const own = join(incoming, broker, metadataDirectoryName)
+    if (own === newest) continue
+    rmSync(own, { recursive: true, force: true })
+    cpSync(newest, own, { recursive: true })
+  }
+}
+
+function forwardRecords(then: Stored, now: Stored, users: readonly string[]): MetadataRecord[] {
+  const leaderEpoch = Math.max(then.highestLeaderEpoch, now.highestLeaderEpoch) + 1
+  const records = [...eachImageRecord(then.image)].flatMap((record): MetadataRecord[] =>
+    record.type === 'PartitionRecord' ? [{ ...record, leaderEpoch, partitionEpoch: record.partitionEpoch + 1 }] : [],
+  )
+  // A cluster that never ran gets its first records from its controller.
+  if (then.image.features.size === 0) return records
+  const { nextProducerId, scramCredentials } = now.image
+  if (nextProducerId > then.image.nextProducerId)
+    records.push({ type: 'ProducerIdsRecord', brokerId: -1, brokerEpoch: -1, nextProducerId })
+  for (const credential of scramCredentials.values())
+    if (users.includes(credential.name) && then.image.scramCredentials.has(scramKey(credential.name, credential.mechanism)))
+      records.push({ type: 'UserScramCredentialRecord', ...credential })
+  return records
+}
+
+/** A damaged cluster is a good reason for a restore, so it must not prevent one. */
+function storedIfReadable(folder: string): Stored | undefined {
+  try {
+    const newest = newestLogIn(folder)
+    return newest === undefined ? undefined : withLog(newest, storedIn)
+  } catch {
+    return undefined
+  }
+}
+
+/** By Raft's rule, so it has every committed record. */
+function newestLogIn(folder: string): string | undefined {
+  const paths = brokerFoldersIn(folder).map(broker => join(folder, broker, metadataDirectoryName))
+  const ends = paths.filter(existsSync).map(path => withLog(path, ({ lastEpoch, endOffset }) => ({ path, lastEpoch, endOffset })))
+  return ends.sort((a, b) => b.lastEpoch - a.lastEpoch || b.endOffset - a.endOffset)[0]?.path
+}
+
+function withLog<T>(directory: string, use: (log: RaftLog) => T): T {
+  const env = nodeEnv({ logger: { write: () => undefined } })
+  // These are copies, or were synced by their broker.
+  const disk = { ...env.disk, syncDirectory: () => undefined }
+  const log = openRaftLog({ directory, disk, clock: env.clock, codecs: env, logger: env.logger })
+  try {
+    return use(log)
+  } finally {
+    log.close()
+  }
+}
+
+function storedIn(log: RaftLog): Stored {
+  const start = log.latestSnapshot()
+  const batches = log.readBatches(start?.endOffset ?? 0, log.endOffset, Number.POSITIVE_INFINITY)
+  const values = [...(start === undefined ? [] : log.readSnapshotValues(start)), ...batches.flatMap(batch => batch.values)]
+  const records = values.map(decodeMetadataRecord)
+  const position = { offset: log.endOffset, epoch: log.lastEpoch }
+  const withDeleted = records.filter(record => record.type !== 'RemoveTopicRecord')
+  let highestLeaderEpoch = 0
+  for (const topic of evolveImage(emptyImage(''), withDeleted, position).topicsById.values())
+    for (const { leaderEpoch } of topic.partitions) highestLeaderEpoch = Math.max(highestLeaderEpoch, leaderEpoch)
+  return { image: evolveImage(emptyImage(''), records, position), highestLeaderEpoch }
+}

@@ -1,0 +1,134 @@
+import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
+import { refused } from '../../base/failures.ts'
+import { messageOf } from '../../base/process-end.ts'
+import { type Watched, watched } from '../../base/watch.ts'
+import { FailureError } from '../../contract/failure.ts'
+import type { RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
+import type { Replacing } from '../broker-replacement.ts'
+import type { ClusterShape } from '../cluster-shape.ts'
+import type { LocalBroker } from '../local-broker.ts'
+import { type Latch, newLatch, openLatch } from './broker-hold.ts'
+import type { SnapshotStore, StagedRestore, Still } from './snapshot-store.ts'
+
+/** The others stand still while they wait for the slowest. After about this time they would begin to take over its partitions. */
+const heldWithinMs = 3_000
+
+/** Saved states of the local cluster. One change at a time; all throw FailureError. */
+export interface HostSnapshots {
+  /** Newest first. */
+  list(): Promise<SnapshotView[]>
+  /** Counts the changes of the list. */
+  readonly changes: Watched<number>
+  /** All brokers stand still for a moment, so the snapshot is of one instant. */
+  save(name: string, how: { readonly replaces: boolean }): Promise<SnapshotView>
+  /** Resolves when all brokers of the snapshot accept requests. */
+  restore(name: string): Promise<RestoredSnapshot>
+  rename(name: string, to: string): Promise<SnapshotView>
+  remove(name: string): Promise<void>
+  /** Resolves when no change is under way. */
+  settled(): Promise<void>
+}
+
+interface SnapshotParts {
+  /** Loaded at its first use. */
+  readonly store: () => Promise<SnapshotStore>
+  /** Throws while the brokers are being replaced. */
+  readonly brokers: () => readonly LocalBroker[]
+  /** Runs `work` while nobody can start or change brokers, then starts those of the shape that it returns. */
+  readonly replaceBrokers: (work: (host: Replacing) => Promise<ClusterShape>) => Promise<void>
+}
+
+export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
+  const changes = watched(0)
+  let running: Promise<unknown> | undefined
+  let loaded: Promise<SnapshotStore> | undefined
+  const store = () => (loaded ??= parts.store())
+  async function change<T>(verb: string, work: (store: SnapshotStore) => T | Promise<T>): Promise<T> {
+    if (running !== undefined) throw refused('another snapshot is being saved or restored: wait until this has finished')
+    const done = store().then(work)
+    running = done.catch(() => undefined)
+    try {
+      return await done
+    } catch (error) {
+      throw error instanceof FailureError ? error : refused(`the snapshot could not be ${verb}: ${causeOf(error)}`)
+    } finally {
+      running = undefined
+      changes.set(changes.value + 1)
+    }
+  }
+  return {
+    changes,
+    list: async () => (await store()).list(),
+    save: (name, { replaces }) => change('saved', it => it.save(name, replaces, standingStill(parts.brokers))),
+    restore: name => change('restored', it => restore(name, it, parts)),
+    rename: (name, to) => change('renamed', it => it.rename(name, to)),
+    remove: name => change('removed', it => it.remove(name)),
+    async settled() {
+      await running
+      await (await loaded)?.settled()
+    },
+  }
+}
+
+const causeOf = (error: unknown): string => (/ENOSPC|EDQUOT/.test(messageOf(error)) ? 'the disk is full' : messageOf(error))
+
+async function restore(name: string, store: SnapshotStore, { replaceBrokers }: SnapshotParts): Promise<RestoredSnapshot> {
+  let replaced = ''
+  await replaceBrokers(async host => {
+    const staged = await noted(name, store, host)
+    host.commit()
+    const done = staged.finish()
+    replaced = done.replaced
+    return done.shape
+  })
+  return { replaced: store.view(replaced) }
+}
+
+async function noted(name: string, store: SnapshotStore, host: Replacing): Promise<StagedRestore> {
+  try {
+    const staged = await store.stage(name, host.shape)
+    await host.stop()
+    staged.note()
+    return staged
+  } catch (error) {
+    store.unstage()
+    throw error
+  }
+}
+
+const standingStill =
+  (brokers: SnapshotParts['brokers']): Still =>
+  async copy => {
+    const latch = newLatch()
+    try {
+      const before = settledBrokers(brokers())
+      const given = await Promise.all(before.running.map(broker => held(broker, latch)))
+      if (settledBrokers(brokers()).states !== before.states) throw refused('a broker has just started or ended: save again')
+      copy(new Map(given))
+    } finally {
+      openLatch(latch)
+    }
+  }
+
+/** A broker that starts or stops changes its files, and cannot be held. */
+function settledBrokers(brokers: readonly LocalBroker[]) {
+  const busy = brokers.find(({ view }) => view.state === 'starting' || view.state === 'stopping')?.view
+  if (busy !== undefined) throw refused(`broker ${busy.brokerId} is ${busy.state}: save when it has finished`)
+  return {
+    running: brokers.filter(({ view }) => view.state === 'running'),
+    states: brokers.map(({ view }) => `${view.brokerId} ${view.startedAtMs}`).join(),
+  }
+}
+
+async function held(broker: LocalBroker, latch: Latch): Promise<[folder: string, files: StopFiles]> {
+  const { brokerId } = broker.view
+  let timer: NodeJS.Timeout | undefined
+  const late = new Promise<never>((_, reject) => {
+    timer = setTimeout(reject, heldWithinMs, refused(`broker ${brokerId} is too busy or its disk too slow: save again later`))
+  })
+  try {
+    return [`broker-${brokerId}`, await Promise.race([broker.hold(latch), late])]
+  } finally {
+    clearTimeout(timer)
+  }
+}

@@ -1,0 +1,142 @@
+import * as fs from 'node:fs'
+import { dirname, join } from 'node:path'
+import { z } from 'zod'
+import { cleanShutdownName, metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
+import { baseOffsetsIn, parseSegmentFileName, segmentFileName } from '../../../broker-core/kafka/model/file-names.ts'
+import { refused } from '../../base/failures.ts'
+import { formatBytes } from '../../contract/text/numbers.ts'
+import { writeJsonFile } from '../../settings/json-file.ts'
+import { brokersFolderOf, jsonIn } from './saved-snapshots.ts'
+
+export interface BrokerFile {
+  /** Such as `broker-1/orders-0/00000000000000000000.log`. */
+  readonly path: string
+  readonly bytes: number
+  /** Brokers will not write to it again, or only after they have copied it. */
+  readonly isLinkable: boolean
+}
+
+/** What tests replace. */
+export interface Volume {
+  link(from: string, to: string): void
+  freeBytes(path: string): number
+}
+
+export const realVolume: Volume = {
+  link: fs.linkSync,
+  freeBytes(path) {
+    const { bavail, bsize } = fs.statfsSync(path)
+    return bavail * bsize
+  },
+}
+
+/** An active segment up to this size is copied and goes on. A larger one is linked, and its log begins a new one. */
+const copiedBytesMax = 262_144
+/** Brokers end when their disk is full, so a snapshot never takes the last of it. */
+const spareBytes = 8_388_608
+const blockBytes = 4_096
+
+const isPassing = (name: string): boolean => /^\.lock$|\.(deleted|cleaned|tmp|part)$|\.[0-9a-f]{32}-delete$/.test(name)
+
+export const brokerFoldersIn = (folder: string): string[] => fs.readdirSync(folder).filter(name => /^broker-\d+$/.test(name))
+
+/** The files that the brokers in `folder` need. `isComplete` tells of a broker whose indexes have been completed as for a clean stop. */
+export function brokerFilesIn(folder: string, isComplete: (broker: string) => boolean = () => false): BrokerFile[] {
+  return brokerFoldersIn(folder).flatMap(broker => {
+    const names = fs.readdirSync(join(folder, broker))
+    const hasIndexes = isComplete(broker) || names.includes(cleanShutdownName)
+    return names.flatMap(name => {
+      const path = `${broker}/${name}`
+      if (isPassing(name)) return []
+      const found = fs.statSync(join(folder, path))
+      return found.isDirectory() ? logFiles(folder, path, hasIndexes) : [{ path, bytes: found.size, isLinkable: false }]
+    })
+  })
+}
+
+function logFiles(folder: string, log: string, hasIndexes: boolean): BrokerFile[] {
+  const names = fs.readdirSync(join(folder, log)).filter(name => !isPassing(name))
+  const sizeOf = (name: string) => fs.statSync(join(folder, log, name)).size
+  const active = baseOffsetsIn(names, '.log').at(-1)
+  const isActiveLarge = active !== undefined && sizeOf(segmentFileName(active, '.log')) > copiedBytesMax
+  // The metadata log is small, and keeps its files open.
+  const isMetadata = log.endsWith(`/${metadataDirectoryName}`)
+  return names.flatMap(name => {
+    const file = parseSegmentFileName(name)
+    // After a crash these are megabytes of zeros, and recovery builds them anew.
+    if (!hasIndexes && file?.offset === active && (file?.kind === '.index' || file?.kind === '.timeindex')) return []
+    const isOfSegment = file !== undefined && file.kind !== '.snapshot' && !isMetadata
+    return [{ path: `${log}/${name}`, bytes: sizeOf(name), isLinkable: isOfSegment && (file.offset !== active || isActiveLarge) }]
+  })
+}
+
+/** Throws FailureError unless so much more fits on the disk of `folder`. */
+export function requireSpace(folder: string, bytes: number, volume: Volume): void {
+  const freeBytes = volume.freeBytes(folder)
+  if (freeBytes >= bytes + spareBytes) return
+  const message = `the disk has ${formatBytes(freeBytes)} free, and this needs ${formatBytes(bytes + spareBytes)}`
+  throw refused(`${message}. Nothing was changed`, 'Remove a snapshot or a topic, and try again.')
+}
+
+/** Links what may be linked, and copies or clones the rest. Without links, that is everything. Throws FailureError if it would not fit. */
+export function copyFiles(files: readonly BrokerFile[], from: string, to: string, volume: Volume): void {
+  fs.mkdirSync(to, { recursive: true })
+  const hasLinks = canLink(to, volume)
+  const copied = files.filter(file => !(file.isLinkable && hasLinks))
+  requireSpace(to, bytesOf(copied) + copied.length * blockBytes, volume)
+  for (const folder of new Set(files.map(({ path }) => dirname(path)))) fs.mkdirSync(join(to, folder), { recursive: true })
+  for (const { path, isLinkable } of files)
+    if (!(isLinkable && hasLinks && isLinked(join(from, path), join(to, path), volume))) copy(join(from, path), join(to, path))
+}
+
+function canLink(folder: string, volume: Volume): boolean {
+  const [one, other] = [join(folder, 'one.tmp'), join(folder, 'other.tmp')]
+  fs.writeFileSync(one, '')
+  const isPossible = isLinked(one, other, volume)
+  for (const path of [one, other]) fs.rmSync(path, { force: true })
+  return isPossible
+}
+
+/** A partition may be on another disk, and a file can have only so many names. */
+function isLinked(from: string, to: string, volume: Volume): boolean {
+  try {
+    volume.link(from, to)
+    return true
+  } catch {
+    return false
+  }
+}
+
+function copy(from: string, to: string): void {
+  fs.copyFileSync(from, to, fs.constants.COPYFILE_FICLONE)
+  if (!from.endsWith('.log')) return
+  // Retention goes by this time if the records have none.
+  const { atime, mtime } = fs.statSync(from)
+  fs.utimesSync(to, atime, mtime)
+}
+
+export const bytesOf = (files: readonly BrokerFile[]): number => files.reduce((sum, file) => sum + file.bytes, 0)
+
+const sizesName = 'sizes.json'
+
+export function noteSizes(snapshot: string, files: readonly BrokerFile[]): void {
+  writeJsonFile(join(snapshot, sizesName), Object.fromEntries(files.map(({ path, bytes }) => [path, bytes])))
+}
+
+/**
+ * The files of a snapshot. Throws an Error with the reason if one is missing or has another size: programs that know nothing of
+ * snapshots, such as older releases, write through links.
+ */
+export function verifiedFiles(snapshot: string): BrokerFile[] {
+  const sizes = z.record(z.string(), z.number()).safeParse(jsonIn(join(snapshot, sizesName))).data
+  if (sizes === undefined) throw new Error(`${join(snapshot, sizesName)} is missing or damaged`)
+  const found = new Map(brokerFilesIn(brokersFolderOf(snapshot)).map(file => [file.path, file]))
+  return Object.entries(sizes).map(([path, bytes]) => {
+    const file = found.get(path)
+    if (file === undefined) throw new Error(`its file ${path} is missing`)
+    if (file.bytes === bytes) return file
+    throw new Error(
+      `its file ${path} has ${file.bytes} bytes in place of ${bytes}, perhaps because an older version has run here`,
+    )
+  })
+}

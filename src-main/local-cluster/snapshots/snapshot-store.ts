@@ -1,0 +1,188 @@
+import { renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { StopFiles } from '../../../broker-core/broker/cluster/broker.ts'
+import { badInput, refused } from '../../base/failures.ts'
+import { messageOf } from '../../base/process-end.ts'
+import type { SnapshotView } from '../../contract/views/snapshots.ts'
+import type { ClusterShape } from '../cluster-shape.ts'
+import type { DataDirectory } from '../data-directory.ts'
+import { brokersFitFirstFormat } from '../directory-format.ts'
+import { chooseAddedPorts, isPortFree } from '../port-choice.ts'
+import { forwardMetadata } from './forward-metadata.ts'
+import { type BrokerFile, brokerFilesIn, bytesOf, copyFiles, noteSizes, requireSpace } from './linked-copy.ts'
+import { verifiedFiles, type Volume } from './linked-copy.ts'
+import { brokersFolderOf, checkedName, describeSnapshot, descriptionOf, discard, newSnapshotId } from './saved-snapshots.ts'
+import { savedSnapshots, type SnapshotDescription, snapshotFormat, snapshotNamed, snapshotsFolderOf } from './saved-snapshots.ts'
+import { finishRestore, isHalfRestored, noteRestore, restorePlaces } from './swap-brokers.ts'
+
+/** Beyond the first, saving is refused. Beyond the second, the oldest automatic one is removed. */
+const [snapshotsMax, automaticMax] = [200, 5]
+
+/** Calls `copy` while no broker writes, with the files that the running ones have given, by folder. */
+export type Still = (copy: (given: ReadonlyMap<string, StopFiles>) => void) => Promise<void>
+
+/** A restore whose files are ready. */
+export interface StagedRestore {
+  /** With stopped brokers. If it throws, nothing has changed. */
+  note(): void
+  /** Returns the new shape, and the name of what was replaced. If it throws, the next start of the program goes on with it. */
+  finish(): { readonly shape: ClusterShape; readonly replaced: string }
+}
+
+/** The snapshots in a data directory. Callers make one change at a time. */
+export class SnapshotStore {
+  readonly #directory: DataDirectory
+  readonly #path: string
+  readonly #nowMs: () => number
+  readonly #volume: Volume
+  #removals: Promise<unknown> = Promise.resolve()
+
+  constructor(directory: DataDirectory, nowMs: () => number, volume: Volume) {
+    this.#directory = directory
+    this.#path = directory.path
+    this.#nowMs = nowMs
+    this.#volume = volume
+  }
+
+  list(): SnapshotView[] {
+    return savedSnapshots(this.#path).map(({ view }) => view)
+  }
+
+  view(name: string): SnapshotView {
+    return snapshotNamed(this.#path, name).view
+  }
+
+  /** Resolves when the files of all that were removed are gone. */
+  async settled(): Promise<void> {
+    await this.#removals
+  }
+
+  async save(given: string, replaces: boolean, still: Still): Promise<SnapshotView> {
+    const name = replaces ? checkedName(given) : this.#freeName(given)
+    const all = savedSnapshots(this.#path)
+    const old = all.find(({ view }) => view.name === name)
+    if (old === undefined && all.length >= snapshotsMax) throw refused(`there are ${snapshotsMax} snapshots: remove one first`)
+    const folder = join(snapshotsFolderOf(this.#path), newSnapshotId())
+    const unfinished = `${folder}.unfinished`
+    try {
+      // Brokers write a little before they stand still.
+      requireSpace(this.#path, 0, this.#volume)
+      await still(stopFiles => this.#copy(brokersFolderOf(unfinished), stopFiles))
+      this.#describe(unfinished, brokerFilesIn(brokersFolderOf(unfinished)), { name, isAutomatic: false })
+      renameSync(unfinished, folder)
+    } catch (error) {
+      rmSync(unfinished, { recursive: true, force: true })
+      throw error
+    }
+    if (old !== undefined) this.#discard(old.folder)
+    return this.view(name)
+  }
+
+  rename(name: string, to: string): SnapshotView {
+    const found = snapshotNamed(this.#path, name)
+    const next = checkedName(to) === found.view.name ? found.view.name : this.#freeName(to)
+    describeSnapshot(found.folder, { ...descriptionOf(found), name: next, isAutomatic: false })
+    return this.view(next)
+  }
+
+  remove(name: string): void {
+    this.#discard(snapshotNamed(this.#path, name).folder)
+  }
+
+  /** Brokers may still run. Call `unstage` if this or `note` throws. */
+  async stage(name: string, shape: ClusterShape): Promise<StagedRestore> {
+    const found = snapshotNamed(this.#path, name)
+    const { brokers, ...cluster } = descriptionOf(found).cluster
+    const places = restorePlaces(this.#path)
+    this.unstage()
+    copyFiles(this.#usableFiles(found.folder, name, brokers), brokersFolderOf(found.folder), places.incoming, this.#volume)
+    const next = { ...this.#directory.file, ...cluster, added: await addedWithPorts(cluster.added, shape) }
+    const users = shape.security === undefined ? [] : [shape.security.administrator.name, shape.security.application.name]
+    const replaced = this.#automaticName()
+    return {
+      note: () => {
+        forwardMetadata(places.incoming, this.#path, users)
+        this.#describe(places.replaced, brokerFilesIn(this.#path), { name: replaced, isAutomatic: true })
+        noteRestore(this.#path, next, newSnapshotId())
+      },
+      finish: () => {
+        finishRestore(this.#path)
+        this.#directory.adopt(next)
+        const automatic = savedSnapshots(this.#path).filter(({ view }) => view.isAutomatic && view.name !== replaced)
+        for (const { folder } of automatic.slice(automaticMax - 1)) this.#discard(folder)
+        const { clusterId, voterDirectoryIds, added, properties: chosen } = next
+        return { shape: { ...shape, clusterId, voterDirectoryIds, added, chosen }, replaced }
+      },
+    }
+  }
+
+  /** Leaves a restore alone that has been noted: only these files can complete it. */
+  unstage(): void {
+    if (isHalfRestored(this.#path)) return
+    rmSync(restorePlaces(this.#path).folder, { recursive: true, force: true })
+  }
+
+  #usableFiles(folder: string, name: string, voters: number): BrokerFile[] {
+    try {
+      if (voters !== this.#directory.file.brokers)
+        throw new Error(`it has ${voters} controllers, and this cluster has another number`)
+      // Throws for feature levels of a newer release.
+      brokersFitFirstFormat(brokersFolderOf(folder))
+      return verifiedFiles(folder)
+    } catch (error) {
+      throw refused(`the snapshot “${name}” cannot be restored: ${messageOf(error)}. Nothing was changed`)
+    }
+  }
+
+  #copy(to: string, stopFiles: ReadonlyMap<string, StopFiles>): void {
+    const files = brokerFilesIn(this.#path, broker => (stopFiles.get(broker)?.size ?? 0) > 0)
+    const given = new Map<string, string | Uint8Array>(
+      [...stopFiles].flatMap(([broker, its]) => [...its].map(([path, it]) => [`${broker}/${path}`, it] as const)),
+    )
+    copyFiles(
+      files.filter(({ path }) => !given.has(path)),
+      this.#path,
+      to,
+      this.#volume,
+    )
+    for (const [path, content] of given) writeFileSync(join(to, path), content, { flag: 'wx' })
+  }
+
+  #describe(folder: string, files: readonly BrokerFile[], what: Pick<SnapshotDescription, 'name' | 'isAutomatic'>): void {
+    const { clusterId, brokers, voterDirectoryIds, added, properties } = this.#directory.file
+    const cluster = { clusterId, brokers, voterDirectoryIds, added, properties }
+    noteSizes(folder, files)
+    describeSnapshot(folder, { version: snapshotFormat, ...what, savedAtMs: this.#nowMs(), bytes: bytesOf(files), cluster })
+  }
+
+  #freeName(given: string): string {
+    const name = checkedName(given)
+    if (this.list().some(view => view.name === name))
+      throw badInput(`there is a snapshot “${name}” already`, 'Choose another name.')
+    return name
+  }
+
+  #automaticName(): string {
+    const numbers = this.list().map(({ name }) => Number(/^Before restore (\d{1,9})$/.exec(name)?.[1] ?? 0))
+    return `Before restore ${Math.max(0, ...numbers) + 1}`
+  }
+
+  #discard(folder: string): void {
+    this.#removals = Promise.all([this.#removals, discard(folder)]).then(() => undefined)
+  }
+}
+
+/** A broker that is there now keeps its port. One that comes back gets its old one, if that is free. */
+async function addedWithPorts(wanted: ClusterShape['added'], shape: ClusterShape) {
+  const portNow = (id: number) => shape.added.find(({ brokerId }) => brokerId === id)?.port
+  const back = wanted.filter(({ brokerId }) => portNow(brokerId) === undefined)
+  const taken = [...shape.ports, ...shape.added.map(({ port }) => port), ...Object.values(shape.security?.ports ?? {})]
+  const isFree = async (host: string, port: number) => !shape.controllerPorts.includes(port) && (await isPortFree(host, port))
+  const ports = await chooseAddedPorts(
+    shape.host,
+    taken,
+    back.map(({ port }) => port),
+    isFree,
+  )
+  return wanted.map(it => ({ brokerId: it.brokerId, port: portNow(it.brokerId) ?? (ports[back.indexOf(it)] as number) }))
+}

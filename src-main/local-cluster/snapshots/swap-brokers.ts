@@ -1,0 +1,74 @@
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { nodeDisk } from '../../../broker-core/kafka/env/node/disk.ts'
+import { writeJsonFile } from '../../settings/json-file.ts'
+import { DataDirectoryError, type Lock, takeLock } from '../data-directory.ts'
+import { restoringFormat } from '../directory-format.ts'
+import { brokerFoldersIn } from './linked-copy.ts'
+import { brokersFolderOf, jsonIn, snapshotsFolderOf } from './saved-snapshots.ts'
+
+/** Where a restore prepares everything that needs space. */
+export function restorePlaces(dataDirectory: string) {
+  const folder = join(snapshotsFolderOf(dataDirectory), 'restore.unfinished')
+  return {
+    folder,
+    /** Has the folders of the brokers that come. */
+    incoming: join(folder, 'incoming'),
+    /** Becomes the snapshot of the brokers that go. */
+    replaced: join(folder, 'replaced'),
+    nextClusterFile: join(folder, 'cluster.json'),
+  }
+}
+
+const intent = z.object({
+  version: z.literal(restoringFormat),
+  restoring: z.object({ replacedId: z.string().regex(/^[0-9a-f]+$/) }),
+})
+
+const intentIn = (dataDirectory: string) => intent.safeParse(jsonIn(join(dataDirectory, 'cluster.json'))).data?.restoring
+
+export const isHalfRestored = (dataDirectory: string): boolean => intentIn(dataDirectory) !== undefined
+
+/**
+ * The moment of a restore: before it nothing has changed, and after it `finishRestore` needs no space. Until that is done,
+ * `cluster.json` has a format that older releases refuse.
+ */
+export function noteRestore(dataDirectory: string, next: object, replacedId: string): void {
+  const { folder, replaced, nextClusterFile } = restorePlaces(dataDirectory)
+  mkdirSync(brokersFolderOf(replaced), { recursive: true })
+  writeJsonFile(nextClusterFile, next)
+  nodeDisk.syncDirectory(folder)
+  writeJsonFile(join(dataDirectory, 'cluster.json'), { ...next, version: restoringFormat, restoring: { replacedId } })
+}
+
+/** Only renames, and goes on wherever an earlier attempt ended. Does nothing unless a restore was noted. */
+export function finishRestore(dataDirectory: string, rename = renameSync): void {
+  const noted = intentIn(dataDirectory)
+  if (noted === undefined) return
+  const { folder, incoming, replaced, nextClusterFile } = restorePlaces(dataDirectory)
+  if (existsSync(replaced)) {
+    nodeDisk.syncDirectory(dataDirectory)
+    for (const name of brokerFoldersIn(dataDirectory)) rename(join(dataDirectory, name), join(brokersFolderOf(replaced), name))
+    rename(replaced, join(snapshotsFolderOf(dataDirectory), noted.replacedId))
+    nodeDisk.syncDirectory(folder)
+  }
+  for (const name of readdirSync(incoming)) rename(join(incoming, name), join(dataDirectory, name))
+  nodeDisk.syncDirectory(dataDirectory)
+  rename(nextClusterFile, join(dataDirectory, 'cluster.json'))
+  nodeDisk.syncDirectory(dataDirectory)
+  rmSync(folder, { recursive: true, force: true })
+}
+
+/** Before a data directory is opened. Throws DataDirectoryError. */
+export function finishEarlierRestore(dataDirectory: string, lock: (path: string) => Lock | undefined): void {
+  if (!isHalfRestored(dataDirectory)) return
+  const held = takeLock(dataDirectory, lock)
+  try {
+    finishRestore(dataDirectory)
+  } catch (error) {
+    throw new DataDirectoryError(`an earlier restore in ${dataDirectory} could not be completed: ${(error as Error).message}`)
+  } finally {
+    held.release()
+  }
+}
