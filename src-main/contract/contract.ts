@@ -6,6 +6,7 @@ import { clusterCalls } from './calls/cluster.ts'
 import type { Call, Stream } from './calls/common.ts'
 import { connectCalls } from './calls/connect.ts'
 import { copyCalls } from './calls/copy.ts'
+import { deadLettersCalls } from './calls/dead-letters.ts'
 import { faultsCalls } from './calls/faults.ts'
 import { findingsCalls } from './calls/findings.ts'
 import { groupsCalls } from './calls/groups.ts'
@@ -39,6 +40,7 @@ export const contract = {
   ...clusterCalls,
   ...connectCalls,
   ...copyCalls,
+  ...deadLettersCalls,
   ...faultsCalls,
   ...findingsCalls,
   ...groupsCalls,

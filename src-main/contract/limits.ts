@@ -14,3 +14,6 @@ export const tailsMax = 64
 export const noteCharsMax = 2_000
 /** The characters of the name of a snapshot. */
 export const snapshotNameMax = 100
+
+/** Dead letters that are read, and can be sent, at a time. */
+export const lettersAtOnceMax = 50_000

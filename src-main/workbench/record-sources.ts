@@ -1,3 +1,4 @@
+import { join } from 'node:path'
 import type { SchemaFolder } from '../formats/decoders/schemas/schema-folder.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import type { DecoderFiles } from '../settings/decoder-files.ts'
@@ -49,6 +50,7 @@ export function recordSources(parts: SourceParts): (connection: string) => Recor
     maskingSecretFile: maskingSecretFile(parts.dataDirectory),
     schemasEdition: folder.view.value.asOfMs,
     decoders: parts.decoders.list.value,
+    sentLetters: join(parts.dataDirectory, 'dead-letters'),
     timeZone: zoneOf(settings),
   })
 }

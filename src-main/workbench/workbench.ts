@@ -21,6 +21,7 @@ import { accessHandlers } from './handlers/access-handlers.ts'
 import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
 import { clusterHandlers } from './handlers/cluster-handlers.ts'
 import { connectHandlers } from './handlers/connect-handlers.ts'
+import { deadLetterHandlers } from './handlers/dead-letter-handlers.ts'
 import { decoderHandlers } from './handlers/decoder-handlers.ts'
 import { fileHandlers } from './handlers/file-handlers.ts'
 import { applicationHandlers } from './handlers/application-handlers.ts'
@@ -54,8 +55,8 @@ import { replicationThrottles, type ThrottledResources, type ThrottleMemory } fr
 import { windowFiles } from './transfer/window-files.ts'
 import { historyName, watchClusters } from './watch-clusters.ts'
 import { crashingValues } from './workers/decode-guard.ts'
-import { ownWorkers } from './workers/own-worker.ts'
-import { sharedWorker } from './workers/shared-worker.ts'
+import { ownWorkers, type OwnWorkers } from './workers/own-worker.ts'
+import { sharedWorker, type SharedWorker } from './workers/shared-worker.ts'
 import type { StartWorker } from './workers/worker-process.ts'
 import { workerStore } from './workers/worker-store.ts'
 
@@ -141,8 +142,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...besideClusters({ ...clients, monitors, proxies, dataDirectory, reportProblem, host: cluster }),
     ...fileHandlers({ cluster, opened, clusters, monitors, nowMs, filesOf, workers }),
     ...produceHandlers({ clusters, workers, nowMs, pathOf }),
-    ...traceHandlers(clusters, workers),
-    ...keyHandlers(workers),
+    ...wholeTopicHandlers(clusters, workers, worker),
     ...decoderHandlers(decoders, worker),
     ...searchHandlers({ clusters, connections, monitors, workers, pathOf, files: windowFiles(dataDirectory) }),
     ...sliceHandlers({ host: cluster, clusters, workerParts, pathOf, registries }),
@@ -163,6 +163,13 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     },
   }
 }
+
+/** Pages that read whole topics, in workers of their own. */
+const wholeTopicHandlers = (clusters: Clusters, workers: OwnWorkers, worker: SharedWorker) => ({
+  ...traceHandlers(clusters, workers),
+  ...keyHandlers(workers),
+  ...deadLetterHandlers(clusters, workers, worker),
+})
 
 function chosenSchemaFolder({ notices }: WorkbenchOptions, settings: SourceParts['settings']) {
   const folder = openSchemaFolder(Date.now, (file, problem) =>

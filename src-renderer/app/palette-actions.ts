@@ -84,7 +84,7 @@ export function topicPaletteActions({ connection, isWritable }: Target, topic: s
   return [
     ...only(isWritable, to(words.produceTo(topic), { kind: 'produce', connection, topic })),
     ...topicViews
-      .filter(view => view !== 'messages')
+      .filter(view => view !== 'messages' && view !== 'dead-letters')
       .map(view => to(words.viewOf(texts.topic.views[view], topic, words.viewHints[view]), { ...route, view })),
     { ...words.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
     toDo(words.noteOn(topic), route, 'edit-note'),

@@ -128,6 +128,7 @@ export const texts = {
   topic: {
     views: {
       messages: 'Messages',
+      'dead-letters': 'Dead letters',
       keys: 'Keys',
       partitions: 'Partitions',
       consumers: 'Groups',

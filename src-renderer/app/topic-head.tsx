@@ -1,4 +1,5 @@
 import { Send } from 'lucide-react'
+import { useState } from 'react'
 import { topicOfSubject } from '../../src-main/contract/subject-topics.ts'
 import { useCall } from '../bridge/use-call.ts'
 import { useTopicSummary } from '../bridge/use-topics.ts'
@@ -32,6 +33,8 @@ const views: readonly { readonly value: TopicView; readonly label: string }[] = 
 export function TopicHead({ route, detail }: { readonly route: RouteOf<'topic'>; readonly detail: TopicDetail | undefined }) {
   const { connection, topic, view } = route
   const { favourites } = useTopicMarks(connection)
+  const hasLetters = useHasLetters(connection, topic) || view === 'dead-letters'
+  const tabs = views.filter(({ value }) => value !== 'dead-letters' || hasLetters)
   return (
     <div className={styles.head}>
       <Title>{topic}</Title>
@@ -39,7 +42,7 @@ export function TopicHead({ route, detail }: { readonly route: RouteOf<'topic'>;
       <TopicFacts connection={connection} detail={detail} />
       <TopicSubjects connection={connection} topic={topic} />
       <Grow />
-      <SubTabs label={words.viewsLabel} tabs={views} value={view} onChange={next => openPage({ ...route, view: next })} />
+      <SubTabs label={words.viewsLabel} tabs={tabs} value={view} onChange={next => openPage({ ...route, view: next })} />
       <Button
         tone="primary"
         aria-label={words.produce}
@@ -52,6 +55,15 @@ export function TopicHead({ route, detail }: { readonly route: RouteOf<'topic'>;
       <TopicMenu connection={connection} topic={topic} isFavourite={favourites.has(topic)} />
     </div>
   )
+}
+
+/** Asks once, and again while the topic is empty or cannot be reached. */
+function useHasLetters(connection: string, topic: string): boolean {
+  const [repeats, setRepeats] = useState(false)
+  const { data, failure } = useCall('deadLetters.probe', { connection, topic }, repeats ? { refreshMs: 5_000 } : {})
+  const isOpen = data === undefined ? failure?.code === 'UNREACHABLE' || failure?.retriable === true : data === 'empty'
+  if (repeats !== isOpen) setRepeats(isOpen)
+  return data === 'letters'
 }
 
 interface TopicFactsProps {

@@ -24,6 +24,7 @@ import { Page } from '../widgets/layout.tsx'
 import { Banner } from '../widgets/states.tsx'
 import { TopicHead } from './topic-head.tsx'
 import { TopicKeys } from './topic-keys.tsx'
+import { TopicLetters } from './topic-letters.tsx'
 import { InspectorSplit } from './inspector-split.tsx'
 import { texts } from './texts.ts'
 import styles from './app.module.css'
@@ -56,6 +57,9 @@ export function TopicPage({ route }: { readonly route: TopicRoute }) {
       </KeptView>
       <KeptView key={`keys ${recreated}`} isShown={view === 'keys'}>
         <TopicKeys route={route} />
+      </KeptView>
+      <KeptView key={`letters ${recreated}`} isShown={view === 'dead-letters'}>
+        <TopicLetters connection={connection} topic={topic} />
       </KeptView>
       {(view === 'partitions' || view === 'config') && <RecentStrip connection={connection} filter={{ topic }} />}
       {view === 'partitions' && <PartitionsView connection={connection} topic={topic} partition={route.part?.partition} />}

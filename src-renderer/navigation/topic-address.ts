@@ -5,7 +5,7 @@ import { storagePartFromPath, storagePartToPath } from './storage-part.ts'
 import type { StoragePart } from './storage-part.ts'
 import { defined } from './timeline-route.ts'
 
-export const topicViews = ['messages', 'keys', 'partitions', 'consumers', 'storage', 'config'] as const
+export const topicViews = ['messages', 'dead-letters', 'keys', 'partitions', 'consumers', 'storage', 'config'] as const
 export type TopicView = (typeof topicViews)[number]
 
 /** Where the messages of a topic open: at one record, or at a time. */

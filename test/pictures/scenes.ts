@@ -4,6 +4,7 @@ import { Producer } from '../../broker-core/client/node/index.ts'
 import { unprintableShipment } from '../../src-main/workbench/sample-shop/shop-records.ts'
 import { inspector, recordRows } from '../e2e/workbench.ts'
 import { recordedWorker, signIn } from '../helpers/recorded-connect.ts'
+import { springLetters, writeSamples } from '../helpers/recorded-letters.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { examplesIn } from '../package/documentation.ts'
 import type { Stage } from './stage.ts'
@@ -69,6 +70,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   },
   connect: { prepare: addConnectWorker, shopSeconds: 245, address: 'local/connect', shows: 'writer' },
   snapshots: { prepare: prepareSlice, address: 'local/snapshots', act: startSlice, shows: /about .* left/ },
+  'dead-letters': { prepare: writeDeadLetters, address: 'local/topic/orders-dlt/dead-letters', shows: 'IllegalStateException' },
   connections: { address: 'connections', act: click('Add connection'), shows: 'Bootstrap servers' },
   access: { prepare: stage => stage.call('local.secure', {}), address: 'local/access', shows: 'admin' },
   labs: { address: 'labs', shows: 'Can two programs read one topic?' },
@@ -79,6 +81,17 @@ async function sendUnprintable({ bootstrap }: Stage): Promise<void> {
   const producer = new Producer({ 'bootstrap.servers': bootstrap, 'client.id': 'warehouse' })
   await producer.send(unprintableShipment('R-904122', Date.now()))
   await producer.close()
+}
+
+async function writeDeadLetters({ bootstrap, call }: Stage): Promise<void> {
+  await call('topics.create', { connection: 'local', topic: 'orders-dlt', partitions: 1, replicationFactor: 3 })
+  const failed = Array.from({ length: 240 }, (_, offset) => ({
+    topic: 'orders',
+    offset,
+    ...(offset % 7 === 0 && { cause: `java.net.SocketTimeoutException: Read timed out after ${5_000 + offset} ms` }),
+    ...(offset % 50 === 0 && { cause: 'java.lang.ArithmeticException: Rounding necessary' }),
+  }))
+  await writeSamples(bootstrap, 'orders-dlt', springLetters(failed))
 }
 
 async function showBytes(page: Page): Promise<void> {

@@ -162,7 +162,7 @@ const typed = z
   })
   .nullable()
 
-const produceOne = onTopic.extend({
+export const produceOne = onTopic.extend({
   /** Null uses the default partitioner (murmur2 of the key, otherwise the least recently used partition). */
   partition: partition.nullable().default(null),
   key: typed.default(null),

@@ -9,7 +9,10 @@ import type { SharedWorker } from '../workers/shared-worker.ts'
 /** The calls that a worker answers alone. */
 type PassedCalls = Pick<
   Handlers,
-  keyof ReturnType<typeof pageCalls> | keyof ReturnType<typeof schemaCalls> | keyof ReturnType<typeof maskingCalls>
+  | keyof ReturnType<typeof pageCalls>
+  | keyof ReturnType<typeof schemaCalls>
+  | `deadLetters.${'probe' | 'detail'}`
+  | keyof ReturnType<typeof maskingCalls>
 >
 
 /** Passes calls on to the worker that answers them for all windows. Handlers of the main process come after these, and replace them. */

@@ -30,6 +30,8 @@ export interface RecordSource {
   readonly schemaFolder: string | null
   readonly maskingSecretFile: string
   readonly decoders: readonly CustomDecoderFile[]
+  /** The folder that remembers which dead letters were sent. */
+  readonly sentLetters: string
   /** The time zone of the window, for files whose times have none. */
   readonly timeZone: string
   /** Changes when the connection or its cluster changes, so that a new client is created. */

@@ -7,6 +7,7 @@ import { holdsBytes } from '../../contract/wire-format.ts'
 import { type CustomDecoder, customDecoders } from '../../formats/decoders/custom/custom-decoder.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import { noGuard, type DecodeGuard } from './decode-guard.ts'
+import { letterCalls } from './letter-calls.ts'
 import { remember, type FromWorker, type ToWorker } from './messages.ts'
 import { maskingCalls } from './masking-calls.ts'
 import { pageCalls } from './page-calls.ts'
@@ -57,6 +58,7 @@ export function serveWorker(parent: ParentPort): void {
     ...schemaCalls(context),
     ...maskingCalls(context),
     ...searchCalls(context),
+    ...letterCalls(context),
     ...transferCalls(context),
     ...sliceCalls(context),
     ...copyCalls(context),

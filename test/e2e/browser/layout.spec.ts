@@ -1,6 +1,7 @@
 import { expect, type Page } from '@playwright/test'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { openQueue } from '../../helpers/queue-scene.ts'
+import { springLetters, writeSamples } from '../../helpers/recorded-letters.ts'
 import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { commitOffsets, createTopics, patientKafka } from '../kafka-client.ts'
@@ -46,7 +47,11 @@ async function crowd(serve: ServeProcess): Promise<string> {
   const kafka = patientKafka(serve.bootstrap)
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
-  await createTopics(admin, [{ topic, numPartitions: 3, replicationFactor: 3 }])
+  await createTopics(
+    admin,
+    [topic, `${topic}-dlt`].map(name => ({ topic: name, numPartitions: 3, replicationFactor: 3 })),
+  )
+  await writeSamples(serve.bootstrap, `${topic}-dlt`, springLetters([0, 1, 2].map(offset => ({ topic, offset }))))
   const value = (id: number) =>
     JSON.stringify({ id, article: 'Headphones with a very long cable', warehouse: group, total: 1_234.5 })
   await producer.send({ topic, messages: Array.from({ length: 60 }, (_, id) => ({ key: `order-${id}`, value: value(id) })) })
@@ -133,6 +138,8 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [[other, 'topic', topic, 'messages', 'record', '0', '0'], /order-\d/],
       [['local', 'topics'], topic, openDialog('Create topic')],
       [ofTopic('keys'), /order-\d/, openDialog('Export')],
+      [['local', 'topic', `${topic}-dlt`, 'dead-letters'], 'IllegalStateException'],
+      [['local', 'topic', `${topic}-dlt`, 'dead-letters'], 'IllegalStateException', openDialog('Edit and send')],
       [ofTopic('partitions'), 'Leader'],
       [ofTopic('consumers'), group],
       [ofTopic('storage', 'partition', '0', 'segment', '0', 'batch', '0'), 'Batch at byte 0'],

@@ -1,6 +1,7 @@
 import { expect, type Locator, type Page } from '@playwright/test'
 import type { Consumer } from 'kafkajs'
 import { openQueue } from '../../helpers/queue-scene.ts'
+import { springLetters, writeSamples } from '../../helpers/recorded-letters.ts'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { isQuick } from '../../setup/depth.ts'
@@ -45,7 +46,7 @@ async function fill(): Promise<void> {
   const kafka = patientKafka(server.bootstrap, { clientId: markup })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
-  const topics = [topic, plain].map(name => ({ topic: name, numPartitions: 1, replicationFactor: 3 }))
+  const topics = [topic, plain, 'hostile-letters'].map(name => ({ topic: name, numPartitions: 1, replicationFactor: 3 }))
   await createTopics(admin, topics)
   const messages = hostile.map(text => ({ key: text, value: text, headers: { [text.slice(0, 300)]: text } }))
   await producer.send({
@@ -59,6 +60,11 @@ async function fill(): Promise<void> {
       { key: 'K-2', value: '{"id":2}' },
     ],
   })
+  await writeSamples(
+    server.bootstrap,
+    'hostile-letters',
+    springLetters(hostile.map((cause, offset) => ({ topic, offset, cause: `a.Failure: ${cause}` }))),
+  )
   for (const groupId of [link, reordered, 'keys-only'])
     await commitOffsets(kafka, groupId, groupId === 'keys-only' ? plain : topic, [{ partition: 0, offset: '1' }])
   await Promise.all([admin.disconnect(), producer.disconnect()])
@@ -138,6 +144,10 @@ test('shows hostile names as text on every other screen', async () => {
     [['local', 'overview'], () => brokerRows(page).first()],
     [['local', 'topics'], () => panel().getByRole('grid', { name: 'Topics' }).getByText(topic)],
     [['local', 'topic', topic, 'keys'], () => panel().getByRole('grid', { name: 'Keys' }).getByText('onerror')],
+    [
+      ['local', 'topic', 'hostile-letters', 'dead-letters'],
+      () => panel().getByRole('group', { name: 'Stack trace' }).getByText('onerror'),
+    ],
     [['local', 'topic', topic, 'partitions'], () => panel().getByRole('table', { name: 'Partitions' })],
     [['local', 'topic', topic, 'consumers'], () => panel().getByText(markup).filter({ visible: true })],
     [['local', 'topic', topic, 'storage'], () => panel().getByRole('slider', { name: 'Partitions of the topic' })],

@@ -73,6 +73,7 @@ export const source: RecordSource = {
   timeZone: 'UTC',
   name: 'Shop',
   edition: 0,
+  sentLetters: '',
   schemasEdition: 0,
   maskingSecretFile: '',
 }

@@ -1,0 +1,121 @@
+import { createHash } from 'node:crypto'
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
+import { z } from 'zod'
+import { dropOldest } from '../../../broker-core/kafka/base/newest-entries.ts'
+import { reasonOf, refused } from '../../base/failures.ts'
+import type { SentLetters, SentState } from '../../contract/views/dead-letters.ts'
+import type { Reading } from './topic-records.ts'
+
+const format = 1
+
+/** One line of JSON. `unsent` takes back `perhaps`. */
+const line = z.object({
+  version: z.literal(format),
+  state: z.enum(['sent', 'perhaps', 'unsent']),
+  atMs: z.number(),
+  to: z.string(),
+  letters: z.array(z.string()),
+})
+
+type Entry = Omit<z.output<typeof line>, 'version'>
+
+/** Beyond these, the letters that were sent longest ago are forgotten, and the topics that were used longest ago. */
+const usualLimits = { letters: 200_000, fileBytes: 25_000_000, topics: 100 }
+
+/** The file of a topic. One that is created again has another id, and begins anew. */
+export async function journalPath(folder: string, { client, topic, signal }: Reading): Promise<string> {
+  const { topicId } = await client.topic(topic, { signal })
+  const name = createHash('sha256').update(JSON.stringify([client.cluster().clusterId, topicId, topic]))
+  return join(folder, `${name.digest('hex').slice(0, 32)}.jsonl`)
+}
+
+/**
+ * What was sent of one topic's letters. Lines are appended, and on the disk before `add` returns, so a crash can only tear the last one,
+ * whose letters were not sent yet or are still `perhaps`.
+ */
+export class SentJournal {
+  readonly #path: string
+  readonly #limits: typeof usualLimits
+  readonly #letters = new Map<string, Entry>()
+
+  /** Throws REFUSED if a newer release wrote the file. */
+  constructor(path: string, limits = usualLimits) {
+    this.#path = path
+    this.#limits = limits
+    for (const text of existsSync(path) ? readFileSync(path, 'utf8').split('\n') : []) {
+      const entry = entryOf(text, path)
+      if (entry !== undefined) this.#apply(entry)
+    }
+  }
+
+  stateOf(id: string): SentState | undefined {
+    return this.#letters.get(id)?.state as SentState | undefined
+  }
+
+  entries(): SentLetters[] {
+    const ids = new Map<Entry, string[]>()
+    for (const [id, entry] of this.#letters) (ids.get(entry) ?? ids.set(entry, []).get(entry))?.push(id)
+    return [...ids].map(([{ state, atMs, to }, letters]) => ({ state: state as SentState, atMs, to, letters }))
+  }
+
+  /** Throws REFUSED if it cannot be written. */
+  add(entry: Entry): void {
+    if (entry.letters.length === 0) return
+    try {
+      if (!existsSync(this.#path)) this.#makeRoom()
+      else if (statSync(this.#path).size > this.#limits.fileBytes) this.#rewrite()
+      appendFileSync(this.#path, lineOf(entry), { mode: 0o600, flush: true })
+    } catch (error) {
+      throw refused(`cannot note which letters are sent: ${reasonOf(error)}`, `Check that ${this.#path} can be written.`)
+    }
+    this.#apply(entry)
+  }
+
+  /** What was sent for certain stays so, whatever becomes of a later attempt. */
+  #apply({ letters, ...rest }: Entry): void {
+    const entry = { ...rest, letters: [] }
+    for (const id of letters) {
+      if (entry.state !== 'sent' && this.stateOf(id) === 'sent') continue
+      this.#letters.delete(id)
+      if (entry.state !== 'unsent') this.#letters.set(id, entry)
+    }
+    dropOldest(this.#letters, this.#limits.letters)
+  }
+
+  #rewrite(): void {
+    const temporary = `${this.#path}.tmp`
+    writeFileSync(temporary, this.entries().map(lineOf).join(''), { mode: 0o600, flush: true })
+    renameSync(temporary, this.#path)
+  }
+
+  #makeRoom(): void {
+    const folder = dirname(this.#path)
+    mkdirSync(folder, { recursive: true })
+    const files = readdirSync(folder).map(name => ({ path: join(folder, name), atMs: statSync(join(folder, name)).mtimeMs }))
+    for (const { path } of files.sort((a, b) => b.atMs - a.atMs).slice(this.#limits.topics - 1)) rmSync(path, { force: true })
+  }
+}
+
+/** Begins with a line break, which ends a torn line before it. */
+const lineOf = (entry: Entry | SentLetters): string => `\n${JSON.stringify({ version: format, ...entry })}`
+
+function entryOf(text: string, path: string): Entry | undefined {
+  if (Number(/^\{"version":(\d+)/.exec(text)?.[1]) > format)
+    throw refused(`${path} was written by a newer version of Brokerbench`, 'Update Brokerbench to see which letters were sent.')
+  try {
+    return line.parse(JSON.parse(text))
+  } catch {
+    return undefined
+  }
+}

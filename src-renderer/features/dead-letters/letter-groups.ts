@@ -1,0 +1,64 @@
+import { shortClass } from '../../../src-main/contract/text/stack-trace.ts'
+import { otherCauses } from '../../../src-main/contract/views/dead-letters.ts'
+import type { LetterCause, LetterRow, SentLetters } from '../../../src-main/contract/views/dead-letters.ts'
+import type { Sentence } from '../../diagnosis/sentence.ts'
+import { texts } from './texts.ts'
+
+export type SentById = ReadonlyMap<string, SentLetters>
+
+export const sentById = (entries: readonly SentLetters[]): SentById =>
+  new Map(entries.flatMap(entry => entry.letters.map(id => [id, entry] as const)))
+
+export interface LetterGroup extends LetterCause {
+  /** The newest first. */
+  readonly letters: readonly LetterRow[]
+  readonly sent: number
+  readonly perhaps: number
+}
+
+/** The most frequent cause first. */
+export function letterGroups(causes: readonly LetterCause[], letters: readonly LetterRow[], sent: SentById): LetterGroup[] {
+  const byCause = new Map<string, LetterRow[]>(causes.map(({ id }) => [id, []]))
+  for (const letter of letters) byCause.get(letter.cause)?.push(letter)
+  const groups = causes.map(cause => {
+    const own = (byCause.get(cause.id) ?? []).sort((a, b) => b.atMs - a.atMs || b.offset - a.offset)
+    const count = (state: string) => own.filter(({ id }) => sent.get(id)?.state === state).length
+    return { ...cause, letters: own, sent: count('sent'), perhaps: count('perhaps') }
+  })
+  return groups.sort((a, b) => b.letters.length - a.letters.length)
+}
+
+export const causeText = ({ id, exception, message }: LetterCause): string =>
+  id === otherCauses
+    ? texts.causeList.others
+    : [shortClass(exception), message].filter(Boolean).join(': ') || texts.causeList.unnamed
+
+export function lettersSentence(groups: readonly LetterGroup[]): Sentence {
+  const sum = (count: (group: LetterGroup) => number) => groups.reduce((total, group) => total + count(group), 0)
+  const [all, sent, perhaps] = [sum(it => it.letters.length), sum(it => it.sent), sum(it => it.perhaps)]
+  const topics = groups.some(({ topic }) => topic === null) ? [] : [...new Set(groups.map(({ topic }) => topic ?? ''))]
+  const causes = texts.causes(
+    groups.length,
+    groups.some(({ id }) => id === otherCauses),
+  )
+  const rest = [sent > 0 && texts.sentSoFar(sent, all), perhaps > 0 && texts.perhapsSent(perhaps)]
+  return {
+    tone: sent === all ? 'good' : 'warn',
+    main: texts.failed(all, texts.of(topics), causes),
+    rest: rest.filter(Boolean).join(' '),
+  }
+}
+
+const libraryFrame =
+  /^(\.\.\. |Suppressed: |at (\S*\/)?(java|javax|jakarta|jdk|sun|kotlin|scala|reactor|io\.(micrometer|confluent|netty)|com\.fasterxml|tools\.jackson|org\.(apache|springframework|hibernate))\.)/
+
+/** Lines of a trace that follow each other, and are all of libraries or all of the application. */
+export function frameRuns(frames: readonly string[]): { readonly isLibrary: boolean; readonly lines: string[] }[] {
+  const runs: ReturnType<typeof frameRuns> = []
+  for (const line of frames) {
+    const isLibrary = libraryFrame.test(line)
+    if (runs.at(-1)?.isLibrary === isLibrary) runs.at(-1)?.lines.push(line)
+    else runs.push({ isLibrary, lines: [line] })
+  }
+  return runs
+}

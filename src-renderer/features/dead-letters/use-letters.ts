@@ -1,0 +1,42 @@
+import { useEffect, useMemo, useState } from 'react'
+import type { LettersEnd, LettersPart } from '../../../src-main/contract/views/dead-letters.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { useStream } from '../../bridge/use-stream.ts'
+import { useDecoderChoices } from '../../common/decoder-choice.ts'
+import { letterGroups, sentById } from './letter-groups.ts'
+import { useSendingRun } from './sending-runs.ts'
+
+const nothingYet: LettersPart = { causes: [], letters: [], offsetsDone: 0, offsetsTotal: 0 }
+
+const joined = (before: LettersPart, next: LettersPart): LettersPart => ({
+  ...next,
+  causes: [...before.causes, ...next.causes],
+  letters: [...before.letters, ...next.letters],
+})
+
+/** The letters of a topic by their causes, and which of them were sent. */
+export function useLetters(connection: string, topic: string) {
+  const [found, setFound] = useState(nothingYet)
+  const [asked, ask] = useState<{ readonly before: LettersEnd['older'] | null; readonly round: number }>({
+    before: null,
+    round: 0,
+  })
+  const [{ key: keyDecoder, value: valueDecoder }] = useDecoderChoices(connection, topic)
+  // The main process ignores `round`. It makes the input a new one, which opens the stream again.
+  const input = { connection, topic, keyDecoder, valueDecoder, ...asked }
+  const take = (part: LettersPart) => setFound(before => joined(before, part))
+  const { failure } = useStream('deadLetters.read', input, take, () => setFound(nothingYet), { whileHidden: true })
+
+  const run = useSendingRun(connection, topic)
+  const memory = useCall('deadLetters.sent', { connection, topic })
+  const { reload } = memory
+  useEffect(() => {
+    if (run === undefined) void reload()
+  }, [run, asked, reload])
+  const sent = useMemo(() => sentById(memory.data ?? []), [memory.data])
+  const groups = useMemo(() => letterGroups(found.causes, found.letters, sent), [found, sent])
+  const read = (before: LettersEnd['older'] | null) => ask({ before, round: asked.round + 1 })
+  return { found, groups, failure, sent, memory, run, read, before: asked.before }
+}
+
+export type Letters = ReturnType<typeof useLetters>

@@ -1,0 +1,44 @@
+import { useEffect, useState } from 'react'
+import type { ProduceDraft } from '../../common/produce-draft.ts'
+import { HeaderFields } from './header-fields.tsx'
+import { KeyInput, ValueInput } from './part-input.tsx'
+import { emptyProduceForm, formOfDraft, partProblem, recordInput } from './produce-form.ts'
+import styles from './produce.module.css'
+import { texts } from './texts.ts'
+
+interface RecordEditorProps {
+  readonly connection: string
+  readonly topic: string
+  readonly draft: ProduceDraft
+  /** Null while something is wrong with the record. */
+  readonly onChange: (record: Pick<ReturnType<typeof recordInput>, 'key' | 'value' | 'headers'> | null) => void
+}
+
+const words = texts.record
+
+/** Key, headers and value of the Produce page, for a dialog that sends the record itself. */
+export function RecordEditor({ connection, topic, draft, onChange }: RecordEditorProps) {
+  const [form, setForm] = useState(() => formOfDraft(emptyProduceForm, draft))
+  useEffect(() => {
+    const { key, value, headers } = recordInput(form)
+    onChange((partProblem(form.key) ?? partProblem(form.value)) === undefined ? { key, value, headers } : null)
+  }, [form, onChange])
+  const fieldOf = (name: 'key' | 'value') => ({
+    connection,
+    topic,
+    label: words[name],
+    part: form[name],
+    problem: partProblem(form[name]),
+    onChange: (part: typeof form.key) => setForm(before => ({ ...before, [name]: part })),
+    onSubmit: () => undefined,
+  })
+  return (
+    <div className={styles.inDialog}>
+      <div className={styles.top}>
+        <KeyInput {...fieldOf('key')} nullLabel={words.nullKey} />
+        <HeaderFields form={form} onChange={setForm} />
+      </div>
+      <ValueInput {...fieldOf('value')} nullLabel={words.tombstone} doubt={undefined} />
+    </div>
+  )
+}

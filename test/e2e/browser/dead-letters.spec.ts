@@ -1,0 +1,111 @@
+import { expect, type Page } from '@playwright/test'
+import { springLetters, writeSamples } from '../../helpers/recorded-letters.ts'
+import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
+import { expectAccessible } from '../accessibility.ts'
+import { forgetSettings, test } from '../shared-serve.ts'
+import { inspector, openWorkbench, recordRows } from '../workbench.ts'
+
+const panel = (page: Page) => page.getByRole('tabpanel').filter({ visible: true }).first()
+const button = (page: Page, name: string | RegExp) => page.getByRole('button', { name }).filter({ visible: true }).last()
+const open = (page: Page, address: string) => page.evaluate(hash => (location.hash = hash), `#/local/topic/${address}`)
+
+/** The first records of `topic` are there. Every tenth letter has another cause. */
+async function fail(serve: ServeProcess, topic: string, count: number): Promise<void> {
+  const workbench = await connectWorkbench(serve.workbench)
+  for (const name of [topic, `${topic}-dlt`])
+    await workbench.call('topics.create', { connection: 'local', topic: name, partitions: 1, replicationFactor: 1 })
+  workbench.close()
+  const rare = { cause: 'java.lang.ArithmeticException: Rounding necessary' }
+  const letters = springLetters(Array.from({ length: count }, (_, offset) => ({ topic, offset, ...(offset % 10 === 0 && rare) })))
+  await writeSamples(
+    serve.bootstrap,
+    topic,
+    letters.slice(0, 1).map(letter => ({ ...letter, headers: [] })),
+  )
+  await writeSamples(serve.bootstrap, `${topic}-dlt`, letters)
+}
+
+test('groups letters by cause, sends them back, and asks before it does so again', async ({ page, serve }) => {
+  await forgetSettings(serve)
+  await fail(serve, 'invoices', 20)
+  await openWorkbench(page, serve.workbench)
+  await open(page, 'invoices-dlt/messages')
+  await panel(page).getByRole('tab', { name: 'Dead letters' }).click()
+  await expect(panel(page).getByText('20 records of invoices failed, for 2 causes.')).toBeVisible()
+  const letter = page.getByRole('region', { name: 'Letter', exact: true })
+  await expect(letter).toContainText('invoices-0 @ 19 is no longer there')
+  await expect(letter.getByText('at shop.Billing.charge').first()).toBeVisible()
+  await expect(letter.getByText('at org.springframework').first()).toBeHidden()
+
+  await page.getByRole('searchbox', { name: 'Filter letters' }).fill('C-17')
+  await expect(button(page, 'Send 1 letter back')).toBeVisible()
+  await page.keyboard.press('Escape')
+  await button(page, 'Send 18 letters back').click()
+  await expect(page.getByRole('dialog')).toContainText('18 records go to invoices.Every group that reads this topic')
+  await button(page, 'Send 18 records').click()
+  await expect(panel(page).getByText('18 were sent.')).toBeVisible()
+  await page.getByRole('checkbox', { name: 'Show 18 sent' }).check()
+  await button(page, 'Send back…').click()
+  await expect(page.getByRole('dialog')).toContainText('1 letter is left out: sent already.')
+  await page.getByRole('checkbox', { name: 'Send again what was sent already' }).check()
+  await expect(button(page, 'Send 1 record')).toBeEnabled()
+})
+
+test('edits a letter, opens its original, and has no tab for an ordinary topic', { tag: '@full' }, async ({ page, serve }) => {
+  await forgetSettings(serve)
+  await fail(serve, 'credit-notes', 1)
+  await openWorkbench(page, serve.workbench)
+  await open(page, 'credit-notes-dlt/dead-letters')
+  await page.getByRole('grid', { name: 'Letters' }).press('Home')
+  await page.keyboard.press('Enter')
+  await expect(inspector(page)).toContainText('total')
+  await page.keyboard.press('Escape')
+  await button(page, 'Edit and send').click()
+  await button(page, 'Code editor').click()
+  await page.getByRole('dialog').getByRole('textbox', { name: 'Value', exact: true }).fill('{"order":0,"total":"mended"}')
+  await expect(page.getByRole('dialog').locator('input[value=trace]')).toBeVisible()
+  await expectAccessible(page)
+  await button(page, 'Send 1 record').click()
+  await page.getByRole('checkbox', { name: 'Show 1 sent' }).check()
+  await button(page, 'credit-notes-0 @ 0').click()
+  await expect(recordRows(page).filter({ hasText: 'mended' })).toHaveCount(1)
+  await expect(panel(page).getByRole('tab', { name: 'Keys' })).toBeVisible()
+  await expect(panel(page).getByRole('tab', { name: 'Dead letters' })).toBeHidden()
+})
+
+test('shows after a kill which letters were perhaps sent, and sends none twice', { tag: '@full' }, async ({ page }) => {
+  const args = ['--brokers', '1']
+  let serve = await startServe({ args })
+  try {
+    await fail(serve, 'reminders', 100)
+    await openWorkbench(page, serve.workbench)
+    await open(page, 'reminders-dlt/dead-letters')
+    await button(page, 'Send 90 letters back').click()
+    await expect(button(page, 'Send 90 records')).toBeEnabled()
+    await page.getByRole('combobox', { name: 'Rate' }).click()
+    await page.getByRole('option', { name: '10 per second' }).click()
+    await button(page, 'Send 90 records').click()
+    await expect(panel(page).getByText(/^[1-8]0 of 90 sent/)).toBeVisible()
+    await serve.stop('SIGKILL')
+    await page.goto('about:blank')
+
+    serve = await startServe({ args, dataFolder: serve.dataFolder })
+    await openWorkbench(page, serve.workbench)
+    await open(page, 'reminders-dlt/dead-letters')
+    await expect(panel(page).getByText(/were sent\. \d+ were perhaps sent\./)).toBeVisible()
+    await button(page, /^Send \d+ letters back/).click()
+    await page.getByRole('checkbox', { name: 'Send again what was perhaps sent' }).check()
+    await button(page, /^Send \d+ records/).click()
+    await expect(panel(page).getByText('90 were sent.')).toBeVisible()
+    await open(page, 'reminders/messages')
+    await expect(
+      panel(page)
+        .getByText(/^91 records/)
+        .first(),
+    ).toBeVisible()
+  } finally {
+    await serve.stop()
+    removeDataFolder(serve.dataFolder)
+  }
+})

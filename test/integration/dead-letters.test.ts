@@ -1,0 +1,222 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import { alterConfigs } from '../../broker-core/client/admin/configs.ts'
+import { listTopics } from '../../broker-core/client/admin/topics.ts'
+import type { InputOf } from '../../src-main/contract/contract.ts'
+import type { LettersPart, SendingProgress } from '../../src-main/contract/views/dead-letters.ts'
+import { eventually } from '../helpers/broker-conversation.ts'
+import { startCluster } from '../helpers/in-process-cluster.ts'
+import { bytesOf, failingOrder, type Sample, springLetters } from '../helpers/recorded-letters.ts'
+import { shareWorker } from '../helpers/share-worker.ts'
+import { topicsOn } from '../helpers/topics-on.ts'
+import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { itInFullRun } from '../helpers/long-test.ts'
+
+let cluster: Awaited<ReturnType<typeof startCluster>>
+let bootstrap: string
+beforeAll(async () => {
+  const properties = {
+    'group.share.min.heartbeat.interval.ms': '200',
+    'group.share.heartbeat.interval.ms': '200',
+    'share.coordinator.state.topic.replication.factor': '1',
+    'share.coordinator.state.topic.min.isr': '1',
+    'offsets.topic.num.partitions': '1',
+    'share.coordinator.state.topic.num.partitions': '1',
+  }
+  cluster = await startCluster({ brokers: 1, properties })
+  bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join()
+})
+afterAll(() => cluster.close())
+
+type Sending = Omit<InputOf<'deadLetters.send'>, 'connection' | 'topic'>
+
+/** Somebody's workbench, with the dead letters of a topic open. */
+async function pageOf(topic: string) {
+  const workbench = openWorkbenchOn(bootstrap)
+  onTestFinished(() => workbench.close())
+  await workbench.call('connections.update', { connection: workbench.connection, readOnly: false })
+  const at = { connection: workbench.connection, topic }
+  const { signal } = new AbortController()
+  return {
+    workbench,
+    at,
+    async read(before: InputOf<'deadLetters.read'>['before'] = null) {
+      const parts: LettersPart[] = []
+      for await (const part of workbench.stream('deadLetters.read', { ...at, before }, signal)) parts.push(part)
+      const letters = parts.flatMap(part => part.letters)
+      return { causes: parts.flatMap(part => part.causes), letters, ids: letters.map(({ id }) => id), end: parts.at(-1)?.end }
+    },
+    plan: (sending: Sending) => workbench.call('deadLetters.plan', { ...at, ...sending }),
+    async send(sending: Sending) {
+      let last: SendingProgress | undefined
+      for await (last of workbench.stream('deadLetters.send', { ...at, ...sending }, signal));
+      return last
+    },
+    remembered: async (state: string) =>
+      (await workbench.call('deadLetters.sent', at)).flatMap(entry => (entry.state === state ? entry.letters : [])),
+  }
+}
+
+/** A topic with two partitions, and one with the letters about it. */
+async function failedIn(topic: string, count: number, more: readonly Sample[] = []) {
+  const topics = topicsOn(bootstrap)
+  await Promise.all([topics.create(topic, 2), topics.create(`${topic}-dlt`, 1)])
+  const letters = springLetters(Array.from({ length: count }, (_, offset) => ({ topic, partition: offset % 2, offset })))
+  await topics.write(`${topic}-dlt`, [...letters, ...more])
+  return { topics, page: await pageOf(`${topic}-dlt`) }
+}
+
+const textOf = (bytes: Uint8Array | null) => bytes && new TextDecoder().decode(bytes)
+const shown = ({ partition, key, value, headers }: Sample) => [
+  partition,
+  textOf(key),
+  textOf(value),
+  headers.map(({ name, value: bytes }) => `${name}=${textOf(bytes)}`),
+]
+
+it('sends letters back once, also for a colleague, and again only on request', async () => {
+  const { topics, page } = await failedIn('once', 3, [{ ...failingOrder, partition: 0 }])
+  const { causes, ids, end } = await page.read()
+  expect(causes).toMatchObject([{ message: 'No customer for order …', topic: 'once', reader: 'billing' }])
+  expect(end).toMatchObject({ others: 1, olderOffsets: 0 })
+  const probe = (topic: string) => page.workbench.call('deadLetters.probe', { ...page.at, topic })
+  expect([await probe('once-dlt'), await probe('once')]).toEqual(['letters', 'empty'])
+
+  expect(await page.send({ letters: ids.slice(0, 2) })).toEqual({ sent: 2, leftOut: {} })
+  expect((await topics.read('once')).map(shown)).toEqual(
+    [0, 1].map(at => [
+      at,
+      `C-${at}`,
+      `{"order":${at},"total":12.5}`,
+      ['trace=abc', 'nothing=null', `brokerbench.dead-letter=once-dlt:${ids[at]}`],
+    ]),
+  )
+  expect(await probe('once')).toBe('others')
+  expect(await page.plan({ letters: ids })).toMatchObject({ targets: [{ topic: 'once', letters: 1 }], leftOut: { sent: 2 } })
+  expect(await (await pageOf('once-dlt')).send({ letters: ids })).toEqual({ sent: 1, leftOut: { elsewhere: 2 } })
+  expect(await page.send({ letters: ids.slice(0, 1), again: ['sent'] })).toEqual({ sent: 1, leftOut: {} })
+  expect(await topics.read('once')).toHaveLength(4)
+})
+
+it('follows no header to an internal or missing topic, and creates none', async () => {
+  const origins = ['__consumer_offsets', '_schemas', 'app-store-changelog', 'nowhere', 'wary-dlt', 'no topic']
+  const failed = [...origins.map(topic => ({ topic, offset: 0 })), { topic: 'wary', partition: 2, offset: 0 }]
+  const { topics, page } = await failedIn('wary', 0, springLetters(failed))
+  const { ids } = await page.read()
+  const leftOut = { internal: 3, 'no-topic': 1, 'same-topic': 1, 'no-origin': 1, 'no-partition': 1, 'letter-gone': 2 }
+  expect(await page.send({ letters: [...ids, '0:0:00000000', '9:0:00000000'] })).toEqual({ sent: 0, leftOut })
+  await expect(page.send({ letters: ids, to: 'nowhere' })).rejects.toThrow('there is no topic nowhere')
+  await expect(page.send({ letters: ids, to: '_schemas' })).rejects.toThrow('internal topic')
+  expect((await listTopics(topics.client)).map(({ name }) => name)).not.toContain('nowhere')
+
+  const edited = { key: null, value: { encoding: 'text', text: 'mended' } } as const
+  await page.send({ letters: ids.slice(0, 1), to: 'wary', edited: { ...edited, headers: [] } })
+  expect((await topics.read('wary')).map(({ value }) => textOf(value))).toEqual(['mended'])
+})
+
+itInFullRun('refuses a read-only connection, and lists the sending in the audit', async () => {
+  const { page } = await failedIn('audited', 1)
+  const { workbench, at } = page
+  const { ids: letters } = await page.read()
+  const send = async (readOnly: boolean) => {
+    const { id } = await workbench.call('connections.add', { name: `Read-only: ${readOnly}`, bootstrap: [bootstrap], readOnly })
+    for await (const _ of workbench.stream('deadLetters.send', { ...at, connection: id, letters }, new AbortController().signal));
+  }
+  await expect(send(true)).rejects.toMatchObject({ failure: { code: 'READ_ONLY' } })
+  await send(false)
+  expect(readFileSync(join(workbench.folder, 'audit.jsonl'), 'utf8')).toContain(
+    '1 dead letter of topic audited-dlt to their origin',
+  )
+})
+
+itInFullRun('knows after a stop which letters were sent, and sends the rest', async () => {
+  const { topics, page } = await failedIn('stopped', 1_200)
+  const { ids: letters } = await page.read()
+  const stop = new AbortController()
+  const sending = async () => {
+    for await (const _ of page.workbench.stream('deadLetters.send', { ...page.at, letters, ratePerSecond: 20 }, stop.signal)) {
+      await expect(page.send({ letters })).rejects.toThrow('being sent right now')
+      stop.abort()
+    }
+  }
+  await expect(sending()).rejects.toMatchObject({ failure: { code: 'CANCELLED' } })
+  expect(await page.remembered('perhaps')).toEqual([])
+  expect(await page.remembered('sent')).toHaveLength((await topics.read('stopped')).length)
+  await page.send({ letters })
+  const values = (await topics.read('stopped')).map(({ value }) => textOf(value))
+  expect([values.length, new Set(values).size]).toEqual([1_200, 1_200])
+})
+
+itInFullRun('reads the newest 50,000 records, then the older ones, and lists 200 causes', async () => {
+  const topics = topicsOn(bootstrap)
+  await topics.create('many', 2)
+  const word = (number: number) => String(number % 300).replace(/\d/g, digit => 'abcdefghij'[Number(digit)] ?? '')
+  const headers = (number: number) =>
+    Object.entries({ topic: 'jobs', message: word(number) }).map(([name, text]) => ({
+      name: `__dlq.errors.${name}`,
+      value: bytesOf(text),
+    }))
+  await topics.write(
+    'many',
+    Array.from({ length: 51_000 }, (_, at) => ({ partition: at % 2, key: null, value: null, headers: headers(at) })),
+  )
+  const page = await pageOf('many')
+  const newest = await page.read()
+  const older = await page.read(newest.end?.older)
+  expect([newest.ids.length, newest.causes.length, newest.end?.olderOffsets, older.end?.olderOffsets]).toEqual([
+    50_000, 201, 1_000, 0,
+  ])
+  expect(new Set([...newest.ids, ...older.ids]).size).toBe(51_000)
+})
+
+/** A share group rejects the only record of a topic. */
+async function rejectedIn(topic: string, copies: boolean) {
+  const topics = topicsOn(bootstrap)
+  await Promise.all([
+    topics.create(topic, 2),
+    topics.create(`dlq.${topic}`, 1, { 'errors.deadletterqueue.group.enable': 'true' }),
+  ])
+  await topics.write(topic, [failingOrder])
+  const settings = {
+    'share.auto.offset.reset': 'earliest',
+    'errors.deadletterqueue.topic.name': `dlq.${topic}`,
+    'errors.deadletterqueue.copy.record.enable': String(copies),
+  }
+  const changes = Object.entries(settings).map(([name, value]) => ({ name, operation: 'set', value }) as const)
+  await alterConfigs(topics.client, { type: 'group', name: topic }, changes)
+  const worker = shareWorker(bootstrap, topic, topic)
+  await eventually(async () => {
+    for (const { end } of await worker.poll(200)) end('reject')
+    await worker.commit()
+    return (await topics.read(`dlq.${topic}`))[0]
+  }, 'the group has given up its record')
+  await worker.close()
+  return { topics, page: await pageOf(`dlq.${topic}`) }
+}
+
+for (const copies of [false, true])
+  itInFullRun(
+    `sends the original of a share group’s letter ${copies ? 'with' : 'without'} a copy, while it is there`,
+    async () => {
+      const topic = `queue-${copies}`
+      const { topics, page } = await rejectedIn(topic, copies)
+      const { causes, ids: letters } = await page.read()
+      const detail = () => page.workbench.call('deadLetters.detail', { ...page.at, letter: letters[0] ?? '' })
+      expect(causes).toMatchObject([{ writer: 'Share group', reader: topic, message: 'Offset rejected by client.' }])
+      expect(await detail()).toMatchObject({
+        original: copies ? 'same' : 'there',
+        sends: 'original',
+        facts: [['Deliveries', '1']],
+      })
+      await page.send({ letters })
+      const [, again] = (await topics.read(topic)).map(shown)
+      expect(again).toEqual([1, 'C-7', 'order 4711', ['trace=abc', 'nothing=null', expect.stringContaining('brokerbench.')]])
+
+      await page.workbench.call('topics.empty', { ...page.at, topic })
+      expect(await detail()).toMatchObject({ original: 'gone', sends: copies ? 'letter' : null })
+      expect(await page.plan({ letters, again: ['sent'] })).toMatchObject(
+        copies ? { targets: [{ letters: 1 }], withoutHeaders: 1 } : { targets: [], leftOut: { 'original-gone': 1 } },
+      )
+    },
+  )
