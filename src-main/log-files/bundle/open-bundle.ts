@@ -113,10 +113,14 @@ function checkPieces(archive: Archive, pieces: readonly Piece[]): void {
   }
 }
 
+/** On Node 20, the limit counts every block of zstd as 128 KiB, but mixed data is split into blocks of as little as 8 KiB. */
+const slackBytes = 134_217_728
+
 async function readPiece(archive: Archive, piece: Piece): Promise<Uint8Array> {
   const stored = await readEntry(archive, archive.entries.get(piece.path) as Entry)
-  const bytes = nodeCompression.decompress(piece.path.endsWith('.zst') ? 'zstd' : 'none', stored, piece.bytes)
-  if (bytes.length !== piece.bytes) throw new Error('it is shorter than the table of contents says')
+  const bytes = nodeCompression.decompress(piece.path.endsWith('.zst') ? 'zstd' : 'none', stored, piece.bytes + slackBytes)
+  if (bytes.length !== piece.bytes)
+    throw new Error(`it is ${bytes.length < piece.bytes ? 'shorter' : 'longer'} than the table of contents says`)
   return bytes
 }
 

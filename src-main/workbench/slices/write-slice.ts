@@ -16,8 +16,7 @@ export async function writeSlice(
   files: SliceFiles,
   options: TakeOptions,
 ): Promise<SliceProgress> {
-  if ('path' in files && !files.overwrite && existsSync(files.path))
-    throw refused(`${files.path} already exists`, 'Choose another name, or choose to replace it.')
+  if ('path' in files) refuseTaken(files.path, files.overwrite)
   const writer = 'path' in files ? await bundleWriter(files.path) : stagingWriter(files.stagingFolder)
   let last = noProgress
   const onProgress = (progress: SliceProgress) => {
@@ -27,4 +26,11 @@ export async function writeSlice(
   const { contents, notes } = await takeSlice(wish, source, writer, { ...options, onProgress })
   const bundle = 'path' in files ? { path: files.path, sizeBytes: statSync(files.path).size } : null
   return { ...last, phase: 'done', fraction: 1, report: { ...summaryOf(contents), bundle, notes } }
+}
+
+/** Before the source is read, since the bundle gets its name last. */
+function refuseTaken(path: string, overwrite: boolean): void {
+  if (!existsSync(path)) return
+  if (statSync(path).isDirectory()) throw refused(`cannot write ${path}: it is a folder`, 'Name a file.')
+  if (!overwrite) throw refused(`${path} already exists`, 'Choose another name, or choose to replace it.')
 }

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto'
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -65,6 +66,16 @@ describe('a bundle', () => {
     const { batches, contents } = await readAll(await writeBundle(pathOf('whole.bundle'), { topics, schemas }, written))
     expect(contents).toEqual(contentsOf({ topics, schemas }))
     expect(batches.map(seen)).toEqual([...inEveryCodec, batchAt(7, ['seven'])].map(seen))
+  })
+
+  it('gives back records so unlike each other that zstd makes small blocks of them', async () => {
+    const noise = (seed: number) => createHash('shake256', { outputLength: 15_000 }).update(String(seed)).digest()
+    const values = Array.from({ length: 40 }, (_, index) => noise(index).toString(index % 2 === 0 ? 'hex' : 'latin1'))
+    const batch = batchAt(100, values)
+    const path = await writeBundle(pathOf('mixed.bundle'), { topics: [topicOf('orders', [[100, 140]])] }, [
+      ['orders', 0, [batch]],
+    ])
+    expect((await readAll(path)).batches.map(it => it.length)).toEqual([batch.length])
   })
 
   it('keeps a batch that cannot be decompressed', async () => {
