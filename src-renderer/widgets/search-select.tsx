@@ -18,6 +18,8 @@ export interface SearchSelectProps {
   /** The text of the button. */
   readonly shown: string
   readonly options: () => readonly SearchOption[]
+  /** Offered if nothing is found, for a value that the list lacks. */
+  readonly typedOption?: ((text: string) => SearchOption) | undefined
   readonly onChange: (value: string) => void
   readonly placeholder: string
   readonly nothing: string
@@ -57,6 +59,7 @@ function Options({
   label,
   value,
   options,
+  typedOption,
   onChange,
   placeholder,
   nothing,
@@ -69,6 +72,7 @@ function Options({
     const searched = `${option.label} ${option.hint ?? ''}`.toLowerCase()
     return words.every(word => searched.includes(word))
   })
+  if (found.length === 0 && words.length > 0 && typedOption !== undefined) found.push(typedOption(text.trim()))
   return (
     <Command shouldFilter={false} label={label} defaultValue={value}>
       <Command.Input

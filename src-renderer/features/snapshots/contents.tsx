@@ -1,10 +1,9 @@
-import type { ReactNode } from 'react'
+import { Fragment, type ReactNode } from 'react'
 import { formatBytes, formatCount } from '../../../src-main/contract/text/numbers.ts'
 import type { SliceReport, SliceSummary } from '../../../src-main/contract/views/slices.ts'
 import { PageLink } from '../../navigation/page-link.tsx'
 import type { Route } from '../../navigation/pages.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
-import { Facts } from '../../widgets/layout.tsx'
 import { formatTime } from '../../widgets/time.ts'
 import { shortField } from './shown-fields.ts'
 import styles from './snapshots.module.css'
@@ -46,9 +45,17 @@ export function Contents({ summary, file, notes = [], placedIn: connection }: Co
     [words.notes, list(notes, note => note)],
   ]
   return (
-    <div className={styles.contents}>
-      <Facts facts={facts.filter(([, value]) => Boolean(value))} />
-    </div>
+    <dl className={styles.contents}>
+      {facts.map(
+        ([name, value]) =>
+          Boolean(value) && (
+            <Fragment key={name}>
+              <dt className="muted">{name}</dt>
+              <dd>{value}</dd>
+            </Fragment>
+          ),
+      )}
+    </dl>
   )
 }
 

@@ -32,12 +32,13 @@ export const Tag = ({ label, hint, children }: Omit<SearchOption, 'value'> & { r
 interface TagsProps {
   readonly chosen: readonly string[]
   readonly options: readonly SearchOption[]
+  readonly typedOption?: (text: string) => SearchOption
   readonly add: string
   readonly onChange: (chosen: readonly string[]) => void
 }
 
 /** A few chosen out of many. */
-export function Tags({ chosen, options, add, onChange }: TagsProps) {
+export function Tags({ chosen, options, typedOption, add, onChange }: TagsProps) {
   return (
     <>
       {chosen.map(value => {
@@ -54,7 +55,7 @@ export function Tags({ chosen, options, add, onChange }: TagsProps) {
           </Tag>
         )
       })}
-      {options.some(it => !chosen.includes(it.value)) && (
+      {(typedOption !== undefined || options.some(it => !chosen.includes(it.value))) && (
         <SearchSelect
           label={add}
           shown={`+ ${add}`}
@@ -63,7 +64,8 @@ export function Tags({ chosen, options, add, onChange }: TagsProps) {
           isWide
           className={styles.add}
           options={() => options.filter(it => !chosen.includes(it.value))}
-          onChange={value => onChange([...chosen, value])}
+          typedOption={typedOption}
+          onChange={value => onChange([...new Set([...chosen, value])])}
           placeholder={words.search}
           nothing={words.nothingFound}
         />

@@ -37,6 +37,7 @@ export function PrivateFields({ form, onForm, source, targetOf }: PrivateFieldsP
       <div className={styles.tags}>
         <Checkbox label={<b>{words.isOn}</b>} checked={isMasked} onChange={isOn => onForm(now => ({ ...now, isMasked: isOn }))} />
         <span className="muted grow">{isMasked && words.check}</span>
+        {topics.length > 1 && <span className="muted">{words.preview}</span>}
         {topics.length > 1 && (
           <Select
             label={words.preview}
@@ -73,6 +74,12 @@ interface FieldsOfTopicProps {
 const rulesFor = (topic: string, { fields, records }: MaskProposal, isWanted: (field: SampledField) => boolean): MaskRule[] =>
   fields.filter(isWanted).map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < records }))
 
+/** Older records may have fields that the newest lack. */
+function typedField(text: string) {
+  const field = /^(?:key|value|header)(?:$|[.[])/.test(text) ? text : `value.${text}`
+  return { value: field, label: field, hint: words.unseen }
+}
+
 function FieldsOfTopic({ connection, topic, chosen, onChange }: FieldsOfTopicProps) {
   const { data, failure, reload } = useCall('masking.propose', { connection, topic })
   useEffect(() => {
@@ -98,8 +105,9 @@ function FieldsOfTopic({ connection, topic, chosen, onChange }: FieldsOfTopicPro
       <Tags
         chosen={chosen.map(it => it.field)}
         options={options}
+        typedOption={typedField}
         add={words.add}
-        onChange={names => onChange(names.flatMap(it => known.get(it) ?? []))}
+        onChange={names => onChange(names.map(it => known.get(it) ?? { topic, field: it, as: null, isOptional: true }))}
       />
     </>
   )

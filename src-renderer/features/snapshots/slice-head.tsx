@@ -24,7 +24,7 @@ export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly 
   const failure = end !== null && end !== 'stopped' && 'failure' in end ? end.failure : undefined
   const local = useLocalConnection()
   return (
-    <section className={styles.copying} aria-label={words.task(run.source.name)}>
+    <section className={styles.copying} aria-label={words.title(run.source.name)}>
       <PageHead {...sentenceOf(run)} note={failure && <FailureText failure={failure} />}>
         {report?.bundle && <DownloadButton path={report.bundle.path} />}
         {end !== null && report === undefined && form !== undefined && (

@@ -38,7 +38,7 @@ export interface SliceRun extends SliceWish {
 /** One runs at a time. The last one stays until it is closed. */
 export const useSliceRun = create<{ readonly run: SliceRun | null }>(() => ({ run: null }))
 
-export const closeRun = (): void => useSliceRun.setState({ run: null })
+export const closeRun = (): void => useSliceRun.setState(({ run }) => ({ run: run?.end === null ? run : null }))
 export const useBusyReason = (): string | undefined =>
   useSliceRun(({ run }) => (run?.end === null ? texts.problems.busy : undefined))
 

@@ -11,7 +11,7 @@ import { FailureText, useNow } from '../../widgets/states.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
 import { FileFields } from './parts.tsx'
-import { startRun, useBusyReason } from './slice-run.ts'
+import { closeRun, startRun, useBusyReason } from './slice-run.ts'
 import styles from './snapshots.module.css'
 import { plainName, savedText, sinceText } from './state-text.ts'
 import { texts } from './texts.ts'
@@ -107,6 +107,8 @@ function BackDialog({ state: { name, savedAtMs, since }, onClose }: StateProps) 
   const saved = savedText(savedAtMs, useNow(60_000), useTimeZone())
   const restore = async () => {
     const { replaced } = await bridge.call('snapshots.restore', { name })
+    // The report of a copy would link to topics that are gone.
+    closeRun()
     toast({ level: 'info', title: words.done(name), detail: words.replaced(replaced.name) })
   }
   return (
