@@ -145,7 +145,7 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     ...wholeTopicHandlers(clusters, workers, worker),
     ...decoderHandlers(decoders, worker),
     ...searchHandlers({ clusters, connections, monitors, workers, pathOf, files: windowFiles(dataDirectory) }),
-    ...sliceHandlers({ host: cluster, clusters, workerParts, pathOf, registries }),
+    ...sliceHandlers({ host: cluster, clusters, monitors, workerParts, pathOf, registries }),
     ...shops.handlers,
     ...labs.handlers,
     ...scenarios.handlers,

@@ -13,6 +13,7 @@ import { openStaged } from '../../log-files/bundle/staged-slice.ts'
 import { directoryEndpoint } from '../../log-files/directory-answers.ts'
 import { newStagingFolder } from '../../settings/staging-folders.ts'
 import type { Clusters } from '../connections/clusters.ts'
+import type { ConnectionMonitors } from '../connections/connection-monitor.ts'
 import { localConnection } from '../connections/connections.ts'
 import { checkPlace, takenNames } from '../placing/check-place.ts'
 import { placeSlice, type PlaceTarget } from '../placing/place-slice.ts'
@@ -30,6 +31,7 @@ type Names = ParsedOf<'slices.open'>['names']
 interface SliceParts {
   readonly host: ClusterHost | undefined
   readonly clusters: Clusters
+  readonly monitors: ConnectionMonitors
   readonly workerParts: OwnWorkerSources
   readonly registries: ReturnType<typeof cachedRegistries>
   /** The full path of a file that the user named. Throws BAD_INPUT. */
@@ -63,7 +65,7 @@ export function sliceHandlers(parts: SliceParts): SliceHandlers {
       return { ...summary, path, sizeBytes: (await stat(path)).size, takenNames: await taken(summary.topics.map(it => it.name)) }
     },
     'slices.open': ({ path, names }, { signal }) =>
-      limited(() => placed(localTarget(parts), () => openBundle(pathOf(path)), { names, signal, before: noProgress })),
+      limited(() => placed(parts, () => openBundle(pathOf(path)), { names, signal, before: noProgress })),
   }
 }
 
@@ -106,7 +108,7 @@ async function* intoCluster(parts: SliceParts, request: Taking, names: Names, si
   try {
     let before = noProgress
     for await (before of read(parts, { ...request, stagingFolder }, signal)) if (before.report === null) yield before
-    yield* placed(localTarget(parts), () => openStaged(stagingFolder), { names, signal, before })
+    yield* placed(parts, () => openStaged(stagingFolder), { names, signal, before })
   } finally {
     await rm(stagingFolder, { recursive: true, force: true })
   }
@@ -121,11 +123,8 @@ interface Placing {
   readonly before: SliceProgress
 }
 
-function placed(
-  target: PlaceTarget,
-  open: () => Promise<Slice>,
-  { names, signal, before }: Placing,
-): AsyncIterable<SliceProgress> {
+function placed(parts: SliceParts, open: () => Promise<Slice>, { names, signal, before }: Placing): AsyncIterable<SliceProgress> {
+  const target = localTarget(parts)
   const startMs = performance.now() - before.tookMs
   const place = async (emit: (progress: SliceProgress) => void, both: AbortSignal) => {
     const slice = await open()
@@ -136,6 +135,8 @@ function placed(
       emit({ ...before, phase: 'placing', recordsTotal, tookMs: performance.now() - startMs, report: null, ...now })
     report({ records: 0, fraction: 0 })
     const notes = await placeSlice(slice, target, { names, signal: both, onProgress: report }).finally(() => slice.close())
+    // Placing slows a round down, after which the new groups would appear only after a long rest.
+    parts.monitors.find(localConnection)?.sampler.sampleNow()
     const all = [...(before.report?.notes ?? []), ...notes]
     report({ phase: 'done', records: recordsTotal, fraction: 1, report: { ...summary, topics, bundle: null, notes: all } })
   }

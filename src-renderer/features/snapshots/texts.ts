@@ -30,7 +30,7 @@ export const texts = {
     codeLabel: 'Code for tests',
   },
   since: {
-    nothing: 'no change to records, topics or groups',
+    nothing: 'no change seen',
     unknown: 'not known',
     partly: 'the rest is not known',
   },
@@ -48,9 +48,10 @@ export const texts = {
     title: (name: string) => `Go back to ${name}?`,
     what: (when: string) => `Records, offsets, groups, transactions, schemas, users and settings become as they were (${when}).`,
     since: (changes: string) => `Since then: ${changes}.`,
-    savedFirst: 'The present state is saved first, so you can return to it.',
+    savedFirst:
+      'The present state is saved first, so you can return to it. Faults end, and the timeline and the lag history begin again.',
     applications:
-      'The brokers start again. Connected applications lose their connections, and then find lower offsets than they remember. Restart them to be sure that they continue from the saved positions.',
+      'The brokers start again. Consumers rejoin their groups and read from the saved positions, and producers go on. Restart transactional producers, consumers without a group, and whatever keeps state of its own.',
     action: 'Go back',
     done: (name: string) => `The cluster is back at ${name}`,
     replaced: (name: string) => `What it replaced is saved as ${name}.`,
@@ -159,7 +160,7 @@ export const texts = {
     replaced: (fields: number) =>
       fields === 0 ? 'Nothing is replaced.' : `${plural(fields, 'private field')} ${fields === 1 ? 'is' : 'are'} replaced.`,
     phases: { planning: 'asking the source', describing: 'fetching schemas', placing: 'placing them', reading: '', done: '' },
-    of: (total: number | null) => (total === null ? 'records' : `of up to ${plural(total, 'record')}`),
+    of: (total: number | null) => (total === null ? 'records' : `of up to ${formatCount(total)}`),
     left: (ms: number) => `about ${formatDuration(ms)} left`,
     arrived: (records: number, source: string) => `${plural(records, 'record')} arrived from ${source}.`,
     written: (records: number, source: string) =>

@@ -9,7 +9,10 @@ import { savedText, sinceText } from '../../../src-renderer/features/snapshots/s
 const nowMs = Date.UTC(2026, 11, 26, 14, 5)
 const email = { topic: 'orders', field: 'value.email', as: 'email', isOptional: false } as const
 const proposed: SliceForm = { ...newForm('prod', ['orders'], 'local'), privateFields: new Map([['orders', [email]]]) }
-const typed = (span: SliceForm['span'], fields: Partial<SliceForm['typed']>) => ({ span, typed: { ...proposed.typed, ...fields } })
+const typed = (span: SliceForm['span'], fields: Partial<SliceForm['typed']>) => ({
+  span,
+  typed: { ...proposed.typed, ...fields },
+})
 
 function request(changed: Partial<SliceForm>, names: Record<string, string> = {}) {
   const form = { ...proposed, ...changed }
@@ -21,7 +24,9 @@ function words(changed: Partial<SliceForm>, names: Record<string, string> = {}):
   const wanted = request(changed, names)
   if ('problem' in wanted) throw new Error(wanted.problem)
   const source = { kind: 'foreign', name: 'Production', bootstrap: ['prod:9092'], security: null, registry: null } as const
-  return String(execFileSync('sh', ['-c', `printf '%s\\n' ${sliceCommand(wanted, source)}`])).split('\n').slice(4, -1)
+  return String(execFileSync('sh', ['-c', `printf '%s\\n' ${sliceCommand(wanted, source)}`]))
+    .split('\n')
+    .slice(4, -1)
 }
 
 describe('the form of a slice', () => {
@@ -83,7 +88,7 @@ describe('a saved state', () => {
   const unchanged: ChangesSince = { ...lists, records: 0, removedRecords: 0, changedSettings: 0, schemaChanges: 0 }
 
   it.each<[Partial<ChangesSince>, string]>([
-    [{}, 'no change to records, topics or groups'],
+    [{}, 'no change seen'],
     [{ newTopics: ['a'], changedSettings: 2 }, '1 new topic, 2 changed settings'],
     [{ records: null }, 'not known'],
     [{ records: 1_200, movedGroups: null }, '1,200 new records; the rest is not known'],
