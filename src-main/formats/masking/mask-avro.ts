@@ -4,7 +4,7 @@ import { decimalBytes } from '../decoders/avro/avro-decimal.ts'
 import type { AvroArray, AvroField, AvroFixed, AvroMap, AvroType } from '../decoders/avro/avro-type.ts'
 import { maskBytes, maskText } from './mask-json.ts'
 import { checkDepth, Unmaskable, type Place } from './place.ts'
-import { maskFloat, Splices, varintBytes, zigzagBytes } from './splices.ts'
+import { maskFloat, Splices, varintBytes, zigzagBytes, type Piece } from './splices.ts'
 import { timeUnits, type TimeUnit } from './stand-ins/dates.ts'
 
 /** Replaces values in the Avro data that begins at `start`. Throws Unmaskable and DecodeError. */
@@ -12,7 +12,7 @@ export function maskAvro(type: AvroType, bytes: Buffer, start: number, place: Pl
   const masker = new AvroMasker(bytes, start)
   masker.value(type, place, 0)
   if (masker.cursor.at < bytes.length) throw new Unmaskable('has more bytes than its Avro schema describes')
-  return masker.splices.until(bytes.length) ?? bytes
+  return masker.splices.result() ?? bytes
 }
 
 /** Tells the rules which fields the schema has, also where the records have null or an empty list. */
@@ -36,7 +36,7 @@ class AvroMasker {
 
   constructor(bytes: Buffer, start: number) {
     this.cursor = new AvroCursor(bytes, start)
-    this.splices = new Splices(bytes, 0)
+    this.splices = new Splices(bytes)
   }
 
   /** Without a place, the value is only passed. */
@@ -75,12 +75,12 @@ class AvroMasker {
     const from = this.cursor.at
     const name = this.cursor.string()
     const masked = place?.entryName(name, 'text')
-    if (masked !== undefined) this.splices.put(from, this.cursor.at, ...sized(Buffer.from(masked)))
+    if (masked !== undefined) this.splices.put(from, this.cursor.at, ...sized(masked))
     return place?.member(name, true)
   }
 
   /** Returns the bytes that replace it. */
-  #scalar(type: AvroType, place: Place | undefined, depth: number): readonly Uint8Array[] | undefined {
+  #scalar(type: AvroType, place: Place | undefined, depth: number): readonly Piece[] | undefined {
     const { cursor } = this
     const { bytes } = cursor
     switch (type.kind) {
@@ -105,7 +105,7 @@ class AvroMasker {
       case 'string': {
         const from = cursor.sized()
         const masked = place && maskText(bytes.toString('utf8', from, cursor.at), place, depth)
-        return masked === undefined ? undefined : sized(Buffer.from(masked))
+        return masked === undefined ? undefined : sized(masked)
       }
       case 'bytes': {
         const from = cursor.sized()
@@ -123,7 +123,7 @@ class AvroMasker {
   }
 }
 
-const sized = (bytes: Uint8Array): readonly Uint8Array[] => [varintBytes(bytes.length * 2), bytes]
+const sized = (piece: Piece): readonly Piece[] => [varintBytes(Buffer.byteLength(piece) * 2), piece]
 const listed = (bytes: Uint8Array | undefined) => (bytes === undefined ? undefined : [bytes])
 
 function maskInteger(text: string, type: AvroType & { kind: 'int' | 'long' }, place: Place): Uint8Array | undefined {

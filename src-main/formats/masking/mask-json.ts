@@ -1,27 +1,39 @@
 import { isUtf8 } from 'node:buffer'
-import { stringEnd } from '../json/json-tokens.ts'
-import { checkDepth, type Place } from './place.ts'
+import { closeBrace, closeBracket, JsonBytes, openBrace, openBracket, quote } from './json-bytes.ts'
+import { checkDepth, Unmaskable, type Place } from './place.ts'
+import { Splices } from './splices.ts'
 
-/** The message of JSON.parse quotes the text, so it is dropped. */
+/** Replaces values in the JSON that begins at `start`. Everything else keeps its bytes. Throws Unmaskable. */
+export function maskJson(bytes: Buffer, start: number, place: Place, depth = 0): Buffer {
+  if (!isUtf8(start === 0 ? bytes : bytes.subarray(start))) throw new Unmaskable('is not valid JSON')
+  const masker = new JsonMasker(bytes, start)
+  if (depth === 0 && isEnvelope(bytes, start)) masker.object(place, depth, true)
+  else masker.value(place, depth)
+  masker.json.end()
+  return masker.splices.result() ?? bytes
+}
+
+/** True if it begins like an object, a list or a string. */
+export function beginsLikeJson(bytes: Buffer): boolean {
+  const first = new JsonBytes(bytes, 0).peek()
+  return first === openBrace || first === openBracket || first === quote
+}
+
 export function isJson(text: string): boolean {
   try {
-    JSON.parse(text.charCodeAt(0) === byteOrderMark ? text.slice(1) : text)
+    JSON.parse(text.replace(/^\uFEFF/, ''))
     return true
   } catch {
     return false
   }
 }
 
-const byteOrderMark = 0xfeff
-
-/** Replaces values in valid JSON. Everything else keeps its characters. Throws Unmaskable. */
-export const maskJson = (text: string, place: Place, depth = 0): string => new JsonMasker(text).whole(place, depth)
-
 /** The stand-in of a text in any format, or undefined to keep it. JSON inside of it is masked field by field. Throws Unmaskable. */
 export function maskText(text: string, place: Place, depth: number): string | undefined {
   if (!/^\s*[[{]/.test(text) || !isJson(text)) return place.leaf(text, 'text')
-  const masked = maskJson(text, place, depth + 1)
-  return masked === text ? undefined : masked
+  const bytes = Buffer.from(text)
+  const masked = maskJson(bytes, 0, place, depth + 1)
+  return masked === bytes ? undefined : masked.toString()
 }
 
 // oxlint-disable-next-line no-control-regex -- control characters are what is looked for
@@ -42,114 +54,74 @@ export function maskBytes(bytes: Buffer, place: Place, depth: number): Buffer | 
 
 /** JSON does not tell maps from objects. In a masked object, all other names than these are taken for data, and masked too. */
 const fieldNamePattern = /^(?!.*\d{3})[@$]?[A-Za-z_][\w.$-]*$/
-/** Elsewhere only numbers and email addresses are. */
-const dataPattern = /.@|\d{3}/
 
-const envelopeStart = /^\s*\{\s*"(?:schema|payload)"/
+const envelopeNames = ['"schema"', '"payload"'].map(name => Buffer.from(name))
 
-function isEnvelope(text: string): boolean {
-  if (!envelopeStart.test(text)) return false
-  const { schema, payload, ...others } = JSON.parse(text.trimStart()) as { schema?: { type?: unknown } | null; payload?: unknown }
-  return payload !== undefined && (schema === null || typeof schema?.type === 'string') && Object.keys(others).length === 0
+/** Kafka Connect's `{"schema":…,"payload":…}`. Its schema describes fields, and has to stay as it is. */
+function isEnvelope(bytes: Buffer, start: number): boolean {
+  const json = new JsonBytes(bytes, start)
+  if (json.peek() !== openBrace || !json.enter(closeBrace)) return false
+  if (!envelopeNames.some(name => name.every((byte, at) => bytes[json.at + at] === byte))) return false
+  const found: string[] = []
+  do {
+    const name = json.string()
+    json.expect()
+    const from = json.at
+    json.pass(1)
+    if (name !== 'schema' || /^\s*(?:null|\{\s*"type"\s*:)/.test(bytes.toString('latin1', from, from + 100))) found.push(name)
+    else return false
+  } while (json.hasMore(closeBrace))
+  return found.sort().join() === 'payload,schema'
 }
 
 class JsonMasker {
-  readonly #text: string
-  #at = 0
-  #masked = ''
-  #copiedTo = 0
+  readonly json: JsonBytes
+  readonly splices: Splices
 
-  constructor(text: string) {
-    this.#text = text
+  constructor(bytes: Buffer, start: number) {
+    this.json = new JsonBytes(bytes, start)
+    this.splices = new Splices(bytes)
   }
 
-  whole(place: Place, depth: number): string {
-    this.#next()
-    if (depth === 0 && isEnvelope(this.#text)) this.#object(place, depth, true)
-    else this.#value(place, depth)
-    return this.#copiedTo === 0 ? this.#text : this.#masked + this.#text.slice(this.#copiedTo)
-  }
-
-  /** Moves to the next value or closing bracket, and returns its first character. */
-  #next(): string {
-    for (; ; this.#at += 1) {
-      const code = this.#text.charCodeAt(this.#at)
-      if (!(code <= 0x20 || code === 0x2c || code === 0x3a || code === byteOrderMark)) return this.#text.charAt(this.#at)
-    }
-  }
-
-  #put(from: number, text: string): void {
-    this.#masked += this.#text.slice(this.#copiedTo, from) + text
-    this.#copiedTo = this.#at
-  }
-
-  #value(place: Place, depth: number): void {
+  value(place: Place, depth: number): void {
     checkDepth(depth)
-    const first = this.#next()
-    const from = this.#at
-    if (first === '{') this.#object(place, depth, false)
-    else if (first === '[') this.#array(place.element(), depth)
-    else if (first === '"') {
-      const masked = maskText(this.#string(), place, depth)
-      if (masked !== undefined) this.#put(from, JSON.stringify(masked))
-    } else {
-      this.#passWord()
-      const masked = maskWord(this.#text.slice(from, this.#at), place)
-      if (masked !== undefined) this.#put(from, masked)
+    const { json } = this
+    const first = json.peek()
+    const from = json.at
+    if (first === openBrace) return this.object(place, depth, false)
+    if (first === openBracket) return this.#array(place.element(), depth)
+    const masked = first === quote ? quoted(maskText(json.string(), place, depth)) : maskWord(json.word(), place)
+    if (masked !== undefined) this.splices.put(from, json.at, masked)
+  }
+
+  object(place: Place, depth: number, isWrapper: boolean): void {
+    const { json } = this
+    json.peek()
+    for (let hasMore = json.enter(closeBrace); hasMore; hasMore = json.hasMore(closeBrace)) {
+      const member = isWrapper ? (json.string() === 'payload' ? place.payload() : undefined) : this.#member(place)
+      json.expect()
+      if (member === undefined) json.pass(depth + 1)
+      else this.value(member, depth + 1)
     }
   }
 
   #array(element: Place, depth: number): void {
-    this.#at += 1
-    while (this.#next() !== ']') this.#value(element, depth + 1)
-    this.#at += 1
-  }
-
-  #object(place: Place, depth: number, isWrapper: boolean): void {
-    this.#at += 1
-    while (this.#next() !== '}') {
-      const member = isWrapper ? (this.#string() === 'payload' ? place.payload() : undefined) : this.#member(place)
-      if (member === undefined) this.#pass()
-      else this.#value(member, depth + 1)
-    }
-    this.#at += 1
+    const { json } = this
+    for (let hasMore = json.enter(closeBracket); hasMore; hasMore = json.hasMore(closeBracket)) this.value(element, depth + 1)
   }
 
   #member(place: Place): Place | undefined {
-    const from = this.#at
-    const name = this.#string()
-    const isEntry = place.isMasked ? !fieldNamePattern.test(name) : dataPattern.test(name)
-    const masked = isEntry ? place.entryName(name, 'text') : undefined
-    if (masked !== undefined) this.#put(from, JSON.stringify(masked))
+    const from = this.json.at
+    const name = this.json.string()
+    // Outside of a masked object, this only decides how fields are listed.
+    const isEntry = place.isMasked ? !fieldNamePattern.test(name) : !place.leadsOn && /.@|\d{3}/.test(name)
+    const masked = isEntry ? quoted(place.entryName(name, 'text')) : undefined
+    if (masked !== undefined) this.splices.put(from, this.json.at, masked)
     return place.member(name, isEntry)
   }
-
-  #string(): string {
-    const from = this.#at
-    this.#at = stringEnd(this.#text, from)
-    const inside = this.#text.slice(from + 1, this.#at - 1)
-    return inside.includes('\\') ? (JSON.parse(`"${inside}"`) as string) : inside
-  }
-
-  #pass(): void {
-    let open = 0
-    do {
-      const first = this.#next()
-      if (first === '"') this.#at = stringEnd(this.#text, this.#at)
-      else if (first === '{' || first === '[' || first === '}' || first === ']') {
-        open += first === '{' || first === '[' ? 1 : -1
-        this.#at += 1
-      } else this.#passWord()
-    } while (open > 0)
-  }
-
-  #passWord(): void {
-    for (; this.#at < this.#text.length; this.#at += 1) {
-      const code = this.#text.charCodeAt(this.#at)
-      if (code <= 0x20 || code === 0x2c || code === 0x5d || code === 0x7d) return
-    }
-  }
 }
+
+const quoted = (text: string | undefined): string | undefined => (text === undefined ? undefined : JSON.stringify(text))
 
 function maskWord(word: string, place: Place): string | undefined {
   if (word === 'null') return undefined

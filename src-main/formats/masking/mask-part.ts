@@ -2,7 +2,7 @@ import { dashedUuid } from '../../base/hex.ts'
 import { hasGlueHeader } from '../../contract/decoders.ts'
 import { DecodeError, type Decoder, type Layout } from '../decoders/decoder.ts'
 import { declareAvro, maskAvro } from './mask-avro.ts'
-import { isJson, maskBytes, maskJson, readableText } from './mask-json.ts'
+import { beginsLikeJson, isJson, maskBytes, maskJson, readableText } from './mask-json.ts'
 import { declareProtobuf, maskProtobuf } from './mask-protobuf.ts'
 import { Unmaskable, type Place } from './place.ts'
 
@@ -55,24 +55,19 @@ function layoutOf(bytes: Uint8Array, decoders: readonly Decoder[]): Layout | und
 function withSchema(bytes: Buffer, layout: Layout, place: Place): Uint8Array {
   if (layout.format === 'avro') return maskAvro(layout.type, bytes, layout.start, place)
   if (layout.format === 'protobuf') return maskProtobuf(layout.type, bytes, layout.start, place)
-  const inside = bytes.subarray(layout.start)
-  const masked = layout.format === 'bytes' ? maskBytes(inside, place, 0) : Buffer.from(maskJson(jsonIn(inside), place))
+  if (layout.format === 'json') return maskJson(bytes, layout.start, place)
+  const masked = maskBytes(bytes.subarray(layout.start), place, 0)
   return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, layout.start), masked])
 }
 
-function jsonIn(bytes: Buffer): string {
-  const text = readableText(bytes)
-  if (text === undefined || !isJson(text)) throw new Unmaskable('is not valid JSON')
-  return text
-}
-
 function withoutSchema(bytes: Buffer, place: Place): Uint8Array {
+  const needsFields = place.leadsOn && !place.isMasked
+  const isBracketed = beginsLikeJson(bytes)
+  if (needsFields && isBracketed) return maskJson(bytes, 0, place)
   const text = readableText(bytes)
   if (text === undefined) return maskBinary(bytes, place)
-  const isBracketed = /^\s*[[{"]/.test(text)
-  if (isBracketed && isJson(text)) return Buffer.from(maskJson(text, place))
-  if (place.leadsOn && !place.isMasked) throw new Unmaskable(isBracketed ? 'is not valid JSON' : 'is text without fields')
-  return Buffer.from(place.leaf(text, 'text') ?? text)
+  if (needsFields) throw new Unmaskable('is text without fields')
+  return isBracketed && isJson(text) ? maskJson(bytes, 0, place) : Buffer.from(place.leaf(text, 'text') ?? text)
 }
 
 /** Kafka's serializers write integers in four or eight bytes, and others write UUIDs in sixteen. */

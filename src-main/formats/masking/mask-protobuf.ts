@@ -5,7 +5,7 @@ import { ProtobufBytes, type ProtobufTag } from '../decoders/protobuf/protobuf-b
 import { scalarText } from '../decoders/protobuf/protobuf-scalars.ts'
 import { maskBytes, maskText } from './mask-json.ts'
 import { checkDepth, passUnread, type Place } from './place.ts'
-import { maskFloat, Splices, varintBytes, zigzagBytes } from './splices.ts'
+import { maskFloat, Splices, varintBytes, zigzagBytes, type Piece } from './splices.ts'
 import type { LeafType } from './stand-ins/stand-ins.ts'
 
 /** Replaces values in the message that begins at `start`. Throws Unmaskable and DecodeError. */
@@ -32,21 +32,18 @@ const isWrapper = ({ fullName }: MessageType): boolean => /^google\.protobuf\.(?
 const unknownField = 'has a Protobuf field that its schema does not describe, and that may be private'
 
 /** Calls `replace` after each tag. It reads the value, and returns what replaces it. Undefined if nothing was replaced. */
-function rewritten(
-  bytes: Buffer,
-  replace: (tag: ProtobufTag, reader: ProtobufBytes) => Uint8Array | undefined,
-): Buffer | undefined {
+function rewritten(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Piece | undefined): Buffer | undefined {
   const reader = new ProtobufBytes(bytes)
-  const splices = new Splices(bytes, 0)
+  const splices = new Splices(bytes)
   while (!reader.isAtEnd()) {
     const tag = reader.tag()
     const from = reader.at
     const masked = replace(tag, reader)
     if (masked === undefined) continue
-    if (tag.wireType === 2) splices.put(from, reader.at, varintBytes(masked.length), masked)
+    if (tag.wireType === 2) splices.put(from, reader.at, varintBytes(Buffer.byteLength(masked)), masked)
     else splices.put(from, reader.at, masked, ...(tag.wireType === 3 ? [varintBytes(tag.number * 8 + 4)] : []))
   }
-  return splices.until(bytes.length)
+  return splices.result()
 }
 
 function taken(reader: ProtobufBytes, tag: ProtobufTag): Buffer {
@@ -82,13 +79,13 @@ function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, pl
   const isPacked = tag.wireType === 2 && field.isRepeated && field.wireType !== 2 && field.wireType !== 3
   if (!isPacked) return maskValue(field, tag, reader, place, depth)
   const bytes = taken(reader, tag)
-  const [packed, splices] = [new ProtobufBytes(bytes), new Splices(bytes, 0)]
+  const [packed, splices] = [new ProtobufBytes(bytes), new Splices(bytes)]
   while (!packed.isAtEnd()) {
     const from = packed.at
     const masked = maskValue(field, { number: tag.number, wireType: field.wireType }, packed, place, depth)
     if (masked !== undefined) splices.put(from, packed.at, masked)
   }
-  return splices.until(bytes.length)
+  return splices.result()
 }
 
 function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, place: Place, depth: number) {
@@ -99,11 +96,14 @@ function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, pl
   if (type === 'bool') return place.choice(String(reader.unsigned() !== 0), 'false') ? varintBytes(0) : undefined
   if (type === 'float' || type === 'double') return maskFloat(taken(reader, tag), place)
   if (type === 'bytes') return maskBytes(taken(reader, tag), place, depth)
-  if (type === 'string') return bytesOf(maskText(taken(reader, tag).toString('utf8'), place, depth))
+  if (type === 'string') return maskText(textOf(reader), place, depth)
   return maskInteger(type, reader, text => place.leaf(text, 'number'))
 }
 
-const bytesOf = (text: string | undefined): Buffer | undefined => (text === undefined ? undefined : Buffer.from(text))
+function textOf(reader: ProtobufBytes): string {
+  const to = reader.end()
+  return reader.text(to - reader.at)
+}
 
 function maskEnum({ names }: EnumType, reader: ProtobufBytes, place: Place): Uint8Array | undefined {
   const number = Number(BigInt.asIntN(32, BigInt(reader.unsigned())))
@@ -129,7 +129,7 @@ function lastText(bytes: Buffer, number: number, type: ScalarType): string {
   rewritten(bytes, (tag, reader) => {
     if (tag.number !== number) return void reader.pass(tag)
     if (tag.wireType !== scalarWireType(type)) throw new DecodeError('wrong wire type')
-    text = type === 'string' ? taken(reader, tag).toString('utf8') : integerText(type, reader)
+    text = type === 'string' ? textOf(reader) : integerText(type, reader)
   })
   return text
 }
@@ -142,7 +142,7 @@ function maskEntry(field: FieldType, bytes: Buffer, place: Place, depth: number)
   return rewritten(bytes, (tag, reader) => {
     if (tag.number > 2) return unknown(reader, tag, place)
     if (tag.number === 2) return own === undefined ? void reader.pass(tag) : maskValue(field, tag, reader, own, depth)
-    if (keyType === 'string') return bytesOf(rename('text')(taken(reader, tag).toString('utf8')))
+    if (keyType === 'string') return rename('text')(textOf(reader))
     return keyType === 'bool' ? void reader.pass(tag) : maskInteger(keyType, reader, rename('number'))
   })
 }

@@ -1,3 +1,6 @@
+/** V8 keeps a longer string as a view of another, or as the pieces that it was made of. This is a plain copy. */
+export const detached = (text: string): string => (text.length < 13 ? text : `${text} `.slice(0, -1))
+
 /** Keeps the results for short texts. When it is full, it begins anew. */
 export function remembering<T>(
   make: (text: string) => T,
@@ -9,8 +12,7 @@ export function remembering<T>(
     const found = known.get(text)
     if (found !== undefined || known.has(text)) return found as T
     if (known.size >= entriesMax) known.clear()
-    // V8 keeps a part of a string as a view of the whole, which would keep whole records in memory.
-    const own = `${text} `.slice(0, -1)
+    const own = detached(text)
     const made = make(own)
     known.set(own, made)
     return made

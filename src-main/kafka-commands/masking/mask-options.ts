@@ -1,12 +1,9 @@
 import type { z } from 'zod'
-import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { masking, maskRule, type Masking, type MaskRule } from '../../contract/masking.ts'
 import { standInKinds, type MaskProposal } from '../../contract/views/masking.ts'
 import { maskingSecret, maskingSecretFile } from '../../settings/masking-secret.ts'
-import type { HttpAddress } from '../../workbench/http/http-address.ts'
 import type { MaskSource } from '../../workbench/masking/open-masker.ts'
 import { proposeMasking } from '../../workbench/masking/preview-masking.ts'
-import { registrySchemas } from '../../workbench/registry/registry-schemas.ts'
 import { defaultFolder } from '../connection/default-folder.ts'
 import type { CommandContext } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
@@ -28,12 +25,6 @@ type MaskContext = Pick<CommandContext<typeof maskOptions>, 'given' | 'io'>
 
 export const wantsMasking = ({ given }: MaskContext): boolean =>
   given.mask.length + given['mask-optional'].length > 0 || given['mask-file'] !== undefined || given['mask-proposed']
-
-export const maskSourceOf = (client: KafkaClient, registry: HttpAddress | null, io: CommandIo): MaskSource => ({
-  client,
-  schemas: { schemas: registry === null ? undefined : registrySchemas(registry) },
-  signal: io.signal,
-})
 
 /** Of two rules about one field, the later chooses the kind: the command line over the file, and the file over a proposal. */
 export async function maskingOf(context: MaskContext, source: MaskSource, topics: readonly string[]): Promise<Masking> {

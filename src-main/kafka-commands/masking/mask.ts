@@ -5,12 +5,13 @@ import { formatCount, plural } from '../../contract/text/numbers.ts'
 import type { LeftOutRecords, MaskPreview, MaskProposal } from '../../contract/views/masking.ts'
 import type { MaskSource } from '../../workbench/masking/open-masker.ts'
 import { previewMasking, proposeMasking } from '../../workbench/masking/preview-masking.ts'
+import { maskSourceOf } from '../../workbench/slices/mask-source.ts'
 import { commandRegistry } from '../connection/command-registry.ts'
 import { row, widthOf, withoutControls } from '../shell/columns.ts'
 import { command, type CommandContext } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
 import { text } from '../shell/options.ts'
-import { maskingOf, maskOptions, maskSourceOf, proposedRules, secretOf, wantsMasking } from './mask-options.ts'
+import { maskingOf, maskOptions, proposedRules, secretOf, wantsMasking } from './mask-options.ts'
 
 const options = {
   topic: text('TOPIC', 'the topic to look at; may stand alone'),
@@ -29,7 +30,8 @@ export const mask = command({
     const { given, rest, io } = context
     const [topic, ...others] = [...(given.topic === undefined ? [] : [given.topic]), ...rest]
     if (topic === undefined || others.length > 0) throw new UsageFailure('name one topic')
-    const source = maskSourceOf(await context.connect(), await commandRegistry(context, given.registry, given.connection), io)
+    const registry = await commandRegistry(context, given.registry, given.connection)
+    const source = await maskSourceOf({ client: await context.connect(), registry }, io.signal)
     try {
       await (wantsMasking(context) ? preview : propose)(context, source, topic)
     } catch (error) {

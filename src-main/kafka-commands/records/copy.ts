@@ -7,13 +7,14 @@ import { FailureError } from '../../contract/failure.ts'
 import { lackTexts } from '../../contract/text/copy-text.ts'
 import { formatCount, formatDuration, plural } from '../../contract/text/numbers.ts'
 import type { CopyPosition, CopyPreview, CopyProgress } from '../../contract/views/copy.ts'
+import { maskSourceOf } from '../../workbench/slices/mask-source.ts'
 import { copyRecords } from '../../workbench/transfer/copy/copy-records.ts'
 import type { Copying, CopyRequest } from '../../workbench/transfer/copy/copying.ts'
 import { withMasking } from '../../workbench/transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../workbench/transfer/copy/preview-copy.ts'
 import { damagedReason } from '../../workbench/transfer/copy/sift-records.ts'
 import { commandRegistry } from '../connection/command-registry.ts'
-import { maskingOf, maskOptions, maskSourceOf, secretOf, wantsMasking } from '../masking/mask-options.ts'
+import { maskingOf, maskOptions, secretOf, wantsMasking } from '../masking/mask-options.ts'
 import { withoutControls } from '../shell/columns.ts'
 import { command, type CommandContext } from '../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
@@ -135,17 +136,18 @@ async function copyingOf(context: Context, request: CopyRequest): Promise<Copyin
   const [key, value] = [given['key-decoder'], given['value-decoder']].map(choice => withFile(choice, decoders))
   const decoding = decoders.decoding(request.topic, key, value)
   setMaxListeners(0, io.signal)
-  const sampled = maskSourceOf(source, registry, io)
-  const masking = wantsMasking(context) ? await maskingOf(context, sampled, [request.topic]) : undefined
   const copying = {
     source: { client: source, registry },
     target: { client: target, registry: isOther || given['to-registry'] !== undefined ? ofTarget : registry },
-    request: { ...request, masking },
+    request,
     filter: filterOf(given, decoding),
     decoding,
     signal: io.signal,
   }
-  return await withMasking(copying, sampled.schemas, () => secretOf(io))
+  if (!wantsMasking(context)) return copying
+  const sampled = await maskSourceOf(copying.source, io.signal)
+  const masking = await maskingOf(context, sampled, [request.topic])
+  return await withMasking({ ...copying, request: { ...request, masking } }, sampled.schemas, () => secretOf(io))
 }
 
 async function printPreview({ given, io }: Context, preview: CopyPreview, { topic, to }: CopyRequest): Promise<number> {

@@ -2,12 +2,13 @@ import { resolve } from 'node:path'
 import { FailureError } from '../../contract/failure.ts'
 import { formatBytes, formatCount, plural } from '../../contract/text/numbers.ts'
 import type { SliceProgress, SliceReport } from '../../contract/views/slices.ts'
+import { maskSourceOf } from '../../workbench/slices/mask-source.ts'
 import type { PlannedTopic } from '../../workbench/slices/plan-slice.ts'
 import { sliceMask } from '../../workbench/slices/slice-mask.ts'
 import type { SliceSource } from '../../workbench/slices/slice-source.ts'
 import type { TakeOptions } from '../../workbench/slices/take-slice.ts'
 import { writeSlice } from '../../workbench/slices/write-slice.ts'
-import { maskingOf, maskSourceOf, secretOf, wantsMasking } from '../masking/mask-options.ts'
+import { maskingOf, secretOf, wantsMasking } from '../masking/mask-options.ts'
 import { withoutControls } from '../shell/columns.ts'
 import { command } from '../shell/command.ts'
 import { CommandFailure } from '../shell/failure.ts'
@@ -50,18 +51,13 @@ async function taken(context: SliceContext): Promise<SliceReport> {
   return await intoLocalCluster(context, { topics: wish.topics ?? [], names }, write)
 }
 
-const maskFor =
-  (context: SliceContext, { client, registry }: SliceSource) =>
-  async (topics: readonly PlannedTopic[]) => {
-    if (!wantsMasking(context)) return undefined
-    const source = maskSourceOf(client, registry, context.io)
-    const masking = await maskingOf(
-      context,
-      source,
-      topics.map(it => it.name),
-    )
-    return await sliceMask(source, { masking, secret: secretOf(context.io, context.given.data) }, topics)
-  }
+const maskFor = (context: SliceContext, from: SliceSource) => async (topics: readonly PlannedTopic[]) => {
+  if (!wantsMasking(context)) return undefined
+  const source = await maskSourceOf(from, context.io.signal)
+  const names = topics.map(it => it.name)
+  const masking = await maskingOf(context, source, names)
+  return await sliceMask(source, { masking, secret: secretOf(context.io, context.given.data) }, topics)
+}
 
 const commandFailure = ({ failure: { code, message, hint } }: FailureError): CommandFailure =>
   code === 'CANCELLED'

@@ -3,6 +3,7 @@ import { badInput, toFailure } from '../../base/failures.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { Masking } from '../../contract/masking.ts'
 import { newDecoding, type SchemaSources } from '../../formats/decoders/decoding.ts'
+import type { LogRecord } from '../../formats/log-record.ts'
 import { newMasker, ruleName, type Masker } from '../../formats/masking/masker.ts'
 import { automaticDecoding, type SampledRecord, type SampledTopic } from '../../formats/masking/topic-parts.ts'
 import { kafkaSource } from '../reading/kafka-source.ts'
@@ -31,17 +32,28 @@ export async function sampleTopic(
 ): Promise<SampledTopic> {
   const { partitions } = await client.topic(name, { signal })
   const { taken, missing } = await newestOfPartitions(client, name, { count: newestMax, signal })
-  const sample: SampledRecord[] = taken.map(({ partition, record }) => ({ ...record, partition }))
+  const sample: SampledRecord[] = taken.map(({ partition, record }) => copied(record, partition))
   const source = kafkaSource(client, name, 'read-uncommitted')
   for (const { partition, offset } of starts.slice(0, startsMax)) {
     const { records } = await source.read(partition, offset, { ...startLimits, signal })
-    sample.push(...records.filter(it => it.control === null && it.damage === undefined).map(it => ({ ...it, partition })))
+    sample.push(...records.filter(it => it.control === null && it.damage === undefined).map(it => copied(it, partition)))
   }
   if (sample.length === 0 && missing.length > 0)
     throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${missing[0]}` })
   await newDecoding(automaticDecoding(name, schemas)).prepare(sample)
   return { name, partitionCount: partitions.length, sample }
 }
+
+const copyOf = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes)
+
+/** Its views would keep whole responses in memory, for each topic. */
+const copied = ({ offset, key, value, headers }: LogRecord, partition: number): SampledRecord => ({
+  partition,
+  offset,
+  key: copyOf(key),
+  value: copyOf(value),
+  headers: headers.map(it => ({ name: it.name, value: copyOf(it.value) })),
+})
 
 export interface MaskWish {
   readonly masking: Masking
@@ -71,7 +83,9 @@ const groupedByTopic = (rules: Masking['rules']) =>
 /** Refuses rules that would hide nothing. That has to be known now: at the end, the originals would have been written. */
 export async function openMasker(source: MaskSource, wish: MaskWish, chosen: readonly ChosenTopic[]): Promise<Masker> {
   const topics: SampledTopic[] = []
-  for (const topic of chosen) topics.push(await sampleTopic(source, topic))
+  const isRuled = (name: string) => wish.masking.rules.some(({ topic }) => topic === null || topic === name)
+  for (const topic of chosen)
+    topics.push(isRuled(topic.name) ? await sampleTopic(source, topic) : { name: topic.name, partitionCount: 1, sample: [] })
   const masker = await sampledMasker(source, wish, topics)
   const names = chosen.map(({ name }) => name)
   if (names.every(name => masker.of(name) === undefined)) throw badInput(`no rule for masking is about ${names.join(', ')}`)

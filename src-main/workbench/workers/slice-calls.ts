@@ -2,6 +2,7 @@ import { basename, isAbsolute } from 'node:path'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
+import { maskSourceOf } from '../slices/mask-source.ts'
 import { previewSlice } from '../slices/preview-slice.ts'
 import { sliceMask } from '../slices/slice-mask.ts'
 import type { SliceSource } from '../slices/slice-source.ts'
@@ -28,12 +29,14 @@ export const sliceCalls = (context: WorkerContext) => {
         const files = target.kind === 'bundle' ? target : { stagingFolder }
         const shown = (topic: string) => decodingOf(context, automatic(topic), opened.schemas)
         const take = async (emit: (progress: SliceProgress) => void, both: AbortSignal) => {
-          const maskFor: TakeOptions['maskFor'] = async topics =>
-            masking === null
-              ? undefined
-              : await sliceMask({ ...opened, signal: both }, { masking, secret: secretOf(context, request.connection) }, topics)
+          const source = sourceOf(request.connection, opened)
+          const maskFor: TakeOptions['maskFor'] = async topics => {
+            if (masking === null) return undefined
+            const wish = { masking, secret: secretOf(context, request.connection) }
+            return await sliceMask(await maskSourceOf(source, both, opened.schemas), wish, topics)
+          }
           const options = { signal: both, onProgress: emit, decodingOf: shown, maskFor }
-          emit(await writeSlice(request, sourceOf(request.connection, opened), files, options))
+          emit(await writeSlice(request, source, files, options))
         }
         return emitted(signal, take, newest)
       }),

@@ -1,4 +1,4 @@
-import { ringAfter, type DeriveKey } from './keyed.ts'
+import { Ring, type DeriveKey } from './keyed.ts'
 
 /** How many of each make a day. */
 export const timeUnits = {
@@ -19,10 +19,11 @@ const isUsual = (day: number): boolean => day >= -719_162 && day <= 2_932_896
 /** Another day of the same 1,024, so that an adult stays an adult, and different days stay different. */
 function otherDay(day: number, derive: DeriveKey): number {
   const first = Math.floor(day / blockDays) * blockDays
-  const next = ringAfter(derive(`days ${first}`), [side, side], [Math.floor((day - first) / side), (day - first) % side])
+  const ring = new Ring(derive(`days ${first}`), { left: side, right: side })
+  const next = ring.after({ left: Math.floor((day - first) / side), right: (day - first) % side })
   for (;;) {
-    const [high, low] = next()
-    const other = first + high * side + low
+    const { left, right } = next()
+    const other = first + left * side + right
     if (isUsual(other) === isUsual(day)) return other
   }
 }

@@ -17,15 +17,20 @@ export function keysOfSecret(secret: string): DeriveKey {
 }
 
 /**
- * The low 53 bits of SipHash-2-4 of seven bytes: six of `value` and one of `round`, the lowest first. Each of its four words is held as two
- * halves. A call into Node's crypto takes ten times as long, and one stand-in may need hundreds.
+ * The low 30 bits of SipHash-2-4 of seven bytes: six of `value` and one of `round`, the lowest first. Each of its four words is held as two
+ * halves. A call into Node's crypto takes twenty times as long, and one stand-in may need hundreds.
  */
-export function keyedNumber(key: DerivedKey, value: number, round = 0): number {
+export function keyedBits(key: DerivedKey, value: number, round = 0): number {
   const low = value | 0
   const high = (value / 2 ** 32) | (round << 16) | (7 << 24)
-  let [aLow, aHigh, bLow, bHigh] = [key[0]! ^ 0x70736575, key[1]! ^ 0x736f6d65, key[2]! ^ 0x6e646f6d, key[3]! ^ 0x646f7261]
-  let [cLow, cHigh] = [key[0]! ^ 0x6e657261, key[1]! ^ 0x6c796765]
-  let [dLow, dHigh] = [key[2]! ^ 0x79746573 ^ low, key[3]! ^ 0x74656462 ^ high]
+  let aLow = key[0]! ^ 0x70736575
+  let aHigh = key[1]! ^ 0x736f6d65
+  let bLow = key[2]! ^ 0x6e646f6d
+  let bHigh = key[3]! ^ 0x646f7261
+  let cLow = key[0]! ^ 0x6e657261
+  let cHigh = key[1]! ^ 0x6c796765
+  let dLow = key[2]! ^ 0x79746573 ^ low
+  let dHigh = key[3]! ^ 0x74656462 ^ high
   for (let step = 0, kept = 0; step < 6; step += 1) {
     if (step === 2) {
       aLow ^= low
@@ -56,47 +61,81 @@ export function keyedNumber(key: DerivedKey, value: number, round = 0): number {
     bHigh = turned(bHigh, bLow, 17) ^ cLow
     bLow = kept
   }
-  return ((aHigh ^ bHigh ^ cHigh ^ dHigh) & 0x1fffff) * 2 ** 32 + ((aLow ^ bLow ^ cLow ^ dLow) >>> 0)
+  return (aLow ^ bLow ^ cLow ^ dLow) & 0x3fffffff
 }
 
-const carry = (left: number, right: number): number => ((left & right) | ((left | right) & ~(left + right))) >>> 31
+const carry = (left: number, right: number): number => ((left & right) | ((left | right) & ~((left + right) | 0))) >>> 31
 const turned = (half: number, other: number, bits: number): number => (half << bits) | (other >>> (32 - bits))
 
 /** A number in two parts, each below 2^48. */
-export type Halves = readonly [number, number]
+export interface Halves {
+  readonly left: number
+  readonly right: number
+}
 
 const rounds = 10
 /** With fewer values on a side, the rounds would only rotate them. */
 const sideMin = 64
+/** A ring with sides up to this size remembers the results of its rounds, once it has been used often. That takes at most 320 KB. */
+const rememberedSideMax = 16_384
+const usesBeforeRemembering = 100
 
 /**
- * Puts all numbers below `sizes` on one ring, in an order that depends on the key (a Feistel network), and returns those that follow `start`.
- * Taking the next one that has some property of `start` never gives two numbers the same result, and gives `start` only if no other has it.
+ * Puts all numbers below `sizes` on one ring, in an order that depends on the key (a Feistel network). Taking the next number that has some
+ * property of the first never gives two numbers the same result, and gives the first itself only if no other has that property.
  */
-export function ringAfter(key: DerivedKey, sizes: Halves, start: Halves): () => Halves {
-  const leftSize = Math.max(sizes[0], sideMin)
-  const rightSize = Math.max(sizes[1], sideMin)
-  let [leftAt, rightAt] = start
-  for (let round = 0; round < rounds; round += 2) {
-    leftAt = rest(leftAt + keyedBelow(key, rightAt, round, leftSize), leftSize)
-    rightAt = rest(rightAt + keyedBelow(key, leftAt, round + 1, rightSize), rightSize)
+export class Ring {
+  readonly #key: DerivedKey
+  readonly #sizes: Halves
+  readonly #leftSize: number
+  readonly #rightSize: number
+  #uses = 0
+  /** By value and round. Each result is raised by one, so that zero means unknown. */
+  #known: Uint16Array | undefined
+
+  constructor(key: DerivedKey, sizes: Halves) {
+    this.#key = key
+    this.#sizes = sizes
+    this.#leftSize = Math.max(sizes.left, sideMin)
+    this.#rightSize = Math.max(sizes.right, sideMin)
   }
-  return () => {
-    for (;;) {
-      rightAt = rest(rightAt + 1, rightSize)
-      if (rightAt === 0) leftAt = rest(leftAt + 1, leftSize)
-      let [left, right] = [leftAt, rightAt]
-      for (let round = rounds - 2; round >= 0; round -= 2) {
-        right = rest(right + rightSize - keyedBelow(key, left, round + 1, rightSize), rightSize)
-        left = rest(left + leftSize - keyedBelow(key, right, round, leftSize), leftSize)
-      }
-      if (left < sizes[0] && right < sizes[1]) return [left, right]
+
+  /** Returns the numbers that follow this one. */
+  after({ left, right }: Halves): () => Halves {
+    const side = Math.max(this.#leftSize, this.#rightSize)
+    if (++this.#uses === usesBeforeRemembering && side <= rememberedSideMax) this.#known = new Uint16Array(side * rounds)
+    for (let round = 0; round < rounds; round += 2) {
+      left = rest(left + this.#shift(right, round, this.#leftSize), this.#leftSize)
+      right = rest(right + this.#shift(left, round + 1, this.#rightSize), this.#rightSize)
     }
+    return () => {
+      for (;;) {
+        right = rest(right + 1, this.#rightSize)
+        if (right === 0) left = rest(left + 1, this.#leftSize)
+        const found = this.#numberAt(left, right)
+        if (found.left < this.#sizes.left && found.right < this.#sizes.right) return found
+      }
+    }
+  }
+
+  #numberAt(left: number, right: number): Halves {
+    for (let round = rounds - 2; round >= 0; round -= 2) {
+      right = rest(right + this.#rightSize - this.#shift(left, round + 1, this.#rightSize), this.#rightSize)
+      left = rest(left + this.#leftSize - this.#shift(right, round, this.#leftSize), this.#leftSize)
+    }
+    return { left, right }
+  }
+
+  #shift(value: number, round: number, size: number): number {
+    const known = this.#known
+    if (known === undefined) return keyedBelow(this.#key, value, round, size)
+    return (known[value * rounds + round] ||= keyedBelow(this.#key, value, round, size) + 1) - 1
   }
 }
 
-/** Scales instead of dividing, because the remainder of a number beyond 32 bits is slow. */
-export const keyedBelow = (key: DerivedKey, value: number, round: number, size: number): number =>
-  Math.floor((keyedNumber(key, value, round) / 2 ** 53) * size)
+function keyedBelow(key: DerivedKey, value: number, round: number, size: number): number {
+  const fine = size > 2 ** 20 ? (keyedBits(key, value, round + rounds) >> 8) / 2 ** 22 : 0
+  return Math.floor(((keyedBits(key, value, round) + fine) / 2 ** 30) * size)
+}
 
 const rest = (sum: number, size: number): number => (sum < size ? sum : sum - size)

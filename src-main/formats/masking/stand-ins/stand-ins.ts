@@ -1,8 +1,8 @@
 import type { StandInKind } from '../../../contract/views/masking.ts'
-import { remembering } from '../remembering.ts'
+import { detached, remembering } from '../remembering.ts'
 import { movedDate, movedTime, timeUnits, type TimeUnit } from './dates.ts'
 import { keysOfSecret, type DeriveKey } from './keyed.ts'
-import { emails, sameShape, shapeOf, type Candidates } from './same-shape.ts'
+import { emails, shapesOf, type Candidates, type ShapeOf } from './same-shape.ts'
 import { fillerText, inventedName, inventedStreet } from './words.ts'
 
 /** What a field can hold. `hex` stands for bytes, and a unit for a time since 1970. */
@@ -32,18 +32,28 @@ interface Keys {
   readonly derive: DeriveKey
   /** For purposes that many values share. */
   readonly shared: DeriveKey
+  readonly shapeOf: ShapeOf
 }
+
+/** The same people come again and again. So many stand-ins take about 50 MB; then all are forgotten. */
+const rememberedMax = 400_000
+const rememberedCharsMax = 40
 
 /** The result depends on nothing but the secret, the placements and the arguments. */
 export function standInsOf(secret: string, placements: Placements): StandIns {
   const derive = keysOfSecret(secret)
-  const keys = { derive, shared: remembering(derive, { entriesMax: 2_000, charsMax: 200 }) }
-  const known: Partial<Record<StandInKind, Partial<Record<LeafType, (text: string) => string>>>> = {}
+  const keys = { derive, shapeOf: shapesOf(derive), shared: remembering(derive, { entriesMax: 2_000, charsMax: 200 }) }
+  let known: Partial<Record<StandInKind, Partial<Record<LeafType, Map<string, string>>>>> = {}
+  let count = 0
   return (text, type, kind) => {
-    const ofKind = (known[kind] ??= {})
-    // Short values come again and again, and take longest.
-    ofKind[type] ??= remembering(it => standIn(it, type, kind, placements, keys), { entriesMax: 20_000, charsMax: 12 })
-    return ofKind[type](text)
+    if (text.length > rememberedCharsMax) return standIn(text, type, kind, placements, keys)
+    const ofType = ((known[kind] ??= {})[type] ??= new Map<string, string>())
+    const found = ofType.get(text)
+    if (found !== undefined) return found
+    const made = standIn(text, type, kind, placements, keys)
+    ofType.set(detached(text), detached(made))
+    if (++count === rememberedMax) [known, count] = [{}, 0]
+    return made
   }
 }
 
@@ -53,7 +63,7 @@ function standIn(text: string, type: LeafType, asked: StandInKind, placements: P
   const special = timeFor(text, type, kind, keys) ?? (type === 'text' && !placementOf ? wordsFor(text, kind, keys) : undefined)
   if (special !== undefined && special !== text) return special
   const placement = placementOf?.(text, type) ?? anywhere
-  if (type === 'text' && isEmail(text)) return firstFitting(emails(keys.derive(`email ${text}`)), placement)
+  if (kind === 'email' && type === 'text' && isEmail(text)) return firstFitting(emails(keys.derive(`email ${text}`)), placement)
   if (type === 'text' && ipv4Pattern.test(text)) return firstFitting(ipv4Addresses(text, keys), placement)
   const exponentAt = type === 'number' ? text.search(/e/i) : -1
   if (exponentAt > 0) return shaped(text.slice(0, exponentAt), false, anywhere, keys) + text.slice(exponentAt)
@@ -61,7 +71,7 @@ function standIn(text: string, type: LeafType, asked: StandInKind, placements: P
 }
 
 function timeFor(text: string, type: LeafType, kind: StandInKind, { shared }: Keys): string | undefined {
-  if (type in timeUnits) return movedTime(text, type as TimeUnit, shared)
+  if (type !== 'text' && type in timeUnits) return movedTime(text, type as TimeUnit, shared)
   return kind === 'date' && type !== 'hex' ? movedDate(text, shared) : undefined
 }
 
@@ -78,12 +88,11 @@ const peersMin = 100
 /** Fits into 32 bits. */
 const widenedChars = 9
 
-function shaped(text: string, isHex: boolean, placement: Placement, { derive, shared }: Keys): string {
-  const own = shapeOf(text, isHex)
-  if (own.size === 1) return text
-  const isNarrow = !isHex && placement.odds > 1 && own.size < placement.odds * peersMin
-  const shape = isNarrow ? shapeOf(widened(text), false) : own
-  const next = sameShape(shape, derive, shared)
+function shaped(text: string, isHex: boolean, placement: Placement, { shapeOf }: Keys): string {
+  const shape = shapeOf(text, isHex)
+  if (shape.size === 1) return text
+  const isNarrow = !isHex && placement.odds > 1 && shape.size < placement.odds * peersMin
+  const next = isNarrow ? shapeOf(widened(text), false).candidatesFor(widened(text)) : shape.candidatesFor(text)
   const range = isHex || isNarrow ? undefined : rangeOf(text)
   return firstFitting(range === undefined ? next : inRange(next, range), placement)
 }
@@ -125,7 +134,8 @@ function firstFitting(next: Candidates, { odds, fits }: Placement): string {
 
 export const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
 
-function ipv4Addresses(text: string, { derive, shared }: Keys): Candidates {
-  const next = sameShape(shapeOf(Buffer.from(text.split('.').map(Number)).toString('hex'), true), derive, shared)
+function ipv4Addresses(text: string, { shapeOf }: Keys): Candidates {
+  const hex = Buffer.from(text.split('.').map(Number)).toString('hex')
+  const next = shapeOf(hex, true).candidatesFor(hex)
   return () => Buffer.from(next(), 'hex').join('.')
 }

@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { isJson } from '../../../../src-main/formats/masking/mask-json.ts'
 import { proposeFields } from '../../../../src-main/formats/masking/seen-fields.ts'
 import { topicParts, type RecordParts } from '../../../../src-main/formats/masking/topic-parts.ts'
 import { framed, masked, maskedValue, maskerOf, recordOf, registryOf, runs, textOf, topicOf } from './masked.ts'
@@ -44,6 +45,21 @@ describe('masking JSON', () => {
     )
   })
 
+  it('reads what JSON.parse reads, and nothing with other brackets, commas or quotes', () => {
+    const isRead = (text: string) => typeof masked(['value.secret'], recordOf(text)) !== 'string'
+    const pieces = fc.array(fc.constantFrom('{', '}', '[', ']', ',', ':', '"a"', '"', '"a":', ' 1 ', 'null', ' '), {
+      maxLength: 6,
+    })
+    fc.assert(
+      fc.property(fc.jsonValue(), value => isRead(JSON.stringify({ value }, null, 1))),
+      runs,
+    )
+    fc.assert(
+      fc.property(pieces, some => isRead(`{"x":${some.join('')}}`) === isJson(`{"x":${some.join('')}}`)),
+      { numRuns: runs.numRuns * 10 },
+    )
+  })
+
   const refused: readonly (readonly [string | Uint8Array, string])[] = [
     ['{"a":{"b":"Ada"}', 'is not valid JSON'],
     ['{"a":{"b":"Ada"}} {"a":{"b":"Ada"}}', 'is not valid JSON'],
@@ -52,8 +68,10 @@ describe('masking JSON', () => {
     ['{"a":"{\\"b\\":\\"Ada"}', 'has a single value where a rule expects fields'],
     ['{"a":[1815]}', 'has a single value where a rule expects fields'],
     [`{"a":${'['.repeat(5_000)}${']'.repeat(5_000)}}`, 'is nested more than 200 levels deep'],
-    [Buffer.from('{"a":{"b":"Adä"}}', 'latin1'), 'is binary, and has no known schema'],
-    [Buffer.from('{"a":{"b":"Ada"}}', 'utf16le'), 'is binary, and has no known schema'],
+    [Buffer.from('{"a":{"b":"Adä"}}', 'latin1'), 'is not valid JSON'],
+    [Buffer.from('{"a":{"b":"Ada"}}', 'utf16le'), 'is not valid JSON'],
+    ['{"x":"5" tall","a":{"b":"Ada"}}', 'is not valid JSON'],
+    [Uint8Array.of(0x81, 0xa1, 0x61, 0xa1, 0x41), 'is binary, and has no known schema'],
     [framed(9, 'Ada'), 'is binary, and no registry gave its schema'],
   ]
   it.each(refused)('leaves out what it cannot be sure of (%#)', (value, reason) => {

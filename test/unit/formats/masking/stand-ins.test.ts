@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { StandInKind } from '../../../../src-main/contract/views/masking.ts'
-import { keyedNumber } from '../../../../src-main/formats/masking/stand-ins/keyed.ts'
+import { keyedBits } from '../../../../src-main/formats/masking/stand-ins/keyed.ts'
 import { standInsOf, type LeafType } from '../../../../src-main/formats/masking/stand-ins/stand-ins.ts'
 import { secret } from './masked.ts'
 
@@ -10,7 +10,7 @@ const standIn = standInsOf(secret, new Map())
 describe('stand-ins', () => {
   it('come from SipHash-2-4, as its authors give it for seven bytes', () => {
     const key = Int32Array.of(0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c)
-    expect(BigInt(keyedNumber(key, 0x050403020100, 6))).toBe(BigInt.asUintN(53, 0xab0200f58b01d137n))
+    expect(BigInt(keyedBits(key, 0x050403020100, 6))).toBe(BigInt.asUintN(30, 0xab0200f58b01d137n))
   })
 
   const shapes: readonly (readonly [StandInKind, LeafType, string, RegExp])[] = [
@@ -19,7 +19,7 @@ describe('stand-ins', () => {
     ['id', 'text', '507F1F77BCF86CD799439011', /^[\dA-F]{24}$/],
     ['id', 'text', '192.168.1.10', /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.?){4}$/],
     ['id', 'text', 'Jörg', /^[A-Z][a-z]{3}$/],
-    ['email', 'text', 'ada@shop.example', /^[a-z]{16}@example\.invalid$/],
+    ['email', 'text', 'ada@shop.example', /^[a-z]{15}@example\.invalid$/],
     ['phone', 'text', '+44 (20) 7946-0958', /^\+[1-9]\d \(\d\d\) \d{4}-\d{4}$/],
     ['phone', 'text', '030 123456', /^0\d\d \d{6}$/],
     ['number', 'number', '-447.90', /^-[1-9]\d\d\.\d\d$/],
@@ -44,11 +44,11 @@ describe('stand-ins', () => {
     const values = ['C-1044', '1044', 'ada@shop.example', '3f2b8c1e-9d4a-4c7b-a1e2-5f6a7b8c9d0e']
     expect([...values.map(text => standIn(text, 'text', 'id')), standIn('Ada L', 'text', 'name')]).toMatchInlineSnapshot(`
       [
-        "A-5055",
-        "4611",
-        "cukzcshrhkafnyar@example.invalid",
-        "5700e074-f68c-4ad0-b46d-9c8c726e0378",
-        "Vilolon Nomoran",
+        "E-0654",
+        "1358",
+        "fkncbwdphllnvuj@example.invalid",
+        "66cb32e4-6973-4a96-99d5-0971d2529543",
+        "Solaka Megarel",
       ]
     `)
   })

@@ -1,0 +1,38 @@
+import type { SchemaSources } from '../../formats/decoders/decoding.ts'
+import { resolveReferences } from '../../formats/decoders/schemas/schema-references.ts'
+import type { Schemas } from '../../formats/decoders/schemas/schemas.ts'
+import { HttpError } from '../http/http-error.ts'
+import type { MaskSource } from '../masking/open-masker.ts'
+import { registrySchemas, schemaStore } from '../registry/registry-schemas.ts'
+import type { SliceSource, Slicing } from './slice-source.ts'
+import { hasSchemasTopic, storedRegistry } from './stored-schemas.ts'
+
+/** Masking finds schemas where a slice does: in the registry, or else in the topic `_schemas`. */
+export async function maskSourceOf(
+  source: Pick<SliceSource, 'client' | 'registry'>,
+  signal: AbortSignal,
+  given: SchemaSources = { schemas: source.registry === null ? undefined : registrySchemas(source.registry) },
+): Promise<MaskSource> {
+  const slicing = { name: 'the source', directory: null, ...source, signal, note: () => undefined }
+  const isStored = source.registry === null && (await hasSchemasTopic(slicing))
+  return { client: source.client, signal, schemas: isStored ? { ...given, schemas: storedSchemas(slicing) } : given }
+}
+
+/** Reads the topic when a record first names a schema. */
+function storedSchemas(slicing: Slicing): Schemas {
+  let registry: ReturnType<typeof storedRegistry> | undefined
+  return schemaStore(
+    async key => {
+      const { schemas } = (await (registry ??= storedRegistry(slicing))).named([key])
+      const own = schemas.at(-1)
+      if (own === undefined) throw new HttpError('missing', 'it is not there')
+      const references = await resolveReferences(own.references, async (subject, version) => {
+        const found = schemas.find(it => it.versions.some(one => one.subject === subject && one.version === version))
+        if (found === undefined) throw new Error('it is not there')
+        return await Promise.resolve(found)
+      })
+      return { type: own.type, schema: own.schema, references }
+    },
+    () => slicing.client.env.clock.monotonicMs(),
+  )
+}
