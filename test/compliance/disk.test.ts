@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { linkSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { Disk } from '../../broker-core/kafka/env/disk.ts'
+import type { Disk, DiskFile } from '../../broker-core/kafka/env/disk.ts'
 import { faultyDisk } from '../helpers/faulty/disk.ts'
 import { nodeDisk } from '../../broker-core/kafka/env/node/disk.ts'
 import { SimulatedDisk } from '../simulation/sim-disk.ts'
@@ -210,3 +210,20 @@ for (const [name, ground] of grounds) {
     })
   })
 }
+
+it.each<[string, (file: DiskFile) => void, string]>([
+  ['a write', file => file.writeAt([Buffer.from('X')], 1), 'aXc'],
+  ['an append', file => file.writeAt([Buffer.from('d')], 3), 'abcd'],
+  ['a truncation', file => file.resize(1), 'a'],
+  ['a truncation and a write', file => (file.resize(1), file.writeAt([Buffer.from('XY')], 1)), 'aXY'],
+  ['no change of size', file => file.resize(3), 'abc'],
+])('a file with two names keeps its content under the other one after %s', (_, change, expected) => {
+  const [path, other] = [`${root}/${directories++}`, `${root}/${directories++}`]
+  writeFileSync(path, 'abc')
+  const file = nodeDisk.open(path, 'write')
+  linkSync(path, other)
+  change(file)
+  file.close()
+  expect([readFileSync(path, 'utf8'), readFileSync(other, 'utf8')]).toEqual([expected, 'abc'])
+  expect(nodeDisk.isShared(path)).toBe(expected === 'abc')
+})

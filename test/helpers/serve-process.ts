@@ -24,6 +24,7 @@ export interface ServeProcess {
 
 interface ServeOptions {
   readonly args?: readonly string[]
+  readonly nodeArgs?: readonly string[]
   readonly dataFolder?: string
   readonly port?: number
   /** Runs `brokerbench open` on this log directory instead. */
@@ -36,7 +37,7 @@ export async function startServe(options: ServeOptions = {}): Promise<ServeProce
   const port = options.port ?? (await freePortRun(3))
   const program = (name: string) => join(projectFolder, 'out', 'main', name)
   const start = options.open === undefined ? [program('serve.js')] : [program('open.js'), options.open]
-  const args = [...start, '--port', String(port), '--data', dataFolder, ...(options.args ?? [])]
+  const args = [...(options.nodeArgs ?? []), ...start, '--port', String(port), '--data', dataFolder, ...(options.args ?? [])]
   const child = spawn(process.execPath, args, { cwd: projectFolder, stdio: ['ignore', 'pipe', 'pipe'] })
   let stderr = ''
   child.stderr.on('data', (text: Uint8Array) => (stderr += String(text)))

@@ -43,19 +43,20 @@ export function noteRestore(dataDirectory: string, next: object, replacedId: str
 }
 
 /** Only renames, and goes on wherever an earlier attempt ended. Does nothing unless a restore was noted. */
-export function finishRestore(dataDirectory: string, rename = renameSync): void {
+export function finishRestore(dataDirectory: string): void {
   const noted = intentIn(dataDirectory)
   if (noted === undefined) return
   const { folder, incoming, replaced, nextClusterFile } = restorePlaces(dataDirectory)
   if (existsSync(replaced)) {
     nodeDisk.syncDirectory(dataDirectory)
-    for (const name of brokerFoldersIn(dataDirectory)) rename(join(dataDirectory, name), join(brokersFolderOf(replaced), name))
-    rename(replaced, join(snapshotsFolderOf(dataDirectory), noted.replacedId))
+    for (const name of brokerFoldersIn(dataDirectory))
+      renameSync(join(dataDirectory, name), join(brokersFolderOf(replaced), name))
+    renameSync(replaced, join(snapshotsFolderOf(dataDirectory), noted.replacedId))
     nodeDisk.syncDirectory(folder)
   }
-  for (const name of readdirSync(incoming)) rename(join(incoming, name), join(dataDirectory, name))
+  for (const name of readdirSync(incoming)) renameSync(join(incoming, name), join(dataDirectory, name))
   nodeDisk.syncDirectory(dataDirectory)
-  rename(nextClusterFile, join(dataDirectory, 'cluster.json'))
+  renameSync(nextClusterFile, join(dataDirectory, 'cluster.json'))
   nodeDisk.syncDirectory(dataDirectory)
   rmSync(folder, { recursive: true, force: true })
 }

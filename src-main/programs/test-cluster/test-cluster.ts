@@ -58,6 +58,7 @@ interface Parts {
   readonly server: WebServer
   readonly client: KafkaClient
   readonly faultsUrl: string
+  readonly threads: BrokerThreads
 }
 
 async function startOnce(asked: ClusterOptions, mainFolder: string, threads: BrokerThreads): Promise<TestCluster> {
@@ -125,7 +126,7 @@ async function startParts(options: ClusterOptions, { mainFolder, threads, data }
     })
     await starting
     const client = createClient({ bootstrap: host.bootstrap, clientId: 'brokerbench' }, nodeEnv())
-    return { data, app, host, server, client, faultsUrl: (await app.faultsUrl()) ?? '' }
+    return { data, app, host, server, client, threads, faultsUrl: (await app.faultsUrl()) ?? '' }
   } catch (error) {
     await app.close()
     throw error
@@ -136,7 +137,7 @@ const textsOf = (values: Readonly<Record<string, string | number | boolean>>): R
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]))
 
 function testCluster(
-  { data, app, host, server, client, faultsUrl }: Parts,
+  { data, app, host, server, client, faultsUrl, threads }: Parts,
   topics: readonly TopicToCreate[],
   bundle: TestBundle | undefined,
 ) {
@@ -190,12 +191,11 @@ function testCluster(
         await signedIn?.close()
       }
     },
-    snapshot: async (snapshot: string) => void (await app.snapshots?.({ action: 'save', snapshot, replaces: true })),
-    async restore(snapshot: string) {
-      await app.snapshots?.({ action: 'restore', snapshot, replaces: false })
-      continued = []
-      await app.findings?.beginAgain([])
-    },
+    ...snapshotsOf(
+      app,
+      () => threads.prepare(host.shape.ports.length),
+      () => (continued = []),
+    ),
     findings: async () => ((await app.findings?.all()) ?? []).map(promisedPart),
     async stop() {
       // Nothing is left to keep, so no broker has to end in order.
@@ -205,6 +205,20 @@ function testCluster(
     },
   }
 }
+
+/** After each of these a restore is likely to follow, so `prepareThreads` lets its brokers load their code during the test. */
+const snapshotsOf = (app: RunningApp, prepareThreads: () => void, onRestored: () => void) => ({
+  async snapshot(snapshot: string): Promise<void> {
+    await app.snapshots?.({ action: 'save', snapshot, replaces: true })
+    prepareThreads()
+  },
+  async restore(snapshot: string): Promise<void> {
+    await app.snapshots?.({ action: 'restore', snapshot, replaces: false })
+    onRestored()
+    await app.findings?.beginAgain([])
+    prepareThreads()
+  },
+})
 
 /** A broker that a fault holds up reads them when it goes on. */
 async function tellOffsets(host: ClusterHost, brokerId: number, offsets: readonly ContinuedOffset[]): Promise<void> {

@@ -82,7 +82,7 @@ export const texts = {
         : `${plural(topics, 'topic')} with ${records}, all groups and offsets, the settings of topics and brokers, and the lag history`,
     lostBrokers: (ids: readonly number[]) =>
       `, and ${ids.length === 1 ? 'broker' : 'brokers'} ${ids.join(', ')}, which you added later`,
-    kept: 'Kept: your connections, schemas and preferences, the server properties chosen here, the audit log, and exported files.',
+    kept: 'Kept: your snapshots, connections, schemas and preferences, the server properties chosen here, the audit log, and exported files.',
   },
 
   app: {

@@ -37,13 +37,14 @@ function start([command = '', ...args]: readonly string[]) {
   return { lines, said, goesOn }
 }
 
-it.skipIf(kafkaToolsMissing() !== undefined).each([
+it.for([
   ['java', 'classic'],
   ['java', 'consumer'],
   ['librdkafka', 'classic'],
   ['librdkafka', 'consumer'],
   ['kafkajs', 'classic'],
-] as const)('%s with the %s protocol goes on after a restore', async (library, protocol) => {
+] as const)('%s with the %s protocol goes on after a restore', async ([library, protocol], { skip }) => {
+  skip(library === 'java' && kafkaToolsMissing() !== undefined, kafkaToolsMissing())
   const cluster = await clusterOfLibrary({ brokers: 3, topics: ['app', 'app-sent', 'app-paid'] })
   const write = (value: string) => kcat(['-b', cluster.bootstrap, '-P', '-t', 'app'], `${value}\n`)
   const app = start([...commands[library](), cluster.bootstrap, 'app', protocol])
@@ -64,14 +65,10 @@ it.skipIf(kafkaToolsMissing() !== undefined).each([
 
   await cluster.restore('seeded')
 
-  const t0 = Date.now()
   await expect.poll(() => app.said('read'), patience).toEqual(['read open'])
-  const t1 = Date.now()
   await passes('after')
   await app.goesOn()
-  process.stdout.write(
-    `${library} ${protocol} ${t1 - t0} ${Date.now() - t0} ${JSON.stringify(app.lines.filter(line => line.includes('failed')))}\n`,
-  )
   expect(app.said('read')).toEqual(['read open', 'read after'])
-  expect(app.said('producer failed')).toEqual([])
+  expect([...app.said('producer failed'), ...app.said('consumer failed')]).toEqual([])
+  expect(app.said('transaction failed')).not.toEqual([])
 })

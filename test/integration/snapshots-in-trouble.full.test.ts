@@ -1,0 +1,85 @@
+import { spawnSync } from 'node:child_process'
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { openDataDirectory } from '../../src-main/local-cluster/data-directory.ts'
+import { kcat } from '../helpers/kcat.ts'
+import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
+import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+
+function folderOfTest(): string {
+  const folder = newDataFolder()
+  onTestFinished(() => removeDataFolder(folder))
+  return folder
+}
+
+async function served(dataFolder: string, nodeArgs: readonly string[] = []) {
+  const serve = await startServe({ dataFolder, args: ['--brokers', '2', '--no-ui'], nodeArgs })
+  onTestFinished(async () => void (await serve.stop('SIGKILL')))
+  return serve
+}
+
+const snapshots = ({ dataFolder }: ServeProcess, ...words: string[]) => runOurs(['snapshots', ...words, '--data', dataFolder])
+const write = ({ bootstrap }: ServeProcess, value: string) => kcat(['-b', bootstrap, '-P', '-t', 'orders'], `${value}\n`)
+const read = async ({ bootstrap }: ServeProcess) =>
+  (await kcat(['-b', bootstrap, '-C', '-e', '-q', '-t', 'orders', '-X', 'fetch.wait.max.ms=10'])).stdout
+
+it('kill -9 before any step of a restore leaves the old cluster, or the restored one with the old one saved', async () => {
+  const original = folderOfTest()
+  const first = await served(original)
+  await write(first, 'saved')
+  expect((await snapshots(first, 'save', 'seeded')).stdout).toMatch(/^Saved “seeded”/)
+  await write(first, 'later')
+  expect((await snapshots(first, 'list')).stdout).toMatch(/^“seeded”, saved .* Since then: 1 new record\.\n$/)
+  await first.stop()
+
+  const outcomes: string[] = []
+  for (let step = 1; step <= 10; step += 1) {
+    const folder = folderOfTest()
+    cpSync(original, folder, { recursive: true })
+    const killed = await served(folder, ['--import', `${new URL('killed-at-rename.mjs', import.meta.url).href}?${step}`])
+    expect((await snapshots(killed, 'restore', 'seeded')).status).toBe(1)
+    await killed.stop('SIGKILL')
+    const isNoted = readFileSync(join(folder, 'cluster.json'), 'utf8').includes('restoring')
+    // What older releases do first.
+    const open = () =>
+      openDataDirectory(
+        folder,
+        { brokers: undefined },
+        () => undefined,
+        () => undefined,
+      )
+    if (isNoted) expect(open).toThrow('written by a newer version')
+
+    const next = await served(folder)
+    outcomes.push(await read(next))
+    expect(readdirSync(join(folder, 'snapshots'))).toHaveLength(isNoted ? 2 : 1)
+    if (isNoted) await snapshots(next, 'restore', 'Before restore 1')
+    expect(await read(next)).toBe('saved\nlater\n')
+    await next.stop()
+  }
+  expect(outcomes).toEqual([...Array(4).fill('saved\nlater\n'), ...Array(6).fill('saved\n')])
+}, 600_000)
+
+it('on a disk that is really full, nothing changes and the brokers go on', async ({ skip }) => {
+  const folder = folderOfTest()
+  skip(spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=32m', 'tmpfs', folder]).status !== 0, 'mounting a disk needs root on Linux')
+  onTestFinished(() => void spawnSync('umount', ['-l', folder]))
+  const serve = await served(folder)
+  await write(serve, 'saved')
+  await snapshots(serve, 'save', 'seeded')
+  await write(serve, 'later')
+  expect(() => writeFileSync(join(folder, 'filler'), Buffer.alloc(40_000_000))).toThrow('ENOSPC')
+  for (const words of [
+    ['save', 'other'],
+    ['restore', 'seeded'],
+  ])
+    expect(await snapshots(serve, ...words)).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining('the disk has 0 B free'),
+    })
+  rmSync(join(folder, 'filler'))
+  expect([await read(serve), readdirSync(join(folder, 'snapshots')).length]).toEqual(['saved\nlater\n', 1])
+  await snapshots(serve, 'restore', 'seeded')
+  expect(await read(serve)).toBe('saved\n')
+})
