@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { zstdCompressSync } from 'node:zlib'
 import kafkajs from 'kafkajs'
+import zstd from '@toondepauw/node-zstd'
 import { ensureBuild, ensureDependencies, projectFolder } from '../../src-main/setup/steps.mjs'
 import { findLoad, startOurs } from './cluster.mjs'
 import { createTopic, measureConsume } from './measure.mjs'
@@ -70,7 +70,7 @@ async function fill(topic, wanted) {
     for (const messages of sends) await producer.send({ topic, messages })
     const plain = Buffer.from(sends.flatMap(messages => messages.map(it => it.key + it.value)).join(''))
     filled.bytes += plain.length
-    filled.zstdBytes += zstdCompressSync(plain).length
+    filled.zstdBytes += new zstd.Encoder(3).encodeSync(plain).length
   }
   await producer.disconnect()
   return filled
