@@ -56,7 +56,8 @@ async function candidates(words: readonly string[], context: CommandContext<{}>)
   const [name = '', ...others] = words
   const begun = words.at(-1) ?? ''
   const startingSo = (all: readonly string[]) => all.filter(it => it.startsWith(begun))
-  if (others.length === 0) return startingSo([...Object.keys(commands), 'serve', 'open', 'scenario', 'broker', 'format'])
+  if (others.length === 0)
+    return startingSo([...Object.keys(commands), 'serve', 'open', 'scenario', 'export', 'broker', 'format'])
   const load = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (load === undefined) return []
   const before = others.at(-2)

@@ -3,6 +3,8 @@ import { join, resolve } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { complain, messageOf } from '../base/process-end.ts'
+import { clusterRunningIn } from '../kafka-commands/connection/running-cluster.ts'
+import { snapshotFolder } from '../local-cluster/snapshots/saved-snapshots.ts'
 import { checkFolder } from '../local-cluster/to-kafka/export-folder.ts'
 import { adviceOf } from '../local-cluster/to-kafka/export-texts.ts'
 import { readSourceCluster } from '../local-cluster/to-kafka/source-cluster.ts'
@@ -24,7 +26,7 @@ try {
     const job = { ...options, source: readSourceCluster(dataDirectory), from, to, signal: interruption.signal }
     return writeExport(job, nodeEnv({ logger: { write: () => undefined } }))
   })
-  const start = `Exported the cluster to ${to}. To start it there: docker compose up -d`
+  const start = `Exported the cluster to ${to}. Stop Brokerbench if it uses the same ports, and run there: docker compose up -d`
   process.stdout.write(`${[start, ...adviceOf(plan)].join('\n')}\n`)
 } catch (error) {
   complain(messageOf(error))
@@ -34,10 +36,26 @@ try {
 /** Gives `use` a folder with the brokers' files, which do not change until it is done. */
 async function withFilesAtRest<T>(dataDirectory: string, use: (folder: string) => Promise<T>): Promise<T> {
   const lock = lockFile(join(dataDirectory, '.lock'))
-  if (lock === undefined) throw new Error(`the cluster in ${dataDirectory} is running: stop it, and export it then`)
+  if (lock === undefined) return await withSnapshot(dataDirectory, use)
   try {
     return await use(dataDirectory)
   } finally {
     lock.release()
+  }
+}
+
+async function withSnapshot<T>(dataDirectory: string, use: (folder: string) => Promise<T>): Promise<T> {
+  const ask = clusterRunningIn(dataDirectory, 'another program is using the directory, so try again in a moment')
+  const snapshot = `For an export ${new Date().toISOString()}`
+  // Not even an interruption ends the wait, because the snapshot would stay.
+  const change = (action: 'save' | 'remove') =>
+    ask({ name: 'snapshots', action, snapshot, replaces: false }, new AbortController().signal)
+  await change('save').catch((error: unknown) => {
+    throw new Error(`a running cluster is exported from a snapshot, which has failed: ${messageOf(error)}`, { cause: error })
+  })
+  try {
+    return await use(snapshotFolder(dataDirectory, snapshot))
+  } finally {
+    await change('remove').catch(() => complain(`the snapshot “${snapshot}” is no longer needed, but could not be removed`))
   }
 }

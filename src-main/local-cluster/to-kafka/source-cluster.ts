@@ -6,6 +6,7 @@ import { type ClusterFile, clusterFile } from '../data-directory.ts'
 import { hasSecuredFormat, secondFormat } from '../directory-format.ts'
 import { refuseNewerFile } from '../../settings/json-file.ts'
 import { isSecured, type SecurityFile, securityFile, securityFileOf } from '../security/cluster-security.ts'
+import { isHalfRestored } from '../snapshots/swap-brokers.ts'
 
 export interface SourceSecurity extends SecurityFile {
   /** The brokers' certificate with its key. */
@@ -23,6 +24,7 @@ export interface SourceCluster {
 /** Unlike a start, this repairs nothing: it throws an Error for a directory that needs it. */
 export function readSourceCluster(dataDirectory: string): SourceCluster {
   const path = join(dataDirectory, 'cluster.json')
+  if (isHalfRestored(dataDirectory)) throw needsStart(`a restore in ${dataDirectory} is not finished`)
   refuseNewerFile(path, secondFormat)
   refuseNewerFile(securityFileOf(dataDirectory))
   const file = readJson(path, clusterFile)

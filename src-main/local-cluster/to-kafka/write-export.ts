@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { refuseNewerDirectory } from '../../../broker-core/broker/metadata-log/stored-levels.ts'
+import { metadataDirectoryName } from '../../../broker-core/broker/storage/directory-opening.ts'
 import type { Env } from '../../../broker-core/kafka/env/env.ts'
 import { brokerDirectory } from '../cluster-shape.ts'
 import { javaLines, writeClientFiles } from '../security/client-files.ts'
@@ -21,16 +22,14 @@ export interface ExportJob extends ExportWish {
   readonly signal: AbortSignal
 }
 
-const metadataLogName = '__cluster_metadata-0'
-
 /** Writes all that Apache Kafka needs to run the cluster, or nothing. The files that start it come last. */
 export const writeExport = (job: ExportJob, env: Env): Promise<ExportPlan> =>
   fillFolder(job.to, async () => {
     const plan = planExport(job.source, await newestMetadata(job, env), job, randomBytes(18).toString('base64url'))
     for (const { nodeId } of plan.nodes) {
       const data = join(job.to, nodeName(nodeId), nodeFiles.data)
-      await copyTree(brokerDirectory(job.from, nodeId), data, { signal: job.signal, except: [metadataLogName, '.lock'] })
-      writeMetadata(join(data, metadataLogName), plan.metadata, env)
+      await copyTree(brokerDirectory(job.from, nodeId), data, { signal: job.signal, except: [metadataDirectoryName, '.lock'] })
+      writeMetadata(join(data, metadataDirectoryName), plan.metadata, env)
     }
     await writeSettings(job, plan, env)
     await writeFile(join(job.to, 'README.md'), readme(plan))
@@ -44,12 +43,12 @@ export const writeExport = (job: ExportJob, env: Env): Promise<ExportPlan> =>
 
 async function newestMetadata({ from, signal, source, to }: ExportJob, env: Env): Promise<StoredMetadata> {
   const copies: StoredMetadata[] = []
-  const scratch = join(to, metadataLogName)
+  const scratch = join(to, metadataDirectoryName)
   for (const { brokerId } of source.members) {
     const directory = brokerDirectory(from, brokerId)
-    if (!existsSync(join(directory, metadataLogName))) throw needsStart(`broker ${brokerId} has no metadata log`)
+    if (!existsSync(join(directory, metadataDirectoryName))) throw needsStart(`broker ${brokerId} has no metadata log`)
     refuseNewerDirectory(directory, env)
-    await copyTree(join(directory, metadataLogName), scratch, { signal })
+    await copyTree(join(directory, metadataDirectoryName), scratch, { signal })
     copies.push(readMetadata(scratch, source.file.clusterId, env))
     await rm(scratch, { recursive: true })
   }

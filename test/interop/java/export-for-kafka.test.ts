@@ -5,6 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { startBroker } from '../../../broker-core/broker/cluster/broker.ts'
 import { brokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
 import { nodeProperties } from '../../../src-main/local-cluster/cluster-shape.ts'
+import { savedSnapshots } from '../../../src-main/local-cluster/snapshots/saved-snapshots.ts'
 import { Admin, Consumer, Producer, propertiesFromFile, ShareConsumer } from '../../../src-main/programs/client-library/index.ts'
 import { runBuilt, scratchFolder, servicesIn } from '../../helpers/exported-cluster.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
@@ -125,6 +126,14 @@ async function see(file: string) {
   }
 }
 
+/** ACLs and users. Kafka lists the mechanisms of a user in any order. */
+async function access(file: string): Promise<string[]> {
+  const lines = sortedLines(
+    `${await command(file, 'acls --list')}${await command(file, 'configs --describe --entity-type users')}`,
+  )
+  return lines.map(line => line.split(/,? /).sort().join(' '))
+}
+
 async function serve(dataFolder: string, ...args: string[]) {
   const quick = ['offsets.topic.num.partitions=3', 'transaction.state.log.num.partitions=3', 'log.cleaner.backoff.ms=100']
   const overrides = [...quick, 'share.coordinator.state.topic.num.partitions=3'].flatMap(it => ['--override', it])
@@ -174,6 +183,29 @@ describe.runIf(missing === undefined)('Apache Kafka on an export', { timeout: 60
     expect(complaint.exec(log())).toBeNull()
   })
 
+  it('serves three brokers that were exported while they ran, in the middle of a transaction', async () => {
+    const data = scratchFolder()
+    const ours = await serve(data, '--brokers', '3')
+    const client = plainClient(ours.bootstrap)
+    await fill(client)
+    const before = await see(client)
+    const producer = new Producer({ ...settingsOf(client), 'transactional.id': 'writer' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'orders', partition: 0, value: 'open at the export, and aborted by the next writer' })
+    const folder = await exported(data)
+    await producer.commitTransaction()
+    await producer.close()
+    await expect.poll(async () => (await read(client, 'orders', 4)).length, patiently).toBe(503)
+    expect(savedSnapshots(data)).toEqual([])
+    await ours.stop()
+
+    const log = await composeUp(folder)
+    await expectSameAndWritable(client, before)
+    await expect.poll(() => command(client, 'topics --describe --under-replicated-partitions'), patiently).toBe('')
+    expect(complaint.exec(log())).toBeNull()
+  })
+
   it('serves three voters and an added broker that were secured, with their users and ACLs', async () => {
     const data = scratchFolder()
     await (await serve(data, '--brokers', '3')).stop()
@@ -182,8 +214,6 @@ describe.runIf(missing === undefined)('Apache Kafka on an export', { timeout: 60
     await fill(source)
     await command(source, 'configs --alter --entity-type users --entity-name ada --add-config SCRAM-SHA-256=[password=secret]')
     await command(source, 'acls --add --allow-principal User:ada --operation Read --topic jobs')
-    const access = async (file: string) =>
-      sortedLines(`${await command(file, 'acls --list')}${await command(file, 'configs --describe --entity-type users')}`)
     const [before, accessBefore] = [await see(source), await access(source)]
     await ours.stop()
     const port = await freePortRun(4)

@@ -48,7 +48,7 @@ async function outputsOf({ folder, node, env }: Installation, lines: readonly (r
 /** The commands that the package completes in a shell, with the words in their help. Those without a help of this kind are left out. */
 export async function kafkaCommandWords(installation: Installation): Promise<CommandWords> {
   const [listed = ''] = await outputsOf(installation, [['completion', 'candidates', '']])
-  const names = listed.split('\n').filter(name => !['', 'serve', 'open', 'scenario', 'broker', 'format'].includes(name))
+  const names = listed.split('\n').filter(name => !['', 'serve', 'open', 'scenario', 'export', 'broker', 'format'].includes(name))
   const helps = await outputsOf(
     installation,
     names.map(name => [name, '--help']),
