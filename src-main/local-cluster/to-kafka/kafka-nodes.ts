@@ -10,7 +10,7 @@ export interface KafkaNode {
   readonly publishedPort: number
 }
 
-export interface KafkaSecurity {
+interface KafkaSecurity {
   readonly administrator: ClusterUser
   /** The user with which the nodes sign in to each other. */
   readonly own: ClusterUser

@@ -28,7 +28,7 @@ const settingsOf = (file: string) => ({ ...propertiesFromFile(file), logger: nul
 
 async function command(file: string, line: string): Promise<string> {
   const [name = '', ...args] = line.split(' ')
-  const bootstrap = String(propertiesFromFile(file)['bootstrap.servers'])
+  const bootstrap = propertiesFromFile(file)['bootstrap.servers']
   const result = await runBuilt('kafka-commands', name, '--bootstrap-server', bootstrap, '--command-config', file, ...args)
   expect(result.status, `${line}: ${result.stderr}`).toBe(0)
   return result.stdout

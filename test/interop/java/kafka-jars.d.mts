@@ -1,6 +1,9 @@
 /** Why Kafka and its tools cannot be run here, in one sentence; undefined when they can. */
 export function kafkaToolsMissing(): string | undefined
 
+/** Runs one tool to its end. `text` is its standard output and error together. */
+export function runTool(...args: string[]): Promise<{ readonly status: number; readonly text: string }>
+
 /** Where Kafka's jars are. The first call fetches them. */
 export function jarFolder(version?: string): string
 
