@@ -9,3 +9,6 @@ export const lackTexts = ({ leftOut, expired }: Pick<CopyProgress, 'leftOut' | '
   ...leftOut.map(leftOutText),
   ...(expired === 0 ? [] : [`The source deleted up to ${plural(expired, 'record')} before the copy got there.`]),
 ]
+
+/** The hint of a failure that `skipsRefused` avoids. */
+export const refusedHint = 'Change that setting of the target, or leave such records out.'

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { topicName } from '../../contract/calls/common.ts'
 import { FailureError } from '../../contract/failure.ts'
-import { lackTexts } from '../../contract/text/copy-text.ts'
+import { lackTexts, refusedHint } from '../../contract/text/copy-text.ts'
 import { formatCount, formatDuration, plural } from '../../contract/text/numbers.ts'
 import type { CopyPosition, CopyPreview, CopyProgress } from '../../contract/views/copy.ts'
 import { maskSourceOf } from '../../workbench/slices/mask-source.ts'
@@ -171,7 +171,7 @@ async function printPreview({ given, io }: Context, preview: CopyPreview, { topi
 
 const optionHints = (problem: string): string[] => [
   ...(problem.includes('has no topic') ? ['--create creates it like the source.'] : []),
-  ...(problem.includes('leave such records out') ? ['--skip-refused leaves them out.'] : []),
+  ...(problem.includes(refusedHint) ? ['--skip-refused leaves them out.'] : []),
   ...(problem.includes('without schemas')
     ? ['--registry and --to-registry name the registries; --no-schemas does without.']
     : []),

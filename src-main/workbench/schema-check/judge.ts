@@ -47,6 +47,27 @@ export async function judgeSchema(client: RegistryClient, given: SubjectSchema, 
   }
 }
 
+/** Our own rules against the newest version, for a schema that the registry cannot judge because it lacks its references. */
+export async function judgeAlone(
+  client: RegistryClient,
+  subject: string,
+  schema: RegisteredSchema,
+  signal: AbortSignal,
+): Promise<SchemaVerdict> {
+  const detail = await subjectDetail(client, subject, signal).catch(orUndefined)
+  const level = detail?.level ?? detail?.registryLevel ?? null
+  const [version, known] = [detail?.versions.findLast(it => !it.isDeleted)?.version, compatibilityLevelOf(level ?? '')]
+  if (version === undefined || known === undefined) return verdict('compatible', level)
+  const newest = await schemaReader(client).newest(subject)
+  try {
+    const found = incompatibility(read(schema), [{ version, read: () => read(newest) }], known)
+    return { ...verdict(found === undefined ? 'compatible' : 'incompatible', level), messages: found?.problems.map(it => it.text) ?? [] }
+  } catch {
+    // We cannot read one of the two. The registry decides later.
+    return verdict('compatible', level)
+  }
+}
+
 const verdict = (state: SchemaVerdict['state'], level: string | null): SchemaVerdict => ({
   state,
   level,

@@ -50,8 +50,8 @@ export class CopiedSchemas {
   readonly #target: RegistryClient | null
   /** Null if the source's registry has no such schema. */
   readonly #named = new Map<string, UsedSchema | null>()
-  /** Keys and values that begin like an id, but are none or cannot be checked. */
-  #unchanged = 0
+  /** Whether a key or value that is no number begins like an id, but has none or cannot be checked. */
+  #hasUnchanged = false
 
   constructor(copying: Copying) {
     const { source, target } = copying
@@ -75,7 +75,7 @@ export class CopiedSchemas {
           `the records use schema ${used.schema.id}, but the target has no schema registry`,
           `Give it one. ${copyAnyway}`,
         )
-      used.placed = await placeSchema({ registry: this.#target, known: used.known, registers, signal }, used.schema, used.subject)
+      used.placed = await placeSchema({ registry: this.#target, known: used.known, built: used.built, registers, signal }, used.schema, used.subject)
     }
   }
 
@@ -103,13 +103,11 @@ export class CopiedSchemas {
     return [...this.#named].some(([name, it]) => name.startsWith('key') && it?.isUsed === true && it.placed?.id !== it.schema.id)
   }
 
-  /** About the records since the last call. */
-  takeNotes(): string[] {
-    const some = `${plural(this.#unchanged, 'key or value begins', 'keys or values begin')} like a schema id`
-    const why = this.#source === null ? 'but no registry of the source is known' : 'but no schema of the source fits'
-    const notes = this.#unchanged === 0 ? [] : [`${some}, ${why}. The bytes stay as they are.`]
-    this.#unchanged = 0
-    return notes
+  /** About the records that were seen so far. */
+  notes(): string[] {
+    if (!this.#hasUnchanged) return []
+    const why = this.#source === null ? 'no registry of the source is known' : 'no schema of the source fits them'
+    return [`Some records seem to name a schema, but ${why}. Their bytes stay as they are.`]
   }
 
   #used(): UsedSchema[] {
@@ -124,13 +122,16 @@ export class CopiedSchemas {
     for (const naming of namings) {
       if (!this.#named.has(naming.name)) setNewest(this.#named, naming.name, await this.#fetch(naming), namesMax)
       const used = this.#named.get(naming.name) ?? null
-      if (used !== null && fits(naming, used.built)) fitting.push([naming, used])
-      else if (used !== null) used.hasMisfits = true
+      if (used !== null && fits(naming, used.built)) {
+        fitting.push([naming, used])
+        continue
+      }
+      if (used !== null) used.hasMisfits = true
+      this.#hasUnchanged ||= !mayBeNumber(naming)
     }
     // Among many numbers, some fit a schema by chance. Their neighbours give them away.
     const framed = fitting.filter(([naming, used]) => !mayBeNumber(naming) || used.ownVersion !== undefined || !used.hasMisfits)
     for (const [, used] of framed) used.isUsed = true
-    this.#unchanged += namings.length - framed.length
     return framed
   }
 

@@ -3,9 +3,9 @@ import { isDamaged } from '../../../../broker-core/client/reading/fetched-batch.
 import { type FetchedChunk, readRanges } from '../../../../broker-core/client/reading/read-ranges.ts'
 import { refused } from '../../../base/failures.ts'
 import type { CopyPosition } from '../../../contract/views/copy.ts'
-import type { OffsetRange } from '../../../contract/views/search.ts'
 import { readRange } from '../../search/scan-ranges.ts'
 import { arrivedRecords } from '../arrived-records.ts'
+import type { Round } from './copy-source.ts'
 import type { Copying } from './copying.ts'
 
 /*
@@ -78,10 +78,14 @@ const unknownOutcome = (partition: number, reason = 'its leader has lost some th
     'Compare the end of the target with the source, and copy what is missing as a range.',
   )
 
-/** Those of the arrived records that reading these ranges will meet again. */
-export function stillAhead(arrived: CopyPosition['arrived'], ranges: readonly OffsetRange[]): CopyPosition['arrived'] {
-  const firsts = new Map(ranges.toReversed().map(it => [it.partition, it.fromOffset]))
-  return arrived.filter(([partition, offset]) => offset >= (firsts.get(partition) ?? Number.POSITIVE_INFINITY))
+/** The position once a round is written. `metAgain` of its records had arrived before. */
+export function afterRound(before: CopyPosition, round: Round, leftOut: CopyPosition['leftOut'], metAgain: number): CopyPosition {
+  const firsts = new Map(round.ranges.toReversed().map(it => [it.partition, it.fromOffset]))
+  const arrived = before.arrived.filter(([partition, offset]) => offset >= (firsts.get(partition) ?? Number.POSITIVE_INFINITY))
+  // What the source deleted after it had arrived is no loss.
+  const safe = before.arrived.length - arrived.length - metAgain
+  const expired = before.expired + Math.max(0, round.expired - safe)
+  return { ...before, ranges: [...round.ranges], arrived, leftOut: addedUp(before.leftOut, leftOut), expired }
 }
 
 export function addedUp(...lists: readonly CopyPosition['leftOut'][]): CopyPosition['leftOut'] {

@@ -9,7 +9,7 @@ import { type LogRecord, sizeOf } from '../../../formats/log-record.ts'
 import type { ImportedRecord } from '../imported-record.ts'
 import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitioner.ts'
 import { openWriter, type RecordWriter } from '../record-writer.ts'
-import { addedUp, settledPosition, stillAhead, withCounts } from './copy-position.ts'
+import { afterRound, settledPosition, withCounts } from './copy-position.ts'
 import { offsetsIn, readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
 import type { Copying } from './copying.ts'
@@ -93,7 +93,7 @@ class RunningCopy {
     })
     await ready.writer.close()
     const { warnings, schemas } = survey
-    this.#report({ done: true, notes: [...warnings, ...filterNotes, ...schemas.takeNotes(), ...schemas.sentences()] })
+    this.#report({ done: true, notes: [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.sentences()])] })
   }
 
   /** Undefined before the copy began to write. */
@@ -165,7 +165,7 @@ class RunningCopy {
       },
     })
     this.#round = undefined
-    this.#position = { ...after(before, round, leftOut), written: writer.position() }
+    this.#position = { ...afterRound(before, round, leftOut, round.records.length - fresh.length), written: writer.position() }
     this.#reportIfDue()
   }
 
@@ -195,14 +195,6 @@ class RunningCopy {
     return progress
   }
 }
-
-const after = (before: CopyPosition, { ranges, expired }: Round, leftOut: CopyPosition['leftOut']): CopyPosition => ({
-  ...before,
-  ranges: [...ranges],
-  arrived: stillAhead(before.arrived, ranges),
-  leftOut: addedUp(before.leftOut, leftOut),
-  expired: before.expired + expired,
-})
 
 function refuseOtherTarget({ targetId }: CopyPosition, { id }: CopyTarget, topic: string): void {
   if (id === null || isOtherTopic({ id: targetId ?? undefined }, id))

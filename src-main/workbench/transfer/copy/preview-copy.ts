@@ -26,8 +26,8 @@ export interface CopySurvey {
   readonly schemas: CopiedSchemas
   readonly counts: Counts
   readonly warnings: readonly string[]
-  /** Warnings about the filter and the schemas, with numbers that hold only for the records that were read. */
-  readonly counted: readonly string[]
+  /** Their numbers hold only for the records that were read. */
+  readonly filterNotes: readonly string[]
   /** Why the copy cannot begin. */
   readonly problem: unknown
 }
@@ -68,8 +68,8 @@ export async function surveyCopy(copying: Copying, readsAll: boolean): Promise<C
   const differences = [...partitionWarnings(copying, found, partitions.length), ...settingWarnings(copying, found)]
   return {
     ...found,
-    warnings: [...(copying.changeNotes ?? []), ...differences, ...notes],
-    counted: [...filterNotes, ...schemas.takeNotes()],
+    warnings: [...(copying.changeNotes ?? []), ...differences, ...notes, ...schemas.notes()],
+    filterNotes,
   }
 }
 
@@ -99,7 +99,7 @@ class Counts {
   }
 }
 
-type Found = Omit<CopySurvey, 'warnings' | 'counted'>
+type Found = Omit<CopySurvey, 'warnings' | 'filterNotes'>
 
 function partitionWarnings({ request }: Copying, { target, keepsPartitions, schemas }: Found, sourceCount: number): string[] {
   const counts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`
@@ -148,7 +148,7 @@ export async function previewCopy(copying: Copying, readsAll = false): Promise<C
     target: { exists: target.exists, partitionCount: target.partitionCount, keepsPartitions },
     problem: failure === undefined ? null : [`${failure.message}.`, failure.hint].filter(Boolean).join(' '),
     refused: counts.refused,
-    warnings: [...warnings, ...survey.counted, ...leftOut.map(leftOutText)],
+    warnings: [...warnings, ...survey.filterNotes, ...leftOut.map(leftOutText)],
     schemas: failure === undefined ? schemas.sentences() : [],
     rows: counts.first.map(one => rowOf(copying, survey, one)),
   }

@@ -1,5 +1,6 @@
 import type { CompressionName } from '../../../../broker-core/kafka/env/codec.ts'
 import { refused } from '../../../base/failures.ts'
+import { refusedHint } from '../../../contract/text/copy-text.ts'
 import type { CopyPosition } from '../../../contract/views/copy.ts'
 import { endOf } from '../../../formats/log-record.ts'
 import { addedUp } from './copy-position.ts'
@@ -41,6 +42,6 @@ export async function siftRecords(
   }
   const [first] = request.skipsRefused ? [] : refusals
   const refusal =
-    first === undefined ? undefined : refused(first, 'Change that setting of the target, or leave such records out.')
+    first === undefined ? undefined : refused(first, refusedHint)
   return { kept, leftOut: addedUp(leftOut), refused: refusals.length, refusal }
 }

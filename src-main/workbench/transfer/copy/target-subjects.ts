@@ -1,13 +1,15 @@
 import { z } from 'zod'
 import { refused } from '../../../base/failures.ts'
 import type { SlicedSchema } from '../../../contract/slice-contents.ts'
+import type { SchemaVerdict } from '../../../contract/views/registry.ts'
+import type { RegisteredSchema } from '../../../formats/decoders/schemas/schemas.ts'
 import { HttpError } from '../../http/http-error.ts'
 import { registerSchema, schemaBody } from '../../registry/changes.ts'
 import type { RegistryClient } from '../../registry/client.ts'
 import { orFailure } from '../../registry/registry-failure.ts'
 import { contextPrefix, parsed, type SubjectSchema } from '../../registry/schema-answers.ts'
 import { subjectPath } from '../../registry/subjects.ts'
-import { judgeSchema } from '../../schema-check/judge.ts'
+import { judgeAlone, judgeSchema } from '../../schema-check/judge.ts'
 
 const withoutContext = (subject: string): string => subject.slice(contextPrefix(subject).length)
 
@@ -29,6 +31,8 @@ export interface Placing {
   readonly registry: RegistryClient
   /** The schema, and all that it refers to. */
   readonly known: readonly SlicedSchema[]
+  /** The schema with the texts of its references, to judge it before the registry has them. */
+  readonly built: RegisteredSchema | undefined
   /** Otherwise it only checks. */
   readonly registers: boolean
   readonly signal: AbortSignal
@@ -44,18 +48,21 @@ export async function placeSchema(placing: Placing, schema: SlicedSchema, subjec
     const referred = placing.known.find(it => it.versions.some(at => at.subject === named && at.version === version))
     if (referred === undefined)
       throw refused(`schema ${schema.id} refers to version ${version} of ${named}, which the source lacks`)
-    const placed = await placeSchema(placing, referred, withoutContext(named))
+    const placed = await placeSchema({ ...placing, built: undefined }, referred, withoutContext(named))
     if (placed !== undefined) references.push({ name, subject: withoutContext(named), version: placed.version })
   }
-  // No registry can judge a schema before it has its references.
-  if (references.length < schema.references.length) return undefined
+  const { registry, built, signal } = placing
   const given = { subject, type: schema.type, schema: schema.schema, references }
   return await orFailure(`register schema ${schema.id} of the source under ${subject}`, async () => {
+    if (references.length < schema.references.length) {
+      if (built !== undefined) refuseIncompatible(await judgeAlone(registry, subject, built, signal), subject, schema.id)
+      return undefined
+    }
     const found = await lookUp(placing, given).catch(unlessMissing)
     if (found !== undefined) return found
-    await refuseIncompatible(placing, given, schema.id)
+    refuseIncompatible(await judgeSchema(registry, given, signal), subject, schema.id)
     if (!placing.registers) return undefined
-    await registerSchema(placing.registry, given, placing.signal)
+    await registerSchema(registry, given, signal)
     return await lookUp(placing, given)
   })
 }
@@ -68,12 +75,11 @@ function unlessMissing(error: unknown): undefined {
   throw error
 }
 
-async function refuseIncompatible({ registry, signal }: Placing, given: SubjectSchema, id: number): Promise<void> {
-  const { state, level, reason, messages } = await judgeSchema(registry, given, signal)
+function refuseIncompatible({ state, level, reason, messages }: SchemaVerdict, subject: string, id: number): void {
   if (state !== 'incompatible') return
   const why = (reason?.problems[0]?.text ?? messages[0])?.replace(/\.$/, '')
   throw refused(
-    `schema ${id} of the source is not compatible with ${given.subject} of the target${level === null ? '' : ` (${level})`}${why === undefined ? '' : `: ${why}`}`,
+    `schema ${id} of the source is not compatible with ${subject} of the target${level === null ? '' : ` (${level})`}${why === undefined ? '' : `: ${why}`}`,
     'Change the compatibility of that subject, or copy to another topic.',
   )
 }

@@ -1,4 +1,5 @@
 import { useState } from 'react'
+import { refusedHint } from '../../../../src-main/contract/text/copy-text.ts'
 import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
 import { type CallState, useCall } from '../../../bridge/use-call.ts'
 import { useConnections } from '../../../common/connections.ts'
@@ -13,7 +14,7 @@ import { RowTable, sentence } from './import-preview.tsx'
 import { texts } from './texts.ts'
 import { TransferActions } from './transfer-actions.tsx'
 import { TransferState } from './transfer-progress.tsx'
-import { continueTransfer, startTransfer, type TransferRun, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
+import { canContinue, continueTransfer, startTransfer, type TransferRun, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
 import styles from './transfer.module.css'
 
 const words = texts.copy
@@ -118,6 +119,9 @@ function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
   }
   const actions = (
     <>
+      {request.kind === 'copy' && run.failure?.hint === refusedHint && canContinue(run) && (
+<Button onClick={() => onRun(continueTransfer({ ...run, request: { ...request, skipsRefused: true } }))}>{words.skipRefused}</Button>
+)}
       {run.phase === 'done' && <Button onClick={openTarget}>{words.open}</Button>}
       <TransferActions run={run} onAgain={() => onRun(null)} onContinue={() => onRun(continueTransfer(run))} onClose={onClose} />
     </>

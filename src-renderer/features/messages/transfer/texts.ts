@@ -129,6 +129,7 @@ export const texts = {
       `${isNew ? 'Create topic and copy' : 'Copy'}${records === undefined || records === 0 ? '' : ` ${plural(records, 'record')}`}`,
     runTitle: (from: string, to: string, connection: string | undefined) =>
       `Copy ${from} to ${to}${connection === undefined ? '' : ` of ${connection}`}`,
+    skipRefused: 'Leave them out',
     open: 'Open the target',
   },
 

@@ -1,0 +1,273 @@
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { createClient } from '../../broker-core/client/connect-cluster.ts'
+import { describeProducers } from '../../broker-core/client/admin/transactions.ts'
+import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
+import type { ProducerRecord } from '../../broker-core/client/producer/producer-types.ts'
+import type { InputOf } from '../../src-main/contract/contract.ts'
+import type { CopyProgress } from '../../src-main/contract/views/copy.ts'
+import { readAllRecords } from '../helpers/read-records.ts'
+import { steadyEnv } from '../helpers/steady-env.ts'
+import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+
+interface Side {
+  readonly bench: LocalWorkbench
+  readonly client: KafkaClient
+  readonly bootstrap: string
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'brokerbench-copy-test-'))
+let source: Side
+let target: Side
+/** The source's connection to the target. */
+let other = ''
+
+async function openSide(name: string): Promise<Side> {
+  const overrides = { 'producer.id.expiration.check.interval.ms': '200', 'log.retention.check.interval.ms': '86400000' }
+  const bench = await openLocalWorkbench(join(folder, name), { brokers: 1, port: 0, hasRegistry: true, overrides })
+  await bench.host.start()
+  const bootstrap = `127.0.0.1:${bench.host.view.value.brokers[0]?.port}`
+  return { bench, bootstrap, client: createClient({ bootstrap, clientId: 'test' }, steadyEnv({ write: () => undefined })) }
+}
+
+async function connectTarget(hasRegistry: boolean): Promise<string> {
+  const registry = hasRegistry ? { url: target.bench.registryUrl ?? '' } : null
+  return (await source.bench.call('connections.add', { name: 'other', bootstrap: [target.bootstrap], readOnly: false, registry })).id
+}
+
+beforeAll(async () => {
+  ;[source, target] = await Promise.all([openSide('source'), openSide('target')])
+  other = await connectTarget(true)
+}, 120_000)
+
+afterAll(async () => {
+  for (const { bench, client } of [source, target]) await client.close().then(() => bench.close())
+  rmSync(folder, { recursive: true, force: true })
+})
+
+type Sent = Omit<ProducerRecord<Uint8Array | string, Uint8Array | string>, 'topic'>
+
+async function create({ bench }: Side, topic: string, partitions: number, configs: Record<string, string> = {}): Promise<void> {
+  await bench.call('topics.create', { connection: 'local', topic, partitions, replicationFactor: 1, configs })
+  await bench.caughtUp()
+}
+
+async function fill(topic: string, partitions: number, records: readonly Sent[]): Promise<void> {
+  await create(source, topic, partitions)
+  const producer = new KafkaProducer({}, source.client)
+  await Promise.all(records.map(record => producer.send({ topic, ...record })))
+  await producer.close()
+}
+
+const numbered = (count: number, more: Partial<Sent> = {}): Sent[] =>
+  Array.from({ length: count }, (_, index) => ({ key: `k${index % 50}`, value: `${index}`, ...more }))
+
+const hex = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString('hex')
+
+/** All records, partition after partition. */
+async function contentOf({ client }: Side, topic: string) {
+  const { partitions } = await client.topic(topic)
+  const all = partitions.map(async ({ partition }) =>
+    (await readAllRecords(client, { topic, partition, offset: 0, isolation: 'read_committed' })).map(it => ({
+      partition,
+      timestampMs: it.timestampMs,
+      key: hex(it.key),
+      value: hex(it.value),
+      headers: it.headers.map(({ key, value }) => [key, hex(value)]),
+    })),
+  )
+  return (await Promise.all(all)).flat()
+}
+
+/** Equal if each key has the same values in the same order, in whatever partition. */
+const byKey = async (side: Side, topic: string) =>
+  (await contentOf(side, topic)).map(({ key, value }) => ({ key, value })).toSorted((a, b) => `${a.key}`.localeCompare(`${b.key}`))
+
+type Choices = Partial<InputOf<'transfer.copy'>>
+const requestOf = (topic: string, more: Choices = {}) => ({ connection: 'local', topic, to: { connection: other, topic }, createsTopic: true, ...more })
+const preview = (topic: string, more?: Choices) => source.bench.call('transfer.previewCopy', requestOf(topic, more))
+
+/** `meanwhile` runs once, when some records have been copied. */
+async function copy(topic: string, more: Choices = {}, meanwhile?: () => Promise<unknown>) {
+  let last: CopyProgress | undefined
+  let waiting = meanwhile
+  try {
+    for await (last of source.bench.stream('transfer.copy', requestOf(topic, { run: topic, ...more }), new AbortController().signal)) {
+      if (last.phase !== 'writing' || last.bytes === 0) continue
+      await waiting?.()
+      waiting = undefined
+    }
+    return { ...last, failure: undefined }
+  } catch (error) {
+    return { ...last, failure: (error as Error).message }
+  }
+}
+
+const stop = (run: string) => () => source.bench.call('transfer.stopCopy', { run })
+
+describe('a copy', () => {
+  it('keeps bytes, headers, times and partitions, and is in the audit list of its target', async () => {
+    const headers = [{ key: 'a', value: '2' }, { key: 'none', value: null }, { key: 'a', value: '1' }, { key: '', value: '' }]
+    await fill('exact', 3, [
+      { partition: 2, key: Uint8Array.of(255, 0), value: null, headers, timestamp: Date.now() - 5_000 },
+      { partition: 2, key: null, value: '', timestamp: 0 },
+      ...numbered(12_000),
+    ])
+    expect(await preview('exact')).toMatchObject({ records: 12_002, isWhole: true, problem: null, target: { exists: false } })
+    expect((await copy('exact', { createsTopic: false })).failure).toBe('the target has no topic exact')
+    expect(await copy('exact')).toMatchObject({ done: true, records: 12_002, expired: 0 })
+    expect(await contentOf(target, 'exact')).toEqual(await contentOf(source, 'exact'))
+    const audit = readFileSync(join(folder, 'source', 'audit.jsonl'), 'utf8')
+    expect(audit).toMatch(/"connectionName":"other".*records of topic exact to new topic exact/)
+  })
+
+  it('takes chosen offsets once, leaves out aborted records, and ends on its own topic', async () => {
+    await fill('self', 1, numbered(4))
+    const producer = new KafkaProducer({ 'transactional.id': 'self' }, source.client)
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'self', value: 'aborted' })
+    await producer.abortTransaction()
+    await producer.close()
+    const to = { connection: 'local', topic: 'self' }
+    await vi.waitFor(async () => expect((await preview('self', { to })).offsetsTotal).toBe(6), 30_000)
+    const ranges = [3, 0, 3].map(offset => ({ partition: 0, fromOffset: offset, toOffset: offset + 2 }))
+    await copy('self', { to, ranges })
+    await copy('self', { to, filter: { kind: 'text', text: '3', in: 'value' } })
+    expect((await contentOf(source, 'self')).map(it => Buffer.from(it.value ?? '', 'hex').toString()).join(' ')).toBe('0 1 2 3 0 1 3 3 3')
+  })
+
+  it.each([
+    ['keyless', { 'cleanup.policy': 'compact' }, { key: null }, 'takes no record without a key'],
+    ['large', { 'max.message.bytes': '1000' }, { value: 'x'.repeat(1_000) }, '(max.message.bytes)'],
+    ['early', { 'message.timestamp.before.max.ms': '3600000' }, { timestamp: 5 }, '(message.timestamp.before.max.ms)'],
+  ])('writes nothing if the target would refuse a record, or leaves that out: %s', async (topic, configs, odd, reason) => {
+    await fill(topic, 1, [...numbered(3), ...numbered(1, odd)])
+    await create(target, topic, 1, configs)
+    expect((await preview(topic)).problem).toContain(reason)
+    expect((await copy(topic)).failure).toContain('the record at offset 3 of partition 0 cannot be copied')
+    expect(await contentOf(target, topic)).toEqual([])
+    expect(await copy(topic, { skipsRefused: true })).toMatchObject({ done: true, records: 3, leftOut: [{ records: 1 }] })
+  })
+
+  it('warns of fewer partitions, of retention and of LogAppendTime', async () => {
+    await fill('warned', 3, numbered(5, { timestamp: 5 }))
+    await create(target, 'warned', 2)
+    await create(target, 'stamped', 3, { 'message.timestamp.type': 'LogAppendTime' })
+    expect((await preview('warned')).warnings).toEqual([
+      'The target has 2 partitions and the source 3, so the key decides where each record goes.',
+      expect.stringContaining('5 records are older than the target’s retention'),
+    ])
+    const { warnings } = await preview('warned', { to: { connection: other, topic: 'stamped' } })
+    expect(warnings).toEqual([expect.stringContaining('LogAppendTime')])
+  })
+})
+
+describe('an interrupted copy', () => {
+  it('continues exactly after a stop, a lost acknowledgement and a target that became read-only', async () => {
+    await fill('resumed', 4, numbered(12_000))
+    await create(target, 'resumed', 3)
+    const slow = { ratePerSecond: 500 }
+    const stopped = await copy('resumed', slow, stop('resumed'))
+    expect(stopped).toMatchObject({ done: false, failure: undefined })
+    const fault = { api: 'Produce', topic: 'resumed', error: 'UNKNOWN_SERVER_ERROR', applied: true, count: 1 }
+    const failed = await copy('resumed', { ...slow, continueFrom: stopped.rest }, () => target.bench.call('faults.add', { connection: 'local', fault }))
+    expect(failed.failure).toMatch(/^cannot write to the target: .* records were copied\.$/)
+    expect((await contentOf(target, 'resumed')).length).toBeGreaterThan(failed.records ?? 0)
+    const setReadOnly = (readOnly: boolean) => source.bench.call('connections.update', { connection: other, readOnly })
+    const locked = await copy('resumed', { ...slow, continueFrom: failed.rest }, () => setReadOnly(true))
+    expect([locked.failure, (await copy('resumed')).failure]).toEqual([expect.stringMatching(/stopped.*read-only/), expect.stringContaining('read-only')])
+    await setReadOnly(false)
+    expect(await copy('resumed', { continueFrom: locked.rest })).toMatchObject({ done: true, records: 12_000 })
+    expect(await byKey(target, 'resumed')).toEqual(await byKey(source, 'resumed'))
+  })
+
+  it('counts what the source has deleted meanwhile', async () => {
+    await fill('expiring', 1, numbered(3_000))
+    const { rest } = await copy('expiring', { ratePerSecond: 100 }, stop('expiring'))
+    await source.bench.call('topics.empty', { connection: 'local', topic: 'expiring' })
+    const { done, records = 0, expired } = await copy('expiring', { continueFrom: rest })
+    expect({ done, expired }).toEqual({ done: true, expired: 3_000 - records })
+  })
+
+  it('is refused if the target was created anew', async () => {
+    await fill('anew', 1, numbered(3_000))
+    const { rest } = await copy('anew', { ratePerSecond: 100 }, stop('anew'))
+    await target.bench.call('topics.delete', { connection: 'local', topics: ['anew'] })
+    await create(target, 'anew', 1)
+    expect((await copy('anew', { continueFrom: rest })).failure).toContain('to which the copy began is not in the target')
+  })
+
+  it('continues from the file that a killed command leaves, although the target has forgotten its producer', async () => {
+    await fill('killed', 1, numbered(3_000, { timestamp: 5 }))
+    const [file, left] = [join(folder, 'killed.json'), join(folder, 'left.json')]
+    const words = ['copy', 'killed', '-b', source.bootstrap, '--to-bootstrap-server', target.bootstrap, '--create']
+    const ctrlC = new AbortController()
+    onTestFinished(() => ctrlC.abort())
+    const first = runOurs([...words, '--rate', '100', '--resume', file], '', { signal: ctrlC.signal })
+    await vi.waitFor(async () => expect(existsSync(file) && (await contentOf(target, 'killed')).length).toBeGreaterThan(0), 30_000)
+    copyFileSync(file, left)
+    ctrlC.abort()
+    expect((await first).stderr).toContain('To copy the rest, run the same command again')
+    await vi.waitFor(async () => expect(await describeProducers(target.client, { topic: 'killed', partition: 0 })).toEqual([]), 30_000)
+    expect((await runOurs([...words, '--resume', left, '--by-key'])).stderr).toContain('belongs to another copy')
+    expect((await runOurs([...words, '--resume', left])).stdout).toContain('Copied 3,000 records')
+    expect((await runOurs([...words, '--resume', left])).stderr).toContain('Nothing to do')
+    expect(await contentOf(target, 'killed')).toEqual(await contentOf(source, 'killed'))
+  })
+})
+
+describe('the schemas of a copy', () => {
+  const ask = async ({ bench }: Side, path: string, body?: object) => {
+    const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
+    return (await (await fetch(`${bench.registryUrl}${path}`, body && post)).json()) as { id: number; guid: string; references: unknown }
+  }
+  const register = async (side: Side, subject: string, schema: unknown, references: object[] = []) =>
+    (await ask(side, `/subjects/${subject}/versions`, { schema: JSON.stringify(schema), references })).id
+  const newest = (side: Side, subject: string) => ask(side, `/subjects/${subject}/versions/latest`)
+  const record = (name: string, ...fields: object[]) => ({ type: 'record', name, fields })
+  const framed = (id: number, ...rest: number[]) => Uint8Array.of(0, 0, 0, 0, id, ...rest)
+  const withGuid = ({ guid }: { guid: string }) => Buffer.from(`01${guid.replaceAll('-', '')}`, 'hex')
+
+  it('come along with their references, in all framings, and other bytes stay', async () => {
+    const cents = { name: 'cents', type: 'int' }
+    await register(target, 'money', record('Money', cents, { name: 'unit', type: 'string', default: '' }))
+    for (const type of ['int', 'long', 'float']) await register(target, `${type}-value`, type)
+    const text = await register(source, 'names-key', 'string')
+    await register(source, 'money', record('Money', cents))
+    const money = { name: 'Money', subject: 'money', version: 1 }
+    const id = await register(source, 'framed-value', record('Order', { name: 'total', type: 'Money' }), [money])
+    const named = (value: Uint8Array) => ({ value: Uint8Array.of(4), headers: [{ key: '__value_schema_id', value }] })
+    // The first number is also a text of the schema `text`.
+    const numbers = [framed(text, 4, 65, 65), framed(text, 5, 0, 0)].map(key => ({ key, value: framed(id, 2, 2, 2, 2) }))
+    await fill('framed', 1, [{ value: framed(id, 2) }, named(framed(id)), named(withGuid(await newest(source, 'framed-value'))), ...numbers])
+    const { notes } = await copy('framed', { to: { connection: other, topic: 'renamed' } })
+    const placed = await newest(target, 'renamed-value')
+    expect(placed.references).toEqual([{ ...money, version: 2 }])
+    expect(placed.id).not.toBe(id)
+    const [inValue, inHeader, byGuid, ...others] = await contentOf(target, 'renamed')
+    expect(inValue?.value).toBe(hex(framed(placed.id, 2)))
+    expect([inHeader?.headers[0]?.[1], byGuid?.headers[0]?.[1]]).toEqual([hex(framed(placed.id)), hex(withGuid(placed))])
+    expect(others).toEqual((await contentOf(source, 'framed')).slice(3))
+    expect(notes?.join()).toContain('no schema of the source fits them')
+  })
+
+  it('keep a copy from writing anything if the target has no registry, or a subject that does not take them', async () => {
+    await register(source, 'size', record('Size', { name: 'cm', type: 'int' }))
+    const references = [{ name: 'Size', subject: 'size', version: 1 }]
+    const id = await register(source, 'clash-value', record('Box', { name: 'size', type: 'Size' }), references)
+    await register(target, 'clash-value', record('Box', { name: 'size', type: 'int' }))
+    await fill('clash', 1, [{ value: 'plain' }, { value: framed(id, 2) }])
+    const to = { connection: await connectTarget(false), topic: 'clash' }
+    expect((await copy('clash', { to })).failure).toBe(`the records use schema ${id}, but the target has no schema registry`)
+    expect((await copy('clash')).failure).toContain('is not compatible with clash-value of the target (BACKWARD)')
+    expect(await ask(target, '/subjects')).not.toContain('size')
+    expect((await preview('clash')).target.exists).toBe(false)
+    await copy('clash', { to, withSchemas: false })
+    expect(await contentOf(target, 'clash')).toEqual(await contentOf(source, 'clash'))
+  })
+})
