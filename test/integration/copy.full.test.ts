@@ -36,7 +36,8 @@ async function openSide(name: string): Promise<Side> {
 
 async function connectTarget(hasRegistry: boolean): Promise<string> {
   const registry = hasRegistry ? { url: target.bench.registryUrl ?? '' } : null
-  return (await source.bench.call('connections.add', { name: 'other', bootstrap: [target.bootstrap], readOnly: false, registry })).id
+  return (await source.bench.call('connections.add', { name: 'other', bootstrap: [target.bootstrap], readOnly: false, registry }))
+    .id
 }
 
 beforeAll(async () => {
@@ -85,10 +86,18 @@ async function contentOf({ client }: Side, topic: string) {
 
 /** Equal if each key has the same values in the same order, in whatever partition. */
 const byKey = async (side: Side, topic: string) =>
-  (await contentOf(side, topic)).map(({ key, value }) => ({ key, value })).toSorted((a, b) => `${a.key}`.localeCompare(`${b.key}`))
+  (await contentOf(side, topic))
+    .map(({ key, value }) => ({ key, value }))
+    .toSorted((a, b) => `${a.key}`.localeCompare(`${b.key}`))
 
 type Choices = Partial<InputOf<'transfer.copy'>>
-const requestOf = (topic: string, more: Choices = {}) => ({ connection: 'local', topic, to: { connection: other, topic }, createsTopic: true, ...more })
+const requestOf = (topic: string, more: Choices = {}) => ({
+  connection: 'local',
+  topic,
+  to: { connection: other, topic },
+  createsTopic: true,
+  ...more,
+})
 const preview = (topic: string, more?: Choices) => source.bench.call('transfer.previewCopy', requestOf(topic, more))
 
 /** `meanwhile` runs once, when some records have been copied. */
@@ -96,7 +105,11 @@ async function copy(topic: string, more: Choices = {}, meanwhile?: () => Promise
   let last: CopyProgress | undefined
   let waiting = meanwhile
   try {
-    for await (last of source.bench.stream('transfer.copy', requestOf(topic, { run: topic, ...more }), new AbortController().signal)) {
+    for await (last of source.bench.stream(
+      'transfer.copy',
+      requestOf(topic, { run: topic, ...more }),
+      new AbortController().signal,
+    )) {
       if (last.phase !== 'writing' || last.bytes === 0) continue
       await waiting?.()
       waiting = undefined
@@ -111,7 +124,12 @@ const stop = (run: string) => () => source.bench.call('transfer.stopCopy', { run
 
 describe('a copy', () => {
   it('keeps bytes, headers, times and partitions, and is in the audit list of its target', async () => {
-    const headers = [{ key: 'a', value: '2' }, { key: 'none', value: null }, { key: 'a', value: '1' }, { key: '', value: '' }]
+    const headers = [
+      { key: 'a', value: '2' },
+      { key: 'none', value: null },
+      { key: 'a', value: '1' },
+      { key: '', value: '' },
+    ]
     await fill('exact', 3, [
       { partition: 2, key: Uint8Array.of(255, 0), value: null, headers, timestamp: Date.now() - 5_000 },
       { partition: 2, key: null, value: '', timestamp: 0 },
@@ -138,7 +156,9 @@ describe('a copy', () => {
     const ranges = [3, 0, 3].map(offset => ({ partition: 0, fromOffset: offset, toOffset: offset + 2 }))
     await copy('self', { to, ranges })
     await copy('self', { to, filter: { kind: 'text', text: '3', in: 'value' } })
-    expect((await contentOf(source, 'self')).map(it => Buffer.from(it.value ?? '', 'hex').toString()).join(' ')).toBe('0 1 2 3 0 1 3 3 3')
+    expect((await contentOf(source, 'self')).map(it => Buffer.from(it.value ?? '', 'hex').toString()).join(' ')).toBe(
+      '0 1 2 3 0 1 3 3 3',
+    )
   })
 
   it.each([
@@ -174,13 +194,25 @@ describe('an interrupted copy', () => {
     const slow = { ratePerSecond: 500 }
     const stopped = await copy('resumed', slow, stop('resumed'))
     expect(stopped).toMatchObject({ done: false, failure: undefined })
-    const fault = { api: 'Produce', topic: 'resumed', error: 'UNKNOWN_SERVER_ERROR', applied: true, count: 1 }
-    const failed = await copy('resumed', { ...slow, continueFrom: stopped.rest }, () => target.bench.call('faults.add', { connection: 'local', fault }))
+    const fault = {
+      client: 'brokerbench*',
+      api: 'Produce',
+      topic: 'resumed',
+      error: 'UNKNOWN_SERVER_ERROR',
+      applied: true,
+      count: 1,
+    }
+    const failed = await copy('resumed', { ...slow, continueFrom: stopped.rest }, () =>
+      target.bench.call('faults.add', { connection: 'local', fault }),
+    )
     expect(failed.failure).toMatch(/^cannot write to the target: .* records were copied\.$/)
     expect((await contentOf(target, 'resumed')).length).toBeGreaterThan(failed.records ?? 0)
     const setReadOnly = (readOnly: boolean) => source.bench.call('connections.update', { connection: other, readOnly })
     const locked = await copy('resumed', { ...slow, continueFrom: failed.rest }, () => setReadOnly(true))
-    expect([locked.failure, (await copy('resumed')).failure]).toEqual([expect.stringMatching(/stopped.*read-only/), expect.stringContaining('read-only')])
+    expect([locked.failure, (await copy('resumed')).failure]).toEqual([
+      expect.stringMatching(/stopped.*read-only/),
+      expect.stringContaining('read-only'),
+    ])
     await setReadOnly(false)
     expect(await copy('resumed', { continueFrom: locked.rest })).toMatchObject({ done: true, records: 12_000 })
     expect(await byKey(target, 'resumed')).toEqual(await byKey(source, 'resumed'))
@@ -209,11 +241,17 @@ describe('an interrupted copy', () => {
     const ctrlC = new AbortController()
     onTestFinished(() => ctrlC.abort())
     const first = runOurs([...words, '--rate', '100', '--resume', file], '', { signal: ctrlC.signal })
-    await vi.waitFor(async () => expect(existsSync(file) && (await contentOf(target, 'killed')).length).toBeGreaterThan(0), 30_000)
+    await vi.waitFor(
+      async () => expect(existsSync(file) && (await contentOf(target, 'killed')).length).toBeGreaterThan(0),
+      30_000,
+    )
     copyFileSync(file, left)
     ctrlC.abort()
     expect((await first).stderr).toContain('To copy the rest, run the same command again')
-    await vi.waitFor(async () => expect(await describeProducers(target.client, { topic: 'killed', partition: 0 })).toEqual([]), 30_000)
+    await vi.waitFor(
+      async () => expect(await describeProducers(target.client, { topic: 'killed', partition: 0 })).toEqual([]),
+      30_000,
+    )
     expect((await runOurs([...words, '--resume', left, '--by-key'])).stderr).toContain('belongs to another copy')
     expect((await runOurs([...words, '--resume', left])).stdout).toContain('Copied 3,000 records')
     expect((await runOurs([...words, '--resume', left])).stderr).toContain('Nothing to do')
@@ -224,7 +262,11 @@ describe('an interrupted copy', () => {
 describe('the schemas of a copy', () => {
   const ask = async ({ bench }: Side, path: string, body?: object) => {
     const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }
-    return (await (await fetch(`${bench.registryUrl}${path}`, body && post)).json()) as { id: number; guid: string; references: unknown }
+    return (await (await fetch(`${bench.registryUrl}${path}`, body && post)).json()) as {
+      id: number
+      guid: string
+      references: unknown
+    }
   }
   const register = async (side: Side, subject: string, schema: unknown, references: object[] = []) =>
     (await ask(side, `/subjects/${subject}/versions`, { schema: JSON.stringify(schema), references })).id
@@ -244,7 +286,12 @@ describe('the schemas of a copy', () => {
     const named = (value: Uint8Array) => ({ value: Uint8Array.of(4), headers: [{ key: '__value_schema_id', value }] })
     // The first number is also a text of the schema `text`.
     const numbers = [framed(text, 4, 65, 65), framed(text, 5, 0, 0)].map(key => ({ key, value: framed(id, 2, 2, 2, 2) }))
-    await fill('framed', 1, [{ value: framed(id, 2) }, named(framed(id)), named(withGuid(await newest(source, 'framed-value'))), ...numbers])
+    await fill('framed', 1, [
+      { value: framed(id, 2) },
+      named(framed(id)),
+      named(withGuid(await newest(source, 'framed-value'))),
+      ...numbers,
+    ])
     const { notes } = await copy('framed', { to: { connection: other, topic: 'renamed' } })
     const placed = await newest(target, 'renamed-value')
     expect(placed.references).toEqual([{ ...money, version: 2 }])

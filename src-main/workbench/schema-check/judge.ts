@@ -61,7 +61,10 @@ export async function judgeAlone(
   const newest = await schemaReader(client).newest(subject)
   try {
     const found = incompatibility(read(schema), [{ version, read: () => read(newest) }], known)
-    return { ...verdict(found === undefined ? 'compatible' : 'incompatible', level), messages: found?.problems.map(it => it.text) ?? [] }
+    return {
+      ...verdict(found === undefined ? 'compatible' : 'incompatible', level),
+      messages: found?.problems.map(it => it.text) ?? [],
+    }
   } catch {
     // We cannot read one of the two. The registry decides later.
     return verdict('compatible', level)

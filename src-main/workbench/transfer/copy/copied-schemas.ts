@@ -75,7 +75,11 @@ export class CopiedSchemas {
           `the records use schema ${used.schema.id}, but the target has no schema registry`,
           `Give it one. ${copyAnyway}`,
         )
-      used.placed = await placeSchema({ registry: this.#target, known: used.known, built: used.built, registers, signal }, used.schema, used.subject)
+      used.placed = await placeSchema(
+        { registry: this.#target, known: used.known, built: used.built, registers, signal },
+        used.schema,
+        used.subject,
+      )
     }
   }
 

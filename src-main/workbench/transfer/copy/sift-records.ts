@@ -41,7 +41,6 @@ export async function siftRecords(
     else refusals.push(`the record at offset ${original.offset} of partition ${partition} cannot be copied: ${reason}`)
   }
   const [first] = request.skipsRefused ? [] : refusals
-  const refusal =
-    first === undefined ? undefined : refused(first, refusedHint)
+  const refusal = first === undefined ? undefined : refused(first, refusedHint)
   return { kept, leftOut: addedUp(leftOut), refused: refusals.length, refusal }
 }

@@ -14,7 +14,14 @@ import { RowTable, sentence } from './import-preview.tsx'
 import { texts } from './texts.ts'
 import { TransferActions } from './transfer-actions.tsx'
 import { TransferState } from './transfer-progress.tsx'
-import { canContinue, continueTransfer, startTransfer, type TransferRun, unfinishedTransfer, useTransferRuns } from './transfer-runs.ts'
+import {
+  canContinue,
+  continueTransfer,
+  startTransfer,
+  type TransferRun,
+  unfinishedTransfer,
+  useTransferRuns,
+} from './transfer-runs.ts'
 import styles from './transfer.module.css'
 
 const words = texts.copy
@@ -120,8 +127,10 @@ function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
   const actions = (
     <>
       {request.kind === 'copy' && run.failure?.hint === refusedHint && canContinue(run) && (
-<Button onClick={() => onRun(continueTransfer({ ...run, request: { ...request, skipsRefused: true } }))}>{words.skipRefused}</Button>
-)}
+        <Button onClick={() => onRun(continueTransfer({ ...run, request: { ...request, skipsRefused: true } }))}>
+          {words.skipRefused}
+        </Button>
+      )}
       {run.phase === 'done' && <Button onClick={openTarget}>{words.open}</Button>}
       <TransferActions run={run} onAgain={() => onRun(null)} onContinue={() => onRun(continueTransfer(run))} onClose={onClose} />
     </>
