@@ -36,7 +36,7 @@ export function TopicHead({ route, detail }: { readonly route: RouteOf<'topic'>;
   const hasLetters = useHasLetters(connection, topic) || view === 'dead-letters'
   const tabs = views.filter(({ value }) => value !== 'dead-letters' || hasLetters)
   return (
-    <div className={styles.head}>
+    <div className={styles.head} data-crowded={hasLetters}>
       <Title>{topic}</Title>
       <FavouriteStar connection={connection} topic={topic} isOn={favourites.has(topic)} />
       <TopicFacts connection={connection} detail={detail} />

@@ -6,11 +6,13 @@ import { listTopics } from '../../broker-core/client/admin/topics.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { LettersPart, SendingProgress } from '../../src-main/contract/views/dead-letters.ts'
 import { eventually } from '../helpers/broker-conversation.ts'
+import { freePortRun } from '../helpers/free-ports.ts'
 import { startCluster } from '../helpers/in-process-cluster.ts'
-import { bytesOf, failingOrder, type Sample, springLetters } from '../helpers/recorded-letters.ts'
+import { bytesOf, failingOrder, type Sample, springLetters, writeSamples } from '../helpers/recorded-letters.ts'
+import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { shareWorker } from '../helpers/share-worker.ts'
 import { topicsOn } from '../helpers/topics-on.ts'
-import { openWorkbenchOn } from '../helpers/workbench-in-process.ts'
+import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
 import { itInFullRun } from '../helpers/long-test.ts'
 
 let cluster: Awaited<ReturnType<typeof startCluster>>
@@ -36,6 +38,10 @@ async function pageOf(topic: string) {
   const workbench = openWorkbenchOn(bootstrap)
   onTestFinished(() => workbench.close())
   await workbench.call('connections.update', { connection: workbench.connection, readOnly: false })
+  return pageIn(workbench, topic)
+}
+
+function pageIn(workbench: WorkbenchInProcess, topic: string) {
   const at = { connection: workbench.connection, topic }
   const { signal } = new AbortController()
   return {
@@ -168,6 +174,29 @@ itInFullRun('reads the newest 50,000 records, then the older ones, and lists 200
     50_000, 201, 1_000, 0,
   ])
   expect(new Set([...newest.ids, ...older.ids]).size).toBe(51_000)
+})
+
+itInFullRun('takes another letter at the same offset for unsent after a restore', async () => {
+  const [folder, port] = [newDataFolder(), await freePortRun(4)]
+  const local = await openLocalWorkbench(folder, { brokers: 1, port })
+  onTestFinished(async () => {
+    await local.close()
+    removeDataFolder(folder)
+  })
+  await local.host.start()
+  for (const topic of ['orders', 'dlt'])
+    await local.call('topics.create', { connection: 'local', topic, partitions: 1, replicationFactor: 1 })
+  await local.call('snapshots.save', { name: 'empty' })
+  const page = pageIn(local, 'dlt')
+  const failAndSend = async (offset: number) => {
+    await writeSamples(`127.0.0.1:${port}`, 'dlt', springLetters([{ topic: 'orders', offset }]))
+    const { letters, ids } = await page.read()
+    return { offsets: letters.map(letter => letter.offset), ...(await page.send({ letters: ids })) }
+  }
+  expect(await failAndSend(1)).toEqual({ offsets: [0], sent: 1, leftOut: {} })
+  await local.call('snapshots.restore', { name: 'empty' })
+  expect(await failAndSend(2)).toEqual({ offsets: [0], sent: 1, leftOut: {} })
+  expect(await page.remembered('sent')).toHaveLength(2)
 })
 
 /** A share group rejects the only record of a topic. */

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { readPartition } from '../../../broker-core/client/reading/read-partition.ts'
@@ -62,11 +63,14 @@ export async function readRecords(
     isolation: 'read_committed',
     known: { id: undefined },
     async onChunk({ partition, from, to, batches }) {
-      for (const records of recordsIn(client, batches, from))
+      for (const records of recordsIn(client, batches, from)) {
         await take(
           partition,
           records.filter(({ offset }) => offset < to),
         )
+        // Stack traces compress so well that one response can keep a worker from answering for seconds.
+        await setImmediate()
+      }
       return true
     },
   })

@@ -115,7 +115,7 @@ function Notices({ letters: { found, memory, run } }: { readonly letters: Letter
       )}
       {run !== undefined && (
         <div className={styles.run}>
-          <ProgressBar name={texts.run.label} share={run.sent / run.total} className="grow" />
+          <ProgressBar name={texts.run.label} share={run.sent / run.total} className={styles.bar} />
           {texts.run.progress(run.sent, run.total)}
           <Button onClick={run.stop}>{texts.run.stop}</Button>
         </div>

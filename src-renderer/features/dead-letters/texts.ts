@@ -18,7 +18,7 @@ export const texts = {
   of: (topics: readonly string[]) =>
     topics.length === 0 ? '' : ` of ${topics.length === 1 ? topics[0] : `${topics.length} topics`}`,
   causes: (count: number, hasMore: boolean) =>
-    count === 1 ? 'for one cause' : `for ${hasMore ? `more than ${count - 1}` : count} causes`,
+    count === 1 ? 'with one cause' : `with ${hasMore ? `more than ${count - 1}` : count} causes`,
   sentSoFar: (sent: number, all: number) =>
     sent === all ? verb(all, 'It was sent.', 'All were sent.') : `${formatCount(sent)} ${verb(sent, 'was', 'were')} sent.`,
   perhapsSent: (count: number) => `${formatCount(count)} ${verb(count, 'was', 'were')} perhaps sent.`,
