@@ -130,6 +130,6 @@ test('copies a slice of another cluster with stand-ins, after a first attempt wa
   await expect(report).toContainText('20 records arrived from Production.')
   await expect(report.getByRole('button', { name: markup })).toBeVisible()
   await report.getByRole('button', { name: 'orders' }).click()
-  await expect(recordRows(page).first()).toContainText('59')
-  await expect(page.getByRole('tabpanel').first()).not.toContainText(/@real.example|ultramarine/)
+  await expect(recordRows(page).filter({ hasText: '@example.invalid' })).toHaveCount(20)
+  await expect(page.getByRole('grid', { name: 'Messages' })).not.toContainText(/@real.example|ultramarine/)
 })
