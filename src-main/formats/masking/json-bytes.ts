@@ -14,12 +14,13 @@ const wordBytes = Uint8Array.from({ length: 256 }, (_, byte) => {
 const wordPattern = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/
 
 /**
- * Reads JSON in UTF-8, four times as fast as JSON.parse. It is strict about brackets, commas and quotes, which say where a value is, but checks
+ * Reads JSON in UTF-8 without building its values. It is strict about brackets, commas and quotes, which say where a value is, but checks
  * only those escapes and numbers that it has to read. Throws Unmaskable.
  */
 export class JsonBytes {
   readonly bytes: Buffer
   at: number
+  #characters: string | undefined
 
   constructor(bytes: Buffer, start: number) {
     this.bytes = bytes
@@ -67,7 +68,7 @@ export class JsonBytes {
 
   string(): string {
     const from = this.at
-    if (!this.#passString()) return this.bytes.toString('utf8', from + 1, this.at - 1)
+    if (this.#passString()) return this.#ascii(from + 1, this.at - 1)
     try {
       return JSON.parse(this.bytes.toString('utf8', from, this.at)) as string
     } catch {
@@ -80,7 +81,7 @@ export class JsonBytes {
   word(): string {
     const from = this.at
     this.#passWord()
-    const word = this.bytes.toString('latin1', from, this.at)
+    const word = this.#ascii(from, this.at)
     if (!wordPattern.test(word)) throw invalid()
     return word
   }
@@ -101,21 +102,25 @@ export class JsonBytes {
     else this.word()
   }
 
-  /** Returns whether it has escapes. */
+  /** Parts of one string are much cheaper than a conversion for each. */
+  #ascii(from: number, to: number): string {
+    return (this.#characters ??= this.bytes.toString('latin1')).slice(from, to)
+  }
+
+  /** Returns whether it is ASCII without escapes. */
   #passString(): boolean {
     const { bytes } = this
-    let hasEscapes = false
+    let isPlain = true
     if (bytes[this.at] !== quote) throw invalid()
     for (let at = this.at + 1; at < bytes.length; at += 1) {
       const byte = bytes[at] as number
       if (byte === quote) {
         this.at = at + 1
-        return hasEscapes
+        return isPlain
       }
       if (byte < 0x20) break
-      if (byte !== backslash) continue
-      hasEscapes = true
-      at += 1
+      if (byte === backslash) at += 1
+      if (byte === backslash || byte >= 0x80) isPlain = false
     }
     throw invalid()
   }

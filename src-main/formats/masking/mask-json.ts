@@ -121,7 +121,10 @@ class JsonMasker {
   }
 }
 
-const quoted = (text: string | undefined): string | undefined => (text === undefined ? undefined : JSON.stringify(text))
+function quoted(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined
+  return /^[\w .@-]*$/.test(text) ? `"${text}"` : JSON.stringify(text)
+}
 
 function maskWord(word: string, place: Place): string | undefined {
   if (word === 'null') return undefined

@@ -69,5 +69,5 @@ function problemOf({ issues: [issue] }: z.ZodError): string {
   const rule = typeof path[1] === 'number' ? `rule ${path[1] + 1}: ` : ''
   const last = path.at(-1)
   if (last === 'as') return `${rule}the kind must be one of ${standInKinds.join(', ')}`
-  return `${rule}${typeof last === 'string' ? `${last}: ` : ''}${message}`
+  return `${rule}${typeof last === 'string' ? `${last}${last === 'field' ? '' : ':'} ` : ''}${message}`
 }

@@ -13,6 +13,7 @@ describe('masking JSON', () => {
     ['value.a', '\uFEFF{ "n" : 12345678901234567890.10 ,\n"s":"\\u00e9\\"}é", "a" : "§" , "b":[{"a":"Bob"}]}'],
     ['value.a', '{"a":"§","\\u0061":"§","A":"§","ab":"Bob"}'],
     ['value.first_name', '{"firstName":"§"}'],
+    ['value.gro\u0308ße', '{"größe":"§"}'],
     ['value.items[].note', '{"items":[{"note":"§"},null,{"note":null},[{"note":["§"]}],{"sku":1}]}'],
     ['value.a.b', '{"a.b":"§","a":{"b":"§","c":"Bob"},"a.b.c":"§"}'],
     ['value.by.*.who', '{"by":{"x.y":{"who":"§","what":"Bob"}}}'],
