@@ -218,6 +218,23 @@ describe('an interrupted copy', () => {
     expect(await byKey(target, 'resumed')).toEqual(await byKey(source, 'resumed'))
   })
 
+  it('continues exactly after its target, and then its source, went away', { timeout: 180_000 }, async () => {
+    // More than is fetched ahead.
+    await fill(
+      'away',
+      1,
+      numbered(12_000).map(it => ({ ...it, value: String(it.value).padEnd(1_000) })),
+    )
+    const slow = { ratePerSecond: 1_000 }
+    const stopped = await copy('away', slow, () => target.bench.host.stop().then(stop('away')))
+    await target.bench.host.start()
+    const failed = await copy('away', { ...slow, continueFrom: stopped.rest }, () => source.bench.host.stop())
+    expect(failed.failure).toMatch(/^cannot read the source: .* records were copied\.$/)
+    await source.bench.host.start()
+    expect(await copy('away', { continueFrom: failed.rest })).toMatchObject({ done: true, records: 12_000 })
+    expect(await byKey(target, 'away')).toEqual(await byKey(source, 'away'))
+  })
+
   it('counts what the source has deleted meanwhile', async () => {
     await fill('expiring', 1, numbered(3_000))
     const { rest } = await copy('expiring', { ratePerSecond: 100 }, stop('expiring'))
