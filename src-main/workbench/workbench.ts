@@ -21,14 +21,12 @@ import { accessHandlers } from './handlers/access-handlers.ts'
 import { appHandlers, firstConnection } from './handlers/app-handlers.ts'
 import { clusterHandlers } from './handlers/cluster-handlers.ts'
 import { connectHandlers } from './handlers/connect-handlers.ts'
-import { deadLetterHandlers } from './handlers/dead-letter-handlers.ts'
 import { decoderHandlers } from './handlers/decoder-handlers.ts'
 import { fileHandlers } from './handlers/file-handlers.ts'
 import { applicationHandlers } from './handlers/application-handlers.ts'
 import { findingHandlers, findingsOfConnections } from './handlers/finding-handlers.ts'
 import { groupHandlers } from './handlers/group-handlers.ts'
 import { healthHandlers } from './handlers/health-handlers.ts'
-import { keyHandlers } from './handlers/key-handlers.ts'
 import { localHandlers } from './handlers/local-handlers.ts'
 import { markHandlers } from './handlers/mark-handlers.ts'
 import { passedCalls } from './handlers/passed-calls.ts'
@@ -40,9 +38,9 @@ import { scenarioHandlers } from './handlers/scenario-handlers.ts'
 import { shopHandlers, shopMemory } from './handlers/shop-handlers.ts'
 import { sliceHandlers } from './handlers/slice-handlers.ts'
 import { timelineHandlers } from './handlers/timeline-handlers.ts'
-import { traceHandlers } from './handlers/trace-handlers.ts'
 import { transactionHandlers } from './handlers/transaction-handlers.ts'
 import { faultHandlers } from './handlers/fault-handlers.ts'
+import { wholeTopicHandlers } from './handlers/whole-topic-handlers.ts'
 import { wireHandlers } from './handlers/wire-handlers.ts'
 import { replicaFiles } from './messages/replica-files.ts'
 import { openClients } from './open-clients.ts'
@@ -55,8 +53,8 @@ import { replicationThrottles, type ThrottledResources, type ThrottleMemory } fr
 import { windowFiles } from './transfer/window-files.ts'
 import { historyName, watchClusters } from './watch-clusters.ts'
 import { crashingValues } from './workers/decode-guard.ts'
-import { ownWorkers, type OwnWorkers } from './workers/own-worker.ts'
-import { sharedWorker, type SharedWorker } from './workers/shared-worker.ts'
+import { ownWorkers } from './workers/own-worker.ts'
+import { sharedWorker } from './workers/shared-worker.ts'
 import type { StartWorker } from './workers/worker-process.ts'
 import { workerStore } from './workers/worker-store.ts'
 
@@ -163,13 +161,6 @@ export function openWorkbench(options: WorkbenchOptions): Workbench {
     },
   }
 }
-
-/** Pages that read whole topics, in workers of their own. */
-const wholeTopicHandlers = (clusters: Clusters, workers: OwnWorkers, worker: SharedWorker) => ({
-  ...traceHandlers(clusters, workers),
-  ...keyHandlers(workers),
-  ...deadLetterHandlers(clusters, workers, worker),
-})
 
 function chosenSchemaFolder({ notices }: WorkbenchOptions, settings: SourceParts['settings']) {
   const folder = openSchemaFolder(Date.now, (file, problem) =>

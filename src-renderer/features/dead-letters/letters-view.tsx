@@ -183,7 +183,16 @@ function CauseLetters({ connection, topic, group, letters: { sent, run, found },
           />
         </div>
         {letter !== undefined && (
-          <LetterPanel {...{ connection, topic, letter, reason, onInspect, onWish }} cause={group} sent={sent.get(letter.id)} />
+          <LetterPanel
+            connection={connection}
+            topic={topic}
+            letter={letter}
+            reason={reason}
+            onInspect={onInspect}
+            onWish={onWish}
+            cause={group}
+            sent={sent.get(letter.id)}
+          />
         )}
       </div>
     </Shelf>
