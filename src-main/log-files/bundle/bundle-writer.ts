@@ -7,6 +7,7 @@ import { finished, pipeline } from 'node:stream/promises'
 import { ZipFile } from 'yazl'
 import { crc32c } from '../../../broker-core/kafka/env/node/checksum.ts'
 import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { zstdInBackground } from '../../../broker-core/kafka/env/node/zstd.ts'
 import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header.ts'
 import { refused } from '../../base/failures.ts'
 import type { SliceContents } from '../../contract/slice-contents.ts'
@@ -29,6 +30,9 @@ export function bundleWriter(path: string): Promise<SliceWriter> {
   })
 }
 
+/** With more pieces on their way, `write` waits. */
+const storingMax = 2
+
 class BundleWriter implements SliceWriter {
   readonly #path: string
   readonly #file: WriteStream
@@ -37,6 +41,8 @@ class BundleWriter implements SliceWriter {
   readonly #collector = new PieceCollector((...piece) => this.#store(...piece))
   readonly #pieces: Piece[] = []
   readonly #sizes = { stored: 0, unpacked: 0 }
+  /** The pieces that are being compressed or written, in order. Each fails if one before it has. */
+  readonly #storing: Promise<void>[] = []
   readonly #written: Promise<void>
   /** Wakes the piece that waits for the file. */
   #onFailure: (error: unknown) => void = () => undefined
@@ -55,6 +61,7 @@ class BundleWriter implements SliceWriter {
   finish(contents: SliceContents): Promise<void> {
     return writingTo(this.#path, async () => {
       await this.#collector.storeAll()
+      await this.#storing.at(-1)
       const text = Buffer.from(contentsText(contents, this.#pieces))
       if (text.length > contentsBytesMax) throw tooMuch()
       this.#zip.addBuffer(text, contentsPath)
@@ -71,8 +78,15 @@ class BundleWriter implements SliceWriter {
   }
 
   async #store(topic: string, partition: number, bytes: Uint8Array): Promise<void> {
+    const before = this.#storing.at(-1)
+    const stored = Promise.all([zstdInBackground(bytes), before]).then(([packed]) => this.#put(topic, partition, bytes, packed))
+    // It is awaited later.
+    stored.catch(() => undefined)
+    if (this.#storing.push(stored) > storingMax) await this.#storing.shift()
+  }
+
+  async #put(topic: string, partition: number, bytes: Uint8Array, packed: Uint8Array): Promise<void> {
     if (this.#pieces.length === piecesMax) throw tooMuch()
-    const packed = this.#codecs.compression.compress('zstd', bytes)
     this.#sizes.unpacked += bytes.length
     // Records that are all alike would otherwise make a bundle that is refused as a trap.
     const isPacked = mayUnpackTo(this.#sizes.stored + packed.length, this.#sizes.unpacked)

@@ -1,3 +1,4 @@
+import { promisify } from 'node:util'
 import * as zlib from 'node:zlib'
 import type { Decoder, Encoder } from '@toondepauw/node-zstd'
 import { CompressionError } from '../codec.ts'
@@ -12,6 +13,7 @@ interface Zstd {
 /** Part of `node:zlib` since Node 22.15, and missing in the types for Node 20. */
 interface ZlibWithZstd {
   readonly zstdCompressSync?: (bytes: Uint8Array, options: object) => Uint8Array
+  readonly zstdCompress?: (bytes: Uint8Array, done: (error: Error | null, packed: Uint8Array) => void) => void
   readonly zstdDecompressSync?: (bytes: Uint8Array, options: object) => Uint8Array
   readonly constants: { readonly ZSTD_c_compressionLevel?: number }
 }
@@ -49,3 +51,9 @@ export function packagedZstd(): Zstd {
 const asBuffer = (bytes: Uint8Array): Buffer => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 
 export const zstd: Zstd = builtInZstd() ?? packagedZstd()
+
+/** Compresses at the usual level in a thread of the runtime, so that this one can go on. */
+export function zstdInBackground(bytes: Uint8Array): Promise<Uint8Array> {
+  const { zstdCompress } = zlib as ZlibWithZstd
+  return zstdCompress === undefined ? new (nodeZstd().Encoder)(3).encode(asBuffer(bytes)) : promisify(zstdCompress)(bytes)
+}
