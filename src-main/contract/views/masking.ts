@@ -37,7 +37,7 @@ export interface PreviewedField {
   readonly after: string | null
 }
 
-export interface PreviewedRecord {
+interface PreviewedRecord {
   readonly partition: number
   readonly offset: number
   readonly fields: readonly PreviewedField[]

@@ -17,7 +17,7 @@ export interface TopicMasker {
   mask(record: RecordParts, partition: number): RecordParts | string
 }
 
-export interface MaskSummary {
+interface MaskSummary {
   /** The fields of the rules that were found, each with its topic if the rule names one. */
   readonly masked: string[]
   readonly leftOut: LeftOutRecords[]

@@ -21,7 +21,7 @@ const alphabets: Readonly<Record<string, string>> = {
 /** Yields the possible stand-ins of one value, in an order that depends on the secret. */
 export type Candidates = () => string
 
-export interface Shape {
+interface Shape {
   /** How many texts have it. */
   readonly size: number
   candidatesFor(text: string): Candidates

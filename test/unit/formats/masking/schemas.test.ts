@@ -74,7 +74,6 @@ describe('masking Avro', () => {
         isIll: 'boolean',
         visits: { type: 'map', values: 'null' },
       }),
-      runs,
     )
     const [pay, tag, photo] = [Buffer.of(0, 0xae, 0xf6), Buffer.of(1, 2, 3), Buffer.of(0xff, 0xd8, 0xff, 0)]
     const value = { born: 5_181, wakes: 86_399_999, pay, tag, photo, faith: 'SOME', isIll: true, visits: { 'a@b.c': null } }
