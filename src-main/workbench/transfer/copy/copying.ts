@@ -12,7 +12,7 @@ export type CopyRequest = Omit<
   readonly to: { readonly topic: string }
 }
 
-export interface CopySide {
+interface CopySide {
   readonly client: KafkaClient
   readonly registry: HttpAddress | null
 }
