@@ -98,7 +98,9 @@ test('saves a state, goes back to it, and carries it in a file', { tag: '@full' 
   await expect(page.locator('img[src="x"]')).toHaveCount(0)
 })
 
-test('copies a slice of another cluster with stand-ins, after a first attempt was stopped', { tag: '@full' }, async ({ page }) => {
+test('copies a slice of another cluster with stand-ins, after a first attempt was stopped', { tag: '@full' }, async ({
+  page,
+}) => {
   const [source, serve] = [await ownCluster(), await ownCluster()]
   await fillOrders(source, 30_000)
   const calls = await connectWorkbench(serve.workbench)
