@@ -11,7 +11,7 @@ export interface SlicePreview {
   readonly notes: readonly string[]
 }
 
-export interface PreviewedTopic {
+interface PreviewedTopic {
   readonly name: string
   readonly partitions: number
   /** An upper limit, from the offsets. For a key, the records that are searched. */

@@ -25,7 +25,7 @@ export interface BatchRecord {
 }
 
 /** What is not named stays as it is. */
-export interface RecordChange {
+interface RecordChange {
   readonly key?: Uint8Array | null
   readonly value?: Uint8Array | null
   /** One for each header, in their order. The names keep their bytes, which need not be UTF-8. */
@@ -72,14 +72,6 @@ function rewritten(batch: Uint8Array, header: BatchHeader, rewrite: Rewrite, cod
   }
   if (!isChanged) return batch
   return withRecords(batch, kept, kept.length === 0 ? header : { ...header, maxTimestampMs }, codecs)
-}
-
-/** The same records under another header. The caller sees to it that they still fit. */
-export function withHeader(batch: Uint8Array, changes: Partial<BatchHeader>, { crc32c }: BatchCodecs): Uint8Array {
-  const bytes = new Uint8Array(batch)
-  writeBatchHeader(bytes, 0, { ...readBatchHeader(batch), ...changes })
-  stampCrc(bytes, 0, crc32c)
-  return bytes
 }
 
 const compressionBits = 0x07
