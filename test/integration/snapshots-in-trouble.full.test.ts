@@ -3,9 +3,15 @@ import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { openDataDirectory } from '../../src-main/local-cluster/data-directory.ts'
+import { brokersInThreads, brokerThreadEntry } from '../../src-main/local-cluster/broker-thread.ts'
+import { realVolume } from '../../src-main/local-cluster/snapshots/linked-copy.ts'
 import { kcat } from '../helpers/kcat.ts'
-import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
+import { newDataFolder, projectFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
+import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+
+/** A whole request, of version 0. */
+const apiVersions = '0000000a0012000000000001ffff'
 
 function folderOfTest(): string {
   const folder = newDataFolder()
@@ -82,4 +88,20 @@ it('on a disk that is really full, nothing changes and the brokers go on', async
   expect([await read(serve), readdirSync(join(folder, 'snapshots')).length]).toEqual(['saved\nlater\n', 1])
   await snapshots(serve, 'restore', 'seeded')
   expect(await read(serve)).toBe('saved\n')
+})
+
+it('brokers answer nobody while their files are copied', async () => {
+  const answered: boolean[] = []
+  const freeBytes = (path: string) => {
+    const script = `net.connect(${bench.host.shape.ports[0]}, '127.0.0.1').on('data', () => process.exit(0)).write(Buffer.from('${apiVersions}', 'hex'))`
+    answered.push(spawnSync(process.execPath, ['-e', script], { timeout: 5_000 }).status === 0)
+    return realVolume.freeBytes(path)
+  }
+  const { run } = brokersInThreads(join(projectFolder, 'out', 'main', brokerThreadEntry))
+  const bench = await openLocalWorkbench(folderOfTest(), { brokers: 1, port: 0, volume: { ...realVolume, freeBytes } }, run)
+  onTestFinished(bench.close)
+  await bench.host.start()
+  await bench.call('snapshots.save', { name: 'seeded' })
+  // The space is checked before the brokers are held, and again before the copy.
+  expect(answered).toEqual([true, false])
 })
