@@ -54,6 +54,7 @@ it('a snapshot shares large segments, stays as it was, and comes back with what 
   expect(await call('snapshots.list', {})).toMatchObject([
     { name: '../seeded', since: { records: 1, removedRecords: 0, newTopics: ['later'], deletedTopics: [], changedSettings: 2 } },
   ])
+  expect((await call('local.dataSize', {}))?.otherBytes).toBeLessThan(bytes.length)
   // `brokerbench open` must not find the brokers of the snapshot.
   expect(rootsOf(folder)).toHaveLength(1)
 
@@ -61,6 +62,8 @@ it('a snapshot shares large segments, stays as it was, and comes back with what 
   expect([await topics(), host.shape.chosen]).toEqual([['orders'], {}])
   expect([await write('one'), await write('two')]).toEqual([3, 4])
   expect(readFileSync(saved).equals(bytes)).toBe(true)
+  const { events } = await call('timeline.window', { connection, fromMs: 0, toMs: Date.now() })
+  expect(events.map(it => it.text).filter(text => /later|instead of/.test(text))).toEqual([])
   expect(host.log.events.items.filter(it => it.event === 'log.recovered')).toEqual([])
 
   await call('snapshots.restore', { name: replaced.name })

@@ -2,17 +2,19 @@ import { readdir, stat, statfs } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { DataDirectorySize } from '../../contract/views/local-cluster.ts'
 
-/** The directories of a cluster are only two levels deep. Deeper ones are not ours. */
-const depthMax = 4
+/** The partitions of snapshots are the deepest directories. Deeper ones are not ours. */
+const depthMax = 5
 
 /** The disk space that each broker of the local cluster uses. Ignores files that are deleted in the meantime. */
 export async function dataDirectorySize(path: string, signal: AbortSignal): Promise<DataDirectorySize> {
   const entries = await readdir(path, { withFileTypes: true }).catch(() => [])
   const brokers: { brokerId: number; bytes: number }[] = []
   let otherBytes = 0
-  for (const entry of entries) {
+  const walk = { signal, counted: new Set<bigint>() }
+  // Brokers come first, so that what they share with snapshots counts as theirs.
+  for (const entry of entries.sort((a, b) => a.name.localeCompare(b.name))) {
     signal.throwIfAborted()
-    const bytes = await sizeOf(join(path, entry.name), depthMax, signal)
+    const bytes = await sizeOf(join(path, entry.name), depthMax, walk)
     const brokerId = /^broker-(\d+)$/.exec(entry.name)?.[1]
     if (brokerId === undefined) otherBytes += bytes
     else brokers.push({ brokerId: Number(brokerId), bytes })
@@ -31,14 +33,21 @@ const blockBytes = 512
 const diskBytesOf = ({ blocks, size }: { readonly blocks: number; readonly size: number }): number =>
   process.platform === 'win32' ? size : Math.min(size, blocks * blockBytes)
 
-async function sizeOf(path: string, depth: number, signal: AbortSignal): Promise<number> {
-  signal.throwIfAborted()
-  const found = await stat(path).catch(() => undefined)
-  if (found === undefined) return 0
-  if (!found.isDirectory()) return diskBytesOf(found)
+interface Walk {
+  readonly signal: AbortSignal
+  /** Files with several names. */
+  readonly counted: Set<bigint>
+}
+
+async function sizeOf(path: string, depth: number, walk: Walk): Promise<number> {
+  walk.signal.throwIfAborted()
+  const found = await stat(path, { bigint: true }).catch(() => undefined)
+  if (found === undefined || walk.counted.has(found.ino)) return 0
+  if (found.isFile() && found.nlink > 1) walk.counted.add(found.ino)
+  if (!found.isDirectory()) return diskBytesOf({ blocks: Number(found.blocks), size: Number(found.size) })
   if (depth === 0) return 0
   const names = await readdir(path).catch(() => [])
   let bytes = 0
-  for (const name of names) bytes += await sizeOf(join(path, name), depth - 1, signal)
+  for (const name of names) bytes += await sizeOf(join(path, name), depth - 1, walk)
   return bytes
 }
