@@ -23,7 +23,7 @@ export const snapshots = command({
   example: 'save seeded',
   async run(context) {
     const { given, io } = context
-    const question = questionIn(context.rest, given.replace === true)
+    const question = questionIn(context.rest, given.replace)
     const cluster = await runningCluster(context, { data: given.data, wanted: 'snapshots' })
     const answer = await cluster.snapshots(question)
     const lines = given.json ? [JSON.stringify(answer ?? null)] : linesOf(question, answer)

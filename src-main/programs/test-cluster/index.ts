@@ -229,8 +229,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     restartBroker: id => connection.call({ name: 'restartBroker', id }),
     // With the default, the function has no parameter that a test runner would take for a callback: `beforeEach(cluster.reset)`.
     reset: (how = {}) => connection.call({ name: 'reset', restartOffsets: how?.restartOffsets === true }),
-    snapshot: name => connection.call({ name: 'snapshot', snapshot: String(name) }),
-    restore: name => connection.call({ name: 'restore', snapshot: String(name) }),
+    snapshot: name => connection.call({ name: 'snapshot', snapshot: name }),
+    restore: name => connection.call({ name: 'restore', snapshot: name }),
     findings: () => connection.call<Finding[]>({ name: 'findings' }),
     stop,
     [Symbol.asyncDispose]: stop,
