@@ -7,7 +7,7 @@ export const contentsPath = 'contents.json'
 export const contentsBytesMax = 134_217_728
 export const piecesMax = 500_000
 /** Pieces are a few megabytes, but a batch is never split. */
-export const pieceBytesMax = 268_435_456
+const pieceBytesMax = 268_435_456
 
 const piece = z.object({
   /** Its name in the archive. Nothing is ever written under this name. */

@@ -6,7 +6,7 @@ import type { SlicedGroup } from '../../contract/slice-contents.ts'
 import type { LocalTopic } from './place-records.ts'
 
 /** The positions in the local topics. One outside of the slice moves to its edge, or `auto.offset.reset` would decide. */
-export function localPositions({ positions }: SlicedGroup, topics: readonly LocalTopic[]) {
+function localPositions({ positions }: SlicedGroup, topics: readonly LocalTopic[]) {
   const bySource = new Map(topics.map(topic => [topic.source.name, topic]))
   return positions.flatMap(position => {
     const topic = bySource.get(position.topic)
