@@ -228,6 +228,18 @@ describe('masked data', () => {
     expect(await filesWith(local.folder, canary)).toEqual([])
   })
 
+  it('is proposed from the chosen span, whose fields the newest records may lack', async () => {
+    await createTopics(there, [{ name: 'changed', partitions: 1 }])
+    const producer = new KafkaProducer({}, there)
+    const valueAt = (offset: number) => json(offset >= 500 && offset < 510 ? { email: 'ada@shop.example' } : { total: 1 })
+    await Promise.all(Array.from({ length: 1_500 }, (_, offset) => producer.send({ topic: 'changed', value: valueAt(offset) })))
+    const span = { kind: 'offsets', first: 490, last: 520 } as const
+    const { fields: found } = await local.call('masking.propose', { connection, topic: 'changed', span })
+    expect(found.filter(it => it.privateBecause !== null).map(it => it.field)).toEqual(['value.email'])
+    const words = ['--offsets', '490..520', '--mask-proposed', '--out', join(local.folder, 'changed.bundle')]
+    expect((await command(['slice', '--topic', 'changed', ...words])).stdout).toContain('value.email')
+  })
+
   it('is copied as the preview showed it', async () => {
     const { fields: found, unread } = await local.call('masking.propose', { connection, topic: 'protobuf' })
     expect(found.filter(it => it.privateBecause !== null).map(it => it.field)).toEqual(fields)

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { masking } from '../masking.ts'
 import type { MaskPreview, MaskProposal } from '../views/masking.ts'
 import { call, onTopic, topicName } from './common.ts'
+import { span } from './slices.ts'
 
 const preview = onTopic.extend({
   /** Null shows the fields as they are. */
@@ -12,8 +13,8 @@ const preview = onTopic.extend({
 })
 
 export const maskingCalls = {
-  /** All fields of the newest records of a topic, and which of them look private. */
-  'masking.propose': call<MaskProposal>()(onTopic),
+  /** All fields of the newest records of a topic and of some in `span`, and which of them look private. */
+  'masking.propose': call<MaskProposal>()(onTopic.extend({ span: span.default({ kind: 'all' }) })),
   /** The newest records of a topic, field by field, before and after masking. */
   'masking.preview': call<MaskPreview>()(preview),
 } as const

@@ -2,7 +2,7 @@ import type { z } from 'zod'
 import { masking, maskRule, type Masking, type MaskRule } from '../../contract/masking.ts'
 import { standInKinds, type MaskProposal } from '../../contract/views/masking.ts'
 import { maskingSecret, maskingSecretFile } from '../../settings/masking-secret.ts'
-import type { MaskSource } from '../../workbench/masking/open-masker.ts'
+import type { ChosenTopic, MaskSource } from '../../workbench/masking/open-masker.ts'
 import { proposeMasking } from '../../workbench/masking/preview-masking.ts'
 import { defaultFolder } from '../connection/default-folder.ts'
 import type { CommandContext } from '../shell/command.ts'
@@ -27,7 +27,7 @@ export const wantsMasking = ({ given }: MaskContext): boolean =>
   given.mask.length + given['mask-optional'].length > 0 || given['mask-file'] !== undefined || given['mask-proposed']
 
 /** Of two rules about one field, the later chooses the kind: the command line over the file, and the file over a proposal. */
-export async function maskingOf(context: MaskContext, source: MaskSource, topics: readonly string[]): Promise<Masking> {
+export async function maskingOf(context: MaskContext, source: MaskSource, topics: readonly ChosenTopic[]): Promise<Masking> {
   const { given, io } = context
   const own = [
     ...(given['mask-file'] === undefined ? [] : rulesInFile(given['mask-file'], io)),
@@ -36,7 +36,7 @@ export async function maskingOf(context: MaskContext, source: MaskSource, topics
   ]
   const proposed: MaskRule[] = []
   for (const topic of given['mask-proposed'] ? topics : [])
-    proposed.push(...proposedRules(topic, await proposeMasking(source, topic)))
+    proposed.push(...proposedRules(topic.name, await proposeMasking(source, topic)))
   if (proposed.length + own.length === 0)
     throw new CommandFailure('no field looks private, so nothing would be masked: name the fields with --mask')
   return { rules: [...proposed, ...own] }

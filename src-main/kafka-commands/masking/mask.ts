@@ -42,13 +42,13 @@ export const mask = command({
 })
 
 async function propose(context: Context, source: MaskSource, topic: string): Promise<void> {
-  const proposal = await proposeMasking(source, topic)
+  const proposal = await proposeMasking(source, { name: topic })
   await print(context, proposal, proposalLines(proposal))
   save(context, proposedRules(topic, proposal))
 }
 
 async function preview(context: Context, source: MaskSource, topic: string): Promise<void> {
-  const masking = await maskingOf(context, source, [topic])
+  const masking = await maskingOf(context, source, [{ name: topic }])
   const shown = await previewMasking(source, { topic, masking, otherTopics: [], records: 3 }, () => secretOf(context.io))
   await print(context, shown, previewLines(shown))
   const missed = shown.unmatched.filter(field => masking.rules.some(rule => rule.field === field && !rule.isOptional))

@@ -10,7 +10,7 @@ import type { CopyPosition, CopyPreview, CopyProgress } from '../../contract/vie
 import { maskSourceOf } from '../../workbench/slices/mask-source.ts'
 import { copyRecords } from '../../workbench/transfer/copy/copy-records.ts'
 import type { Copying, CopyRequest } from '../../workbench/transfer/copy/copying.ts'
-import { withMasking } from '../../workbench/transfer/copy/masked-copy.ts'
+import { copiedTopic, withMasking } from '../../workbench/transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../workbench/transfer/copy/preview-copy.ts'
 import { damagedReason } from '../../workbench/transfer/copy/sift-records.ts'
 import { commandRegistry } from '../connection/command-registry.ts'
@@ -146,7 +146,7 @@ async function copyingOf(context: Context, request: CopyRequest): Promise<Copyin
   }
   if (!wantsMasking(context)) return copying
   const sampled = await maskSourceOf(copying.source, io.signal)
-  const masking = await maskingOf(context, sampled, [request.topic])
+  const masking = await maskingOf(context, sampled, [await copiedTopic(copying)])
   return await withMasking({ ...copying, request: { ...request, masking } }, sampled.schemas, () => secretOf(io))
 }
 

@@ -54,8 +54,7 @@ async function taken(context: SliceContext): Promise<SliceReport> {
 const maskFor = (context: SliceContext, from: SliceSource) => async (topics: readonly PlannedTopic[]) => {
   if (!wantsMasking(context)) return undefined
   const source = await maskSourceOf(from, context.io.signal)
-  const names = topics.map(it => it.name)
-  const masking = await maskingOf(context, source, names)
+  const masking = await maskingOf(context, source, topics)
   return await sliceMask(source, { masking, secret: secretOf(context.io, context.given.data) }, topics)
 }
 

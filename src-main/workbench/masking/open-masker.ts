@@ -17,26 +17,38 @@ export interface MaskSource {
 
 export interface ChosenTopic {
   readonly name: string
-  /** Where the records begin that will be masked. They may have other fields than the newest ones. */
-  readonly starts?: readonly { readonly partition: number; readonly offset: number }[]
+  /** The records that will be masked, each up to and without `to`. They may have other fields than the newest ones. */
+  readonly ranges?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
 }
 
 const newestMax = 200
-const startsMax = 4
+const rangesMax = 4
 const startLimits = { bytesMax: 262_144, recordsMax: 50 }
 
-/** The newest records of a topic, newest first, and then some from its `starts`. */
+/** The beginning and the middle of the largest ranges. */
+const startsIn = (ranges: NonNullable<ChosenTopic['ranges']>) =>
+  ranges
+    .filter(({ from, to }) => from < to)
+    .sort((a, b) => b.to - b.from - (a.to - a.from))
+    .slice(0, rangesMax)
+    .flatMap(({ partition, from, to }) =>
+      (to - from > startLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]).map(offset => ({ partition, offset })),
+    )
+
+/** The newest records of a topic, newest first, and then some from its `ranges`. */
 export async function sampleTopic(
   { client, schemas, signal }: MaskSource,
-  { name, starts = [] }: ChosenTopic,
+  { name, ranges = [] }: ChosenTopic,
 ): Promise<SampledTopic> {
   const { partitions } = await client.topic(name, { signal })
   const { taken, missing } = await newestOfPartitions(client, name, { count: newestMax, signal })
   const sample: SampledRecord[] = taken.map(({ partition, record }) => copied(record, partition))
   const source = kafkaSource(client, name, 'read-uncommitted')
-  for (const { partition, offset } of starts.slice(0, startsMax)) {
+  for (const { partition, offset } of startsIn(ranges)) {
     const { records } = await source.read(partition, offset, { ...startLimits, signal })
-    sample.push(...records.filter(it => it.control === null && it.damage === undefined).map(it => copied(it, partition)))
+    const known = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
+    const isNew = (it: LogRecord) => it.control === null && it.damage === undefined && !known.has(it.offset)
+    sample.push(...records.filter(isNew).map(it => copied(it, partition)))
   }
   if (sample.length === 0 && missing.length > 0)
     throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${missing[0]}` })

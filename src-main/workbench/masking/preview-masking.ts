@@ -2,10 +2,10 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { MaskPreview, MaskProposal } from '../../contract/views/masking.ts'
 import { previewedFields, proposeFields } from '../../formats/masking/seen-fields.ts'
 import { topicParts, type SampledTopic } from '../../formats/masking/topic-parts.ts'
-import { sampledMasker, sampleTopic, type MaskSource } from './open-masker.ts'
+import { sampledMasker, sampleTopic, type ChosenTopic, type MaskSource } from './open-masker.ts'
 
-export async function proposeMasking(source: MaskSource, name: string): Promise<MaskProposal> {
-  const topic = await sampleTopic(source, { name })
+export async function proposeMasking(source: MaskSource, chosen: ChosenTopic): Promise<MaskProposal> {
+  const topic = await sampleTopic(source, chosen)
   return proposeFields(topic.sample, topicParts(topic, source.schemas))
 }
 

@@ -7,11 +7,7 @@ import type { SliceMask } from './take-slice.ts'
 
 /** Refuses rules that match nothing, before a record is written. */
 export async function sliceMask(source: MaskSource, wish: MaskWish, topics: readonly PlannedTopic[]): Promise<SliceMask> {
-  const chosen = topics.map(({ name, ranges }) => ({
-    name,
-    starts: ranges.filter(({ from, to }) => from < to).map(({ partition, from }) => ({ partition, offset: from })),
-  }))
-  const masker = await openMasker(source, wish, chosen)
+  const masker = await openMasker(source, wish, topics)
   return {
     async batch(topic, partition, batch) {
       const own = masker.of(topic)

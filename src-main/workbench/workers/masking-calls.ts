@@ -2,6 +2,7 @@ import type { Handlers } from '../../base/calls/handlers.ts'
 import { maskingSecret } from '../../settings/masking-secret.ts'
 import { previewMasking, proposeMasking } from '../masking/preview-masking.ts'
 import { maskSourceOf } from '../slices/mask-source.ts'
+import { planTopics } from '../slices/plan-slice.ts'
 import type { WorkerContext } from './worker-context.ts'
 
 /** Only the path of the secret travels between the processes. */
@@ -16,8 +17,12 @@ async function sampled({ sources }: WorkerContext, connection: string, signal: A
 /** As with `pageCalls`, the main process passes every call on, and repeats it if the worker is lost. */
 export const maskingCalls = (context: WorkerContext) =>
   ({
-    'masking.propose': async ({ connection, topic }, { signal }) =>
-      await proposeMasking(await sampled(context, connection, signal), topic),
+    async 'masking.propose'({ connection, topic, span }, { signal }) {
+      const source = await sampled(context, connection, signal)
+      const slicing = { ...context.sources.get(connection), client: source.client, signal, note: () => undefined }
+      const [planned] = await planTopics(slicing, [topic], { topics: [topic], span, partitions: null })
+      return await proposeMasking(source, planned ?? { name: topic })
+    },
     async 'masking.preview'(request, { signal }) {
       const source = await sampled(context, request.connection, signal)
       return await previewMasking(source, request, () => secretOf(context, request.connection))

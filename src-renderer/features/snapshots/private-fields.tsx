@@ -10,7 +10,7 @@ import { useLast } from '../../widgets/use-settled.ts'
 import { Line, Tags } from './parts.tsx'
 import { RecordCards, type Side } from './record-cards.tsx'
 import { fewFields, shortField } from './shown-fields.ts'
-import { maskingOf, type SliceForm } from './slice-form.ts'
+import { maskingOf, type SliceForm, type Span, withProposal } from './slice-form.ts'
 import styles from './snapshots.module.css'
 import { texts } from './texts.ts'
 
@@ -20,12 +20,14 @@ const previewedFieldsMax = 40
 interface PrivateFieldsProps {
   readonly form: SliceForm
   readonly onForm: (change: (form: SliceForm) => SliceForm) => void
+  /** Null while what was typed is no span. */
+  readonly span: Span | null
   readonly source: Side
   readonly targetOf: (topic: string) => Side
 }
 
 /** The fields that get stand-ins, for each topic, and a record before and after. */
-export function PrivateFields({ form, onForm, source, targetOf }: PrivateFieldsProps) {
+export function PrivateFields({ form, onForm, span, source, targetOf }: PrivateFieldsProps) {
   const { connection, topics, isMasked } = form
   const [previewed, setPreviewed] = useState('')
   const shown = topics.includes(previewed) ? previewed : topics[0]
@@ -53,6 +55,8 @@ export function PrivateFields({ form, onForm, source, targetOf }: PrivateFieldsP
             <FieldsOfTopic
               connection={connection}
               topic={topic}
+              span={span}
+              onForm={onForm}
               chosen={form.privateFields.get(topic)}
               onChange={it => choose(topic, it)}
             />
@@ -63,7 +67,7 @@ export function PrivateFields({ form, onForm, source, targetOf }: PrivateFieldsP
   )
 }
 
-interface FieldsOfTopicProps {
+interface FieldsOfTopicProps extends Pick<PrivateFieldsProps, 'span' | 'onForm'> {
   readonly connection: string
   readonly topic: string
   readonly chosen: readonly MaskRule[] | undefined
@@ -74,18 +78,21 @@ interface FieldsOfTopicProps {
 const rulesFor = (topic: string, { fields, records }: MaskProposal, isWanted: (field: SampledField) => boolean): MaskRule[] =>
   fields.filter(isWanted).map(it => ({ topic, field: it.field, as: it.as, isOptional: it.records < records }))
 
-/** Older records may have fields that the newest lack. */
+/** Some records may have fields that the sample lacks. */
 function typedField(text: string) {
   const field = /^(?:key|value|header)(?:$|[.[])/.test(text) ? text : `value.${text}`
   return { value: field, label: field, hint: words.unseen }
 }
 
-function FieldsOfTopic({ connection, topic, chosen, onChange }: FieldsOfTopicProps) {
-  const { data, failure, reload } = useCall('masking.propose', { connection, topic })
+function FieldsOfTopic({ connection, topic, span, chosen, onChange, onForm }: FieldsOfTopicProps) {
+  const { data: newest, failure, reload } = useCall('masking.propose', span && { connection, topic, span })
+  const data = useLast(newest)
   useEffect(() => {
-    if (data !== undefined && chosen === undefined) onChange(rulesFor(topic, data, it => it.privateBecause !== null))
-  }, [topic, data, chosen, onChange])
-  if (data === undefined && failure !== undefined)
+    if (newest === undefined || span === null) return
+    const rules = rulesFor(topic, newest, it => it.privateBecause !== null)
+    onForm(now => withProposal(now, topic, span, rules))
+  }, [topic, span, newest, onForm])
+  if (newest === undefined && failure !== undefined)
     return (
       <>
         <FailureText failure={failure} />

@@ -37,7 +37,7 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
   const change = (changed: Partial<SliceForm>) => setForm(now => ({ ...now, ...changed }))
   const [from, local] = [useConnection(form.connection), useLocalConnection()]
   const source = { name: from?.name ?? '', note: texts.run.isOnlyRead, colour: from && connectionColour(from) }
-  const { span, plan, known } = usePlan(form)
+  const { span, settledSpan, plan, known } = usePlan(form)
   const names = localNames(known?.takenNames.filter(it => form.topics.includes(it)) ?? [], form.names, source.name)
   const request = requestOf(form, span, names)
   const problem = 'problem' in request ? request.problem : plan.data === undefined ? texts.problems.unplanned : undefined
@@ -75,7 +75,13 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
       <SpanLine form={form} onChange={change} />
       {known !== undefined && <Groups form={form} onChange={change} plan={known} />}
       <Target form={form} onChange={change} names={names} hasLocal={local !== undefined} />
-      <PrivateFields form={form} onForm={setForm} source={source} targetOf={topic => targetSide({ file, names }, local, topic)} />
+      <PrivateFields
+        form={form}
+        onForm={setForm}
+        span={settledSpan}
+        source={source}
+        targetOf={topic => targetSide({ file, names }, local, topic)}
+      />
       {plan.data?.notes.map(note => (
         <p key={note} className="warn">
           {note}
@@ -98,9 +104,10 @@ function usePlan(form: SliceForm) {
   const span = spanOf(form, { timeZone, nowMs })
   const input =
     'problem' in span || form.topics.length === 0 ? null : { connection: form.connection, topics: [...form.topics], span }
-  const plan = useCall('slices.preview', useSettled(input, settledMs))
+  const settled = useSettled(input, settledMs)
+  const plan = useCall('slices.preview', settled)
   const known = useLast(plan.data)
-  return { span, plan, known: form.topics.length === 0 ? undefined : known }
+  return { span, settledSpan: settled?.span ?? null, plan, known: form.topics.length === 0 ? undefined : known }
 }
 
 function sizeText(plan: SlicePreview | undefined, form: SliceForm): string {
@@ -136,7 +143,9 @@ function Source({ form, onChange }: PartProps) {
           label={words.sourceLabel}
           value={form.connection}
           options={connections.map(({ id, name }) => ({ value: id, label: name }))}
-          onChange={connection => onChange({ connection, topics: [], groups: [], privateFields: new Map() })}
+          onChange={connection =>
+            onChange({ connection, topics: [], groups: [], privateFields: new Map(), proposals: new Map() })
+          }
         />
         <span className="muted">{words.rate}</span>
         <Select

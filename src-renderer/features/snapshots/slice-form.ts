@@ -26,6 +26,8 @@ export interface SliceForm {
   readonly isMasked: boolean
   /** By topic. A topic is missing until its fields have been proposed. */
   readonly privateFields: ReadonlyMap<string, readonly MaskRule[]>
+  /** By topic: every field that has been proposed, and for which span the last proposal was. */
+  readonly proposals: ReadonlyMap<string, { readonly span: string; readonly fields: readonly string[] }>
   readonly bytesPerSecond: number | null
   readonly target: 'local' | 'bundle'
   /** Typed local names. */
@@ -41,6 +43,7 @@ export const newForm = (connection: string, topics: readonly string[], target: S
   groups: [],
   isMasked: true,
   privateFields: new Map(),
+  proposals: new Map(),
   bytesPerSecond: null,
   target,
   names: new Map(),
@@ -94,6 +97,22 @@ export function spanOf({ span: kind, typed }: SliceForm, reading: TimeReading): 
   }
 }
 
+const hasProposal = (form: SliceForm, topic: string, span: Span): boolean =>
+  form.proposals.get(topic)?.span === JSON.stringify(span)
+
+/** Another span may have more private fields. Those that were proposed before and have been removed stay out. */
+export function withProposal(form: SliceForm, topic: string, span: Span, rules: readonly MaskRule[]): SliceForm {
+  if (hasProposal(form, topic, span)) return form
+  const [before, chosen] = [form.proposals.get(topic)?.fields ?? [], form.privateFields.get(topic) ?? []]
+  const added = rules.filter(({ field }) => !before.includes(field) && !chosen.some(it => it.field === field))
+  const proposal = { span: JSON.stringify(span), fields: [...before, ...added.map(it => it.field)] }
+  return {
+    ...form,
+    privateFields: new Map(form.privateFields).set(topic, [...chosen, ...added]),
+    proposals: new Map(form.proposals).set(topic, proposal),
+  }
+}
+
 export function maskingOf({ isMasked, topics, privateFields }: SliceForm): Masking | null {
   const rules = topics.flatMap(topic => privateFields.get(topic) ?? [])
   return isMasked && rules.length > 0 ? { rules } : null
@@ -117,7 +136,7 @@ export function requestOf(form: SliceForm, span: Span | Problem, names: Record<s
   const { connection, topics, bytesPerSecond, file } = form
   if (topics.length === 0) return { problem: words.noTopic }
   if ('problem' in span) return span
-  const unproposed = form.isMasked ? topics.find(topic => !form.privateFields.has(topic)) : undefined
+  const unproposed = form.isMasked ? topics.find(topic => !hasProposal(form, topic, span)) : undefined
   if (unproposed !== undefined) return { problem: words.unproposed(unproposed) }
   const path = file.path.trim()
   const problem = form.target === 'local' ? namesProblem(names) : path === '' ? texts.file.missing : undefined

@@ -3,12 +3,19 @@ import { describe, expect, it } from 'vitest'
 import type { ChangesSince } from '../../../src-main/contract/views/snapshots.ts'
 import { fewFields, fieldsOf } from '../../../src-renderer/features/snapshots/shown-fields.ts'
 import { sliceCommand } from '../../../src-renderer/features/snapshots/slice-command.ts'
-import { localNames, newForm, requestOf, type SliceForm, spanOf } from '../../../src-renderer/features/snapshots/slice-form.ts'
+import {
+  localNames,
+  newForm,
+  requestOf,
+  type SliceForm,
+  spanOf,
+  withProposal,
+} from '../../../src-renderer/features/snapshots/slice-form.ts'
 import { savedText, sinceText } from '../../../src-renderer/features/snapshots/state-text.ts'
 
 const nowMs = Date.UTC(2026, 11, 26, 14, 5)
 const email = { topic: 'orders', field: 'value.email', as: 'email', isOptional: false } as const
-const proposed: SliceForm = { ...newForm('prod', ['orders'], 'local'), privateFields: new Map([['orders', [email]]]) }
+const proposed = withProposal(newForm('prod', ['orders'], 'local'), 'orders', { kind: 'newest', records: 10_000 }, [email])
 const typed = (span: SliceForm['span'], fields: Partial<SliceForm['typed']>) => ({
   span,
   typed: { ...proposed.typed, ...fields },
@@ -33,6 +40,7 @@ describe('the form of a slice', () => {
   it.each<[Partial<SliceForm>, string]>([
     [{ topics: [] }, 'Add a topic'],
     [{ topics: ['orders', 'payments'] }, 'The private fields of payments are not known yet'],
+    [typed('offsets', { last: '9' }), 'The private fields of orders are not known yet'],
     [typed('newest', { records: '0' }), 'above 0'],
     [typed('offsets', { first: '1,5' }), 'whole number'],
     [typed('offsets', { first: '9', last: '0' }), 'before the start'],
@@ -40,6 +48,12 @@ describe('the form of a slice', () => {
     [typed('key', {}), 'Enter a key'],
   ])('refuses %j', (changed, problem) => {
     expect(request(changed)).toEqual({ problem: expect.stringContaining(problem) })
+  })
+
+  it('adds what another span proposes, but not what was removed', () => {
+    const street = { ...email, field: 'value.street' }
+    const without = { ...proposed, privateFields: new Map([['orders', []]]) }
+    expect(withProposal(without, 'orders', { kind: 'all' }, [email, street]).privateFields.get('orders')).toEqual([street])
   })
 
   it('masks only while that is ticked', () => {
@@ -61,7 +75,8 @@ describe('the command of a slice', () => {
   })
 
   it('has the offsets, rules, rate and names', () => {
-    const chosen = { ...typed('offsets', { first: '0', last: '49,000' }), bytesPerSecond: 1_000_000 }
+    const { proposals } = withProposal(proposed, 'orders', { kind: 'offsets', first: 0, last: 49_000 }, [])
+    const chosen = { ...typed('offsets', { first: '0', last: '49,000' }), proposals, bytesPerSecond: 1_000_000 }
     expect(words(chosen, { orders: 'mine' }).join(' ')).toBe(
       '--topic orders --offsets 0..49000 --mask value.email=email --rate 1000kB --as orders=mine',
     )
