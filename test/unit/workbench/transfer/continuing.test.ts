@@ -10,6 +10,8 @@ import { readBatchHeader } from '../../../../broker-core/kafka/records/batch-hea
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 import type { ImportPosition, TransferProgress } from '../../../../src-main/contract/views/transfer.ts'
 import { importRecords } from '../../../../src-main/workbench/transfer/import.ts'
+import { arrivedRecords } from '../../../../src-main/workbench/transfer/arrived-records.ts'
+import { openWriter } from '../../../../src-main/workbench/transfer/record-writer.ts'
 import { scriptedCluster } from '../../client/scripted-cluster.ts'
 import { env } from '../../kafka/wire/loopback.ts'
 
@@ -164,6 +166,20 @@ describe('an import that fails halfway', () => {
     }
     expect(partitions.map(it => it.values.length)).toEqual(before)
   })
+})
+
+it('finds the records of a partition that was first written after the last report', async () => {
+  const { client } = await clusterWith({ atBatch: -1, isWritten: false })
+  const { signal } = new AbortController()
+  const rules = { partitionCount: 3, keepPartition: true, keyless: [0] } as const
+  const writer = await openWriter({ client, topic: 't', rules, keepTimestamp: true, signal })
+  const write = (partition: number) => writer.write([{ line: 1, record: { partition, key: null, value: null, headers: [] } }])
+  await write(0)
+  const position = writer.position()
+  await write(2)
+  await writer.close()
+  const arrived = await arrivedRecords({ client, topic: 't', position, signal, unknownOutcome: () => new Error('unknown') })
+  expect([arrived.get(0), arrived.get(2)]).toEqual([1, 1])
 })
 
 it('writes nothing if the file has an invalid line, however late', async () => {
