@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
-import { useComparePair, markForCompare } from '../../common/compare-pair.ts'
+import { useComparePair } from '../../common/compare-pair.ts'
 import { useConnection, useReadOnlyReason } from '../../common/connections.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -9,6 +9,7 @@ import { EmptyState, FailureState, Skeleton } from '../../widgets/states.tsx'
 import { MessageGrid } from './grid/message-grid.tsx'
 import { MessagesFoot } from './grid/messages-foot.tsx'
 import { type MessageColumns, useMessageColumns } from './grid/use-message-columns.ts'
+import { type SelectedRows, useRowSelection } from './grid/use-row-selection.ts'
 import { NoteLine, zonedNote } from './grid/note-line.tsx'
 import { openingRow } from './grid/opening-row.ts'
 import { rowMenu } from './row-menu/row-menu.ts'
@@ -43,12 +44,18 @@ export function MessagesBody({ messages, onColumns, onCopyLink }: MessagesBodyPr
     isLive: live !== null,
   })
   const { all, choice } = columns
+  const selection = useRowSelection(messages)
   const [copied, setCopied] = useState<CopyOrigin['selected']>()
   useEffect(() => onColumns({ all, choice }), [all, choice, onColumns])
   return (
     <>
       <NoteLine messages={messages} />
-      <Rows messages={messages} columns={columns} onCopyTo={row => setCopied(withMarked(context, row))} />
+      <Rows
+        messages={messages}
+        columns={columns}
+        selection={selection}
+        onCopyTo={row => setCopied(selection.keys === null ? [row] : selection.records)}
+      />
       {copied !== undefined && (
         <CopyDialog
           context={context}
@@ -57,25 +64,20 @@ export function MessagesBody({ messages, onColumns, onCopyLink }: MessagesBodyPr
           onClose={() => setCopied(undefined)}
         />
       )}
-      <MessagesFoot messages={messages} columns={columns} onCopyLink={onCopyLink} />
+      <MessagesFoot messages={messages} columns={columns} selection={selection} onCopyLink={onCopyLink} />
     </>
   )
-}
-
-/** The menu of a marked row stands for all marked records of the topic. */
-function withMarked({ connection, topic }: Messages['context'], row: RecordRow): CopyOrigin['selected'] {
-  const marked = useComparePair.getState().records.filter(it => it.connection === connection && it.topic === topic)
-  return marked.some(it => rowKey(it) === rowKey(row)) ? marked : [row]
 }
 
 interface RowsProps {
   readonly messages: Messages
   readonly columns: MessageColumns
+  readonly selection: SelectedRows
   readonly onCopyTo: (row: RecordRow) => void
 }
 
-function Rows({ messages, columns, onCopyTo }: RowsProps) {
-  const { context, rows, session, isReading, live, selected, filter, following } = messages
+function Rows({ messages, columns, selection, onCopyTo }: RowsProps) {
+  const { context, rows, session, isReading, live, filter, following } = messages
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
   const markedKeys = useMarked(connection, topic)
@@ -101,7 +103,9 @@ function Rows({ messages, columns, onCopyTo }: RowsProps) {
       rows={rows}
       firstIndex={firstIndexOf(messages, isFiltered)}
       choice={columns.choice}
-      selectedKey={selected === null ? null : rowKey(selected)}
+      selectedKey={selection.cursor}
+      selectedKeys={selection.keys}
+      onClear={selection.clear}
       markedKeys={markedKeys}
       isByTime={live === null}
       isNewestFirst={isNewestFirst}
@@ -120,11 +124,10 @@ function Rows({ messages, columns, onCopyTo }: RowsProps) {
       onNewest={isNewest ? toNewest : null}
       isBusy={isReading && session.isLoading}
       empty={<NoRows {...messages} />}
-      onSelect={(row, isMarking) => {
+      onSelect={(row, how) => {
         setLastSelected({ source, row: rowKey(row) })
         following.leave()
-        if (isMarking) markForCompare({ connection, topic, partition: row.partition, offset: row.offset })
-        else messages.select(row)
+        selection.choose(row, how)
       }}
       onNearStart={() => loadsMore && void session.more('backward')}
       onNearEnd={() => loadsMore && void session.more('forward')}

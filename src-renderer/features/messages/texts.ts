@@ -150,6 +150,9 @@ export const texts = {
       `${shown === rows ? plural(rows, 'row') : `${formatCount(shown)} of ${plural(rows, 'row')}`} loaded`,
     of: (records: string) => `of ${records}`,
     keptHint: (rows: number) => `Up to ${formatCount(rows)} rows are kept; others load as you scroll`,
+    selected: (rows: number) => `${formatCount(rows)} selected`,
+    tooMany: (rows: number) => `At most ${formatCount(rows)} rows can be selected`,
+    tooManyHint: 'To copy more, copy a range or the matches of a search.',
     byArrival: 'In order of arrival',
     orders: {
       create: 'Ordered by create time, partition, offset',

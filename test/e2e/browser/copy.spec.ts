@@ -1,9 +1,9 @@
-import { expect } from '@playwright/test'
+import { expect, type Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, patientKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { openWorkbench, recordRows, workbench } from '../workbench.ts'
+import { inspector, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 test.beforeEach(({ serve }) => forgetSettings(serve))
 
@@ -53,4 +53,111 @@ test('a row and a topic are copied, and a stopped copy continues', { tag: '@full
   await expect(page.getByText('Copied 600 records to copied-to').first()).toBeVisible({ timeout: 60_000 })
   expect(await countIn('copied-to')).toBe(601)
   await Promise.all([admin.disconnect(), producer.disconnect()])
+})
+
+type Message = { key: string | null; value: string }
+
+/** Fills a topic of one partition, and creates the compacted topic `TOPIC-to`. */
+async function fill(bootstrap: string, topic: string, messages: Message[]): Promise<void> {
+  const kafka = patientKafka(bootstrap)
+  const [admin, producer] = [kafka.admin(), kafka.producer()]
+  await Promise.all([admin.connect(), producer.connect()])
+  await createTopics(admin, [
+    { topic, numPartitions: 1, replicationFactor: 1 },
+    {
+      topic: `${topic}-to`,
+      numPartitions: 1,
+      replicationFactor: 1,
+      configEntries: [{ name: 'cleanup.policy', value: 'compact' }],
+    },
+  ])
+  for (let at = 0; at < messages.length; at += 5_000) await producer.send({ topic, messages: messages.slice(at, at + 5_000) })
+  await Promise.all([admin.disconnect(), producer.disconnect()])
+}
+
+const numbered = (count: number): Message[] =>
+  Array.from({ length: count }, (_, index) => ({ key: `k${index}`, value: `${index % 2 === 0 ? 'even' : 'odd'}-${index}` }))
+
+async function askToCopy(page: Page, to: string): Promise<void> {
+  await page.getByRole('button', { name: 'Export and import' }).click()
+  await page.getByRole('menuitem', { name: 'Copy to…' }).click()
+  await page.getByRole('dialog').getByLabel('To topic').fill(to)
+}
+
+const values = (numbers: number[]) => numbers.map(number => new RegExp(`(even|odd)-${number}`))
+
+test('selected rows are copied', { tag: '@full' }, async ({ page, serve }) => {
+  await fill(serve.bootstrap, 'picked', numbered(10))
+  await openWorkbench(page, serve.workbench)
+  await workbench(page).openMessages('picked')
+  const dialog = page.getByRole('dialog')
+  const click = (number: number, ...modifiers: ('Shift' | 'ControlOrMeta')[]) =>
+    messagesTable(page).getByText(`k${number}`, { exact: true }).click({ modifiers })
+  const selected = messagesTable(page).getByRole('row', { selected: true })
+  await click(9, 'ControlOrMeta')
+  await click(7, 'ControlOrMeta')
+  await expect(dialog).toHaveAccessibleName('Compare two records')
+  await page.keyboard.press('Escape')
+  await expect(dialog).toHaveCount(0)
+  await click(5, 'ControlOrMeta')
+  await click(3, 'ControlOrMeta')
+  await expect(selected).toHaveText(values([9, 7, 5, 3]))
+  await page.keyboard.press('Escape')
+  await expect(selected).toHaveCount(0)
+
+  await click(8)
+  await click(5, 'Shift')
+  await page.keyboard.press('Shift+ArrowUp')
+  await expect(selected).toHaveText(values([8, 7, 6]))
+  await page.keyboard.press('Escape')
+  await expect(selected).toHaveText(values([6]))
+  await expect(inspector(page)).toBeVisible()
+  await click(4, 'Shift')
+  await click(5, 'ControlOrMeta')
+  await click(1, 'ControlOrMeta')
+  await page.keyboard.press('Shift+ArrowDown')
+  await expect(selected).toHaveText(values([6, 4, 1, 0]))
+  await expect(page.getByRole('group', { name: 'About these rows' })).toContainText('4 selected')
+  await expectAccessible(page)
+  await selected.first().click({ button: 'right' })
+  await page.getByRole('menuitem', { name: 'Copy to…' }).click()
+  await expect(dialog.getByLabel('The 4 selected records')).toBeChecked()
+  await dialog.getByLabel('To topic').fill('picked-to')
+  await dialog.getByRole('button', { name: 'Copy 4 records' }).click()
+  await dialog.getByRole('button', { name: 'Open the target' }).click()
+  await expect(recordRows(page).filter({ hasText: /k\d/ })).toHaveText(values([6, 4, 1, 0]))
+})
+
+test('the hits of a search are copied, or the selected ones', { tag: '@full' }, async ({ page, serve }) => {
+  await fill(serve.bootstrap, 'sought', numbered(10))
+  await openWorkbench(page, serve.workbench)
+  await workbench(page).openMessages('sought')
+  const dialog = page.getByRole('dialog')
+  const rows = recordRows(page).filter({ hasText: /k\d/ })
+  await workbench(page).search('odd')
+  await expect(rows).toHaveCount(5)
+  await rows.nth(0).click()
+  await rows.nth(2).click({ modifiers: ['Shift'] })
+  await askToCopy(page, 'sought-to')
+  await expect(dialog.getByRole('status')).toContainText('3 records will go to sought-to')
+  await dialog.getByRole('radio', { name: /odd/ }).check()
+  await dialog.getByRole('button', { name: 'Copy 5 records' }).click()
+  await dialog.getByRole('button', { name: 'Open the target' }).click()
+  await expect(rows).toHaveText(values([9, 7, 5, 3, 1]))
+})
+
+test('records that are refused beyond the preview can be left out', { tag: '@full' }, async ({ page, serve }) => {
+  await fill(serve.bootstrap, 'one-refused', [...numbered(60_000), { key: null, value: 'refused' }, ...numbered(2)])
+  await openWorkbench(page, serve.workbench)
+  await workbench(page).openMessages('one-refused')
+  const dialog = page.getByRole('dialog')
+  await askToCopy(page, 'one-refused-to')
+  await expect(dialog.getByRole('status')).toContainText('Up to 60,003 records')
+  await dialog.getByRole('button', { name: 'Copy', exact: true }).click()
+  await dialog.getByRole('button', { name: 'Leave them out' }).click({ timeout: 60_000 })
+  await expect(dialog).toContainText(/1 record.* left out/)
+  const admin = patientKafka(serve.bootstrap).admin()
+  await admin.connect()
+  expect(await admin.fetchTopicOffsets('one-refused-to')).toMatchObject([{ high: '60002' }])
+  await admin.disconnect()
 })

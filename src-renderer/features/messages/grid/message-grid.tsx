@@ -1,5 +1,5 @@
 import { useCallback, useContext, useEffect, useImperativeHandle, useMemo, useState } from 'react'
-import type { KeyboardEvent, ReactNode } from 'react'
+import type { KeyboardEvent, MouseEvent, ReactNode } from 'react'
 import { ArrowDown, ArrowUp } from 'lucide-react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../../bridge/use-latest-value.ts'
@@ -15,6 +15,7 @@ import { ReportTimesInView, RowStepper } from './list-frame.ts'
 import { MessageRow } from './message-row.tsx'
 import type { MessageRowProps, RowPart } from './message-row.tsx'
 import { rowKey } from '../reading/row-window.ts'
+import type { SelectHow } from './row-selection.ts'
 import { useScrollWindow } from './use-scroll-window.ts'
 import type { ScrollView } from './use-scroll-window.ts'
 import { texts } from '../texts.ts'
@@ -28,7 +29,10 @@ export interface MessageGridProps {
   /** The index of the first row, see `RowWindow`. */
   readonly firstIndex: number
   readonly choice: ColumnChoice<RecordRow>
+  /** The row from which the arrow keys move. */
   readonly selectedKey: string | null
+  /** Null if only that row is selected. */
+  readonly selectedKeys: ReadonlySet<string> | null
   /** The rows marked for comparing. */
   readonly markedKeys: ReadonlySet<string>
   /** False if the rows are in the order of their arrival. */
@@ -43,7 +47,8 @@ export interface MessageGridProps {
   readonly isBusy: boolean
   /** Shown if there are no rows. */
   readonly empty: ReactNode
-  readonly onSelect: (row: RecordRow, isMarking: boolean) => void
+  readonly onSelect: (row: RecordRow, how: SelectHow) => void
+  readonly onClear: () => void
   readonly onNearStart: () => void
   readonly onNearEnd: () => void
   /** Called for Home and End, since the first and last row of the topic may not be loaded. */
@@ -73,7 +78,7 @@ export function MessageGrid(props: MessageGridProps) {
     turn: props.onTurn,
     select: props.onSelect,
     menu: (row: RecordRow, part: RowPart | null) => {
-      props.onSelect(row, false)
+      props.onSelect(row, 'open')
       setMenuAt({ row, part })
     },
   })
@@ -89,9 +94,11 @@ export function MessageGrid(props: MessageGridProps) {
           aria-label={words.name}
           aria-busy={props.isBusy}
           aria-rowcount={rows.length + 1}
+          aria-multiselectable
           tabIndex={0}
           className={styles.grid}
           onKeyDown={onKeyDown}
+          onMouseDown={selectNoText}
           onScroll={view.scrolled}
         >
           <TableHead
@@ -114,11 +121,19 @@ export function MessageGrid(props: MessageGridProps) {
   )
 }
 
+/** A click with Shift selects rows, and not the text between them. */
+function selectNoText(event: MouseEvent<HTMLElement>): void {
+  if (!event.shiftKey) return
+  event.preventDefault()
+  event.currentTarget.focus({ preventScroll: true })
+}
+
 /** Moves the selection, for the keys of the list and the buttons of the inspector. */
-function useRowKeys({ rows, isNewestFirst, onSelect, onJump }: MessageGridProps, view: ScrollView, selectedAt: number) {
-  const select = (index: number) => {
+function useRowKeys(props: MessageGridProps, view: ScrollView, selectedAt: number) {
+  const { rows, isNewestFirst, onSelect, onJump } = props
+  const select = (index: number, how: SelectHow = 'only') => {
     if (rows[index] === undefined) return
-    onSelect(rows[index], false)
+    onSelect(rows[index], how)
     view.reveal(index)
   }
   useImperativeHandle(useContext(RowStepper), () => (step: number) => {
@@ -126,9 +141,14 @@ function useRowKeys({ rows, isNewestFirst, onSelect, onJump }: MessageGridProps,
     select(selectedAt < 0 ? top : selectedAt + (isNewestFirst ? -step : step))
   })
   return (event: KeyboardEvent) => {
+    if (event.key === 'Escape' && props.selectedKeys !== null) {
+      // The inspector stays open until the next Escape.
+      event.preventDefault()
+      return props.onClear()
+    }
     const target = selectionTarget(event, { at: selectedAt, visible: view.rowsVisible, count: rows.length, isNewestFirst })
     if (target === undefined) return
-    if (typeof target === 'number') select(target)
+    if (typeof target === 'number') select(target, event.key === 'Enter' ? 'open' : event.shiftKey ? 'run' : 'only')
     else onJump(target)
     event.preventDefault()
   }
@@ -149,7 +169,8 @@ interface RowsInViewProps extends MessageGridProps {
 }
 
 /** In the order on screen, also for screen readers. */
-function RowsInView({ rows, choice, isNewestFirst, markedKeys, view, selectedAt, rowHeightPx, actions }: RowsInViewProps) {
+function RowsInView(props: RowsInViewProps) {
+  const { rows, choice, isNewestFirst, selectedKeys, markedKeys, view, selectedAt, rowHeightPx, actions } = props
   const inView = rows.slice(view.from, view.to).map((row, index) => ({ row, index: view.from + index }))
   return (isNewestFirst ? inView.toReversed() : inView).map(({ row, index }) => (
     <MessageRow
@@ -160,7 +181,7 @@ function RowsInView({ rows, choice, isNewestFirst, markedKeys, view, selectedAt,
       from={isNewestFirst ? 'bottom' : 'top'}
       columns={choice.shown}
       template={choice.template}
-      isSelected={index === selectedAt}
+      isSelected={selectedKeys?.has(rowKey(row)) ?? index === selectedAt}
       isMarked={markedKeys.has(rowKey(row))}
       actions={actions}
     />

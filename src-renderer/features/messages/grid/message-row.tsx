@@ -3,6 +3,7 @@ import type { MouseEvent, RefObject } from 'react'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { classes } from '../../../widgets/classes.ts'
 import type { Column } from '../../../widgets/table/column.ts'
+import type { SelectHow } from './row-selection.ts'
 import table from '../../../widgets/table/table.module.css'
 import styles from './grid.module.css'
 
@@ -25,7 +26,7 @@ export interface MessageRowProps {
   readonly isMarked: boolean
   /** Always the same object, so that a row is only drawn again when its own data changed. */
   readonly actions: RefObject<{
-    readonly select: (row: RecordRow, isMarking: boolean) => void
+    readonly select: (row: RecordRow, how: SelectHow) => void
     readonly menu: (row: RecordRow, part: RowPart | null) => void
   }>
 }
@@ -45,7 +46,7 @@ export const MessageRow = memo(function MessageRow(props: MessageRowProps) {
         props.isMarked && styles.marked,
       )}
       style={{ [props.from]: props.px, gridTemplateColumns: props.template }}
-      onClick={event => actions.current.select(row, event.ctrlKey || event.metaKey)}
+      onClick={event => actions.current.select(row, event.shiftKey ? 'run' : event.ctrlKey || event.metaKey ? 'toggle' : 'only')}
       onContextMenu={event => actions.current.menu(row, partUnder(event))}
     >
       <Cells row={row} columns={columns} />

@@ -9,6 +9,7 @@ import { CopyRowsMenu } from '../../../widgets/table/table-menus.tsx'
 import type { ReadContext } from '../reading/read-context.ts'
 import { rowsHeldMax } from '../reading/row-window.ts'
 import { type MessageColumns, orderText } from './use-message-columns.ts'
+import type { SelectedRows } from './use-row-selection.ts'
 import { LiveStatus } from '../live/live-status.tsx'
 import { SearchProgress } from '../scan/search-progress.tsx'
 import { TransferMenu } from '../transfer/transfer-menu.tsx'
@@ -23,11 +24,12 @@ const words = texts.foot
 interface MessagesFootProps {
   readonly messages: Messages
   readonly columns: MessageColumns
+  readonly selection: SelectedRows
   readonly onCopyLink: () => void
 }
 
 /** The line under the table: how far reading or searching has come, and ways to take the records elsewhere. */
-export function MessagesFoot({ messages, columns, onCopyLink }: MessagesFootProps) {
+export function MessagesFoot({ messages, columns, selection, onCopyLink }: MessagesFootProps) {
   const { context, reading, scan, live, rows } = messages
   const toWholeTopic = () => {
     const kind = reading.choice.kind === 'oldest' ? 'oldest' : 'newest'
@@ -35,6 +37,9 @@ export function MessagesFoot({ messages, columns, onCopyLink }: MessagesFootProp
   }
   return (
     <div className={styles.foot} role="group" aria-label={words.name}>
+      <span className={styles.selected} aria-live="polite">
+        {selection.keys !== null && words.selected(selection.keys.size)}
+      </span>
       {scan !== null && <SearchProgress scan={scan} onWholeTopic={toWholeTopic} />}
       {live !== null && <LiveStatus live={live} />}
       {messages.isReading && <Loaded {...messages} />}
@@ -44,7 +49,7 @@ export function MessagesFoot({ messages, columns, onCopyLink }: MessagesFootProp
           rows={rows}
           complete={some => wholeRows(some, rowReader(context, columns.fields))}
         />
-        <TransferMenu context={context} scanFilter={scan?.request.filter ?? null} />
+        <TransferMenu context={context} scanFilter={scan?.request.filter ?? null} selected={selection.records} />
         <Button tone="quiet" onClick={onCopyLink}>
           {words.copyLink}
         </Button>

@@ -76,3 +76,8 @@ function cutBefore(cut: Cut, dropped: readonly RecordRow[], partitions: readonly
 }
 
 export const rowKey = (row: { readonly partition: number; readonly offset: number }): string => `${row.partition}:${row.offset}`
+
+export function placeOfKey(key: string): { readonly partition: number; readonly offset: number } {
+  const [partition, offset] = key.split(':')
+  return { partition: Number(partition), offset: Number(offset) }
+}

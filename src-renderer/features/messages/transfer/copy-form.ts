@@ -11,7 +11,7 @@ export interface CopyOrigin {
   readonly context: ReadContext
   /** The search whose hits are shown. */
   readonly scanFilter: ScanFilter | null
-  /** The row of the menu, with those that are marked beside it. */
+  /** The selected rows, or the row of the menu. */
   readonly selected?: readonly { readonly partition: number; readonly offset: number }[]
 }
 

@@ -90,7 +90,9 @@ export const texts = {
     ask: 'Copy to…',
     title: (topic: string) => `Copy records of ${topic}`,
     selected: (rows: readonly { readonly partition: number; readonly offset: number }[]) =>
-      `${rows.length === 1 ? 'This record' : 'These records'}: ${rows.map(it => `partition ${it.partition}, offset ${formatCount(it.offset)}`).join('; ')}`,
+      rows.length > 2
+        ? `The ${formatCount(rows.length)} selected records`
+        : `${rows.length === 1 ? 'This record' : 'These records'}: ${rows.map(it => `partition ${it.partition}, offset ${formatCount(it.offset)}`).join('; ')}`,
     offsets: 'A range of offsets',
     offsetFields: {
       partition: { label: 'Partition', placeholder: 'all' },

@@ -3,8 +3,9 @@ import { useReadOnlyReason } from '../../../common/connections.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { Menu } from '../../../widgets/menu.tsx'
 import type { ReadContext } from '../reading/read-context.ts'
-import { type ScanFilter, filterText } from '../scan/filter-draft.ts'
+import { filterText } from '../scan/filter-draft.ts'
 import { CopyDialog } from './copy-dialog.tsx'
+import type { CopyOrigin } from './copy-form.ts'
 import { ImportDialog } from './import-dialog.tsx'
 import { texts } from './texts.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
@@ -12,14 +13,8 @@ import { isWholeTopic, rangeText } from '../scan/scan-range.ts'
 import { FileExport, type ExportRequest } from './file-export.tsx'
 import styles from './transfer.module.css'
 
-interface TransferMenuProps {
-  readonly context: ReadContext
-  /** The search whose hits are shown. */
-  readonly scanFilter: ScanFilter | null
-}
-
 /** Exports messages to a file, imports them from one, and copies them to a topic. */
-export function TransferMenu({ context, scanFilter }: TransferMenuProps) {
+export function TransferMenu({ context, scanFilter, selected }: Required<CopyOrigin>) {
   const [asked, ask] = useState<'export' | 'import' | 'copy' | null>(null)
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
@@ -36,7 +31,7 @@ export function TransferMenu({ context, scanFilter }: TransferMenuProps) {
         </Button>
       </Menu>
       {asked === 'export' && <ExportDialog context={context} scanFilter={scanFilter} onClose={() => ask(null)} />}
-      {asked === 'copy' && <CopyDialog context={context} scanFilter={scanFilter} onClose={() => ask(null)} />}
+      {asked === 'copy' && <CopyDialog context={context} scanFilter={scanFilter} selected={selected} onClose={() => ask(null)} />}
       {asked === 'import' && <ImportDialog connection={connection} topic={topic} onClose={() => ask(null)} />}
     </>
   )
@@ -47,7 +42,7 @@ const words = texts.transfer
 type Part = 'view' | 'scan' | 'all'
 
 /** Asks which messages to export. */
-function ExportDialog({ context, scanFilter, onClose }: TransferMenuProps & { readonly onClose: () => void }) {
+function ExportDialog({ context, scanFilter, onClose }: CopyOrigin & { readonly onClose: () => void }) {
   const [part, setPart] = useState<Part>(scanFilter !== null ? 'scan' : isWholeTopic(context) ? 'all' : 'view')
   const request = { ...exportOrder(context, part), filter: part === 'scan' ? scanFilter : null }
   const zone = useTimeZone()
