@@ -173,7 +173,8 @@ it('finds the records of a partition that was first written after the last repor
   const { signal } = new AbortController()
   const rules = { partitionCount: 3, keepPartition: true, keyless: [0] } as const
   const writer = await openWriter({ client, topic: 't', rules, keepTimestamp: true, signal })
-  const write = (partition: number) => writer.write([{ line: 1, record: { partition, key: null, value: null, headers: [] } }])
+  const write = (partition: number) =>
+    writer.write([{ line: 1, record: { partition, key: null, value: null, headers: [], timestampMs: 1 } }])
   await write(0)
   const position = writer.position()
   await write(2)
