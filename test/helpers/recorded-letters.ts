@@ -1,9 +1,11 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { Producer } from '../../broker-core/client/node/index.ts'
 import type { LogRecord } from '../../src-main/formats/log-record.ts'
 import { causeOf } from '../../src-main/workbench/dead-letters/letter-cause.ts'
 import { letterOf } from '../../src-main/workbench/dead-letters/letter-headers.ts'
+import { projectFolder } from './serve-process.ts'
 
 export type Sample = Pick<LogRecord, 'key' | 'value' | 'headers'> & { readonly partition: number }
 
@@ -25,7 +27,7 @@ export const letterTopics = ['spring', 'spring-hops', 'spring-key', 'orders-dlt'
 
 type Letters = Readonly<Record<(typeof letterTopics)[number], Sample>>
 
-const path = new URL('../fixtures/dead-letters.json.gz', import.meta.url)
+const path = join(projectFolder, 'test', 'fixtures', 'dead-letters.json.gz')
 
 /** One letter of each topic, from `test/interop/java/letter-writers.test.ts`. */
 export const recordedLetters = (): Letters =>
