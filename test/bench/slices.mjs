@@ -1,4 +1,4 @@
-// `npm run bench:slices`: `brokerbench slice` into a bundle, beside a bare consumer on librdkafka. `-- --megabytes 100` takes less than 1 GB.
+// `npm run bench:slices`: `brokerbench slice` into a bundle and into the local cluster, beside a bare consumer on librdkafka. `-- --megabytes 100` takes less than 1 GB.
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -37,6 +37,8 @@ function compare(small, large) {
   const speed = large.bytes / 1e6 / ofLarge.seconds
   row('a bare consumer, MB/s', bare, 0)
   row(`a slice of ${megabytes} MB into a bundle, MB/s`, speed, 0, `target 200, or ${(bare / 2).toFixed(0)}`)
+  const placed = slice('large', ['--as', 'large=placed'], { isBundle: false })
+  row('… into the local cluster, with three replicas, MB/s', large.bytes / 1e6 / placed.seconds, 0)
   row(`peak memory at ${megabytes / 4} MB, MB`, ofSmall.peakMegabytes, 0)
   row(`peak memory at ${megabytes} MB, MB`, ofLarge.peakMegabytes, 0, 'target: does not grow')
   row('the bundle, of its records compressed with zstd', ofLarge.sizeBytes / large.zstdBytes, 3, 'target at most 1.1')
@@ -45,16 +47,17 @@ function compare(small, large) {
 }
 
 /** The time includes the start of the command. */
-function slice(topic, options = []) {
+function slice(topic, options = [], { isBundle = true } = {}) {
   const out = join(folder, 'slice.bundle')
   const printPeak = 'data:text/javascript,process.on("exit",()=>console.error(process.resourceUsage().maxRSS))'
-  const words = ['slice', '-b', cluster.bootstrap, '--topic', topic, '--data', join(folder, 'data'), '--out', out, ...options]
+  const words = ['slice', '-b', cluster.bootstrap, '--topic', topic, '--data', join(folder, 'data'), ...options]
+  if (isBundle) words.push('--out', out)
   const startMs = performance.now()
   const { status, stderr } = spawnSync(process.execPath, ['--import', printPeak, join(projectFolder, 'out', 'main', 'kafka-commands.js'), ...words], { encoding: 'utf8' })
   const seconds = (performance.now() - startMs) / 1_000
   if (status !== 0) throw new Error(stderr)
-  const sizeBytes = statSync(out).size
-  rmSync(out)
+  const sizeBytes = statSync(out, { throwIfNoEntry: false })?.size
+  rmSync(out, { force: true })
   return { seconds, sizeBytes, peakMegabytes: Number(stderr.trim().split('\n').at(-1)) / 1_024 }
 }
 
