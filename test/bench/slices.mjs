@@ -42,7 +42,10 @@ function compare(small, large) {
   row(`peak memory at ${megabytes / 4} MB, MB`, ofSmall.peakMegabytes, 0)
   row(`peak memory at ${megabytes} MB, MB`, ofLarge.peakMegabytes, 0, 'target: does not grow')
   row('the bundle, of its records compressed with zstd', ofLarge.sizeBytes / large.zstdBytes, 3, 'target at most 1.1')
-  const masked = slice('large', ['key', 'value.customer.name', 'value.customer.email'].flatMap(field => ['--mask', field]))
+  const masked = slice(
+    'large',
+    ['key', 'value.customer.name', 'value.customer.email'].flatMap(field => ['--mask', field]),
+  )
   row('with key, name and email masked, records/s', large.records / masked.seconds, 0, 'target 100000')
 }
 
@@ -53,7 +56,11 @@ function slice(topic, options = [], { isBundle = true } = {}) {
   const words = ['slice', '-b', cluster.bootstrap, '--topic', topic, '--data', join(folder, 'data'), ...options]
   if (isBundle) words.push('--out', out)
   const startMs = performance.now()
-  const { status, stderr } = spawnSync(process.execPath, ['--import', printPeak, join(projectFolder, 'out', 'main', 'kafka-commands.js'), ...words], { encoding: 'utf8' })
+  const { status, stderr } = spawnSync(
+    process.execPath,
+    ['--import', printPeak, join(projectFolder, 'out', 'main', 'kafka-commands.js'), ...words],
+    { encoding: 'utf8' },
+  )
   const seconds = (performance.now() - startMs) / 1_000
   if (status !== 0) throw new Error(stderr)
   const sizeBytes = statSync(out, { throwIfNoEntry: false })?.size
@@ -69,7 +76,9 @@ async function fill(topic, wanted) {
   await producer.connect()
   const filled = { records: 0, bytes: 0, zstdBytes: 0 }
   while (filled.bytes < wanted * 1e6) {
-    const sends = Array.from({ length: 8 }, () => Array.from({ length: partitions * recordsPerBatch }, () => order(filled.records++)))
+    const sends = Array.from({ length: 8 }, () =>
+      Array.from({ length: partitions * recordsPerBatch }, () => order(filled.records++)),
+    )
     for (const messages of sends) await producer.send({ topic, messages })
     const plain = Buffer.from(sends.flatMap(messages => messages.map(it => it.key + it.value)).join(''))
     filled.bytes += plain.length
@@ -82,6 +91,10 @@ async function fill(topic, wanted) {
 function order(number) {
   const id = random(100_000)
   const customer = { name: `Customer ${id}`, email: `c${id}@shop.example`, city: ['Leeds', 'Lyon', 'Linz'][id % 3] }
-  const lines = Array.from({ length: 5 }, () => ({ article: `SKU-${random(5_000)}`, count: 1 + random(5), price: random(20_000) / 100 }))
+  const lines = Array.from({ length: 5 }, () => ({
+    article: `SKU-${random(5_000)}`,
+    count: 1 + random(5),
+    price: random(20_000) / 100,
+  }))
   return { key: `C-${id}`, value: JSON.stringify({ id: `A-${number}`, customer, lines, note: 'Leave it at the door, please.' }) }
 }

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions, startCluster } from '../../src-main/programs/test-cluster/index.ts'
+import { itInFullRun } from '../helpers/long-test.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
@@ -72,7 +73,7 @@ it('leaves a running application working: after each reset, it writes and reads 
 
 const transactional = { transactionalId: 'shop', idempotent: true, maxInFlightRequests: 1 }
 
-it('a member whose program was killed does not hold up its group after a reset', async () => {
+itInFullRun('a member whose program was killed does not hold up its group after a reset', async () => {
   const { cluster, kafka } = await start({ topics: ['orders'] })
   const member = spawn(process.execPath, ['-e', killedMember, cluster.bootstrap], {
     cwd: projectFolder,
@@ -99,7 +100,7 @@ const killedMember = `
   consumer.on('consumer.group_join', () => console.log('joined'))
   consumer.connect().then(() => consumer.subscribe({ topic: 'orders' })).then(() => consumer.run({ eachMessage: async () => {} }))`
 
-it('a test that fails before it stops its cluster does not keep node:test waiting', async () => {
+itInFullRun('a test that fails before it stops its cluster does not keep node:test waiting', async () => {
   const script = `
     import { test } from 'node:test'
     import { startCluster } from ${JSON.stringify(pathToFileURL(join(projectFolder, 'out', 'main', 'library.js')).href)}
@@ -123,7 +124,7 @@ it('starts a schema registry if asked to, whose schemas outlast a reset', async 
   expect(await ask(`/schemas/ids/${id}`)).toMatchObject({ schema: '"string"' })
 })
 
-it('stops, kills and restarts single brokers', async () => {
+itInFullRun('stops, kills and restarts single brokers', async () => {
   const { cluster } = await start({ brokers: 3 })
   const second = cluster.bootstrap.split(',')[1] as string
   for (const end of [cluster.stopBroker, cluster.killBroker]) {

@@ -22,9 +22,18 @@ afterAll(async () => {
 })
 
 function slice(line: string, ...more: string[]): Promise<{ status: number; out: string; errors: string }> {
-  const words = [join(projectFolder, 'out', 'main', 'kafka-commands.js'), 'slice', ...line.split(' '), ...more, '--data', dataFolder]
+  const words = [
+    join(projectFolder, 'out', 'main', 'kafka-commands.js'),
+    'slice',
+    ...line.split(' '),
+    ...more,
+    '--data',
+    dataFolder,
+  ]
   return new Promise(resolve => {
-    execFile(process.execPath, words, { cwd: dataFolder }, (error, out, errors) => resolve({ status: Number(error?.code ?? 0), out, errors }))
+    execFile(process.execPath, words, { cwd: dataFolder }, (error, out, errors) =>
+      resolve({ status: Number(error?.code ?? 0), out, errors }),
+    )
   })
 }
 
@@ -49,7 +58,9 @@ it('places a slice in the running cluster, and writes a bundle of a cluster and 
   const wish = { connection: 'local', snapshot: 'Seeded', topics: null }
   const preview = await workbench.call('slices.preview', wish).finally(() => workbench.close())
   expect(preview).toMatchObject({ topics: [{ name: 'bug', recordsAbout: 20 }], takenNames: ['bug'] })
-  expect((await slice('--snapshot Seeded --out seeded.bundle')).out).toContain('bug: 20 records in 2 partitions\nPositions of readers')
+  expect((await slice('--snapshot Seeded --out seeded.bundle')).out).toContain(
+    'bug: 20 records in 2 partitions\nPositions of readers',
+  )
 })
 
 it.each([

@@ -41,7 +41,13 @@ async function started(name: string, brokers: number): Promise<[LocalWorkbench, 
 beforeAll(async () => {
   ;[source, there] = await started('source', 3)
   ;[local, here] = await started('local', 1)
-  const profile = { name: 'Production', bootstrap: source.host.bootstrap.split(','), readOnly: true, colour: null, security: null }
+  const profile = {
+    name: 'Production',
+    bootstrap: source.host.bootstrap.split(','),
+    readOnly: true,
+    colour: null,
+    security: null,
+  }
   const saved = await local.call('connections.add', { ...profile, registry: { url: source.registryUrl ?? '', username: null } })
   connection = saved.id
 })
@@ -74,14 +80,17 @@ function producerOf(properties = {}): KafkaProducer {
 }
 
 const read = async (client: KafkaClient, topic: string, isolation: 'read_committed' | 'read_uncommitted') =>
-  (await readAllRecords(client, { topic, partition: 0, offset: 0, isolation })).map(({ offset, timestampMs, value, headers }) => ({
-    offset,
-    timestampMs,
-    value: Buffer.from(value ?? []).toString('latin1'),
-    headers: headers.map(it => [it.key, it.value && [...it.value]]),
-  }))
+  (await readAllRecords(client, { topic, partition: 0, offset: 0, isolation })).map(
+    ({ offset, timestampMs, value, headers }) => ({
+      offset,
+      timestampMs,
+      value: Buffer.from(value ?? []).toString('latin1'),
+      headers: headers.map(it => [it.key, it.value && [...it.value]]),
+    }),
+  )
 
-const leftBehind = () => ['staging', 'exports'].flatMap(it => (existsSync(join(local.folder, it)) ? readdirSync(join(local.folder, it)) : []))
+const leftBehind = () =>
+  ['staging', 'exports'].flatMap(it => (existsSync(join(local.folder, it)) ? readdirSync(join(local.folder, it)) : []))
 
 describe('a slice', () => {
   it('of what Apache Kafka wrote is read here as it was read there', async () => {
@@ -90,7 +99,11 @@ describe('a slice', () => {
     onTestFinished(() => opened.close().then(recording.remove))
     const target = { kind: 'bundle', path: join(folder, 'kafka.bundle') } as const
     await lastOf(opened.stream('slices.take', { connection: 'opened', topics: null, groups: null, target }, never))
-    expect(await local.call('slices.inspect', target)).toMatchObject({ source: 'clean', takenNames: [], groups: [{ name: 'readers' }] })
+    expect(await local.call('slices.inspect', target)).toMatchObject({
+      source: 'clean',
+      takenNames: [],
+      groups: [{ name: 'readers' }],
+    })
     await lastOf(local.stream('slices.open', target, never))
     expect(await observe(here)).toEqual(recording.observed)
     expect((await local.call('slices.inspect', target)).takenNames).toEqual(['orders', 'profiles'])
@@ -99,10 +112,16 @@ describe('a slice', () => {
   it('brings schemas, settings and positions along, and sends a read-only source nothing but questions', async () => {
     await create('payments', { 'message.timestamp.type': 'LogAppendTime' }, 2)
     const registry = (bench: LocalWorkbench) => registryClient({ url: bench.registryUrl ?? '', username: null, password: null })
-    for (const schema of ['"string"', '"int"']) await registry(source).ask(`/subjects/${schema.length}-value/versions`, { method: 'POST', body: { schema } })
+    for (const schema of ['"string"', '"int"'])
+      await registry(source).ask(`/subjects/${schema.length}-value/versions`, { method: 'POST', body: { schema } })
     const producer = producerOf()
     for (let index = 0; index < 6; index++)
-      await producer.send({ topic: 'payments', partition: 0, value: Uint8Array.of(0, 0, 0, 0, 2, 2 * index), headers: [{ key: 'none', value: null }] })
+      await producer.send({
+        topic: 'payments',
+        partition: 0,
+        value: Uint8Array.of(0, 0, 0, 0, 2, 2 * index),
+        headers: [{ key: 'none', value: null }],
+      })
     await alterGroupOffsets(there, 'billing', [{ topic: 'payments', partition: 0, offset: 3 }])
     await alterShareOffsets(there, 'workers', [{ topic: 'payments', partition: 0, offset: 4 }])
     const watching = new AbortController()
@@ -110,12 +129,22 @@ describe('a slice', () => {
     const wire = source.stream('wire.watch', { connection: 'local', includesOwn: true }, watching.signal)[Symbol.asyncIterator]()
     await wire.next()
 
-    const wish = { connection, topics: ['payments'], span: { kind: 'offsets', first: 2, last: 4 } } satisfies InputOf<'slices.preview'>
+    const wish = {
+      connection,
+      topics: ['payments'],
+      span: { kind: 'offsets', first: 2, last: 4 },
+    } satisfies InputOf<'slices.preview'>
     const preview = await local.call('slices.preview', wish)
-    expect(preview).toMatchObject({ topics: [{ recordsAbout: 3, partitions: 2 }], groups: [{ name: 'billing' }, { name: 'workers', kind: 'share' }] })
+    expect(preview).toMatchObject({
+      topics: [{ recordsAbout: 3, partitions: 2 }],
+      groups: [{ name: 'billing' }, { name: 'workers', kind: 'share' }],
+    })
     await expect(take({ topics: ['misspelt'] })).rejects.toThrow('Production has no topic misspelt')
     const seen: SliceProgress[] = []
-    const report = await take({ ...wish, groups: ['billing', 'workers'], target: { kind: 'local', names: { payments: 'copy' } } }, seen)
+    const report = await take(
+      { ...wish, groups: ['billing', 'workers'], target: { kind: 'local', names: { payments: 'copy' } } },
+      seen,
+    )
 
     expect(report).toMatchObject({ source: 'Production', topics: [{ name: 'copy', records: 3 }], schemas: 1, notes: [] })
     expect(seen.at(-1)?.recent).toMatchObject({ offset: 4, before: { value: '4' } })
@@ -128,7 +157,8 @@ describe('a slice', () => {
     expect((await there.refresh(null)).topics.has('misspelt')).toBe(false)
 
     const apis = new Set<string>()
-    while (!apis.has('Fetch')) for (const it of (await wire.next()).value.requests) if (it.clientId === 'brokerbench-slice') apis.add(it.api)
+    while (!apis.has('Fetch'))
+      for (const it of (await wire.next()).value.requests) if (it.clientId === 'brokerbench-slice') apis.add(it.api)
     const questions = /^(ApiVersions|Metadata|FindCoordinator|ListOffsets|Fetch|OffsetFetch|Describe\w+)$/
     expect([...apis].filter(api => !questions.test(api))).toEqual([])
   })
@@ -144,7 +174,9 @@ describe('a slice', () => {
     await committing.commitTransaction()
     await aborting.abortTransaction()
     await expect.poll(async () => (await read(there, 'ledger', 'read_committed')).length).toBe(1)
-    await expect.poll(async () => (await local.call('slices.preview', { connection, topics: ['ledger'] })).topics[0]?.recordsAbout).toBe(2)
+    await expect
+      .poll(async () => (await local.call('slices.preview', { connection, topics: ['ledger'] })).topics[0]?.recordsAbout)
+      .toBe(2)
     const report = await take({ topics: ['ledger'] })
     expect(report?.notes).toContain('ledger-0 ends before offset 2, where a transaction begins that is still open.')
     expect((await read(here, 'ledger', 'read_committed')).map(it => it.value)).toEqual(['committing'])
@@ -158,12 +190,19 @@ describe('a slice', () => {
     await create('later')
     const target = { kind: 'bundle', path: join(folder, 'snapshot.bundle') } as const
     const wish = { connection: 'local', snapshot: 'Before', topics: null, groups: null, target }
-    expect(await lastOf(source.stream('slices.take', wish, never))).toMatchObject({ source: 'snapshot Before', schemas: 2, notes: [] })
+    expect(await lastOf(source.stream('slices.take', wish, never))).toMatchObject({
+      source: 'snapshot Before',
+      schemas: 2,
+      notes: [],
+    })
     const bundle = await openBundle(target.path)
     await bundle.close()
     expect(bundle.contents).toMatchObject({
       topics: [{ name: 'ledger' }, { name: 'payments', settings: { 'message.timestamp.type': 'LogAppendTime' } }],
-      groups: [{ name: 'billing', positions: [{ offset: 3 }] }, { name: 'workers', kind: 'share', positions: [{ offset: 4 }] }],
+      groups: [
+        { name: 'billing', positions: [{ offset: 3 }] },
+        { name: 'workers', kind: 'share', positions: [{ offset: 4 }] },
+      ],
     })
   })
 })
@@ -184,15 +223,25 @@ describe('a slice that cannot be finished', () => {
     const writer = { write, finish: note('finish'), abandon: note('abandon') }
     const client = createClient({ bootstrap: source.host.bootstrap, clientId: 'test' }, steadyEnv())
     const wish = { topics: [topic], span: { kind: 'all' as const }, partitions: null, groups: [], bytesPerSecond: null }
-    const taking = takeSlice(wish, { name: 'Production', client, registry: null, directory: null }, writer, { signal: never, patienceMs: 2_000 })
-    const message = await taking.then(() => 'taken', (error: Error) => error.message).finally(() => client.close())
+    const taking = takeSlice(wish, { name: 'Production', client, registry: null, directory: null }, writer, {
+      signal: never,
+      patienceMs: 2_000,
+    })
+    const message = await taking
+      .then(
+        () => 'taken',
+        (error: Error) => error.message,
+      )
+      .finally(() => client.close())
     expect(calls.at(-1)).toBe('abandon')
     return message
   }
 
   it('says that records have expired', async () => {
     const expire = () => deleteRecords(there, [{ topic: 'expiring', partition: 0, beforeOffset: 55 }])
-    expect(await failureOf('expiring', expire)).toBe('records of expiring-0 were deleted at the source before they were read: it now begins at offset 55')
+    expect(await failureOf('expiring', expire)).toBe(
+      'records of expiring-0 were deleted at the source before they were read: it now begins at offset 55',
+    )
   })
 
   it('says that the topic was created again', async () => {
@@ -200,16 +249,19 @@ describe('a slice that cannot be finished', () => {
     expect(await failureOf('again', recreate)).toBe('again was deleted at the source while it was read')
   })
 
-  it.each([{ kind: 'local' }, { kind: 'bundle', path: 'slow.bundle' }] as const)('waits for its rate, and leaves nothing when it is stopped: %j', async target => {
-    const topics = [`slow-${target.kind}`]
-    await fill(topics[0] ?? '')
-    for await (const { records } of local.stream('slices.take', { connection, topics, bytesPerSecond: 1_024, target }, never)) {
-      expect(records).toBeLessThan(60)
-      if (records > 0) break
-    }
-    await expect.poll(leftBehind).toEqual([])
-    expect((await here.refresh(null)).topics.has(topics[0] ?? '')).toBe(false)
-  })
+  it.each([{ kind: 'local' }, { kind: 'bundle', path: 'slow.bundle' }] as const)(
+    'waits for its rate, and leaves nothing when it is stopped: %j',
+    async target => {
+      const topics = [`slow-${target.kind}`]
+      await fill(topics[0] ?? '')
+      for await (const { records } of local.stream('slices.take', { connection, topics, bytesPerSecond: 1_024, target }, never)) {
+        expect(records).toBeLessThan(60)
+        if (records > 0) break
+      }
+      await expect.poll(leftBehind).toEqual([])
+      expect((await here.refresh(null)).topics.has(topics[0] ?? '')).toBe(false)
+    },
+  )
 
   it('says that the disk is full', async () => {
     const noSpace = Object.assign(new Error('no space'), { code: 'ENOSPC', syscall: 'write' })

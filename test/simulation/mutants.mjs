@@ -52,7 +52,7 @@ export const mutants = [
   {
     name: 'histories are not compared',
     why: 'a follower keeps records that its leader never had (FETCH-07)',
-    file: 'broker-core/broker/replication/partition.ts',
+    file: 'broker-core/broker/server/fetch/read-partition.ts',
     find: `return isSame ? undefined : end`,
     put: `return isSame || end.epoch >= 0 ? undefined : end`,
   },

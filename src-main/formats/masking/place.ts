@@ -42,7 +42,11 @@ interface Underway {
 }
 
 /** Hiding too much does less harm than too little: `firstName` also means `first_name`, and `items.note` means `items[].note`. */
-const plain = (name: string): string => name.normalize().toLowerCase().replace(/_|\[\]/g, '')
+const plain = (name: string): string =>
+  name
+    .normalize()
+    .toLowerCase()
+    .replace(/_|\[\]/g, '')
 
 /** The place of a whole record, whose members are `key`, `value` and `header`. */
 export const placeOfRules = (rules: readonly FieldRule[], replace: Replace): Place =>

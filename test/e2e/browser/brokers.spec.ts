@@ -90,7 +90,7 @@ test('reads topics that have other replicas while a broker is down', async ({ pa
   await expectNothingCut(page, partitions)
 })
 
-test('names the partition without a leader, and shows the messages of the others', async ({ page }) => {
+test('names the partition without a leader, and shows the messages of the others', { tag: '@full' }, async ({ page }) => {
   await open(page, 'split', 'messages')
   await expect(panel(page).getByText(/Some of it could not be read:.*partition 0/)).toBeVisible()
   await expect(recordRows(page).filter({ hasText: 'split-' })).toHaveCount(3)
@@ -103,7 +103,7 @@ test('names the partition without a leader, and shows the messages of the others
   )
 })
 
-test('reads the partition again once its broker is back', async ({ page }) => {
+test('reads the partition again once its broker is back', { tag: '@full' }, async ({ page }) => {
   await page.getByRole('button', { name: 'Start broker 2' }).click()
   await expect(row(page, 2)).toContainText('running')
   await expect(page.getByRole('heading', { name: /^All good/ })).toBeVisible()

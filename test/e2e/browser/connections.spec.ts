@@ -162,7 +162,7 @@ test('lists changes to a foreign cluster in the audit', { tag: '@full' }, async 
   await expect(audit.getByRole('row').filter({ hasText: 'sampleShop.start' })).toContainText('changed')
 })
 
-test('shows why a connector has failed, and its settings as the worker has checked them', async ({ page }) => {
+test('shows why a connector has failed, and its settings as the worker has checked them', { tag: '@full' }, async ({ page }) => {
   const worker = await recordedWorker()
   worker.step = 'a sink fails'
   const dialog = await openDialog(page)

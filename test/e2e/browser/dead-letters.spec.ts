@@ -115,7 +115,10 @@ test('shows after a kill which letters were perhaps sent, and sends none twice',
     await button(page, 'Send 1 record').click()
     await expect(panel(page).getByText('1 was sent.')).toBeVisible()
     const workbench = await connectWorkbench(serve.workbench)
-    await workbench.call('faults.add', { connection: 'local', fault: { client: 'brokerbench-scan', api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' } })
+    await workbench.call('faults.add', {
+      connection: 'local',
+      fault: { client: 'brokerbench-scan', api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' },
+    })
     await button(page, 'Send 89 letters back').click()
     await button(page, 'Send 89 records').click()
     await expect(page.getByRole('progressbar', { name: 'Letters sent' })).toBeVisible()

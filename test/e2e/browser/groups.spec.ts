@@ -177,7 +177,7 @@ test('filters the timeline by a group and by kinds, and names the choice on the 
   await expect(filter.getByRole('button')).toContainText('Brokers')
 })
 
-test('plans, applies and undoes a reset of an empty group', async ({ page }) => {
+test('plans, applies and undoes a reset of an empty group', { tag: '@full' }, async ({ page }) => {
   const before = await committedOf('shippers')
   await openGroup(page, 'shippers')
   await page.getByRole('button', { name: 'Reset offsets…' }).click()

@@ -3,7 +3,7 @@ import { expectAccessible, expectContrast } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { openWorkbench } from '../workbench.ts'
 
-test('predicts, runs and changes an experiment with the keyboard', async ({ page, serve }) => {
+test('predicts, runs and changes an experiment with the keyboard', { tag: '@full' }, async ({ page, serve }) => {
   await forgetSettings(serve)
   // Steps are then shown as soon as they come.
   await page.emulateMedia({ reducedMotion: 'reduce' })

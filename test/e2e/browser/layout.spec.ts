@@ -103,7 +103,7 @@ test('finds controls that overlap, text that is cut, and a bar that wraps', asyn
   ])
 })
 
-test('lays out the main pages with long names, two clusters and many tabs', async ({ page, serve }) => {
+test('lays out the main pages with long names, two clusters and many tabs', { tag: '@full' }, async ({ page, serve }) => {
   await forgetSettings(serve)
   const other = await crowd(serve)
   await using queue = await openQueue(serve.bootstrap, { group: `${group}.queue`, topic })

@@ -309,7 +309,7 @@ test('is accessible, with its dialogs', { tag: '@full' }, async ({ page }) => {
   await expectAccessible(page, '[role=dialog]')
 })
 
-test('starts the search that a link names, and keeps the next one in the address', async ({ page }) => {
+test('starts the search that a link names, and keeps the next one in the address', { tag: '@full' }, async ({ page }) => {
   await open(page, 'sales')
   await page.evaluate(() => void (location.hash = '#/local/topic/sales/messages/search/open'))
   await expect(found(page, '3')).toBeVisible()

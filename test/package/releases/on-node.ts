@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync } from 'node:fs'
+import { copyFileSync, mkdtempSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { Admin, Producer } from '../../../broker-core/client/node/index.ts'
@@ -44,6 +44,8 @@ export function describeOnNode(major: number, title: string, declare: (node: () 
 export function programsRun(project: UserProject, node: () => string): void {
   let served: Served
   beforeAll(async () => {
+    // An example opens it.
+    copyFileSync(join(projectFolder, 'test', 'fixtures', 'bundles', 'format-1.bundle'), join(project.folder, 'bug.bundle'))
     served = await serve({ ...project.brokerbench, node: node() }, ['--ephemeral'])
     return served.stop
   })

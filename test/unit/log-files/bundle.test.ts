@@ -18,6 +18,7 @@ import type { Slice } from '../../../src-main/log-files/bundle/slice.ts'
 import { openStaged, stagingWriter } from '../../../src-main/log-files/bundle/staged-slice.ts'
 import { itInFullRun } from '../../helpers/long-test.ts'
 import { batchAt, codecs, contentsOf, topicOf, writeBundle, type Written } from '../../helpers/made-slice.ts'
+import { isQuick } from '../../setup/depth.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-bundle-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -172,7 +173,7 @@ describe('a bad bundle', () => {
     const path = await writeBundle(pathOf('changed.bundle'), { topics }, written)
     const whole = readFileSync(path)
     const right = await readAll(path)
-    for (let at = 0; at < whole.length; at += 5) {
+    for (let at = 0; at < whole.length; at += isQuick ? 37 : 5) {
       writeFileSync(path, whole.with(at, (whole[at] as number) ^ (1 << (at % 8))))
       const read = await readAll(path).catch((error: unknown) => error)
       if (!(read instanceof FailureError)) expect(read, `byte ${at}`).toEqual(right)

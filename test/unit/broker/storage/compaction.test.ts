@@ -14,6 +14,7 @@ import {
   testStorage,
   type StoredRecord,
 } from './storage-env.ts'
+import { isQuick } from '../../../setup/depth.ts'
 
 const start = 1_700_000_000_000
 const config = {
@@ -191,7 +192,7 @@ describe('compaction', () => {
           )
         },
       ),
-      { numRuns: 150 },
+      { numRuns: isQuick ? 40 : 150 },
     )
   }, 60_000)
 })

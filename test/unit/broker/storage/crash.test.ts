@@ -20,7 +20,7 @@ import {
 
 /** Per crash point; `CRASH_SEEDS=25` for a long run. */
 /** `npm test` tries every third moment of a crash. */
-const step = isQuick ? 3 : 1
+const step = isQuick ? 7 : 1
 const seeds = Number(process.env.CRASH_SEEDS ?? (isQuick ? 1 : 2))
 
 const config = {

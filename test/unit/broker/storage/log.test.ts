@@ -5,6 +5,7 @@ import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'
 import { append, batchOf, codecs, createTestLog, openTestDirectory, readAll, readBatches, testStorage } from './storage-env.ts'
+import { isQuick } from '../../../setup/depth.ts'
 
 const start = 1_700_000_000_000
 
@@ -164,7 +165,7 @@ describe('a log compared with a naive model', () => {
           expect(log.offsetOfMaxTimestamp(end)?.timestampMs).toBe(newest?.timestampMs)
         },
       ),
-      { numRuns: 300 },
+      { numRuns: isQuick ? 60 : 300 },
     )
   }, 60_000)
 })

@@ -67,6 +67,7 @@ describe('the tree', () => {
       'Transactions',
       'Test',
       'Faults',
+      'Snapshots',
     ])
     expect(labels({ showInternal: true })).toContain('__consumer_offsets')
     expect(labels({ hasFiles: true }).slice(-4, -2)).toEqual(['Log directories', 'Metadata'])

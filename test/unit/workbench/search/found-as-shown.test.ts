@@ -208,7 +208,7 @@ describe('a search finds any text that a row or the inspector shows', () => {
 
   it('any of these values, decoded automatically as for agents', async () => {
     const samples = new Set(readers.flatMap(reader => reader.samples.filter(sample => sample.length > 0)))
-    for (const [seed, value] of [...samples].filter((_, at) => !isQuick || at % 4 === 0).entries()) {
+    for (const [seed, value] of [...samples].filter((_, at) => !isQuick || at % 8 === 0).entries()) {
       serve({ value })
       await expectFound(pieceOf([automatic.preview('value', value).text], seed + 25), automatic)
       await expectFieldFound({ part: 'value' }, value, automatic, seed)
@@ -233,7 +233,7 @@ describe('a search finds any text that a row or the inspector shows', () => {
           await expectFieldFound({ part: 'value' }, value, decoding, seed)
         },
       ),
-      { seed: 25, numRuns: isQuick ? 4 : 12 },
+      { seed: 25, numRuns: isQuick ? 2 : 12 },
     )
   })
 

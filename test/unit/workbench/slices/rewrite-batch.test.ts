@@ -1,7 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compressionNames } from '../../../../broker-core/kafka/env/codec.ts'
-import { batchCompression, batchCrcIsValid, readBatchHeader, stampCrc } from '../../../../broker-core/kafka/records/batch-header.ts'
+import {
+  batchCompression,
+  batchCrcIsValid,
+  readBatchHeader,
+  stampCrc,
+} from '../../../../broker-core/kafka/records/batch-header.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { recordsOf } from '../../../../broker-core/kafka/records/record-reader.ts'
 import { cutBatch, rewriteBatch } from '../../../../src-main/workbench/slices/rewrite-batch.ts'
@@ -23,7 +28,10 @@ const kinds = fc.constantFrom({}, { logAppendTimeMs: 5 }, { deleteHorizonMs: 77 
 const batches = fc.tuple(records, fc.constantFrom(...compressionNames), kinds).map(([given, compression, kind]) => {
   let offsetDelta = -1
   const spread = given.map(record => ({ ...record, offsetDelta: (offsetDelta += 1 + record.gap) }))
-  return encodeBatch({ ...kind, records: spread, compression, baseOffset, producerId: 7, producerEpoch: 2, baseSequence: 10 }, codecs)
+  return encodeBatch(
+    { ...kind, records: spread, compression, baseOffset, producerId: 7, producerEpoch: 2, baseSequence: 10 },
+    codecs,
+  )
 })
 
 const hex = (part: Uint8Array | null) => part && Buffer.from(part).toString('hex')
@@ -51,7 +59,9 @@ describe('rewriteBatch', () => {
       )
       const expected = read(batch).flatMap((record, at) => {
         const headers = record.headers.map(({ key, value }) => ({ key, value: value === null ? null : '02' }))
-        const changes = { same: {}, dropped: undefined, value: { key: null, value: '01' }, headers: { headers } }[fate[at] ?? 'same']
+        const changes = { same: {}, dropped: undefined, value: { key: null, value: '01' }, headers: { headers } }[
+          fate[at] ?? 'same'
+        ]
         return changes === undefined ? [] : [{ ...record, ...changes }]
       })
       expect(read(rewritten)).toEqual(expected)
@@ -59,13 +69,18 @@ describe('rewriteBatch', () => {
       const { lastOffsetDelta, attributes } = readBatchHeader(batch)
       expect(readBatchHeader(rewritten)).toMatchObject({ baseOffset, lastOffsetDelta, producerId: 7, producerEpoch: 2 })
       if (expected.length === 0) return void expect(batchCompression(rewritten, 0)).toBe('none')
-      expect(readBatchHeader(rewritten)).toMatchObject({ attributes, maxTimestampMs: Math.max(...expected.map(it => it.timestampMs)) })
+      expect(readBatchHeader(rewritten)).toMatchObject({
+        attributes,
+        maxTimestampMs: Math.max(...expected.map(it => it.timestampMs)),
+      })
     })
     fc.assert(property, { numRuns: 60 })
   })
 
   it('keeps the name of a header that is not UTF-8', () => {
-    const batch = Buffer.from(encodeBatch({ records: [{ timestampMs: 0, key: null, value: null, headers: [{ key: 'name', value: null }] }] }, codecs))
+    const batch = Buffer.from(
+      encodeBatch({ records: [{ timestampMs: 0, key: null, value: null, headers: [{ key: 'name', value: null }] }] }, codecs),
+    )
     batch[batch.indexOf('name')] = 0xff
     stampCrc(batch, 0, codecs.crc32c)
     const rewritten = rewriteBatch(batch, () => ({ headerValues: [Buffer.from('v')] }), codecs)

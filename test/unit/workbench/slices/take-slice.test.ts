@@ -24,15 +24,27 @@ async function sliceOf(files: Files, wish: Partial<SliceWish> = {}, registryUrl?
     writeFileSync(join(directory, name, `${'0'.repeat(20)}.log`), Buffer.concat(batches))
   }
   const env = steadyEnv()
-  const client = createClient({ bootstrap: 'log-directory:9092', clientId: 'test', retries: false }, { ...env, network: directoryNetwork(directory, env) })
+  const client = createClient(
+    { bootstrap: 'log-directory:9092', clientId: 'test', retries: false },
+    { ...env, network: directoryNetwork(directory, env) },
+  )
   const registry = registryUrl === undefined ? null : { url: registryUrl, username: null, password: null }
   const written: string[] = []
   const write = async (_topic: string, partition: number, batches: readonly Uint8Array[]) =>
     void written.push(...batches.flatMap(linesOf).map(line => `${partition}:${line}`))
   const writer = { write, finish: async () => {}, abandon: async () => {} }
-  const whole = { topics: null, span: { kind: 'all' }, partitions: null, groups: [], bytesPerSecond: null, ...wish } satisfies SliceWish
+  const whole = {
+    topics: null,
+    span: { kind: 'all' },
+    partitions: null,
+    groups: [],
+    bytesPerSecond: null,
+    ...wish,
+  } satisfies SliceWish
   const options = { signal: new AbortController().signal }
-  const { contents, notes } = await takeSlice(whole, { name: 'Files', client, registry, directory }, writer, options).finally(() => client.close())
+  const { contents, notes } = await takeSlice(whole, { name: 'Files', client, registry, directory }, writer, options).finally(
+    () => client.close(),
+  )
   const partitions = contents.topics[0]?.partitions.map(({ from, to, records }) => `${from}-${to}: ${records}`)
   return { contents, partitions, written: written.sort(), notes: notes.filter(it => !it.includes('metadata log')) }
 }
@@ -46,18 +58,27 @@ function linesOf(batch: Uint8Array): string[] {
 
 const text = (value: string) => Buffer.from(value)
 const keyed = (baseOffset: number, keys: string) =>
-  batchAt(baseOffset, [], { records: keys.split('').map(key => ({ timestampMs: 1, key: text(key), value: text(key) })), compression: 'lz4' })
+  batchAt(baseOffset, [], {
+    records: keys.split('').map(key => ({ timestampMs: 1, key: text(key), value: text(key) })),
+    compression: 'lz4',
+  })
 const inTransaction = (offset: number, producerId: number) =>
   batchAt(offset, [`of ${producerId}`], { producerId, producerEpoch: 0, baseSequence: 0, transactional: true })
 
 function commit(offset: number, producerId: number): Uint8Array {
-  const batch = encodeTransactionMarker({ producerId, producerEpoch: 0, coordinatorEpoch: 0, committed: true, timestampMs: 1 }, codecs)
+  const batch = encodeTransactionMarker(
+    { producerId, producerEpoch: 0, coordinatorEpoch: 0, committed: true, timestampMs: 1 },
+    codecs,
+  )
   stampOffsetAndEpoch(batch, 0, offset, 0)
   return batch
 }
 
 describe('a slice', () => {
-  const orders = { 'orders-0': [batchAt(0, ['a', 'b', 'c']), batchAt(3, ['d', 'e'], { compression: 'gzip' })], 'orders-1': [batchAt(0, ['x'])] }
+  const orders = {
+    'orders-0': [batchAt(0, ['a', 'b', 'c']), batchAt(3, ['d', 'e'], { compression: 'gzip' })],
+    'orders-1': [batchAt(0, ['x'])],
+  }
 
   it.each<[Partial<SliceWish>, string[], string[]]>([
     [{ span: { kind: 'offsets', first: 2, last: 3 } }, ['2-4: 2', '1-1: 0'], ['0:2 c', '0:3 d']],
@@ -82,14 +103,23 @@ describe('a slice', () => {
   it('of a key has its records from every partition', async () => {
     const files = { 'orders-0': [keyed(0, 'aka'), keyed(3, 'b'), commit(4, 1)], 'orders-1': [keyed(0, 'kk')] }
     const { partitions, written } = await sliceOf(files, { span: { kind: 'key', key: '6B', encoding: 'hex' } })
-    expect([partitions, written]).toEqual([['0-5: 1', '0-2: 2'], ['0:1 k', '1:0 k', '1:1 k']])
+    expect([partitions, written]).toEqual([
+      ['0-5: 1', '0-2: 2'],
+      ['0:1 k', '1:0 k', '1:1 k'],
+    ])
   })
 
   it('keeps old messages and empty batches, and counts damaged records', async () => {
-    const old = compressedMessages('gzip', [0, 1].map(offset => ({ offset, magic: 1, value: `old ${offset}` })))
+    const old = compressedMessages(
+      'gzip',
+      [0, 1].map(offset => ({ offset, magic: 1, value: `old ${offset}` })),
+    )
     const damaged = batchAt(5, ['x', 'y']).map((byte, at) => (at === 70 ? ~byte : byte))
     const empty = batchAt(2, [], { lastOffsetDelta: 2, maxTimestampMs: 1 })
-    const { written, contents } = await sliceOf({ 'orders-0': [old, empty, damaged, batchAt(7, ['z'])] }, { span: { kind: 'offsets', first: 1, last: null } })
+    const { written, contents } = await sliceOf(
+      { 'orders-0': [old, empty, damaged, batchAt(7, ['z'])] },
+      { span: { kind: 'offsets', first: 1, last: null } },
+    )
     expect(written).toEqual(['0:1 old 1', '0:4 empty', '0:7 z'])
     expect(contents.leftOut).toEqual([{ reason: 'they are damaged at the source', records: 2 }])
   })
