@@ -57,6 +57,14 @@ export function Palette() {
 
 type ActionGroup = readonly [heading: string, actions: readonly Action[]]
 
+const valueOf = (heading: string, { label, hint }: Action): string => `${heading} ${label} ${hint}`.trim()
+
+/** The best match stays selected until somebody selects another, also if a better one is loaded after the last key. */
+function useSelection(best: string) {
+  const [other, setOther] = useState<string>()
+  return { value: other ?? best, onValueChange: (value: string) => setOther(value === best || value === '' ? undefined : value) }
+}
+
 function PaletteList() {
   const [text, setText] = useState('')
   const recent = useRecentActions()
@@ -66,8 +74,9 @@ function PaletteList() {
   // Recent pages are hidden while somebody types, because the groups list them too.
   const all: readonly ActionGroup[] = text === '' ? [[words.recent, recent], ...groups] : bestFirst(groups, text)
   const shown: readonly ActionGroup[] = link === undefined ? all : [[words.link, [linkAction(link)]]]
+  const selection = useSelection(shown.flatMap(([heading, found]) => found.slice(0, 1).map(it => valueOf(heading, it)))[0] ?? '')
   return (
-    <Command shouldFilter={false} label={words.label}>
+    <Command shouldFilter={false} label={words.label} {...selection}>
       <Command.Input value={text} onValueChange={setText} placeholder={texts.tools.palette} />
       <Command.List>
         <Command.Empty>{words.nothing}</Command.Empty>
@@ -77,7 +86,7 @@ function PaletteList() {
               {found.slice(0, shownMax).map(action => (
                 <Command.Item
                   key={`${action.label} ${action.hint}`}
-                  value={`${heading} ${action.label} ${action.hint}`}
+                  value={valueOf(heading, action)}
                   onSelect={() => {
                     setPaletteOpen(false)
                     action.run()

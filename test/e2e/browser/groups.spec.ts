@@ -221,7 +221,7 @@ test('sets offsets for a new group, and deletes those of a topic once it has no 
   await page.getByRole('button', { name: 'Set offsets for a new group…' }).click()
   await page.getByRole('textbox', { name: 'Group ID' }).fill(group)
   await page.getByRole('button', { name: 'Choose offsets…' }).click()
-  await page.getByRole('checkbox', { name: topic }).check()
+  await page.getByRole('checkbox', { name: topic, exact: true }).check()
   await expect(planRows(page)).toHaveCount(partitions + 1)
   await expectAccessible(page, shown)
   await page.getByRole('button', { name: 'Apply to 3 partitions' }).click()

@@ -171,7 +171,7 @@ test('runs the sample shop next to a topic of the same name, and removes only it
   await expect(page.getByRole('region', { name: 'Get started' })).toHaveCount(0)
   await shop.getByRole('button', { name: 'Start the sample shop' }).click()
   await expect(shop.getByText(/[1-9][\d,]* records produced/)).toBeVisible()
-  await expect(counted).toContainText('7 topics,')
+  await expect(counted).toContainText('8 topics,')
   const tree = page.getByRole('tree')
   await expect(tree.getByText('payments', { exact: true })).toBeVisible()
   await shop.getByLabel('Orders per second').press('ArrowRight')
