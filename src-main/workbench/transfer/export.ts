@@ -1,4 +1,4 @@
-import { createWriteStream, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
+import { createWriteStream, existsSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs'
 import type { WriteStream } from 'node:fs'
 import { dirname } from 'node:path'
 import { finished } from 'node:stream/promises'
@@ -147,13 +147,16 @@ interface ExportFile {
 
 function openFile(wanted: string): ExportFile {
   const path = partPath(wanted)
+  let fd: number
   try {
     // Only the last folder of the path is created. If more are missing, the path is probably mistyped, and the export fails.
     if (!existsSync(dirname(path))) mkdirSync(dirname(path))
+    // Left to the stream, the file could appear after an early failure has removed it.
+    fd = openSync(path, 'w', 0o600)
   } catch (error) {
     throw diskRefusal(error, wanted)
   }
-  const stream: WriteStream = createWriteStream(path, { mode: 0o600 })
+  const stream: WriteStream = createWriteStream(path, { fd })
   const failed = new Promise<never>((_resolve, reject) => stream.once('error', reject))
   failed.catch(() => undefined)
   return {

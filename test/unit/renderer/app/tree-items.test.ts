@@ -70,7 +70,7 @@ describe('the tree', () => {
       'Snapshots',
     ])
     expect(labels({ showInternal: true })).toContain('__consumer_offsets')
-    expect(labels({ hasFiles: true }).slice(-4, -2)).toEqual(['Log directories', 'Metadata'])
+    expect(labels({ hasFiles: true }).slice(-5, -3)).toEqual(['Log directories', 'Metadata'])
   })
 
   it('puts favourites first and folds its parts', () => {
