@@ -44,7 +44,7 @@ export const verifiableShareConsumer = command({
     let acknowledged = 0
     const consumer = join(results => {
       for (const event of results.map(acknowledgedEvent).filter(it => it.count > 0)) {
-        tell('offsets_acknowledged', event)
+        tell('offsets_acknowledged', given['ack-pattern'] === undefined ? { ...event, ackTypeCounts: undefined } : event)
         if (event.success) acknowledged += event.count
       }
     })

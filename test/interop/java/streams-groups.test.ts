@@ -58,7 +58,8 @@ describe.runIf(missing === undefined)("changes a streams group as Kafka's own to
     }
     const wanted = withoutTraces(masked(await tools.run(wordsFor(line.words, groups.theirs), '')))
     const [left, right] = compared(masked(await runOurs(wordsFor(line.words))), wanted, line)
-    expect(left).toEqual(right)
+    // Scripts count on the columns that we have released, so ours lacks the one that Kafka 4.4 has put between them.
+    expect(left).toEqual({ ...right, text: right.text?.replace(/ASSIGNOR {8}|sticky {10}/g, '') })
   })
 
   it('deletes the internal topics of a group, and never a topic of the user', async () => {
