@@ -86,6 +86,7 @@ describe('a placed slice', () => {
     const ranges = await offsetRanges(client, [at(0, 0), at(1, 0)])
     expect(ranges.map(range => [range.startOffset, range.endOffset])).toEqual(spans)
     expect(await produce('orders')).toBe(48_200)
+    expect(local.complaints.filter(line => line.includes('follower.'))).toEqual([])
     expect(await read('orders', 48_000)).toEqual(['48000 a', '48001 b', '48120 poison', '48200 new'])
     const [record] = await readAllRecords(client, { topic: 'orders', partition: 0, offset: 48_120 })
     expect(record).toMatchObject({ timestampMs: longAgoMs + 48_120, headers: [{ key: 'flag', value: null }] })

@@ -259,7 +259,9 @@ export class FollowerLoop {
     const isGone = partition.isOffline || partition.leaderEpoch !== followed.leaderEpoch
     if (bounds === undefined || !('logEndOffset' in bounds) || isGone) return false
     const action = afterOutOfRange(bounds, partition.log.logEndOffset)
-    this.#ports.logger.write('warn', 'follower.out-of-range', { ...coordinates(partition), action: action.kind })
+    // A new replica has nothing to correct: its leader's log just begins later, as that of a slice does.
+    const level = partition.log.logEndOffset === 0 ? 'info' : 'warn'
+    this.#ports.logger.write(level, 'follower.out-of-range', { ...coordinates(partition), action: action.kind })
     if (action.kind === 'truncate') partition.truncateTo(action.to)
     if (action.kind === 'restart') partition.restartAt(action.at)
     this.#session.noteMoved(followed)
