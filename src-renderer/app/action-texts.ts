@@ -2,59 +2,63 @@
 export interface ActionName {
   readonly label: string
   readonly hint: string
+  /** Other names that are searched but not shown, such as the label in earlier releases. */
+  readonly aliases?: readonly string[]
 }
 
-const named = (label: string, hint = ''): ActionName => ({ label, hint })
+const named = (label: string, hint = '', ...aliases: string[]): ActionName => ({ label, hint, aliases })
 
 /** The palette's action texts for the app, clusters, topics, groups, schemas and connectors. */
 export const actionTexts = {
-  copyLink: named('Copy link to this page', 'share the address; paste a link here to open it'),
+  copyLink: named('Copy link to this page', 'share the URL; paste a link here to open it'),
   addConnection: named('Add connection', 'new, connect to another cluster'),
   pasteSettings: named('Paste client settings', 'import a connection'),
-  schemaFolder: named('Choose the folder with schemas', 'Avro, Protobuf, JSON Schema'),
+  schemaFolder: named('Choose the schema folder', 'Avro, Protobuf, JSON Schema', 'Choose the folder with schemas'),
   addDecoder: named('Add a custom decoder', 'JavaScript file'),
-  notices: named('Notices', 'warnings and errors since the start'),
+  notices: named('Notices', 'warnings and errors since startup'),
   producerLab: named('Producer lab', 'batches, linger, acks'),
   consumerLab: named('Consumer lab', 'members, rebalances'),
 
   createTopic: named('Create topic', 'new, add'),
   addConnector: named('Add connector', 'new, create'),
-  clientCode: named('Code for a client', 'Java, Python, Go; bootstrap address'),
-  editConnection: named('Edit this connection', 'sign-in, schema registry, Kafka Connect'),
+  clientCode: named('Show client code', 'Java, Python, Go; bootstrap address', 'Code for a client'),
+  editConnection: named('Edit this connection', 'authentication, schema registry, Kafka Connect'),
   electLeaders: named('Rebalance leaders', 'elect the preferred replicas'),
   newGroup: named('Set offsets for a new group', 'create, add'),
   addSchema: named('New schema', 'add, create, register a subject'),
-  abortTransaction: named('Abort a transaction', 'choose a hanging one in the list'),
+  abortTransaction: named('Abort a transaction', 'open or hanging'),
 
   onBroker: (verb: string, brokerId: number) => `${verb} broker ${brokerId}`,
   retire: (brokerId: number) => named(`Retire broker ${brokerId}`, 'remove it from the cluster'),
-  emptyDisk: (brokerId: number) => named(`Empty the disk of broker ${brokerId}`, 'delete its data'),
+  emptyDisk: (brokerId: number) =>
+    named(`Wipe the disk of broker ${brokerId}`, 'delete its data', `Empty the disk of broker ${brokerId}`),
   addBroker: named('Add broker', 'new'),
   startCluster: named('Start the cluster', 'all brokers'),
   stopCluster: named('Stop the cluster', 'all brokers'),
   resetCluster: named('Reset the local cluster', 'delete all data'),
-  serverProperties: named('Server properties', 'change settings, config of the brokers'),
+  serverProperties: named('Server properties', 'change broker settings, config'),
 
   addFault: named('Add a fault', 'error, delay, lost response, pause, full disk'),
   endFaults: named('End all faults', 'clear, remove, heal'),
-  runScenario: named('Run a scenario', 'faults on a time line; rolling restart, network split'),
+  runScenario: named('Run a scenario', 'scripted faults: rolling restart, network split'),
 
-  saveState: named('Save the present state', 'snapshot, backup'),
-  goBack: named('Go back to a saved state', 'restore a snapshot'),
+  saveState: named('Save a snapshot', 'backup', 'Save the present state'),
+  restoreLatest: named('Restore the latest snapshot', 'roll back', 'Go back to a saved state'),
+  restore: (snapshot: string) => named(`Restore snapshot ${snapshot}`),
   takeSlice: named('Take a slice of this cluster', 'copy records with their offsets, mask private fields'),
   openBundle: named('Open a bundle', 'file with a slice or snapshot'),
 
   startShop: named('Start the sample shop', 'demo data'),
-  pauseShop: named('Pause the consumers of the sample shop'),
-  resumeShop: named('Resume the consumers of the sample shop'),
+  pauseShop: named('Pause the sample shop’s consumers', '', 'Pause the consumers of the sample shop'),
+  resumeShop: named('Resume the sample shop’s consumers', '', 'Resume the consumers of the sample shop'),
   deleteShop: named('Stop and delete the sample shop', 'remove demo data'),
 
-  secure: named('Secure this cluster', 'TLS, SASL, sign-in'),
+  secure: named('Secure this cluster', 'TLS, SASL, authentication'),
   secureFirst: 'secure the cluster first',
   learn: named('Learn what an application needs', 'ACLs, permissions'),
-  securityFault: named('Add a security fault', 'expired certificate, changed password, refused access'),
+  securityFault: named('Add a security fault', 'expired certificate, changed password, denied access'),
   secureSettings: named('Client settings for the secured cluster', 'TLS, SASL, names in the certificate'),
-  plainListener: named('Close or open the plain listener'),
+  plainListener: named('Close or open the plaintext listener', '', 'Close or open the plain listener'),
   addAcl: named('Add ACL', 'new, create, allow, deny, permission'),
   addUser: named('Add user', 'new, create, SCRAM, password'),
   addQuota: named('Add quota', 'new, create, throttle'),
@@ -63,9 +67,9 @@ export const actionTexts = {
   produceTo: (topic: string) => named(`Produce to ${topic}`, 'write, send, generate records'),
   viewOf: (view: string, topic: string, hint = '') => named(`${view} of ${topic}`, hint),
   viewHints: {
-    keys: 'newest value of each key',
+    keys: 'latest value of each key',
     partitions: 'leaders, replicas',
-    consumers: 'consumers that read it',
+    consumers: 'consumer groups',
     storage: 'segments; roll, compact, clean up',
     config: 'edit config, retention',
   },

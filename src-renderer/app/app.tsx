@@ -41,7 +41,11 @@ import { ConnectPage } from '../features/kafka-connect/connect-page.tsx'
 import { ConnectorPage } from '../features/kafka-connect/connector-page.tsx'
 import { ConnectionsPage } from '../features/connections/connections-page.tsx'
 import { DirectoriesPage } from '../features/storage/directories/directories-page.tsx'
+import { EntryTabs } from './entry-tabs.tsx'
 import { FaultsPage } from './faults-page.tsx'
+import { ProxyPage } from '../features/connections/proxy-page.tsx'
+import { ScenariosPage } from './scenarios-page.tsx'
+import { SlicesPage } from '../features/slices/slices-page.tsx'
 import { GroupPage } from '../features/groups/group-page.tsx'
 import { GroupsPage } from '../features/groups/groups-page.tsx'
 import { LagPage } from '../features/groups/lag/lag-page.tsx'
@@ -58,7 +62,7 @@ import { TopicsPage } from '../features/topics/topics-page.tsx'
 import { TracePage } from '../features/trace/trace-page.tsx'
 import { TransactionsPage } from '../features/transactions/transactions-page.tsx'
 import { ApplicationsPage } from '../features/applications/applications-page.tsx'
-import { RequestsPage } from '../features/requests/requests-page.tsx'
+import { FindingsPage, RequestsPage } from '../features/requests/requests-page.tsx'
 import { TopicPage } from './topic-page.tsx'
 import { isRecentList, recentKey, withRecent } from '../navigation/recent-pages.ts'
 import { useRemembered, isNumber } from '../preferences/use-remembered.ts'
@@ -93,6 +97,7 @@ export function App() {
         <ReadOnlyBand />
         <ConnectionLost />
         {isReady && <GettingStarted />}
+        {isReady && <EntryTabs />}
         {isReady ? <TabContent /> : <Waiting />}
         <FaultBand />
       </main>
@@ -186,7 +191,7 @@ function TabContent() {
   return tabs
     .filter(tab => tab.id === activeId || (alive.has(tab.id) && seen.has(tab.id)))
     .map(tab => (
-      <div key={tab.id} className={styles.panel} hidden={tab.id !== activeId} role="tabpanel">
+      <div key={tab.id} className={styles.panel} hidden={tab.id !== activeId} role="tabpanel" tabIndex={-1}>
         <ErrorBoundary>
           <ActiveTab value={tab.id === activeId}>
             <PageContent route={tab.route} />
@@ -227,7 +232,9 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
   overview: OverviewPage,
   lag: LagPage,
   applications: ApplicationsPage,
+  findings: FindingsPage,
   wire: RequestsPage,
+  proxy: ProxyPage,
   timeline: route => <TimelinePage key={route.connection} {...route} />,
   trace: route => <TracePage key={JSON.stringify(route.search)} connection={route.connection} search={route.search} />,
   access: AccessPage,
@@ -244,6 +251,8 @@ const components: { readonly [Kind in PageKind]: FunctionComponent<RouteOf<Kind>
   'log-directories': DirectoriesPage,
   metadata: MetadataPage,
   faults: route => <FaultsPage key={route.connection} {...route} />,
+  scenarios: ScenariosPage,
+  slices: route => <SlicesPage key={route.connection} {...route} />,
   snapshots: route => <SnapshotsPage key={route.connection} {...route} />,
   connections: ConnectionsPage,
   labs: LabsPage,

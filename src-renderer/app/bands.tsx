@@ -97,9 +97,10 @@ export function FaultBand() {
   const connection = useCurrentConnection()
   useFaultSubscription(connection)
   const { faults = [], run } = useFaults(connection)
-  const isPageOpen = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route.kind === 'faults')
   const on = faults.filter(isOn)
   const scenario = run?.phase === 'ended' ? undefined : run
+  const page = scenario === undefined ? 'faults' : 'scenarios'
+  const isPageOpen = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route.kind === page)
   if (connection === null || (on.length === 0 && scenario === undefined)) return null
   const count = on.length === 1 ? 'A fault is on:' : `${on.length} faults are on:`
   const sentences = on.map(({ sentence }) => sentence).join(' ') || scenario?.title
@@ -112,8 +113,8 @@ export function FaultBand() {
       {on.length > 0 && <span className="muted">{timeLeft(Math.max(...on.map(({ leftMs }) => leftMs)))}</span>}
       <span className="grow" />
       {!isPageOpen && (
-        <Button tone="quiet" onClick={() => openPage({ kind: 'faults', connection })}>
-          Show faults
+        <Button tone="quiet" onClick={() => openPage({ kind: page, connection })}>
+          {scenario === undefined ? 'Show faults' : 'Show the scenario'}
         </Button>
       )}
       {scenario === undefined ? (

@@ -1,5 +1,6 @@
 import type { SampleShopView } from '../../src-main/contract/views/cluster.ts'
 import type { LocalBrokerView, LocalClusterView } from '../../src-main/contract/views/local-cluster.ts'
+import type { ListedSnapshot } from '../../src-main/contract/views/snapshots.ts'
 import { bridge } from '../bridge/bridge.ts'
 import { endFaults } from '../common/faults/fault-state.ts'
 import { brokerActions, unavailableReason } from '../features/overview/broker-actions.ts'
@@ -17,6 +18,8 @@ export interface ClusterContext extends Target {
   readonly hasConnect: boolean
   readonly hasRegistry: boolean
   readonly shop: Pick<SampleShopView, 'state' | 'isReading' | 'topics'> | undefined
+  /** Of the local cluster, newest first. */
+  readonly snapshots: readonly Pick<ListedSnapshot, 'name'>[]
 }
 
 /** The most common actions, which the palette lists before the user types. */
@@ -47,7 +50,7 @@ export function otherActions(context: ClusterContext): Action[] {
     pageAction(words.electLeaders, { kind: 'overview', connection }, 'elect-leaders'),
     pageAction(words.newGroup, { kind: 'groups', connection }, 'new-group'),
     ...onlyIf(hasRegistry, pageAction(words.addSchema, { kind: 'schemas', connection }, 'add-schema')),
-    navigateAction(words.abortTransaction, { kind: 'transactions', connection }),
+    pageAction(words.abortTransaction, { kind: 'transactions', connection }, 'abort-transaction'),
   ]
 }
 
@@ -57,18 +60,20 @@ function faultActions({ connection, local }: ClusterContext): Action[] {
   return [
     pageAction(words.addFault, page, 'add-fault'),
     { ...words.endFaults, run: () => endFaults(connection) },
-    ...onlyIf(local !== undefined, pageAction(words.runScenario, page, 'choose-scenario')),
+    ...onlyIf(local !== undefined, pageAction(words.runScenario, { kind: 'scenarios', connection }, 'choose-scenario')),
   ]
 }
 
-function snapshotActions({ connection, local }: ClusterContext): Action[] {
+function snapshotActions({ connection, local, snapshots }: ClusterContext): Action[] {
   const page = { kind: 'snapshots', connection } as const
+  const slices = { kind: 'slices', connection } as const
   const ofLocal = [
     pageAction(words.saveState, page, 'save-state'),
-    navigateAction(words.goBack, page),
-    pageAction(words.openBundle, page, 'open-bundle'),
+    pageAction(words.restoreLatest, page, 'restore-snapshot'),
+    ...snapshots.map(({ name }) => pageAction(words.restore(name), page, 'restore-snapshot', name)),
+    pageAction(words.openBundle, slices, 'open-bundle'),
   ]
-  return [pageAction(words.takeSlice, page, 'take-slice'), ...onlyIf(local !== undefined, ...ofLocal)]
+  return [pageAction(words.takeSlice, slices, 'take-slice'), ...onlyIf(local !== undefined, ...ofLocal)]
 }
 
 function localActions(connection: string, local: LocalClusterView): Action[] {
@@ -86,7 +91,7 @@ function localActions(connection: string, local: LocalClusterView): Action[] {
       pageAction(words.stopCluster, overview, 'stop-cluster'),
     ),
     pageAction(words.resetCluster, { kind: 'settings' }, 'reset-cluster'),
-    navigateAction(words.serverProperties, { kind: 'settings' }),
+    { ...navigateAction(words.serverProperties, { kind: 'settings' }), region: 'Server properties' },
   ]
 }
 
@@ -113,18 +118,19 @@ function shopActions({ connection, shop }: ClusterContext): Action[] {
   ]
 }
 
-/** Until the cluster is secured, all of these open the page that offers to secure it. */
+/** Until the cluster is secured, the actions that need security open the page that offers to secure it. */
 function securityActions({ connection, isSecured }: ClusterContext): Action[] {
   const access = { kind: 'access', connection } as const
   if (!isSecured)
-    return [words.secure, ...[words.learn, words.securityFault].map(({ label }) => ({ label, hint: words.secureFirst }))].map(
-      name => navigateAction(name, access),
-    )
+    return [
+      pageAction(words.secure, access, 'secure-cluster'),
+      ...[words.learn, words.securityFault].map(({ label }) => navigateAction({ label, hint: words.secureFirst }, access)),
+    ]
   return [
     pageAction(words.learn, access, 'learn'),
     pageAction(words.securityFault, { kind: 'faults', connection }, 'add-security-fault'),
     pageAction(words.secureSettings, access, 'show-client-settings'),
-    pageAction(words.plainListener, access, 'show-client-settings'),
+    pageAction(words.plainListener, access, 'toggle-plaintext'),
   ]
 }
 

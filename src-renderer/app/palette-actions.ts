@@ -1,8 +1,10 @@
+import type { ConnectionView } from '../../src-main/contract/views/app.ts'
 import type { ConnectorSummary } from '../../src-main/contract/views/connect.ts'
 import { bridge, failureOf } from '../bridge/bridge.ts'
 import { setFavourite } from '../common/topics/topic-marks.ts'
 import { copyLink } from '../navigation/copy-link.ts'
 import { addConnection, openWithAction, type PageAction } from '../navigation/page-actions.ts'
+import { pageNames, plainRoute } from '../navigation/entries.ts'
 import type { Route } from '../navigation/pages.ts'
 import { pageTitle } from '../navigation/route.ts'
 import { openPage, useTabs } from '../navigation/tabs.ts'
@@ -17,6 +19,8 @@ import { texts } from './texts.ts'
 export interface Action extends ActionName {
   readonly run: () => void
   readonly isFavourite?: boolean
+  /** The label of the part of the opened page that gets the focus. */
+  readonly region?: string
 }
 
 /** The cluster that an action applies to. */
@@ -58,6 +62,9 @@ export const linkAction = ({ route, connectionName = '', isElsewhere }: LinkedPa
     route,
   )
 
+export const pageLinks = (connection: Pick<ConnectionView, 'id' | 'kind'> | undefined): Action[] =>
+  pageNames(connection?.kind).map(({ page, ...name }) => navigateAction(name, plainRoute(page, connection?.id ?? '')))
+
 export const appActions: readonly Action[] = [
   { ...words.copyLink, run: copyActiveLink },
   { ...words.addConnection, run: addConnection },
@@ -70,8 +77,8 @@ export const appActions: readonly Action[] = [
 /** Listed only once the user has started typing. */
 export const rareAppActions: readonly Action[] = [
   pageAction(words.pasteSettings, { kind: 'connections' }, 'paste-connection'),
-  navigateAction(words.schemaFolder, { kind: 'settings' }),
-  navigateAction(words.addDecoder, { kind: 'settings' }),
+  { ...navigateAction(words.schemaFolder, { kind: 'settings' }), region: 'Schemas' },
+  { ...navigateAction(words.addDecoder, { kind: 'settings' }), region: 'Custom decoders' },
   pageAction(words.notices, { kind: 'settings' }, 'show-notices'),
   navigateAction(words.producerLab, { kind: 'labs', lab: 'producer' }),
   navigateAction(words.consumerLab, { kind: 'labs', lab: 'consumer' }),
@@ -88,7 +95,7 @@ export function topicPaletteActions({ connection, isWritable }: Target, topic: s
     { ...words.favourite(topic, isFavourite), run: () => setFavourite(connection, topic, !isFavourite) },
     pageAction(words.noteOn(topic), route, 'edit-note'),
     pageAction(words.exportOf(topic), route, 'export-topic'),
-    pageAction(words.sliceOf(topic), { kind: 'snapshots', connection }, 'take-slice', topic),
+    pageAction(words.sliceOf(topic), { kind: 'slices', connection }, 'take-slice', topic),
     ...onlyIf(
       isWritable,
       pageAction(words.importInto(topic), route, 'import-records'),

@@ -1,4 +1,4 @@
-import { useState } from 'react'
+import { useRef, useState } from 'react'
 import { Command } from 'cmdk'
 import { Star } from 'lucide-react'
 import { Dialog as Radix } from 'radix-ui'
@@ -11,7 +11,7 @@ import { useConnection, useConnections } from '../common/cluster/connections.ts'
 import { useLocalOf } from '../common/cluster/local-cluster.ts'
 import { useTopicMarks, type Marks } from '../common/topics/topic-marks.ts'
 import { routeId, pageTitle } from '../navigation/route.ts'
-import { pageOf, pagesInSection, type Route } from '../navigation/pages.ts'
+import type { Route } from '../navigation/pages.ts'
 import { isRecentList, recentKey, recentPages } from '../navigation/recent-pages.ts'
 import { openPage, useTabs } from '../navigation/tabs.ts'
 import { otherActions, commonActions, type ClusterContext } from './cluster-actions.ts'
@@ -22,6 +22,7 @@ import {
   groupActions,
   linkAction,
   pageButtons,
+  pageLinks,
   rareAppActions,
   subjectActions,
   navigateAction,
@@ -33,6 +34,7 @@ import { linkedPage } from './page-links.ts'
 import { texts } from './texts.ts'
 import { bestFirst } from './word-match.ts'
 import styles from './palette.module.css'
+import { focusMainControl, returnFocus } from '../widgets/focus.ts'
 
 const words = texts.palette
 
@@ -42,12 +44,30 @@ const shownMax = 40
 /** Opens pages and runs actions by name. */
 export function Palette() {
   const isOpen = useOverlays(state => state.isPaletteOpen)
+  const opener = useRef<Element | null>(null)
+  const opened = useRef<Action | null>(null)
+  const run = (action: Action) => {
+    const before = useTabs.getState()
+    setPaletteOpen(false)
+    action.run()
+    opened.current = useTabs.getState() === before ? null : action
+  }
   return (
     <Radix.Root open={isOpen} onOpenChange={setPaletteOpen}>
       <Radix.Portal>
-        <Radix.Content className={styles.palette} aria-describedby={undefined}>
+        <Radix.Content
+          className={styles.palette}
+          aria-describedby={undefined}
+          onOpenAutoFocus={() => {
+            opener.current = document.activeElement
+            opened.current = null
+          }}
+          onCloseAutoFocus={() =>
+            opened.current === null ? returnFocus(opener.current) : focusMainControl(opened.current.region)
+          }
+        >
           <Radix.Title className="visually-hidden">{words.label}</Radix.Title>
-          <PaletteList />
+          <PaletteList onRun={run} />
         </Radix.Content>
       </Radix.Portal>
     </Radix.Root>
@@ -64,7 +84,7 @@ function useSelection(best: string) {
   return { value: other ?? best, onValueChange: (value: string) => setOther(value === best || value === '' ? undefined : value) }
 }
 
-function PaletteList() {
+function PaletteList({ onRun }: { readonly onRun: (action: Action) => void }) {
   const [text, setText] = useState('')
   const recent = useRecentActions()
   const groups = usePaletteGroups(text !== '')
@@ -86,10 +106,7 @@ function PaletteList() {
                 <Command.Item
                   key={`${action.label} ${action.hint}`}
                   value={valueOf(heading, action)}
-                  onSelect={() => {
-                    setPaletteOpen(false)
-                    action.run()
-                  }}
+                  onSelect={() => onRun(action)}
                 >
                   <span className="cut">{action.label}</span>
                   {action.isFavourite === true && <Star size={12} fill="currentColor" className="warn" aria-hidden />}
@@ -121,8 +138,6 @@ const noneYet: string[] = []
 const isNamed = (route: Route): route is Extract<Route, { kind: 'topic' | 'group' | 'subject' | 'connector' }> =>
   ['topic', 'group', 'subject', 'connector'].includes(route.kind)
 
-const sections = ['first', 'topics', 'groups', 'inside', 'test', 'window'] as const
-
 /** Everything that the palette can open or run. Actions for individual topics, groups and connectors are listed only during a search. */
 function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
   const connection = useCurrentConnection()
@@ -135,9 +150,9 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
   const connectors = useCall('connect.list', view?.connect ? { connection: view.id } : null).data?.connectors ?? []
   const [buttons] = useState(pageButtons)
   const target = useClusterContext(connection)
-  if (connection === null || target === undefined)
+  if (connection === null || view === undefined || target === undefined)
     return [
-      [words.goTo, pagesInSection('window', '', false).map(toPage)],
+      [words.goTo, pageLinks(undefined)],
       [words.actions, [...appActions, ...rareAppActions]],
     ]
   const clusters = connections
@@ -160,10 +175,7 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
         navigateAction({ label: name, hint: words.connector }, { kind: 'connector', connection, connector: name, view: 'tasks' }),
       ),
     ],
-    [
-      words.goTo,
-      [...sections.flatMap(section => pagesInSection(section, connection, view?.kind !== 'foreign')).map(toPage), ...clusters],
-    ],
+    [words.goTo, [...pageLinks(view), ...clusters]],
     [words.actions, actions],
   ]
   if (!isTyping) return destinations
@@ -186,14 +198,12 @@ function useClusterContext(connection: string | null): ClusterContext | undefine
   const security = useCall('local.security', view?.kind === 'local' ? {} : null).data
   const isWritable = view?.readOnly === false
   const shop = useLatest('sampleShop.watch', isWritable ? { connection: view.id } : null).data
+  const snapshots = useLatest('snapshots.watch', view?.kind === 'local' ? undefined : null).data ?? []
   if (view === undefined) return undefined
   const hasConnect = Boolean(view.connect)
   const hasRegistry = Boolean(view.registry)
-  return { connection: view.id, isWritable, local, isSecured: Boolean(security), hasConnect, hasRegistry, shop }
+  return { connection: view.id, isWritable, local, isSecured: Boolean(security), hasConnect, hasRegistry, shop, snapshots }
 }
-
-const toPage = (route: Route): Action =>
-  navigateAction({ label: pageOf(route.kind).title, hint: pageOf(route.kind).words }, route)
 
 /** Lists favourites first and internal topics last. A topic's note is its hint, which makes the note searchable. */
 function topicLinks(connection: string, topics: readonly TopicSummary[], { favourites, notes }: Marks): Action[] {

@@ -1,23 +1,23 @@
-import { useMemo, useState, type KeyboardEvent } from 'react'
+import { useEffect, useMemo, useRef, useState, type KeyboardEvent } from 'react'
 import { useConnection } from '../common/cluster/connections.ts'
 import { setFavourite, useTopicMarks } from '../common/topics/topic-marks.ts'
 import { useCall } from '../bridge/use-call.ts'
 import { useTopicSummaries } from '../bridge/use-topics.ts'
 import { isStringList, useRemembered } from '../preferences/use-remembered.ts'
 import { openWithAction } from '../navigation/page-actions.ts'
-import type { RouteOf } from '../navigation/pages.ts'
-import { routeId } from '../navigation/route.ts'
-import { openPage, previewPage, useTabs } from '../navigation/tabs.ts'
+import { pageOf, type RouteOf } from '../navigation/pages.ts'
+import { openPage, previewPage, useActiveRoute } from '../navigation/tabs.ts'
 import { alarmTone, useGroupFinding } from '../common/monitoring/group-findings.tsx'
 import { useCurrentConnection } from './current-connection.ts'
-import { treeItems, type TreeItem } from './tree-items.ts'
+import { itemKeyOf, treeItems, type TreeItem } from './tree-items.ts'
 import styles from './tree.module.css'
 import { texts } from './texts.ts'
-import { ChevronDown, ChevronRight, Plus, Star, StickyNote } from 'lucide-react'
+import { ChevronDown, ChevronRight, Plus, Search, Star, StickyNote } from 'lucide-react'
+import { focusMainControl } from '../widgets/focus.ts'
 
 const refreshMs = 3_000
 
-/** The pages, topics and groups of the current connection, favourites first. Internal topics are hidden by default. */
+/** The fixed entries, topics and groups of the current connection, favourites first. Internal topics are hidden by default. */
 export function SideTree() {
   const connection = useCurrentConnection()
   return connection === null ? null : <Tree connection={connection} />
@@ -29,22 +29,24 @@ function Tree({ connection }: { readonly connection: string }) {
   const { favourites, notes } = useTopicMarks(connection)
   const [closed, setClosed] = useRemembered('tree.closed', noNames, isStringList)
   const [showInternal, setShowInternal] = useState(false)
-  const hasFiles = useConnection(connection)?.kind !== 'foreign'
+  const connectionKind = useConnection(connection)?.kind ?? 'foreign'
+  const route = useActiveRoute()
+  const currentKey = route && itemKeyOf(route)
   const items = useMemo(
-    () => treeItems({ connection, topics, groups, favourites, notes, showInternal, closed: closed, hasFiles }),
-    [connection, topics, groups, favourites, notes, showInternal, closed, hasFiles],
+    () => treeItems({ connection, topics, groups, favourites, notes, showInternal, closed, connectionKind, currentKey }),
+    [connection, topics, groups, favourites, notes, showInternal, closed, connectionKind, currentKey],
   )
   const fold = (part: string) => setClosed(closed.includes(part) ? closed.filter(one => one !== part) : [...closed, part])
   const run = (item: TreeItem) => {
     if (item.kind === 'internal') setShowInternal(!showInternal)
-    else if (item.route === undefined) fold(item.key)
     else previewPage(item.route)
   }
   return (
     <TreeList
       items={items}
+      currentKey={currentKey}
       run={run}
-      keep={item => 'route' in item && item.route !== undefined && openPage(item.route)}
+      keep={item => 'route' in item && openPage(item.route)}
       onFold={fold}
       onFavourite={topic => setFavourite(connection, topic, !favourites.has(topic))}
     />
@@ -55,6 +57,7 @@ const noNames: string[] = []
 
 interface TreeListProps {
   readonly items: readonly TreeItem[]
+  readonly currentKey: string | undefined
   readonly run: (item: TreeItem) => void
   /** Opens an ordinary tab instead of a preview. */
   readonly keep: (item: TreeItem) => void
@@ -62,12 +65,16 @@ interface TreeListProps {
   readonly onFavourite: (topic: string) => void
 }
 
-function TreeList({ items, run, keep, onFold, onFavourite }: TreeListProps) {
-  const activeId = useTabs(state => state.activeId)
+function TreeList({ items, currentKey, run, keep, onFold, onFavourite }: TreeListProps) {
+  const tree = useRef<HTMLDivElement>(null)
+  const isCurrentListed = items.some(item => item.key === currentKey)
+  useEffect(() => {
+    if (isCurrentListed) tree.current?.querySelector(':scope > [aria-selected=true]')?.scrollIntoView({ block: 'nearest' })
+  }, [currentKey, isCurrentListed])
   const [focusedKey, setFocusedKey] = useState<string | null>(null)
   const at = Math.max(
     0,
-    items.findIndex(item => item.key === focusedKey),
+    items.findIndex(item => item.key === (focusedKey ?? currentKey)),
   )
   const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
     const item = items[at]
@@ -75,36 +82,35 @@ function TreeList({ items, run, keep, onFold, onFavourite }: TreeListProps) {
     if (step !== 0) {
       const next = Math.max(0, Math.min(items.length - 1, at + step))
       setFocusedKey(items[next]?.key ?? null)
-      event.currentTarget.children[next]?.scrollIntoView({ block: 'nearest' })
+      event.currentTarget.querySelectorAll('[role=treeitem]')[next]?.scrollIntoView({ block: 'nearest' })
     } else if (item !== undefined && (event.key === 'Enter' || event.key === ' ')) run(item)
     else if (item?.kind === 'heading' && (event.key === 'ArrowLeft') === item.isOpen && /^Arrow(Left|Right)$/.test(event.key))
       onFold(item.key)
     else return
     event.preventDefault()
   }
+  const toRow = (item: TreeItem) => (
+    <TreeRow
+      key={item.key}
+      item={item}
+      isSelected={item.key === currentKey}
+      isFocused={item.key === items[at]?.key}
+      onRun={() => {
+        setFocusedKey(item.key)
+        run(item)
+      }}
+      onKeep={() => keep(item)}
+      onFold={onFold}
+      onFavourite={onFavourite}
+    />
+  )
   return (
-    <div role="tree" aria-label={texts.tree.label} tabIndex={0} className={styles.tree} onKeyDown={onKeyDown}>
-      {items.map(item => (
-        <TreeRow
-          key={item.key}
-          item={item}
-          isSelected={isAt(item, activeId)}
-          isFocused={item.key === items[at]?.key}
-          onRun={() => {
-            setFocusedKey(item.key)
-            run(item)
-          }}
-          onKeep={() => keep(item)}
-          onFold={onFold}
-          onFavourite={onFavourite}
-        />
-      ))}
+    <div ref={tree} role="tree" aria-label={texts.tree.label} tabIndex={0} className={styles.tree} onKeyDown={onKeyDown}>
+      <div className={styles.entries}>{items.filter(item => item.kind === 'entry').map(toRow)}</div>
+      {items.filter(item => item.kind !== 'entry').map(toRow)}
     </div>
   )
 }
-
-const isAt = (item: TreeItem, activeId: string | null): boolean =>
-  'route' in item && item.route !== undefined && routeId(item.route) === activeId
 
 interface TreeRowProps {
   readonly item: TreeItem
@@ -122,11 +128,10 @@ function TreeRow({ item, isSelected, isFocused, onRun, onKeep, onFold, onFavouri
   return (
     <div
       role="treeitem"
-      aria-level={isHeading || item.kind === 'page' ? 1 : 2}
+      aria-level={isHeading || item.kind === 'entry' ? 1 : 2}
       aria-selected={isSelected}
       {...(isHeading ? { 'aria-expanded': item.isOpen } : {})}
       data-focused={isFocused}
-      data-page={isHeading && item.route !== undefined}
       title={note === undefined ? item.label : `${item.label}\n${note}`}
       className={isHeading ? styles.heading : styles.item}
       onClick={onRun}
@@ -144,17 +149,31 @@ function TreeRow({ item, isSelected, isFocused, onRun, onKeep, onFold, onFavouri
 
 type Heading = Extract<TreeItem, { kind: 'heading' }>
 
-/** A heading's buttons. If the heading also opens a page, a "Show all" hint indicates that. */
 const HeadingTools = ({ item, onFold }: { readonly item: Heading; readonly onFold: (part: string) => void }) => (
   <>
-    {item.route !== undefined && (
-      <span className={styles.showAll} aria-hidden>
-        {texts.tree.showAll}
-      </span>
-    )}
+    <span className={styles.showAll} aria-hidden>
+      {texts.tree.showAll}
+    </span>
     <Fold item={item} onFold={onFold} />
-    {item.route?.kind === 'topics' && <CreateTopic route={item.route} />}
+    {item.route.kind === 'topics' && <SearchTopics connection={item.route.connection} />}
+    {item.route.kind === 'topics' && <CreateTopic route={item.route} />}
   </>
+)
+
+const SearchTopics = ({ connection }: { readonly connection: string }) => (
+  <button
+    type="button"
+    tabIndex={-1}
+    className={styles.create}
+    title={pageOf('trace').title}
+    onClick={event => {
+      event.stopPropagation()
+      openPage({ kind: 'trace', connection })
+      focusMainControl()
+    }}
+  >
+    <Search size={14} aria-hidden />
+  </button>
 )
 
 function CreateTopic({ route }: { readonly route: RouteOf<'topics'> }) {

@@ -35,7 +35,8 @@ export const texts = {
     darkTheme: 'Dark theme',
     systemTheme: 'System theme',
     settings: 'Settings',
-    labs: 'Labs: see how Kafka works',
+    labs: 'Labs',
+    labsHint: 'See how Kafka works',
     closeMessage: 'Close this message',
   },
 
@@ -60,8 +61,6 @@ export const texts = {
 
   tree: {
     label: 'This connection',
-    inside: 'Inside',
-    test: 'Test',
     showAll: 'Show all',
     create: 'Create a topic',
     fold: (part: string) => `Fold ${part}`,

@@ -39,9 +39,10 @@ export function TopBar() {
             <Search aria-hidden />
           </IconButton>
         )}
-        <IconButton label={words.labs} onClick={() => openPage({ kind: 'labs' })}>
+        <Button tone="quiet" title={words.labsHint} onClick={() => openPage({ kind: 'labs' })}>
           <FlaskConical aria-hidden />
-        </IconButton>
+          {words.labs}
+        </Button>
         <IconButton
           label={theme === 'dark' ? words.lightTheme : words.darkTheme}
           onClick={() => setPreferences({ theme: theme === 'dark' ? 'light' : 'dark' })}

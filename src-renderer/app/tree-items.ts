@@ -2,7 +2,8 @@ import { type LucideIcon, Ellipsis, Eye, EyeOff, Sheet, Split } from 'lucide-rea
 import { isShareGroup } from '../../src-main/contract/text/member-name.ts'
 import type { GroupSummary } from '../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../src-main/contract/views/topics.ts'
-import { pageOf, pagesInSection, type Route } from '../navigation/pages.ts'
+import { entriesFor, entryOf, plainRoute } from '../navigation/entries.ts'
+import { type ConnectionKind, pageOf, type Route } from '../navigation/pages.ts'
 import { formatCountShort } from '../../src-main/contract/text/numbers.ts'
 import { texts } from './texts.ts'
 
@@ -17,8 +18,8 @@ interface Common {
 }
 export type TreeItem =
   /** The heading of a part of the tree. Its route opens the full list of that part. */
-  | (Common & { readonly kind: 'heading'; readonly route?: Route; readonly isOpen: boolean })
-  | (Common & { readonly kind: 'page' | 'more'; readonly icon: LucideIcon; readonly route: Route })
+  | (Common & { readonly kind: 'heading'; readonly route: Route; readonly isOpen: boolean })
+  | (Common & { readonly kind: 'entry' | 'more'; readonly icon: LucideIcon; readonly route: Route })
   | (Common & {
       readonly kind: 'topic'
       readonly icon: LucideIcon
@@ -39,33 +40,43 @@ export interface TreeInput {
   readonly showInternal: boolean
   /** The keys of the collapsed sections. */
   readonly closed: readonly string[]
-  /** Whether the files of its brokers, such as the metadata log, are on this computer. */
-  readonly hasFiles: boolean
+  readonly connectionKind: ConnectionKind
+  /** The key of the current page's item, which is listed even if it would be collapsed, hidden or beyond the limit. */
+  readonly currentKey: string | undefined
+}
+
+/** Returns the key of the item that represents a page. */
+export function itemKeyOf(route: Route): string | undefined {
+  if ('topic' in route) return `topic ${route.topic}`
+  if (route.kind === 'group') return `group ${route.group}`
+  if (route.kind === 'topics' || route.kind === 'trace') return 'topics'
+  if (route.kind === 'groups') return 'groups'
+  return entryOf(route.kind === 'subject' ? 'schemas' : route.kind === 'connector' ? 'connect' : route.kind)?.title
 }
 
 /** The lines of the tree, from top to bottom. */
 export function treeItems(input: TreeInput): TreeItem[] {
   const { connection } = input
-  const part = (key: string, label: string, items: () => TreeItem[], route?: Route): TreeItem[] => {
+  const section = (key: 'topics' | 'groups', items: TreeItem[]): TreeItem[] => {
     const isOpen = !input.closed.includes(key)
-    return [{ kind: 'heading', key, label, isOpen, ...(route === undefined ? {} : { route }) }, ...(isOpen ? items() : [])]
+    return [
+      { kind: 'heading', key, label: pageOf(key).title, isOpen, route: { kind: key, connection } },
+      ...items.filter(item => isOpen || item.key === input.currentKey),
+    ]
   }
-  return [
-    ...pageItems('first', input),
-    ...part('topics', pageOf('topics').title, () => topicItems(input), { kind: 'topics', connection }),
-    ...part('groups', pageOf('groups').title, () => groupItems(input), { kind: 'groups', connection }),
-    ...part('inside', words.inside, () => pageItems('inside', input)),
-    ...part('test', words.test, () => pageItems('test', input)),
-  ]
+  return [...entryItems(input), ...section('topics', topicItems(input)), ...section('groups', groupItems(input))]
 }
 
-const pageItems = (section: 'first' | 'inside' | 'test', { connection, hasFiles }: TreeInput): TreeItem[] =>
-  pagesInSection(section, connection, hasFiles).map(route => {
-    const { title, icon } = pageOf(route.kind)
-    return { kind: 'page', key: route.kind, label: title, icon, route }
-  })
+const entryItems = ({ connection, connectionKind }: TreeInput): TreeItem[] =>
+  entriesFor(connectionKind).map(({ title, icon, tabs: [first = 'overview'] }) => ({
+    kind: 'entry',
+    key: title,
+    label: title,
+    icon,
+    route: plainRoute(first, connection),
+  }))
 
-function topicItems({ connection, topics, favourites, notes, showInternal }: TreeInput): TreeItem[] {
+function topicItems({ connection, topics, favourites, notes, showInternal, currentKey }: TreeInput): TreeItem[] {
   const own = topics?.filter(topic => !topic.internal) ?? []
   const internal = topics?.filter(topic => topic.internal) ?? []
   const ordered = [...own.filter(topic => favourites.has(topic.name)), ...own.filter(topic => !favourites.has(topic.name))]
@@ -78,16 +89,18 @@ function topicItems({ connection, topics, favourites, notes, showInternal }: Tre
     note: notes.get(name),
     route: { kind: 'topic', connection, topic: name, view: 'messages' },
   })
+  const isCurrent = ({ name }: TopicSummary) => `topic ${name}` === currentKey
   return [
-    ...ordered.slice(0, namesMax).map(toItem),
+    ...ordered.filter((topic, at) => at < namesMax || isCurrent(topic)).map(toItem),
     ...more(ordered.length, { kind: 'topics', connection }),
     ...(internal.length === 0 ? [] : [internalSwitch(internal.length, showInternal)]),
-    ...(showInternal ? internal.map(toItem) : []),
+    ...internal.filter(topic => showInternal || isCurrent(topic)).map(toItem),
   ]
 }
 
-function groupItems({ connection, groups = [] }: TreeInput): TreeItem[] {
-  const items = groups.slice(0, namesMax).map(
+function groupItems({ connection, groups = [], currentKey }: TreeInput): TreeItem[] {
+  const listed = groups.filter(({ group }, at) => at < namesMax || `group ${group}` === currentKey)
+  const items = listed.map(
     (group): TreeItem => ({
       kind: 'group',
       key: `group ${group.group}`,

@@ -1,5 +1,7 @@
 import type { ActionName } from './action-texts.ts'
 
+const skippedLettersRank = 50
+
 /**
  * Ranks how well a name matches the search text (lower is better), or returns undefined if it does not match. Every word must occur in the
  * name or its description, in any order. A single word may also skip letters, such as `ordrs`.
@@ -13,7 +15,7 @@ export function matchRank(name: string, text: string, about = ''): number | unde
   let rank = 1
   for (const word of words) {
     const next = rankOfWord(title, rest, word)
-    if (next === undefined) return words.length === 1 && hasLetters(title, word) ? 50 : undefined
+    if (next === undefined) return words.length === 1 && hasLetters(title, word) ? skippedLettersRank : undefined
     rank += next
   }
   return rank
@@ -26,8 +28,9 @@ export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[
   const ranked = (items: readonly Item[]) =>
     items
       .flatMap(item => {
-        const rank = matchRank(item.label, text, item.hint)
-        return rank === undefined ? [] : [{ item, rank }]
+        const ranks = [matchRank(item.label, text, item.hint), ...(item.aliases ?? []).map(alias => aliasRank(alias, text))]
+        const rank = Math.min(...ranks.map(it => it ?? Infinity))
+        return rank === Infinity ? [] : [{ item, rank }]
       })
       .toSorted((a, b) => a.rank - b.rank)
   return groups
@@ -35,6 +38,12 @@ export function bestFirst<Item extends ActionName>(groups: readonly Group<Item>[
     .filter(({ found }) => found.length > 0)
     .toSorted((a, b) => (a.found[0]?.rank ?? 0) - (b.found[0]?.rank ?? 0))
     .map(({ heading, found }) => [heading, found.map(({ item }) => item)])
+}
+
+/** An alias ranks just below an equally good label. It is not shown, so a match that skips letters would only be confusing. */
+function aliasRank(alias: string, text: string): number | undefined {
+  const rank = matchRank(alias, text)
+  return rank === undefined || rank === skippedLettersRank ? undefined : rank + 0.5
 }
 
 const wordsOf = (text: string): string[] => text.toLowerCase().split(/\s+/).filter(Boolean)

@@ -94,11 +94,11 @@ export const traceAddress: Address<{ readonly search?: TraceSearch }> = {
   },
 }
 
-export interface RequestsChoice {
+export interface ClientsChoice {
   /** The keys of the clients to show, as used in findings. All applications if absent. */
   readonly clients?: readonly string[]
 }
-export const requestsAddress: Address<RequestsChoice> = {
+export const clientsAddress: Address<ClientsChoice> = {
   write: ({ clients = [] }) => [...clients],
   read(parts) {
     const clients = parts.filter(key => key !== '')

@@ -18,7 +18,7 @@ export function routeOfSubject(connection: string, about: Subject): Route {
     case 'connector':
       return { kind: 'connector', connection, connector: about.connector, view: 'tasks' }
     case 'clients':
-      return { kind: 'wire', connection, clients: about.keys }
+      return { kind: 'findings', connection, clients: about.keys }
     default:
       return { kind: about.kind, connection }
   }

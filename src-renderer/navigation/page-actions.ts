@@ -21,6 +21,10 @@ export type PageAction =
   | 'add-fault'
   | 'choose-scenario'
   | 'save-state'
+  | 'restore-snapshot'
+  | 'abort-transaction'
+  | 'secure-cluster'
+  | 'toggle-plaintext'
   | 'take-slice'
   | 'open-bundle'
   | 'delete-shop'
@@ -36,7 +40,7 @@ export type PageAction =
 interface PendingAction {
   readonly page: string
   readonly action: PageAction
-  /** The action's target, if the route does not identify it: a connection id or a broker id. */
+  /** The action's target, if the route does not identify it: a connection id, a broker id or a name. */
   readonly subject: string
 }
 

@@ -33,10 +33,10 @@ export function routeToHash(route: Route): string {
 export function routeFromHash(hash: string): Route | undefined {
   if (!hash.startsWith('#/')) return undefined
   const [first = '', ...after] = decodedParts(hash.slice(2))
-  if (isPage(first) && pageOf(first).section === 'window')
+  if (isPage(first) && pageOf(first).isGlobal)
     return pageOf(first).address === undefined && after.length > 0 ? undefined : routeWith(first, {}, after)
   const [kind = '', ...choice] = after
-  if (first === '' || !isPage(kind) || pageOf(kind).section === 'window') return undefined
+  if (first === '' || !isPage(kind) || pageOf(kind).isGlobal) return undefined
   return routeWith(kind, { connection: first }, choice)
 }
 

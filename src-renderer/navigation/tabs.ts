@@ -32,6 +32,8 @@ export const changeTopicPage = (page: Route, change: Partial<TopicChoice>): void
   useTabs.setState(state => withTopicChanged(state, routeId(page), change))
 /** Like `openPage`, but a new tab replaces the last preview instead of adding to it. */
 export const previewPage = (route: Route): void => useTabs.setState(state => withPreview(state, route))
+/** Like `openPage`, but a page that has no tab yet takes over the active one. */
+export const switchPage = (route: Route): void => useTabs.setState(state => withPageSwitched(state, route))
 /** Turns a preview into an ordinary tab. */
 export const keepTab = (id: string): void => useTabs.setState(state => withTabKept(state, id))
 export const closeTab = (id: string): void => useTabs.setState(state => withTabClosed(state, id))
@@ -62,6 +64,12 @@ export function withPageOpened(state: TabsState, route: Route): TabsState {
   const tabs = [...state.tabs]
   tabs.splice(at === -1 ? tabs.length : at + 1, 0, { id, route, usedAt: 0 })
   return evictOldest(markActiveUsed({ tabs, activeId: id }))
+}
+
+export function withPageSwitched(state: TabsState, route: Route): TabsState {
+  const id = routeId(route)
+  if (state.activeId === null || state.tabs.some(tab => tab.id === id)) return withPageOpened(state, route)
+  return { tabs: state.tabs.map(tab => (tab.id === state.activeId ? { ...tab, id, route } : tab)), activeId: id }
 }
 
 export const withTopicChanged = (state: TabsState, id: string, change: Partial<TopicChoice>): TabsState => ({

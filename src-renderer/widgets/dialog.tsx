@@ -4,6 +4,7 @@ import { X } from 'lucide-react'
 import { IconButton } from './button.tsx'
 import styles from './dialog.module.css'
 import { texts } from './texts.ts'
+import { returnFocus } from './focus.ts'
 
 export interface DialogProps {
   readonly title: string
@@ -70,11 +71,6 @@ function focusFirstField(event: Event): void {
   if (field === null) return
   event.preventDefault()
   field.focus()
-}
-
-/** Radix restores the focus only to its own trigger components. If an action has moved the focus elsewhere, it stays there. */
-function returnFocus(opener: Element | null): void {
-  if (opener instanceof HTMLElement && document.activeElement === document.body) opener.focus({ preventScroll: true })
 }
 
 function Form({ onSubmit, children }: { readonly onSubmit: () => void; readonly children: ReactNode }) {

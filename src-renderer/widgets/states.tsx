@@ -11,7 +11,7 @@ import { texts } from './texts.ts'
 /** Grey lines while data is loading. */
 export function Skeleton({ lines = 6 }: { readonly lines?: number }) {
   return (
-    <div className={styles.skeleton} role="status" aria-label={texts.loading}>
+    <div className={styles.skeleton} role="status" aria-label={texts.loading} data-loading>
       {Array.from({ length: lines }, (_, index) => (
         <i key={`${index}`} style={{ width: `${85 - ((index * 37) % 45)}%` }} />
       ))}

@@ -26,6 +26,12 @@ export async function openWorkbench(page: Page, address: string): Promise<void> 
   await expect(page.getByRole('tabpanel').first()).toBeVisible()
 }
 
+/** Opens a fixed entry of the sidebar, and one of its tabs. */
+export async function goTo(page: Page, entry: string, tab?: string): Promise<void> {
+  await page.getByRole('treeitem', { name: entry, exact: true }).click()
+  if (tab !== undefined) await page.getByRole('tablist', { name: entry }).getByRole('tab', { name: tab }).click()
+}
+
 export function workbench(page: Page): Workbench {
   const tree = page.getByRole('tree')
   return {

@@ -69,7 +69,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
     shows: 'Broker 3 is paused',
   },
   connect: { prepare: addConnectWorker, shopSeconds: 245, address: 'local/connect', shows: 'writer' },
-  snapshots: { prepare: prepareSlice, address: 'local/snapshots', act: startSlice, shows: /about .* left/ },
+  snapshots: { prepare: prepareSlice, address: 'local/slices', act: startSlice, shows: /about .* left/ },
   'dead-letters': { prepare: writeDeadLetters, address: 'local/topic/orders-dlt/dead-letters', shows: 'IllegalStateException' },
   connections: { address: 'connections', act: click('Add connection'), shows: 'Bootstrap servers' },
   access: { prepare: stage => stage.call('local.secure', {}), address: 'local/access', shows: 'admin' },
@@ -155,7 +155,7 @@ async function prepareSlice(stage: Stage): Promise<void> {
 }
 
 async function startSlice(page: Page): Promise<void> {
-  await click('Copy from a cluster…')(page)
+  await click('Take a slice…')(page)
   await click('Add topic')(page)
   await page.getByRole('option', { name: 'orders', exact: true }).click()
   await page.getByRole('combobox', { name: 'Reading speed' }).click()

@@ -17,7 +17,7 @@ export function namedUses({ applications, uses }: Pick<ApplicationMap, 'applicat
 
 export const applicationName = ({ name }: Pick<Application, 'name'>): string => (name === '' ? texts.noGroupId : name)
 
-/** Links a consumer group to its own page, and any other application to its requests on the Wire page. */
+/** Links a consumer group to its own page, and any other application to its requests. */
 export const applicationRoute = (connection: string, { isGroup, name, clients }: Application) =>
   isGroup ? ({ kind: 'group', connection, group: name } as const) : ({ kind: 'wire', connection, clients } as const)
 

@@ -4,7 +4,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { usePageAction, useViewOfAction } from '../../navigation/page-actions.ts'
 import { classes } from '../../widgets/classes.ts'
-import { Page, Scroll, Title } from '../../widgets/layout.tsx'
+import { Page, Scroll } from '../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../widgets/states.tsx'
 import { SubTabs, type TabItem } from '../../widgets/tabs.tsx'
 import styles from './access.module.css'
@@ -37,6 +37,8 @@ type View = 'matrix' | 'users' | 'acls' | 'quotas' | 'tokens' | 'clients' | 'sig
 /** The tab that handles each command palette action. */
 const viewByAction = {
   learn: 'matrix',
+  'secure-cluster': 'matrix',
+  'toggle-plaintext': 'clients',
   'add-acl': 'acls',
   'add-user': 'users',
   'add-quota': 'quotas',
@@ -78,11 +80,11 @@ function Views({ access, connection, reloadAccess }: ViewsProps) {
   return (
     <>
       <div className={styles.head}>
-        <Title>{texts.page}</Title>
-        <span className="muted grow cut" title={summary}>
+        <SubTabs label={texts.views.label} tabs={buildTabs(access, security !== undefined)} value={view} onChange={setView} />
+        <span className="grow" />
+        <span className="muted cut" title={summary}>
           {summary}
         </span>
-        <SubTabs label={texts.views.label} tabs={buildTabs(access, security !== undefined)} value={view} onChange={setView} />
       </div>
       {showsIamNote && <p className={classes(styles.note, 'warn')}>{texts.iam}</p>}
       {view === 'matrix' && areRulesHidden && <EmptyState title={texts.hidden.title}>{texts.hidden.hint}</EmptyState>}

@@ -17,6 +17,9 @@ import shared from './access.module.css'
 import styles from './client-setup.module.css'
 import { localTexts } from './local-texts.ts'
 import { texts } from './texts.ts'
+import { usePageAction } from '../../navigation/page-actions.ts'
+
+const localAccess = { kind: 'access', connection: 'local' } as const
 
 /** Shown for a cluster without an authorizer. For the local cluster, it offers to enable security. */
 export function UnsecuredCluster({ isLocal, onSecured }: { readonly isLocal: boolean; readonly onSecured: () => Promise<void> }) {
@@ -25,6 +28,7 @@ export function UnsecuredCluster({ isLocal, onSecured }: { readonly isLocal: boo
     await bridge.call('local.secure', {})
     await onSecured()
   })
+  usePageAction(localAccess, 'secure-cluster', isLocal ? () => void run() : undefined)
   return (
     <EmptyState
       title={words.title}
@@ -133,12 +137,12 @@ function PlainListener({ reload, security: { isPlainClosed } }: SecuredProps) {
     await reload()
   }
   const open = useAction(() => setClosed(false))
+  const toggle = () => (isPlainClosed ? void open.run() : setConfirming(true))
+  usePageAction(localAccess, 'toggle-plaintext', toggle)
   return (
     <dd>
       <span role="status">{isPlainClosed ? words.plainClosed : words.plainOpen}</span>
-      <Button onClick={() => (isPlainClosed ? void open.run() : setConfirming(true))}>
-        {isPlainClosed ? words.openPlain : words.closePlain}
-      </Button>
+      <Button onClick={toggle}>{isPlainClosed ? words.openPlain : words.closePlain}</Button>
       {open.failure !== undefined && <FailureText failure={open.failure} />}
       <ConfirmDialog
         title={words.closeTitle}

@@ -5,7 +5,7 @@ import type { Side } from './map-nodes.ts'
 const nouns = { writers: 'application', topics: 'topic', readers: 'application' } as const
 
 export const texts = {
-  title: 'Applications',
+  title: 'Client map',
   uses: (count: number, noun: string, verb: string, topics: number) =>
     `${plural(count, noun)} ${verb}${count === 1 ? 's' : ''} ${plural(topics, 'topic')}.`,
   withFindings: (name: string, count: number) => (count === 1 ? `${name} has findings.` : `${count} applications have findings.`),

@@ -68,7 +68,8 @@ interface ConnectionDialogProps {
 export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: ConnectionDialogProps) {
   const [draft, setDraft] = useState<Draft>(() => (view === undefined ? blankDraft : createConnectionDraft(view)))
   const [isChecked, setChecked] = useState(false)
-  const [isPasting, setPasting] = useState(startsWithPaste)
+  const [isPasting, setPasting] = useState(view === undefined)
+  const [isExpanded, setExpanded] = useState(view !== undefined)
   const [storePasswords, setStorePasswords] = useState<readonly string[]>([])
   const saving = useSaving(view, () => {
     onSaved()
@@ -83,16 +84,19 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
   const problems = isChecked ? found : {}
   const ifValid = (run: () => void) => {
     setChecked(true)
+    if (Object.keys(found).some(field => field !== 'bootstrap')) setExpanded(true)
     if (Object.keys(found).length === 0) run()
   }
   const runTest = (tested: Draft) => void test.run(buildTestInput(tested, view?.id ?? null))
   const applySuggestedFix = (offer: TunnelSuggestion) => {
     const next = applyTunnelSuggestion(draft, offer)
     setDraft(next)
+    setExpanded(true)
     ifValid(() => (offer.kind === 'mappings' ? void saving.run(next, 'topics') : runTest(next)))
   }
   const applyPasted: PasteBoxProps['onPaste'] = pasted => {
     change(draftFromPastedSettings(pasted))
+    setExpanded(true)
     setStorePasswords(pasted.storePasswords)
   }
   const fields = { draft, change, problems, storedSecrets: view?.secretsKept }
@@ -118,12 +122,12 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
         </>
       }
     >
-      {isReachable && <PasteBox isOpen={isPasting} onOpen={setPasting} onPaste={applyPasted} />}
-      <Identity draft={draft} change={change} problems={problems} isReachable={isReachable} />
-      {isReachable && <TunnelFields {...fields} />}
-      {isReachable && <SecurityFields {...fields} storePasswords={storePasswords} />}
-      {hasServices && <Services {...fields} />}
-      <p className="muted">{describeSecretStorage(useSecretStorage())}</p>
+      {isReachable && <Bootstrap {...fields} />}
+      {isReachable && <PasteBox isOpen={isPasting} hasFocus={startsWithPaste} onOpen={setPasting} onPaste={applyPasted} />}
+      <details className={styles.more} open={isExpanded} onToggle={event => setExpanded(event.currentTarget.open)}>
+        <summary>{words.moreOptions}</summary>
+        <AllOptions {...fields} storePasswords={storePasswords} isReachable={isReachable} hasServices={hasServices} />
+      </details>
       <TestResult test={test} onOffer={applySuggestedFix} />
     </Dialog>
   )
@@ -132,16 +136,25 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
 /** All connections use the same secret storage, so the first one is representative. */
 const useSecretStorage = () => useConnections(state => state.connections[0]?.secretsKept.where ?? 'session')
 
-interface IdentityProps {
-  readonly draft: Draft
-  readonly change: (patch: Partial<Draft>) => void
-  readonly problems: DraftProblems
-  readonly isReachable: boolean
-}
+const Bootstrap = ({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) => (
+  <TextField
+    label={words.bootstrap}
+    mono
+    value={draft.bootstrap}
+    onChange={bootstrap => change({ bootstrap })}
+    placeholder={words.bootstrapPlaceholder}
+    error={problems.bootstrap}
+  />
+)
 
-function Identity({ draft, change, problems, isReachable }: IdentityProps) {
+function AllOptions({
+  isReachable,
+  hasServices,
+  ...fields
+}: FieldsProps & { readonly isReachable: boolean; readonly hasServices: boolean }) {
+  const { draft, change } = fields
   return (
-    <>
+    <div className={styles.folded}>
       <div className={styles.pair}>
         <TextField
           label={words.name}
@@ -149,24 +162,15 @@ function Identity({ draft, change, problems, isReachable }: IdentityProps) {
           onChange={name => change({ name })}
           placeholder={words.namePlaceholder}
           maxLength={100}
-          autoFocus
         />
         <ColourChoice value={draft.colour} onChange={colour => change({ colour })} />
       </div>
-      {isReachable && (
-        <>
-          <TextField
-            label={words.bootstrap}
-            mono
-            value={draft.bootstrap}
-            onChange={bootstrap => change({ bootstrap })}
-            placeholder={words.bootstrapPlaceholder}
-            error={problems.bootstrap}
-          />
-          <Checkbox label={words.readOnly} checked={draft.readOnly} onChange={readOnly => change({ readOnly })} />
-        </>
-      )}
-    </>
+      {isReachable && <Checkbox label={words.readOnly} checked={draft.readOnly} onChange={readOnly => change({ readOnly })} />}
+      {isReachable && <TunnelFields {...fields} />}
+      {isReachable && <SecurityFields {...fields} />}
+      {hasServices && <Services {...fields} />}
+      <p className="muted">{describeSecretStorage(useSecretStorage())}</p>
+    </div>
   )
 }
 

@@ -26,7 +26,6 @@ import { formatConnectionKind, formatStoredSecrets, formatSecurity } from './con
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
 import { FailingStep } from './failing-step.tsx'
-import { ProxyCard } from './proxy-card.tsx'
 import { texts } from './texts.ts'
 
 /** `paste` creates a connection from another client's pasted settings. */
@@ -151,7 +150,6 @@ function Clusters({ connections, revision, edit, remove }: ClustersProps) {
           onRetest={() => setTests(tests + 1)}
         />
       )}
-      {shown?.view.kind === 'foreign' && <ProxyCard key={shown.view.id} view={shown.view} />}
     </>
   )
 }

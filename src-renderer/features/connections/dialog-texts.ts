@@ -6,6 +6,7 @@ export const dialogTexts = {
     test: 'Test',
     save: 'Save',
     fixFirst: 'Fix the highlighted fields first.',
+    moreOptions: 'More options: name, security, tunnel, schema registry, Kafka Connect',
     name: 'Name',
     namePlaceholder: 'same as the first address',
     colour: 'Colour',
@@ -26,9 +27,8 @@ export const dialogTexts = {
 
   paste: {
     open: 'Paste client settings',
-    label: 'Client settings',
+    label: 'Or paste client settings',
     hint: 'Properties, YAML, JSON, .env, kcat options, a piece of code, or just addresses. Certificates and keys it refers to are read from this computer.',
-    notNow: 'Cancel',
     fill: 'Fill in the fields',
     whichCluster: 'The text has the settings of several clusters. Use those of:',
     chooseFile: 'Choose a file…',

@@ -22,19 +22,21 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
 
 export interface PasteBoxProps {
   readonly isOpen: boolean
+  readonly hasFocus: boolean
   readonly onOpen: (isOpen: boolean) => void
   readonly onPaste: (pasted: PastedConnection) => void
 }
 
 /** Fills in the form from another client's settings, and lists those that were not recognized. */
-export function PasteBox({ isOpen, onOpen, onPaste }: PasteBoxProps) {
+export function PasteBox({ isOpen, hasFocus, onOpen, onPaste }: PasteBoxProps) {
+  const [wasOpenAtStart] = useState(isOpen)
   const [text, setText] = useState('')
   const [pasted, setPasted] = useState<PastedConnection | undefined>()
   const [failure, setFailure] = useState<Failure | undefined>()
   const [clusters, setClusters] = useState<readonly string[]>([])
-  const read = async (cluster?: string) => {
+  const read = async (settings: string, cluster?: string) => {
     try {
-      const found = await bridge.call('connections.readSettings', { text, cluster })
+      const found = await bridge.call('connections.readSettings', { text: settings, cluster })
       setClusters(found.clusters ?? [])
       // Wait until the user has picked a cluster, so that one cluster's password is never sent to another.
       if (found.clusters !== undefined && cluster === undefined) return setFailure(undefined)
@@ -63,7 +65,7 @@ export function PasteBox({ isOpen, onOpen, onPaste }: PasteBoxProps) {
     <div className={styles.paste}>
       <TextArea
         label={words.label}
-        rows={6}
+        rows={4}
         maxLength={charactersMax}
         placeholder={placeholder}
         value={text}
@@ -71,11 +73,12 @@ export function PasteBox({ isOpen, onOpen, onPaste }: PasteBoxProps) {
           setText(changed)
           setClusters([])
         }}
+        onPaste={({ clipboardData }) => text === '' && void read(clipboardData.getData('text').slice(0, charactersMax))}
         hint={words.hint}
-        autoFocus
+        autoFocus={hasFocus || !wasOpenAtStart || pasted !== undefined}
       />
       {failure !== undefined && <FailureText failure={failure} />}
-      {clusters.length > 0 && <ClusterChoice clusters={clusters} onChoose={cluster => void read(cluster)} />}
+      {clusters.length > 0 && <ClusterChoice clusters={clusters} onChoose={cluster => void read(text, cluster)} />}
       <div className={styles.pasteActions}>
         <SettingsFile
           onText={loaded => {
@@ -84,8 +87,7 @@ export function PasteBox({ isOpen, onOpen, onPaste }: PasteBoxProps) {
           }}
           onFailure={setFailure}
         />
-        <Button onClick={() => onOpen(false)}>{words.notNow}</Button>
-        <Button disabled={text.trim() === ''} onClick={() => void read()}>
+        <Button disabled={text.trim() === ''} onClick={() => void read(text)}>
           {words.fill}
         </Button>
       </div>

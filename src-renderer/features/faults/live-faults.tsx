@@ -41,7 +41,12 @@ interface LiveProps {
 }
 
 /** Charts the cluster's last few minutes, beside its active and recently ended faults. */
-export function LiveFaults({ connection, faults }: LiveProps) {
+export function LiveFaults({
+  connection,
+  faults,
+  note,
+  children,
+}: LiveProps & { readonly note: ReactNode; readonly children: ReactNode }) {
   const verdict = useDiagnosisSelector(connection, it => it?.verdict?.main ?? '')
   const isGood = useDiagnosisSelector(connection, it => it?.verdict?.tone === 'good')
   const isProxied = useConnection(connection)?.kind === 'foreign'
@@ -60,7 +65,9 @@ export function LiveFaults({ connection, faults }: LiveProps) {
   const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (
     <>
-      <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={rest} isOneLine />
+      <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={rest} note={note} isOneLine>
+        {children}
+      </PageHead>
       <FaultPanel data={liveChartData(faults, flow, nowMs)}>
         <Section title={words.on}>
           {on.length === 0 ? <p className="muted">{words.none}</p> : <FaultRows connection={connection} faults={on} />}
@@ -115,19 +122,16 @@ const proxyIcons: typeof icons = { ...icons, silent: VolumeX }
 interface TilesProps {
   readonly isLocal: boolean
   readonly onOpen: (start: FaultStart) => void
-  /** Further buttons in the heading, shown for the local cluster only. */
-  readonly children: ReactNode
 }
 
 /** Tiles that open the dialog for adding a fault. */
-export function FaultTiles({ isLocal, onOpen, children }: TilesProps) {
+export function FaultTiles({ isLocal, onOpen }: TilesProps) {
   const aside = isLocal && (
     <>
       <Grow />
       <Button tone="quiet" onClick={() => onOpen({ form: 'silent' })}>
         {texts.add.other}
       </Button>
-      {children}
     </>
   )
   return (

@@ -8,7 +8,7 @@ import { editConnection, usePageAction } from '../../navigation/page-actions.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { TextField } from '../../widgets/fields.tsx'
-import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
+import { Bar, Grow, Page } from '../../widgets/layout.tsx'
 import { Banner, EmptyState, Loaded } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
@@ -47,7 +47,6 @@ function Cluster({ connection }: { readonly connection: string }) {
   return (
     <>
       <Bar>
-        <Title>{texts.title}</Title>
         {list.data && (
           <span className="muted cut" title={list.data.url}>
             {texts.counts(connectors.length, workers.length)} · {texts.version(list.data.version)}

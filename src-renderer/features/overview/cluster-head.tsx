@@ -57,7 +57,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
       {adviceCount > 0 && (
         <p className={styles.quiet}>
           The doctor has {plural(adviceCount, 'suggestion')} for your clients.{' '}
-          <PageLink route={{ kind: 'wire', connection }}>Open Wire</PageLink>
+          <PageLink route={{ kind: 'findings', connection }}>Open Findings</PageLink>
         </p>
       )}
     </header>

@@ -10,7 +10,7 @@ import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { Checkbox, TextField } from '../../widgets/fields.tsx'
 import { useScreenKeys } from '../../widgets/keys.ts'
-import { Bar, Grow, Page, Title } from '../../widgets/layout.tsx'
+import { Bar, Grow, Page } from '../../widgets/layout.tsx'
 import { EmptyState, FailureText } from '../../widgets/states.tsx'
 import { filterRows } from '../../widgets/table/sort-and-filter.ts'
 import { useAction } from '../../widgets/use-action.ts'
@@ -43,35 +43,44 @@ async function saveRequests(connection: string, newestFirst: readonly RecordedRe
 
 const words = texts.requests
 
-/** Shows the requests that clients send, and the findings about those clients. */
-export function RequestsPage({ connection, clients }: RouteOf<'wire'>) {
+/** Shows the requests that clients send. */
+export const RequestsPage = ({ connection, clients }: RouteOf<'wire'>) => (
+  <ClientsPage label={texts.title} connection={connection}>
+    <ClientRequests connection={connection} keys={clients} />
+  </ClientsPage>
+)
+
+/** Shows what the doctor has found about the clients. */
+export const FindingsPage = ({ connection, clients }: RouteOf<'findings'>) => (
+  <ClientsPage label={texts.findingsPage} connection={connection}>
+    <Findings connection={connection} keys={clients} />
+  </ClientsPage>
+)
+
+/** Shows its children if the connection's clients can be observed, and otherwise explains why they cannot. */
+function ClientsPage({
+  label,
+  connection,
+  children,
+}: {
+  readonly label: string
+  readonly connection: string
+  readonly children: ReactNode
+}) {
   const kind = useConnection(connection)?.kind ?? 'foreign'
   const proxy = useProxy(connection)
   return (
-    <Page label={texts.title}>
-      {kind === 'local' || proxy ? (
-        <>
-          {proxy && (
-            <Bar>
-              <span className="muted cut">
-                This page sees only the clients of the proxy: <code className="mono">{proxySetting(proxy)}</code>
-              </span>
-            </Bar>
-          )}
-          <ClientRequests connection={connection} keys={clients} />
-        </>
-      ) : (
-        <>
-          <Bar>
-            <Title>{texts.title}</Title>
-          </Bar>
-          {kind === 'directory' ? (
-            <EmptyState title={texts.elsewhere.directory}>{texts.elsewhere.directoryWhy}</EmptyState>
-          ) : (
-            proxy === null && <NeedsProxy connection={connection} />
-          )}
-        </>
+    <Page label={label}>
+      {proxy && (
+        <Bar>
+          <span className="muted cut">
+            Only clients of the proxy are shown: <code className="mono">{proxySetting(proxy)}</code>
+          </span>
+        </Bar>
       )}
+      {(kind === 'local' || proxy) && children}
+      {kind === 'directory' && <EmptyState title={texts.elsewhere.directory}>{texts.elsewhere.directoryWhy}</EmptyState>}
+      {kind === 'foreign' && proxy === null && <NeedsProxy connection={connection} />}
     </Page>
   )
 }
@@ -80,6 +89,19 @@ interface Selection {
   readonly connection: string
   /** Undefined for all applications. */
   readonly keys: readonly string[] | undefined
+}
+
+function Findings({ connection, keys }: Selection) {
+  const all = useLatest('wire.clients', { connection }).data
+  const choose = (clients: Selection['keys']) => openPage({ kind: 'findings', connection, ...(clients && { clients }) })
+  return (
+    <>
+      <Bar isOpen>
+        <ClientPicker all={all} keys={keys} includesOwn={false} onChange={choose} />
+      </Bar>
+      <ClientFindings connection={connection} keys={keys} clients={all && selectClients(all, keys, false)} />
+    </>
+  )
 }
 
 function ClientRequests({ connection, keys }: Selection) {
@@ -93,7 +115,6 @@ function ClientRequests({ connection, keys }: Selection) {
       keys={keys}
       includesOwn={includesOwn}
       choice={<ClientPicker all={all} keys={keys} includesOwn={includesOwn} onChange={choose} />}
-      doctor={<ClientFindings connection={connection} keys={keys} clients={all && selectClients(all, keys, includesOwn)} />}
       ownSwitch={keys === undefined && <Checkbox label={texts.clients.own} checked={includesOwn} onChange={setIncludesOwn} />}
     />
   )
@@ -101,13 +122,12 @@ function ClientRequests({ connection, keys }: Selection) {
 
 interface RequestsProps extends Selection {
   readonly includesOwn: boolean
-  /** These three are passed in as elements, so that they don't re-render with every new request. */
+  /** These two are passed in as elements, so that they don't re-render with every new request. */
   readonly choice: ReactNode
-  readonly doctor: ReactNode
   readonly ownSwitch: ReactNode
 }
 
-function Requests({ choice, connection, doctor, includesOwn, keys, ownSwitch }: RequestsProps) {
+function Requests({ choice, connection, includesOwn, keys, ownSwitch }: RequestsProps) {
   const live = useRequests(connection, keys, includesOwn)
   const [text, setText] = useState('')
   const [showsRoutine, setShowsRoutine] = useState(false)
@@ -130,12 +150,10 @@ function Requests({ choice, connection, doctor, includesOwn, keys, ownSwitch }: 
   return (
     <>
       <Bar isOpen>
-        <Title>{texts.title}</Title>
         {choice}
         <Grow />
         <Tools connection={connection} live={live} rows={rows} text={text} onText={setText} />
       </Bar>
-      {doctor}
       <div className={styles.wire} data-open={opened !== undefined} onKeyDown={({ key }) => key === 'Escape' && open(undefined)}>
         <RequestList live={live} rows={rows} columns={columns} nothing={nothing} opened={opened} onOpen={open}>
           {live.failure !== undefined && <FailureText failure={live.failure} />}

@@ -3,7 +3,8 @@ import type { RecordedMessageView, RecordedRequestView } from '../../../src-main
 import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
 
 export const texts = {
-  title: 'Wire',
+  title: 'Requests',
+  findingsPage: 'Client findings',
   elsewhere: {
     directory: 'A log directory has no clients',
     directoryWhy: 'Its files keep records, not the requests that brought them. Point your application at the local cluster.',

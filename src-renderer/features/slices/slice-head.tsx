@@ -1,10 +1,9 @@
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { DownloadButton } from '../../common/files/download-button.tsx'
 import { PageHead } from '../../common/monitoring/headline.tsx'
-import { openPage } from '../../navigation/tabs.ts'
 import { Button } from '../../widgets/button.tsx'
 import { ProgressBar } from '../../widgets/progress-bar.tsx'
-import { EmptyState, FailureText } from '../../widgets/states.tsx'
+import { FailureText } from '../../widgets/states.tsx'
 import { Contents } from './slice-contents.tsx'
 import { Tag } from './form-fields.tsx'
 import { RecordCards } from './record-cards.tsx'
@@ -18,7 +17,7 @@ const words = texts.run
 const fieldsMax = 6
 
 /** Shows the progress of a slice, and then its result. */
-export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly onChange: (form: SliceForm) => void }) {
+export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly onChange?: (form: SliceForm) => void }) {
   const { form, failure } = run
   const isRunning = run.phase === 'running'
   const report = isRunning ? undefined : (run.progress?.report ?? undefined)
@@ -28,7 +27,7 @@ export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly 
       <PageHead {...summarizeRun(run)} note={failure === null ? undefined : <FailureText failure={failure} />}>
         {report?.bundle && <DownloadButton path={report.bundle.path} />}
         {!isRunning && report === undefined && form !== undefined && (
-          <Button onClick={() => onChange(form)}>{words.change}</Button>
+          <Button onClick={() => onChange?.(form)}>{words.change}</Button>
         )}
         {isRunning ? (
           <Button key="stop" onClick={run.cancel}>
@@ -87,32 +86,5 @@ function SliceProgressView({ run }: { readonly run: SliceRun }) {
         </div>
       )}
     </div>
-  )
-}
-
-/** Offers to take a slice of an external cluster, which has no snapshots. `local` is the id of the local connection. */
-export function SliceInvitation({
-  name,
-  local,
-  onSlice,
-}: {
-  readonly name: string
-  readonly local: string | undefined
-  readonly onSlice: () => void
-}) {
-  const actions = (
-    <>
-      <Button tone="primary" onClick={onSlice}>
-        {texts.elsewhere.action}
-      </Button>
-      {local !== undefined && (
-        <Button onClick={() => openPage({ kind: 'snapshots', connection: local })}>{texts.elsewhere.toLocal}</Button>
-      )}
-    </>
-  )
-  return (
-    <EmptyState title={texts.elsewhere.title(name)} actions={actions}>
-      {texts.elsewhere.text}
-    </EmptyState>
   )
 }

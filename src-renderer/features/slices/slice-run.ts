@@ -16,7 +16,7 @@ const words = texts.run
 
 /** What the UI shows about a running slice, snapshot export or bundle import. */
 export interface SliceDescription {
-  /** The connection whose Snapshots page shows the progress. */
+  /** The connection whose page shows the progress. */
   readonly page: string
   readonly source: Side
   /** The target bundle, or null if the target is the local cluster. */
@@ -63,9 +63,13 @@ function checkOutcome(task: TaskState<SliceProgress>): TaskState<SliceProgress> 
   return task.phase === 'done' ? { ...task, phase: 'failed', failure: failureOf(new Error(words.endedEarly)) } : task
 }
 
+/** The export of a snapshot is shown on the Snapshots page, where it was started. */
+export const routeOfRun = ({ page, form, file }: SliceDescription) =>
+  ({ kind: form === undefined && file !== null ? 'snapshots' : 'slices', connection: page }) as const
+
 /** Shows the result in a toast, unless its page is the active one. */
 function notifyIfHidden(run: SliceRun): void {
-  const route = { kind: 'snapshots', connection: run.page } as const
+  const route = routeOfRun(run)
   if (useTabs.getState().activeId === routeId(route)) return
   const { main, rest, tone } = summarizeRun(run)
   const action = { label: words.show, run: () => openPage(route) }

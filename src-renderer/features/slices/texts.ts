@@ -6,7 +6,7 @@ export const texts = {
     title: (source: string) => `Take a slice of ${source}`,
     text: 'Chosen records go into the local cluster or a file, with their partitions, offsets, times and schemas. The source is only read.',
     action: 'Take a slice…',
-    toLocal: 'Saved states of the local cluster',
+    openBundle: 'Open a bundle…',
   },
   file: {
     title: (name: string) => `Save ${name} as a file`,

@@ -1,4 +1,4 @@
-import { Download, Ellipsis, Plus, Undo2, Upload } from 'lucide-react'
+import { Ellipsis, Plus, Undo2 } from 'lucide-react'
 import { useState } from 'react'
 import { formatBytes } from '../../../src-main/contract/text/numbers.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
@@ -24,14 +24,12 @@ type OnAction = (action: SnapshotAction, snapshot: ListedSnapshot) => void
 
 interface SnapshotListProps {
   readonly local: ConnectionView
-  readonly onTakeSlice: () => void
-  readonly onOpenBundle: () => void
   readonly onExport: (name: string) => void
   readonly onRestored: () => void
 }
 
-/** Lists the local cluster's snapshots, with buttons to save one or to import data. */
-export function SnapshotList({ local, onTakeSlice, onOpenBundle, onExport, onRestored }: SnapshotListProps) {
+/** Lists the local cluster's snapshots, with a button to save one. */
+export function SnapshotList({ local, onExport, onRestored }: SnapshotListProps) {
   const { data: snapshots, failure } = useLatest('snapshots.watch', undefined)
   const [dialog, setDialog] = useState<'save' | { action: SnapshotAction; snapshot: ListedSnapshot } | null>(null)
   const onAction: OnAction = (action, snapshot) =>
@@ -40,18 +38,15 @@ export function SnapshotList({ local, onTakeSlice, onOpenBundle, onExport, onRes
   const close = () => setDialog(null)
   const route = { kind: 'snapshots', connection: local.id } as const
   usePageAction(route, 'save-state', snapshots && (() => setDialog('save')))
-  usePageAction(route, 'open-bundle', onOpenBundle)
+  const restoreByName = (name: string) => {
+    // Without a name, the latest snapshot that the user saved. Each restore adds an automatic one, which would only undo it.
+    const snapshot = snapshots?.find(it => (name === '' ? !it.isAutomatic : it.name === name))
+    if (snapshot?.problem === null) onAction('restore', snapshot)
+  }
+  usePageAction(route, 'restore-snapshot', snapshots && restoreByName)
   const tools = (
     <>
       <Grow />
-      <Button onClick={onTakeSlice}>
-        <Download aria-hidden />
-        {texts.copyFrom}
-      </Button>
-      <Button onClick={onOpenBundle}>
-        <Upload aria-hidden />
-        {texts.openFile}
-      </Button>
       <Button tone="primary" onClick={() => setDialog('save')}>
         <Plus aria-hidden />
         {words.saveNow}

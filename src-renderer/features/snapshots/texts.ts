@@ -1,8 +1,6 @@
 export const texts = {
   title: 'Snapshots',
   cancel: 'Cancel',
-  copyFrom: 'Copy from a cluster…',
-  openFile: 'Open a file…',
   saved: {
     title: (cluster: string) => `Saved states of ${cluster}`,
     columns: { name: 'Name', saved: 'Saved', size: 'Size', since: 'Since then', actions: 'Actions' },

@@ -15,7 +15,7 @@ import { useAxisView } from '../../timeline/use-axis-canvas.ts'
 import { Button } from '../../widgets/button.tsx'
 import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
 import { useScreenKeys } from '../../widgets/keys.ts'
-import { Bar, Page, Title } from '../../widgets/layout.tsx'
+import { Bar, Page } from '../../widgets/layout.tsx'
 import { Banner, EmptyState, FailureState, Skeleton, StaleBanner, useNow } from '../../widgets/states.tsx'
 import { EventCard } from './event-card.tsx'
 import { EventList } from './event-list.tsx'
@@ -83,7 +83,6 @@ export function TimelinePage({ connection, filter = everything, atMs }: Timeline
   return (
     <Page label={texts.title}>
       <Bar isOpen>
-        <Title>{texts.title}</Title>
         <FilterBar connection={connection} brokers={cluster.data?.brokers ?? noBrokers} filter={filter} onFilter={setFilter} />
         {stored.items.length > 0 && <RangeBar view={view} isPast={isPast} />}
       </Bar>

@@ -56,7 +56,7 @@ export const markActions = (
     run: () => setFavourite(connection, topic, !isFavourite),
   },
   { label: texts.marks.openNote, run: () => onAction({ kind: 'note', topic }) },
-  { label: texts.slice, run: () => openWithAction({ kind: 'snapshots', connection }, 'take-slice', topic) },
+  { label: texts.slice, run: () => openWithAction({ kind: 'slices', connection }, 'take-slice', topic) },
   { kind: 'separator' },
 ]
 

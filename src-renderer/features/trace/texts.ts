@@ -1,7 +1,7 @@
 import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
 
 export const texts = {
-  title: 'Trace',
+  title: 'Search all topics',
   what: 'Follow one trace, correlation ID or key through all topics: which record led to which, where the time went, and where it stopped.',
   how: 'Enter its text above, or choose “Trace” in the menu of a record.',
   text: 'Text to follow',
@@ -17,7 +17,7 @@ export const texts = {
     week: 'last 7 days',
     all: 'all records',
   },
-  follow: 'Trace',
+  follow: 'Search',
   stop: 'Stop',
 
   reading: (read: number, topics: number, records: number) =>

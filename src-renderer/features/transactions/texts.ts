@@ -149,6 +149,8 @@ export const texts = {
   },
 
   abort: {
+    noCandidate: 'No transaction is blocking consumers',
+    noCandidateDetail: 'To abort another open transaction, use the menu of its row.',
     title: (name: string) => `Abort the transaction of ${name}?`,
     hangingTitle: 'Abort the hanging transaction?',
     action: 'Abort transaction',

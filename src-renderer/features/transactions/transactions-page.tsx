@@ -16,6 +16,7 @@ import { texts } from './texts.ts'
 import { partitionNames, transactionColumns } from './transaction-columns.tsx'
 import { TransactionsView, type TransactionSelection } from './transactions-view.tsx'
 import styles from './transactions.module.css'
+import { usePageAction } from '../../navigation/page-actions.ts'
 
 const words = texts.table
 const refreshMs = 2_000
@@ -56,6 +57,7 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
   ]
   const onAbort = (blocker: BlockingTransaction) =>
     blocker.row === undefined ? setAbort({ kind: 'hanging', blocker }) : abortRow(blocker.row)
+  usePageAction({ kind: 'transactions', connection }, 'abort-transaction', state.data && (() => abortFirst(blockers, onAbort)))
   const table = (
     <DataTable
       name={texts.page}
@@ -98,6 +100,12 @@ export function TransactionsPage({ connection, chosen }: TransactionsPageProps) 
       {abort?.kind === 'hanging' && <AbortHangingDialog {...close} blocker={abort.blocker} />}
     </Page>
   )
+}
+
+function abortFirst(blockers: readonly BlockingTransaction[], onAbort: (blocker: BlockingTransaction) => void): void {
+  const first = blockers.find(({ kind }) => texts.held.notAbortable[kind] === undefined)
+  if (first === undefined) toast({ level: 'info', title: texts.abort.noCandidate, detail: texts.abort.noCandidateDetail })
+  else onAbort(first)
 }
 
 function notAbortable({ state }: TransactionRow): string | undefined {

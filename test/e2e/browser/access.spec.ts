@@ -5,7 +5,7 @@ import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/s
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
 import { createTestKafka } from '../kafka-client.ts'
-import { copiedText, openWorkbench } from '../workbench.ts'
+import { goTo, copiedText, openWorkbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 
@@ -18,7 +18,7 @@ test.beforeAll(async ({ browser }) => {
   calls.close()
   page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
   await openWorkbench(page, serve.workbench)
-  await page.getByRole('tree').getByText('Access').click()
+  await goTo(page, 'Cluster', 'Access')
 })
 test.afterAll(async () => {
   await page.close()
@@ -119,7 +119,7 @@ const press = (name: string) => page.getByRole('button', { name, exact: true }).
 test('a fault changes a password until it is ended in the band, and the page says what the application did', async () => {
   const band = page.getByRole('region', { name: 'Faults that are on' })
   const showSignIns = async () => {
-    await page.getByRole('tree').getByText('Access').click()
+    await goTo(page, 'Cluster', 'Access')
     await page.getByRole('tab', { name: 'Sign-ins' }).click()
   }
   await showSignIns()

@@ -2,7 +2,7 @@ import { expect } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { inspector, openWorkbench, recordRows } from '../workbench.ts'
+import { goTo, inspector, openWorkbench, recordRows } from '../workbench.ts'
 
 const [topic, writer, group] = ['mapped-parcels', 'mapped-<b>scanner</b>', 'mapped-sorting']
 
@@ -17,7 +17,7 @@ test('leads from the map to a topic, whose records name their author and the gro
   await Promise.all([admin.disconnect(), producer.disconnect()])
 
   await openWorkbench(page, serve.workbench)
-  await page.getByRole('tree').getByText('Applications').click()
+  await goTo(page, 'Clients')
   await page.getByRole('searchbox', { name: 'Find an application or topic' }).fill('mapped-')
   const box = (side: string, name: string) => page.getByRole('region', { name: side }).getByRole('button', { name })
   await expect(box('Writers', `about ${writer}`)).toHaveAttribute('title', /does not wait for the replicas/)

@@ -7,7 +7,7 @@ import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/s
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { brokerRows, openWorkbench, typeToFind } from '../workbench.ts'
+import { goTo, brokerRows, openWorkbench, typeToFind } from '../workbench.ts'
 
 let other: ServeProcess
 test.beforeAll(async ({ serve }) => {
@@ -27,10 +27,12 @@ test.beforeEach(async ({ page, serve }) => {
 const openConnections = (page: Page) => page.evaluate(() => location.assign('#/connections'))
 const list = (page: Page) => page.getByRole('grid', { name: 'Connections' })
 
-async function openDialog(page: Page) {
+async function openDialog(page: Page, isExpanded = true) {
   await page.getByRole('button', { name: 'Add connection' }).click()
   const dialog = page.getByRole('dialog', { name: 'Add connection' })
-  await expect(dialog).toBeVisible()
+  await expect(dialog.getByLabel('Bootstrap servers')).toBeFocused()
+  await expect(dialog.getByRole('textbox')).toHaveCount(2)
+  if (isExpanded) await dialog.getByText('More options').click()
   return dialog
 }
 
@@ -64,8 +66,7 @@ test('fails at TLS if the broker has a plaintext listener', async ({ page }) => 
 })
 
 test('fills the fields from pasted settings, and lists what it did not understand', async ({ page }) => {
-  const dialog = await openDialog(page)
-  await dialog.getByRole('button', { name: 'Paste client settings' }).click()
+  const dialog = await openDialog(page, false)
   const dataTransfer = await page.evaluateHandle(() => {
     const dropped = new DataTransfer()
     dropped.items.add(new File(['client.id=dropped'], 'client.properties'))
@@ -173,7 +174,7 @@ test('shows why a connector has failed, and its settings as the worker has check
   await dialog.getByLabel('Connect password').fill(signIn.password)
   await dialog.getByRole('button', { name: 'Add connection' }).click()
   await expect(dialog).toBeHidden()
-  await page.getByRole('treeitem', { name: 'Connect', exact: true }).click()
+  await goTo(page, 'Cluster', 'Kafka Connect')
   await expect(page.getByRole('heading', { name: 'writer cannot read a record. Task 0 stopped.' })).toBeVisible()
   await expect(page.getByRole('group', { name: 'Stack trace of task 0' })).toContainText('JsonParseException')
   await expect(page.getByText('These workers use another Kafka cluster')).toBeVisible()

@@ -1,7 +1,7 @@
 import { expect, test } from '@playwright/test'
 import { unpackRecording } from '../../helpers/recorded-directories.ts'
 import { removeDataFolder, startServe } from '../../helpers/serve-process.ts'
-import { openWorkbench, recordRows } from '../workbench.ts'
+import { goTo, openWorkbench, recordRows } from '../workbench.ts'
 
 test('shows an opened directory of Apache Kafka as files, with what happened while its broker ran', async ({ page }) => {
   const recording = unpackRecording('kafka')
@@ -12,7 +12,7 @@ test('shows an opened directory of Apache Kafka as files, with what happened whi
     await expect(page.getByText('Files without a broker', { exact: true })).toBeVisible()
     await expect(page.getByRole('contentinfo', { name: 'Status' })).toContainText('files without a broker')
     await expect(page.getByText('log-directory:9092')).toHaveCount(0)
-    await tree.getByText('Transactions', { exact: true }).click()
+    await goTo(page, 'Cluster', 'Transactions')
     await expect(page.getByRole('button', { name: /^writer: \d+ transactions/ })).toBeVisible()
     await tree.getByText('orders', { exact: true }).click()
     await expect(recordRows(page).nth(5)).toBeVisible()

@@ -4,10 +4,9 @@ import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { openWorkbench, typeToFind } from '../workbench.ts'
+import { goTo, openWorkbench, typeToFind } from '../workbench.ts'
 
 const band = (page: Page) => page.getByRole('region', { name: 'Faults that are on' })
-const goTo = (page: Page, name: string) => page.getByRole('tree').getByText(name, { exact: true }).click()
 
 test.beforeEach(async ({ page, serve }) => {
   await forgetSettings(serve)
@@ -93,8 +92,8 @@ test('runs a custom scenario file, saves its report, and stops a run from anothe
     await expect(page.getByRole('radio', { name: 'mine.yaml' })).toBeChecked()
   }
   const run = page.getByRole('button', { name: 'Run the scenario' })
-  await goTo(page, 'Faults')
-  await page.getByRole('button', { name: 'Scenarios' }).click()
+  await goTo(page, 'Faults', 'Scenarios')
+  await page.getByRole('button', { name: 'Choose a scenario' }).click()
   await expect(page.getByRole('radio', { name: 'Rolling restart' })).toBeChecked()
   await open(scenario('long'))
   await expect(page.getByRole('dialog').getByRole('alert')).toContainText(/^Line 7:.*length: long$/)
@@ -115,7 +114,7 @@ test('runs a custom scenario file, saves its report, and stops a run from anothe
   await goTo(page, 'Lag')
   await band(page).getByRole('button', { name: 'Stop the scenario' }).click()
   await expect(band(page)).toBeHidden()
-  await goTo(page, 'Faults')
+  await goTo(page, 'Faults', 'Scenarios')
   await page.getByRole('button', { name: 'Close the run' }).click()
-  await expect(page.getByRole('heading', { name: 'No fault is on.' })).toBeVisible()
+  await expect(page.getByText('No scenario is running')).toBeVisible()
 })

@@ -1,5 +1,6 @@
 import { expect, type Page } from '@playwright/test'
 import { removeDataFolder, startServe } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { forgetSettings, longBrokerTimeouts, test } from '../shared-serve.ts'
 import { copiedText, openWorkbench, typeToFind } from '../workbench.ts'
 
@@ -28,10 +29,40 @@ test('opens a link once another tab has the token, which is in no link, cookie o
   expect(await context.storageState()).toEqual({ cookies: [], origins: [] })
 })
 
+test('reveals the current page in the sidebar, and focuses its main control after the palette', async ({ page, serve }) => {
+  await forgetSettings(serve)
+  const workbench = await connectWorkbench(serve.workbench)
+  for (const topic of ['zz-revealed-1', 'zz-revealed-2', 'zz-revealed-3', 'zz-revealed-4'])
+    await workbench.call('topics.create', { connection: 'local', topic, partitions: 1, replicationFactor: 1 })
+  workbench.close()
+  await page.setViewportSize({ width: 1_440, height: 400 })
+  await openWorkbench(page, serve.workbench)
+  await doByName(page, 'zz-revealed-4', 'zz-revealed-4')
+  await expect(page.getByRole('treeitem', { selected: true })).toHaveText('zz-revealed-4')
+  for (const name of [/^zz-revealed-4/, /^Overview$/, /^Cluster$/])
+    await expect(page.getByRole('treeitem', { name })).toBeInViewport({ ratio: 0.9 })
+  for (const [text, best, control] of [
+    ['Trace', 'Search all topics', page.getByRole('tabpanel').getByRole('textbox')],
+    ['Snapshots', 'Snapshots', page.getByRole('button', { name: /^Save/ })],
+    ['Add a custom decoder', 'Add a custom decoder', page.getByRole('textbox', { name: 'Decoder file' })],
+    ['Choose the folder with schemas', 'Choose the schema folder', page.getByRole('textbox', { name: /folder/i })],
+    ['Server properties', 'Server properties', page.getByRole('region', { name: 'Server properties' }).locator(':focus')],
+  ] as const) {
+    await doByName(page, text, best)
+    await expect(control).toBeFocused()
+  }
+  await doByName(page, 'Wire', 'Requests')
+  await expect(page.getByRole('treeitem', { selected: true })).toHaveText('Clients')
+  await expect(page.getByRole('tablist', { name: 'Clients' }).getByRole('tab')).toHaveText(['Map', 'Findings', 'Requests'])
+  await expect(page.getByRole('searchbox', { name: 'Filter requests' })).toBeFocused()
+  await page.getByRole('tab', { name: 'Requests' }).press('ArrowLeft')
+  await expect(page.getByRole('tab', { name: 'Findings', selected: true })).toBeFocused()
+})
+
 test('begins the actions of other pages from the palette', async ({ page }) => {
   const serve = await startServe({ args: [...longBrokerTimeouts, '--registry-port', '0'] })
   const fromElsewhere = async (text: string, best: string) => {
-    await page.getByRole('tree').getByText('Trace', { exact: true }).click()
+    await page.getByRole('tree').getByRole('button', { name: 'Search all topics' }).click()
     await doByName(page, text, best)
   }
   const expectDialog = async (name: RegExp) => {
@@ -45,10 +76,11 @@ test('begins the actions of other pages from the palette', async ({ page }) => {
     await expectDialog(/^Create topic/)
     await fromElsewhere('start shop', 'Start the sample shop')
     await expect(page.getByRole('tree').getByText('billing', { exact: true })).toBeVisible()
-    await fromElsewhere('pause', 'Pause the consumers')
+    await expect(page.getByRole('treeitem', { name: /^shipping-mail/ })).toBeInViewport({ ratio: 1 })
+    expect(await page.getByRole('tree').evaluate(tree => tree.scrollHeight - tree.clientHeight)).toBe(0)
+    await fromElsewhere('pause', 'Pause the sample shop')
     await expect(page.getByRole('button', { name: 'Resume consumers' })).toBeVisible()
     await fromElsewhere('secure', 'Secure this cluster')
-    await page.getByRole('button', { name: 'Secure this cluster' }).click()
     await expect(page.getByRole('tab', { name: 'Sign-ins' })).toBeVisible()
     for (const [text, best, dialog] of [
       ['learn', 'Learn what', /^Learn/],
@@ -59,7 +91,7 @@ test('begins the actions of other pages from the palette', async ({ page }) => {
       ['add token', 'Add delegation token', /token/],
       ['kill broker 2', 'Kill broker 2', /^Kill broker 2/],
       ['stop broker', 'Stop broker 1', /^Stop broker 1/],
-      ['empty disk 3', 'Empty the disk of broker 3', /broker 3/],
+      ['empty disk 3', 'Wipe the disk of broker 3', /broker 3/],
       ['stop cluster', 'Stop the cluster', /cluster/],
       ['reset cluster', 'Reset the local cluster', /^Reset/],
       ['delete sample shop', 'Stop and delete the sample shop', /sample shop/],
@@ -68,6 +100,10 @@ test('begins the actions of other pages from the palette', async ({ page }) => {
       ['new schema', 'New schema', /schema/i],
       ['delete schema payments', 'Delete schema payments-value', /^Delete subject/],
       ['paste settings', 'Paste client settings', /connection/i],
+      ['plaintext listener', 'Close or open the plaintext listener', /listener/],
+      ['save snapshot', 'Save a snapshot', /^Save/],
+      ['take slice', 'Take a slice of this cluster', /slice|cluster/],
+      ['open bundle', 'Open a bundle', /^Open/],
       ['notices', 'Notices', /^Notices/],
     ] as const) {
       await fromElsewhere(text, best)

@@ -6,7 +6,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { messagesInCorner, openWorkbench, workbench } from '../workbench.ts'
+import { goTo, messagesInCorner, openWorkbench, workbench } from '../workbench.ts'
 
 const topic = 'parcels'
 const partitions = 3
@@ -167,7 +167,7 @@ test('explains the period that was dragged over in a chart, and resets the zoom'
 
 test('filters the timeline by a group and by kinds, and names the choice on the button', async ({ page }) => {
   await openWorkbench(page, server.workbench)
-  await page.getByRole('tree').getByText('Timeline', { exact: true }).click()
+  await goTo(page, 'Overview', 'Timeline')
   const filter = page.getByRole('group', { name: 'Filter', exact: true })
   await filter.getByRole('button', { name: 'All events' }).click()
   await page.getByRole('button', { name: 'Group: Any group' }).click()

@@ -5,7 +5,7 @@ import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/s
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { openWorkbench } from '../workbench.ts'
+import { goTo, openWorkbench } from '../workbench.ts'
 
 const profileOf = ({ bootstrap }: ServeProcess) => ({
   name: 'staging',
@@ -22,12 +22,10 @@ test('starts the proxy of a connection, shows its client, follows read-only, and
   const profile = profileOf(serve)
   const { id: connection } = (await workbench.call('connections.add', profile)) as { id: string }
   await openWorkbench(page, serve.workbench)
-  await page.evaluate(() => location.assign('#/connections'))
-  await page
-    .getByRole('row', { name: /staging/ })
-    .getByText(serve.bootstrap.slice(0, 15))
-    .click()
-  const card = page.getByRole('region', { name: 'Proxy of staging' })
+  await page.evaluate(hash => location.assign(hash), `#/${connection}/lag`)
+  await expect(page.getByText('changes are allowed')).toBeVisible()
+  await goTo(page, 'Clients', 'Proxy')
+  const card = page.getByRole('region', { name: 'Proxy for staging' })
   await card.getByRole('button', { name: 'Start proxy' }).click()
   const bootstrap = (await card.locator('code').innerText()).replace('bootstrap.servers=', '')
 
@@ -38,10 +36,10 @@ test('starts the proxy of a connection, shows its client, follows read-only, and
   const send = () => producer.send({ topic, messages: [{ value: 'one' }] }).then(() => 'written', String)
   expect(await send()).toBe('written')
   await expect(card).toContainText(/Used by .*scanner/)
-  await card.getByRole('button', { name: 'Open Wire' }).click()
-  await expect(page.getByText('sees only the clients of the proxy')).toBeVisible()
+  await card.getByRole('button', { name: 'Show requests' }).click()
+  await expect(page.getByText('Only clients of the proxy are shown')).toBeVisible()
 
-  await page.getByRole('treeitem', { name: 'Faults', exact: true }).click()
+  await goTo(page, 'Faults')
   await expect(page.getByText(`They touch only the clients of the proxy at ${bootstrap}`)).toBeVisible()
   await workbench.call('faults.add', { connection, fault: { api: 'Produce', error: 'TOPIC_AUTHORIZATION_FAILED' } })
   expect(await send()).toMatch(/authoriz/i)
@@ -56,8 +54,8 @@ test('starts the proxy of a connection, shows its client, follows read-only, and
 
   await workbench.call('proxy.stop', { connection })
   await page.getByRole('button', { name: 'Start proxy' }).click()
-  await page.getByRole('treeitem', { name: 'Wire', exact: true }).click()
-  await expect(page.getByRole('region', { name: 'Wire' }).getByText(`bootstrap.servers=${bootstrap}`)).toBeVisible()
+  await goTo(page, 'Clients', 'Findings')
+  await expect(page.getByRole('region', { name: 'Client findings' }).getByText(`bootstrap.servers=${bootstrap}`)).toBeVisible()
 
   await expect(page.getByText('No application has connected to the proxy yet.')).toBeVisible()
 

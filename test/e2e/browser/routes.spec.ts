@@ -16,6 +16,7 @@ test('offers address mappings for a cluster behind Docker, and opens its topics 
     await page.getByRole('button', { name: 'Add connection' }).click()
     const dialog = page.getByRole('dialog', { name: 'Add connection' })
     await dialog.getByLabel('Bootstrap servers').fill(broker.bootstrap)
+    await dialog.getByText('More options').click()
     await dialog.getByText('Behind Docker, SSH').click()
     await dialog.getByLabel('Address mappings').fill('kafka')
     await dialog.getByRole('button', { name: 'Test' }).click()

@@ -6,7 +6,7 @@ import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
 import { layoutFaults } from '../layout-faults.ts'
 import { longBrokerTimeouts } from '../shared-serve.ts'
-import { openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
+import { goTo, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
 
 const markup = '<img src=x onerror=alert(1)>'
 const servers: ServeProcess[] = []
@@ -35,7 +35,7 @@ async function fillOrders({ bootstrap }: ServeProcess, count: number): Promise<v
 }
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
-const goToSnapshots = (page: Page) => page.getByRole('tree').getByText('Snapshots', { exact: true }).click()
+const goToSnapshots = (page: Page) => goTo(page, 'Snapshots')
 
 async function choose(page: Page, button: string, text: string): Promise<void> {
   await press(page, button)
@@ -86,7 +86,8 @@ test('saves a snapshot, restores it, and exports it as a bundle', async ({ page 
 
   const open = (buffer: Buffer) =>
     dialog.getByLabel('Choose a file…').setInputFiles({ name: 'bug.bundle', mimeType: 'application/zip', buffer })
-  await press(page, 'Open a file…')
+  await goTo(page, 'Snapshots', 'Slices and bundles')
+  await press(page, 'Open a bundle…')
   await open(bundle.subarray(0, -30))
   await expect(dialog.getByRole('alert')).toContainText('cut short')
   await open(bundle)
@@ -106,8 +107,8 @@ test('takes a masked slice of another cluster, after a first attempt was cancell
   calls.close()
   await openWorkbench(page, serve.workbench)
   const dialog = page.getByRole('dialog', { name: 'Copy from a cluster' })
-  await goToSnapshots(page)
-  await press(page, 'Copy from a cluster…')
+  await goTo(page, 'Snapshots', 'Slices and bundles')
+  await press(page, 'Take a slice…')
   await choose(page, 'Add topic', 'orders')
   await choose(page, 'Add group', 'img')
   await choose(page, 'Add field', 'colour')

@@ -3,7 +3,7 @@ import { expect } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
-import { openWorkbench } from '../workbench.ts'
+import { goTo, openWorkbench } from '../workbench.ts'
 
 const topic = 'wired'
 const clientId = '<b>careless</b>'
@@ -17,12 +17,12 @@ test('shows the findings and requests of a client, opens one, and saves them', {
   const send = (...values: string[]) => producer.send({ topic, acks: 1, messages: values.map(value => ({ value })) })
   await send('before anybody looks')
   await openWorkbench(page, serve.workbench)
-  await page.getByRole('tree').getByText('Wire', { exact: true }).click()
-  const wire = page.getByRole('region', { name: 'Wire' })
+  await goTo(page, 'Clients', 'Findings')
+  const wire = page.getByRole('tabpanel')
   await expect(wire.getByRole('article', { name: `${clientId} does not wait for the replicas` })).toContainText('acks: -1')
-  await expect(wire.getByText(/requests\/s/).first()).toBeVisible()
   await wire.getByRole('button', { name: 'Client: All applications' }).click()
   await page.getByRole('option', { name: clientId }).click()
+  await page.getByRole('tab', { name: 'Requests' }).click()
   await expect(page).toHaveURL(/wire\/.*careless/)
   await expect(wire.getByText('No requests yet')).toBeVisible()
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { TopicSummary } from '../../../../src-main/contract/views/topics.ts'
-import { namesMax, treeItems } from '../../../../src-renderer/app/tree-items.ts'
+import { itemKeyOf, namesMax, treeItems } from '../../../../src-renderer/app/tree-items.ts'
 import type { TreeInput } from '../../../../src-renderer/app/tree-items.ts'
 
 const topic = (name: string, internal = false): TopicSummary => ({
@@ -41,41 +41,30 @@ const input = (change: Partial<TreeInput>): TreeInput => ({
   notes: new Map(),
   showInternal: false,
   closed: [],
-  hasFiles: false,
+  connectionKind: 'local',
+  currentKey: undefined,
   ...change,
 })
 const labels = (change: Partial<TreeInput>) => treeItems(input(change)).map(item => item.label)
 
 describe('the tree', () => {
-  it('lists the pages around topics and groups, and hides internal topics by default', () => {
-    expect(labels({})).toEqual([
-      'Overview',
-      'Lag',
-      'Applications',
-      'Wire',
-      'Timeline',
-      'Trace',
-      'Access',
-      'Connect',
-      'Topics',
-      'orders',
-      'payments',
-      'Show internal (1)',
-      'Groups',
-      'Inside',
-      'Schemas',
-      'Transactions',
-      'Test',
-      'Faults',
-      'Snapshots',
-    ])
+  it('lists seven entries, then topics and groups, and hides internal topics by default', () => {
+    expect(labels({}).slice(0, 7)).toEqual(['Overview', 'Lag', 'Clients', 'Schemas', 'Faults', 'Snapshots', 'Cluster'])
+    expect(labels({}).slice(7)).toEqual(['Topics', 'orders', 'payments', 'Show internal (1)', 'Groups'])
     expect(labels({ showInternal: true })).toContain('__consumer_offsets')
-    expect(labels({ hasFiles: true }).slice(-5, -3)).toEqual(['Log directories', 'Metadata'])
   })
 
   it('puts favourites first and collapses sections', () => {
-    expect(labels({ favourites: new Set(['payments']) }).slice(9, 11)).toEqual(['payments', 'orders'])
-    expect(labels({ closed: ['topics', 'inside', 'test'] }).slice(8)).toEqual(['Topics', 'Groups', 'Inside', 'Test'])
+    expect(labels({ favourites: new Set(['payments']) }).slice(8, 10)).toEqual(['payments', 'orders'])
+    expect(labels({ closed: ['topics'] }).slice(7)).toEqual(['Topics', 'Groups'])
+  })
+
+  it('lists the current topic even if it is collapsed, internal or beyond the limit', () => {
+    const at = (name: string) => itemKeyOf({ kind: 'produce', connection: 'local', topic: name })
+    const topics = Array.from({ length: namesMax + 5 }, (_, index) => topic(`t${index}`))
+    expect(labels({ closed: ['topics'], currentKey: at('orders') }).slice(7)).toEqual(['Topics', 'orders', 'Groups'])
+    expect(labels({ currentKey: at('__consumer_offsets') })).toContain('__consumer_offsets')
+    expect(labels({ topics, currentKey: at('t204') })).toContain('t204')
   })
 
   it('gives each group a lag badge, for when it has a finding', () => {

@@ -3,6 +3,7 @@ import {
   withTopicChanged,
   withTabClosed,
   withPageOpened,
+  withPageSwitched,
   tabsFromText,
   tabsMax,
   tabsToText,
@@ -21,6 +22,11 @@ describe('tabs', () => {
     expect(titles(two)).toEqual(['a', 'b'])
     expect(two.activeId).toBe('topic local a')
     expect(titles(withPageOpened(two, topic('c')))).toEqual(['a', 'c', 'b'])
+  })
+
+  it('switch to a page in the active tab, unless the page already has one', () => {
+    expect(titles(withPageSwitched(open(['a', 'b']), topic('c')))).toEqual(['a', 'c'])
+    expect(withPageSwitched(open(['a', 'b']), topic('a'))).toMatchObject({ tabs: { length: 2 }, activeId: 'topic local a' })
   })
 
   it('stay on the view that the user switched to when another view of the topic updates its state', () => {

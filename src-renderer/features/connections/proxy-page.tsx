@@ -1,0 +1,50 @@
+import { useLatest } from '../../bridge/use-stream.ts'
+import { useConnection } from '../../common/cluster/connections.ts'
+import { ProxyButton, proxySetting, useProxy } from '../../common/cluster/proxy.tsx'
+import { switchPage } from '../../navigation/tabs.ts'
+import { Button } from '../../widgets/button.tsx'
+import { copyText } from '../../widgets/clipboard.ts'
+import { PageHead } from '../../common/monitoring/headline.tsx'
+import { Page } from '../../widgets/layout.tsx'
+import { EmptyState } from '../../widgets/states.tsx'
+import styles from './connections.module.css'
+
+const clientsShownMax = 10
+
+/** Starts and stops a connection's proxy, and shows how clients can use it. */
+export function ProxyPage({ connection }: { readonly connection: string }) {
+  const view = useConnection(connection)
+  const proxy = useProxy(connection)
+  if (view === undefined || proxy === undefined) return null
+  if (view.kind !== 'foreign') return <EmptyState title="Only a connection to another cluster has a proxy" />
+  const note = `Connect your applications through the proxy to see their requests and findings, and to inject faults. It listens only on this computer, where any program can use it with this connection’s permissions${view.readOnly ? ' (read-only)' : ''}.`
+  return (
+    <Page label={`Proxy for ${view.name}`}>
+      <PageHead tone="muted" main={proxy ? 'The proxy is running.' : 'The proxy is not running.'} rest="" note={note}>
+        {proxy && <Button onClick={() => switchPage({ kind: 'wire', connection })}>Show requests</Button>}
+        <ProxyButton connection={connection} isOn={proxy !== null} />
+      </PageHead>
+      {proxy && (
+        <div className={styles.proxy}>
+          <div className={styles.inLine}>
+            <code className="mono">{proxySetting(proxy)}</code>
+            <Button tone="quiet" onClick={() => void copyText(proxySetting(proxy))}>
+              Copy
+            </Button>
+          </div>
+          <Clients connection={connection} />
+        </div>
+      )}
+    </Page>
+  )
+}
+
+function Clients({ connection }: { readonly connection: string }) {
+  const clients = useLatest('wire.clients', { connection }).data
+  if (clients === undefined) return null
+  const names = [...new Set(clients.map(it => it.clientId || '(no client id)'))]
+  const more = names.length > clientsShownMax ? ` and ${names.length - clientsShownMax} more` : ''
+  return (
+    <p>{names.length === 0 ? 'No client has connected yet.' : `Used by ${names.slice(0, clientsShownMax).join(', ')}${more}`}</p>
+  )
+}

@@ -1,0 +1,43 @@
+import { type LucideIcon, Server } from 'lucide-react'
+import { type ConnectionKind, pageOf, type PageKind, pages, type Route } from './pages.ts'
+
+/** A fixed entry of the sidebar. If it has several pages, they appear as its tabs. */
+export interface Entry {
+  readonly title: string
+  readonly icon: LucideIcon
+  readonly tabs: readonly PageKind[]
+}
+
+const entries: readonly Entry[] = [
+  { title: 'Overview', icon: pages.overview.icon, tabs: ['overview', 'timeline'] },
+  { title: 'Lag', icon: pages.lag.icon, tabs: ['lag'] },
+  { title: 'Clients', icon: pages.applications.icon, tabs: ['applications', 'findings', 'wire', 'proxy'] },
+  { title: 'Schemas', icon: pages.schemas.icon, tabs: ['schemas'] },
+  { title: 'Faults', icon: pages.faults.icon, tabs: ['faults', 'scenarios'] },
+  { title: 'Snapshots', icon: pages.snapshots.icon, tabs: ['snapshots', 'slices'] },
+  { title: 'Cluster', icon: Server, tabs: ['access', 'transactions', 'connect', 'log-directories', 'metadata'] },
+]
+
+export const worksOn = (page: PageKind, kind: ConnectionKind): boolean => pageOf(page).worksOn?.includes(kind) ?? true
+
+/** Returns the entries with only the tabs that work on this kind of connection. An entry that has none is left out. */
+export const entriesFor = (kind: ConnectionKind): Entry[] =>
+  entries.map(entry => ({ ...entry, tabs: entry.tabs.filter(tab => worksOn(tab, kind)) })).filter(({ tabs }) => tabs.length > 0)
+
+export const entryOf = (page: PageKind): Entry | undefined => entries.find(({ tabs }) => tabs.includes(page))
+
+const globalPages: readonly PageKind[] = ['connections', 'labs', 'settings']
+
+/** Returns the pages that the palette lists for a kind of connection, in the order of the sidebar, with the names that find them. */
+export function pageNames(kind: ConnectionKind | undefined) {
+  const own: PageKind[] = kind === undefined ? [] : [...entriesFor(kind).flatMap(({ tabs }) => tabs), 'topics', 'trace', 'groups']
+  return [...own, ...globalPages].map(page => {
+    const { title, tabLabel, words, formerName } = pageOf(page)
+    const aliases = [formerName, tabLabel, entryOf(page)?.title].filter(name => name !== undefined)
+    return { page, label: title, hint: words, aliases }
+  })
+}
+
+/** Returns the route of a page that needs no parameter other than the connection. */
+export const plainRoute = (kind: PageKind, connection: string): Route =>
+  (pageOf(kind).isGlobal ? { kind } : { kind, connection }) as Route
