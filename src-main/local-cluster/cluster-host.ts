@@ -78,7 +78,7 @@ export function clusterHost(hostOptions: HostOptions): ClusterHost {
   const log = hostEvents(hostOptions.nowMs)
   const { run, traffic } = hostTraffic(hostOptions.run, hostOptions.nowMs)
   const secured = hostSecurity({ ...hostOptions, members: () => openMembers(), onChange: publish })
-  const injector = hostOptions.createFaultInjector({ members: () => members, security: secured, log })
+  const injector = hostOptions.createFaultInjector({ members: () => members, security: secured, log, traffic })
   const options = withEventLog({ ...hostOptions, run: injector.wrapRun(run) }, log, publish)
   let members: ClusterMembers = clusterMembers(options, publish)
   const gate = replacementGate()

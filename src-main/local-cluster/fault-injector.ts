@@ -2,6 +2,7 @@ import type { Faults } from '../../broker-core/traffic/faults/fault-list.ts'
 import type { RunBroker } from './broker-runner.ts'
 import type { ClusterMembers } from './cluster-members.ts'
 import type { HostEvents } from './host-events.ts'
+import type { HostTraffic } from './host-traffic.ts'
 import type { HostSecurity } from './security/host-security.ts'
 
 // The interface through which `chaos/faults` plugs into the local cluster.
@@ -28,6 +29,7 @@ export interface FaultTarget {
   members(): Pick<ClusterMembers, 'all' | 'shape'>
   readonly security: Pick<HostSecurity, 'injectFault' | 'endFault'>
   readonly log: Pick<HostEvents, 'add'>
+  readonly traffic: Pick<HostTraffic, 'activity' | 'expire'>
 }
 
 export type CreateFaultInjector = (target: FaultTarget) => FaultInjector

@@ -205,7 +205,7 @@ it('local.rehearse replaces the fault of security, unless it is refused, and lea
   const sentences = () => faultsOn().map(it => it.sentence)
   await bench.host.faults.add({ client: 'nobody', silent: true })
   await bench.host.faults.add({ certificate: 'expired' })
-  await expect(bench.host.faults.add({ password: 'changed', user: 'app' })).rejects.toThrow(/is on already/)
+  await expect(bench.host.faults.add({ password: 'changed', user: 'app' })).rejects.toThrow(/is already active/)
   for (const wrong of [{ operation: 'WRIT' }, { resourceType: 'ANY' }, { principal: 'User:brokerbench' }])
     await expect(
       bench.call('local.rehearse', { mishap: { kind: 'removed-permission', permission: { ...writing, ...wrong } } }),

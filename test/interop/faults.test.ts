@@ -63,10 +63,16 @@ itInFullRun('consumers get the errors of Fetch and OffsetCommit, and then recove
   await consumer.subscribe({ topic: 'orders', fromBeginning: true })
   await consumer.run({ autoCommit: false, eachMessage: async ({ message }) => void values.push(String(message.value)) })
   await expect.poll(() => values).toEqual(['one'])
+  const warningOf = async (target: object) => (await faults.add({ ...target, delay: '1ms', for: '1ms' })).warning
   const commit = () => consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: '1' }])
   await expect(commit()).rejects.toThrow(/metadata.*too large/i)
   await commit()
   expect((await faults.list()).slice(1).map(({ hits }) => hits)).toEqual([2, 1])
+
+  expect(await warningOf({ group: 'biling' })).toBe('No known client is in the group "biling". Did you mean the group "billing"?')
+  expect(await warningOf({ group: 'billing', api: 'Produce' })).toContain('has sent Produce requests')
+  expect(await faults.add({ group: 'billing', api: 'Fetch', delay: '1ms', count: 1 })).not.toHaveProperty('warning')
+  await expect.poll(async () => (await faults.list()).at(-1)?.hits).toBe(1)
 })
 
 it('has the same faults over HTTP, in the CLI and in the UI', async () => {
@@ -86,8 +92,9 @@ it('has the same faults over HTTP, in the CLI and in the UI', async () => {
 
   const program = join(projectFolder, 'src-main', 'setup', 'brokerbench.mjs')
   const words = 'faults add --client billing --api Produce --error NOT_ENOUGH_REPLICAS --for 5m'.split(' ')
-  const { stdout } = await promisify(execFile)(process.execPath, [program, ...words, '-b', cluster.bootstrap])
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, ...words, '-b', cluster.bootstrap])
   expect(stdout).toMatch(/^2 {2}Produce requests of billing fail with NOT_ENOUGH_REPLICAS\. 5 min left, 0 hits\.\n$/)
+  expect(stderr).toContain('Warning: No known client matches "billing".')
 
   const window = await connectWorkbench(cluster.workbenchUrl)
   const connection = 'local'

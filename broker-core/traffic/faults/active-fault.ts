@@ -1,3 +1,4 @@
+import { murmur2 } from '../../kafka/base/bytes/hashes.ts'
 import type { Clock, Timers } from '../../kafka/env/clock.ts'
 import type { Fault } from './fault.ts'
 
@@ -5,13 +6,34 @@ import type { Fault } from './fault.ts'
 export interface ActiveFault {
   readonly id: number
   readonly fault: Fault
-  /** The hit count and the ended flag. Threads share this memory, so `count` limits their hits together. */
+  /**
+   * The hit count, the ended flag and, with `group`, the hashes of its client ids. Threads share this memory, so `count` limits their hits
+   * together, and a partition leader knows the members that only the coordinator has seen.
+   */
   readonly cells: Int32Array
 }
 
 const hitsCell = 0
 const overCell = 1
-export const faultCellsBytes = 8
+const firstClientCell = 2
+/** Further clients of a group are hit only in the requests that name it. */
+const groupClientsMax = 1_000
+
+export const faultCellsBytes = ({ group }: Fault): number => 4 * (firstClientCell + (group === undefined ? 0 : groupClientsMax))
+
+/** Never 0, which marks a free cell. */
+const hashClientId = (clientId: string): number => murmur2(new TextEncoder().encode(clientId)) || 1
+
+export function addGroupClient({ cells }: ActiveFault, clientId: string): void {
+  const hash = hashClientId(clientId)
+  for (let cell = firstClientCell; cell < cells.length; cell++) {
+    const previous = Atomics.compareExchange(cells, cell, 0, hash)
+    if (previous === 0 || previous === hash) return
+  }
+}
+
+export const isGroupClient = ({ cells }: ActiveFault, clientId: string): boolean =>
+  cells.includes(hashClientId(clientId), firstClientCell)
 
 export const countHits = ({ cells }: ActiveFault): number => Atomics.load(cells, hitsCell)
 /** True if the fault has expired or was removed. A fault that has used up its count is not over: it still delays the requests it hit. */

@@ -36,6 +36,9 @@ export const fetchSessionErrors: Errors = ['FETCH_SESSION_ID_NOT_FOUND', 'INVALI
 /** In an OffsetFetch response, these are partition errors. All others are group errors. */
 export const offsetPartitionErrors: Errors = [...topicErrors, 'UNKNOWN_TOPIC_ID', 'UNSTABLE_OFFSET_COMMIT']
 
+/** In share requests, these fail the acknowledgements of a partition. All others fail the whole request. */
+export const acknowledgementErrors: Errors = [...leaderErrors, 'UNKNOWN_TOPIC_ID', 'INVALID_RECORD_STATE']
+
 const errorsByApi = {
   Produce: [
     ...leaderErrors,
@@ -73,7 +76,14 @@ const errorsByApi = {
     'INCONSISTENT_TOPIC_ID',
   ],
   ListOffsets: [...leaderErrors, ...epochErrors, 'LEADER_NOT_AVAILABLE', 'OFFSET_NOT_AVAILABLE', 'REQUEST_TIMED_OUT'],
-  Metadata: [...topicErrors, 'LEADER_NOT_AVAILABLE', 'INVALID_TOPIC_EXCEPTION', 'INVALID_REPLICATION_FACTOR', 'UNKNOWN_TOPIC_ID'],
+  Metadata: [
+    ...topicErrors,
+    'LEADER_NOT_AVAILABLE',
+    'INVALID_TOPIC_EXCEPTION',
+    'INVALID_REPLICATION_FACTOR',
+    'UNKNOWN_TOPIC_ID',
+    'REBOOTSTRAP_REQUIRED',
+  ],
   OffsetCommit: [...commitErrors, ...committerErrors],
   OffsetFetch: [...groupErrors, ...offsetPartitionErrors, 'UNKNOWN_MEMBER_ID', 'STALE_MEMBER_EPOCH'],
   FindCoordinator: ['COORDINATOR_NOT_AVAILABLE', 'GROUP_AUTHORIZATION_FAILED', 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'],
@@ -125,8 +135,8 @@ const errorsByApi = {
     'INVALID_REGULAR_EXPRESSION',
   ],
   ShareGroupHeartbeat: [...groupErrors, ...heartbeatErrors, 'UNKNOWN_MEMBER_ID'],
-  ShareFetch: [...shareSessionErrors, 'SHARE_SESSION_LIMIT_REACHED'],
-  ShareAcknowledge: shareSessionErrors,
+  ShareFetch: [...shareSessionErrors, 'SHARE_SESSION_LIMIT_REACHED', 'INVALID_RECORD_STATE'],
+  ShareAcknowledge: [...shareSessionErrors, ...acknowledgementErrors],
 } as const satisfies Record<string, Errors>
 
 export type ApiWithErrors = keyof typeof errorsByApi

@@ -1,11 +1,21 @@
+import { isAlwaysApplied } from './error-rules.ts'
 import { deniedPermission, type Fault, type FaultKind, kindOf } from './fault.ts'
 
 const withSpace = (time = ''): string => time.replace(/(?<=\d)(?=[a-z])/, ' ').replace(/ m$/, ' min')
 const optionalPhrase = (words: string, value: string | number | undefined): string =>
   value === undefined ? '' : ` ${words} ${value}`
 
-function describeRequests({ api, client, topic, broker }: Fault): string {
-  return `${api === undefined ? '' : `${api} `}requests${optionalPhrase('of', client)}${optionalPhrase('for', topic)}${optionalPhrase('at broker', broker)}`
+function describeSelection({ client, group, topic, broker }: Fault): string {
+  const clients = optionalPhrase('of', client) + optionalPhrase(client === undefined ? 'of the group' : 'in the group', group)
+  return clients + optionalPhrase('for', topic) + optionalPhrase('at broker', broker)
+}
+
+const describeRequests = (fault: Fault): string =>
+  `${fault.api === undefined ? '' : `${fault.api} `}requests${describeSelection(fault)}`
+
+function describeError(fault: Fault): string {
+  const { api = '', error = '', applied = false } = fault
+  return `${describeRequests(fault)} ${applied || isAlwaysApplied(api, error) ? 'take effect, but fail' : 'fail'} with ${error}`
 }
 
 function describeCutTargets({ cut = [] }: Fault): string {
@@ -21,12 +31,11 @@ function describeDenial(fault: Fault): string {
 
 const sentences: Readonly<Record<FaultKind, (fault: Fault) => string>> = {
   delay: it => `${describeRequests(it)} are answered ${withSpace(it.delay)} late`,
-  error: it => `${describeRequests(it)} ${it.applied === true ? 'take effect, but fail' : 'fail'} with ${it.error}`,
+  error: describeError,
   lose: it =>
     `${describeRequests(it)} lose their connection ${it.lose === 'request' ? 'before they take' : 'after they took'} effect`,
   silent: it => `${describeRequests(it)} get no answer, and their connection stays silent`,
-  duplicate: it =>
-    `records${optionalPhrase('of', it.client)}${optionalPhrase('for', it.topic)}${optionalPhrase('at broker', it.broker)} are written twice`,
+  duplicate: it => `records${describeSelection(it)} are written twice`,
   disk: it => `the disk of broker ${it.broker} ${it.disk === 'full' ? 'is full' : `takes ${withSpace(it.delay)} for each write`}`,
   cut: it => `broker ${it.broker} is cut from ${describeCutTargets(it)}`,
   pause: it => `broker ${it.broker} is paused`,

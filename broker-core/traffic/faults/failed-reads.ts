@@ -36,6 +36,7 @@ const failFetch: FailRead<typeof fetch> = (response, { error, matchesTopic }) =>
 }
 
 const failMetadata: FailRead<typeof metadata> = (response, { error, matchesTopic }) => {
+  if (error === 'REBOOTSTRAP_REQUIRED') return { ...metadata.response.zero, errorCode: errorCode(error) }
   if (!response.topics.some(matchesTopic)) return undefined
   const failed = { errorCode: errorCode(error), partitions: [] }
   return { ...response, topics: response.topics.map(topic => (matchesTopic(topic) ? { ...topic, ...failed } : topic)) }

@@ -1,7 +1,9 @@
 import type { CancelTimer, Clock, Timers } from '../../kafka/env/clock.ts'
-import { type ActiveFault, faultCellsBytes, countHits, markOver } from './active-fault.ts'
+import type { ClientActivity } from '../client-activity.ts'
+import { type ActiveFault, addGroupClient, faultCellsBytes, countHits, markOver } from './active-fault.ts'
 import { validateFault } from './validate-fault.ts'
 import { describeFault } from './describe-fault.ts'
+import { explainMismatch, findGroupClients } from './fault-targets.ts'
 import { type Fault, FaultRefused, isSecurityFault, faultDurationMs } from './fault.ts'
 
 export interface FaultStatus {
@@ -15,12 +17,16 @@ export interface FaultStatus {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
+  /** Set if no known client matched the fault when it was added, until its first hit. */
+  readonly warning?: string
 }
 
 /** The faults of the local cluster or of a proxy. */
 export interface Faults {
   /** Resolves when the fault is in effect everywhere. Rejects with FaultRefused. */
   add(fault: unknown): Promise<FaultStatus>
+  /** Returns the warning that `add` would give for a valid fault, if any. */
+  findWarning(fault: Fault): Promise<string | undefined>
   /** Returns the active and the most recently ended faults, oldest first. */
   list(): FaultStatus[]
   /** Resolves when the fault has been undone. Rejects with FaultRefused for an id that never existed. */
@@ -38,6 +44,8 @@ interface FaultListOptions {
   readonly timers: Timers
   /** Allocates memory that is shared by all threads that apply faults. */
   memory(sizeBytes: number): ArrayBufferLike
+  /** The clients so far, for faults that select a client or a group. */
+  activity(): Promise<ClientActivity>
   /** Throws FaultRefused if the fault is not supported here, or conflicts with the active ones. */
   admit(fault: Fault, others: readonly Fault[]): void
   /** Puts a fault into effect. `all` includes it. If this rejects, the fault is removed. */
@@ -52,6 +60,7 @@ interface Entry {
   /** Undefined until the fault is in effect everywhere. Its duration counts from then. */
   endsMs?: number
   ended: FaultStatus['ended']
+  warning?: string | undefined
 }
 
 // At the first limit, new faults are rejected. At the second, the oldest ended fault is dropped.
@@ -83,13 +92,17 @@ export class FaultList implements Faults {
     this.#notify(entry)
     this.#endExpired()
     try {
-      await this.#options.begin(entry.active, this.active())
+      await Promise.all([this.#options.begin(entry.active, this.active()), this.#findClients(entry)])
     } catch (error) {
       await this.remove(entry.active.id)
       throw error
     }
     entry.endsMs = this.#options.clock.monotonicMs() + faultDurationMs(entry.active.fault)
     return this.#statusOf(entry)
+  }
+
+  async findWarning(fault: Fault): Promise<string | undefined> {
+    return selectsClients(fault) ? explainMismatch(fault, await this.#options.activity()) : undefined
   }
 
   list(): FaultStatus[] {
@@ -115,13 +128,22 @@ export class FaultList implements Faults {
     return this.#entries.filter(entry => entry.ended === null)
   }
 
+  async #findClients(entry: Entry): Promise<void> {
+    const { fault } = entry.active
+    if (!selectsClients(fault)) return
+    const activity = await this.#options.activity()
+    entry.warning = explainMismatch(fault, activity)
+    if (fault.group === undefined) return
+    for (const clientId of findGroupClients(activity).get(fault.group) ?? []) addGroupClient(entry.active, clientId)
+  }
+
   #createEntry(fault: Fault): Entry {
     const { admit, clock, memory } = this.#options
     const others = this.active().map(active => active.fault)
-    if (others.length >= activeMax) throw new FaultRefused(`${activeMax} faults are on already: remove some first`)
+    if (others.length >= activeMax) throw new FaultRefused(`${activeMax} faults are already active: remove some first`)
     admit(fault, others)
     this.#lastId += 1
-    const active = { id: this.#lastId, fault, cells: new Int32Array(memory(faultCellsBytes)) }
+    const active = { id: this.#lastId, fault, cells: new Int32Array(memory(faultCellsBytes(fault))) }
     return { active, startedAtMs: clock.nowMs(), ended: null }
   }
 
@@ -162,15 +184,19 @@ export class FaultList implements Faults {
     for (const listener of [...this.#listeners]) listener(this.#statusOf(entry))
   }
 
-  #statusOf({ active, startedAtMs, endsMs, ended }: Entry): FaultStatus {
+  #statusOf({ active, startedAtMs, endsMs, ended, warning }: Entry): FaultStatus {
     const { id, fault } = active
     const isState =
       isSecurityFault(fault) || (fault.cut ?? fault.pause ?? fault.kill ?? fault.stop ?? fault.coordinator) !== undefined
     const untilEndMs = endsMs === undefined ? faultDurationMs(fault) : endsMs - this.#options.clock.monotonicMs()
     const leftMs = ended === null ? Math.max(0, Math.round(untilEndMs)) : 0
-    return { id, fault, sentence: describeFault(fault), startedAtMs, hits: isState ? null : countHits(active), leftMs, ended }
+    const hits = isState ? null : countHits(active)
+    const status = { id, fault, sentence: describeFault(fault), startedAtMs, hits, leftMs, ended }
+    return warning !== undefined && hits === 0 ? { ...status, warning } : status
   }
 }
+
+const selectsClients = ({ client, group }: Fault): boolean => client !== undefined || group !== undefined
 
 const isLongPast = ({ startedAtMs, active }: Entry, nowMs: number): boolean =>
   nowMs > startedAtMs + faultDurationMs(active.fault) + 60_000

@@ -1,10 +1,12 @@
 /**
- * One fault. The field names are the same in tests, the CLI, the HTTP API and the UI. `client`, `topic`, `api` and `broker` select what
- * it affects, one other field says what happens, and `for` and `count` limit how long it lasts.
+ * One fault. The field names are the same in tests, the CLI, the HTTP API and the UI. `client`, `group`, `topic`, `api` and `broker`
+ * select what it affects, one other field says what happens, and `for` and `count` limit how long it lasts.
  */
 export interface Fault {
   /** A `client.id`. `*` is a wildcard. */
   readonly client?: string
+  /** A group id. Selects the requests that name this group, and the other requests of its members. */
+  readonly group?: string
   readonly topic?: string
   /** Kafka's name, such as `Produce`. */
   readonly api?: string
@@ -14,7 +16,7 @@ export interface Fault {
   readonly delay?: string
   /** Kafka's name of an error that `api` can have, such as `NOT_ENOUGH_REPLICAS`. */
   readonly error?: string
-  /** With `error`: the request is applied anyway. */
+  /** With `error`: the request is applied anyway. Only for errors that leave this open in Kafka. */
   readonly applied?: boolean
   /** Closes the connection before or after the request is applied. */
   readonly lose?: 'request' | 'response'

@@ -18,6 +18,7 @@ export interface MatchedRequest {
   readonly header: RequestHeader
   readonly body: Body
   readonly passOn: PassOn
+  /** True for every topic if the fault selects none. */
   matchesTopic(topic: TopicPart): boolean
   /** See `takeHit`. */
   takeHit(): boolean

@@ -1,5 +1,4 @@
 import type { Env } from '../../kafka/env/env.ts'
-import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
 import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
 import type { Peer, TopicNames } from '../exchange.ts'
@@ -13,11 +12,11 @@ import {
   ClosedByFault,
   tryDecodeRequest,
   type PassOn,
-  encodeReply,
   decodeReply,
   reencodeRequest,
 } from './matched-request.ts'
 import { failedReads } from './failed-reads.ts'
+import { matchesGroup } from './fault-targets.ts'
 import { injectError } from './inject-error.ts'
 import { type Body, nameOfPart, partsOf, topicLists } from './topic-parts.ts'
 import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
@@ -90,7 +89,11 @@ export class RequestFaults {
     const header = tryReadHeader(frame)
     const api = header && apisByKey.get(header.apiKey)?.name
     if (header === undefined || api === undefined || api.startsWith('Sasl')) return passOn(frame)
-    const chosen = this.#faults.filter(({ fault }) => matchesRequest(fault, api, header.clientId ?? '', context))
+    const clientId = header.clientId ?? ''
+    // The group comes first, so that the fault also learns its members from requests that it does not hit.
+    const chosen = this.#faults.filter(
+      it => matchesGroup(it, frame, api, clientId) && matchesRequest(it.fault, api, clientId, context),
+    )
     const through = (next: PassOn, active: ActiveFault): PassOn => {
       return given => this.#apply(active, matchRequest(given, active, context, next), from) ?? next(given)
     }
@@ -105,12 +108,12 @@ export class RequestFaults {
   #apply(active: ActiveFault, request: MatchedRequest | undefined, from: Connection): Promise<ReplyChunks> | null {
     if (request === undefined) return null
     const { fault } = active
-    if (isDecidedByResponse(fault, request))
+    if (fault.error !== undefined) return injectError(request, fault)
+    if (fault.topic !== undefined && failedReads.has(request.api))
       return Promise.resolve(request.passOn(request.frame)).then(reply => this.#afterRead(active, request, reply, from))
     if (!namesTopic(fault, request, request.body, 'request')) return null
     if (fault.duplicate === true) return Promise.resolve(writeTwice(request, this.#env.crc32c))
     if (!request.takeHit()) return null
-    if (fault.error !== undefined) return Promise.resolve(injectError(request, fault))
     if (fault.lose === 'request') throw new ClosedByFault()
     if (fault.silent === true) return this.#silence(active, from)
     return Promise.resolve(request.passOn(request.frame)).then(reply => this.#disturbResponse(active, reply, from))
@@ -121,15 +124,7 @@ export class RequestFaults {
     const { fault } = active
     const response = decodeReply(request, reply)
     const isNamed = namesTopic(fault, request, request.body, 'request') || namesTopic(fault, request, response, 'response')
-    if (!isNamed) return reply
-    if (fault.error === undefined) return request.takeHit() ? this.#disturbResponse(active, reply, from) : reply
-    const failing = {
-      error: fault.error as KafkaErrorName,
-      version: request.header.apiVersion,
-      matchesTopic: request.matchesTopic,
-    }
-    const failed: unknown = failedReads.get(request.api)?.(response, failing)
-    return failed !== undefined && request.takeHit() ? encodeReply(request, failed) : reply
+    return isNamed && request.takeHit() ? this.#disturbResponse(active, reply, from) : reply
   }
 
   /** Drops, withholds or delays the response to a request that was hit. */
@@ -179,9 +174,6 @@ function matchRequest(frame: Uint8Array, active: ActiveFault, context: FaultCont
     takeHit: () => takeHit(active),
   }
 }
-
-const isDecidedByResponse = (fault: Fault, { api }: MatchedRequest): boolean =>
-  failedReads.has(api) && (fault.error !== undefined || fault.topic !== undefined)
 
 function namesTopic(fault: Fault, { api, matchesTopic }: MatchedRequest, body: Body, side: 'request' | 'response'): boolean {
   return fault.topic === undefined || partsOf(body, [topicLists[api.name]?.[side] ?? []].flat()).some(matchesTopic)

@@ -2,6 +2,7 @@ import { closest, closestName } from '../../kafka/base/closest-name.ts'
 import { operationNames, resourceNames } from '../../kafka/model/acls.ts'
 import { allApis } from '../../kafka/protocol/registry.ts'
 import { apisWithErrors, errorsOfApi } from './api-errors.ts'
+import { canBeApplied } from './error-rules.ts'
 import {
   type Fault,
   type FaultKind,
@@ -39,6 +40,7 @@ const resourceForm = new RegExp(`^(${resourceTypes.join('|')}):.{1,10000}$`, 's'
 
 const rules: Readonly<Record<Name, Rule>> = {
   client: text,
+  group: text,
   topic: text,
   api: text,
   broker: ['the id of a broker', it => isInteger(it, 0)],
@@ -71,7 +73,7 @@ const rules: Readonly<Record<Name, Rule>> = {
   count: ['a whole number from 1', it => isInteger(it, 1)],
 }
 
-const requestSelectors: readonly Name[] = ['client', 'topic', 'api', 'broker', 'count']
+const requestSelectors: readonly Name[] = ['client', 'group', 'topic', 'api', 'broker', 'count']
 
 /** The required and optional fields of each kind. Every kind also accepts `for`, and the value "slow" requires `delay`. */
 const fieldsByKind: Readonly<Record<FaultKind, { readonly needs?: readonly Name[]; readonly takes?: readonly Name[] }>> = {
@@ -102,7 +104,7 @@ export function validateFault(given: unknown): Fault {
   const fault: Fault = Object.fromEntries(entries.map(([name, value]) => [name, Array.isArray(value) ? [...value] : value]))
   checkKind(fault)
   if (fault.api !== undefined) checkApi(fault.api, fault)
-  if (fault.error !== undefined) checkError(fault.api ?? '', fault.error)
+  if (fault.error !== undefined) checkError(fault.api ?? '', fault.error, fault.applied === true)
   if (fault.cut !== 'all' && fault.cut?.includes(fault.broker ?? -1)) refuse(`broker ${fault.broker} cannot be cut from itself`)
   return fault
 }
@@ -144,21 +146,23 @@ export const clientApiNames = (): string[] => allApis.filter(it => it.listeners.
 function checkApi(api: string, fault: Fault): void {
   const names = clientApiNames()
   if (!names.includes(api)) refuse(`clients have no API "${api}".${didYouMean(closestName(api, names))}`, 'api')
-  if (api.startsWith('Sasl')) refuse(`faults begin after the sign-in, so they cannot hit ${api}`)
+  if (api.startsWith('Sasl')) refuse(`faults apply after authentication, so they cannot hit ${api}`)
   if (fault.duplicate === true && api !== 'Produce')
     refuse(`"duplicate" writes records twice, so its API is Produce, not ${api}`, 'duplicate')
   if (fault.topic !== undefined && topicLists[api] === undefined)
     refuse(`a topic cannot be chosen in ${api}, only in ${Object.keys(topicLists).join(', ')}`)
 }
 
-function checkError(api: string, error: string): void {
+function checkError(api: string, error: string, isApplied: boolean): void {
   const errors: readonly string[] = errorsOfApi(api)
-  if (errors.length === 0) refuse(`an error cannot be given to ${api}, only to ${apisWithErrors.join(', ')}`)
+  if (errors.length === 0) refuse(`errors cannot be injected into ${api}, only into ${apisWithErrors.join(', ')}`)
   if (!errors.includes(error))
     refuse(
       `${api} cannot have the error "${error}".${didYouMean(closestName(error, errors))} It can have ${errors.join(', ')}.`,
       'error',
     )
+  if (isApplied && !canBeApplied(api, error))
+    refuse(`Kafka never applies a request that fails with ${error}: remove "applied"`, 'applied')
 }
 
 /** Throws FaultRefused unless a proxy with these addresses supports the fault. */

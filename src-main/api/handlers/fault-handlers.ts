@@ -2,12 +2,13 @@ import { errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
 import { clientApiNames, validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import type { Faults, FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
+import { findPrecondition } from '../../../broker-core/traffic/faults/error-rules.ts'
 import { FaultRefused, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
 import { topicLists } from '../../../broker-core/traffic/faults/topic-parts.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import { watched } from '../../base/watch.ts'
-import type { FaultView } from '../../contract/views/faults.ts'
+import type { FaultPreview, FaultView } from '../../contract/views/faults.ts'
 
 const refreshMs = 500
 
@@ -33,7 +34,7 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
       await (await getFaults(connection)).clear()
       return null
     },
-    'faults.describe': async ({ fault }) => previewFault(fault),
+    'faults.describe': async ({ connection, fault }) => await previewFault(fault, await findFaults(connection)).catch(asBadInput),
     'faults.errors': async () =>
       clientApiNames()
         .filter(api => !api.startsWith('Sasl'))
@@ -43,12 +44,14 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
 
 const viewOf = (status: FaultStatus): FaultView => ({ ...status, fault: { ...status.fault } })
 
-function previewFault(given: unknown) {
-  try {
-    const fault = validateFault(given)
-    return { sentence: describeFault(fault), lastsMs: faultDurationMs(fault) }
-  } catch (error) {
-    return asBadInput(error)
+async function previewFault(given: unknown, faults: Faults | undefined): Promise<FaultPreview> {
+  const fault = validateFault(given)
+  const precondition = findPrecondition(fault.api ?? '', fault.error ?? '')
+  return {
+    sentence: describeFault(fault),
+    lastsMs: faultDurationMs(fault),
+    restriction: precondition && `As in Kafka, this error hits only ${precondition.requests}.`,
+    warning: await faults?.findWarning(fault),
   }
 }
 

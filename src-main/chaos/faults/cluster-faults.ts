@@ -42,12 +42,16 @@ class ClusterFaultInjector implements FaultInjector {
   #hasRegistry = false
   #receipts: SharedArrayBuffer | undefined
 
-  constructor({ members, security, log }: FaultTarget) {
+  constructor({ members, security, log, traffic }: FaultTarget) {
     this.#members = members
     this.#security = security
     this.#list = new FaultList({
       ...this.#env,
       memory: sizeBytes => new SharedArrayBuffer(sizeBytes),
+      activity() {
+        traffic.expire()
+        return traffic.activity('all')
+      },
       admit: (fault, others) => validateForCluster(fault, others, members(), this.#hasRegistry),
       begin: active => this.#begin(active),
       end: active => this.#end(active),
@@ -204,12 +208,9 @@ function validateForCluster(fault: Fault, others: readonly Fault[], members: Mem
     [kind === 'stop' && broker?.view.state !== 'running', `broker ${fault.broker} is not running, so it cannot be stopped`],
     [
       kind === 'coordinator' && others.some(other => other.coordinator === fault.coordinator),
-      `a fault has moved the coordinator of ${fault.coordinator} already: remove that one first`,
+      `another fault has already moved the coordinator of ${fault.coordinator}: remove it first`,
     ],
-    [
-      isSecurityFault(fault) && others.some(isSecurityFault),
-      'a fault of certificate, password or permission is on already: remove that one first',
-    ],
+    [isSecurityFault(fault) && others.some(isSecurityFault), 'a security fault is already active: remove it first'],
   ]
   const [, reason] = refusals.find(([applies]) => applies) ?? []
   if (reason !== undefined) throw new FaultRefused(reason)

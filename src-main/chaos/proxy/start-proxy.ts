@@ -161,6 +161,10 @@ class ProxyThread implements RunningProxy {
       clock: nodeClock,
       timers: nodeTimers,
       memory: sizeBytes => new SharedArrayBuffer(sizeBytes),
+      activity: () => {
+        this.traffic.expire()
+        return this.traffic.activity('all')
+      },
       admit: fault => validateProxyFault(fault, this.#addresses),
       begin: (_, all) => this.#thread.call('setFaults', all),
       end: (_, all) => this.#thread.call('setFaults', all).catch(() => undefined),

@@ -8,6 +8,7 @@ import { flag, text, integer } from '../shell/options.ts'
 
 const faultOptions = {
   client: text('ID', 'only this client.id; * is a wildcard'),
+  group: text('ID', 'only the clients of this consumer group or share group'),
   topic: text('NAME', 'only this topic'),
   api: text('NAME', 'only this API, such as Produce'),
   broker: integer('ID', 'only this broker'),
@@ -66,6 +67,7 @@ export const faults = command({
       ? cluster.call('faults.add', { connection, fault })
       : cluster.call('faults.list', { connection }))
     if (action === 'url') return await print(cluster.faultsUrl, [cluster.faultsUrl])
+    if ('id' in result && result.warning !== undefined) io.printError(`Warning: ${withoutControls(result.warning)}`)
     const lines = [result].flat().map(lineOf)
     return await print(result, lines.length === 0 ? ['No faults.'] : lines)
   },

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import type { ApiErrorsView, FaultView } from '../views/faults.ts'
+import type { ApiErrorsView, FaultPreview, FaultView } from '../views/faults.ts'
 import { call, onConnection, stream, noInput } from './common.ts'
 import type { ProxyView } from '../views/proxy.ts'
 import type { ScenarioPlan, ScenarioProblem, ScenarioRunView, ShippedScenarioView } from '../views/scenarios.ts'
@@ -42,7 +42,7 @@ export const faultsCalls = {
   /** Resolves when the fault is active. The cluster or the proxy validates its fields. */
   'faults.add': call<FaultView>()(withFault, { writes: unlessOnProxy, transports: ['ui', 'cli', 'library', 'http'] }),
   /** A dry run of `faults.add`, which rejects invalid fields in the same way. */
-  'faults.describe': call<{ readonly sentence: string; readonly lastsMs: number }>()(withFault, { writes: false }),
+  'faults.describe': call<FaultPreview>()(withFault, { writes: false }),
   /** Active and recently ended faults, oldest first. */
   'faults.list': call<readonly FaultView[]>()(onConnection, { writes: false, transports: ['ui', 'cli', 'library', 'http'] }),
   /** The list after each change, and twice a second while a fault is active. */

@@ -12,6 +12,18 @@ export interface FaultView {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
+  /** Set if no known client matched the fault when it was added, until its first hit. */
+  readonly warning?: string
+}
+
+/** What a fault would do if it were added. */
+export interface FaultPreview {
+  readonly sentence: string
+  readonly lastsMs: number
+  /** Which requests can get the fault's error, if not all can. */
+  readonly restriction?: string | undefined
+  /** Set if no known client matches. */
+  readonly warning?: string | undefined
 }
 
 /** An API that a fault can target. */

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { connectThread } from './connect-thread.ts'
 import { isTestRun, threadOptions } from './host-process.ts'
+import { trackUnmatchedFaults } from './unmatched-faults.ts'
 import { toPublicFinding } from '../../contract/views/findings.ts'
 import type { FaultFields } from '../../contract/views/faults.ts'
 
@@ -86,6 +87,8 @@ export interface Finding {
 export interface Fault {
   /** A `client.id`. `*` is a wildcard. */
   readonly client?: string
+  /** A group id. Selects the requests that name this group, and the other requests of its members. */
+  readonly group?: string
   readonly topic?: string
   /** Kafka's name, such as `Produce`. */
   readonly api?: string
@@ -95,7 +98,7 @@ export interface Fault {
   readonly delay?: string
   /** The name of a Kafka error that `api` can return, such as `NOT_ENOUGH_REPLICAS`. */
   readonly error?: string
-  /** With `error`: applies the request anyway. */
+  /** With `error`: applies the request anyway. Only for errors that leave this open in Kafka. */
   readonly applied?: boolean
   /** The connection breaks before the request takes effect, or after it. */
   readonly lose?: 'request' | 'response'
@@ -144,10 +147,15 @@ export interface FaultStatus {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
+  /** Set if no known client matched the fault when it was added, until its first hit. */
+  readonly warning?: string
 }
 
 export interface ClusterFaults {
-  /** Resolves when the fault is active on every broker. Rejects with the reason if it is invalid. */
+  /**
+   * Resolves when the fault is active on every broker. Rejects with the reason if it is invalid. If no known client matches, the result
+   * has a `warning`, which is also emitted as a process warning if the fault is removed without a hit.
+   */
   add(fault: Fault): Promise<FaultStatus>
   /** The active faults and the 50 that ended last, oldest first. */
   list(): Promise<FaultStatus[]>
@@ -225,14 +233,15 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const { faultsUrl, ...addresses } = client.addresses
   const connection = 'local'
   let stopped: Promise<void> | undefined
-  const stop = () => (stopped ??= client.stop())
+  const unmatched = trackUnmatchedFaults(() => call('faults.list', { connection }))
+  const stop = () => (stopped ??= unmatched.warnOfAll().then(() => client.stop()))
   return {
     ...addresses,
     faults: {
-      add: fault => call('faults.add', { connection, fault: fault as FaultFields }),
+      add: async fault => unmatched.track(await call('faults.add', { connection, fault: fault as FaultFields })),
       list: async () => [...(await call('faults.list', { connection }))],
-      remove: async id => void (await call('faults.remove', { connection, id })),
-      clear: async () => void (await call('faults.clear', { connection })),
+      remove: id => call('faults.remove', { connection, id }).then(unmatched.warnOfEnded),
+      clear: () => call('faults.clear', { connection }).then(unmatched.warnOfEnded),
       url: faultsUrl,
     },
     stopBroker: async brokerId => void (await call('local.stopBroker', { brokerId })),
@@ -242,6 +251,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     async reset() {
       const resetOptions = arguments[0] as ResetOptions | null | undefined
       await call('testCluster.reset', { restartOffsets: resetOptions?.restartOffsets === true })
+      await unmatched.warnOfEnded()
     },
     setBaseline: async () => void (await call('testCluster.setBaseline', {})),
     snapshot: async name => void (await call('snapshots.save', { name, replaces: true })),

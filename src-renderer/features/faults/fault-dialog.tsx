@@ -4,6 +4,7 @@ import type { FaultFields, ApiErrorsView } from '../../../src-main/contract/view
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
+import { classes } from '../../widgets/classes.ts'
 import { copyText } from '../../widgets/clipboard.ts'
 import { Dialog } from '../../widgets/dialog.tsx'
 import { Select } from '../../widgets/select.tsx'
@@ -64,7 +65,7 @@ export function FaultDialog({ connection, isLocal, onAdded, onClose, ...start }:
     // Keep the target and the duration. The other fields may be invalid for the new kind of fault.
     setEntered(
       Object.fromEntries(
-        Object.entries(entered).filter(([field]) => ['client', 'topic', 'broker', 'user', 'for'].includes(field)),
+        Object.entries(entered).filter(([field]) => ['client', 'group', 'topic', 'broker', 'user', 'for'].includes(field)),
       ),
     )
   }
@@ -117,7 +118,8 @@ function Preview({
         {failure !== undefined && <span className="bad">{failure.message}</span>}
         {failure === undefined && described !== undefined && (
           <>
-            <b>{described.sentence}</b> {words.lasts(described.lastsMs, 'count' in fault)}
+            <b>{described.sentence}</b> {words.lasts(described.lastsMs, 'count' in fault)} {described.restriction}
+            {described.warning !== undefined && <span className={classes('warn', styles.warning)}> {described.warning}</span>}
           </>
         )}
       </p>
@@ -155,6 +157,7 @@ function useSuggestions(connection: string): Suggestions {
     broker: (local?.brokers ?? overview?.brokers ?? []).map(({ brokerId }) => String(brokerId)),
     client: [...new Set(clients.filter(({ isOwn }) => !isOwn).map(({ clientId }) => clientId))],
     topic,
+    group: groups,
     coordinator: groups,
     user: access?.users?.map(({ name }) => name) ?? [],
     deny: ['WRITE', 'READ', 'DESCRIBE', 'CREATE'],
@@ -172,7 +175,7 @@ interface FieldProps {
 }
 
 /**
- * The options of a select, where an empty string means all. Undefined for a free-text field, such as a client that has not connected yet.
+ * The options of a select, where an empty string means all. Undefined for a free-text field, such as a topic that does not exist yet.
  */
 function choicesOf({ name, form, draft, suggestions: { apis, broker = [] } }: FieldProps): readonly string[] | undefined {
   if (name === 'broker') return needsBroker(form) ? broker : ['', ...broker]
@@ -187,9 +190,47 @@ function withApi(api: string, { draft, suggestions }: FieldProps): Draft {
   return draft.error === undefined || errors.includes(draft.error) ? { api } : { api, error: errors[0] ?? '' }
 }
 
+/** Sets either `group` or `client`. It offers the names that the other pages show, and accepts a client that has not connected yet. */
+function ApplicationField({ draft, suggestions, onChange }: FieldProps) {
+  const toOption = (field: 'group' | 'client', name: string) => ({
+    value: `${field} ${name}`,
+    label: name,
+    hint: words.kinds[field],
+  })
+  const listOptions = (field: 'group' | 'client') =>
+    (suggestions[field] ?? [])
+      .filter(name => name !== '')
+      .slice(0, suggestionsMax)
+      .map(name => toOption(field, name))
+  const all = { value: words.all, label: words.all }
+  const chosen = draft.group ? toOption('group', draft.group) : draft.client ? toOption('client', draft.client) : all
+  const choose = (value: string) => {
+    const [, field, name = ''] = /^(group|client) (.*)$/s.exec(value) ?? []
+    onChange({ group: field === 'group' ? name : '', client: field === 'client' ? name : '' })
+  }
+  return (
+    <div className={styles.choice}>
+      <span className="muted">{words.application}</span>
+      <SearchSelect
+        label={`${words.application}: ${chosen.label}`}
+        value={chosen.value}
+        shown={chosen.label}
+        options={() => [all, ...listOptions('group'), ...listOptions('client')]}
+        typedOption={text => toOption('client', text)}
+        onChange={choose}
+        placeholder={words.searchApplications}
+        nothing={words.nothing}
+        isWide
+      />
+    </div>
+  )
+}
+
 function FaultField(props: FieldProps) {
   const { name, draft, suggestions, onChange } = props
   const listId = useId()
+  if (name === 'client') return <ApplicationField {...props} />
+  if (name === 'group') return null
   const label = words.labels[name]
   const value = draft[name] ?? ''
   const choices = choicesOf(props)

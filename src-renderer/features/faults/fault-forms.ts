@@ -4,7 +4,7 @@ import type { FaultFields } from '../../../src-main/contract/views/faults.ts'
 export type Draft = Readonly<Partial<Record<FieldName, string>>>
 
 export type FieldName =
-  | ('client' | 'topic' | 'api' | 'broker')
+  | ('client' | 'group' | 'topic' | 'api' | 'broker')
   | ('delay' | 'error' | 'applied' | 'cut' | 'coordinator' | 'registry')
   | ('user' | 'deny' | 'resource')
   | ('for' | 'count')
@@ -20,7 +20,7 @@ export interface FaultForm {
   readonly isClientOnly?: true
 }
 
-const requests = { client: '', api: '', topic: '', broker: '', count: '' } as const
+const requests = { client: '', group: '', api: '', topic: '', broker: '', count: '' } as const
 const produces = { ...requests, api: 'Produce' } as const
 
 const forms = {
@@ -28,7 +28,16 @@ const forms = {
   error: {
     title: 'Error',
     hint: 'Requests fail with a Kafka error',
-    fields: { api: 'Produce', client: '', error: 'NOT_ENOUGH_REPLICAS', topic: '', applied: '', broker: '', count: '' },
+    fields: {
+      api: 'Produce',
+      client: '',
+      group: '',
+      error: 'NOT_ENOUGH_REPLICAS',
+      topic: '',
+      applied: '',
+      broker: '',
+      count: '',
+    },
     isClientOnly: true,
   },
   lostResponse: {
@@ -40,14 +49,14 @@ const forms = {
   },
   lostRequest: {
     title: 'Lost request',
-    hint: 'The connection breaks first',
+    hint: 'Disconnected before it is applied',
     fixed: { lose: 'request' },
     fields: { ...produces, count: '1' },
     isClientOnly: true,
   },
   silent: {
-    title: 'Silence',
-    hint: 'Connected, but never answered',
+    title: 'No response',
+    hint: 'The connection stays open',
     fixed: { silent: true },
     fields: requests,
     isClientOnly: true,
@@ -56,27 +65,27 @@ const forms = {
     title: 'Duplicates',
     hint: 'Records are written twice',
     fixed: { duplicate: true },
-    fields: { client: '', topic: '', broker: '', count: '' },
+    fields: { client: '', group: '', topic: '', broker: '', count: '' },
   },
-  kill: { title: 'Crash', hint: 'A broker is killed for a while', fixed: { kill: true }, fields: { broker: '' } },
-  stop: { title: 'Clean stop', hint: 'A broker hands over, then stops', fixed: { stop: true }, fields: { broker: '' } },
-  pause: { title: 'Pause', hint: 'A broker stands still', fixed: { pause: true }, fields: { broker: '' } },
-  cut: { title: 'Cut off', hint: 'Brokers cannot reach each other', fields: { broker: '', cut: 'all' } },
-  fullDisk: { title: 'Full disk', hint: 'Writing fails, the broker stops', fixed: { disk: 'full' }, fields: { broker: '' } },
+  kill: { title: 'Broker crash', hint: 'A broker is killed, then restarted', fixed: { kill: true }, fields: { broker: '' } },
+  stop: { title: 'Broker shutdown', hint: 'A controlled shutdown', fixed: { stop: true }, fields: { broker: '' } },
+  pause: { title: 'Broker pause', hint: 'As in a long garbage collection', fixed: { pause: true }, fields: { broker: '' } },
+  cut: { title: 'Network partition', hint: 'Brokers cannot reach each other', fields: { broker: '', cut: 'all' } },
+  fullDisk: { title: 'Full disk', hint: 'Writes fail and the broker stops', fixed: { disk: 'full' }, fields: { broker: '' } },
   slowDisk: {
     title: 'Slow disk',
-    hint: 'Each write takes its time',
+    hint: 'Every write is delayed',
     fixed: { disk: 'slow' },
     fields: { broker: '', delay: '50ms' },
   },
   follower: {
     title: 'Slow follower',
-    hint: 'A broker gets records late',
+    hint: 'A broker replicates late',
     fixed: { follower: 'slow' },
     fields: { broker: '', delay: '5s', topic: '' },
   },
-  coordinator: { title: 'Lost coordinator', hint: 'A group has to find another', fields: { coordinator: '' } },
-  registry: { title: 'Failing registry', hint: 'Schemas cannot be fetched', fields: { registry: '503', count: '' } },
+  coordinator: { title: 'Coordinator change', hint: 'A group moves to another broker', fields: { coordinator: '' } },
+  registry: { title: 'Registry error', hint: 'Schemas cannot be fetched', fields: { registry: '503', count: '' } },
   slowRegistry: {
     title: 'Slow registry',
     hint: 'Schemas arrive late',
@@ -84,11 +93,11 @@ const forms = {
     fields: { delay: '2s', count: '' },
   },
   deny: {
-    title: 'Refused access',
+    title: 'Access denied',
     hint: 'A user loses a permission',
     fields: { user: 'app', deny: 'WRITE', resource: 'TOPIC:*' },
   },
-  password: { title: 'Changed password', hint: 'A user cannot sign in', fixed: { password: 'changed' }, fields: { user: 'app' } },
+  password: { title: 'Changed password', hint: 'Authentication fails', fixed: { password: 'changed' }, fields: { user: 'app' } },
   expired: { title: 'Expired certificate', hint: 'TLS handshakes fail', fixed: { certificate: 'expired' }, fields: {} },
   wrongHost: {
     title: 'Wrong host name',

@@ -61,7 +61,8 @@ export function LiveFaults({
   const isOutdated = on.length > 0 && nowMs - (samples.at(-1)?.atMs ?? 0) > outdatedAfterMs
   // The clients of a proxy may fail while nothing is wrong in the cluster.
   const good = isProxied && on.length > 0 ? texts.clusterIsUntouched : verdict
-  const rest = isGood ? (isOutdated ? texts.waiting : good) : verdict
+  const healthy = on.some(({ warning }) => warning !== undefined) ? texts.unmatched : good
+  const rest = isGood ? (isOutdated ? texts.waiting : healthy) : verdict
   const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (
     <>
@@ -82,17 +83,21 @@ export function LiveFaults({
   )
 }
 
+function describeState({ hits, leftMs, ended }: Pick<FaultView, 'hits' | 'leftMs' | 'ended'>): string {
+  if (hits === 0 && ended?.by === 'time') return words.expiredUnused
+  const state = ended === null ? timeLeft(leftMs) : words.endings[ended.by]
+  return hits === null ? state : `${state} · ${words.hits(hits)}`
+}
+
 const FaultRows = ({ connection, faults }: LiveProps) => (
   <PanelList>
-    {faults.map(({ id, sentence, hits, leftMs, ended }) => (
+    {faults.map(({ id, sentence, hits, leftMs, ended, warning }) => (
       <li key={id}>
         {ended === null ? <Zap className="warn" aria-hidden /> : <Check className="faint" aria-hidden />}
         <div>
           <b>{sentence}</b>
-          <p className="muted">
-            {ended === null ? timeLeft(leftMs) : words.endings[ended.by]}
-            {hits !== null && ` · ${words.hits(hits)}`}
-          </p>
+          <p className="muted">{describeState({ hits, leftMs, ended })}</p>
+          {warning !== undefined && <p className="warn">{warning}</p>}
         </div>
         {ended === null && (
           <Button aria-label={words.endOne(sentence)} onClick={() => endFault(connection, id)}>

@@ -147,7 +147,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [['local', 'groups'], group],
       [['local', 'log-directories'], topic],
       [['local', 'metadata'], topic],
-      [['local', 'faults'], 'No fault is on.', openDialog('Lost response')],
+      [['local', 'faults'], 'No active faults.', openDialog('Lost response')],
       [['local', 'snapshots'], 'No state is saved yet'],
       [['local', 'slices'], 'Take a slice', openDialog('Take a slice…')],
       [['local', 'scenarios'], /scenario/i],

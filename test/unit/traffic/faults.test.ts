@@ -8,6 +8,8 @@ import { allApis, apisByKey } from '../../../broker-core/kafka/protocol/registry
 import type { Layout } from '../../../broker-core/kafka/protocol/schema/wire.ts'
 import { Reader } from '../../../broker-core/kafka/base/bytes/reader.ts'
 import { apisWithErrors, errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
+import { mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
+import { resolveError } from '../../../broker-core/traffic/faults/error-rules.ts'
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
 import { ClosedByFault, type PassOn } from '../../../broker-core/traffic/faults/matched-request.ts'
@@ -31,7 +33,14 @@ function setUp() {
   }
   const requests = new RequestFaults(env)
   const set = (_: unknown, all: Parameters<RequestFaults['set']>[0]) => requests.set(all)
-  const faults = new FaultList({ ...env, memory: size => new ArrayBuffer(size), admit() {}, begin: set, end: set })
+  const faults = new FaultList({
+    ...env,
+    memory: size => new ArrayBuffer(size),
+    activity: async () => mergeActivity([], 0),
+    admit() {},
+    begin: set,
+    end: set,
+  })
   const pass = async (ms: number) => {
     for (const endMs = nowMs + ms; nowMs < endMs; ) {
       for (let turn = 0; turn < 10; turn++) await Promise.resolve()
@@ -40,8 +49,8 @@ function setUp() {
     }
   }
   const connection = { isClosed: () => false }
-  const ask = async (api: Api, version: number, body: unknown, passOn: PassOn) => {
-    const frame = joinBytes(encodeRequest(api, version, { correlationId: 7, clientId: 'billing' }, body)).subarray(4)
+  const ask = async (api: Api, version: number, body: unknown, passOn: PassOn, clientId = 'billing') => {
+    const frame = joinBytes(encodeRequest(api, version, { correlationId: 7, clientId }, body)).subarray(4)
     const reply = await requests.handle(frame, connection, { brokerId: 1, topicNames: id => (id === ids.a ? 'a' : 'b') }, passOn)
     return reply && decodeResponse(api, version, joinBytes(reply).subarray(4)).body
   }
@@ -58,6 +67,16 @@ function sample(layout: Layout<unknown>): unknown {
   return layout.read(new Reader(new Uint8Array(16).fill(layout.sizeBytesMin === 1 ? 1 : 0)))
 }
 
+const withoutErrors = (value: unknown): object =>
+  Array.isArray(value) || (value as object)?.constructor === Object
+    ? Object.assign(
+        Array.isArray(value) ? [] : {},
+        Object.fromEntries(
+          Object.entries(value as object).map(([name, it]) => [name, /rrorCode$/.test(name) ? 0 : withoutErrors(it)]),
+        ),
+      )
+    : (value as object)
+
 describe('an error fault', () => {
   it.each(apisWithErrors)('is in the response of every version of %s', async name => {
     const api = allApis.find(it => it.name === name)!
@@ -67,12 +86,14 @@ describe('an error fault', () => {
         await faults.add({ api: name, error })
         const wire = { version, flexible: version >= api.flexibleSince }
         const answer = {
-          ...(sample(api.response.layout(wire)) as object),
+          ...withoutErrors(sample(api.response.layout(wire))),
           ...(name === 'Fetch' && version >= 7 && { sessionId: 5 }),
         }
-        const request = { ...(sample(api.request.layout(wire)) as object), acks: 1 }
+        const request = { ...(sample(api.request.layout(wire)) as object), acks: -1 }
+        const expected = resolveError(name, version, { ...api.request.zero, ...request }, error)
         const response = await ask(api, version, request, () => encodeResponse(api, version, 7, answer))
-        expect(JSON.stringify(response), `${version} ${error}`).toMatch(new RegExp(`rrorCode":${errorCode(error)}\\b`))
+        const codes = new Set(JSON.stringify(response).match(/(?<=rrorCode":)-?[1-9]\d*/g))
+        expect([...codes], `${version} ${error}`).toEqual(expected === undefined ? [] : [String(errorCode(expected))])
       }
   })
 
@@ -95,20 +116,83 @@ describe('an error fault', () => {
     [13, true, 2],
   ])('affects only the selected topic of Produce %i (applied: %s)', async (version, applied, topicsWritten) => {
     const { faults, ask } = setUp()
-    await faults.add({ api: 'Produce', topic: 'a', error: 'NOT_ENOUGH_REPLICAS', applied })
+    await faults.add({ api: 'Produce', topic: 'a', error: 'NOT_LEADER_OR_FOLLOWER', applied })
     const written: number[] = []
     const { responses } = await ask(produce, version, twoTopics(1), broker(version, written))
     const chosen = version < 13 ? { name: 'a' } : { topicId: ids.a }
     expect(responses).toMatchObject([
       { partitionResponses: [{ errorCode: 0 }] },
-      { ...chosen, partitionResponses: [{ errorCode: 19 }] },
+      { ...chosen, partitionResponses: [{ errorCode: 6 }] },
     ])
     expect(written).toEqual([topicsWritten])
   })
 
+  it.each([
+    ['NOT_ENOUGH_REPLICAS', -1, 19, 0],
+    ['NOT_ENOUGH_REPLICAS', 1, 0, 1],
+    ['NOT_ENOUGH_REPLICAS_AFTER_APPEND', -1, 20, 1],
+    ['REQUEST_TIMED_OUT', -1, 7, 1],
+    ['REQUEST_TIMED_OUT', 1, 0, 1],
+    ['OUT_OF_ORDER_SEQUENCE_NUMBER', -1, 0, 1],
+    ['INVALID_TXN_STATE', -1, 0, 1],
+    ['UNKNOWN_TOPIC_ID', -1, 0, 1],
+  ])('PROD-08: %s with acks=%i and no idempotence returns %i after %i appends', async (error, acks, code, appends) => {
+    const { faults, ask } = setUp()
+    await faults.add({ api: 'Produce', error })
+    const written: number[] = []
+    const { responses } = await ask(produce, 9, twoTopics(acks), broker(9, written))
+    expect([responses[0].partitionResponses[0].errorCode, written.length]).toEqual([code, appends])
+    expect(faults.list()[0]?.hits).toBe(code === 0 ? 0 : 1)
+  })
+
+  it('keeps the real error of a request that was not appended', async () => {
+    const { faults, ask } = setUp()
+    await faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' })
+    const notLeader = () => encodeResponse(produce as Api, 9, 7, errorResponse(produce, 9, twoTopics(-1), 6))
+    expect((await ask(produce, 9, twoTopics(-1), notLeader)).responses[0].partitionResponses[0].errorCode).toBe(6)
+  })
+
+  it.each([
+    ['Heartbeat', 'UNKNOWN_MEMBER_ID', { groupId: 'g', memberId: 'm' }, 'LeaveGroup', 25],
+    ['EndTxn', 'PRODUCER_FENCED', { transactionalId: 't' }, 'InitProducerId', 47],
+  ])('makes it true when %s fails with %s', async (name, error, fields, cause, codeInVersion1) => {
+    const { faults, ask } = setUp()
+    const api = allApis.find(it => it.name === name)!
+    await faults.add({ api: name, error })
+    const sent: unknown[] = []
+    const response = await ask(
+      api,
+      1,
+      { ...api.request.zero, ...fields },
+      frame => void sent.push(decodeRequest(frame, apisByKey)),
+    )
+    expect([response.errorCode, sent]).toMatchObject([codeInVersion1, [{ api: { name: cause }, body: fields }]])
+  })
+
+  it('hits the members of a group in requests that do not name it, but not in those of another group', async () => {
+    const { faults, ask } = setUp()
+    const heartbeat = allApis.find(it => it.name === 'Heartbeat')!
+    const beat = (groupId: string, clientId: string) =>
+      ask(
+        heartbeat,
+        1,
+        { ...heartbeat.request.zero, groupId },
+        () => encodeResponse(heartbeat, 1, 7, heartbeat.response.zero),
+        clientId,
+      )
+    const send = async (clientId: string) =>
+      (await ask(produce, 9, twoTopics(-1), broker(9, []), clientId)).responses[0].partitionResponses[0].errorCode
+    const { warning } = await faults.add({ group: 'billing', api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' })
+    expect(warning).toBe('No known client is in the group "billing".')
+    await Promise.all([beat('billing', 'one'), beat('shipping', 'two')])
+    expect([await send('one'), await send('two'), faults.list()[0]?.warning]).toEqual([19, 0, undefined])
+    await faults.add({ group: 'billing', api: 'Heartbeat', error: 'NOT_COORDINATOR' })
+    expect([(await beat('billing', 'one')).errorCode, (await beat('shipping', 'one')).errorCode]).toEqual([16, 0])
+  })
+
   it('closes the connection with acks=0', async () => {
     const { faults, ask } = setUp()
-    await faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' })
+    await faults.add({ api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER' })
     await expect(ask(produce, 9, twoTopics(0), broker(9, []))).rejects.toThrow(ClosedByFault)
   })
 
@@ -148,7 +232,7 @@ describe('the list of faults', () => {
   it('is bounded', async () => {
     const { faults } = setUp()
     for (let count = 0; count < 100; count++) await faults.add({ delay: '1s' })
-    await expect(faults.add({ delay: '1s' })).rejects.toThrow('100 faults are on already')
+    await expect(faults.add({ delay: '1s' })).rejects.toThrow('100 faults are already active')
     await faults.clear()
     expect(faults.list()).toHaveLength(50)
   })
@@ -162,6 +246,7 @@ it.each([
   [{ api: 'Heartbeat', error: 'NOT_ENOUGH_REPLICAS' }, 'It can have COORDINATOR_LOAD_IN_PROGRESS, '],
   [{ error: 'NOT_ENOUGH_REPLICAS' }, 'also needs "api"'],
   [{ api: 'Heartbeat', topic: 'a', silent: true }, 'a topic cannot be chosen in Heartbeat'],
+  [{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', applied: true }, 'Kafka never applies'],
   [{ delay: 200 }, 'a time with its unit'],
   [{ delay: '1s', for: '2h' }, 'at most "1h"'],
   [{ delay: '1s', lose: 'request' }, 'two faults'],

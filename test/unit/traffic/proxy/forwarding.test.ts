@@ -217,7 +217,7 @@ describe('faults', () => {
 
   it('an error for acks=0 closes the connection, and no later request is applied', async () => {
     const { broker, client, proxy } = await scriptedScene()
-    proxy.setFaults([active({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 1 })])
+    proxy.setFaults([active({ api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER', count: 1 })])
     client.socket.cork()
     for (let count = 0; count < 2; count += 1) client.send(produce, 9, written(0))
     client.socket.uncork()
@@ -230,7 +230,7 @@ describe('faults', () => {
     proxy.setFaults([active({ api: 'Produce', topic: namedById.name, error: 'NOT_ENOUGH_REPLICAS' })])
     broker.script = ({ answer }) => answer(produce, {})
     await expect
-      .poll(async () => (await client.call(produce, 13, written(1))).responses[0]?.partitionResponses[0]?.errorCode)
+      .poll(async () => (await client.call(produce, 13, written(-1))).responses[0]?.partitionResponses[0]?.errorCode)
       .toBe(19)
   })
 
