@@ -73,7 +73,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   'dead-letters': { prepare: writeDeadLetters, address: 'local/topic/orders-dlt/dead-letters', shows: 'IllegalStateException' },
   connections: { address: 'connections', act: click('Add connection'), shows: 'Bootstrap servers' },
   access: { prepare: stage => stage.call('local.secure', {}), address: 'local/access', shows: 'admin' },
-  labs: { address: 'labs', shows: 'Can two programs read one topic?' },
+  labs: { address: 'labs', shows: 'Can two applications read one topic?' },
 }
 
 /** The shop itself sends one only every five minutes. */

@@ -70,7 +70,7 @@ const forms = {
   kill: { title: 'Broker crash', hint: 'A broker is killed, then restarted', fixed: { kill: true }, fields: { broker: '' } },
   stop: { title: 'Broker shutdown', hint: 'A controlled shutdown', fixed: { stop: true }, fields: { broker: '' } },
   pause: { title: 'Broker pause', hint: 'As in a long garbage collection', fixed: { pause: true }, fields: { broker: '' } },
-  cut: { title: 'Network partition', hint: 'Brokers cannot reach each other', fields: { broker: '', cut: 'all' } },
+  cut: { title: 'Network partition', hint: 'A broker loses its peers', fields: { broker: '', cut: 'all' } },
   fullDisk: { title: 'Full disk', hint: 'Writes fail and the broker stops', fixed: { disk: 'full' }, fields: { broker: '' } },
   slowDisk: {
     title: 'Slow disk',
@@ -84,7 +84,7 @@ const forms = {
     fixed: { follower: 'slow' },
     fields: { broker: '', delay: '5s', topic: '' },
   },
-  coordinator: { title: 'Coordinator change', hint: 'A group moves to another broker', fields: { coordinator: '' } },
+  coordinator: { title: 'Coordinator change', hint: 'A group changes broker', fields: { coordinator: '' } },
   registry: { title: 'Registry error', hint: 'Schemas cannot be fetched', fields: { registry: '503', count: '' } },
   slowRegistry: {
     title: 'Slow registry',

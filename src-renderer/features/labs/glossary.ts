@@ -13,13 +13,13 @@ export const glossary: readonly GlossaryEntry[] = [
     term: 'acknowledgement',
     also: ['acknowledgements', 'acknowledged', 'acknowledges'],
     meaning:
-      'The broker’s answer that a record is stored, as safely as acks asks for. In a share group also a worker’s answer: it accepts, releases or rejects a record.',
+      'The broker’s confirmation that a record is stored, as durably as acks requires. In a share group, also a member’s response: it accepts, releases or rejects a record.',
     basis: ['PROD-09', 'SH-04'],
   },
   {
     term: 'acks',
     meaning:
-      'How many replicas must have a record before the producer hears that it is stored: 0, 1 or, by default, all in sync.',
+      'How many replicas must have a record before the producer gets an acknowledgement: 0, 1 or, by default, all in sync.',
     basis: ['PROD-08', 'PROD-09', 'ProducerConfig'],
   },
   {
@@ -39,20 +39,19 @@ export const glossary: readonly GlossaryEntry[] = [
   {
     term: 'broker',
     also: ['brokers'],
-    meaning: 'One server of a Kafka cluster: it stores partitions and answers clients.',
+    meaning: 'One server of a Kafka cluster: it stores partitions and serves clients.',
     basis: ['META-01'],
   },
   {
     term: 'commit',
     also: ['commits', 'committed'],
-    meaning:
-      'For a group: storing how far it has read, so that it can go on from there. For a transaction: making its records count.',
+    meaning: 'For a group: storing the offset at which to resume. For a transaction: making its records visible.',
     basis: ['OFF-03', 'TXN-10'],
   },
   {
     term: 'compaction',
     also: ['compacted', 'compacts'],
-    meaning: 'Cleaning that keeps at least the latest record of each key.',
+    meaning: 'Log cleanup that keeps at least the latest record of each key.',
     basis: ['CLEAN-03'],
   },
   {
@@ -66,23 +65,23 @@ export const glossary: readonly GlossaryEntry[] = [
     meaning: 'The server that decides which replica leads each partition. Others are ready to replace it.',
     basis: ['LEAD-01', 'KIP-500'],
   },
-  { term: 'coordinator', meaning: 'The broker that looks after a group or a transaction.', basis: ['GRP-13', 'TXN-15'] },
+  { term: 'coordinator', meaning: 'The broker that manages a group or a transaction.', basis: ['GRP-13', 'TXN-15'] },
   {
     term: 'dead letter',
     also: ['dead letters'],
-    meaning: 'A record that the broker writes to another topic when a share group gives a record up. Since Kafka 4.4.',
+    meaning: 'A record that the broker writes to another topic when a share group archives a record. Since Kafka 4.4.',
     basis: ['SH-07', 'KIP-1191'],
   },
   {
     term: 'delivery count',
     also: ['share.delivery.count.limit'],
-    meaning: 'How often a share group has been handed a record. One that fails at the limit, 5 by default, is given up.',
+    meaning: 'How often a record has been delivered to a share group. One that fails at the limit, 5 by default, is archived.',
     basis: ['SH-02', 'SH-14'],
   },
   {
     term: 'epoch',
     also: ['epochs'],
-    meaning: 'A number that grows with each new leader or producer, so that an older one can be told apart and refused.',
+    meaning: 'A number that grows with each new leader or producer, so that an older one can be told apart and rejected.',
     basis: ['REPL-10', 'TXN-05'],
   },
   {
@@ -91,7 +90,12 @@ export const glossary: readonly GlossaryEntry[] = [
       'Each record takes effect one time, whatever fails in between. Kafka can promise this for what is read from it and written to it.',
     basis: ['KIP-98', 'KIP-447'],
   },
-  { term: 'fenced', also: ['fences', 'fencing'], meaning: 'Refused because a newer one has taken over.', basis: ['TXN-05'] },
+  {
+    term: 'fenced',
+    also: ['fences', 'fencing'],
+    meaning: 'Rejected because a newer instance has taken over.',
+    basis: ['TXN-05'],
+  },
   { term: 'follower', also: ['followers'], meaning: 'A replica that copies the leader.', basis: ['REPL-01'] },
   {
     term: 'high watermark',
@@ -123,17 +127,17 @@ export const glossary: readonly GlossaryEntry[] = [
     meaning: 'The part of a record that decides its partition, and what compaction keeps.',
     basis: ['INT-04', 'CLEAN-03'],
   },
-  { term: 'lag', meaning: 'How many records a group has still to read.', basis: ['TXN-34', 'ConsumerGroupCommand'] },
+  { term: 'lag', meaning: 'How many records a group has yet to consume.', basis: ['TXN-34', 'ConsumerGroupCommand'] },
   {
     term: 'leader',
     also: ['leaders'],
-    meaning: 'The replica of a partition that takes its records. Unless set up otherwise, it also answers readers.',
+    meaning: 'The replica of a partition that accepts its records. By default it also serves consumers.',
     basis: ['PROD-10', 'FF-01'],
   },
   {
     term: 'lock',
     also: ['locks', 'share.record.lock.duration.ms'],
-    meaning: 'Keeps a record for the worker that has got it, for 30 seconds by default. Then any worker may get it.',
+    meaning: 'Reserves a record for the member that received it, for 30 seconds by default. Then any member may get it.',
     basis: ['SH-02', 'SH-14'],
   },
   {
@@ -154,7 +158,7 @@ export const glossary: readonly GlossaryEntry[] = [
   },
   {
     term: 'min.insync.replicas',
-    meaning: 'How many replicas must be in sync for records with acks=all to be taken: 1 by default.',
+    meaning: 'How many replicas must be in sync for records with acks=all to be accepted: 1 by default.',
     basis: ['PROD-08'],
   },
   {
@@ -169,23 +173,23 @@ export const glossary: readonly GlossaryEntry[] = [
     meaning: 'A part of a topic: a list of records in a fixed order, kept by a leader and its followers.',
     basis: ['REPL-01', 'PROD-07'],
   },
-  { term: 'poison record', meaning: 'A record at which a program fails each time that it tries.', basis: ['KIP-932'] },
+  { term: 'poison record', meaning: 'A record that an application can never process.', basis: ['KIP-932'] },
   {
     term: 'rebalance',
     also: ['rebalances'],
-    meaning: 'Dividing the partitions among the members again, because some came or went.',
+    meaning: 'Reassigning the partitions of a group after a member has joined or left.',
     basis: ['GRP-03', 'GRP-08'],
   },
   {
     term: 'reject',
     also: ['rejects', 'rejected'],
-    meaning: 'A worker’s answer that a record cannot be processed. The share group gives it up at once.',
+    meaning: 'A member’s response that a record cannot be processed. The share group archives it immediately.',
     basis: ['SH-04', 'SH-14'],
   },
   {
     term: 'release',
     also: ['releases', 'released'],
-    meaning: 'To give a record back to its share group, so that it is delivered again, up to the limit of deliveries.',
+    meaning: 'To give a record back to its share group, so that it is delivered again, up to the delivery limit.',
     basis: ['SH-12', 'SH-14'],
   },
   { term: 'replica', also: ['replicas'], meaning: 'A copy of a partition on one broker.', basis: ['REPL-01'] },
@@ -198,7 +202,7 @@ export const glossary: readonly GlossaryEntry[] = [
   {
     term: 'segment',
     also: ['segments'],
-    meaning: 'A file with a stretch of a partition. Retention deletes whole segments, and compaction rewrites them.',
+    meaning: 'A file that holds part of a partition. Retention deletes whole segments, and compaction rewrites them.',
     basis: ['RET-01', 'CLEAN-07'],
   },
   {
@@ -231,7 +235,12 @@ export const glossary: readonly GlossaryEntry[] = [
     meaning: 'Records and offsets that take effect together or not at all.',
     basis: ['TXN-08', 'TXN-10'],
   },
-  { term: 'worker', also: ['workers'], meaning: 'A consumer in a share group.', basis: ['SH-01', 'KafkaShareConsumer'] },
+  {
+    term: 'member',
+    also: ['members'],
+    meaning: 'One consumer in a consumer group or share group.',
+    basis: ['SH-01', 'KafkaConsumer'],
+  },
 ]
 
 export interface GlossaryPart {

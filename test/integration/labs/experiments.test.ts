@@ -59,13 +59,13 @@ const expected: Readonly<Record<string, readonly Expected[]>> = {
     [1, 'own'],
   ],
   assignors: [
-    [0, 'move', 'which kept their reader'],
+    [0, 'move', 'which kept their owner'],
     [1, 'move'],
-    [2, 'stay', 'Reading stopped for a moment in 6 others'],
+    [2, 'stay', 'Consumption paused in 6 others'],
     [3, 'stay', 'No other partition had to stop'],
   ],
   'max-poll-interval': [
-    [0, 'twice', 'refused the commit of Ada'],
+    [0, 'twice', 'rejected the commit of Ada'],
     [1, 'once'],
   ],
   'growing-lag': [
@@ -77,6 +77,11 @@ const expected: Readonly<Record<string, readonly Expected[]>> = {
     [0, 'none'],
     [1, 'two'],
     [2, 'one'],
+  ],
+  'worker-pool': [
+    [0, 'lost', 'Order 2'],
+    [1, 'twice', 'order 3'],
+    [2, 'once'],
   ],
   'killed-copy': [
     [0, 'six'],
@@ -95,7 +100,7 @@ const expected: Readonly<Record<string, readonly Expected[]>> = {
   'four-workers': [
     [0, 'four', 'and 1 of 4 consumers'],
     [1, 'one'],
-    [2, 'some', '2 of 4 workers'],
+    [2, 'some', '2 of 4 members'],
   ],
   'dying-worker': [
     [0, 'at-once', 'as delivery 2'],
@@ -150,7 +155,7 @@ describe('experiments, on one practice cluster', () => {
   }
 })
 
-const lifeOfOrder = ['reaches the leader', 'is sent again', 'is copied', 'is acknowledged']
+const lifeOfOrder = ['reaches the leader', 'is sent again', 'is replicated', 'is acknowledged']
 
 const stepsAbout = (order: string, items: readonly ExperimentItem[]): readonly string[] =>
   items.flatMap(({ kind, text }) => (kind === 'step' && text.startsWith(order) ? [text.slice(order.length + 1)] : []))

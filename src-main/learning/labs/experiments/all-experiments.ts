@@ -22,6 +22,7 @@ import { sameKey } from './same-key.ts'
 import { slowConsumer } from './slow-consumer.ts'
 import { twoGroups } from './two-groups.ts'
 import { uncleanElection } from './unclean-election.ts'
+import { workerPool } from './worker-pool.ts'
 import { zombie } from './zombie.ts'
 
 /** In teaching order: each experiment builds only on earlier ones. */
@@ -44,6 +45,7 @@ export const experiments: readonly RunnableExperiment[] = [
   slowConsumer,
   growingLag,
   delivery,
+  workerPool,
   killedCopy,
   zombie,
   cleaning,

@@ -21,38 +21,38 @@ interface Change {
 export const assignorsCompared = experiment({
   name: 'assignors',
   area: 'consumers',
-  title: 'Who inherits the partitions?',
+  title: 'Which partitions move when a consumer leaves?',
   question:
-    'Four consumers share eight partitions, and one of them goes. Its two partitions need new readers. Do the other six keep their readers?',
-  choices: { stay: 'Yes, only the two are given away', move: 'No, others change hands as well' },
+    'Four consumers share eight partitions, and one of them leaves. Its two partitions must be reassigned. Do the other six keep their owners?',
+  choices: { stay: 'Yes, only those two are reassigned', move: 'No, others move as well' },
   actors: [...names, 'Group'],
   variants: [
     {
       title: 'range',
       setting: 'partition.assignment.strategy is range, Kafka’s default.',
-      why: 'range counts the partitions out from the start, by the sorted list of members. When one is missing, the others move up, and partitions change hands although their reader is still there: what it had cached is lost.',
+      why: 'range assigns consecutive partitions to the members in sorted order. When one leaves, the ranges shift, so partitions move although their owner is still there, and its cached state is lost.',
       settings: { strategy: 'range' },
     },
     {
       title: 'roundrobin',
       setting: 'partition.assignment.strategy is roundrobin. The default is range.',
-      why: 'roundrobin gives one partition after the other to the next member in the sorted list. When one is missing, nearly all of them shift.',
+      why: 'roundrobin deals the partitions out to the members in sorted order. When one leaves, nearly all of them shift.',
       settings: { strategy: 'roundrobin' },
     },
     {
       title: 'sticky',
       setting: 'partition.assignment.strategy is sticky. The default is range.',
-      why: 'sticky starts from what everybody had and moves only what it must. But all members stop reading until the group has been arranged again.',
+      why: 'sticky starts from the previous assignment and moves as few partitions as possible. But all members stop consuming until the rebalance is complete.',
       settings: { strategy: 'sticky' },
     },
     {
       title: 'cooperative-sticky',
-      setting: 'partition.assignment.strategy is cooperative-sticky. The default is range, and members can move on to this one.',
-      why: 'cooperative-sticky moves as little as sticky, and members go on reading the partitions that they keep.',
+      setting: 'partition.assignment.strategy is cooperative-sticky. The default is range, and a group can migrate to this one.',
+      why: 'cooperative-sticky moves as little as sticky, and members continue to consume the partitions that they keep.',
       settings: { strategy: 'cooperative-sticky' },
     },
   ],
-  why: 'The assignor decides who reads what after each change. With the newer consumer protocol (KIP-848) the brokers decide, and members keep reading as with cooperative-sticky.',
+  why: 'The assignor decides which member gets which partition in each rebalance. With the newer consumer protocol (KIP-848) the brokers decide, and members keep consuming, as with cooperative-sticky.',
   basis: ['CG-04', 'CG-05', 'KIP-54', 'KIP-429', 'KIP-848', 'ConsumerConfig'],
 
   async run(stage: Stage, { strategy }: { readonly strategy: Strategy }): Promise<Change> {
@@ -60,7 +60,7 @@ export const assignorsCompared = experiment({
     const members = names.map(name => joinGroup(stage, name, topic, { 'partition.assignment.strategy': strategy }))
     stage.report({ actor: 'Group', text: `Four members join, with ${strategy}` })
     const settled = (some: typeof members) =>
-      waitFor(stage, 'the partitions to be shared out', () => {
+      waitFor(stage, 'the partition assignment', () => {
         const shares = some.map(member => member.partitions().length)
         return isSettled(some, partitionCount) && Math.max(...shares) - Math.min(...shares) <= 1 ? true : undefined
       })
@@ -75,7 +75,14 @@ export const assignorsCompared = experiment({
         if (event.type === 'partitionsRevoked') for (const { partition } of event.partitions) stopped.add(partition)
       })
     await first?.leave()
-    stage.report({ actor: lost, to: 'Group', text: `${lost} goes`, tone: 'warn', isDown: true, picture: membersPicture(members) })
+    stage.report({
+      actor: lost,
+      to: 'Group',
+      text: `${lost} leaves`,
+      tone: 'warn',
+      isDown: true,
+      picture: membersPicture(members),
+    })
     await settled(others)
     const after = sharesOf(others)
     for (const name of names.slice(1)) {
@@ -97,10 +104,10 @@ export const assignorsCompared = experiment({
     const others =
       interrupted === 0
         ? 'No other partition had to stop.'
-        : `Reading stopped for a moment in ${interrupted} others, which kept their reader.`
+        : `Consumption paused in ${interrupted} others, which kept their owner.`
     if (moved.length === 0)
-      return { choice: 'stay', text: `Only ${lost}’s ${given.length} partitions have new readers. ${others}` }
-    const text = `Besides ${lost}’s ${given.length} partitions, ${moved.length} more have changed hands. ${others}`
+      return { choice: 'stay', text: `Only ${lost}’s ${given.length} partitions have new owners. ${others}` }
+    const text = `Besides ${lost}’s ${given.length} partitions, ${moved.length} more have moved. ${others}`
     return { choice: 'move', text }
   },
 })

@@ -22,37 +22,37 @@ const moves: readonly Move[] = [
 ]
 
 const quickCompaction =
-  'So that you need not wait, segments close after 0.3 s, and a pass starts at 1% of new data. By default it is 7 days or 1 GiB, and 50%.'
+  'To avoid waiting, segments roll after 0.3 s, and a pass starts at 1% of new data. By default it is 7 days or 1 GiB, and 50%.'
 
 export const cleaning = experiment({
   name: 'compaction',
   area: 'cleaning',
-  title: 'What does cleaning leave?',
-  question: 'A topic has the address of each customer. Ada has moved twice. What is left of Ada after the cleaning?',
+  title: 'What is left after log cleanup?',
+  question: 'A topic has the address of each customer. Ada has moved twice. What is left of Ada after the log is cleaned up?',
   choices: { latest: 'Only the latest address', all: 'All three addresses', nothing: 'Nothing' },
   actors: ['Producer', 'Log', 'Cleaner'],
   variants: [
     {
       title: 'cleanup.policy=compact',
       setting: `The topic has cleanup.policy=compact. The default is delete. ${quickCompaction}`,
-      why: 'Compaction keeps the latest record of each key, so the topic works like a table that a new reader can load. It leaves the active segment alone, the one that is being written to.',
+      why: 'Compaction keeps the latest record of each key, so the topic works like a table that a new consumer can load. It leaves the active segment alone, the one that is being written to.',
       settings: { policy: 'compact', forgets: false },
     },
     {
       title: 'Compact, and Ada asks to be forgotten',
       setting: `The topic has cleanup.policy=compact. The default is delete. ${quickCompaction} Tombstones stay for 24 hours by default, and here for no time.`,
-      why: 'A record without a value, a tombstone, tells compaction to remove the key. The tombstone itself goes later, so that readers have time to see it.',
+      why: 'A record without a value, a tombstone, tells compaction to remove the key. The tombstone itself is removed later, so that consumers have time to see it.',
       settings: { policy: 'compact', forgets: true },
     },
     {
       title: 'cleanup.policy=delete',
       setting:
-        'The topic has cleanup.policy=delete, the default. So that you need not wait, retention.ms is 300. The default is 7 days, checked every 5 minutes.',
-      why: 'Keys do not matter here: a segment goes when its newest record is older than retention.ms. That includes the active segment, so a topic that nobody writes to becomes empty.',
+        'The topic has cleanup.policy=delete, the default. To avoid waiting, retention.ms is 300. The default is 7 days, checked every 5 minutes.',
+      why: 'Keys do not matter here: a segment is deleted when its newest record is older than retention.ms. That includes the active segment, so a topic that nobody writes to becomes empty.',
       settings: { policy: 'delete', forgets: false },
     },
   ],
-  why: 'A log is stored in segments. Retention deletes whole segments, and compaction rewrites them without the records that are out of date.',
+  why: 'A log is stored in segments. Retention deletes whole segments, and compaction rewrites them without superseded records.',
   basis: ['CLEAN-01', 'CLEAN-02', 'CLEAN-03', 'CLEAN-04', 'RET-01', 'RET-02', 'RET-05', 'TopicConfig'],
 
   async run(
@@ -87,7 +87,7 @@ export const cleaning = experiment({
     const rest =
       left.length === 0 ? 'The topic is empty' : `${left.length} ${left.length === 1 ? 'record is' : 'records are'} left`
     if (cities.length === 0) return { choice: 'nothing', text: `${rest}, and nothing says where Ada lives.` }
-    return { choice: cities.length === 1 ? 'latest' : 'all', text: `${rest}, and those of Ada say ${cities.join(', ')}.` }
+    return { choice: cities.length === 1 ? 'latest' : 'all', text: `${rest}, and Ada’s addresses are ${cities.join(', ')}.` }
   },
 })
 

@@ -17,9 +17,9 @@ export const controller = experiment({
   area: 'replication',
   title: 'What does the controller do?',
   question:
-    'One broker is the active controller of the cluster. It dies. Can programs still write to partitions that other brokers lead?',
+    'One broker is the active controller of the cluster. It dies. Can applications still write to partitions that other brokers lead?',
   choices: { writes: 'Yes, the controller is not involved', stops: 'No, nothing works without a controller' },
-  actors: ['Program', 'Broker 1', 'Broker 2', 'Broker 3'],
+  actors: ['Application', 'Broker 1', 'Broker 2', 'Broker 3'],
   variants: [
     {
       title: 'The controller dies',
@@ -51,14 +51,14 @@ export const controller = experiment({
     const write = async (value: string, leading: number) => {
       const errorCode = await errorCodeOf(producer.send({ topic: 'orders', value }))
       const tone = errorCode === null ? 'good' : 'bad'
-      const text = errorCode === null ? `${value} is stored` : `${value} is refused: ${errorCode}`
-      stage.report({ actor: 'Program', to: brokerName(other), text, tone, picture: picture(leading) })
+      const text = errorCode === null ? `${value} is stored` : `${value} is rejected: ${errorCode}`
+      stage.report({ actor: 'Application', to: brokerName(other), text, tone, picture: picture(leading) })
       return errorCode
     }
     await write('Order 1', first)
     await killBroker(stage, first, `Broker ${first}, the active controller, dies`)
     const errorCode = await write('Order 2', 0)
-    stage.report({ actor: 'Program', text: 'It asks for a new topic' })
+    stage.report({ actor: 'Application', text: 'Requests a new topic' })
     const creating = waitFor(stage, 'the new topic', async () => {
       const [created] = await createTopics(client, [{ name: 'returns', partitions: 1, replicationFactor: 1 }]).catch(() => [])
       return created?.error === 'NONE' || created?.error === 'TOPIC_ALREADY_EXISTS' || undefined
@@ -69,13 +69,19 @@ export const controller = experiment({
     })
     stage.report({ actor: brokerName(next), text: `Broker ${next} is elected`, tone: 'warn', picture: picture(next) })
     await creating
-    stage.report({ actor: brokerName(next), to: 'Program', text: 'The topic is created', tone: 'good', picture: picture(next) })
+    stage.report({
+      actor: brokerName(next),
+      to: 'Application',
+      text: 'The topic is created',
+      tone: 'good',
+      picture: picture(next),
+    })
     return { errorCode, controllers: [first, next] }
   },
 
   conclude({ errorCode, controllers: [before, after] }) {
     const end = `Broker ${after} became the active controller after broker ${before}.`
-    if (errorCode !== null) return { choice: 'stops', text: `The order was refused. ${end}` }
+    if (errorCode !== null) return { choice: 'stops', text: `The order was rejected. ${end}` }
     return { choice: 'writes', text: `The order was stored without a controller. ${end}` }
   },
 })

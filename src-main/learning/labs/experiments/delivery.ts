@@ -14,31 +14,31 @@ export const delivery = experiment({
   area: 'transactions',
   title: 'What does a crash repeat?',
   question:
-    'A program commits its offset, and writes the bill for a payment. It fails in between and is started again. How many bills are there for the payment?',
+    'An application commits its offset, and writes the bill for a payment. It crashes in between and is restarted. How many bills are there for the payment?',
   choices: { none: 'None', one: 'One', two: 'Two' },
-  actors: ['Group', 'Program', 'Bills'],
+  actors: ['Group', 'Application', 'Bills'],
   variants: [
     {
       title: 'Commit, then write',
-      setting: 'The program commits before it works: enable.auto.commit=false. By default poll() commits, every 5 seconds.',
-      why: 'The group had already noted that the payment was done, so the program went on with the next one: at most once.',
+      setting: 'The application commits before processing: enable.auto.commit=false. By default poll() commits, every 5 seconds.',
+      why: 'The group had already committed past the payment, so the application resumed with the next one: at most once.',
       settings: { commit: 'before' },
     },
     {
       title: 'Write, then commit',
-      setting: 'The program commits after it has worked: enable.auto.commit=false. By default poll() commits, every 5 seconds.',
-      why: 'The group did not know yet that the payment was done, so the program got it again: at least once.',
+      setting: 'The application commits after processing: enable.auto.commit=false. By default poll() commits, every 5 seconds.',
+      why: 'The offset had not been committed yet, so the application received the payment again: at least once.',
       settings: { commit: 'after' },
     },
     {
       title: 'Both in one transaction',
       setting:
-        'The program has a transactional.id, and readers of the bills use isolation.level=read_committed. Neither is the default.',
-      why: 'Bill and offset take effect together or not at all. The transaction that was cut short is aborted, and readers skip its bill: exactly once. This works for what is written to Kafka, not for an e-mail or a call to another service.',
+        'The application has a transactional.id, and consumers of the bills use isolation.level=read_committed. Neither is the default.',
+      why: 'Bill and offset take effect together or not at all. The interrupted transaction is aborted, and consumers skip its bill: exactly once. This works for what is written to Kafka, not for an e-mail or a call to another service.',
       settings: { commit: 'together' },
     },
   ],
-  why: 'For each partition the group remembers one number: the offset at which to go on.',
+  why: 'For each partition a group stores one number: the offset at which to resume.',
   basis: ['TXN-08', 'TXN-33', 'KIP-98', 'KafkaConsumer', 'ConsumerConfig'],
 
   async run(stage: Stage, { commit }: { readonly commit: Commit }): Promise<readonly string[]> {
@@ -48,7 +48,7 @@ export const delivery = experiment({
     await Promise.all(payments.map(value => customer.send({ topic: 'payments', value })))
     const first = await runProgram(stage, commit, true)
     if (first === 'failed') {
-      stage.report({ actor: 'Program', text: 'The program is started again', tone: 'good', isDown: false })
+      stage.report({ actor: 'Application', text: 'The application restarts', tone: 'good', isDown: false })
       await runProgram(stage, commit, false)
     }
     return await bills(stage)
@@ -118,8 +118,8 @@ async function workOn(
   const isTogether = commit === 'together'
   const write = async () => {
     await producer.send({ topic: 'bills', value: payment })
-    const text = `Bill ${payment}${isTogether ? ', not valid yet' : ''}`
-    await stage.report({ actor: 'Program', to: 'Bills', text }, () => picture(stage))
+    const text = `Bill ${payment}${isTogether ? ', not committed yet' : ''}`
+    await stage.report({ actor: 'Application', to: 'Bills', text }, () => picture(stage))
   }
   const commitOffset = async () => {
     if (isTogether) {
@@ -127,14 +127,14 @@ async function workOn(
       await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata())
       await producer.commitTransaction()
     } else await consumer.commitSync()
-    const text = isTogether ? `Bill and offset ${payment} are valid` : `Payment ${payment} is done`
-    await stage.report({ actor: 'Program', to: 'Group', text }, () => picture(stage))
+    const text = isTogether ? `Bill and offset ${payment} are committed` : `Commit payment ${payment}`
+    await stage.report({ actor: 'Application', to: 'Group', text }, () => picture(stage))
   }
   if (isTogether) producer.beginTransaction()
   const steps = commit === 'before' ? [commitOffset, write] : [write, commitOffset]
   await steps[0]?.()
   if (fails) {
-    stage.report({ actor: 'Program', text: 'The program fails', tone: 'bad', isDown: true })
+    stage.report({ actor: 'Application', text: 'The application crashes', tone: 'bad', isDown: true })
     return false
   }
   await steps[1]?.()

@@ -25,7 +25,7 @@ export const dyingLeader = experiment({
   area: 'replication',
   title: 'Is a record lost with its leader?',
   question:
-    'The leader of a partition dies right after it has got an order, and before a follower has copied it. Is the order lost?',
+    'The leader of a partition dies right after it has received an order, before any follower has replicated it. Is the order lost?',
   choices: { lost: 'It is lost', kept: 'It is still there' },
   actors: ['Producer', 'Broker 1', 'Broker 2', 'Broker 3'],
   variants: [
@@ -33,7 +33,7 @@ export const dyingLeader = experiment({
       title: 'acks=all',
       setting:
         'The producer has acks=all, the default since Kafka 3.0. Followers are slowed down, so that the leader dies first.',
-      why: 'The leader acknowledges only when all in-sync replicas have the order. The producer had heard nothing when the leader died, so it sent the order again, to the new leader.',
+      why: 'The leader acknowledges only when all in-sync replicas have the order. The producer had no acknowledgement when the leader died, so it sent the order again, to the new leader.',
       settings: { acks: 'all' },
     },
     {
@@ -45,7 +45,7 @@ export const dyingLeader = experiment({
     {
       title: 'acks=0',
       setting: 'The producer has acks=0. The default is all. Followers are slowed down, so that the leader dies first.',
-      why: 'The producer does not wait for an answer, so it cannot notice that anything is lost.',
+      why: 'The producer does not wait for a response, so it cannot notice that anything is lost.',
       settings: { acks: 0 },
     },
   ],
@@ -67,7 +67,7 @@ export const dyingLeader = experiment({
 
     await sendLarge('Order 1')
     const followers = replicas.filter(id => id !== leader)
-    await stage.report(sent('Order 1 is stored and copied', '1', leader, followers), () => picture(leader, orders))
+    await stage.report(sent('Order 1 is stored and replicated', '1', leader, followers), () => picture(leader, orders))
 
     const sending = stage
       .producer({ 'linger.ms': 0, acks, 'enable.idempotence': acks === 'all' })
@@ -92,12 +92,12 @@ export const dyingLeader = experiment({
     const last = sendLarge('Order 3')
     const answered = sending.then(() => {
       if (acks !== 'all') return
-      for (const id of others) stage.report({ ...sent('Order 2 is copied', '2', id), actor: brokerName(successor) })
+      for (const id of others) stage.report({ ...sent('Order 2 is replicated', '2', id), actor: brokerName(successor) })
       reportAcknowledged(successor)
     })
     await Promise.all([answered, last])
     const stored = (await storedRecords(stage, topic)).map(record => record.key)
-    await stage.report(sent('Order 3 is stored and copied', '3', successor, others), () => picture(successor, stored))
+    await stage.report(sent('Order 3 is stored and replicated', '3', successor, others), () => picture(successor, stored))
     return { acknowledged, stored }
   },
 

@@ -30,32 +30,32 @@ interface Handover {
 export const dyingWorker = experiment({
   name: 'dying-worker',
   area: 'queues',
-  title: 'What if a worker dies with a record?',
+  title: 'What if a member dies with a record?',
   question:
-    'Ada and Ben are workers of a share group. Ada gets an order, and the broker hears no more of it. Ben has nothing to do. When does he get the order?',
-  choices: { 'at-once': 'At once', lock: 'When its lock runs out', session: 'After Ada’s session timeout' },
+    'Ada and Ben are members of a share group. Ada gets an order, and never acknowledges it. Ben is idle. When does he get the order?',
+  choices: { 'at-once': 'Immediately', lock: 'When its lock expires', session: 'After Ada’s session timeout' },
   actors: ['Ada', 'Broker', 'Ben'],
   variants: [
     {
       title: 'Her process crashes',
       setting: `Ada’s process ends, so her connections close. ${shortLock}`,
-      why: 'When a worker’s connection closes, the broker releases the records that it holds. Nobody has to wait for the lock.',
+      why: 'When a member’s connection closes, the broker releases the records that it holds. Nobody has to wait for the lock.',
       settings: { ada: 'crashes' },
     },
     {
       title: 'She goes silent',
-      setting: `Ada’s connections stay open, but nothing gets through, as when her machine loses its power. ${shortLock}`,
-      why: 'The broker cannot tell a dead worker from a busy one, so it waits until the lock runs out. It does not wait for her session timeout.',
+      setting: `Ada’s connections stay open, but nothing gets through, as when her machine loses power. ${shortLock}`,
+      why: 'The broker cannot tell a dead member from a busy one, so it waits until the lock expires. It does not wait for her session timeout.',
       settings: { ada: 'silent' },
     },
     {
       title: 'She is only slow',
-      setting: `Ada lives, but her work takes longer than the lock lasts. ${shortLock}`,
-      why: 'Heartbeats do not extend a lock. Both have worked on the order, and Ada’s acknowledgement was refused because the order was no longer hers. For long work, choose a longer lock, or renew it.',
+      setting: `Ada is running, but her processing outlasts the lock. ${shortLock}`,
+      why: 'Heartbeats do not extend a lock. Both members processed the order, and Ada’s acknowledgement was rejected because the order was no longer hers. For long work, choose a longer lock, or renew it.',
       settings: { ada: 'slow' },
     },
   ],
-  why: 'A record is not done until a worker accepts it. Nobody knows how far Ada had come, so the work must be safe to repeat: a share group delivers at least once.',
+  why: 'A record is not done until a member accepts it. The broker cannot know how far Ada got, so processing must be idempotent: a share group delivers at least once.',
   basis: ['SH-02', 'SH-04', 'SH-09', 'SH-12', 'SH-14', 'SH-17', 'KIP-932', 'KIP-1222'],
 
   async run(stage: Stage, settings: Settings): Promise<Handover> {
@@ -76,7 +76,7 @@ export const dyingWorker = experiment({
     const second = await nextRecord(stage, ben)
     const afterMs = performance.now() - startMs
     const hasLockRunOut = (await inFlight(stage)).workers.some(({ clientId, expired }) => clientId === ada.name && expired > 0)
-    stage.report({ actor: 'Broker', text: hasLockRunOut ? 'Ada’s lock has run out' : 'The broker has released Ada’s order' })
+    stage.report({ actor: 'Broker', text: hasLockRunOut ? 'Ada’s lock has expired' : 'The broker has released Ada’s order' })
     await reportDelivery(stage, ben, [second])
     const errorCode = settings.ada === 'slow' ? await accept(stage, ada, first) : null
     await accept(stage, ben, second)
@@ -92,5 +92,5 @@ export const dyingWorker = experiment({
 const fates = {
   crashes: { text: 'Ada crashes, and her connections close', tone: 'bad', isDown: true },
   silent: { text: 'Ada goes silent', tone: 'bad', isDown: true },
-  slow: { text: 'Ada works, and works', tone: 'warn' },
+  slow: { text: 'Ada is still processing', tone: 'warn' },
 } as const

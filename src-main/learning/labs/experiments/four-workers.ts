@@ -29,48 +29,48 @@ type Deliveries = readonly { readonly name: string; readonly offset: number }[]
 export const fourWorkers = experiment({
   name: 'four-workers',
   area: 'queues',
-  title: 'Can four workers share one partition?',
+  title: 'Can four members share one partition?',
   question:
-    'Four orders arrive in one partition. A consumer group of four reads them, and so does a share group of four workers. How many of the workers get an order?',
+    'Four orders arrive in one partition. A consumer group of four reads them, and so does a share group of four members. How many of the members get an order?',
   choices: { one: 'One', some: 'Two or three', four: 'All four' },
   actors: ['Broker', ...names, 'Consumer group'],
   variants: [
     {
-      title: 'One order after the other',
+      title: 'One order at a time',
       setting:
-        'Each order is a batch of its own, and arrives while those before it are being worked on. The workers have Kafka’s defaults.',
-      why: 'The broker gave each order to a worker that was asking for one, and set a lock on it so that no other worker got it. A busy worker does not ask.',
+        'Each order is a batch of its own, and arrives while earlier ones are being processed. The members have Kafka’s defaults.',
+      why: 'The broker gave each order to a member that was polling, and locked it so that no other member received it. A busy member does not poll.',
       settings: { isOneBatch: false },
     },
     {
       title: 'All in one batch',
-      setting: 'The orders arrive in one batch. The workers have share.acquire.mode=batch_optimized, the default.',
+      setting: 'The orders arrive in one batch. The members have share.acquire.mode=batch_optimized, the default.',
       why: 'In this mode the broker hands out whole batches, even beyond max.poll.records. So it is the producer’s batches that decide how finely the work is divided.',
       settings: { isOneBatch: true },
     },
     {
       title: 'One batch, record_limit',
       setting:
-        'The orders arrive in one batch. The workers have share.acquire.mode=record_limit and max.poll.records=2. The defaults are batch_optimized and 500.',
-      why: 'In this mode no worker gets more than max.poll.records, so two of them shared the batch.',
+        'The orders arrive in one batch. The members have share.acquire.mode=record_limit and max.poll.records=2. The defaults are batch_optimized and 500.',
+      why: 'In this mode no member gets more than max.poll.records, so two of them shared the batch.',
       settings: { isOneBatch: true, recordsMax: 2 },
     },
   ],
-  why: 'A consumer group divides partitions, and a share group divides records. So more workers help even with one partition. The price is the sequence: nothing makes a worker wait until an earlier order is done.',
+  why: 'A consumer group divides partitions, and a share group divides records. So more members help even with one partition. The price is ordering: nothing makes a member wait until an earlier order is done.',
   basis: ['GRP-09', 'SH-01', 'SH-02', 'SH-16', 'KIP-932', 'KIP-1206'],
 
   async run(stage: Stage, { isOneBatch, recordsMax }: Settings): Promise<{ workers: Deliveries; consumers: Deliveries }> {
     await setUpShareGroup(stage)
     const workers = names.map(name => startShareMember(stage, name, recordsMax))
     const [consumed] = await Promise.all([joinConsumers(stage), waitForMembers(stage, workers.length)])
-    stage.report({ actor: 'Broker', text: '4 workers and 1 consumer get the partition' })
+    stage.report({ actor: 'Broker', text: '4 members and 1 consumer get the partition' })
 
     const producer = stage.producer({ 'linger.ms': 1_000 })
     const held: { readonly worker: ShareMember; readonly job: AcquiredRecord }[] = []
     const taken = (): Deliveries => held.map(({ worker, job }) => ({ name: worker.name, offset: job.offset }))
     const picture = async (): Promise<Picture> => [
       ...(await shareGroupPicture(stage)),
-      rowOf('Workers', taken()),
+      rowOf('Members', taken()),
       rowOf('Consumers', consumed()),
     ]
     const pollMember = async (worker: ShareMember) => {
@@ -82,13 +82,13 @@ export const fourWorkers = experiment({
     for (const batch of isOneBatch ? [offsets] : offsets.map(offset => [offset])) {
       const count = held.length + batch.length
       await Promise.all([...batch.map(offset => producer.send({ topic: sharedTopic, value: orderAt(offset) })), producer.flush()])
-      await waitFor(stage, 'a worker for each order', async () => {
+      await waitFor(stage, 'a member for each order', async () => {
         await Promise.all(workers.filter(worker => !held.some(it => it.worker === worker)).map(pollMember))
         return held.length >= count || undefined
       })
     }
     await waitFor(stage, 'the orders of the consumer group', () => consumed().length >= offsets.length || undefined)
-    const text = `${namesIn(consumed()).join(' and ')} has got orders ${consumed()
+    const text = `${namesIn(consumed()).join(' and ')} received orders ${consumed()
       .map(({ offset }) => offset + 1)
       .join(', ')}`
     await stage.report({ actor: 'Broker', to: 'Consumer group', text }, picture)
@@ -100,7 +100,7 @@ export const fourWorkers = experiment({
 
   conclude({ workers, consumers }) {
     const count = namesIn(workers).length
-    const text = `${count} of 4 workers got orders, and ${namesIn(consumers).length} of 4 consumers.`
+    const text = `${count} of 4 members got orders, and ${namesIn(consumers).length} of 4 consumers.`
     return { choice: count === 1 ? 'one' : count === names.length ? 'four' : 'some', text }
   },
 })

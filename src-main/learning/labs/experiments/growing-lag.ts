@@ -26,16 +26,16 @@ interface Settings {
 export const growingLag = experiment({
   name: 'growing-lag',
   area: 'consumers',
-  title: 'What helps against lag?',
+  title: 'What reduces lag?',
   question:
-    'Orders arrive faster than one consumer can work. You start a second consumer in the same group. Does the lag stop growing?',
-  choices: { yes: 'Yes, two can do it', no: 'No, it grows as before' },
+    'Orders arrive faster than one consumer can process them. You start a second consumer in the same group. Does the lag stop growing?',
+  choices: { yes: 'Yes, two consumers keep up', no: 'No, it grows as before' },
   actors: ['Customers', 'Ada', 'Ben'],
   variants: [
     {
       title: '1 partition, 2 consumers',
       setting: `The topic has one partition, which is Kafka’s default. An order arrives every ${arrivesEveryMs} ms, and takes ${workMs} ms.`,
-      why: 'The one partition had one reader, and the second consumer got nothing to do.',
+      why: 'A partition is assigned to only one member, so the second consumer was idle.',
       settings: { partitions: 1, members: 2, atOnce: 1 },
     },
     {
@@ -46,19 +46,19 @@ export const growingLag = experiment({
     },
     {
       title: '1 consumer, 2 orders at a time',
-      setting: `One consumer works on two orders at the same time. One arrives every ${arrivesEveryMs} ms, and takes ${workMs} ms.`,
-      why: 'The consumer took two orders with each poll, worked on both at once, and committed when both were done, so that none is lost if it fails. Orders of a partition are then no longer done one after the other: if that matters, give all orders of a key to the same worker.',
+      setting: `One consumer processes two orders concurrently. One arrives every ${arrivesEveryMs} ms, and takes ${workMs} ms.`,
+      why: 'The consumer took two orders with each poll, processed them concurrently, and committed when both were done, so that none is lost if it fails. Orders of a partition are then no longer processed in sequence: if that matters, give all orders of a key to the same thread.',
       settings: { partitions: 1, members: 1, atOnce: 2 },
     },
   ],
-  why: 'In a consumer group, another member helps only if there is a partition for it. A share group (KIP-932) has no such limit, and does not keep the order.',
+  why: 'In a consumer group, another member helps only if there is a partition for it. A share group (KIP-932) has no such limit, and does not preserve ordering.',
   basis: ['SH-01', 'KIP-932', 'KafkaConsumer'],
 
   async run(stage: Stage, { partitions, members, atOnce }: Settings): Promise<readonly [arrived: number, done: number]> {
     await stage.admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 1 }])
     const workers = ['Ada', 'Ben'].slice(0, members).map(name => startWorker(stage, name, atOnce))
     const group = workers.map(({ member }) => member)
-    await waitFor(stage, 'the partitions to be shared out', () => isSettled(group, partitions) || undefined)
+    await waitFor(stage, 'the partition assignment', () => isSettled(group, partitions) || undefined)
     const arrived: Order[] = []
     const producer = stage.producer({ 'linger.ms': 0 })
     for (let atMs = 0; atMs < arrivals * arrivesEveryMs; atMs += tickMs) {
@@ -127,7 +127,7 @@ function reportProgress(stage: Stage, arrived: readonly Order[], workers: readon
   const waiting = arrived.map(({ value }) => value).filter(order => !finished.includes(order))
   const picture: Picture = [
     { label: 'Lag', note: String(waiting.length), tiles: waiting.map(text => ({ text, colour: 1 })) },
-    ...workers.map(({ member, done }) => ({ label: `${member.name} has done`, tiles: done.map(text => ({ text, colour: 2 })) })),
+    ...workers.map(({ member, done }) => ({ label: `${member.name} processed`, tiles: done.map(text => ({ text, colour: 2 })) })),
   ]
   stage.report({ actor: 'Customers', text: `${arrived.length} orders have arrived: the lag is ${waiting.length}`, picture })
 }

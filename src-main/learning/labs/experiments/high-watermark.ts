@@ -27,26 +27,26 @@ export const highWatermark = experiment({
   name: 'high-watermark',
   area: 'replication',
   title: 'Which records can a consumer see?',
-  question: 'The leader has three orders, and its followers have copied one so far. How many does a consumer get?',
+  question: 'The leader has three orders, and its followers have replicated one so far. How many does a consumer get?',
   choices: { three: 'All three', one: 'One' },
   actors: ['Clients', 'Broker 1', 'Broker 2', 'Broker 3'],
   variants: [
     {
-      title: 'The leader lives',
+      title: 'The leader stays up',
       setting:
         'Orders 2 and 3 are sent with acks=1, so that the producer does not wait for the followers. The default is all. Followers are slowed down.',
       why: 'The leader had three orders, but its followers only one. The high watermark was 1, so the consumer got one order.',
       settings: { fails: false },
     },
     {
-      title: 'It dies and comes back',
+      title: 'The leader dies and restarts',
       setting:
         'Orders 2 and 3 are sent with acks=1, so that the producer does not wait for the followers. The default is all. Followers are slowed down.',
-      why: 'The old leader comes back as a follower. It cuts off what the new leader does not have, and copies from there. Nobody had read the orders that it cut off.',
+      why: 'The old leader comes back as a follower. It truncates the records that the new leader does not have, and replicates from there. No consumer had seen the truncated orders.',
       settings: { fails: true },
     },
   ],
-  why: 'The log end is the offset of the next record, and each replica has its own. The high watermark is the offset up to which all in-sync replicas have the records. Consumers read no further, so an ordinary change of the leader never takes back what they have read.',
+  why: 'The log end is the offset of the next record, and each replica has its own. The high watermark is the offset up to which all in-sync replicas have the records. Consumers read no further, so a clean leader election never removes what they have read.',
   basis: ['FETCH-01', 'REPL-07', 'REPL-13'],
 
   async run(stage: Stage, { fails }: { readonly fails: boolean }): Promise<Ends> {
@@ -73,7 +73,7 @@ export const highWatermark = experiment({
     }
 
     await stage.producer({ 'linger.ms': 0 }).send({ topic, key: orders[0] ?? '', value: largeValue })
-    await stage.report({ actor: 'Clients', to: brokerName(first), text: 'Order 1 is copied to all' }, () => picture(first))
+    await stage.report({ actor: 'Clients', to: brokerName(first), text: 'Order 1 is replicated to all' }, () => picture(first))
     const producer = stage.producer({ 'linger.ms': 0, acks: 1, 'enable.idempotence': false })
     for (const key of orders.slice(1)) {
       await producer.send({ topic, key, value: '' })
@@ -108,6 +108,6 @@ async function failAndReturn(
   await restartBroker(stage, first, `Broker ${first} comes back`)
   const end = await logEnd(next)
   await waitFor(stage, 'the same log on both', async () => ((await logEnd(first)) === end ? true : undefined))
-  const text = `Broker ${first} cuts off what broker ${next} does not have`
+  const text = `Broker ${first} truncates its log to match broker ${next}`
   await stage.report({ actor: brokerName(next), to: brokerName(first), text, tone: 'warn' }, () => picture(next))
 }

@@ -13,7 +13,7 @@ interface Share {
 export const idleConsumer = experiment({
   name: 'idle-consumer',
   area: 'consumers',
-  title: 'What does one consumer too many get?',
+  title: 'What if there are more consumers than partitions?',
   question: 'A topic has three partitions, and three consumers read it as a group. A fourth one joins. What does it get?',
   choices: { nothing: 'Nothing', own: 'A partition of its own', shared: 'Half of a partition' },
   actors: [...names, 'Group'],
@@ -21,13 +21,13 @@ export const idleConsumer = experiment({
     {
       title: '3 partitions',
       setting: 'The consumers have the same group.id and Kafka’s default assignor, range.',
-      why: 'Each of the three partitions has its reader, so nothing is left for the fourth consumer. It is not useless: when another one leaves or dies, it can take over.',
+      why: 'All three partitions are assigned, so nothing is left for the fourth consumer. It is not useless: when another one leaves or dies, it can take over.',
       settings: { partitions: 3, leaves: false },
     },
     {
       title: '3 partitions, and one leaves',
       setting: 'The consumers have the same group.id and Kafka’s default assignor, range.',
-      why: 'The waiting consumer got work as soon as another one had left. The range assignor counts the partitions out from the start, so the others may have changed theirs as well.',
+      why: 'The idle consumer was assigned a partition as soon as another one left. The range assignor starts from scratch, so other partitions may have moved as well.',
       settings: { partitions: 3, leaves: true },
     },
     {
@@ -37,7 +37,7 @@ export const idleConsumer = experiment({
       settings: { partitions: 4, leaves: false },
     },
   ],
-  why: 'In a consumer group each partition has exactly one reader, which keeps its records in order. So a group has at most as many working members as there are partitions. Share groups (KIP-932), for work like that of a queue, let several consumers read one partition, and give up its order.',
+  why: 'In a consumer group each partition is assigned to exactly one member, which keeps its records in order. So a group has at most as many active members as there are partitions. Share groups (KIP-932) work like a queue: several members consume one partition, without ordering.',
   basis: ['GRP-09', 'SH-01', 'KIP-932', 'RangeAssignor'],
 
   async run(
@@ -47,7 +47,7 @@ export const idleConsumer = experiment({
     await stage.admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 1 }])
     let members: readonly Member[] = []
     const settle = async (text: string) => {
-      await waitFor(stage, 'the partitions to be shared out', () => isSettled(members, partitions) || undefined)
+      await waitFor(stage, 'the partition assignment', () => isSettled(members, partitions) || undefined)
       stage.report({ actor: 'Group', text, picture: membersPicture(members) })
     }
     for (const name of names) {
@@ -69,9 +69,9 @@ export const idleConsumer = experiment({
     const latest = shares.at(-1)
     const [partition] = latest?.partitions ?? []
     if (latest === undefined || partition === undefined)
-      return { choice: 'nothing', text: `${latest?.name ?? ''} has nothing to do: every partition has its reader.` }
+      return { choice: 'nothing', text: `${latest?.name ?? ''} is idle: every partition is already assigned.` }
     const isShared = shares.some(share => share !== latest && share.partitions.includes(partition))
-    if (isShared) return { choice: 'shared', text: `Partition ${partition} has two readers.` }
-    return { choice: 'own', text: `${latest.name} alone reads partition ${partition}.` }
+    if (isShared) return { choice: 'shared', text: `Partition ${partition} has two consumers.` }
+    return { choice: 'own', text: `${latest.name} is the only owner of partition ${partition}.` }
   },
 })

@@ -18,34 +18,35 @@ interface Settings {
 export const killedCopy = experiment({
   name: 'killed-copy',
   area: 'transactions',
-  title: 'What is left of half a job?',
+  title: 'What does an interrupted job leave behind?',
   question:
-    'A program reads four orders and writes an invoice for each. It dies after two, is started again, and begins with the first order. How many invoices does a reader get?',
+    'An application reads four orders and writes an invoice for each. It dies after two, restarts, and begins again with the first order. How many invoices does a consumer get?',
   choices: { four: 'Four', six: 'Six: two of them twice', two: 'Two' },
-  actors: ['Program', 'Coordinator', 'Invoices', 'Reader'],
+  actors: ['Application', 'Coordinator', 'Invoices', 'Consumer'],
   variants: [
     {
       title: 'Transaction, read_uncommitted',
       setting:
-        'The program writes all invoices in one transaction. The reader has the default, isolation.level=read_uncommitted.',
-      why: 'The reader did not ask for committed records only, so it also got the two invoices of the aborted transaction.',
+        'The application writes all invoices in one transaction. The consumer has the default, isolation.level=read_uncommitted.',
+      why: 'The consumer did not ask for committed records only, so it also got the two invoices of the aborted transaction.',
       settings: { isTransactional: true, isolation: 'read_uncommitted' },
     },
     {
       title: 'Transaction, read_committed',
       setting:
-        'The program writes all invoices in one transaction. The reader has isolation.level=read_committed. The default is read_uncommitted.',
-      why: 'When the program started again with its transactional.id, the coordinator aborted the transaction that was left open, and wrote an abort marker behind the two invoices. The reader skipped them.',
+        'The application writes all invoices in one transaction. The consumer has isolation.level=read_committed. The default is read_uncommitted.',
+      why: 'When the application started again with its transactional.id, the coordinator aborted the transaction that was left open, and wrote an abort marker after the two invoices. The consumer skipped them.',
       settings: { isTransactional: true, isolation: 'read_committed' },
     },
     {
       title: 'No transaction',
-      setting: 'The program has no transactional.id, which is the default. It commits its offset when all invoices are written.',
-      why: 'Each invoice counts as soon as it is written. The program died before it had committed its offset, so it read all orders again.',
+      setting:
+        'The application has no transactional.id, which is the default. It commits its offset when all invoices are written.',
+      why: 'Each invoice is visible as soon as it is produced. The application died before it had committed its offset, so it read all orders again.',
       settings: { isTransactional: false, isolation: 'read_committed' },
     },
   ],
-  why: 'Brokers do not take a record back because its program died. A transaction only marks records as committed or aborted, and it protects only readers that use read_committed. Retention or compaction removes the records later.',
+  why: 'Brokers do not remove a record because its producer died. A transaction only marks records as committed or aborted, and it protects only consumers that use read_committed. Retention or compaction removes the records later.',
   basis: ['TXN-02', 'TXN-33', 'CLEAN-05', 'KIP-98', 'ConsumerConfig'],
 
   async run(stage: Stage, { isTransactional, isolation }: Settings): Promise<readonly string[]> {
@@ -54,11 +55,11 @@ export const killedCopy = experiment({
     const customer = stage.producer({ 'linger.ms': 0 })
     await Promise.all(orders.map(value => customer.send({ topic: 'orders', value })))
     await copy(stage, isTransactional, half)
-    stage.report({ actor: 'Program', text: 'The program dies', tone: 'bad', isDown: true })
-    stage.report({ actor: 'Program', text: 'It is started again', tone: 'good', isDown: false })
+    stage.report({ actor: 'Application', text: 'The application dies', tone: 'bad', isDown: true })
+    stage.report({ actor: 'Application', text: 'The application restarts', tone: 'good', isDown: false })
     await copy(stage, isTransactional, orders.length)
     const read = (await storedRecords(stage, 'invoices', isolation)).map(({ value }) => value)
-    await stage.report({ actor: 'Invoices', to: 'Reader', text: `The reader gets ${read.length} invoices` }, () =>
+    await stage.report({ actor: 'Invoices', to: 'Consumer', text: `The consumer gets ${read.length} invoices` }, () =>
       picture(stage, read),
     )
     return read
@@ -66,7 +67,7 @@ export const killedCopy = experiment({
 
   conclude(read) {
     const twice = orders.filter(order => read.filter(value => value === order).length > 1)
-    const text = `The reader got ${read.length} invoices${twice.length === 0 ? ', one for each order' : `: those for orders ${twice.join(' and ')} twice`}.`
+    const text = `The consumer got ${read.length} invoices${twice.length === 0 ? ', one for each order' : `: those for orders ${twice.join(' and ')} twice`}.`
     return { choice: read.length === orders.length ? 'four' : read.length > orders.length ? 'six' : 'two', text }
   },
 })
@@ -84,7 +85,7 @@ async function copy(stage: Stage, isTransactional: boolean, count: number): Prom
   const consumer = stage.consumer({ 'group.id': 'invoicing', 'enable.auto.commit': false, 'auto.offset.reset': 'earliest' })
   for (const order of (await readOrders(consumer)).slice(0, count)) {
     await producer.send({ topic: 'invoices', value: order })
-    await stage.report({ actor: 'Program', to: 'Invoices', text: `Invoice ${order}` }, () => picture(stage))
+    await stage.report({ actor: 'Application', to: 'Invoices', text: `Invoice ${order}` }, () => picture(stage))
   }
   if (isWhole) {
     const offsets = [{ topic: 'orders', partition: 0, offset: orders.length }]
@@ -93,7 +94,7 @@ async function copy(stage: Stage, isTransactional: boolean, count: number): Prom
       await producer.commitTransaction()
     } else await consumer.commitSync(offsets)
     const text = isTransactional ? 'Invoices and offset are committed' : 'The offset is committed'
-    await stage.report({ actor: 'Program', to: 'Coordinator', text, tone: 'good' }, () => picture(stage))
+    await stage.report({ actor: 'Application', to: 'Coordinator', text, tone: 'good' }, () => picture(stage))
   }
   kill()
   await consumer.close()
@@ -125,5 +126,5 @@ async function picture(stage: Stage, read?: readonly string[]): Promise<Picture>
     const state = record.transaction === 'aborted' ? ({ tone: 'bad' } as const) : {}
     return { ...tileOf(value), ...state, ...(record.transaction === 'none' ? {} : { note: record.transaction }), record }
   })
-  return [{ label: 'Log', tiles: log }, ...(read === undefined ? [] : [{ label: 'Reader', tiles: read.map(tileOf) }])]
+  return [{ label: 'Log', tiles: log }, ...(read === undefined ? [] : [{ label: 'Consumer', tiles: read.map(tileOf) }])]
 }

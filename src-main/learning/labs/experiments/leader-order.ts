@@ -14,7 +14,7 @@ interface Leaders {
 export const leaderOrder = experiment({
   name: 'leader-order',
   area: 'replication',
-  title: 'Who leads next?',
+  title: 'Which replica becomes the next leader?',
   question:
     'The first broker in the replica list leads, dies, and comes back as a follower. Then the second one, which leads now, dies. Who takes over?',
   choices: { first: 'The first in the list', third: 'The third, as the next in turn' },
@@ -23,13 +23,13 @@ export const leaderOrder = experiment({
     {
       title: 'The second dies',
       setting:
-        'All replicas are in sync. Kafka gives leadership back to the first in the list every 5 minutes; here it has no time to.',
+        'All replicas are in sync. Kafka gives leadership back to the first in the list every 5 minutes; this run is too short for that.',
       why: 'The first in the list was alive and in sync again, so it took over, although the third had been waiting for longer.',
       settings: { isBalanced: false },
     },
     {
       title: 'Leaders are balanced instead',
-      setting: 'An administrator has the preferred leaders elected at once. By itself Kafka does it every 5 minutes.',
+      setting: 'An administrator triggers a preferred leader election. Kafka also does this automatically every 5 minutes.',
       why: 'The first in the list is the preferred leader: it gets the partition back when leaders are balanced.',
       settings: { isBalanced: true },
     },
@@ -60,7 +60,7 @@ export const leaderOrder = experiment({
         {
           actor: 'Controller',
           to: brokerName(leader),
-          text: `Broker ${leader} leads now`,
+          text: `Broker ${leader} is the new leader`,
           tone: 'good',
         },
         picture,

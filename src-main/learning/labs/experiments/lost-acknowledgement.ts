@@ -19,7 +19,7 @@ export const lostAcknowledgement = experiment({
     {
       title: 'With idempotence',
       setting: 'The producer has enable.idempotence=true, the default since Kafka 3.0.',
-      why: 'Each batch carries the id of its producer and a sequence number. The broker sees that it has this number already: it acknowledges the batch again and stores nothing.',
+      why: 'Each batch carries the id of its producer and a sequence number. The broker sees that it has already stored this sequence number: it acknowledges the batch again and stores nothing.',
       settings: { isIdempotent: true },
     },
     {

@@ -35,15 +35,15 @@ export const minInsync = experiment({
   name: 'min-insync-replicas',
   area: 'replication',
   title: 'What if too few replicas are in sync?',
-  question: 'min.insync.replicas is 2 for a partition with two replicas. One replica dies. Does the leader still take orders?',
-  choices: { takes: 'Yes, the leader is alive', refuses: 'No, it refuses them' },
+  question: 'min.insync.replicas is 2 for a partition with two replicas. One replica dies. Does the leader still accept orders?',
+  choices: { takes: 'Yes, the leader is alive', refuses: 'No, it rejects them' },
   actors: ['Producer', 'Broker 1', 'Broker 2', 'Broker 3'],
   variants: [
     {
       title: '2 replicas, 2 must be in sync',
       setting:
-        'The producer has acks=all, the default. min.insync.replicas is 2; the default is 1. So that you see the refusal at once, the producer does not retry. By default it does, for 2 minutes.',
-      why: 'Only one replica was in sync, so the leader refused the order. With as many replicas as must be in sync, a single failure stops all writing.',
+        'The producer has acks=all, the default. min.insync.replicas is 2; the default is 1. To show the error immediately, the producer does not retry. By default it does, for 2 minutes.',
+      why: 'Only one replica was in sync, so the leader rejected the order. When min.insync.replicas equals the replication factor, a single failure blocks all writes.',
       settings: { replicas: 2, min: 2, acks: 'all' },
     },
     {
@@ -56,17 +56,17 @@ export const minInsync = experiment({
       title: '3 replicas, 2 must be in sync',
       setting:
         'The producer has acks=all, the default. min.insync.replicas is 2, and the topic has three replicas. The defaults are 1 and 1.',
-      why: 'Two replicas were left, which is enough. That is why people use three replicas, of which two must be in sync: one may fail, and every acknowledged order is on two brokers.',
+      why: 'Two replicas were left, which is enough. That is why three replicas with min.insync.replicas=2 are the usual choice: one may fail, and every acknowledged order is on two brokers.',
       settings: { replicas: 3, min: 2, acks: 'all' },
     },
     {
       title: 'acks=1',
       setting: 'The producer has acks=1. The default is all. min.insync.replicas is 2, and the topic has two replicas.',
-      why: 'The limit is checked only for acks=all, so the leader took the order. But the high watermark stands still while too few replicas are in sync. Consumers got the order only when the second replica was back.',
+      why: 'The limit is checked only for acks=all, so the leader accepted the order. But the high watermark does not advance while too few replicas are in sync. Consumers got the order only when the second replica was back.',
       settings: { replicas: 2, min: 2, acks: 1 },
     },
   ],
-  why: 'acks=all waits for the replicas that are in sync, however few they are. min.insync.replicas says how few are too few.',
+  why: 'acks=all waits for the replicas that are in sync, however few they are. min.insync.replicas sets the minimum.',
   basis: ['PROD-08', 'PROD-09', 'REPL-07', 'KIP-966'],
 
   async run(stage: Stage, { replicas, min, acks }: Settings): Promise<Result> {
@@ -124,10 +124,10 @@ export const minInsync = experiment({
   },
 
   conclude({ errorCode, inSync, min, isReadable }) {
-    const state = `${inSync} ${inSync === 1 ? 'replica was' : 'replicas were'} in sync, and ${min} had to be`
-    if (errorCode !== null) return { choice: 'refuses', text: `The leader refused the order: ${state}.` }
+    const state = `${inSync} ${inSync === 1 ? 'replica was' : 'replicas were'} in sync, and the minimum is ${min}`
+    if (errorCode !== null) return { choice: 'refuses', text: `The leader rejected the order: ${state}.` }
     const reading = isReadable ? '' : ' But no consumer got it until the other replica was back.'
-    return { choice: 'takes', text: `The leader took the order: ${state}.${reading}` }
+    return { choice: 'takes', text: `The leader accepted the order: ${state}.${reading}` }
   },
 })
 

@@ -25,18 +25,18 @@ export const newBroker = experiment({
   variants: [
     {
       title: 'It joins',
-      setting: 'Nobody moves any partitions.',
-      why: 'Partitions stay where they are until somebody moves them. Moving copies a lot of data, so Kafka does not start it by itself.',
+      setting: 'No partitions are reassigned.',
+      why: 'Partitions stay where they are until somebody moves them. Moving copies a lot of data, so Kafka never does it automatically.',
       settings: { afterwards: 'nothing' },
     },
     {
       title: 'Partitions are moved to it',
       setting: 'An administrator moves two partitions, by a reassignment.',
-      why: 'A reassignment names the brokers that each partition is to have. The new broker copied the two partitions, and then led them.',
+      why: 'A reassignment lists the target replicas of each partition. The new broker copied the two partitions, and then led them.',
       settings: { afterwards: 'moves' },
     },
     {
-      title: 'It is retired again',
+      title: 'It is decommissioned',
       setting: 'An administrator moves two partitions to the new broker, and away again before it stops.',
       why: 'The partitions were moved away first, so nothing was missing when the broker stopped.',
       settings: { afterwards: 'retires' },
@@ -67,7 +67,7 @@ export const newBroker = experiment({
   },
 
   conclude({ taken, isRetired }) {
-    const end = isRetired ? ' It was retired, and every partition has its leader.' : ''
+    const end = isRetired ? ' It was decommissioned, and every partition has its leader.' : ''
     const text = `Broker 4 has ${taken === 0 ? 'no partition' : `${taken} partitions`} in the end.${end}`
     return { choice: taken === 0 ? 'none' : 'some', text }
   },

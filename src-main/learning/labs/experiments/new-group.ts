@@ -16,32 +16,33 @@ interface Settings {
 export const newGroup = experiment({
   name: 'new-group',
   area: 'logs',
-  title: 'Where does a new group begin?',
-  question: 'A topic has orders 1 to 3. A new program begins to read it, and then order 4 arrives. Which orders does it get?',
+  title: 'Where does a new group start?',
+  question:
+    'A topic has orders 1 to 3. A new application starts to consume it, and then order 4 arrives. Which orders does it get?',
   choices: { all: 'All four', new: 'Only order 4', rest: 'Orders 3 and 4' },
-  actors: ['Customers', 'Log', 'Program'],
+  actors: ['Customers', 'Log', 'Application'],
   variants: [
     {
       title: 'auto.offset.reset=latest',
-      setting: 'The program has a new group.id and auto.offset.reset=latest, the default.',
-      why: 'The group had no committed offset, so the program began at the end of the log. Many people miss their first records this way.',
+      setting: 'The application has a new group.id and auto.offset.reset=latest, the default.',
+      why: 'The group had no committed offset, so the application began at the end of the log. Many people miss their first records this way.',
       settings: { reset: 'latest', committed: null },
     },
     {
       title: 'auto.offset.reset=earliest',
-      setting: 'The program has a new group.id and auto.offset.reset=earliest. The default is latest.',
-      why: 'The group had no committed offset, so the program began with the oldest record that the log still has.',
+      setting: 'The application has a new group.id and auto.offset.reset=earliest. The default is latest.',
+      why: 'The group had no committed offset, so the application began with the oldest record that the log still has.',
       settings: { reset: 'earliest', committed: null },
     },
     {
-      title: 'The group has read before',
+      title: 'The group has committed offsets',
       setting:
         'The group has already read orders 1 and 2, and committed that. auto.offset.reset is earliest. The default is latest.',
-      why: 'There was a committed offset, so the program went on from there. auto.offset.reset did not matter.',
+      why: 'There was a committed offset, so the application resumed from there. auto.offset.reset did not matter.',
       settings: { reset: 'earliest', committed: 2 },
     },
   ],
-  why: 'auto.offset.reset counts only if the group has no valid committed offset for a partition. To read old records again, reset the offsets of the group while its programs are stopped.',
+  why: 'auto.offset.reset applies only if the group has no valid committed offset for a partition. To read old records again, reset the offsets of the group while its applications are stopped.',
   basis: ['OFF-01', 'OFF-03', 'ConsumerConfig'],
 
   async run(stage: Stage, { reset, committed }: Settings): Promise<readonly string[]> {
@@ -52,7 +53,7 @@ export const newGroup = experiment({
     const tiles = (values: readonly string[]) => values.map(text => ({ text, colour: Number(text) - 1 }))
     const picture = (): Picture => [
       { label: 'Log', tiles: tiles(log) },
-      { label: 'Program', tiles: tiles(received) },
+      { label: 'Application', tiles: tiles(received) },
     ]
     const arrives = async (value: string) => {
       await producer.send({ topic, value })
@@ -62,24 +63,24 @@ export const newGroup = experiment({
     for (const value of early) await arrives(value)
     if (committed !== null) await commitBefore(stage, committed)
     const properties = { 'auto.offset.reset': reset, 'enable.auto.commit': false }
-    const member = joinGroup(stage, 'Program', topic, properties, records => {
+    const member = joinGroup(stage, 'Application', topic, properties, records => {
       for (const { value } of records) {
         received.push(value ?? '')
-        stage.report({ actor: 'Log', to: 'Program', text: `It gets order ${value ?? ''}`, tone: 'good', picture: picture() })
+        stage.report({ actor: 'Log', to: 'Application', text: `Receives order ${value ?? ''}`, tone: 'good', picture: picture() })
       }
     })
     const at = { topic, partition: 0 }
     const start = await waitFor(stage, 'the start of reading', () =>
       member.partitions().length === 1 ? member.consumer.position(at) : undefined,
     )
-    stage.report({ actor: 'Program', text: `It begins at offset ${Math.min(start, early.length)}`, picture: picture() })
+    stage.report({ actor: 'Application', text: `Starts at offset ${Math.min(start, early.length)}`, picture: picture() })
     await arrives(late)
     await waitFor(stage, 'order 4', () => received.includes(late) || undefined)
     return received
   },
 
   conclude(received) {
-    const text = `The program got ${received.length === 1 ? 'order' : 'orders'} ${received.join(', ')}.`
+    const text = `The application got ${received.length === 1 ? 'order' : 'orders'} ${received.join(', ')}.`
     return { choice: received.length === 1 ? 'new' : received.length === 2 ? 'rest' : 'all', text }
   },
 })

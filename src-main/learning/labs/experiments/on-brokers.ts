@@ -97,7 +97,7 @@ export async function waitFor<T>(
 const timeoutError = (what: string, limitMs: number): FailureError =>
   new FailureError({
     code: 'REFUSED',
-    message: `The run waited for ${limitMs / 1000} seconds and gave up: ${what} did not come.`,
+    message: `Timed out after ${limitMs / 1000} seconds while waiting for ${what}.`,
     hint: 'This machine may be busy. Run it again.',
   })
 

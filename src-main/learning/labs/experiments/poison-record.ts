@@ -39,35 +39,34 @@ export const poisonRecord = experiment({
   name: 'poison-record',
   area: 'queues',
   title: 'What if a record always fails?',
-  question: 'Ada is a worker of a share group. Order 1 is a poison record: she fails at it every time. What becomes of it?',
+  question: 'Ada is a member of a share group. Order 1 is a poison record: processing it always fails. What happens to it?',
   choices: {
-    'for-ever': 'It comes back for ever',
-    dropped: 'It is given up, and nothing else',
-    letter: 'It becomes a dead letter',
+    'for-ever': 'It is redelivered forever',
+    dropped: 'It is dropped',
+    letter: 'It goes to a dead-letter topic',
   },
   actors: ['Ada', 'Broker', 'Dead letters'],
   variants: [
     {
       title: 'Kafka’s defaults',
-      setting:
-        'Ada releases an order that fails. share.delivery.count.limit is 5, and the share group has not named a topic for dead letters.',
-      why: 'When its delivery count reached the limit, the broker gave the order up. It is still in its topic, but no worker of this share group gets it again, and none is told.',
+      setting: 'Ada releases an order that fails. share.delivery.count.limit is 5, and the share group has no dead-letter topic.',
+      why: 'When its delivery count reached the limit, the broker archived the order. It is still in its topic, but no member of this share group gets it again, and none is notified.',
       settings: { answer: 'release', group: {} },
     },
     {
-      title: 'A limit of 3, and dead letters',
+      title: 'A limit of 3, and a dead-letter topic',
       setting: `Ada releases an order that fails. share.delivery.count.limit is 3, ${deadLetterSetting} The defaults are 5, no topic and false.`,
-      why: 'The broker wrote a dead letter for the order that it gave up. Its headers say where the order is, and why it was given up. Key and value are copied only if you ask for it.',
+      why: 'The broker wrote a dead-letter record for the archived order. Its headers give the order’s position and the cause. The key and value are copied only if that is enabled.',
       settings: { answer: 'release', group: { ...deadLetterConfigs, 'share.delivery.count.limit': '3' } },
     },
     {
       title: 'Ada rejects it',
       setting: `Ada rejects an order that fails. ${deadLetterSetting} The defaults are no topic and false.`,
-      why: 'A rejected record is given up at once. Reject what can never work, such as a record that cannot be read, and release what may work next time.',
+      why: 'A rejected record is archived immediately. Reject what can never work, such as a record that cannot be read, and release what may work next time.',
       settings: { answer: 'reject', group: deadLetterConfigs },
     },
   ],
-  why: 'In a consumer group, a record that always fails holds up its partition until the program skips it. In a share group the broker counts the deliveries, and ends them.',
+  why: 'In a consumer group, a record that always fails blocks its partition until the application skips it. In a share group the broker limits the number of deliveries.',
   basis: ['SH-02', 'SH-04', 'SH-07', 'SH-14', 'KIP-932', 'KIP-1191'],
 
   async run(stage: Stage, { answer, group }: Settings): Promise<Fate> {
@@ -95,9 +94,10 @@ export const poisonRecord = experiment({
 
   conclude({ deliveries, isGivenUp, deadLetters }) {
     const times = `${deliveries} ${deliveries === 1 ? 'delivery' : 'deliveries'}`
-    if (!isGivenUp) return { choice: 'for-ever', text: `Order 1 still comes back after ${times}.` }
-    if (deadLetters === 0) return { choice: 'dropped', text: `Order 1 was given up after ${times}, without a dead letter.` }
-    return { choice: 'letter', text: `Order 1 was given up after ${times}, and is in ${deadLetterTopic}.` }
+    if (!isGivenUp) return { choice: 'for-ever', text: `Order 1 is still redelivered after ${times}.` }
+    if (deadLetters === 0)
+      return { choice: 'dropped', text: `Order 1 was archived after ${times}, without a dead-letter record.` }
+    return { choice: 'letter', text: `Order 1 was archived after ${times}, and is in ${deadLetterTopic}.` }
   },
 })
 
@@ -105,7 +105,7 @@ async function reportIfDropped(stage: Stage): Promise<void> {
   const dropped = async () => (await inFlight(stage)).dropped[0]
   const cause = (await dropped())?.cause
   if (cause === undefined) return
-  const text = `Order 1 is given up: ${cause === 'rejected' ? 'it was rejected' : 'it has reached the limit'}`
+  const text = `Order 1 is archived: ${cause === 'rejected' ? 'it was rejected' : 'it has reached the limit'}`
   stage.report({ actor: 'Broker', text, tone: 'bad' })
   const letter = await waitFor(stage, 'the dead letter', async () => {
     const state = (await dropped())?.deadLetter
@@ -113,7 +113,9 @@ async function reportIfDropped(stage: Stage): Promise<void> {
   })
   if (letter !== 'written') return
   const stored = { actors: ['Dead letters'], record: '1' }
-  await stage.report({ actor: 'Broker', to: 'Dead letters', text: 'Its dead letter is written', stored }, () => picture(stage))
+  await stage.report({ actor: 'Broker', to: 'Dead letters', text: 'A dead-letter record is written', stored }, () =>
+    picture(stage),
+  )
 }
 
 async function picture(stage: Stage): Promise<Picture> {

@@ -28,7 +28,7 @@ export const raiseReplicas = experiment({
     {
       title: 'None is added',
       setting: 'The topic keeps replication factor 1, which is also Kafka’s default.',
-      why: 'Nobody else has the orders. The partition waits until its broker comes back; if its disk is lost, so are the orders.',
+      why: 'No other broker has the orders. The partition waits until its broker comes back; if its disk is lost, so are the orders.',
       settings: { raises: false },
     },
   ],
@@ -58,7 +58,7 @@ export const raiseReplicas = experiment({
       await waitFor(stage, 'new replicas in sync', async () =>
         (await partitionState(stage, topic)).isr.length === 3 ? true : undefined,
       )
-      await stage.report({ actor: brokerName(leader), text: 'They have copied everything', tone: 'good' }, picture)
+      await stage.report({ actor: brokerName(leader), text: 'The new replicas have caught up', tone: 'good' }, picture)
     }
     await killBroker(stage, leader, `Broker ${leader} dies`)
     const next = await waitFor(stage, 'the controller’s decision', async () => {

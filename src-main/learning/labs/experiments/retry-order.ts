@@ -17,32 +17,32 @@ export const retryOrder = experiment({
   area: 'delivery',
   title: 'Does a retry change the order?',
   question:
-    'The broker refuses order 2 as damaged, and it is sent again. Order 3 is sent right behind it. In which order are they stored?',
+    'The broker rejects order 2 as corrupt, so the producer retries it. Order 3 is sent right after the first attempt. In which order are they stored?',
   choices: { kept: '1, 2, 3', changed: '1, 3, 2' },
   actors: ['Producer', 'Broker'],
   variants: [
     {
       title: 'With idempotence',
       setting: 'The producer has its defaults: enable.idempotence=true, and up to 5 requests in flight to a broker.',
-      why: 'The broker sees from the sequence numbers that a batch is missing. It refuses order 3 until it has order 2, and the producer sends both again in the right order.',
+      why: 'The broker sees from the sequence numbers that a batch is missing. It rejects order 3 until it has order 2, and the producer sends both again in the right order.',
       settings: { isIdempotent: true, inFlight: 5 },
     },
     {
       title: 'Without idempotence',
       setting:
         'The producer has enable.idempotence=false, and up to 5 requests in flight to a broker. Idempotence is on by default.',
-      why: 'Order 3 had already arrived when the producer heard that order 2 was damaged. Without sequence numbers the broker stores whatever comes first.',
+      why: 'Order 3 had already arrived when the producer learned that order 2 had failed. Without sequence numbers the broker stores whatever comes first.',
       settings: { isIdempotent: false, inFlight: 5 },
     },
     {
       title: 'One request at a time',
       setting:
         'The producer has enable.idempotence=false and max.in.flight.requests.per.connection=1. The defaults are true and 5.',
-      why: 'Order 3 leaves only after order 2 has been acknowledged. That keeps the order too, but each request then waits for the acknowledgement of the one before.',
+      why: 'Order 3 is sent only after order 2 has been acknowledged. That keeps the order too, but each request then waits for the acknowledgement of the one before.',
       settings: { isIdempotent: false, inFlight: 1 },
     },
   ],
-  why: 'A producer does not wait for one acknowledgement before it sends the next request. If a request fails, others may already be behind it.',
+  why: 'A producer does not wait for one acknowledgement before it sends the next request. If a request fails, others may already be in flight.',
   basis: ['IDEM-04', 'PROD-03', 'KIP-98', 'ProducerConfig'],
 
   async run(stage: Stage, { isIdempotent, inFlight }: Settings): Promise<readonly string[]> {

@@ -21,14 +21,14 @@ export const sameKey = experiment({
     'The key of an order is its customer, so that each customer’s orders are in one partition. What if partitions are added?',
   choices: {
     stay: 'Each customer stays in one partition',
-    move: 'Some customers go on in another partition',
+    move: 'Some customers move to another partition',
   },
   actors: ['Producer', 'Partition 0', 'Partition 1', 'Partition 2', 'Partition 3'],
   variants: [
     {
       title: 'Add a third partition',
       setting: 'The topic grows from two partitions to three. The producer has Kafka’s default partitioner.',
-      why: 'The remainder is another one for many keys. Earlier records stay where they are, so some customers now have orders in two partitions, and nothing keeps these in order.',
+      why: 'Many keys now map to a different partition. Earlier records stay where they are, so some customers now have orders in two partitions, and nothing keeps these in order.',
       settings: { partitions: 3 },
     },
     {

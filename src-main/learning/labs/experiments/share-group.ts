@@ -76,7 +76,7 @@ export function startShareMember({ bootstrap, atEnd, signal }: Stage, name: stri
 
 /** Resolves when `count` members have been assigned the partition. */
 export async function waitForMembers(stage: Stage, count: number): Promise<void> {
-  await waitFor(stage, 'the workers', async () => {
+  await waitFor(stage, 'the members', async () => {
     const group = await describeGroup(kafkaClient(stage), groupId, { signal: stage.signal }).catch(() => undefined)
     return group?.members.filter(({ assignment }) => assignment.length > 0).length === count || undefined
   })
@@ -108,10 +108,10 @@ function tileStateOf(
   const has = (range: { readonly firstOffset: number; readonly lastOffset: number }) =>
     range.firstOffset <= offset && offset <= range.lastOffset
   const run = runs.find(has)
-  if (dropped.some(has)) return { note: 'given up', tone: 'bad' }
+  if (dropped.some(has)) return { note: 'archived', tone: 'bad' }
   if (offset < startOffset || run?.state === 'acknowledged') return { note: 'done', tone: 'good' }
   if (run?.lock === undefined) return { note: 'waiting' }
-  const holder = workers.find(({ memberId }) => memberId === run.lock?.memberId)?.clientId ?? 'a worker'
+  const holder = workers.find(({ memberId }) => memberId === run.lock?.memberId)?.clientId ?? 'a member'
   return run.deliveryCount > 1 ? { note: `${holder}, delivery ${run.deliveryCount}`, tone: 'warn' } : { note: holder }
 }
 

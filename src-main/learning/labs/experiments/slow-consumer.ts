@@ -22,10 +22,10 @@ export const slowConsumer = experiment({
   area: 'consumers',
   title: 'What if a record takes too long?',
   question:
-    'Ada works on an order for longer than max.poll.interval.ms allows. Ben is in the same group and has nothing to do. What happens to the order?',
+    'Ada processes an order for longer than max.poll.interval.ms allows. Ben is in the same group and is idle. What happens to the order?',
   choices: {
-    once: 'Ada finishes it, and Ben goes on with the next one',
-    twice: 'Ben works on it as well',
+    once: 'Ada finishes it, and Ben continues with the next one',
+    twice: 'Ben processes it as well',
     lost: 'Nobody finishes it',
   },
   actors: ['Ada', 'Group', 'Ben'],
@@ -33,7 +33,7 @@ export const slowConsumer = experiment({
     {
       title: 'max.poll.interval.ms=500',
       setting: 'max.poll.interval.ms is 500, and Ada takes longer. The default is 5 minutes. Both commit when an order is done.',
-      why: 'Ada’s client left the group when her time was up, and Ben got the partition. He began at the last committed offset, with the same order. Ada’s commit came too late and was refused: in Java, a CommitFailedException. Only her next poll() tells her that the partition is gone.',
+      why: 'Ada’s client left the group when the interval expired, and Ben got the partition. He began at the last committed offset, with the same order. Ada’s commit came too late and was rejected: in Java, a CommitFailedException. Only her next poll() tells her that the partition is gone.',
       settings: { limitMs: 500 },
     },
     {
@@ -43,7 +43,7 @@ export const slowConsumer = experiment({
       settings: { limitMs: 60_000 },
     },
   ],
-  why: 'Heartbeats only prove that a consumer is alive; only poll() proves that it is making progress. If your work takes long, fetch fewer records at a time with max.poll.records, or allow more time.',
+  why: 'Heartbeats only prove that a consumer is alive; only poll() proves that it is making progress. If processing is slow, fetch fewer records at a time with max.poll.records, or allow more time.',
   basis: ['GRP-08', 'KIP-62', 'KafkaConsumer', 'ConsumerRebalanceListener', 'CommitFailedException'],
 
   async run(stage: Stage, { limitMs }: { readonly limitMs: number }): Promise<readonly Work[]> {
@@ -61,11 +61,11 @@ export const slowConsumer = experiment({
       const member = joinGroup(stage, name, topic, properties, async records => {
         for (const { value } of records) {
           const order = value ?? ''
-          stage.report({ actor: name, text: `${name} begins with ${order}`, picture: picture() })
+          stage.report({ actor: name, text: `${name} starts ${order}`, picture: picture() })
           await work()
           stage.report({ actor: name, text: `${name} has finished ${order}`, tone: 'good', picture: picture() })
           const errorCode = await errorCodeOf(member.consumer.commitSync())
-          const outcome = errorCode === null ? 'is taken' : `is refused: ${errorCode}`
+          const outcome = errorCode === null ? 'is accepted' : `is rejected: ${errorCode}`
           const tone = errorCode === null ? 'good' : 'bad'
           stage.report({ actor: 'Group', to: name, text: `${name}’s commit ${outcome}`, tone, picture: picture() })
           finished.push({ member: name, order, errorCode })
@@ -85,7 +85,12 @@ export const slowConsumer = experiment({
     stage.report({ actor: 'Group', to: 'Ada', text: 'Ada has the only partition', picture: picture() })
     ben.consumer.observe(event => {
       if (event.type === 'partitionsAssigned' && event.partitions.length > 0)
-        stage.report({ actor: 'Group', to: 'Ben', text: 'Ada’s time is up: the partition goes to Ben', tone: 'warn' })
+        stage.report({
+          actor: 'Group',
+          to: 'Ben',
+          text: 'Ada’s poll interval has expired: the partition goes to Ben',
+          tone: 'warn',
+        })
     })
     let hasLost = false
     ada.consumer.observe(event => {
@@ -102,9 +107,9 @@ export const slowConsumer = experiment({
   conclude(finished) {
     const names = finished.map(({ member }) => member)
     if (names.length === 0) return { choice: 'lost', text: 'Nobody has finished the order.' }
-    if (names.length === 1) return { choice: 'once', text: `Only ${names[0] ?? ''} has worked on the order.` }
+    if (names.length === 1) return { choice: 'once', text: `Only ${names[0] ?? ''} processed the order.` }
     const refused = finished.filter(({ errorCode }) => errorCode !== null).map(({ member }) => member)
-    const commits = refused.length === 0 ? '' : ` The group refused the commit of ${refused.join(' and ')}.`
-    return { choice: 'twice', text: `${names.join(' and ')} have both worked on the same order.${commits}` }
+    const commits = refused.length === 0 ? '' : ` The group rejected the commit of ${refused.join(' and ')}.`
+    return { choice: 'twice', text: `${names.join(' and ')} both processed the same order.${commits}` }
   },
 })

@@ -13,25 +13,25 @@ type Received = ReadonlyMap<Program, readonly string[]>
 export const twoGroups = experiment({
   name: 'two-groups',
   area: 'logs',
-  title: 'Can two programs read one topic?',
+  title: 'Can two applications read one topic?',
   question: 'Billing and Shipping both read the orders topic, in which there are four orders. How many does each of them get?',
   choices: { all: 'All four', half: 'Some of them: together they get four', none: 'The first gets four, the second none' },
   actors: ['Customers', ...programs],
   variants: [
     {
       title: 'Each has its own group',
-      setting: 'The programs have group.id=billing and group.id=shipping.',
-      why: 'Each group remembers for itself how far it has read. Reading removes nothing from the log, so any number of groups can read the same records.',
+      setting: 'The applications have group.id=billing and group.id=shipping.',
+      why: 'Each group has its own committed offsets. Consuming removes nothing from the log, so any number of groups can read the same records.',
       settings: { groups: ['billing', 'shipping'] },
     },
     {
       title: 'Both are in one group',
-      setting: 'Both programs have group.id=orders, by mistake. The topic has two partitions.',
-      why: 'Members of one group share the partitions. Each program got the orders of one partition, and missed the others.',
+      setting: 'Both applications have group.id=orders, by mistake. The topic has two partitions.',
+      why: 'Members of one group share the partitions. Each application got the orders of one partition, and missed the others.',
       settings: { groups: ['orders', 'orders'] },
     },
   ],
-  why: 'The group.id decides: the same id shares the work, and different ids each get everything.',
+  why: 'The group.id decides: consumers with the same id share the partitions, and each group receives all records.',
   basis: ['GRP-04', 'OFF-03', 'KafkaConsumer'],
 
   async run(stage: Stage, { groups }: { readonly groups: readonly [string, string] }): Promise<Received> {

@@ -14,7 +14,7 @@ interface Left {
 export const uncleanElection = experiment({
   name: 'unclean-election',
   area: 'replication',
-  title: 'What if only an old replica is left?',
+  title: 'What if only an out-of-sync replica is left?',
   question:
     'A follower was down while order 2 arrived. Now the leader dies, and only that follower comes back. Does it take over?',
   choices: { waits: 'No, the partition waits for the old leader', lost: 'Yes, and order 2 is lost' },
@@ -23,17 +23,17 @@ export const uncleanElection = experiment({
     {
       title: 'unclean.leader.election.enable=false',
       setting: 'unclean.leader.election.enable is false, the default.',
-      why: 'The follower was not in sync, so it may not lead. Nobody could read or write until the old leader came back, and then nothing was missing.',
+      why: 'The follower was not in sync, so it may not lead. The partition was offline until the old leader came back, and then nothing was missing.',
       settings: { isUnclean: false },
     },
     {
       title: 'unclean.leader.election.enable=true',
       setting: 'The topic has unclean.leader.election.enable=true. The default is false.',
-      why: 'The follower took over with what it had. When the old leader came back, it had to cut off order 2, although that had been acknowledged.',
+      why: 'The follower took over with what it had. When the old leader came back, it had to truncate order 2, although that had been acknowledged.',
       settings: { isUnclean: true },
     },
   ],
-  why: 'When no replica in sync is left, you have to choose: wait and keep everything, or go on and lose what the others do not have.',
+  why: 'When no in-sync replica is left, you must choose: wait and lose nothing, or stay available and lose the records that the new leader lacks.',
   basis: ['LEAD-01', 'LEAD-03', 'REPL-13', 'TopicConfig'],
 
   async run(stage: Stage, { isUnclean }: { readonly isUnclean: boolean }): Promise<Left> {
@@ -63,7 +63,7 @@ export const uncleanElection = experiment({
     }
     const producer = stage.producer({ 'linger.ms': 0 })
     await producer.send({ topic, value: orders[0] })
-    stage.report({ actor: brokerName(leader), to: brokerName(follower), text: 'Order 1 is copied' })
+    stage.report({ actor: brokerName(leader), to: brokerName(follower), text: 'Order 1 is replicated' })
     await killBroker(stage, follower, `Broker ${follower} dies`)
     await producer.send({ topic, value: orders[1] })
     await stage.report({ actor: brokerName(leader), text: 'Order 2 is stored and acknowledged', tone: 'good' }, picture)
@@ -95,6 +95,6 @@ export const uncleanElection = experiment({
   conclude({ before, afterwards }) {
     const had = `${afterwards.length} of ${orders.length} acknowledged orders are left`
     if (before === null) return { choice: 'waits', text: `The partition had no leader until the old one was back. ${had}.` }
-    return { choice: 'lost', text: `The follower took over at once. ${had}.` }
+    return { choice: 'lost', text: `The follower took over immediately. ${had}.` }
   },
 })

@@ -18,36 +18,36 @@ export const zombie = experiment({
   area: 'transactions',
   title: 'What stops a zombie?',
   question:
-    'A program hangs in the middle of a payment, and a second one takes over its work. Then the first one wakes up and goes on. Whose payment counts?',
-  choices: { both: 'Both: it is paid twice', second: 'Only that of the second', first: 'Only that of the first' },
+    'An application hangs in the middle of a payment, and a second one takes over its work. Then the first one wakes up and continues. Whose payment counts?',
+  choices: { both: 'Both: it is paid twice', second: 'Only the second one’s', first: 'Only the first one’s' },
   actors: ['First', 'Coordinator', 'Second'],
   variants: [
     {
       title: 'The same transactional.id',
       setting:
-        'Both programs have transactional.id=paying, and readers use isolation.level=read_committed. By default there is no transactional.id, and readers use read_uncommitted.',
-      why: 'The coordinator knows from the transactional.id that the second program replaces the first. It aborts what the first left open and raises the epoch. What the first sends now carries the old epoch and is refused.',
+        'Both applications have transactional.id=paying, and consumers use isolation.level=read_committed. By default there is no transactional.id, and consumers use read_uncommitted.',
+      why: 'The coordinator knows from the transactional.id that the second application replaces the first. It aborts what the first left open and bumps the epoch. What the first sends now carries the old epoch and is rejected.',
       settings: { isSame: true },
     },
     {
       title: 'Two transactional.ids',
-      setting: 'The programs have the ids paying and paying-2, and readers use isolation.level=read_committed.',
-      why: 'With two ids the coordinator cannot know that both programs do the same work. It accepts both.',
+      setting: 'The applications have the ids paying and paying-2, and consumers use isolation.level=read_committed.',
+      why: 'With two ids the coordinator cannot know that both applications do the same work. It accepts both.',
       settings: { isSame: false },
     },
   ],
-  why: 'A program that hangs does not know that it was replaced. Only the brokers can stop it.',
+  why: 'An application that hangs does not know that it was replaced. Only the brokers can stop it.',
   basis: ['TXN-02', 'TXN-05', 'KIP-98'],
 
   async run(stage: Stage, { isSame }: { readonly isSame: boolean }): Promise<Result> {
     await stage.admin.createTopics([{ name: topic, numPartitions: 1, replicationFactor: 1 }])
     const first = await begin(stage, 'First', 'paying')
-    stage.report({ actor: 'First', text: 'The first program hangs', tone: 'bad' })
+    stage.report({ actor: 'First', text: 'The first application hangs', tone: 'bad' })
     const second = await begin(stage, 'Second', isSame ? 'paying' : 'paying-2')
     await second.commitTransaction()
-    await stage.report({ actor: 'Second', to: 'Coordinator', text: 'It commits', tone: 'good' }, () => picture(stage))
-    stage.report({ actor: 'First', text: 'The first program wakes up', tone: 'warn' })
-    stage.report({ actor: 'First', to: 'Coordinator', text: 'It commits, too' })
+    await stage.report({ actor: 'Second', to: 'Coordinator', text: 'Commits', tone: 'good' }, () => picture(stage))
+    stage.report({ actor: 'First', text: 'The first application wakes up', tone: 'warn' })
+    stage.report({ actor: 'First', to: 'Coordinator', text: 'Commits too' })
     const errorCode = await errorCodeOf(first.commitTransaction())
     const answer = errorCode === null ? ({ text: 'Done', tone: 'good' } as const) : ({ text: errorCode, tone: 'bad' } as const)
     await stage.report({ actor: 'Coordinator', to: 'First', ...answer }, () => picture(stage))
@@ -55,8 +55,8 @@ export const zombie = experiment({
   },
 
   conclude({ visible, errorCode }) {
-    const heard = errorCode === null ? 'Both programs could commit' : `The first program was refused with ${errorCode}`
-    const text = `${heard}, and readers see ${visible.length === 1 ? 'one payment' : `${visible.length} payments`}.`
+    const heard = errorCode === null ? 'Both applications could commit' : `The first application was fenced with ${errorCode}`
+    const text = `${heard}, and consumers see ${visible.length === 1 ? 'one payment' : `${visible.length} payments`}.`
     if (visible.length > 1) return { choice: 'both', text }
     return { choice: visible[0] === 'Second' ? 'second' : 'first', text }
   },
@@ -68,7 +68,7 @@ async function begin(stage: Stage, program: Program, transactionalId: string): P
   stage.report({ actor: program, to: 'Coordinator', text: `transactional.id=${transactionalId}` })
   producer.beginTransaction()
   await producer.send({ topic, value: program })
-  await stage.report({ actor: program, text: 'It writes the payment' }, () => picture(stage))
+  await stage.report({ actor: program, text: 'Produces the payment' }, () => picture(stage))
   return producer
 }
 

@@ -14,7 +14,7 @@ const noticeableMs = 100
 
 export const texts = {
   title: 'Consumer lab',
-  answers: 'Who reads which partition, and what happens when somebody comes, goes or dies?',
+  answers: 'How are partitions assigned, and what happens when a member joins, leaves or crashes?',
 
   protocol: 'Protocol',
   protocols: { classic: 'Classic protocol', consumer: 'Consumer protocol (KIP-848)' },
@@ -22,48 +22,48 @@ export const texts = {
   isStatic: 'Static members',
   partitions: 'Partitions',
   partitionCount: (count: number) => plural(count, 'partition'),
-  members: 'Members at the start',
+  members: 'Initial members',
   memberCount: (count: number) => `Start with ${plural(count, 'member')}`,
   add: 'Add a member',
 
   starting: 'The brokers are starting…',
   joining: 'The members are joining their group…',
-  nobody: 'Nobody reads these records. Add a member.',
+  nobody: 'The group has no members. Add one.',
   group: 'Consumer group',
-  unread: 'Read by nobody',
-  topic: 'Who read each partition',
-  lag: 'Behind',
-  allBehind: 'Behind, all partitions',
+  unread: 'Unassigned',
+  topic: 'Assignment history',
+  lag: 'Lag',
+  allBehind: 'Total lag',
   gap: seconds,
   now: 'now',
   minuteAgo: '1 min ago',
   strip: (partition: number, lag: number, member: number | null) =>
-    `Partition ${partition}: ${member === null ? 'read by nobody' : `read by ${labMemberName(member)}`}, lag ${lag}`,
+    `Partition ${partition}: ${member === null ? 'unassigned' : `assigned to ${labMemberName(member)}`}, lag ${lag}`,
 
   commits: 'Commit offsets',
   commit: {
     automatic: 'automatically, every 5 s',
     after: 'after processing',
-    asynchronous: 'after processing, without waiting',
+    asynchronous: 'after processing, asynchronously',
     before: 'before processing',
     none: 'never',
   } satisfies Record<(typeof labCommits)[number], string>,
   repeated: 'Repeated',
   missed: 'Skipped',
-  history: 'Before that',
+  history: 'Earlier events',
 
   actions: {
-    pause: ['Pause', 'It stops polling, and its heartbeats go on'],
-    resume: ['Resume', 'It polls again'],
+    pause: ['Pause', 'Stops polling, but keeps sending heartbeats'],
+    resume: ['Resume', 'Resumes polling'],
     slow: ['Slow', 'Each record takes ten times as long'],
     fast: ['Fast', 'Back to full speed'],
-    stop: ['Stop', 'It shuts down cleanly and leaves the group'],
-    kill: ['Kill', 'It vanishes without a word'],
-    start: ['Start again', 'With the same name'],
+    stop: ['Stop', 'Shuts down cleanly and leaves the group'],
+    kill: ['Kill', 'Crashes without leaving the group'],
+    start: ['Restart', 'With the same name'],
   },
   generation: { classic: (of: number) => `generation ${of}`, consumer: (of: number) => `epoch ${of}` },
   actionsOf: (member: number) => `Actions for ${labMemberName(member)}`,
-  again: 'Start again',
+  again: 'Restart',
   ended: {
     hidden: 'The lab was stopped because this page was not visible.',
     by: (reason: string) => `The lab ended. ${reason}`,
@@ -83,10 +83,10 @@ export function describeMemberState({ state, isSlow, partitions, givenUpAtMs }: 
     case 'stopped':
       return left > 0 ? `stopped · kept for ${left} s` : 'stopped'
     case 'killed':
-      return left > 0 ? `killed · noticed in ${left} s` : 'killed'
+      return left > 0 ? `killed · expires in ${left} s` : 'killed'
     case 'running':
-      if (partitions.length === 0) return 'nothing to do'
-      return isSlow ? 'slow' : 'reading'
+      if (partitions.length === 0) return 'idle'
+      return isSlow ? 'slow' : 'consuming'
   }
 }
 
@@ -94,7 +94,7 @@ export function describeMemberState({ state, isSlow, partitions, givenUpAtMs }: 
 export function describeEvent(news: TimedConsumerLabEvent): string {
   if (news.kind === 'shared') return describeRebalance(news)
   if (news.kind === 'repeated')
-    return `${plural(news.records, 'record')} processed again: nobody had committed ${news.records === 1 ? 'it' : 'them'} yet.`
+    return `${plural(news.records, 'record')} processed again: ${news.records === 1 ? 'it was' : 'they were'} not committed yet.`
   if (news.kind === 'missed')
     return `${plural(news.records, 'record')} skipped: committed before ${news.records === 1 ? 'it was' : 'they were'} processed.`
   if (news.kind === 'late')
@@ -104,41 +104,41 @@ export function describeEvent(news: TimedConsumerLabEvent): string {
     case 'joined':
       return `${name} joined the group.`
     case 'left':
-      return `${name} stopped and told the group, which gives its partitions to others at once.`
+      return `${name} left the group, which reassigns its partitions immediately.`
     case 'killed':
       return `${name} was killed. The group does not know yet: it waits ${seconds(news.limitMs)} for a heartbeat. ${defaults.session}`
     case 'stoppedForNow':
       return `${name} stopped. It is a static member, so the group keeps its partitions for ${seconds(news.limitMs)}. ${defaults.session}`
     case 'noticed':
-      return `The group gave ${name} up after ${seconds(news.afterMs)}, when its session ended.`
+      return `The group removed ${name} after ${seconds(news.afterMs)}, when its session timed out.`
     case 'returned':
-      return `${name} started again.`
+      return `${name} restarted.`
     case 'paused':
-      return `${name} stopped polling. Its heartbeats go on, so it keeps its partitions for ${seconds(news.limitMs)}. ${defaults.poll}`
+      return `${name} stopped polling. It still sends heartbeats, so it keeps its partitions for ${seconds(news.limitMs)}. ${defaults.poll}`
     case 'absent':
       return `${name} had not polled for ${seconds(news.limitMs)}, so it left the group.`
     case 'resumed':
-      return `${name} polls again.`
+      return `${name} resumed polling.`
     case 'slowed':
-      return `${name} takes longer for each record. Watch the lag of its partitions.`
+      return `${name} is now slower. Watch the lag of its partitions.`
     case 'hastened':
-      return `${name} works at full speed again.`
+      return `${name} is back at full speed.`
     case 'commitRefused':
-      return `${name} could not commit: its partitions had gone to others.`
+      return `${name} could not commit: its partitions had been reassigned.`
   }
 }
 
 function describeRebalance({ isFirst, moved, unread, interrupted, gapMs, pauseMs, idle }: RebalanceEffects): string {
-  const rest = idle === 0 ? '' : ` ${plural(idle, 'member')} got nothing: a partition has one reader only.`
-  if (isFirst) return `The members shared out the partitions.${rest}`
+  const rest = idle === 0 ? '' : ` ${plural(idle, 'member')} got no partition: each partition has only one owner.`
+  if (isFirst) return `The partitions were assigned.${rest}`
   if (moved === 0)
-    return `Nothing moved: ${plural(interrupted, 'partition')} stopped for ${seconds(pauseMs)}, and went on with the same member.${rest}`
+    return `Nothing moved: ${plural(interrupted, 'partition')} stopped for ${seconds(pauseMs)}, and resumed with the same member.${rest}`
   const which = moved === 1 ? 'it' : unread === moved ? 'them' : `${unread} of them`
-  const gap = unread === 0 ? '' : `, and nobody read ${which} for ${seconds(gapMs)}`
+  const gap = unread === 0 ? '' : `, and no member consumed ${which} for ${seconds(gapMs)}`
   const pause = pauseMs < noticeableMs ? 'less than 0.1 s' : seconds(pauseMs)
   const others =
     interrupted === 0
-      ? 'The others were read without a break.'
+      ? 'The others were consumed without interruption.'
       : `${interrupted} more stopped for ${pause}, though they stayed where they were.`
   return `${plural(moved, 'partition')} moved${gap}. ${others}${rest}`
 }

@@ -12,32 +12,35 @@ import {
 export const texts = {
   title: 'Producer lab',
   answers: 'What happens to a record between send() and the broker?',
-  scene: 'The way of the records',
+  scene: 'Path of the records',
   starting: 'Starting brokers',
-  ended: 'The program has stopped',
+  ended: 'The application has stopped',
   away: 'Stopped because this page was not visible.',
   again: 'Run again',
   follow: 'Follow one record',
   notFollowed: 'No record could be followed',
-  heldBack: 'buffer.memory is full: send() has to wait',
+  heldBack: 'buffer.memory is full: send() is blocking',
 
   // Basis: KIP-480, KIP-794, KIP-1030, ProducerConfig, RecordAccumulator
   situations: {
     label: 'Try',
     slow: [
       'Slow motion',
-      'Records gather in batches. A batch leaves when it is full or linger.ms is over, and takes the others for its broker along.',
+      'Records gather in batches. A batch is sent when it is full or linger.ms has elapsed, along with the other batches for its broker.',
     ],
-    hurried: ['Send at once', 'With linger.ms=0 batches leave as soon as they can: many requests, with few records in each.'],
-    patient: ['Wait for more', 'With linger.ms=100 records wait for each other: fewer, fuller requests.'],
-    distant: ['Far away', 'With one request in flight to each broker, batches queue up. Allow more.'],
+    hurried: [
+      'Send immediately',
+      'With linger.ms=0 batches are sent as soon as possible: many requests, with few records in each.',
+    ],
+    patient: ['Linger', 'With linger.ms=100 batches have time to fill: fewer, fuller requests.'],
+    distant: ['High latency', 'With one request in flight to each broker, batches queue up. Allow more.'],
   },
 
   // Basis: KafkaProducer
   stages: {
-    program: ['Program', 'calls send()'],
+    program: ['Application', 'calls send()'],
     interceptor: ['Interceptor', 'may change it'],
-    serializer: ['Serializer', 'makes bytes'],
+    serializer: ['Serializer', 'converts to bytes'],
     partitioner: ['Partitioner', 'picks a partition'],
     accumulator: ['Accumulator', 'one queue of batches for each partition'],
     sender: ['Sender', 'requests in flight'],
@@ -55,8 +58,8 @@ export const texts = {
   carries: (requests: number, records: number) =>
     `${formatRate(requests).replace('/s', ' requests/s')} carry ${formatRate(records).replace('/s', ' records/s')}.`,
   takes: (ms: number) => `A record takes about ${formatLabLatency(ms)}.`,
-  ownSettings: 'These are your own settings.',
-  change: 'Change something',
+  ownSettings: 'Custom settings.',
+  change: 'Change settings',
 
   latency: {
     title: 'Latency',
@@ -65,14 +68,14 @@ export const texts = {
     p99: 'p99',
     changed: 'Settings changed',
   },
-  tried: { title: 'What you have tried', columns: ['Requests', 'Latency', 'Full'], own: 'Your own' },
+  tried: { title: 'Comparison', columns: ['Requests', 'Latency', 'Full'], own: 'Custom' },
 
   figures: {
     label: 'Effect',
     records: 'Records',
     throughput: 'Throughput',
     latency: 'Latency',
-    fill: 'Batches filled',
+    fill: 'Batch fill',
     requests: 'Requests',
     wire: 'On the wire',
     failed: (perSecond: number) => `${formatRate(perSecond)} lost`,
@@ -92,32 +95,32 @@ export const texts = {
     another: 'Follow another',
     close: 'Back to the controls',
     took: (ms: number) => shortTime(ms),
-    waiting: 'still there',
-    total: (ms: number) => `${shortTime(ms)} in all`,
+    waiting: 'in progress',
+    total: (ms: number) => `${shortTime(ms)} in total`,
   },
   // Basis: INT-04, PROD-07, PROD-09, KIP-480, KIP-794, KafkaProducer, ProducerInterceptor, BuiltInPartitioner, RecordAccumulator
   steps: {
     program: ({ key, value }: FollowedRecord) => ({
-      title: 'The program calls send()',
-      text: 'A record has a key, which may be missing, and a value. Both are objects of the program. send() returns at once; the answer comes later.',
+      title: 'The application calls send()',
+      text: 'A record has a key, which is optional, and a value. Both are still objects in the application. send() returns immediately, and the result arrives later.',
       representation: `key    ${key === null ? 'null' : `"${key}"`}\nvalue  ${value.replaceAll('\n', '\n       ')}`,
     }),
     interceptor: ({ header }: Reached<'intercepted'>) => ({
       title: 'An interceptor adds a header',
-      text: 'Interceptors see every record first and may change it, for example to trace it through other programs.',
+      text: 'Interceptors see every record first and may change it, for example to trace it through other applications.',
       representation: `header ${header}`,
     }),
     serializer: ({ key, value }: Reached<'serialized'>) => ({
-      title: 'Serializers make bytes',
-      text: 'Brokers know bytes only. Here the key becomes UTF-8 text and the value JSON.',
+      title: 'Serializers convert it to bytes',
+      text: 'Brokers store only bytes. Here the key becomes UTF-8 text and the value JSON.',
       representation: [key === null ? 'key    null' : `key    ${bytesText(key)}`, `value  ${bytesText(value)}`].join('\n'),
     }),
     partitioner: ({ partition, partitions, because, hash }: Reached<'placed'>, key: string | null) => ({
       title: `The partitioner picks partition ${partition}`,
       text: {
         key: 'The hash of the key decides. The same key goes to the same partition, which keeps its records in order, until partitions are added.',
-        sticky: 'Without a key, records fill one batch after the other, each in another partition: fewer and fuller batches.',
-        roundRobin: 'Round robin takes one partition after the other, whatever the key is.',
+        sticky: 'Without a key, records stick to one partition until its batch is full: fewer and fuller batches.',
+        roundRobin: 'Round robin cycles through the partitions, regardless of the key.',
       }[because],
       representation:
         hash === null
@@ -128,12 +131,12 @@ export const texts = {
       title: `It waits in the queue of partition ${partition}`,
       text:
         collected === null
-          ? 'Its batch takes more records until it is full, linger.ms is over, or another batch leaves for the same broker.'
+          ? 'Its batch takes more records until it is full, linger.ms has elapsed, or another batch is sent to the same broker.'
           : {
-              full: 'Its batch left when the next record no longer fitted into batch.size.',
-              linger: 'Its batch left when linger.ms was over.',
-              alongside: 'Its batch left early, together with a batch of another partition that was due at the same broker.',
-              flush: 'Its batch left early, because the producer was asked to send everything.',
+              full: 'Its batch was sent when the next record no longer fit in batch.size.',
+              linger: 'Its batch was sent when linger.ms had elapsed.',
+              alongside: 'Its batch was sent early, together with a batch of another partition that was due at the same broker.',
+              flush: 'Its batch was sent early, because the producer was flushed.',
             }[collected.because],
       representation:
         collected === null
@@ -155,11 +158,11 @@ export const texts = {
       text:
         failure ??
         (acknowledged === null
-          ? 'It adds the batch to the end of the partition.'
+          ? 'It appends the batch to the partition’s log.'
           : {
-              '0': 'With acks=0 the producer does not wait for an answer, and never learns the offset.',
-              '1': 'With acks=1 the leader answers as soon as it has the batch itself.',
-              all: 'With acks=all the leader answers when all in-sync replicas have the batch.',
+              '0': 'With acks=0 the producer does not wait for a response, and never learns the offset.',
+              '1': 'With acks=1 the leader responds as soon as it has the batch itself.',
+              all: 'With acks=all the leader responds when all in-sync replicas have the batch.',
             }[acknowledged.acks]),
       representation: acknowledged === null || acknowledged.offset < 0 ? '' : `offset ${acknowledged.offset}`,
     }),
@@ -167,20 +170,20 @@ export const texts = {
 
   // Basis: ProducerConfig
   controls: {
-    program: 'Program',
+    program: 'Application',
     producer: 'Producer',
-    recordsPerSecond: ['Records per second', 'how often the program calls send()'],
+    recordsPerSecond: ['Records per second', 'how often the application calls send()'],
     recordBytes: ['Record size', 'of each value'],
     keys: ['Keys', 'records with the same key share a partition'],
-    batchSize: ['batch.size', 'bytes after which a batch leaves'],
+    batchSize: ['batch.size', 'maximum bytes in a batch'],
     lingerMs: ['linger.ms', 'how long a batch waits for more records'],
-    compression: ['compression.type', 'fewer bytes, more work'],
-    acks: ['acks', 'who has it before it counts as sent'],
-    inFlightMax: ['max.in.flight.requests', 'to each broker before it answers'],
-    isIdempotent: ['enable.idempotence', 'a repeated request writes nothing twice'],
+    compression: ['compression.type', 'fewer bytes, more CPU'],
+    acks: ['acks', 'replicas that must acknowledge'],
+    inFlightMax: ['max.in.flight.requests', 'unacknowledged, per broker'],
+    isIdempotent: ['enable.idempotence', 'retries cause no duplicates'],
     needsAll: 'needs acks=all',
-    partitioner: ['partitioner.class', 'who picks the partition'],
-    answerDelayMs: ['Network latency', 'how much longer brokers take to answer'],
+    partitioner: ['partitioner.class', 'how the partition is chosen'],
+    answerDelayMs: ['Network latency', 'added to each response'],
   },
   choices: {
     keys: { none: 'None', many: '1,000', one: 'One' },

@@ -87,23 +87,25 @@ it('explains what a rebalance changed, and how long it interrupted consumption',
     pauseMs: 0,
     idle: 0,
   }
-  expect(describeEvent(shared)).toBe('2 partitions moved, and nobody read them for 6 s. The others were read without a break.')
+  expect(describeEvent(shared)).toBe(
+    '2 partitions moved, and no member consumed them for 6 s. The others were consumed without interruption.',
+  )
   expect(describeEvent({ ...shared, moved: 3, interrupted: 5, pauseMs: 20 })).toBe(
-    '3 partitions moved, and nobody read 2 of them for 6 s. 5 more stopped for less than 0.1 s, though they stayed where they were.',
+    '3 partitions moved, and no member consumed 2 of them for 6 s. 5 more stopped for less than 0.1 s, though they stayed where they were.',
   )
   expect(describeEvent({ ...shared, moved: 1, unread: 0, gapMs: 20, interrupted: 4, pauseMs: 340 })).toBe(
     '1 partition moved. 4 more stopped for 0.3 s, though they stayed where they were.',
   )
   expect(describeEvent({ ...shared, moved: 0, interrupted: 6, pauseMs: 50, idle: 1 })).toBe(
-    'Nothing moved: 6 partitions stopped for 0.1 s, and went on with the same member. 1 member got nothing: a partition has one reader only.',
+    'Nothing moved: 6 partitions stopped for 0.1 s, and resumed with the same member. 1 member got no partition: each partition has only one owner.',
   )
 })
 
 it('counts down to the time when the group removes a member', () => {
   const killed = member(1, [0], { state: 'killed', givenUpAtMs: 7_000 })
   expect([describeMemberState(killed, 1_000), describeMemberState(killed, 6_100), describeMemberState(killed, 7_200)]).toEqual([
-    'killed · noticed in 6 s',
-    'killed · noticed in 1 s',
+    'killed · expires in 6 s',
+    'killed · expires in 1 s',
     'killed',
   ])
 })
