@@ -12,6 +12,8 @@ const downloadTimeoutMs = 300_000
 const platformaticKafkaVersion = '1.35.0'
 /** Contains librdkafka. */
 const pythonClientVersion = '2.16.1'
+const aiokafkaVersion = '0.15.0'
+const kafkaPythonVersion = '3.0.13'
 let packageListsFresh = false
 
 /** Prefers the headless shell: the same engine without a browser opens a page in less than half of the processor time. */
@@ -61,25 +63,42 @@ export function findMicrosocks(say) {
 
 /** librdkafka with its Python binding, in a virtual environment in the user's cache. `path` is the Python that can load it. */
 export function findLibrdkafka(say) {
-  const folder = join(cacheFolder(), 'brokerbench', `python-librdkafka-${pythonClientVersion}`)
+  return findPythonEnvironment(say, `python-librdkafka-${pythonClientVersion}`, [])
+}
+
+/** Like `findLibrdkafka`, but this Python can also load aiokafka and kafka-python. */
+export function findPythonClients(say) {
+  const name = `python-clients-${pythonClientVersion}-${aiokafkaVersion}-${kafkaPythonVersion}`
+  return findPythonEnvironment(say, name, [`aiokafka==${aiokafkaVersion}`, `kafka-python==${kafkaPythonVersion}`])
+}
+
+function findPythonEnvironment(say, name, otherPackages) {
+  const folder = join(cacheFolder(), 'brokerbench', name)
   const path = join(folder, ...(process.platform === 'win32' ? ['Scripts', 'python.exe'] : ['bin', 'python']))
   if (loadsLibrdkafka(path)) return { path }
   const python = pythonWithVenv(say)
   if (python === undefined) return { reason: 'no Python 3 with venv and pip to load librdkafka with' }
-  say('Installing librdkafka with its Python binding (pip) …')
-  const problem = makeEnvironment(python, folder)
+  const packages = [`confluent-kafka==${pythonClientVersion}`, ...otherPackages]
+  say(`Installing ${packages.join(', ')} (pip) …`)
+  const problem = makeEnvironment(python, folder, packages)
   if (problem === undefined && loadsLibrdkafka(path)) return { path }
   return { reason: `librdkafka could not be installed with pip: ${problem ?? 'its binding does not load'}` }
 }
 
-/** `path` is our worker on franz-go, built into the user's cache. Go fetches the modules, and builds only what has changed. */
-export function findFranzGo(say) {
-  if (!onPath(['go'])) return { reason: 'franz-go needs Go, which is not on the PATH' }
-  const path = join(cacheFolder(), 'brokerbench', process.platform === 'win32' ? 'share-worker.exe' : 'share-worker')
-  if (!existsSync(path)) say('Building a worker on franz-go (go) …')
-  const cwd = join(projectFolder, 'test', 'interop', 'franz-go')
+/** `path` is our worker on franz-go. */
+export const findFranzGo = say => buildGoProgram(say, 'share-worker', ['interop', 'franz-go'])
+
+/** `path` is the program with the Go applications of the corpus. */
+export const findGoApplications = say => buildGoProgram(say, 'corpus-applications', ['corpus', 'applications', 'go'])
+
+/** Builds a folder of `test` into the user's cache. Go fetches the modules, and builds only what has changed. */
+function buildGoProgram(say, name, folder) {
+  if (!onPath(['go'])) return { reason: `${name} needs Go, which is not on the PATH` }
+  const path = join(cacheFolder(), 'brokerbench', process.platform === 'win32' ? `${name}.exe` : name)
+  if (!existsSync(path)) say(`Building ${name} (go) …`)
+  const cwd = join(projectFolder, 'test', ...folder)
   const answer = spawnSync('go', ['build', '-buildvcs=false', '-o', path], { cwd, encoding: 'utf8', timeout: downloadTimeoutMs })
-  return answer.status === 0 ? { path } : { reason: `Go could not build franz-go: ${answer.stderr.trim().split('\n').at(-1)}` }
+  return answer.status === 0 ? { path } : { reason: `Go could not build ${name}: ${answer.stderr.trim().split('\n').at(-1)}` }
 }
 
 /** A client to compare ours with, in a folder of its own in the user's cache: `path` is the folder to load it from. */
@@ -130,12 +149,12 @@ function pythonWithVenv(say) {
 }
 
 /** Created under another name and then renamed, so that it is never incomplete. Returns an error message, if any. */
-function makeEnvironment(python, folder) {
+function makeEnvironment(python, folder, packages) {
   const fresh = `${folder}.${process.pid}`
   const freshPython = join(fresh, ...(process.platform === 'win32' ? ['Scripts', 'python.exe'] : ['bin', 'python']))
   const steps = [
     [python, ['-m', 'venv', fresh]],
-    [freshPython, ['-m', 'pip', 'install', '-q', '--only-binary=:all:', `confluent-kafka==${pythonClientVersion}`]],
+    [freshPython, ['-m', 'pip', 'install', '-q', '--only-binary=:all:', ...packages]],
   ]
   mkdirSync(join(folder, '..'), { recursive: true })
   for (const [path, args] of steps) {

@@ -1,20 +1,18 @@
-import { execFile, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { orderLines, playConnectStory } from '../../helpers/connect-story.ts'
 import { freePortRun } from '../../helpers/free-ports.ts'
 import { startCluster } from '../../helpers/in-process-cluster.ts'
 import { recordingPath, recordingWorker, signIn, type Recording } from '../../helpers/recorded-connect.ts'
 import { openWorkbenchOn } from '../../helpers/workbench-in-process.ts'
-import { hasProgram } from './kafka-jars.mjs'
+import { fetchJars, hasProgram } from './kafka-jars.mjs'
 
 const pom = fileURLToPath(new URL('connect/pom.xml', import.meta.url))
-const jars = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'brokerbench-peers', 'kafka-connect')
 const authPackage = 'org.apache.kafka.connect.rest.basic.auth.extension'
 
 const missing = ['java', 'mvn'].find(program => !hasProgram(program))
@@ -35,7 +33,7 @@ const workerProperties = (bootstrap: string, url: string): string =>
 
 /** A worker in distributed mode that asks for a password. Returns its address and its folder. */
 async function startWorker(bootstrap: string): Promise<{ readonly url: string; readonly folder: string }> {
-  await promisify(execFile)('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${jars}`])
+  const jars = await fetchJars(pom, 'kafka-connect')
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-connect-'))
   const url = `http://127.0.0.1:${await freePortRun(1)}`
   const files = {
@@ -46,7 +44,7 @@ async function startWorker(bootstrap: string): Promise<{ readonly url: string; r
   }
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text)
   const options = ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Djava.security.auth.login.config=jaas.conf']
-  const main = ['-cp', join(jars, '*'), 'org.apache.kafka.connect.cli.ConnectDistributed', 'worker.properties']
+  const main = ['-cp', jars, 'org.apache.kafka.connect.cli.ConnectDistributed', 'worker.properties']
   const child = spawn('java', [...options, ...main], { cwd: folder, stdio: 'ignore' })
   const ended = once(child, 'exit')
   onTestFinished(async () => {

@@ -7,6 +7,9 @@ export function runTool(...args: string[]): Promise<{ readonly status: number; r
 /** Where Kafka's jars are. The first call fetches them. */
 export function jarFolder(version?: string): string
 
+/** Fetches the dependencies of a pom.xml into the folder `name` of the user's cache, and returns their class path. */
+export function fetchJars(pom: string, name: string): Promise<string>
+
 /** Whether the command can be started. */
 export function hasProgram(name: string): boolean
 

@@ -1,12 +1,14 @@
 // Kafka's own Java programs: its command line tools, and programs of ours that are compiled against its jars.
-import { spawn, spawnSync } from 'node:child_process'
+import { execFile, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
+import { promisify } from 'node:util'
 import { projectFolder } from '../../../src-main/setup/steps.mjs'
 
 const peers = join(projectFolder, 'test', 'peers', 'kafka')
 const tool = join(peers, 'tool')
+const cache = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'brokerbench-peers')
 const callTimeoutMs = 120_000
 
 /** Why Kafka's tools cannot be run here, in one sentence; undefined when they can. */
@@ -60,7 +62,20 @@ export function jarFolder(version = usualVersion()) {
     stdio: 'ignore',
     env: { ...process.env, KAFKA_VERSION: version },
   })
-  return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'brokerbench-peers', `kafka-${version}`)
+  return join(cache, `kafka-${version}`)
+}
+
+/** Fetches the dependencies of a pom.xml into the folder `name` of the user's cache, and returns their class path. */
+export async function fetchJars(pom, name) {
+  await promisify(execFile)('mvn', [
+    '-q',
+    '-B',
+    '-f',
+    pom,
+    'dependency:copy-dependencies',
+    `-DoutputDirectory=${join(cache, name)}`,
+  ])
+  return join(cache, name, '*')
 }
 
 function running(child) {

@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { homedir, tmpdir } from 'node:os'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -15,20 +15,15 @@ import {
   saveRecordedLetters,
 } from '../../helpers/recorded-dead-letters.ts'
 import { topicsOn } from '../../helpers/topics-on.ts'
-import { hasProgram } from './kafka-jars.mjs'
+import { fetchJars, hasProgram } from './kafka-jars.mjs'
 
 const run = promisify(execFile)
 const here = fileURLToPath(new URL('.', import.meta.url))
-const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'brokerbench-peers')
 
 const missing = ['java', 'javac', 'mvn'].find(program => !hasProgram(program))
 if (missing !== undefined) process.stdout.write(`letter-writers: there is no ${missing} here; only recorded letters are read\n`)
 
-async function jarsOf(folder: string, name: string): Promise<string> {
-  const pom = join(here, folder, 'pom.xml')
-  await run('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${join(cache, name)}`])
-  return join(cache, name, '*')
-}
+const jarsOf = (folder: string, name: string): Promise<string> => fetchJars(join(here, folder, 'pom.xml'), name)
 
 function startJava(folder: string, words: readonly string[]): void {
   const child = spawn('java', ['-Xmx256m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', ...words], {

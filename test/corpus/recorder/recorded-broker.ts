@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
+import { createTopics } from '../../../broker-core/client/admin/topics.ts'
+import { createClient } from '../../../broker-core/client/connect-cluster.ts'
+import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { steadyEnv } from '../../helpers/steady-env.ts'
+import type { RecordedEvent, Recording } from '../recording.ts'
+import { observerId, tapSockets } from './socket-tap.ts'
+import { StatePoller } from './state-poller.ts'
+
+/** Small internal topics keep the recordings small, and retention is checked often enough to act within one. */
+const properties = {
+  'offsets.topic.num.partitions': '1',
+  'transaction.state.log.num.partitions': '1',
+  'log.retention.check.interval.ms': '5000',
+}
+const partitions = 3
+
+export type RecordedBroker = Awaited<ReturnType<typeof startRecordedBroker>>
+
+/** Starts a broker, and records it until `finish`. */
+export async function startRecordedBroker() {
+  const recording: [number, RecordedEvent][] = []
+  let lastMs = 0
+  let isRecording = true
+  function add(event: RecordedEvent): void {
+    if (!isRecording) return
+    const delayMs = Math.max(0, Date.now() - lastMs)
+    lastMs += delayMs
+    recording.push([delayMs, event])
+  }
+
+  const cluster = await startCluster({ brokers: 1, properties, envOf: (_, env) => tapSockets(env, add) })
+  const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join()
+  const observer = createClient({ bootstrap, clientId: observerId }, steadyEnv())
+  const shop = createClient({ bootstrap, clientId: 'shop' }, steadyEnv())
+  const producer = new KafkaProducer({}, shop)
+  const poller = new StatePoller(observer)
+  let isPolling = true
+  const polling = (async () => {
+    while (isPolling) {
+      await sleep(1_000 - (Date.now() % 1_000))
+      for (const event of await poller.poll()) add(event)
+    }
+    isRecording = false
+  })()
+  polling.catch((error: unknown) => process.stdout.write(`Could not poll the broker: ${String(error)}\n`))
+
+  return {
+    bootstrap,
+    startPhase: (name: string) => add(['phase', name]),
+    createTopic: (name: string, configs: Readonly<Record<string, string>> = {}) =>
+      createTopics(observer, [{ name, partitions, replicationFactor: 1, configs }]),
+    produce: (topic: string, key: string, value: string) =>
+      producer.send({ topic, key: Buffer.from(key), value: Buffer.from(value) }),
+    /** The sum of a topic's end offsets; 0 if the topic does not exist. */
+    async countRecords(topic: string): Promise<number> {
+      const known = (await observer.refresh(null)).topics.get(topic)?.partitions ?? []
+      const queries = known.map(({ partition }) => ({ topic, partition, at: 'latest' as const }))
+      return (await listOffsets(observer, queries)).reduce((sum, it) => sum + Math.max(0, it.offset), 0)
+    },
+    async finish(): Promise<Recording> {
+      isPolling = false
+      await polling
+      return recording
+    },
+    async close(): Promise<void> {
+      isPolling = false
+      await Promise.allSettled([polling])
+      await Promise.all([observer.close(), shop.close()])
+      await cluster.close()
+    },
+  }
+}

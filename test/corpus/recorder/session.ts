@@ -1,0 +1,111 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Programs } from './programs.ts'
+import type { RecordedBroker } from './recorded-broker.ts'
+
+const timeoutMs = 180_000
+const outputCharsMax = 200_000
+
+export interface Instance {
+  /** Waits until the output since the previous call matches. */
+  prints(pattern: RegExp): Promise<void>
+  clearOutput(): void
+  send(command: string): void
+  stop(signal?: NodeJS.Signals): Promise<unknown>
+}
+
+/** What an application's script can do while it is being recorded. */
+export class Session {
+  /** The topic `orders` gets this many records a second. */
+  ordersPerSecond = 0
+  readonly folder: string
+  readonly brokers: readonly RecordedBroker[]
+  readonly broker: RecordedBroker
+  readonly #programs: Programs
+  readonly #instances: Instance[] = []
+  readonly #feeding = setInterval(() => void this.produceOrders(this.ordersPerSecond).catch(() => undefined), 1_000)
+  #orders = 0
+  #output = ''
+
+  constructor(programs: Programs, folder: string, brokers: readonly RecordedBroker[]) {
+    this.#programs = programs
+    this.folder = folder
+    this.brokers = brokers
+    this.broker = brokers[0] as RecordedBroker
+  }
+
+  /** Starts one of our own applications, whose last argument is the bootstrap address. */
+  start(program: keyof Programs, ...args: string[]): Instance {
+    return this.#spawn([...this.#programs[program], ...args, this.broker.bootstrap])
+  }
+
+  /** Starts one of Kafka's programs with a properties file. */
+  startWith(program: keyof Programs, properties: Readonly<Record<string, string | number | boolean>>): Instance {
+    const file = `${this.#instances.length}.properties`
+    const lines = Object.entries(properties).map(([name, value]) => `${name}=${value}\n`)
+    writeFileSync(join(this.folder, file), lines.join(''))
+    return this.#spawn([...this.#programs[program], file])
+  }
+
+  startPhase(name: string): void {
+    for (const broker of this.brokers) broker.startPhase(name)
+  }
+
+  async produceOrders(count: number): Promise<void> {
+    await Promise.all(Array.from({ length: count }, () => this.#produceOrder(id => `{"id":${id}}`)))
+  }
+
+  async produceInvalidOrder(): Promise<void> {
+    await this.#produceOrder(id => `invalid order ${id}`)
+  }
+
+  wait(seconds: number): Promise<void> {
+    return sleep(seconds * 1_000)
+  }
+
+  async waitUntil(description: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
+    const endMs = Date.now() + timeoutMs
+    while (!(await isDone())) {
+      if (Date.now() > endMs) throw new Error(`Timed out waiting for ${description}. The last output:\n${this.#output}`)
+      await sleep(500)
+    }
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#feeding)
+    await Promise.all(this.#instances.map(it => it.stop('SIGKILL')))
+  }
+
+  #produceOrder(valueOf: (id: number) => string) {
+    const id = this.#orders++
+    return this.broker.produce('orders', `customer-${id % 10}`, valueOf(id))
+  }
+
+  #spawn([command = '', ...args]: readonly string[]): Instance {
+    const child = spawn(command, args, { cwd: this.folder })
+    const ended = once(child, 'close')
+    let output = ''
+    for (const stream of [child.stdout, child.stderr])
+      stream.on('data', (chunk: Buffer) => {
+        output = `${output}${chunk.toString()}`.slice(-outputCharsMax)
+        this.#output = `${this.#output}${chunk.toString()}`.slice(-2_000)
+      })
+    const instance: Instance = {
+      prints: async pattern => {
+        await this.waitUntil(`the output ${pattern}`, () => pattern.test(output))
+        output = ''
+      },
+      clearOutput: () => (output = ''),
+      send: command => void child.stdin.write(`${command}\n`),
+      stop(signal = 'SIGTERM') {
+        child.kill(signal)
+        return ended
+      },
+    }
+    this.#instances.push(instance)
+    return instance
+  }
+}

@@ -1,0 +1,159 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { createClient } from '../../../broker-core/client/connect-cluster.ts'
+import type { Clock, Timers } from '../../../broker-core/kafka/env/clock.ts'
+import { nodeCompression } from '../../../broker-core/kafka/env/node/compression.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { runTrafficQuery, Traffic } from '../../../broker-core/traffic/traffic.ts'
+import type { Finding } from '../../../src-main/contract/views/findings.ts'
+import type { ClusterHost } from '../../../src-main/local-cluster/cluster-host.ts'
+import { BrokersTraffic } from '../../../src-main/local-cluster/host-traffic.ts'
+import { ConnectionFindings } from '../../../src-main/monitoring/diagnosis/collectors/connection-findings.ts'
+import { startSampler } from '../../../src-main/monitoring/sampling/cluster-sampler.ts'
+import type { ConnectionMonitor } from '../../../src-main/monitoring/sampling/connection-monitor.ts'
+import { createDenialCache } from '../../../src-main/monitoring/sampling/denial-cache.ts'
+import { createKafkaProbe } from '../../../src-main/monitoring/sampling/kafka-probe.ts'
+import { createTopicDetailsCache } from '../../../src-main/monitoring/sampling/topic-details-cache.ts'
+import { fromHex, type Recording } from '../recording.ts'
+import { decodeState, RecordedCluster } from './recorded-cluster.ts'
+import { RecordedConnection } from './recorded-connection.ts'
+
+export interface Sighting {
+  readonly finding: Finding
+  readonly second: number
+  readonly phase: string
+}
+
+export interface ReplayResult {
+  /** The first appearance of each finding at each level, in `findings()` or in the UI. */
+  readonly sightings: readonly Sighting[]
+  /** What `findings()` returns at the end, after it was called every second. */
+  readonly last: readonly Finding[]
+  /** What `findings()` returns if its first call is at the end, as in a CI pipeline. */
+  readonly single: readonly Finding[]
+}
+
+interface VirtualClock extends Clock {
+  advanceTo(atMs: number): void
+}
+
+function createVirtualClock(startMs: number): VirtualClock {
+  let nowMs = startMs
+  return { nowMs: () => nowMs, monotonicMs: () => nowMs, advanceTo: atMs => (nowMs = Math.max(nowMs, atMs)) }
+}
+
+/** The fake broker responds at once, so no request can time out. */
+const timers: Timers = {
+  after: () => () => undefined,
+  soon(callback) {
+    let isCancelled = false
+    void Promise.resolve().then(() => isCancelled || callback())
+    return () => (isCancelled = true)
+  },
+}
+
+/** Plays a recording to the production traffic observer, sampler and diagnosis in virtual time. */
+export async function replay(recording: Recording): Promise<ReplayResult> {
+  const clock = createVirtualClock(recording[0]?.[0] ?? 0)
+  const startMs = clock.nowMs()
+  const cluster = new RecordedCluster()
+  const traffic = createTraffic(recording, clock)
+  const connections = new Map<number, RecordedConnection>()
+  const connection = (id: number) =>
+    connections.get(id) ?? (connections.set(id, new RecordedConnection(id, traffic)).get(id) as RecordedConnection)
+  const sightings = new Map<string, Sighting>()
+  let doctor: ReturnType<typeof startDoctor> | undefined
+  let last: readonly Finding[] = []
+  let phase = 'running'
+  let atMs = 0
+  for (const [delayMs, event] of recording) {
+    clock.advanceTo((atMs += delayMs))
+    if (event[0] === 'request') connection(event[1]).request(fromHex(event[2]))
+    else if (event[0] === 'response') connection(event[1]).respond(fromHex(event[2]))
+    else if (event[0] === 'close') connection(event[1]).close(event[2])
+    else if (event[0] === 'state') cluster.update(event[1], event[2])
+    else if (event[0] === 'batches') cluster.append(event[1], event[2], event[3])
+    else if (event[0] === 'phase') phase = event[1]
+    else {
+      doctor ??= startDoctor(cluster, traffic, clock)
+      last = await doctor.all()
+      for (const finding of [...last, ...(await doctor.recent())]) {
+        const key = `${finding.level} ${finding.key}`
+        if (!sightings.has(key)) sightings.set(key, { finding, phase, second: Math.round((atMs - startMs) / 1_000) })
+      }
+    }
+  }
+  await doctor?.stop()
+  const lateDoctor = startDoctor(cluster, traffic, clock)
+  return { sightings: [...sightings.values()], last, single: await lateDoctor.all().finally(lateDoctor.stop) }
+}
+
+/** A broker knows a topic from its creation, but the recorded state only from the next poll. So all topics are known in advance. */
+function createTraffic(recording: Recording, clock: Clock): Traffic {
+  const topics = recording.flatMap(([, event]) =>
+    event[0] === 'state' && event[1] === 'metadata' ? decodeState('metadata', event[2]).topics : [],
+  )
+  const names = new Map(topics.map(it => [it.topicId, it.name ?? '']))
+  const byName = new Map(topics.map(it => [it.name, it]))
+  return new Traffic({
+    clock,
+    compression: nodeCompression,
+    topicNames: id => names.get(id),
+    topicNamed: name => byName.get(name),
+    isNode: () => false,
+  })
+}
+
+function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualClock) {
+  const nowMs = () => clock.nowMs()
+  const bootstrap = cluster.state.metadata.brokers.map(it => `${it.host}:${it.port}`).join()
+  const env = { ...nodeEnv(), clock, timers, network: cluster.network }
+  const client = createClient({ bootstrap, clientId: 'brokerbench', retries: false }, env)
+  const refusals = createDenialCache(nowMs)
+  // The sampler polls only when the diagnosis requests it. Each poll takes a millisecond.
+  async function pause(_: number, signal: AbortSignal): Promise<void> {
+    if (!signal.aborted) await new Promise(resolve => signal.addEventListener('abort', resolve))
+    clock.advanceTo(nowMs() + 1)
+  }
+  const sampler = startSampler({ probe: createKafkaProbe(() => client, refusals), nowMs, pause })
+  const monitor = { client, polling: client, refusals, sampler, facts: createTopicDetailsCache(() => client, nowMs) }
+  const findings = new ConnectionFindings({
+    kind: 'local',
+    monitor: monitor as ConnectionMonitor,
+    host: createHost(traffic, nowMs),
+    connectors: () => Promise.resolve([]),
+    nowMs,
+  })
+  return {
+    async all(): Promise<readonly Finding[]> {
+      const all = await findings.all()
+      // Without samples, a replay would pass for healthy.
+      const { asOfMs, failure, groupsFailure } = sampler.now.value
+      if (asOfMs < nowMs() - 10 || (failure ?? groupsFailure) !== null)
+        throw new Error(`The sampler could not read the recorded state: ${(failure ?? groupsFailure)?.message}`)
+      await nextTurn()
+      return all
+    },
+    recent: async () => (await findings.now()).findings,
+    stop(): Promise<void> {
+      sampler.stop()
+      return client.close()
+    },
+  }
+}
+
+/** A local cluster with one running broker, no faults and an empty log. */
+function createHost(traffic: Traffic, nowMs: () => number): ClusterHost {
+  const brokers = new BrokersTraffic(nowMs)
+  brokers.add(1, {
+    queryTraffic: query => Promise.resolve(runTrafficQuery(traffic, query)),
+    recordsInFlight: () => Promise.resolve([]),
+  })
+  const broker = { brokerId: 1, isVoter: true, state: 'running', failure: null, recovery: null, uncleanable: [] }
+  const host = {
+    traffic: brokers,
+    view: { value: { state: 'running', failure: null, brokers: [broker] } },
+    faults: { list: () => [] },
+    log: { events: { items: [] } },
+  }
+  return host as unknown as ClusterHost
+}
