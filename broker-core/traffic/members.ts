@@ -269,7 +269,7 @@ const flattenPartitions = (
 ): TopicPartition[] => topics.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
 
 /** Returns undefined for malformed data, because members can send arbitrary bytes here. */
-const tryDecode = <T>(message: Message<T>, bytes: Uint8Array): T | undefined =>
+export const tryDecode = <T>(message: Message<T>, bytes: Uint8Array): T | undefined =>
   unlessMalformed(() => decodeVersioned(message, bytes))
 
 const newRow = ({ client, connection, request }: Exchange<GroupApi>, memberId: string, nowMs: number): MemberRow => ({

@@ -12,8 +12,8 @@ export type RegistryFault = (isClientGone: () => boolean) => Promise<number | un
 
 export interface ClusterFaults extends Faults {
   forRegistry(): RegistryFault
-  /** Makes the brokers write a receipt for every produced record into this memory. Pass undefined to stop. */
-  keepReceipts(memory: SharedArrayBuffer | undefined): Promise<void>
+  /** Makes the brokers record what clients do in this memory (see `Journal`). Pass undefined to stop. */
+  keepJournal(memory: SharedArrayBuffer | undefined): Promise<void>
 }
 
 export interface FaultInjector {

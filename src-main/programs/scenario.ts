@@ -5,9 +5,12 @@ import { decodeText } from '../contract/text/decode-text.ts'
 import { didYouMean } from '../chaos/scenarios/fields.ts'
 import { shippedViews } from '../chaos/scenarios/local-scenarios.ts'
 import { readScenario, scenarioBytesMax } from '../chaos/scenarios/read-scenario.ts'
-import { markdownOf } from '../chaos/scenarios/report.ts'
+import { junitOf } from '../chaos/scenarios/junit.ts'
+import { renameInScenario } from '../chaos/scenarios/rename.ts'
+import { markdownOf, markdownOfSuite, toOneLine } from '../chaos/scenarios/report.ts'
 import { shippedScenarios } from '../chaos/scenarios/shipped.ts'
 import { parseScenarioOptions, type ScenarioOptions } from '../cli/own/program-options.ts'
+import type { NamedScenario } from '../cli/own/scenario-cluster.ts'
 
 /** `brokerbench scenario`: runs a scenario on a temporary cluster, with the application that it starts. */
 const statuses = { met: 0, missed: 1, unknown: 2 }
@@ -30,25 +33,44 @@ function print(text: string): Promise<0> {
 }
 
 async function run(options: ScenarioOptions): Promise<number> {
-  const { action, file, reportFile } = options
+  const { action, file, reportFile, junitFile } = options
   if (action === 'list')
     return await print(
       shippedViews()
-        .map(it => `${it.name.padEnd(24)}${it.title}\n`)
+        .map(it => `${it.name.padEnd(28)}${it.guarantee.padEnd(16)}${it.title}\n`)
         .join(''),
     )
-  const { name, text } = textOf(file)
-  if (action === 'print') return await print(text)
-  const { scenario, problems } = readScenario(text, basename(file))
-  for (const { line, message } of problems) printError(`${file}:${line}: ${message}`)
-  if (scenario === undefined) return statuses.unknown
-  if (action === 'check') return await print(`"${scenario.title}" has no mistake.\n`)
-  if (reportFile !== undefined) checkWritable(reportFile)
-  const { runWithApplication } = await import('../cli/own/scenario-cluster.ts')
-  const report = await runWithApplication(import.meta.dirname, { name, scenario }, options)
-  await print(options.isJson ? `${JSON.stringify(report)}\n` : markdownOf(report))
-  if (reportFile !== undefined) writeFileSync(reportFile, markdownOf(report))
-  return statuses[report.outcome ?? 'unknown']
+  // A file named "all" keeps its meaning.
+  const isSuite = file === 'all' && statSync(file, { throwIfNoEntry: false })?.isFile() !== true
+  const sources = (isSuite ? selectShipped(options) : [textOf(file)]).map(it => ({
+    ...it,
+    text: renameInScenario(it.text, options.names),
+  }))
+  if (action === 'print') return await print(sources.map(it => it.text).join('---\n'))
+  const scenarios = sources.flatMap(it => parse(it, options) ?? [])
+  if (scenarios.length < sources.length) return statuses.unknown
+  if (action === 'check') return await print(scenarios.map(it => `"${toOneLine(it.scenario.title)}" is valid.\n`).join(''))
+  for (const output of [reportFile, junitFile]) if (output !== undefined) checkWritable(output)
+  const { runScenarios } = await import('../cli/own/scenario-cluster.ts')
+  const suite = await runScenarios(import.meta.dirname, scenarios, options)
+  const single = isSuite ? undefined : suite.scenarios[0]
+  const markdown = single === undefined ? markdownOfSuite(suite) : markdownOf(single)
+  await print(options.isJson ? `${JSON.stringify(single ?? suite)}\n` : markdown)
+  if (reportFile !== undefined) writeFileSync(reportFile, markdown)
+  if (junitFile !== undefined) writeFileSync(junitFile, junitOf(suite))
+  return statuses[suite.outcome]
+}
+
+/** An exactly-once application must also pass the scenarios for at-least-once. */
+function selectShipped({ guarantee }: ScenarioOptions) {
+  return shippedViews().filter(it => guarantee === 'exactly-once' || it.guarantee === 'at-least-once')
+}
+
+/** Prints the errors of an invalid scenario. */
+function parse({ name, text }: ReturnType<typeof textOf>, { file, guarantee, link }: ScenarioOptions): NamedScenario | undefined {
+  const { scenario, problems } = readScenario(text, basename(file), guarantee)
+  for (const { line, message } of problems) printError(`${name ?? file}:${line}: ${toOneLine(message)}`)
+  return scenario && { name, scenario: { ...scenario, link: link ?? scenario.link } }
 }
 
 /** A file takes precedence over a shipped scenario of the same name. */

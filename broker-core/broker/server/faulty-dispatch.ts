@@ -11,8 +11,8 @@ export function faultyDispatch(dispatch: Dispatch, faults: RequestFaults | undef
   return {
     served: dispatch.served,
     handle: (frame, caller) =>
-      faults.receipts === undefined
+      faults.journal === undefined
         ? handle(frame, caller)
-        : faults.receipts.handle(frame, caller, place.topicNames, () => handle(frame, caller)),
+        : faults.journal.handle(frame, caller, place.topicNames, () => handle(frame, caller)),
   }
 }

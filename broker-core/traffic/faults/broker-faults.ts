@@ -1,6 +1,6 @@
 import { DiskError, type Disk, type DiskFile } from '../../kafka/env/disk.ts'
 import type { Env } from '../../kafka/env/env.ts'
-import { ReceiptWriter } from '../receipts.ts'
+import { JournalWriter } from '../journal/journal-writer.ts'
 import { type ActiveFault, takeHit } from './active-fault.ts'
 import { delayMsOf, type Fault } from './fault.ts'
 import { RequestFaults } from './request-faults.ts'
@@ -13,8 +13,8 @@ export interface FaultUpdate {
   readonly faults: readonly ActiveFault[]
   /** All ports of each broker. */
   readonly ports: ReadonlyMap<number, readonly number[]>
-  /** The memory for the receipts of produced records. Set only while a scenario is running. */
-  readonly receipts?: ArrayBufferLike | undefined
+  /** The memory for the journal. Set only while a scenario is running. */
+  readonly journal?: ArrayBufferLike | undefined
 }
 
 /** Applies faults to one broker. The broker is started with `env` and `requests`, and is otherwise unaware of faults. */
@@ -43,8 +43,9 @@ export class BrokerFaults {
     return this.#own
   }
 
-  set({ brokerId, faults, ports, receipts }: FaultUpdate): void {
-    this.requests.receipts = receipts && new ReceiptWriter(receipts, this.env)
+  set({ brokerId, faults, ports, journal }: FaultUpdate): void {
+    // The writer is kept, because it may be holding requests. A scenario always unsets the journal before the next one sets its own.
+    this.requests.journal = journal && (this.requests.journal ?? new JournalWriter(journal, brokerId, this.env))
     this.#own = faults.filter(({ fault }) => fault.broker === brokerId)
     this.requests.set(faults)
     const isCutOff = (other: number) => faults.some(({ fault }) => cuts(fault, brokerId, other) || cuts(fault, other, brokerId))

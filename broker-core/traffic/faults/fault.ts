@@ -113,6 +113,9 @@ export class FaultRefused extends Error {
   }
 }
 
+/** The client id of a scenario's own producer. */
+export const feedingClient = 'brokerbench-scenario'
+
 /** The client ids of inter-broker connections, the app and the schema registry. */
 const ownClient =
   /^(broker-\d+-(fetcher-\d+|coordinator|share[a-z-]*|to-controller|txn-marker-sender)|raft-client-\d+|brokerbench(-.*)?|schema-registry)$/

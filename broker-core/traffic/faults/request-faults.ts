@@ -2,10 +2,10 @@ import type { Env } from '../../kafka/env/env.ts'
 import { apisByKey } from '../../kafka/protocol/registry.ts'
 import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
 import type { Peer, TopicNames } from '../exchange.ts'
-import type { ReceiptWriter } from '../receipts.ts'
+import type { JournalWriter } from '../journal/journal-writer.ts'
 import { tryReadHeader } from '../recording/recorded-request.ts'
 import { type ActiveFault, delayByFault, takeHit } from './active-fault.ts'
-import { matchesClient, delayMsOf, type Fault, kindOf, faultDurationMs, touchesOnlyClients } from './fault.ts'
+import { feedingClient, matchesClient, delayMsOf, type Fault, kindOf, faultDurationMs, touchesOnlyClients } from './fault.ts'
 import {
   type PendingReply,
   type MatchedRequest,
@@ -48,7 +48,7 @@ export const isFetch = (frame: Uint8Array): boolean => frame[1] === 1 && frame[0
 /** Applies faults to the requests of a broker or of a proxy. */
 export class RequestFaults {
   /** Set while a scenario is running. */
-  receipts: ReceiptWriter | undefined
+  journal: JournalWriter | undefined
   readonly #env: Pick<Env, 'clock' | 'timers' | 'crc32c'>
   #faults: readonly ActiveFault[] = []
   /** Each promise rejects when its connection is to be closed. */
@@ -157,6 +157,8 @@ function asRequestFault(active: ActiveFault): ActiveFault[] {
 
 function matchesRequest(fault: Fault, api: string, clientId: string, { brokerId }: FaultContext): boolean {
   if ((fault.api ?? api) !== api || (fault.broker ?? brokerId) !== brokerId) return false
+  // Duplicates in its input are what an application must cope with, so this fault also hits a scenario's feed.
+  if (fault.duplicate === true && fault.client === undefined && clientId === feedingClient) return true
   return (fault.topic === undefined || topicLists[api] !== undefined) && matchesClient(fault.client, clientId)
 }
 

@@ -40,7 +40,7 @@ class ClusterFaultInjector implements FaultInjector {
   /** Aborted when the whole cluster stops. */
   #lifetime = new AbortController()
   #hasRegistry = false
-  #receipts: SharedArrayBuffer | undefined
+  #journal: SharedArrayBuffer | undefined
 
   constructor({ members, security, log, traffic }: FaultTarget) {
     this.#members = members
@@ -59,8 +59,8 @@ class ClusterFaultInjector implements FaultInjector {
     this.#list.watch(changed => log.add(-1, toFaultEvent(changed)))
     this.faults = Object.assign(this.#list, {
       forRegistry: () => this.#forRegistry(),
-      keepReceipts: (memory: SharedArrayBuffer | undefined) => {
-        this.#receipts = memory
+      keepJournal: (memory: SharedArrayBuffer | undefined) => {
+        this.#journal = memory
         return this.#updateAll()
       },
     })
@@ -105,7 +105,7 @@ class ClusterFaultInjector implements FaultInjector {
   #onBrokerStart(brokerId: number): void {
     const active = this.#list.active()
     // Update every broker, because a new broker has ports that the others do not know yet.
-    if (active.length > 0 || this.#receipts !== undefined) void this.#updateAll()
+    if (active.length > 0 || this.#journal !== undefined) void this.#updateAll()
     for (const { id, fault } of active)
       if ((fault.kill ?? fault.stop) === true && fault.broker === brokerId) void this.#list.remove(id)
   }
@@ -166,7 +166,7 @@ class ClusterFaultInjector implements FaultInjector {
 
   async #update(brokerId: number, handle: BrokerHandle, faults: readonly ActiveFault[]): Promise<void> {
     const ports = portsByBroker(this.#members().shape)
-    await resultWithin(updateTimeoutMs, handle.setFaults({ brokerId, faults, ports, receipts: this.#receipts }))
+    await resultWithin(updateTimeoutMs, handle.setFaults({ brokerId, faults, ports, journal: this.#journal }))
   }
 }
 

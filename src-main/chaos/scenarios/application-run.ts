@@ -4,22 +4,22 @@ import { plural } from '../../contract/text/numbers.ts'
 import type { ExpectationView } from '../../contract/views/scenarios.ts'
 import { waitFor } from '../../learning/labs/experiments/on-brokers.ts'
 import type { LabTools } from '../../learning/labs/lab-tools.ts'
-import { Application, type Guard } from './application.ts'
-import { clockText, withOutcome, type Report } from './report.ts'
+import { Application, type ApplicationExit, type Guard } from './application.ts'
+import { clockText, type Report, withOutcome } from './report.ts'
 import { type RunOptions, ScenarioRun } from './scenario-run.ts'
 
-interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers'> {
+interface Options extends Pick<RunOptions, 'name' | 'scenario' | 'brokers' | 'registry' | 'loadSource'> {
   readonly command: readonly string[]
   readonly variables: Readonly<Record<string, string>>
   readonly guard: Guard
   readonly restarts: boolean
-  readonly connectsWithinMs: number
+  readonly startTimeoutMs: number
   write(line: string): void
 }
 
 const restartsMax = 20
-/** Frameworks connect some time before they start working, and a fault in between would test nothing. */
-const worksWithinMs = 10_000
+/** Frameworks connect some time before they start working. */
+const workTimeoutMs = 10_000
 const workingApis = new Set(['Produce', 'Fetch', 'ShareFetch'])
 
 /** A scenario run that starts its own application, and reports how that application exited. */
@@ -27,25 +27,38 @@ export class ApplicationRun {
   readonly ended: Promise<void>
   readonly #options: Options
   readonly #run: ScenarioRun
-  #application: Application | undefined
+  readonly #application: Application
   /** How the application exited, if it did so before the timeline began. */
-  #endedEarly: string | undefined
+  #earlyExit: string | undefined
   #lastCrash: string | undefined
   #restarts = 0
 
   constructor(options: Options) {
     this.#options = options
-    this.#run = new ScenarioRun({ ...options, prepared: tools => this.#start(tools), say: line => this.#say(line) })
+    this.#application = new Application({
+      ...options,
+      onExit: exit => this.#onExit(exit),
+      onNote: sentence => this.#run.notes.push(sentence),
+      onFailure: reason => this.stop(reason),
+    })
+    this.#run = new ScenarioRun({
+      ...options,
+      application: this.#application,
+      prepared: tools => this.#start(tools),
+      say: line => this.#say(line),
+    })
     this.ended = this.#run.ended
   }
 
   stop(reason: string): void {
     this.#run.stop(reason)
+    // A graceful stop may be waiting for an application that ignores it.
+    void this.#application.end()
   }
 
   /** Stops the application. One that crashed and stayed down fails an implicit expectation. */
   async finish(): Promise<Omit<Report, 'about' | 'version' | 'findings'>> {
-    await this.#application?.end()
+    await this.#application.end()
     const view = this.#run.view()
     const evidence = this.#lastCrash
     const crash: ExpectationView[] =
@@ -55,7 +68,8 @@ export class ApplicationRun {
       phase: __,
       ...whole
     } = crash.length === 0 ? view : withOutcome({ ...view, expectations: [...crash, ...view.expectations] }, undefined)
-    const restarts = this.#restarts === 0 ? [] : [`The application was started again ${plural(this.#restarts, 'time')}.`]
+    const restarts =
+      this.#restarts === 0 ? [] : [`The application was restarted ${plural(this.#restarts, 'time')} after a crash.`]
     return { ...whole, notes: [...this.#run.notes, ...restarts] }
   }
 
@@ -64,43 +78,44 @@ export class ApplicationRun {
   }
 
   async #start(tools: LabTools): Promise<void> {
-    const { brokers, connectsWithinMs } = this.#options
-    this.#application = new Application({
-      ...this.#options,
-      onEnd: (...end) => this.#onEnd(...end),
-      onFailure: reason => this.stop(reason),
-    })
+    const { brokers, startTimeoutMs, scenario } = this.#options
+    const unsupported = scenario.faults.find(it => it.application === 'freeze' || it.application === 'stop')
+    if (process.platform === 'win32' && unsupported !== undefined)
+      throw new Error(`Windows has no signal to ${unsupported.application} an application. Run this scenario in WSL`)
+    this.#application.start(1)
     const startMs = Date.now()
     let connectedMs: number | undefined
-    const isAtWork = async () => {
-      const endedEarly = this.#endedEarly
+    const isWorking = async () => {
+      const earlyExit = this.#earlyExit
       const nowMs = Date.now()
       const clients = (await brokers.traffic.activity('all')).clients.filter(it => matchesClient(undefined, it.clientId))
-      if (endedEarly !== undefined) throw new Error(`the application ended ${endedEarly} before the timeline began`)
-      if (clients.length === 0 && nowMs - startMs > connectsWithinMs)
+      if (earlyExit !== undefined) throw new Error(`the application exited ${earlyExit} before the timeline began`)
+      if (clients.length === 0 && nowMs - startMs > startTimeoutMs)
         throw new Error(
-          `the application did not connect within ${durationText(connectsWithinMs)}. It finds the brokers in KAFKA_BOOTSTRAP_SERVERS; --wait gives it more time`,
+          `the application did not connect within ${durationText(startTimeoutMs)}. It finds the brokers in KAFKA_BOOTSTRAP_SERVERS; --wait gives it more time`,
         )
       if (clients.length > 0) connectedMs ??= nowMs
-      return (
-        clients.some(it => it.apis.some(({ api }) => workingApis.has(api))) ||
-        nowMs - (connectedMs ?? nowMs) > worksWithinMs ||
-        undefined
-      )
+      const hasStarted = clients.some(it => it.apis.some(({ api }) => workingApis.has(api)))
+      return hasStarted || nowMs - (connectedMs ?? nowMs) > workTimeoutMs || undefined
     }
-    await waitFor(tools, 'the application', isAtWork, Number.POSITIVE_INFINITY)
+    await waitFor(tools, 'the application', isWorking, Number.POSITIVE_INFINITY)
     this.#say('The application has connected.')
   }
 
-  #onEnd(how: string, hasCrashed: boolean): boolean {
+  /** A fenced zombie is right to exit, so a crash counts only if it leaves no instance running. */
+  #onExit({ how, hasCrashed, wasLast }: ApplicationExit): boolean {
     const { phase, elapsedMs } = this.#run.view()
-    if (phase === 'preparing') this.#endedEarly = how
+    if (phase === 'preparing') this.#earlyExit = how
     if (phase === 'preparing' || phase === 'ended') return false
-    const restarts = hasCrashed && this.#options.restarts && this.#restarts < restartsMax
-    const sentence = `The application ${hasCrashed ? 'crashed' : 'ended'} ${how} at ${clockText(elapsedMs)}.`
-    this.#say(restarts ? `${sentence} It starts again.` : sentence)
-    if (restarts) this.#restarts += 1
-    if (hasCrashed && !restarts) this.#lastCrash = sentence
+    const isDown = hasCrashed && wasLast
+    const restarts = isDown && (this.#options.restarts || this.#options.scenario.restarts) && this.#restarts < restartsMax
+    const sentence = `${wasLast ? 'The application' : 'One instance'} ${isDown ? 'crashed' : 'exited'} ${how} at ${clockText(elapsedMs)}.`
+    this.#say(restarts ? `${sentence} Restarting it.` : sentence)
+    if (restarts) {
+      this.#restarts += 1
+      this.#run.expireSessions()
+    }
+    if (isDown && !restarts) this.#lastCrash = sentence
     else this.#run.notes.push(sentence)
     return restarts
   }

@@ -1,96 +1,187 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
+import type { ApplicationControl, Zombie } from './application-faults.ts'
 
 const hasGroups = process.platform !== 'win32'
-const endWithinMs = 2_000
-const restartAfterMs = 1_000
+const endTimeoutMs = 2_000
+/** The default grace period of Kubernetes. */
+const stopTimeoutMs = 30_000
+const restartDelayMs = 1_000
+const pollIntervalMs = 20
 
 /**
- * A killed process cannot clean up, so a shell does. Its stdin closes when this process exits, and the last line is the application's
- * process group. It is not a Node script, because the desktop app cannot run as Node.
+ * A killed process cannot clean up, so a shell does. Its stdin closes when this process exits, and the last line lists the application's
+ * process groups. It is not a Node script, because the desktop app cannot run as Node.
  */
-const guardScript = `while read -r line; do group=$line; done
-[ -n "$group" ] && kill -s KILL -- "-$group"
+const guardScript = `while read -r line; do groups=$line; done
+for group in $groups; do kill -s KILL -- "-$group"; done
 rm -rf -- "$1"`
 
 export interface Guard {
-  watch(group: number | undefined): void
+  watch(groups: readonly number[]): void
+  /** Cleans up now. */
+  close(): void
 }
 
-/** Removes the folder and kills the watched process group when this process exits, however that happens. Does nothing on Windows. */
+/** Removes the folder and kills the watched process groups when this process exits, however that happens. Does nothing on Windows. */
 export function startGuard(folder: string): Guard {
-  if (!hasGroups) return { watch: () => undefined }
+  if (!hasGroups) return { watch: () => undefined, close: () => undefined }
   const shell = spawn('/bin/sh', ['-c', guardScript, 'brokerbench-guard', folder], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })
   for (const part of [shell, shell.stdin]) part.on('error', () => undefined)
   shell.unref()
-  return { watch: group => void shell.stdin.write(`${group ?? ''}\n`) }
+  return { watch: groups => void shell.stdin.write(`${groups.join(' ')}\n`), close: () => void shell.stdin.end() }
+}
+
+export interface ApplicationExit {
+  /** Such as "with status 1". */
+  readonly how: string
+  readonly hasCrashed: boolean
+  /** Whether no other instance is running. */
+  readonly wasLast: boolean
 }
 
 interface ApplicationOptions {
   readonly command: readonly string[]
   readonly variables: Readonly<Record<string, string>>
   readonly guard: Guard
-  /** Called when the application exits on its own, with a text such as "with status 1". Returns whether to restart it. */
-  onEnd(how: string, hasCrashed: boolean): boolean
+  /** Called when an instance exits on its own. Returns whether to restart it. */
+  onExit(exit: ApplicationExit): boolean
+  onNote(sentence: string): void
   onFailure(reason: string): void
 }
 
-/** The application under test, with the processes that it starts. Its output goes to stderr, because stdout has the report. */
-export class Application {
+/** One start of the command, with the processes that it forks. They share a process group, whose id is the child's pid. */
+interface Instance {
+  readonly child: ChildProcess
+  state: 'running' | 'frozen' | 'ending'
+}
+
+/** The instances of the application under test. Their output goes to stderr, because stdout has the report. */
+export class Application implements ApplicationControl {
   readonly #options: ApplicationOptions
-  #child: ChildProcess | undefined
+  readonly #instances = new Set<Instance>()
   #restart: NodeJS.Timeout | undefined
-  #isEnding = false
+  #hasEnded = false
 
   constructor(options: ApplicationOptions) {
     this.#options = options
-    this.#start()
   }
 
-  /** Sends SIGTERM to all of its processes, and kills those that have not exited soon after. */
-  async end(): Promise<void> {
-    this.#isEnding = true
-    clearTimeout(this.#restart)
-    const untilMs = performance.now() + endWithinMs
-    for (let isAlive = this.#signal('SIGTERM'); isAlive && performance.now() < untilMs; isAlive = this.#signal(0)) await pause(20)
-    this.#kill()
+  get isRunning(): boolean {
+    return this.#restart !== undefined || this.#running().length > 0
   }
 
-  #start(): void {
-    const { command, variables, guard, onEnd, onFailure } = this.#options
+  start(number: number): void {
+    if (this.#hasEnded) return
+    const { command, variables, onFailure } = this.#options
     const [program = '', ...args] = command
-    const child = spawn(program, args, { env: { ...process.env, ...variables }, detached: hasGroups, stdio: ['ignore', 2, 2] })
-    this.#child = child
-    guard.watch(child.pid)
-    child.on('error', ({ code }: NodeJS.ErrnoException) =>
+    const env = { ...process.env, ...variables, BROKERBENCH_INSTANCE: String(number) }
+    const instance: Instance = {
+      child: spawn(program, args, { env, detached: hasGroups, stdio: ['ignore', 2, 2] }),
+      state: 'running',
+    }
+    this.#instances.add(instance)
+    this.#updateGuard()
+    instance.child.on('error', ({ code }: NodeJS.ErrnoException) =>
       onFailure(`the application could not be started: ${code === 'ENOENT' ? 'there is no such program' : code}`),
     )
-    child.on('exit', (status, signal) => {
-      if (this.#isEnding) return
-      // A script may have left the application running in the background.
-      if (status === 0 && hasGroups && this.#signal(0)) return
-      this.#kill()
-      if (onEnd(signal === null ? `with status ${status}` : `by ${signal}`, status !== 0))
-        this.#restart = setTimeout(() => this.#start(), restartAfterMs)
-    })
+    instance.child.on('exit', (status, signal) => void this.#onExit(instance, number, status, signal))
   }
 
-  /** Also forgets the process group, whose id may be reused. */
-  #kill(): void {
-    this.#signal('SIGKILL')
-    this.#child = undefined
-    this.#options.guard.watch(undefined)
+  async kill(): Promise<void> {
+    await this.#terminate(this.#running(), 0)
   }
 
-  /** False if no process is left. */
-  #signal(signal: NodeJS.Signals | 0): boolean {
-    const { pid, exitCode } = this.#child ?? {}
-    if (pid === undefined) return false
+  async stop(): Promise<void> {
+    if (!(await this.#terminate(this.#running(), stopTimeoutMs)) && !this.#hasEnded)
+      this.#options.onNote(`The application did not exit within ${stopTimeoutMs / 1_000} s of SIGTERM, and was killed.`)
+  }
+
+  freeze(): Zombie {
+    this.#cancelRestart()
+    const frozen = this.#running()
+    const instances = this.#instances
+    const change = (from: Instance['state'], to: Instance['state'], signal: NodeJS.Signals) => {
+      for (const instance of frozen.filter(it => it.state === from)) {
+        instance.state = to
+        this.#signal(instance, signal)
+      }
+    }
+    change('running', 'frozen', 'SIGSTOP')
+    return {
+      get isRunning() {
+        return frozen.some(it => instances.has(it))
+      },
+      wake: () => change('frozen', 'running', 'SIGCONT'),
+    }
+  }
+
+  /** Ends all instances for good, frozen ones included. */
+  async end(): Promise<void> {
+    this.#hasEnded = true
+    await this.#terminate([...this.#instances], endTimeoutMs)
+  }
+
+  #running(): Instance[] {
+    return [...this.#instances].filter(it => it.state === 'running')
+  }
+
+  async #onExit(instance: Instance, number: number, status: number | null, signal: string | null): Promise<void> {
+    // A script may have left the application running in the background.
+    while (status === 0 && instance.state !== 'ending' && this.#signal(instance, 0)) await pause(10 * pollIntervalMs)
+    if (instance.state === 'ending') return
+    this.#discard(instance)
+    const how = signal === null ? `with status ${status}` : `by ${signal}`
+    if (!this.#options.onExit({ how, hasCrashed: status !== 0, wasLast: !this.isRunning })) return
+    this.#restart = setTimeout(() => {
+      this.#restart = undefined
+      this.start(number)
+    }, restartDelayMs)
+  }
+
+  /** Sends SIGTERM, unless there is no grace period, and then SIGKILL. Returns whether all processes exited in time. */
+  async #terminate(instances: readonly Instance[], graceMs: number): Promise<boolean> {
+    this.#cancelRestart()
+    for (const instance of instances) {
+      instance.state = 'ending'
+      if (graceMs > 0 && this.#signal(instance, 'SIGTERM')) this.#signal(instance, 'SIGCONT')
+    }
+    const untilMs = performance.now() + graceMs
+    const isAlive = () => instances.some(it => this.#signal(it, 0))
+    while (isAlive() && performance.now() < untilMs) await pause(pollIntervalMs)
+    const isInTime = !isAlive()
+    for (const instance of instances) this.#discard(instance)
+    const hasExited = ({ child }: Instance) => child.pid === undefined || child.exitCode !== null || child.signalCode !== null
+    for (const limitMs = performance.now() + endTimeoutMs; !instances.every(hasExited) && performance.now() < limitMs; )
+      await pause(pollIntervalMs)
+    return isInTime
+  }
+
+  #cancelRestart(): void {
+    clearTimeout(this.#restart)
+    this.#restart = undefined
+  }
+
+  /** Kills what is left of an instance, and forgets its process group, whose id may be reused. */
+  #discard(instance: Instance): void {
+    this.#signal(instance, 'SIGKILL')
+    this.#instances.delete(instance)
+    this.#updateGuard()
+  }
+
+  #updateGuard(): void {
+    this.#options.guard.watch([...this.#instances].flatMap(it => it.child.pid ?? []))
+  }
+
+  /** False if no process of the instance is left. On Windows, every real signal kills the process tree. */
+  #signal(instance: Instance, signal: NodeJS.Signals | 0): boolean {
+    const { pid, exitCode } = instance.child
+    if (pid === undefined || !this.#instances.has(instance)) return false
     if (!hasGroups) {
-      if (exitCode === null) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
+      if (exitCode === null && signal !== 0) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
       return false
     }
     try {

@@ -24,7 +24,7 @@ function shown(value: unknown): string {
 }
 
 /**
- * A YAML mapping and its path in the file. Every accessor throws a Mistake for a bad value, and for a missing one unless `otherwise` is
+ * A YAML mapping and its path in the file. Every accessor throws a ScenarioError for a bad value, and for a missing one unless `otherwise` is
  * given.
  */
 export class Fields {
@@ -72,6 +72,10 @@ export class Fields {
   whole(name: string, min: number, max: number, otherwise?: number): number {
     const inRange = (it: unknown) => (typeof it === 'number' && Number.isInteger(it) && it >= min && it <= max ? it : undefined)
     return this.#read(name, `a whole number from ${min} to ${max}`, inRange, otherwise)
+  }
+
+  flag(name: string): boolean {
+    return this.#read(name, 'true or false', it => (typeof it === 'boolean' ? it : undefined), false)
   }
 
   timeMs(name: string, otherwise?: number): number {

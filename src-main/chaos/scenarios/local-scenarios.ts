@@ -4,6 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { Handlers } from '../../base/calls/handlers.ts'
 import { badInput, notFound, refused } from '../../base/failures.ts'
 import { watched } from '../../base/watch.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
 import type { Finding } from '../../contract/views/findings.ts'
 import type { ScenarioRunView, ShippedScenarioView } from '../../contract/views/scenarios.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
@@ -11,7 +12,7 @@ import { nodeProperties } from '../../local-cluster/cluster-shape.ts'
 import { readScenario } from './read-scenario.ts'
 import { markdownOf, reportedFinding } from './report.ts'
 import { ScenarioRun } from './scenario-run.ts'
-import { type Scenario, inWords, type ScenarioTopic } from './scenario.ts'
+import { groupsOf, type Scenario, inWords, type ScenarioTopic } from './scenario.ts'
 import { shippedScenarios } from './shipped.ts'
 import { durationText } from '../../contract/text/amounts.ts'
 import { plural } from '../../contract/text/numbers.ts'
@@ -47,8 +48,8 @@ export function shopScenario({ topics, groups, ordersPerSecond }: Shop): string 
     .map(group => `  - { group: ${group}, under: ${under}, within: 20s }`)
   return `title: A broker disappears
 about: >
-  Broker 2 is killed while the sample shop runs, and starts again after 20 s. Parts of the shop are not judged:
-  its click tracker is careless on purpose, its profiles are compacted, and fulfilment falls behind by itself.
+  Broker 2 is killed while the sample shop runs, and starts again after 20 s. Parts of the shop are not evaluated:
+  its click tracker is buggy on purpose, its profiles are compacted, and fulfilment falls behind by itself.
 brokers: 3
 topics:
 ${judged.map(topic => `  ${topic}:`).join('\n')}
@@ -78,7 +79,7 @@ interface ExistingTopic {
 export function takenByShop({ topics, expectations }: Scenario, shop: Shop): string | undefined {
   const taken = [
     ...topics.map(it => it.name).filter(name => shop.topics.includes(name)),
-    ...expectations.flatMap(it => (it.kind === 'group' && shop.groups.includes(it.group) ? [it.group] : [])),
+    ...groupsOf({ expectations }).filter(group => shop.groups.includes(group)),
   ]
   if (taken.length === 0) return undefined
   return `This scenario is about an application of your own, but the sample shop has ${inWords(taken)}. Stop and delete the shop first, or choose "A broker disappears".`
@@ -107,19 +108,19 @@ function lackedBy(found: ExistingTopic | undefined, { replicas, configs }: Scena
 /** What a run needs, and what it leaves in the cluster. */
 export function planOf({ topics, feeds, expectations, lengthMs }: Scenario, present: ClusterState): string[] {
   const missing = topics.map(it => it.name).filter(name => !present.topics.has(name))
-  const groups = [...new Set(expectations.flatMap(it => (it.kind === 'group' ? [it.group] : [])))]
+  const groups = groupsOf({ expectations })
   const writes = [...new Set(feeds.map(it => it.topic))].map(topic => {
     const own = feeds.filter(it => it.topic === topic)
     const count = own.reduce((sum, it) => sum + ('rate' in it ? Math.ceil((it.rate * it.forMs) / 1_000) : 1), 0)
     const poison = own.some(it => 'poison' in it) ? ', with poison,' : ''
-    const known = present.topics.has(topic) ? ', which exists already: whoever reads it gets them' : ''
-    return `It writes ${plural(count, 'record')}${poison} into ${topic}${known}. They stay there.`
+    const known = present.topics.has(topic) ? ', which already exists, so its consumers will get them' : ''
+    return `It produces at least ${plural(count, 'record')}${poison} to ${topic}${known}. They stay there.`
   })
   return [
-    `Its time line takes ${durationText(lengthMs)}, and the applications have to run meanwhile.`,
-    ...(groups.length === 0 ? [] : [`It judges the group${groups.length === 1 ? '' : 's'} ${inWords(groups)}.`]),
+    `It takes at least ${durationText(lengthMs)}, and your applications must be running.`,
+    ...(groups.length === 0 ? [] : [`It evaluates the group${groups.length === 1 ? '' : 's'} ${inWords(groups)}.`]),
     ...(missing.length === 0 ? [] : [`It creates ${inWords(missing)}.`]),
-    ...(writes.length === 0 ? ['It writes no records.'] : writes),
+    ...(writes.length === 0 ? ['It produces no records.'] : writes),
   ]
 }
 
@@ -133,17 +134,18 @@ export interface ScenarioParts {
   readonly version: string
   readonly client: () => KafkaClient
   readonly shop: () => Shop
+  readonly registry: () => HttpAddress | undefined
   findings(): Promise<readonly Finding[]>
 }
 
 type ScenarioRequest = { readonly name: string } | { readonly text: string }
 
 const showEveryMs = 500
-const doubted = 'No harm was seen, but this cluster lacks settings that the faults need.'
+const doubted = 'No failure was found, but this cluster lacks settings that the faults need.'
 
 function viewOf([name, text]: readonly [string, string]): ShippedScenarioView {
-  const { title, about } = scenarioIn(text)
-  return { name, title, about, text }
+  const { title, about, guarantee, catches } = scenarioIn(text)
+  return { name, title, about, guarantee, catches, text }
 }
 
 export const shippedViews = (): ShippedScenarioView[] => [...shippedScenarios].map(viewOf)
@@ -163,10 +165,10 @@ export function localScenarios(parts: ScenarioParts): LocalScenarios {
   }
   async function start(request: ScenarioRequest): Promise<void> {
     const { name, scenario, brokers, plan } = await planned(request, parts)
-    if (present !== undefined) throw refused('A scenario is running already.', 'Stop it first.')
+    if (present !== undefined) throw refused('A scenario is already running.', 'Stop it first.')
     if (plan.obstacle !== null) throw refused(plan.obstacle)
     const doubt = plan.doubts.length === 0 ? undefined : doubted
-    const run = new ScenarioRun({ name, scenario, brokers, doubt })
+    const run = new ScenarioRun({ name, scenario, brokers, doubt, registry: parts.registry() })
     run.notes.push(...plan.doubts)
     const timer = setInterval(() => run.view().phase === 'ended' || view.set(run.view()), showEveryMs)
     view.set(run.view())
@@ -196,13 +198,15 @@ function scenarioIn(text: string): Scenario {
   throw badInput(problems.map(({ line, message }) => `Line ${line}: ${message}`).join(' '))
 }
 
-function clusterObstacle(host: ClusterHost, { brokers }: Scenario): string | undefined {
+function clusterObstacle(host: ClusterHost, { brokers, faults }: Scenario): string | undefined {
+  if (faults.some(it => it.application !== undefined))
+    return 'This scenario has to start your application itself. Run it in a terminal with "brokerbench scenario".'
   const present = host.view.value.brokers
   const idle = present.find(it => it.state !== 'running')
   if (idle !== undefined) return `Broker ${idle.brokerId} is not running. Start all brokers first.`
   if (present.length < brokers)
     return `This scenario needs ${brokers} brokers, and the local cluster has ${present.length}. Add brokers, or change "brokers" in its text.`
-  return host.faults.list().some(it => it.ended === null) ? 'Other faults are on. End them first.' : undefined
+  return host.faults.list().some(it => it.ended === null) ? 'Other faults are active. End them first.' : undefined
 }
 
 async function describeExistingTopics(client: KafkaClient, { topics }: Scenario): Promise<ClusterState['topics']> {

@@ -3,12 +3,11 @@ import { committedOffsets } from '../../../broker-core/client/admin/group-offset
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
-import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
-import type { Receipts } from '../../../broker-core/traffic/receipts.ts'
+import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioSample } from '../../contract/views/scenarios.ts'
 import type { LabTools } from '../../learning/labs/lab-tools.ts'
 import { endsOf, type Offsets } from './read-logs.ts'
-import type { GroupLag } from './verdict.ts'
+import type { GroupLag } from './verdicts/verdict.ts'
 
 const samplesMax = 600
 const everyMs = 500
@@ -21,7 +20,7 @@ const freshMs = 2_500
 interface Parts {
   readonly tools: LabTools
   readonly client: KafkaClient
-  readonly receipts: Receipts
+  readonly journal: Journal
   readonly starts: Offsets
   readonly groups: readonly string[]
 }
@@ -31,23 +30,22 @@ interface Figure {
   readonly value: number
 }
 
-/** Measures rates and lags until the tools are aborted. Each metric has its own loop, since a fault may block any of them. */
+/** Measures rates and lags until the tools are aborted. Lag has its own loop, since a fault may block it. */
 export class Measures {
   samples: readonly ScenarioSample[] = []
   /** These lists are bounded by the length of the run. */
   readonly lags = new Map<string, GroupLag[]>()
   readonly #parts: Parts
   #lag: Figure | undefined
-  #readRate: Figure | undefined
-  #read: Figure | undefined
-  #written: Figure
+  /** The highest total lag since the last sample, so that the chart shows the same peak as the verdicts. */
+  #peak = 0
+  #counts: { readonly atMs: number; readonly produced: number; readonly consumed: number }
   #sampleEveryMs = everyMs
 
   constructor(parts: Parts, startMs: number) {
     this.#parts = parts
-    this.#written = { atMs: startMs, value: parts.receipts.acknowledged }
-    for (const step of [() => this.#measureLag(), () => this.#measureReads(), async () => this.#sample(startMs)])
-      void this.#repeat(step)
+    this.#counts = { atMs: startMs, produced: parts.journal.produced, consumed: parts.journal.consumed }
+    for (const step of [() => this.#measureLag(), async () => this.#sample(startMs)]) void this.#repeat(step)
   }
 
   async #repeat(step: () => Promise<void>): Promise<void> {
@@ -59,32 +57,20 @@ export class Measures {
 
   /** At the limit, drops every other sample and halves the sampling rate. */
   #sample(startMs: number): void {
-    const { acknowledged, hasOverflowed } = this.#parts.receipts
-    const now = { atMs: Date.now(), value: acknowledged }
-    if (now.atMs - this.#written.atMs < this.#sampleEveryMs * 0.9) return
-    const fresh = (figure: Figure | undefined) => (figure !== undefined && now.atMs - figure.atMs < freshMs ? figure.value : null)
-    const writtenPerSecond = hasOverflowed ? null : rateOf(this.#written, now)
-    this.#written = now
+    const { produced, consumed, hasOverflowed } = this.#parts.journal
+    const atMs = Date.now()
+    const before = this.#counts
+    if (atMs - before.atMs < this.#sampleEveryMs * 0.9) return
+    const rateOf = (count: number) => (hasOverflowed ? null : Math.round((count * 1_000) / (atMs - before.atMs)))
+    const lag = this.#lag !== undefined && atMs - this.#lag.atMs < freshMs ? Math.max(this.#peak, this.#lag.value) : null
+    this.#counts = { atMs, produced, consumed }
+    this.#peak = 0
     if (this.samples.length === samplesMax) {
       this.samples = this.samples.filter((_, index) => index % 2 === 0)
       this.#sampleEveryMs *= 2
     }
-    this.samples = [
-      ...this.samples,
-      { atMs: now.atMs - startMs, writtenPerSecond, readPerSecond: fresh(this.#readRate), lag: fresh(this.#lag) },
-    ]
-  }
-
-  async #measureReads(): Promise<void> {
-    const { asOfMs, clients, reads } = await this.#parts.tools.brokers.traffic.activity('all')
-    const applications = new Set(clients.filter(it => matchesClient(undefined, it.clientId)).map(it => it.key))
-    const value = reads.reduce((sum, it) => sum + (applications.has(it.client) ? it.counts.offsets.total : 0), 0)
-    const before = this.#read
-    const now = { atMs: asOfMs, value }
-    // The counts of an unresponsive broker are missing.
-    if (before !== undefined && (value < before.value || asOfMs <= before.atMs)) return
-    this.#read = now
-    if (before !== undefined) this.#readRate = { atMs: asOfMs, value: rateOf(before, now) }
+    const rates = { writtenPerSecond: rateOf(produced - before.produced), readPerSecond: rateOf(consumed - before.consumed) }
+    this.samples = [...this.samples, { atMs: atMs - startMs, ...rates, lag }]
   }
 
   async #measureLag(): Promise<void> {
@@ -93,8 +79,9 @@ export class Measures {
       (await listGroups(client, { timeoutMs: requestTimeoutMs })).groups.slice(0, groupsMax).map(it => it.groupId)
     const lags = await Promise.allSettled((named.length > 0 ? named : await listed()).map(group => this.#lagOf(group)))
     const known = lags.flatMap(it => (it.status === 'fulfilled' ? (it.value ?? []) : []))
-    if (known.length > 0 && lags.every(it => it.status === 'fulfilled'))
-      this.#lag = { atMs: Date.now(), value: known.reduce((sum, lag) => sum + lag, 0) }
+    if (known.length === 0 || lags.some(it => it.status === 'rejected')) return
+    this.#lag = { atMs: Date.now(), value: known.reduce((sum, lag) => sum + lag, 0) }
+    this.#peak = Math.max(this.#peak, this.#lag.value)
   }
 
   /** Undefined if the group has committed nothing. A partition without a commit counts from the start of the run. */
@@ -107,13 +94,10 @@ export class Measures {
     const topics = await Promise.all([...new Set(commits.map(it => it.topic))].map(topic => client.topic(topic, limit)))
     const partitions = topics.flatMap(it => it.partitions.map(({ partition }) => ({ topic: it.name, partition })))
     const ends = await endsOf(client, partitions, requestTimeoutMs)
-    if (ends.size < partitions.length) throw new Error('a leader does not answer')
+    if (ends.size < partitions.length) throw new Error('a leader does not respond')
     const committed = new Map(commits.map(it => [partitionName(it.topic, it.partition), it.offset]))
     const lag = [...ends].reduce((sum, [name, end]) => sum + Math.max(0, end - (committed.get(name) ?? starts.get(name) ?? 0)), 0)
-    const read = [...committed].reduce((sum, [name, offset]) => sum + Math.max(0, offset - (starts.get(name) ?? 0)), 0)
-    if (groups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag, read }])
+    if (groups.includes(group)) this.lags.set(group, [...(this.lags.get(group) ?? []), { atMs, lag }])
     return lag
   }
 }
-
-const rateOf = (from: Figure, to: Figure): number => Math.round(((to.value - from.value) * 1_000) / (to.atMs - from.atMs))

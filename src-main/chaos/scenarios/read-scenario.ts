@@ -3,6 +3,7 @@ import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-confi
 import { topicConfigs } from '../../../broker-core/kafka/model/topic-configs.ts'
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
 import { type Fault, faultMaxMs, FaultRefused, kindOf, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
+import { protocolEvents } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { topicName } from '../../contract/calls/common.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
@@ -10,10 +11,16 @@ import type { ScenarioProblem } from '../../contract/views/scenarios.ts'
 import { brokersMax, defaultBrokers } from '../../local-cluster/cluster-shape.ts'
 import { serverProperties, serverPropertiesProblem } from '../../local-cluster/server-properties.ts'
 import { didYouMean, Fields, ScenarioError, type Path } from './fields.ts'
+import { linkSyntax, parseLink } from './link-field.ts'
 import {
   type Expectation,
   type Feed,
-  harms,
+  applicationFaults,
+  flowHarms,
+  type Guarantee,
+  guarantees,
+  recordHarms,
+  type Trigger,
   type PlannedFault,
   recordsMax,
   type Scenario,
@@ -26,8 +33,8 @@ export type ReadScenario =
 
 export const scenarioBytesMax = 200_000
 
-/** `name` is used as the title if the scenario has none. */
-export function readScenario(text: string, name = 'Scenario'): ReadScenario {
+/** `name` is used as the title if the scenario has none. `guarantee` overrides the scenario's own for expectations without `times`. */
+export function readScenario(text: string, name = 'Scenario', guarantee?: Guarantee): ReadScenario {
   const lineCounter = new LineCounter()
   const document = parseDocument(text.replace(/^\uFEFF/, ''), { lineCounter, prettyErrors: false, logLevel: 'error' })
   const problem = (position: number, message: string) => ({ line: Math.max(1, lineCounter.linePos(position).line), message })
@@ -40,7 +47,7 @@ export function readScenario(text: string, name = 'Scenario'): ReadScenario {
   }
   const errors: ScenarioError[] = []
   try {
-    const scenario = scenarioOf(new Fields(document.toJS(), [], 'A scenario'), name, errors)
+    const scenario = scenarioOf(new Fields(document.toJS(), [], 'A scenario'), name, guarantee, errors)
     if (errors.length === 0) return { scenario, problems: [] }
   } catch (thrown) {
     errors.push(thrown instanceof ScenarioError ? thrown : new ScenarioError([], messageOf(thrown)))
@@ -71,17 +78,50 @@ function positionOf(document: Document, path: Path): number {
 }
 
 interface Declared {
+  readonly format: number
+  readonly guarantee: Guarantee
   readonly brokers: number
   readonly topics: readonly string[]
 }
 
-const names = ['title', 'about', 'careful', 'brokers', 'properties', 'topics', 'feed', 'faults', 'expect', 'length', 'patience']
+const newestFormat = 2
+const namesOfFormat2 = ['correct', 'guarantee', 'catches', 'restart', 'link']
+const names = [
+  'format',
+  'title',
+  'about',
+  'careful',
+  'brokers',
+  'properties',
+  'topics',
+  'feed',
+  'faults',
+  'expect',
+  'length',
+  'patience',
+  ...namesOfFormat2,
+]
 
-/** Mistakes in list entries are collected in `errors`; all others are thrown. */
-function scenarioOf(file: Fields, name: string, errors: ScenarioError[]): Scenario {
-  const brokers = file.only(names).whole('brokers', 1, brokersMax, defaultBrokers)
+/** Older releases reject the field `format`, so they never misread a file that needs a newer one. */
+function requireFormat2(entry: Fields, format: number, features: readonly string[]): void {
+  const used = features.find(name => entry.has(name))
+  if (used !== undefined && format < 2) entry.refuse(used, `"${used}" needs "format: 2" at the top of the file.`)
+}
+
+function formatOf(file: Fields): number {
+  const format = file.whole('format', 1, 1_000, 1)
+  if (format > newestFormat) file.refuse('format', `This scenario has format ${format}, which needs a newer Brokerbench.`)
+  requireFormat2(file.only(names), format, namesOfFormat2)
+  return format
+}
+
+/** Errors in list entries are collected in `errors`; all others are thrown. */
+function scenarioOf(file: Fields, name: string, requested: Guarantee | undefined, errors: ScenarioError[]): Scenario {
+  const format = formatOf(file)
+  const guarantee = file.word('guarantee', guarantees, 'at-least-once')
+  const brokers = file.whole('brokers', 1, brokersMax, defaultBrokers)
   const topics = topicsOf(file.fields('topics', '"topics"'), brokers)
-  const declared = { brokers, topics: topics.map(topic => topic.name) }
+  const declared = { format, guarantee: requested ?? guarantee, brokers, topics: topics.map(topic => topic.name) }
   const each = <T>(list: string, what: string, read: (entry: Fields, declared: Declared) => T): T[] =>
     file.list(list).flatMap((entry, index) => {
       try {
@@ -100,9 +140,16 @@ function scenarioOf(file: Fields, name: string, errors: ScenarioError[]): Scenar
     file.refuse('feed', `A scenario can compare at most ${formatCount(recordsMax)} records, and this feeds more.`)
   const lengthMs = lengthOf(file, feeds, faults)
   return {
+    format,
+    guarantee,
     title: file.text('title', name),
     about: file.text('about', '').trim(),
-    careful: file.text('careful', '').trim(),
+    correct: file.text('correct', file.text('careful', '')).trim(),
+    catches: Array.isArray(file.values['catches'])
+      ? file.list('catches').map(String)
+      : [file.text('catches', '').trim()].filter(it => it !== ''),
+    restarts: file.flag('restart'),
+    link: file.has('link') ? (parseLink(file.text('link')) ?? file.refuse('link', `"link" must be ${linkSyntax}.`)) : undefined,
     brokers,
     properties: settingsOf(file.fields('properties', '"properties"'), serverProperties, (key, value) =>
       serverPropertiesProblem({ [key]: value }),
@@ -110,11 +157,11 @@ function scenarioOf(file: Fields, name: string, errors: ScenarioError[]): Scenar
     topics,
     feeds,
     faults: faults
-      .map(it => (it.fault.for === undefined ? { ...it, untilMs: lengthMs } : it))
+      .map(it => (it.fault !== undefined && it.fault.for === undefined ? { ...it, untilMs: lengthMs } : it))
       .toSorted((a, b) => a.atMs - b.atMs),
     expectations,
     lengthMs,
-    patienceMs: file.timeMs('patience', 30_000),
+    timeoutMs: file.timeMs('patience', 30_000),
   }
 }
 
@@ -173,7 +220,10 @@ function topicsAt(entry: Fields, name: string, declared: Declared): string[] {
 }
 
 function feedOf(entry: Fields, declared: Declared): Feed {
-  entry.only(entry.has('poison') ? ['topic', 'at', 'poison'] : ['topic', 'at', 'rate', 'for', 'value', 'poison'])
+  entry.only(
+    entry.has('poison') ? ['topic', 'at', 'poison'] : ['topic', 'at', 'rate', 'for', 'value', 'keys', 'aborted', 'poison'],
+  )
+  requireFormat2(entry, declared.format, ['keys', 'aborted'])
   const common = { topic: topicAt(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
   if (entry.has('poison')) return { ...common, poison: entry.text('poison') }
   return {
@@ -181,11 +231,20 @@ function feedOf(entry: Fields, declared: Declared): Feed {
     rate: entry.whole('rate', 1, 10_000),
     forMs: entry.timeMs('for'),
     value: entry.text('value', '{"id": {n}}'),
+    keys: entry.has('keys') ? entry.whole('keys', 1, recordsMax) : undefined,
+    isAborted: entry.flag('aborted'),
   }
 }
 
 function faultOf(entry: Fields, declared: Declared): PlannedFault {
   const atMs = entry.timeMs('at')
+  requireFormat2(entry, declared.format, ['application', 'when'])
+  const trigger = triggerOf(entry, declared)
+  if (entry.has('application')) {
+    const application = entry.word('application', applicationFaults)
+    entry.only(['at', 'application', 'when', ...(trigger ? ['topic'] : []), ...(application === 'start' ? [] : ['for'])])
+    return { atMs, untilMs: atMs + entry.timeMs('for', 0), trigger, application }
+  }
   const fault = checkedAt(entry)
   if (fault.topic !== undefined) topicAt(entry, 'topic', declared)
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
@@ -194,11 +253,20 @@ function faultOf(entry: Fields, declared: Declared): PlannedFault {
   const kind = kindOf(fault)
   if (declared.brokers === 1 && ['cut', 'follower', 'coordinator'].includes(kind))
     entry.refuse(kind, `"${kind}" needs a cluster with several brokers.`)
-  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), fault }
+  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault }
+}
+
+function triggerOf(entry: Fields, declared: Declared): Trigger | undefined {
+  if (!entry.has('when')) return undefined
+  const event = entry.word('when', protocolEvents)
+  // In a fault on the cluster, `topic` belongs to the fault.
+  const isSelective = entry.has('topic') && entry.has('application')
+  if (isSelective && event.endsWith('transaction-end')) entry.refuse('topic', `"${event}" cannot be limited to a topic.`)
+  return { event, topic: isSelective ? topicAt(entry, 'topic', declared) : undefined }
 }
 
 function checkedAt(entry: Fields): Fault {
-  const { at: _, ...given } = entry.values
+  const { at: _, when: __, ...given } = entry.values
   try {
     return validateFault(given)
   } catch (error) {
@@ -209,7 +277,7 @@ function checkedAt(entry: Fields): Fault {
 }
 
 const expectationNames = {
-  never: ['never', 'topic'],
+  never: ['never', 'topic', 'from', 'to', 'group'],
   keys: ['keys', 'reach', 'times'],
   group: ['group', 'under', 'within'],
   writable: ['writable', 'within'],
@@ -220,9 +288,7 @@ function expectationOf(entry: Fields, declared: Declared): Expectation {
   const [kind, itsNames = []] = Object.entries(expectationNames).find(([name]) => entry.has(name)) ?? []
   if (kind === undefined) entry.refuse('', `An expectation needs one of ${Object.keys(expectationNames).join(', ')}.`)
   entry.only(itsNames)
-  const topic = (name: string) => topicAt(entry, name, declared)
-  if (kind === 'never')
-    return { kind: entry.word('never', harms), topics: entry.has('topic') ? topicsAt(entry, 'topic', declared) : undefined }
+  if (kind === 'never') return harmOf(entry, declared)
   if (kind === 'group')
     return { kind, group: entry.text('group'), under: entry.whole('under', 1, 1e9), withinMs: entry.timeMs('within') }
   if (kind === 'writable')
@@ -231,8 +297,23 @@ function expectationOf(entry: Fields, declared: Declared): Expectation {
       topics: entry.values[kind] === 'all' ? undefined : topicsAt(entry, kind, declared),
       withinMs: entry.timeMs('within'),
     }
-  const from = topic('keys')
-  const to = topic('reach')
-  if (from === to) entry.refuse('reach', '"reach" must name another topic than "keys".')
-  return { kind: 'keys', from, to, isOnce: entry.word('times', ['once', 'at-least-once'], 'once') === 'once' }
+  const usual = declared.format === 1 || declared.guarantee === 'exactly-once' ? 'once' : 'at-least-once'
+  const isOnce = entry.word('times', ['once', 'at-least-once'], usual) === 'once'
+  return { kind: 'keys', ...flowOf(entry, 'keys', 'reach', declared), isOnce }
+}
+
+function harmOf(entry: Fields, declared: Declared): Expectation {
+  const kind = entry.word('never', [...recordHarms, ...flowHarms])
+  if (kind === 'lost' || kind === 'dropped' || kind === 'duplicated')
+    return { kind, topics: entry.only(['never', 'topic']).has('topic') ? topicsAt(entry, 'topic', declared) : undefined }
+  if (declared.format < 2) entry.refuse('never', `"${kind}" needs "format: 2" at the top of the file.`)
+  entry.only(['never', 'from', 'to', ...(kind === 'committed-early' ? ['group'] : [])])
+  const flow = flowOf(entry, 'from', 'to', declared)
+  return kind === 'committed-early' ? { kind, ...flow, group: entry.text('group') } : { kind, ...flow }
+}
+
+function flowOf(entry: Fields, input: string, output: string, declared: Declared): { from: string; to: string } {
+  const from = topicAt(entry, input, declared)
+  const to = topicAt(entry, output, declared)
+  return from === to ? entry.refuse(output, `"${output}" must name a different topic than "${input}".`) : { from, to }
 }

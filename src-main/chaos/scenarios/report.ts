@@ -5,32 +5,36 @@ import type { ExpectationView, ScenarioRunView } from '../../contract/views/scen
 
 type Run = Omit<ScenarioRunView, 'outcome' | 'headline' | 'report'>
 
+export const resultNames = { met: 'passed', missed: 'failed', unknown: 'inconclusive', waiting: 'pending' } as const
+
+function describePhase({ phase, faults }: Run, isWaiting: boolean): readonly [string, string?] | undefined {
+  if (phase === 'preparing') return ['Preparing the scenario…']
+  if (phase === 'judging') return ['The faults are over.', 'Waiting for the applications to catch up.']
+  if (phase === 'ended') return undefined
+  const active = faults.findLast(it => it.state === 'on')
+  if (active !== undefined) return [active.sentence]
+  return ['No fault is active.', isWaiting ? 'Waiting for the applications to process records.' : '']
+}
+
 /** Derives the outcome and headline from the expectations. `failure` says why the run did not finish. */
-export function withOutcome(run: Run, failure: string | undefined): ScenarioRunView {
-  const having = (state: ExpectationView['state']) => run.expectations.filter(it => it.state === state)
-  const [missed] = having('missed')
-  const [unknown] = having('unknown')
-  const all = run.expectations.length
+export function withOutcome(run: Run, failure: string | undefined, isWaiting = false): ScenarioRunView {
   const view = (outcome: ScenarioRunView['outcome'], first: string, second = '') => ({
     ...run,
     outcome,
     headline: { first, second },
     report: null,
   })
-  if (run.phase === 'preparing') return view(null, 'The scenario is being prepared.')
-  if (run.phase === 'judging') return view(null, 'The faults are over.', 'Waiting for the applications to catch up.')
-  if (run.phase === 'running') return view(null, run.faults.findLast(it => it.state === 'on')?.sentence ?? 'No fault is on.')
-  if (missed !== undefined)
-    return view(
-      'missed',
-      `${having('missed').length} of ${plural(all, 'expectation')} ${having('missed').length === 1 ? 'is' : 'are'} missed.`,
-      missed.evidence,
-    )
+  const progress = describePhase(run, isWaiting)
+  if (progress !== undefined) return view(null, ...progress)
+  const failed = run.expectations.filter(it => it.state === 'missed')
+  const open = run.expectations.filter(it => it.state === 'unknown')
+  const all = plural(run.expectations.length, 'expectation')
+  if (failed.length > 0) return view('missed', `${failed.length} of ${all} failed.`, failed[0]?.evidence)
   if (failure !== undefined)
     return view('unknown', 'The scenario did not finish.', `${failure.charAt(0).toUpperCase()}${failure.slice(1)}.`)
-  if (unknown !== undefined)
-    return view('unknown', `${having('unknown').length} of ${plural(all, 'expectation')} could not be judged.`, unknown.evidence)
-  return view('met', all === 1 ? 'The expectation is met.' : `All ${all} expectations are met.`)
+  if (open.length > 0)
+    return view('unknown', `${open.length} of ${all} ${open.length === 1 ? 'is' : 'are'} inconclusive.`, open[0]?.evidence)
+  return view('met', run.expectations.length === 1 ? 'The expectation passed.' : `All ${all} passed.`)
 }
 
 export interface Report extends Omit<ScenarioRunView, 'report' | 'phase'> {
@@ -54,17 +58,48 @@ export function clockText(ms: number): string {
   return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
 }
 
-/** Clients choose their ids, which must not become links, markup or escape sequences. */
-const plain = (text: string): string => text.replace(/\p{Cc}+/gu, ' ').replace(/[\\`*<[|]/g, '\\$&')
+/** Removes control characters, line breaks and the characters that reverse the direction of text. */
+export const toOneLine = (text: string): string => text.replace(/[\p{Cc}\u2028-\u202e\u2066-\u2069]+/gu, ' ')
+
+/**
+ * Scenario files and clients supply text, which must not become markup, links or mentions. An underscore inside a word has no meaning in
+ * Markdown. Renderers find URLs and mentions after removing backslashes, so those go into code spans.
+ */
+function plain(text: string): string {
+  const special = /([^\s`|]*(?::\/\/|www\.|@\w)[^\s`|]*)|[\\`*<[|~&$]|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/giu
+  return toOneLine(text)
+    .trim()
+    .replace(special, (match, link?: string) => (link === undefined ? `\\${match}` : ` \`${link}\` `))
+    .replace(/ {2,}/g, ' ')
+    .trim()
+    .replace(/^[#>+=-]|(?<=^\d+)[.)](?= )/, '\\$&')
+}
+
 const row = (cells: readonly string[]): string => `| ${cells.map(plain).join(' | ')} |`
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
   rows.length === 0 ? '' : [row(head), `|${'---|'.repeat(head.length)}`, ...rows.map(row)].join('\n')
 const section = (title: string, text: string): string => (text === '' ? '' : `## ${title}\n\n${text}`)
 const list = (lines: readonly string[]): string => lines.map(line => `- ${plain(line)}`).join('\n')
 
+const describeResult = (state: ExpectationView['state']): string => (state === 'missed' ? 'FAILED' : resultNames[state])
+
+function describeWork(expectations: readonly ExpectationView[]): string {
+  const rows = expectations.flatMap(({ title, work = [] }) =>
+    work.map(it => [title, it.fault, formatCount(it.before), formatCount(it.after)]),
+  )
+  return table(['expectation', 'fault', 'records before', 'records after'], rows)
+}
+
+function describeFailure({ title, explanation }: ExpectationView): string {
+  if (explanation === undefined) return ''
+  const records = explanation.records.map(it => `${plain(it.position)}:\n\n${list(it.events)}`)
+  const parts = [...records, `**Likely bug:** ${plain(explanation.cause)}`, `**Fix:** ${plain(explanation.fix)}`]
+  return section(`Failed: ${plain(title)}`, parts.join('\n\n'))
+}
+
 export function markdownOf(report: Report): string {
   const { headline, findings, startedAtMs } = report
-  const verdicts = report.expectations.map(it => [it.state === 'missed' ? 'MISSED' : it.state, it.title, it.evidence])
+  const verdicts = report.expectations.map(it => [describeResult(it.state), it.title, formatCount(it.records), it.evidence])
   const faults = report.faults.map(it => [
     it.state === 'planned' ? 'never' : `${clockText(it.fromMs)} to ${clockText(it.untilMs)}`,
     it.sentence,
@@ -76,13 +111,47 @@ export function markdownOf(report: Report): string {
   const parts = [
     `# ${plain(report.title)}`,
     `**${plain(headline.first)}** ${plain(headline.second)}`.trim(),
-    report.about,
-    table(['result', 'expectation', 'evidence'], verdicts),
+    plain(report.about),
+    table(['result', 'expectation', 'records', 'evidence'], verdicts),
+    ...report.expectations.map(describeFailure),
     section('Faults', table(['time', 'fault', 'hits'], faults)),
+    section('Work around each fault', describeWork(report.expectations)),
     section('Notes', list(report.notes)),
-    section('What a careful application does', report.careful),
-    section('What the doctor found', findings === null ? 'It could not be asked.' : found || 'Nothing.'),
+    section('What a correct application does', plain(report.careful)),
+    section('Findings', findings === null ? 'Not available.' : found || 'None.'),
     `Brokerbench ${report.version}${when}.`,
   ]
   return `${parts.filter(part => part !== '').join('\n\n')}\n`
+}
+
+export interface SuiteReport {
+  readonly outcome: NonNullable<Report['outcome']>
+  readonly scenarios: readonly Report[]
+  /** The scenarios that were left out, because the run was interrupted or the application never connected. */
+  readonly notRun: readonly string[]
+}
+
+export function summarizeSuite(scenarios: readonly Report[], notRun: readonly string[]): SuiteReport {
+  const isComplete = notRun.length === 0 && scenarios.length > 0 && scenarios.every(it => it.outcome === 'met')
+  const unlessFailed = isComplete ? 'met' : 'unknown'
+  return { outcome: scenarios.some(it => it.outcome === 'missed') ? 'missed' : unlessFailed, scenarios, notRun }
+}
+
+/** The reports of the scenarios that did not pass, and then one table of all. */
+export function markdownOfSuite({ scenarios, notRun }: SuiteReport): string {
+  const rows = scenarios.map(it => [
+    describeResult(it.outcome ?? 'unknown'),
+    it.name ?? it.title,
+    durationText(it.elapsedMs),
+    it.headline.second,
+  ])
+  const counts = (['met', 'missed', 'unknown'] as const).map(
+    outcome => `${scenarios.filter(it => it.outcome === outcome).length} ${resultNames[outcome]}`,
+  )
+  const summary = [
+    '# Summary',
+    `**${[...counts, ...(notRun.length === 0 ? [] : [`${notRun.length} not run`])].join(', ')}.**`,
+    table(['result', 'scenario', 'time', 'reason'], [...rows, ...notRun.map(name => ['not run', name, '', ''])]),
+  ]
+  return [...scenarios.filter(it => it.outcome !== 'met').map(markdownOf), `${summary.join('\n\n')}\n`].join('\n')
 }

@@ -3,30 +3,45 @@ import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { Receipts, receiptsBytes } from '../../../broker-core/traffic/receipts.ts'
+import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { Journal, journalBytes } from '../../../broker-core/traffic/journal/journal.ts'
+import { RequestHold } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { messageOf } from '../../base/process-end.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { formatCount, plural } from '../../contract/text/numbers.ts'
 import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
 import { waitFor } from '../../learning/labs/experiments/on-brokers.ts'
 import { type LabTools, type OpenTools, openLabTools } from '../../learning/labs/lab-tools.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
-import { judgeDropped, judgeDuplicated, judgeKeys, judgeLost, judgeGroup, judgeWritable } from './judge-expectations.ts'
+import { type ApplicationControl, expireSessions } from './application-faults.ts'
+import type { InputSource } from './feed.ts'
 import { Measures } from './measures.ts'
-import { allEnds, allPartitions, type Log, type Offsets, readLogs } from './read-logs.ts'
+import { allEnds, allPartitions, type Offsets, readLogs } from './read-logs.ts'
+import { createFieldReader, type FieldReader } from './record-fields.ts'
 import { withOutcome } from './report.ts'
-import { type Expectation, recordsMax, type Scenario, type ScenarioTopic, titleOf } from './scenario.ts'
-import { Timeline } from './timeline.ts'
-import { limitToTopics, type Evidence, inconclusive, type Verdict, waiting } from './verdict.ts'
+import { type Expectation, groupsOf, recordsMax, type Scenario, type ScenarioTopic, titleOf } from './scenario.ts'
+import { planFaults, Timeline } from './timeline.ts'
+import { type History, partitionKey, readHistory } from './verdicts/history.ts'
+import { judge } from './verdicts/judge.ts'
+import { type Evidence, inconclusive, type Verdict, waiting } from './verdicts/verdict.ts'
 
 export interface RunOptions {
   readonly name: string | null
   readonly scenario: Scenario
   readonly brokers: ClusterHost
+  /** For decoding the fields that link outputs to inputs. */
+  readonly registry?: HttpAddress | undefined
+  /** Required for faults on the application. */
+  readonly application?: ApplicationControl | undefined
+  /** How long the application may take to restart. */
+  readonly startTimeoutMs?: number
   /** Why the faults may have less effect than intended. If set, no expectation passes. */
   readonly doubt?: string | undefined
   /** Called when the topics exist. The timeline begins when it resolves. */
   readonly prepared?: (tools: LabTools) => Promise<void>
+  /** Called after `prepared`, for records that replace the generated ones. */
+  readonly loadSource?: (() => Promise<InputSource>) | undefined
   /** Receives a log line for each event. */
   readonly say?: (line: string) => void
 }
@@ -34,6 +49,8 @@ export interface RunOptions {
 const judgeEveryMs = 700
 /** The timeout restarts while missing records keep arriving, up to this multiple of its length. */
 const timeoutRoundsMax = 10
+/** Leaves room for fetches and commits beside the records. */
+const journalEntriesMax = 2 * recordsMax
 
 /** One run of a scenario on running brokers. It leaves only its topics and records behind. */
 export class ScenarioRun {
@@ -44,10 +61,11 @@ export class ScenarioRun {
   readonly #options: RunOptions
   readonly #abort = new AbortController()
   readonly #tools: OpenTools
-  readonly #timeline: Timeline
-  readonly #memory = new SharedArrayBuffer(receiptsBytes(recordsMax))
-  readonly #receipts = new Receipts(this.#memory)
+  readonly #client: KafkaClient
+  readonly #memory = new SharedArrayBuffer(journalBytes(journalEntriesMax))
+  readonly #journal = new Journal(this.#memory)
   #phase: ScenarioRunView['phase'] = 'preparing'
+  #timeline: Timeline | undefined
   #measures: Measures | undefined
   #verdicts: readonly Verdict[] | undefined
   #failure: string | undefined
@@ -56,7 +74,7 @@ export class ScenarioRun {
   constructor(options: RunOptions) {
     this.#options = options
     this.#tools = openLabTools(options.brokers, this.#abort.signal)
-    this.#timeline = new Timeline(options.scenario, this.#tools, line => options.say?.(line))
+    this.#client = clientOf(this.#tools)
     this.ended = this.#run()
       .catch((error: unknown) => this.stop(messageOf(error)))
       .then(() => this.#end())
@@ -69,94 +87,129 @@ export class ScenarioRun {
     this.#abort.abort()
   }
 
+  /** Spares a restarted application the wait for its predecessor's session timeout. If this fails, that timeout still applies. */
+  expireSessions(): void {
+    expireSessions(this.#client).catch(() => undefined)
+  }
+
   view(): ScenarioRunView {
     const { name, scenario } = this.#options
-    const elapsedMs = this.#tookMs ?? this.#timeline.elapsedMs
-    const faults = [...this.#timeline.faults]
+    const clock = this.#timeline?.clock
+    const elapsedMs = this.#tookMs ?? clock?.elapsedMs ?? 0
+    const waitedMs = clock === undefined || this.#phase !== 'running' ? 0 : elapsedMs - clock.positionMs
+    const faults = (this.#timeline?.faults ?? planFaults(scenario)).map(it =>
+      it.state === 'planned' ? { ...it, fromMs: it.fromMs + waitedMs, untilMs: it.untilMs + waitedMs } : it,
+    )
     const expectations = scenario.expectations.map((it, index) => {
-      const { state, evidence } = this.#verdicts?.[index] ?? this.#soFar(it)
-      return { title: titleOf(it), state, evidence }
+      const { awaited: _, ...verdict } = this.#verdicts?.[index] ?? this.#describeProgress(it)
+      return { title: titleOf(it), ...verdict }
     })
     const run = {
       name,
       title: scenario.title,
       phase: this.#phase,
-      startedAtMs: this.#timeline.startMs,
+      startedAtMs: clock?.startMs ?? null,
       elapsedMs,
-      lengthMs: Math.max(scenario.lengthMs, elapsedMs, ...faults.map(it => it.untilMs)),
+      lengthMs: Math.max(scenario.lengthMs + waitedMs, elapsedMs, ...faults.map(it => it.untilMs)),
       faults,
       samples: this.#measures?.samples ?? [],
       expectations,
-      careful: scenario.careful,
+      careful: scenario.correct,
     }
-    return withOutcome(run, this.#failure)
+    return withOutcome(run, this.#failure, clock?.isWaiting)
   }
 
-  #soFar(expectation: Expectation): Verdict {
-    if (this.#phase === 'preparing') return waiting('The time line has not begun.')
+  #describeProgress(expectation: Expectation): Verdict {
+    if (this.#phase === 'preparing') return waiting('The timeline has not begun.')
     if (expectation.kind !== 'group')
-      return waiting(`${plural(this.#receipts.acknowledged, 'record')} acknowledged so far, in all topics.`)
+      return waiting(`${plural(this.#journal.produced, 'record')} acknowledged so far, in all topics.`)
     const last = this.#measures?.lags.get(expectation.group)?.at(-1)
-    return waiting(
-      `${expectation.group} has ${last === undefined ? 'committed no offset yet' : `${plural(last.lag, 'record')} to go`}.`,
-    )
+    const progress = last === undefined ? 'committed no offset yet' : `a lag of ${plural(last.lag, 'record')}`
+    return waiting(`${expectation.group} has ${progress}.`)
   }
 
   async #run(): Promise<void> {
-    const { scenario, brokers, prepared, say } = this.#options
+    const { scenario, brokers, application, prepared, loadSource, startTimeoutMs = 0, say = () => undefined } = this.#options
     const tools = this.#tools
-    const client = clientOf(this.#tools)
+    const client = this.#client
     const existing = await createMissing(client, scenario.topics)
-    if (existing.length > 0) this.notes.push(`These topics were there already, and kept their settings: ${existing.join(', ')}.`)
+    if (existing.length > 0) this.notes.push(`These topics already existed, and kept their settings: ${existing.join(', ')}.`)
     await untilInSync(tools, client, scenario.topics)
     const starts = await allEnds(client)
-    await brokers.faults.keepReceipts(this.#memory)
+    const history = this.#historyReader(await allPartitions(client), starts)
+    await brokers.faults.keepJournal(this.#memory)
     await prepared?.(tools)
-    const groups = [...new Set(scenario.expectations.flatMap(it => (it.kind === 'group' ? [it.group] : [])))]
+    const source = await loadSource?.()
+    const hold = new RequestHold(this.#memory)
+    const timeline = new Timeline({ scenario, tools, client, hold, application, source, startTimeoutMs, history, say })
+    this.#timeline = timeline
     this.#phase = 'running'
-    this.#measures = new Measures({ tools, client, receipts: this.#receipts, starts, groups }, Date.now())
-    await this.#timeline.play(error => this.stop(messageOf(error)))
+    const groups = groupsOf(scenario)
+    this.#measures = new Measures({ tools, client, journal: this.#journal, starts, groups }, timeline.clock.startMs)
+    await timeline.play(error => this.stop(messageOf(error)))
+    if (timeline.feeder.isExhausted) this.notes.push('The input records ran out before the timeline ended. Supply more of them.')
     this.#phase = 'judging'
-    say?.('The time line has ended. Comparing the logs with what was sent.')
+    say('The timeline has ended. Comparing the logs with what was sent.')
     await untilInSync(tools, client, scenario.topics)
-    await this.#judge(client, starts, this.#measures.lags)
+    await this.#judge(client, timeline, starts, history)
+  }
+
+  #historyReader(partitions: readonly TopicPartition[], starts: Offsets): () => History {
+    const byKey = new Map(partitions.map(it => [partitionKey(it), starts.get(partitionName(it.topic, it.partition)) ?? 0]))
+    return () => {
+      if (this.#journal.hasOverflowed)
+        throw new Error(`more than ${formatCount(recordsMax)} records were sent, which is more than a scenario can compare`)
+      return readHistory(this.#journal.entries(), byKey)
+    }
+  }
+
+  /** Records are decoded only if their keys may not be enough to link outputs to inputs. */
+  #createFieldReaders(): Map<string, FieldReader> {
+    const { scenario, registry, loadSource } = this.#options
+    const hasUniqueKeys =
+      loadSource === undefined && scenario.feeds.length > 0 && scenario.feeds.every(it => 'poison' in it || it.keys === undefined)
+    if (scenario.link === undefined && (hasUniqueKeys || (scenario.format === 1 && loadSource === undefined))) return new Map()
+    const topics = scenario.expectations.flatMap(it => ('from' in it ? [it.from, it.to] : []))
+    return new Map(topics.map(topic => [topic, createFieldReader(topic, registry)]))
   }
 
   /** Evaluates the expectations repeatedly, as long as waiting may change a verdict. */
-  async #judge(client: KafkaClient, starts: Offsets, lags: Evidence['lags']): Promise<void> {
-    const { expectations, patienceMs } = this.#options.scenario
-    const { troubleMs, calmMs, faults } = this.#timeline
-    const idle = faults.find(it => it.hits === 0)
-    const doubt = idle === undefined ? this.#options.doubt : `This fault never hit: ${idle.sentence}`
-    const tested = (it: Verdict) => (it.state === 'met' && doubt !== undefined ? inconclusive(doubt) : it)
+  async #judge(client: KafkaClient, timeline: Timeline, starts: Offsets, readHistoryNow: () => History): Promise<void> {
+    const { scenario, doubt, application } = this.#options
+    const { expectations, timeoutMs } = scenario
+    const readers = this.#createFieldReaders()
     const endMs = Date.now()
-    const ends = await allEnds(client)
-    for (
-      let [fewest, progressMs] = [Number.POSITIVE_INFINITY, endMs];
-      ;
-      await pause(judgeEveryMs, undefined, { signal: this.#abort.signal })
-    ) {
-      if (this.#receipts.hasOverflowed)
-        throw new Error(`more than ${formatCount(recordsMax)} records were sent, which is more than a scenario can compare`)
-      const nowMs = Date.now()
-      const receipts = this.#receipts.all()
-      const logs = await readLogs(client, starts)
-      const later = expectations.some(it => it.kind === 'keys') ? await readLogs(client, starts) : logs
-      const verdicts = expectations.map(it =>
-        verdictOf(it, { receipts, logs, ends, troubleMs, calmMs, endMs, nowMs, lags }, later),
-      )
+    const fixed = { endMs, ends: await allEnds(client), startMs: timeline.clock.startMs, disruptions: timeline.disruptions }
+    let fewestAwaited = Number.POSITIVE_INFINITY
+    let progressMs = endMs
+    for (; ; await pause(judgeEveryMs, undefined, { signal: this.#abort.signal })) {
+      const evidence: Evidence = {
+        ...fixed,
+        nowMs: Date.now(),
+        isApplicationGone: application?.isRunning === false,
+        lags: this.#measures?.lags ?? new Map(),
+        history: readHistoryNow(),
+        names: this.#journal.names(),
+        logs: await readLogs(client, starts, readers),
+      }
+      const logs = expectations.some(it => 'from' in it) ? await readLogs(client, starts, readers) : evidence.logs
+      const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
       const awaited = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
-      if (awaited < fewest) [fewest, progressMs] = [awaited, nowMs]
-      const keepsWaiting = nowMs < Math.min(progressMs + patienceMs, endMs + timeoutRoundsMax * patienceMs)
-      this.#verdicts = verdicts.map(it => (keepsWaiting && it.awaited !== undefined ? waiting(it.evidence) : tested(it)))
+      if (awaited < fewestAwaited) progressMs = evidence.nowMs
+      fewestAwaited = Math.min(fewestAwaited, awaited)
+      const keepsWaiting = evidence.nowMs < Math.min(progressMs + timeoutMs, endMs + timeoutRoundsMax * timeoutMs)
+      this.#verdicts = verdicts.map(it => {
+        if (keepsWaiting && it.awaited !== undefined) return waiting(it.evidence)
+        return it.state === 'met' && doubt !== undefined ? { ...it, ...inconclusive(doubt) } : it
+      })
       if (this.#verdicts.every(it => it.state !== 'waiting')) return
     }
   }
 
   async #end(): Promise<void> {
-    this.#tookMs = this.#timeline.elapsedMs
+    this.#tookMs = this.#timeline?.clock.elapsedMs ?? 0
     this.#abort.abort()
-    await Promise.all([this.#tools.close(), this.#options.brokers.faults.keepReceipts(undefined)])
+    await Promise.all([this.#tools.close(), this.#options.brokers.faults.keepJournal(undefined)])
     this.#verdicts = this.#options.scenario.expectations.map((_, index) => {
       const verdict = this.#verdicts?.[index]
       if (verdict?.state === 'missed') return verdict
@@ -164,13 +217,6 @@ export class ScenarioRun {
     })
     this.#phase = 'ended'
   }
-}
-
-function verdictOf(it: Expectation, evidence: Evidence, later: readonly Log[]): Verdict {
-  if (it.kind === 'keys') return judgeKeys(it, evidence, later)
-  if (it.kind === 'group') return judgeGroup(it, evidence)
-  if (it.kind === 'writable') return judgeWritable(it, limitToTopics(it.topics, evidence))
-  return { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }[it.kind](limitToTopics(it.topics, evidence))
 }
 
 /** Creates a client whose client id is exempt from faults. */

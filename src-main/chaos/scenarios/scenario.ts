@@ -1,15 +1,28 @@
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
+import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { durationText } from '../../contract/text/amounts.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
+import type { Link } from './link-field.ts'
 
 /** A run that sends more cannot be evaluated. */
 export const recordsMax = 500_000
 
+export const guarantees = ['at-least-once', 'exactly-once'] as const
+export type Guarantee = (typeof guarantees)[number]
+
 /** A validated scenario (docs/guides/scenarios.md). Times count from the start of its timeline. */
 export interface Scenario {
+  readonly format: number
   readonly title: string
   readonly about: string
-  readonly careful: string
+  /** What a correct application does. */
+  readonly correct: string
+  readonly guarantee: Guarantee
+  /** The bugs that the scenario is designed to find. */
+  readonly catches: readonly string[]
+  /** Whether the application is restarted after a crash. */
+  readonly restarts: boolean
+  readonly link: Link | undefined
   readonly brokers: number
   readonly properties: Readonly<Record<string, string>>
   readonly topics: readonly ScenarioTopic[]
@@ -17,8 +30,8 @@ export interface Scenario {
   readonly faults: readonly PlannedFault[]
   readonly expectations: readonly Expectation[]
   readonly lengthMs: number
-  /** How long to wait for missing records after the timeline, if none of them arrives. */
-  readonly patienceMs: number
+  /** How long to wait for missing records after the timeline, if none of them arrives. The file calls it `patience`. */
+  readonly timeoutMs: number
 }
 
 export interface ScenarioTopic {
@@ -29,40 +42,89 @@ export interface ScenarioTopic {
   readonly configs: Readonly<Record<string, string>>
 }
 
-export type Feed = { readonly topic: string; readonly atMs: number } & (
-  | { readonly poison: string }
-  | { readonly rate: number; readonly forMs: number; readonly value: string }
-)
-
-export interface PlannedFault {
+export interface PoisonFeed {
+  readonly topic: string
   readonly atMs: number
-  readonly untilMs: number
-  readonly fault: Fault
+  readonly poison: string
 }
 
-export const harms = ['lost', 'dropped', 'duplicated'] as const
+export interface SteadyFeed {
+  readonly topic: string
+  readonly atMs: number
+  readonly rate: number
+  readonly forMs: number
+  readonly value: string
+  /** The number of distinct keys. Undefined gives every record its own. */
+  readonly keys: number | undefined
+  readonly isAborted: boolean
+}
+
+export type Feed = PoisonFeed | SteadyFeed
+
+export const applicationFaults = ['kill', 'stop', 'freeze', 'start'] as const
+export type ApplicationFault = (typeof applicationFaults)[number]
+
+export interface Trigger {
+  readonly event: ProtocolEvent
+  readonly topic: string | undefined
+}
+
+export type PlannedFault = { readonly atMs: number; readonly untilMs: number; readonly trigger: Trigger | undefined } & (
+  | { readonly fault: Fault; readonly application?: undefined }
+  | { readonly application: ApplicationFault; readonly fault?: undefined }
+)
+
+export const recordHarms = ['lost', 'dropped', 'duplicated'] as const
+export const flowHarms = ['reordered', 'committed-early', 'read-aborted'] as const
+
+interface Flow {
+  readonly from: string
+  readonly to: string
+}
+
+/** An expectation that compares the records of an output topic with those of an input topic. */
+export type FlowExpectation =
+  | (Flow & { readonly kind: 'keys'; readonly isOnce: boolean })
+  | (Flow & { readonly kind: 'reordered' | 'read-aborted' })
+  | (Flow & { readonly kind: 'committed-early'; readonly group: string })
 
 /** Without `topics`, an expectation applies to all topics. */
 export type Expectation =
-  | { readonly kind: (typeof harms)[number]; readonly topics: readonly string[] | undefined }
-  | { readonly kind: 'keys'; readonly from: string; readonly to: string; readonly isOnce: boolean }
+  | FlowExpectation
+  | { readonly kind: (typeof recordHarms)[number]; readonly topics: readonly string[] | undefined }
   | { readonly kind: 'group'; readonly group: string; readonly under: number; readonly withinMs: number }
   | { readonly kind: 'writable'; readonly topics: readonly string[] | undefined; readonly withinMs: number }
 
 export type ExpectationOf<Kind> = Expectation & { readonly kind: Kind }
 
+export const groupsOf = ({ expectations }: Pick<Scenario, 'expectations'>): string[] => [
+  ...new Set(expectations.flatMap(it => ('group' in it ? [it.group] : []))),
+]
+
 export const inWords = (names: readonly string[]): string =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`
 
 export function titleOf(it: Expectation): string {
-  if (it.kind === 'keys') return `Every key of ${it.from} reaches ${it.to} ${it.isOnce ? 'once' : 'at least once'}`
-  if (it.kind === 'group') return `${it.group} is back under ${formatCount(it.under)} within ${durationText(it.withinMs)}`
-  if (it.kind === 'writable')
-    return `${inWords(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
-  const title = {
-    lost: 'Nothing acknowledged is lost',
-    dropped: 'No record is given up',
-    duplicated: 'No record is written twice',
-  }[it.kind]
-  return it.topics === undefined ? title : `${title} in ${inWords(it.topics)}`
+  switch (it.kind) {
+    case 'keys':
+      return `Every record of ${it.from} reaches ${it.to} ${it.isOnce ? 'once' : 'at least once'}`
+    case 'reordered':
+      return `The records of each key reach ${it.to} in order`
+    case 'committed-early':
+      return `${it.group} commits no offset before its output is in ${it.to}`
+    case 'read-aborted':
+      return `No aborted record of ${it.from} reaches ${it.to}`
+    case 'group':
+      return `The lag of ${it.group} is below ${formatCount(it.under)} within ${durationText(it.withinMs)}`
+    case 'writable':
+      return `${inWords(it.topics ?? ['All topics'])} accept${it.topics?.length === 1 ? 's' : ''} records again within ${durationText(it.withinMs)}`
+    default:
+      return it.topics === undefined ? harmTitles[it.kind] : `${harmTitles[it.kind]} in ${inWords(it.topics)}`
+  }
+}
+
+const harmTitles = {
+  lost: 'Nothing acknowledged is lost',
+  dropped: 'No record is dropped',
+  duplicated: 'No record is written twice',
 }

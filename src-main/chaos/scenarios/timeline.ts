@@ -1,123 +1,240 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Producer } from '../../../broker-core/client/node/index.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
-import { feedingClient } from '../../../broker-core/traffic/receipts.ts'
-import { messageOf } from '../../base/process-end.ts'
+import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
+import { nameHash } from '../../../broker-core/traffic/journal/journal.ts'
+import type { RequestHold } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ScenarioFaultView } from '../../contract/views/scenarios.ts'
 import type { LabTools } from '../../learning/labs/lab-tools.ts'
-import type { Feed, PlannedFault, Scenario } from './scenario.ts'
+import { type ApplicationControl, describeApplicationFault, playApplicationFault, withMoment } from './application-faults.ts'
+import { Feeder, type InputSource } from './feed.ts'
+import type { ApplicationFault, PlannedFault, PoisonFeed, Scenario, Trigger } from './scenario.ts'
+import { TimelineClock } from './timeline-clock.ts'
+import type { History } from './verdicts/history.ts'
+import { slowCommitMs } from './verdicts/judge-recovery.ts'
+import type { Disruption } from './verdicts/verdict.ts'
+import { findWork } from './verdicts/work.ts'
+
+export interface TimelineParts {
+  readonly scenario: Scenario
+  readonly tools: LabTools
+  readonly client: KafkaClient
+  readonly hold: RequestHold
+  readonly application: ApplicationControl | undefined
+  readonly source: InputSource | undefined
+  /** How long the application may take to start. */
+  readonly startTimeoutMs: number
+  history(): History
+  say(line: string): void
+}
 
 const stepMs = 50
+const holdPollMs = 2
+/** Clients back off for several seconds after a fault, and longer on a busy computer. */
+const workTimeoutMinMs = 20_000
 
-/** Starts and ends the faults of a scenario, and produces its feeds. Times are epoch milliseconds, except in `faults`. */
+export const planFaults = ({ faults }: Scenario): ScenarioFaultView[] =>
+  faults.map(({ atMs, untilMs, fault, application, trigger }) => ({
+    fault: { ...fault },
+    sentence: withMoment(fault === undefined ? describeApplicationFault(application) : describeFault(fault), trigger?.event),
+    fromMs: atMs,
+    untilMs,
+    state: 'planned',
+    hits: null,
+  }))
+
+/**
+ * Starts and ends the faults of a scenario, and produces its feeds. Between faults it waits for the application to work, so that a slow
+ * application or a busy computer makes a run longer instead of changing its result.
+ */
 export class Timeline {
   readonly faults: ScenarioFaultView[]
-  startMs: number | null = null
-  troubleMs = Number.POSITIVE_INFINITY
-  calmMs = 0
-  readonly #scenario: Scenario
-  readonly #tools: LabTools
-  readonly #say: (line: string) => void
-  #fed = 0
+  readonly disruptions: Disruption[] = []
+  readonly poison = new Map<string, number[]>()
+  readonly clock: TimelineClock
+  readonly feeder: Feeder
+  readonly #parts: TimelineParts
+  /** Once the application has failed to resume its work, the run cannot pass, and waiting again would only cost time. */
+  #hasGivenUp = false
+  #isStarting = false
 
-  constructor(scenario: Scenario, tools: LabTools, say: (line: string) => void) {
-    this.#scenario = scenario
-    this.#tools = tools
-    this.#say = say
-    this.faults = scenario.faults.map(({ atMs, untilMs, fault }) => ({
-      fault: { ...fault },
-      sentence: describeFault(fault),
-      fromMs: atMs,
-      untilMs,
-      state: 'planned',
-      hits: null,
-    }))
-  }
-
-  get elapsedMs(): number {
-    return this.startMs === null ? 0 : Date.now() - this.startMs
+  constructor(parts: TimelineParts) {
+    this.#parts = parts
+    this.faults = planFaults(parts.scenario)
+    this.clock = new TimelineClock(parts.tools.signal)
+    this.feeder = new Feeder(parts.tools, parts.source)
   }
 
   /** Resolves when all faults are undone and all records acknowledged. `fail` gets the first error, and must abort the tools. */
   async play(fail: (error: unknown) => void): Promise<void> {
-    const { faults, feeds, lengthMs } = this.#scenario
-    this.startMs = this.calmMs = Date.now()
-    const played: Promise<void>[] = []
-    for (const [index, planned] of faults.entries()) {
-      // On a busy computer, a broker may not be back in time. Faults that were planned apart must not overlap then.
-      const before = played.filter((_, earlier) => (faults[earlier]?.untilMs ?? 0) <= planned.atMs)
-      played.push(this.#playFault(planned, index, before).catch(fail))
-    }
-    const producer = this.#tools.producer({
-      'client.id': feedingClient,
-      logger: null,
-      'delivery.timeout.ms': lengthMs + 120_000,
-      'request.timeout.ms': 5_000,
-    })
-    await Promise.all([
-      ...played,
-      ...feeds.map(feed => this.#feed(feed, producer).catch(fail)),
-      this.#reach(lengthMs).catch(fail),
-    ])
-    this.#tools.signal.throwIfAborted()
-    if (this.troubleMs === Number.POSITIVE_INFINITY) this.troubleMs = this.startMs
-  }
-
-  #reach(atMs: number): Promise<void> {
-    return pause(Math.max(0, atMs - this.elapsedMs), undefined, { signal: this.#tools.signal })
-  }
-
-  async #playFault({ atMs, untilMs, fault }: PlannedFault, index: number, before: readonly Promise<void>[]): Promise<void> {
-    const { brokers, signal } = this.#tools
-    const change = (to: Partial<ScenarioFaultView>) =>
-      (this.faults[index] = { ...(this.faults[index] as ScenarioFaultView), ...to })
-    await Promise.all([this.#reach(atMs), ...before])
-    signal.throwIfAborted()
-    const fromMs = this.elapsedMs
-    const { id, sentence, startedAtMs, hits } = await brokers.faults.add({ ...fault, for: `${untilMs - atMs}ms` })
-    const status = () => brokers.faults.list().find(it => it.id === id)
-    // A broker that is being killed or paused still responds for a moment, which tests nothing.
-    this.troubleMs = Math.min(this.troubleMs, hits === null ? Date.now() : startedAtMs)
-    this.#say(sentence)
+    const { scenario, tools } = this.#parts
+    const feeds = scenario.feeds.flatMap(it => ('poison' in it ? [] : [this.feeder.run(it, this.clock).catch(fail)]))
+    const active: { readonly untilMs: number; readonly ended: Promise<void> }[] = []
     try {
-      for (let now = status(); now?.ended === null; now = status()) {
-        change({ state: 'on', fromMs, untilMs: this.elapsedMs + now.leftMs, hits: now.hits })
-        await pause(stepMs, undefined, { signal })
+      const steps = [...scenario.faults, ...scenario.feeds.filter(it => 'poison' in it)].toSorted((a, b) => a.atMs - b.atMs)
+      for (const step of steps) {
+        await this.clock.reach(step.atMs)
+        await this.clock.stopDuring(async () => {
+          // On a busy computer, a broker may not be back in time. Faults that were planned apart must not overlap then.
+          await Promise.all(active.filter(it => it.untilMs <= step.atMs).map(it => it.ended))
+          const sinceMs = await this.#waitForQuietWork()
+          if ('poison' in step) return await this.#sendPoison(step, sinceMs)
+          const { ended } = await this.#begin(step, sinceMs)
+          active.push({ untilMs: step.untilMs, ended: ended.catch(fail) })
+        })
       }
-      if (status()?.ended?.by === 'removal') throw new Error(`somebody ended a fault early: ${sentence}`)
-      // A fault whose count is used up may still be delaying a response, which removing it would release.
-      if (status()?.ended?.by === 'time') await brokers.faults.remove(id)
-    } finally {
-      if (status()?.ended === null) await brokers.faults.remove(id)
-      change({ state: 'ended', fromMs, untilMs: this.elapsedMs, hits: status()?.hits ?? null })
-    }
-    this.calmMs = Date.now()
-    this.#say(`Ended: ${sentence}`)
-  }
-
-  async #feed(feed: Feed, producer: Producer<string, string>): Promise<void> {
-    await this.#reach(feed.atMs)
-    try {
-      if (!('poison' in feed)) return await this.#feedSteadily(feed, producer)
-      this.troubleMs = Math.min(this.troubleMs, Date.now())
-      const { offset } = await producer.send({ topic: feed.topic, partition: 0, value: feed.poison })
-      this.calmMs = Date.now()
-      this.#say(`A poison record is in ${feed.topic}-0 at offset ${offset}.`)
+      await this.clock.reach(scenario.lengthMs)
+      await this.clock.stopDuring(async () => {
+        await Promise.all(active.map(it => it.ended))
+        await this.#waitForQuietWork()
+      })
     } catch (error) {
-      throw new Error(`the scenario could not write to ${feed.topic}: ${messageOf(error)}`, { cause: error })
+      fail(error)
+    }
+    this.clock.hasEnded = true
+    await Promise.all([...feeds, ...active.map(it => it.ended)])
+    tools.signal.throwIfAborted()
+  }
+
+  /** Unless a fault is active, waits for work since the last one. Returns the time from which work counts as before the next fault. */
+  async #waitForQuietWork(): Promise<number> {
+    const overlapped = this.disruptions.find(it => it.untilMs === Number.POSITIVE_INFINITY)
+    if (overlapped !== undefined) return overlapped.sinceMs
+    const sinceMs = Math.max(0, ...this.disruptions.map(it => it.untilMs))
+    await this.#waitForWork(sinceMs)
+    return sinceMs
+  }
+
+  async #waitForWork(sinceMs: number): Promise<boolean> {
+    const { scenario, history } = this.#parts
+    const hasWorked = () => {
+      const seen = history()
+      return scenario.expectations.every(it => findWork(it, seen).count(sinceMs) > 0)
+    }
+    const needsCommit = scenario.expectations.some(it => it.kind === 'committed-early')
+    const isDone = await this.#waitUntil(hasWorked, needsCommit)
+    this.#hasGivenUp ||= !isDone
+    this.#isStarting = false
+    return isDone
+  }
+
+  async #waitUntil(isDone: () => boolean, needsCommit = false, everyMs = 2 * stepMs): Promise<boolean> {
+    const { scenario, application, startTimeoutMs, tools } = this.#parts
+    const timeoutMs = Math.max(scenario.timeoutMs, needsCommit ? slowCommitMs : workTimeoutMinMs)
+    const untilMs = Date.now() + timeoutMs + (this.#isStarting ? startTimeoutMs : 0)
+    while (!isDone()) {
+      if (this.#hasGivenUp || application?.isRunning === false || Date.now() > untilMs) return false
+      await pause(everyMs, undefined, { signal: tools.signal })
+    }
+    return true
+  }
+
+  async #sendPoison(feed: PoisonFeed, sinceMs: number): Promise<void> {
+    const fromMs = Date.now()
+    const offset = await this.feeder.sendPoison(feed)
+    const partition = partitionName(feed.topic, 0)
+    const sentence = `A poison record is in ${partition} at offset ${offset}.`
+    this.poison.set(partition, [...(this.poison.get(partition) ?? []), offset])
+    this.disruptions.push({ sentence, planned: undefined, sinceMs, fromMs, untilMs: Date.now(), miss: undefined })
+    this.#parts.say(sentence)
+  }
+
+  /** Resolves when a fault on the cluster is in effect, or when a fault on the application is over. */
+  async #begin(planned: PlannedFault, sinceMs: number): Promise<{ readonly ended: Promise<void> }> {
+    const { scenario, hold, say, application } = this.#parts
+    const index = scenario.faults.indexOf(planned)
+    const sentence = this.faults[index]?.sentence ?? ''
+    const update = (to: Partial<ScenarioFaultView>) =>
+      void (this.faults[index] = { ...(this.faults[index] as ScenarioFaultView), ...to })
+    try {
+      const isTriggered = planned.trigger === undefined || (await this.#holdAt(planned.trigger))
+      const fromMs = Date.now()
+      const disruption: Disruption = { sentence, planned, sinceMs, fromMs, untilMs: Number.POSITIVE_INFINITY, miss: undefined }
+      this.disruptions.push(disruption)
+      if (!isTriggered || (planned.application !== undefined && application?.isRunning !== true)) {
+        const reason = application?.isRunning === false ? 'was not running' : 'sent no such request'
+        Object.assign(disruption, {
+          untilMs: fromMs,
+          miss: `This fault never began, because the application ${reason}: ${sentence}`,
+        })
+        return { ended: Promise.resolve() }
+      }
+      const { elapsedMs } = this.clock
+      update({ state: 'on', fromMs: elapsedMs, untilMs: elapsedMs + planned.untilMs - planned.atMs })
+      const end = (miss: string | undefined) => {
+        Object.assign(disruption, { untilMs: Date.now(), miss })
+        say(`Ended: ${sentence}`)
+      }
+      const finish = (played: Promise<string | undefined>) =>
+        played.then(end).finally(() => update({ state: 'ended', untilMs: this.clock.elapsedMs }))
+      if (planned.fault === undefined) {
+        say(sentence)
+        await finish(this.#playOnApplication(planned.application, fromMs + planned.untilMs - planned.atMs))
+        return { ended: Promise.resolve() }
+      }
+      const id = await this.#inject(planned.fault, planned)
+      say(sentence)
+      return {
+        ended: finish(
+          this.#watch(id, planned.fault, planned, update).then(hits =>
+            hits === 0 ? `This fault never hit: ${sentence}` : undefined,
+          ),
+        ),
+      }
+    } finally {
+      hold.release('proceed')
     }
   }
 
-  async #feedSteadily({ topic, atMs, rate, forMs, value }: Extract<Feed, { rate: number }>, producer: Producer<string, string>) {
-    const count = Math.ceil((rate * forMs) / 1_000)
-    const failures: Error[] = []
-    for (let sent = 0; sent < count && failures.length === 0; await this.#reach(this.elapsedMs + stepMs))
-      for (; sent < count && atMs + (sent * 1_000) / rate <= this.elapsedMs; sent += 1) {
-        this.#fed += 1
-        const record = { topic, key: `${topic}-${this.#fed}`, value: value.replaceAll('{n}', String(this.#fed)) }
-        producer.send(record, error => void (error && (failures[0] ??= error)))
+  #holdAt({ event, topic }: Trigger): Promise<boolean> {
+    const { hold } = this.#parts
+    hold.arm(event, topic === undefined ? 0 : nameHash(topic))
+    return this.#waitUntil(() => hold.isHolding, event.endsWith('commit'), holdPollMs)
+  }
+
+  #playOnApplication(fault: ApplicationFault, untilMs: number): Promise<string | undefined> {
+    const { application, client, hold, history, tools } = this.#parts
+    this.#isStarting = true
+    return playApplicationFault(fault, {
+      application: application as ApplicationControl,
+      client,
+      history,
+      release: held => hold.release(held),
+      waitForDuration: () => pause(Math.max(0, untilMs - Date.now()), undefined, { signal: tools.signal }),
+      waitForWork: sinceMs => this.#waitForWork(sinceMs),
+      waitFor: condition => this.#waitUntil(() => condition(history())),
+    })
+  }
+
+  async #inject(fault: Fault, { atMs, untilMs }: PlannedFault): Promise<number> {
+    this.#parts.tools.signal.throwIfAborted()
+    return (await this.#parts.tools.brokers.faults.add({ ...fault, for: `${untilMs - atMs}ms` })).id
+  }
+
+  /** Waits for the end of a fault, and returns its hits. One that expires without a hit is repeated until the scenario's timeout. */
+  async #watch(firstId: number, fault: Fault, planned: PlannedFault, update: (to: Partial<ScenarioFaultView>) => void) {
+    const { tools, scenario, application } = this.#parts
+    const { faults } = tools.brokers
+    const repeatUntilMs = Date.now() + planned.untilMs - planned.atMs + scenario.timeoutMs
+    let id = firstId
+    const status = () => faults.list().find(it => it.id === id)
+    try {
+      for (; ; id = await this.#inject(fault, planned)) {
+        for (let now = status(); now?.ended === null; now = status()) {
+          update({ untilMs: this.clock.elapsedMs + now.leftMs, hits: now.hits })
+          await pause(stepMs, undefined, { signal: tools.signal })
+          if (id !== firstId && now.hits === 0 && Date.now() > repeatUntilMs) return 0
+        }
+        const { ended, hits = null, sentence } = status() ?? {}
+        if (ended?.by === 'removal') throw new Error(`somebody ended a fault early: ${sentence}`)
+        // A fault whose count is used up may still be delaying a response, which removing it would release.
+        if (ended?.by === 'time') await faults.remove(id)
+        if (hits !== 0 || this.#hasGivenUp || application?.isRunning === false || Date.now() > repeatUntilMs) return hits
       }
-    await producer.flush()
-    if (failures[0] !== undefined) throw failures[0]
+    } finally {
+      if (status()?.ended === null) await faults.remove(id)
+      update({ hits: status()?.hits ?? null })
+    }
   }
 }

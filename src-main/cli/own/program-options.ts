@@ -2,6 +2,8 @@ import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { parseAddressMapping } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { faultMaxMs, parseFaultTimeMs } from '../../../broker-core/traffic/faults/fault.ts'
 import type { ServeOptions } from '../../app/serve-options.ts'
+import { linkSyntax, parseLink } from '../../chaos/scenarios/link-field.ts'
+import { guarantees } from '../../chaos/scenarios/scenario.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { ownCommands, type OwnCommand } from '../../setup/flags.mjs'
 import { UsageFailure } from '../shell/failure.ts'
@@ -100,10 +102,29 @@ export function parseScenarioOptions(args: readonly string[]) {
   const action = (['list', 'print', 'check'] as const).find(flags.has) ?? ('run' as const)
   if (action !== 'list' && file === '') throw new UsageFailure(`scenario needs a file or a name from --list, ${example}`)
   if (action === 'run' && !command[0]) throw new UsageFailure(`scenario needs the command of your application, ${example}`)
-  const connectsWithinMs = parseFaultTimeMs(flags.last('wait') ?? '1m')
-  if (!(connectsWithinMs <= faultMaxMs)) throw new UsageFailure('--wait must be a time such as 90s or 5m, and at most 1h')
-  const reportFile = flags.last('report')
-  return { action, file, command, reportFile, isJson: flags.has('json'), restarts: flags.has('restart'), connectsWithinMs }
+  const startTimeoutMs = parseFaultTimeMs(flags.last('wait') ?? '1m')
+  if (!(startTimeoutMs <= faultMaxMs)) throw new UsageFailure('--wait must be a time such as 90s or 5m, and at most 1h')
+  const outputs = { reportFile: flags.last('report'), junitFile: flags.last('junit'), isJson: flags.has('json') }
+  return { action, file, command, restarts: flags.has('restart'), startTimeoutMs, ...outputs, ...parseApplicationOptions(flags) }
+}
+
+/** The options that adapt a scenario to the user's application. */
+function parseApplicationOptions({ last }: ReturnType<typeof parseFlags>) {
+  const guarantee = guarantees.find(it => it === last('guarantee'))
+  if (guarantee === undefined && last('guarantee') !== undefined)
+    throw invalidValue('guarantee', `be ${guarantees.join(' or ')}`, last('guarantee') ?? '')
+  const linkText = last('link')
+  const link = linkText === undefined ? undefined : parseLink(linkText)
+  if (link === undefined && linkText !== undefined) throw invalidValue('link', `be ${linkSyntax}`, linkText)
+  const names = { input: last('input'), output: last('output'), group: last('group') }
+  for (const option of ['input', 'output'] as const)
+    if (!/^(?!_|\.{1,2}$)[\w.-]{1,249}$/.test(names[option] ?? 'topic'))
+      throw invalidValue(option, 'be a topic name that does not start with an underscore', names[option] ?? '')
+  if ((names.input ?? 'orders') === (names.output ?? 'payments'))
+    throw new UsageFailure('--input and --output must be different topics')
+  const input = { recordsFile: last('records'), subject: last('schema'), registryUrl: last('registry') }
+  if (input.registryUrl !== undefined && input.subject === undefined) throw new UsageFailure('--registry needs --schema SUBJECT')
+  return { guarantee, link, names, input }
 }
 
 const portMax = 65_535

@@ -3,18 +3,50 @@ import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { removeOrphanedData, temporaryData } from '../../local-cluster/temporary-data.ts'
 import { startGuard } from '../../chaos/scenarios/application.ts'
 import { ApplicationRun } from '../../chaos/scenarios/application-run.ts'
-import { type Report, reportedFinding } from '../../chaos/scenarios/report.ts'
+import { type Report, reportedFinding, type SuiteReport, summarizeSuite, toOneLine } from '../../chaos/scenarios/report.ts'
 import type { RunOptions } from '../../chaos/scenarios/scenario-run.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
 import { openApp, type RunningApp } from '../../app/running-app.ts'
 import { propertiesForTests } from '../../library/test-cluster/test-properties.ts'
 import type { ScenarioOptions } from './program-options.ts'
+import { readScenarioInput, type ScenarioInput } from './scenario-input.ts'
+import { addressInUrl } from '../../connections/registry/client.ts'
 import { bridgeTo } from '../../base/calls/handlers.ts'
 
-type Named = Pick<RunOptions, 'name' | 'scenario'>
+export type NamedScenario = Pick<RunOptions, 'name' | 'scenario'>
 
-/** Runs a scenario on a temporary cluster, and cleans up afterwards. A signal stops the run early, but still produces a report. */
-export async function runWithApplication(mainFolder: string, named: Named, options: ScenarioOptions): Promise<Report> {
+interface Session {
+  readonly mainFolder: string
+  readonly options: ScenarioOptions
+  readonly input: ScenarioInput | undefined
+  /** Aborts when the user interrupts the command. */
+  readonly signal: AbortSignal
+}
+
+/** Runs the scenarios one after the other. A signal stops the run early, but still produces a report. */
+export async function runScenarios(
+  mainFolder: string,
+  scenarios: readonly NamedScenario[],
+  options: ScenarioOptions,
+): Promise<SuiteReport> {
+  const input = await readScenarioInput(options.input, options.names.input ?? scenarios[0]?.scenario.feeds[0]?.topic ?? '')
+  const interruption = new AbortController()
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => interruption.abort())
+  const reports: Report[] = []
+  for (const named of scenarios) {
+    const report = await runWithApplication(named, { mainFolder, options, input, signal: interruption.signal })
+    reports.push(report)
+    // If the timeline did not even begin, the other scenarios would fail in the same way.
+    if (interruption.signal.aborted || (report.startedAtMs === null && reports.length === 1)) break
+  }
+  return summarizeSuite(
+    reports,
+    scenarios.slice(reports.length).map(it => it.name ?? it.scenario.title),
+  )
+}
+
+/** Runs a scenario on a temporary cluster, and cleans up afterwards. */
+async function runWithApplication(named: NamedScenario, { mainFolder, options, input, signal }: Session): Promise<Report> {
   const data = temporaryData()
   const guard = startGuard(data.folder)
   const version = versionOf(mainFolder)
@@ -41,30 +73,38 @@ export async function runWithApplication(mainFolder: string, named: Named, optio
       SPRING_KAFKA_BOOTSTRAP_SERVERS: brokers.bootstrap,
       SCHEMA_REGISTRY_URL: app.registryUrl ?? '',
     }
-    const write = (line: string) => void process.stderr.write(`${line}\n`)
+    const write = (line: string) => void process.stderr.write(`${toOneLine(line)}\n`)
     write(`${named.scenario.title}: the cluster is at ${brokers.bootstrap}.`)
-    const run = new ApplicationRun({ ...named, ...options, brokers, guard, variables, write })
-    return { ...(await outcomeOf(run, app)), about: named.scenario.about, version }
+    const registry = addressInUrl(app.registryUrl ?? '')
+    await input?.registerSchemas(registry, data.folder)
+    const loadSource = input && (() => input.createSource(registry, named.scenario.link))
+    const run = new ApplicationRun({ ...named, ...options, brokers, guard, variables, write, registry, loadSource })
+    return { ...(await outcomeOf(run, app, signal)), about: named.scenario.about, version }
   } finally {
     // The data is discarded, so the brokers need no clean shutdown.
     await brokers.kill()
     await app.close()
     data.remove()
+    guard.close()
   }
 }
 
-async function outcomeOf(run: ApplicationRun, { cluster, api }: RunningApp): Promise<Omit<Report, 'about' | 'version'>> {
-  let isInterrupted = false
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
-    process.on(signal, () => {
-      isInterrupted = true
-      run.stop('it was interrupted')
-      // Kill the brokers, so that no fault waits for one to restart.
-      cluster?.host.kill().catch(() => undefined)
-    })
+async function outcomeOf(
+  run: ApplicationRun,
+  { cluster, api }: RunningApp,
+  signal: AbortSignal,
+): Promise<Omit<Report, 'about' | 'version'>> {
+  const interrupt = () => {
+    run.stop('it was interrupted')
+    // Kill the brokers, so that no fault waits for one to restart.
+    cluster?.host.kill().catch(() => undefined)
+  }
+  if (signal.aborted) interrupt()
+  signal.addEventListener('abort', interrupt)
   await run.ended
+  signal.removeEventListener('abort', interrupt)
   // Collect the findings while the application is still connected. Otherwise they would describe how we stopped it.
   const bridge = bridgeTo(api.dispatcher('cli'), 'scenario')
-  const found = isInterrupted ? undefined : await bridge.call('findings.all', { connection: 'local' }).catch(() => undefined)
+  const found = signal.aborted ? undefined : await bridge.call('findings.all', { connection: 'local' }).catch(() => undefined)
   return { ...(await run.finish()), findings: found?.map(reportedFinding) ?? null }
 }

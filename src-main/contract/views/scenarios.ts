@@ -6,6 +6,9 @@ export interface ShippedScenarioView {
   readonly title: string
   /** What happens, and what it needs of the application. */
   readonly about: string
+  readonly guarantee: 'at-least-once' | 'exactly-once'
+  /** The bugs that it is designed to find. */
+  readonly catches: readonly string[]
   /** The YAML file. */
   readonly text: string
 }
@@ -15,7 +18,7 @@ export interface ScenarioPlan {
   readonly obstacle: string | null
   /** What it needs, and what it creates and writes. */
   readonly steps: readonly string[]
-  /** Why it could be missed here, but not passed. */
+  /** Why it could fail here, but not pass. */
   readonly doubts: readonly string[]
 }
 
@@ -25,8 +28,9 @@ export interface ScenarioProblem {
   readonly message: string
 }
 
-/** Times count from the beginning of the time line. */
+/** Times count from the beginning of the timeline. */
 export interface ScenarioFaultView {
+  /** Empty for a fault on the application. */
   readonly fault: FaultFields
   readonly sentence: string
   /** As planned, until it begins. */
@@ -46,13 +50,33 @@ export interface ScenarioSample {
   readonly lag: number | null
 }
 
+/** How many records the application handled around one fault or poison record. */
+export interface WorkView {
+  readonly fault: string
+  /** Since the previous fault. */
+  readonly before: number
+  readonly after: number
+}
+
+export interface Explanation {
+  /** What happened to the first few affected records. `position` is a partition and an offset, never a key. */
+  readonly records: readonly { readonly position: string; readonly events: readonly string[] }[]
+  /** The likely bug. */
+  readonly cause: string
+  readonly fix: string
+}
+
 export interface ExpectationView {
   /** Such as "Nothing acknowledged is lost". */
   readonly title: string
-  /** `unknown` could not be judged, and never counts as met. */
+  /** Shown as passed (`met`), failed (`missed`) and inconclusive (`unknown`). */
   readonly state: 'waiting' | 'met' | 'missed' | 'unknown'
   /** One sentence. */
   readonly evidence: string
+  /** How many records the application produced, consumed or committed, whichever the expectation is about. Absent until it is evaluated. */
+  readonly records?: number
+  readonly work?: readonly WorkView[]
+  readonly explanation?: Explanation
 }
 
 export interface ScenarioRunView {
@@ -64,16 +88,16 @@ export interface ScenarioRunView {
   readonly outcome: 'met' | 'missed' | 'unknown' | null
   /** The large sentence, and the paler one after it, which may be empty. */
   readonly headline: { readonly first: string; readonly second: string }
-  /** When the time line began, since 1970. */
+  /** When the timeline began, since 1970. */
   readonly startedAtMs: number | null
   readonly elapsedMs: number
-  /** The length of the time line. It grows if the run takes longer than planned. */
+  /** The length of the timeline. It grows if the run takes longer than planned. */
   readonly lengthMs: number
   readonly faults: readonly ScenarioFaultView[]
   /** Oldest first, at most 600. */
   readonly samples: readonly ScenarioSample[]
   readonly expectations: readonly ExpectationView[]
-  /** What a careful application does; may be empty. */
+  /** What a correct application does; may be empty. */
   readonly careful: string
   /** Markdown, once it has ended. */
   readonly report: string | null

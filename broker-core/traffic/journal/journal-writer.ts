@@ -1,0 +1,261 @@
+import { joinBytes } from '../../kafka/base/bytes/join-bytes.ts'
+import type { Env } from '../../kafka/env/env.ts'
+import type { Api, RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
+import { consumerProtocolAssignment } from '../../kafka/protocol/embedded/consumer-protocol.ts'
+import { decodeResponse } from '../../kafka/protocol/frames.ts'
+import { produce } from '../../kafka/protocol/messages/00-produce.ts'
+import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
+import { offsetCommit } from '../../kafka/protocol/messages/08-offset-commit.ts'
+import { syncGroup } from '../../kafka/protocol/messages/14-sync-group.ts'
+import { endTxn } from '../../kafka/protocol/messages/26-end-txn.ts'
+import { txnOffsetCommit } from '../../kafka/protocol/messages/28-txn-offset-commit.ts'
+import { consumerGroupHeartbeat } from '../../kafka/protocol/messages/68-consumer-group-heartbeat.ts'
+import {
+  batchBaseOffset,
+  batchBaseTimestamp,
+  batchHeaderBytes,
+  batchIsControl,
+  batchLastOffset,
+  batchProducerEpoch,
+  batchProducerId,
+  batchSizeBytes,
+} from '../../kafka/records/batch-header.ts'
+import { openRecords } from '../../kafka/records/record-reader.ts'
+import type { ReplyChunks } from '../../kafka/wire/inbound-connection.ts'
+import { type Peer, resolveTopicName, type TopicNames } from '../exchange.ts'
+import { matchesClient } from '../faults/fault.ts'
+import { ClosedByFault, type PendingReply, tryDecodeRequest } from '../faults/matched-request.ts'
+import { tryDecode } from '../members.ts'
+import { tryReadHeader } from '../recording/recorded-request.ts'
+import { checksumOf, emptyEntry, entryKinds, Journal, type JournalEntry, recordChecksum } from './journal.ts'
+import { RequestHold } from './request-hold.ts'
+
+type WriterEnv = Pick<Env, 'clock' | 'timers' | 'compression'>
+
+/** The journal, as one request sees it. */
+interface Recorder {
+  readonly env: WriterEnv
+  readonly journal: Journal
+  /** Undefined for unknown topics, and for the internal ones of Kafka and the schema registry. */
+  topic(name: string, topicId: string): number | undefined
+  add(entry: Partial<JournalEntry>): number
+}
+
+interface Observation<Response> {
+  /** The stem of the request's protocol events, if it can be held. */
+  readonly event?: 'produce' | 'commit' | 'fetch' | 'transaction-end' | undefined
+  /** Returns whether the request took effect. */
+  answered(response: Response): boolean
+}
+
+type Observer<A extends Api> = (request: RequestOf<A>, recorder: Recorder) => Observation<ResponseOf<A>>
+
+const producerOf = (id: number, epoch: number): number => id * 2 ** 16 + epoch
+const isSameTopic = (a: { name: string; topicId: string }, b: { name: string; topicId: string }): boolean =>
+  a.name === '' ? a.topicId === b.topicId : a.name === b.name
+
+function addRecords(
+  batch: Uint8Array | undefined,
+  common: Partial<JournalEntry>,
+  isTransactional: boolean,
+  to: Recorder,
+): number[] {
+  const rows: number[] = []
+  if (batch === undefined) return rows
+  try {
+    const producer = isTransactional ? producerOf(batchProducerId(batch, 0), batchProducerEpoch(batch, 0)) : -1
+    for (const records = openRecords(batch, 0, to.env.compression); records.next() && !to.journal.hasOverflowed; ) {
+      const key = records.key()
+      const timestamp = batchBaseTimestamp(batch, 0) + records.timestampDelta
+      rows.push(
+        to.add({ ...common, producer, timestamp, checksum: recordChecksum(records), key: key === null ? -1 : checksumOf(key) }),
+      )
+    }
+  } catch {
+    // The broker will reject a batch that cannot be decoded.
+  }
+  return rows
+}
+
+const observeProduce: Observer<typeof produce> = ({ topicData, acks, transactionalId }, recorder) => {
+  const batches = topicData.flatMap(({ name, topicId, partitionData }) => {
+    const topic = recorder.topic(name, topicId)
+    if (topic === undefined) return []
+    return partitionData.map(({ index: partition, records }) => {
+      const rows = addRecords(records?.chunks[0], { topic, partition, acks }, transactionalId !== null, recorder)
+      return { name, topicId, partition, rows }
+    })
+  })
+  const answered = ({ responses }: ResponseOf<typeof produce>) => {
+    const nowMs = recorder.env.clock.nowMs()
+    const codes = batches.map(batch => {
+      const result = responses.find(it => isSameTopic(batch, it))?.partitionResponses.find(it => it.index === batch.partition)
+      if (result === undefined) return undefined
+      const { errorCode, baseOffset } = result
+      for (const [delta, row] of batch.rows.entries())
+        recorder.journal.answer(row, errorCode, nowMs, errorCode === 0 && baseOffset >= 0 ? baseOffset + delta : undefined)
+      return errorCode
+    })
+    return codes.includes(0)
+  }
+  return { event: batches.length > 0 ? 'produce' : undefined, answered }
+}
+
+function observeCommit(request: RequestOf<typeof offsetCommit | typeof txnOffsetCommit>, recorder: Recorder) {
+  const { journal, env } = recorder
+  const common = {
+    kind: entryKinds.commit,
+    group: journal.intern(request.groupId),
+    member: request.memberId === '' ? 0 : journal.intern(request.memberId),
+    producer: 'producerId' in request ? producerOf(request.producerId, request.producerEpoch) : -1,
+  }
+  const commits = request.topics.flatMap(({ name, topicId, partitions }) => {
+    const topic = recorder.topic(name, topicId)
+    if (topic === undefined) return []
+    return partitions.map(({ partitionIndex: partition, committedOffset: offset }) => {
+      return { name, topicId, partition, row: recorder.add({ ...common, topic, partition, offset }) }
+    })
+  })
+  const answered = ({ topics }: ResponseOf<typeof offsetCommit>) => {
+    const codes = commits.map(commit => {
+      const result = topics.find(it => isSameTopic(commit, it))?.partitions.find(it => it.partitionIndex === commit.partition)
+      if (result !== undefined) journal.answer(commit.row, result.errorCode, env.clock.nowMs())
+      return result?.errorCode
+    })
+    return codes.includes(0)
+  }
+  return { event: commits.length > 0 ? ('commit' as const) : undefined, answered }
+}
+
+const observeEndTxn: Observer<typeof endTxn> = ({ committed, producerId, producerEpoch }, { add, journal, env }) => {
+  const kind = committed ? entryKinds.commitTransaction : entryKinds.abortTransaction
+  const row = add({ kind, producer: producerOf(producerId, producerEpoch) })
+  return {
+    event: committed ? 'transaction-end' : undefined,
+    answered({ errorCode }) {
+      journal.answer(row, errorCode, env.clock.nowMs())
+      return errorCode === 0
+    },
+  }
+}
+
+/** The offsets from the first to the last complete batch of records. */
+function fetchedRange(bytes: Uint8Array): { offset: number; count: number } | undefined {
+  let range: { offset: number; count: number } | undefined
+  for (let at = 0; at + batchHeaderBytes <= bytes.length && at + batchSizeBytes(bytes, at) <= bytes.length; ) {
+    const offset = range?.offset ?? batchBaseOffset(bytes, at)
+    if (!batchIsControl(bytes, at)) range = { offset, count: batchLastOffset(bytes, at) + 1 - offset }
+    at += Math.max(batchHeaderBytes, batchSizeBytes(bytes, at))
+  }
+  return range
+}
+
+const observeFetch: Observer<typeof fetch> = (_, recorder) => ({
+  event: 'fetch',
+  answered({ responses }) {
+    const rows = responses.flatMap(({ topic: name, topicId, partitions }) =>
+      partitions.flatMap(({ partitionIndex: partition, records }) => {
+        const range = fetchedRange(joinBytes(records?.chunks ?? []))
+        const topic = range && recorder.topic(name, topicId)
+        return topic === undefined ? [] : [recorder.add({ kind: entryKinds.fetch, code: 0, topic, partition, ...range })]
+      }),
+    )
+    return rows.length > 0
+  },
+})
+
+type Assigned = readonly { readonly topic?: string; readonly topicId?: string; readonly partitions: readonly number[] }[]
+
+/** The first entry has no partition, so that an empty assignment is recorded too. */
+function addAssignment(groupId: string, memberId: string, topics: Assigned, { add, journal, topic: topicOf }: Recorder): boolean {
+  const common = { kind: entryKinds.assignment, code: 0, group: journal.intern(groupId), member: journal.intern(memberId) }
+  add(common)
+  for (const { topic = '', topicId = '', partitions } of topics)
+    for (const partition of partitions) add({ ...common, topic: topicOf(topic, topicId) ?? 0, partition })
+  return true
+}
+
+const observeSync: Observer<typeof syncGroup> = ({ groupId, memberId }, recorder) => ({
+  answered: ({ errorCode, assignment }) =>
+    errorCode === 0 &&
+    addAssignment(groupId, memberId, tryDecode(consumerProtocolAssignment, assignment)?.assignedPartitions ?? [], recorder),
+})
+
+const observeHeartbeat: Observer<typeof consumerGroupHeartbeat> = (request, recorder) => ({
+  answered: ({ assignment, memberId }) =>
+    assignment !== null && addAssignment(request.groupId, memberId ?? request.memberId, assignment.topicPartitions, recorder),
+})
+
+const observers = new Map<number, (request: never, recorder: Recorder) => Observation<never>>([
+  [produce.key, observeProduce],
+  [fetch.key, observeFetch],
+  [offsetCommit.key, observeCommit],
+  [txnOffsetCommit.key, observeCommit],
+  [endTxn.key, observeEndTxn],
+  [syncGroup.key, observeSync],
+  [consumerGroupHeartbeat.key, observeHeartbeat],
+])
+
+/** Writes the journal of one broker, and holds requests. It wraps the fault handling, so it sees the same responses as the client. */
+export class JournalWriter {
+  readonly #journal: Journal
+  readonly #hold: RequestHold
+  readonly #brokerId: number
+  readonly #env: WriterEnv
+
+  constructor(memory: ArrayBufferLike, brokerId: number, env: WriterEnv) {
+    this.#journal = new Journal(memory)
+    this.#hold = new RequestHold(memory)
+    this.#brokerId = brokerId
+    this.#env = env
+  }
+
+  /** Takes a request frame without its size prefix, and returns the result of `serve`. */
+  handle(frame: Uint8Array, from: Pick<Peer, 'isClosed'>, names: TopicNames, serve: () => PendingReply): PendingReply {
+    const header = tryReadHeader(frame)
+    const observe = header && observers.get(header.apiKey)
+    if (header === undefined || observe === undefined || this.#journal.hasOverflowed) return serve()
+    const isApplication = matchesClient(undefined, header.clientId ?? '')
+    const decoded = isApplication || header.apiKey === produce.key ? tryDecodeRequest(frame) : undefined
+    if (decoded?.kind !== 'request') return serve()
+    const topics: number[] = []
+    const { event, answered } = observe(decoded.body as never, this.#recorder(isApplication, names, topics))
+    const canHold = isApplication && event !== undefined
+    const respond = (reply: ReplyChunks): PendingReply => {
+      // A commit counts even if its client has gone, but a record is acknowledged or delivered only to a client that is there.
+      if (from.isClosed() && (event === 'produce' || event === 'fetch')) return reply
+      const body = reply && decodeResponse(decoded.api, header.apiVersion, joinBytes(reply).subarray(4)).body
+      const tookEffect = body === undefined || answered(body as never)
+      return canHold && tookEffect ? this.#holdAt(`after-${event}`, topics, () => reply) : reply
+    }
+    const proceed = (): PendingReply => {
+      const response = serve()
+      return response instanceof Promise ? response.then(respond) : respond(response)
+    }
+    return canHold && event !== 'fetch' ? this.#holdAt(`before-${event}`, topics, proceed) : proceed()
+  }
+
+  #holdAt(event: string, topics: readonly number[], proceed: () => PendingReply): PendingReply {
+    this.#hold.trigger(event, topics)
+    const held = this.#hold.wait(this.#env.timers)
+    if (held === undefined) return proceed()
+    return held.then(mayProceed => (mayProceed ? proceed() : Promise.reject(new ClosedByFault())))
+  }
+
+  /** Collects the topics of its entries in `topics`. */
+  #recorder(isApplication: boolean, names: TopicNames, topics: number[]): Recorder {
+    const journal = this.#journal
+    const common = { ...emptyEntry, isApplication: Number(isApplication), broker: this.#brokerId }
+    return {
+      env: this.#env,
+      journal,
+      topic(name, topicId) {
+        const topic = resolveTopicName(name, topicId, names)
+        if (topic === undefined || topic.startsWith('_')) return undefined
+        topics.push(journal.intern(topic))
+        return topics.at(-1)
+      },
+      add: entry => journal.add({ ...common, ...entry, atMs: this.#env.clock.nowMs() }),
+    }
+  }
+}

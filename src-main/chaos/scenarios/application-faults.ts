@@ -1,0 +1,120 @@
+import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
+import { listGroups, removeMembers } from '../../../broker-core/client/admin/groups.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { consumerGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/68-consumer-group-heartbeat.ts'
+import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
+import type { ApplicationFault } from './scenario.ts'
+import type { History } from './verdicts/history.ts'
+
+export interface Zombie {
+  readonly isRunning: boolean
+  wake(): void
+}
+
+/** The application under test. `kill`, `stop` and `freeze` apply to all running instances. */
+export interface ApplicationControl {
+  /** True while an instance is running, or is about to be restarted. */
+  readonly isRunning: boolean
+  /** Resolves when the instances are gone. */
+  kill(): Promise<void>
+  /** The same, but asks them to shut down first. */
+  stop(): Promise<void>
+  freeze(): Zombie
+  /** A restarted instance and the replacement of a zombie have the number 1. */
+  start(instance: number): void
+}
+
+/** What an application fault needs from the timeline. */
+export interface FaultStage {
+  readonly application: ApplicationControl
+  readonly client: KafkaClient
+  /** Lets the requests that the brokers are holding proceed, or discards them. */
+  release(held: 'proceed' | 'discard'): void
+  /** Waits for the planned duration of the fault, counted from its start. */
+  waitForDuration(): Promise<void>
+  /** Waits until the application has done its work since this time. Returns false if it does not. */
+  waitForWork(sinceMs: number): Promise<boolean>
+  waitFor(condition: (history: History) => boolean): Promise<boolean>
+  history(): History
+}
+
+const actions: Readonly<Record<ApplicationFault, string>> = {
+  kill: 'The application is killed and restarted',
+  stop: 'The application is stopped gracefully and restarted',
+  freeze: 'The application is frozen until a replacement has taken over',
+  start: 'A second instance of the application starts',
+}
+
+const moments: Readonly<Record<ProtocolEvent, string>> = {
+  'before-commit': 'when a commit arrives',
+  'after-commit': 'when a commit is stored but not yet acknowledged',
+  'before-produce': 'when a produce request arrives',
+  'after-produce': 'when a produce request is stored but not yet acknowledged',
+  'after-fetch': 'right after a fetch',
+  'before-transaction-end': 'just before a transaction commits',
+  'after-transaction-end': 'when a transaction is committed but not yet acknowledged',
+}
+
+export const describeApplicationFault = (fault: ApplicationFault): string => `${actions[fault]}.`
+export const withMoment = (sentence: string, event: ProtocolEvent | undefined): string =>
+  event === undefined ? sentence : `${sentence.replace(/\.$/, '')}, ${moments[event]}.`
+
+/** Plays a fault to its end. Returns why it missed the application, if it did. */
+export async function playApplicationFault(fault: ApplicationFault, stage: FaultStage): Promise<string | undefined> {
+  const { application } = stage
+  if (fault === 'freeze') return await freeze(stage)
+  if (fault === 'start') return await startSecondInstance(stage)
+  if (fault === 'kill') {
+    await application.kill()
+    stage.release('discard')
+  } else {
+    const stopped = application.stop()
+    stage.release('proceed')
+    await stopped
+  }
+  await expireSessions(stage.client)
+  await stage.waitForDuration()
+  application.start(1)
+  return undefined
+}
+
+async function freeze(stage: FaultStage): Promise<string | undefined> {
+  const zombie = stage.application.freeze()
+  try {
+    await expireSessions(stage.client)
+    stage.release('proceed')
+    const replacedMs = Date.now()
+    stage.application.start(1)
+    const hasTakenOver = await stage.waitForWork(replacedMs)
+    await stage.waitForDuration()
+    if (!hasTakenOver)
+      return 'No replacement took over from the frozen application. Two instances must be able to run on one computer.'
+  } finally {
+    zombie.wake()
+  }
+  // Whatever a zombie does with its stale records, it does before it rejoins its group or exits.
+  const { length } = stage.history().assignments
+  const hasSettled = length === 0 || (await stage.waitFor(it => !zombie.isRunning || it.assignments.length > length))
+  return hasSettled ? undefined : 'The zombie neither rejoined its group nor exited, so it may still do harm.'
+}
+
+async function startSecondInstance(stage: FaultStage): Promise<string | undefined> {
+  const members = new Set(stage.history().assignments.map(it => it.member))
+  stage.application.start(2)
+  stage.release('proceed')
+  const hasJoined = await stage.waitFor(it => it.assignments.some(({ member }) => !members.has(member)))
+  return hasJoined ? undefined : 'The second instance did not join a group. Two instances must be able to run on one computer.'
+}
+
+/** Does now what the session timeout would do after 45 s by default. All groups of a temporary cluster belong to the application. */
+export async function expireSessions(client: KafkaClient): Promise<void> {
+  for (const { groupId, type } of (await listGroups(client)).groups) {
+    if (type !== 'classic' && type !== 'consumer') continue
+    const members = (await describeGroup(client, groupId))?.members ?? []
+    if (type === 'classic' && members.length > 0) await removeMembers(client, groupId, members)
+    for (const { memberId } of type === 'consumer' ? members : []) {
+      const leave = { ...consumerGroupHeartbeat.request.zero, groupId, memberId, memberEpoch: -1 }
+      await client.retry(() => client.send(consumerGroupHeartbeat, leave, { to: 'coordinator', of: 'group', key: groupId }))
+    }
+  }
+}

@@ -1,0 +1,24 @@
+import { type PathStep, tryParsePath } from '../../contract/text/field-path.ts'
+
+/** The field that identifies an input record, and the field of an output record that repeats it. Paths start with the part of the record. */
+export interface Link {
+  readonly input: readonly PathStep[]
+  readonly output: readonly PathStep[]
+}
+
+export const linkSyntax =
+  'a field such as key, value.id or headers.trace-id, or the input and output fields as in value.id=value.orderId'
+
+/** Returns undefined unless the text follows `linkSyntax`. */
+export function parseLink(text: string): Link | undefined {
+  // An equals sign inside a quoted name does not separate the two fields.
+  const fields = text.split(/=(?=\s*(?:key|value|headers)\b)/).map(it => parseField(it.trim()))
+  const [input, output] = fields.length === 1 ? [fields[0], fields[0]] : fields
+  return input === undefined || output === undefined || fields.length > 2 ? undefined : { input, output }
+}
+
+function parseField(text: string): PathStep[] | undefined {
+  const steps = tryParsePath(text)
+  if (typeof steps === 'number' || steps.some(step => typeof step === 'symbol') || /=[^\]]*$/.test(text)) return undefined
+  return steps[0] === 'key' || steps[0] === 'value' || (steps[0] === 'headers' && steps.length > 1) ? steps : undefined
+}

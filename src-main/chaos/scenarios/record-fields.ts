@@ -1,0 +1,57 @@
+import type { RecordView } from '../../../broker-core/kafka/records/record-reader.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
+import { registrySchemas } from '../../connections/registry/registry-schemas.ts'
+import { appendStep } from '../../contract/text/field-path.ts'
+import { DecodeError } from '../../formats/decoders/decoder.ts'
+import { type Decoding, newDecoding } from '../../formats/decoders/decoding.ts'
+import { type ExactJson, LongNumber, parseExactJson } from '../../formats/json/exact-json.ts'
+
+type Content = Pick<RecordView, 'key' | 'value' | 'headers'>
+
+/** The text of each scalar field of a record by its path, such as `value.id`. The number 7 and the string "7" are the same. */
+export type RecordFields = ReadonlyMap<string, string>
+export type FieldReader = (records: readonly Content[]) => Promise<RecordFields[]>
+
+const fieldsMax = 1_000
+
+/** Decodes records as the UI does by default, with the schemas of the registry. */
+export function createFieldReader(topic: string, registry: HttpAddress | undefined): FieldReader {
+  const decoding = newDecoding({ topic, key: 'auto', value: 'auto', schemas: registry && registrySchemas(registry) })
+  return async records => {
+    await decoding.prepare(records)
+    return records.map(({ key, value, headers }) => {
+      const fields = new Map<string, string>()
+      addPart(fields, 'key', decodePart(decoding, 'key', key))
+      addPart(fields, 'value', decodePart(decoding, 'value', value))
+      for (const header of headers)
+        addPart(fields, appendStep('headers', header.key), decodePart(decoding, 'header', header.value))
+      return fields
+    })
+  }
+}
+
+function decodePart(decoding: Decoding, part: 'key' | 'value' | 'header', bytes: Uint8Array | null): string | undefined {
+  try {
+    return bytes === null ? undefined : decoding.compact(part, bytes)
+  } catch (error) {
+    if (error instanceof DecodeError) return undefined
+    throw error
+  }
+}
+
+function addPart(fields: Map<string, string>, path: string, text: string | undefined): void {
+  if (text === undefined) return
+  fields.set(path, text)
+  try {
+    addScalars(fields, path, parseExactJson(text))
+  } catch {
+    // Plain text has no fields.
+  }
+}
+
+function addScalars(fields: Map<string, string>, path: string, json: ExactJson): void {
+  if (json === null || fields.size >= fieldsMax) return
+  if (json instanceof LongNumber) fields.set(path, json.text)
+  else if (typeof json !== 'object') fields.set(path, String(json))
+  else for (const [step, child] of json.entries()) addScalars(fields, appendStep(path, step), child)
+}

@@ -1,0 +1,210 @@
+import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
+import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
+import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
+import type { Explanation } from '../../../contract/views/scenarios.ts'
+import { type ClientEvent, isCommitted, partitionKey } from './history.ts'
+import { likelyBugs } from './likely-bugs.ts'
+import type { LinkedInput } from './link-records.ts'
+import { describePosition, type Evidence, recordsIn } from './verdict.ts'
+
+export type InputProblem = 'missing' | 'duplicated' | 'reordered' | 'early' | 'aborted'
+
+const recordsShown = 3
+const eventsShown = 4
+
+interface Step {
+  readonly atMs: number
+  readonly order?: number
+  readonly text: string
+}
+
+/** What the brokers saw of one input record. */
+interface Trace {
+  readonly input: LinkedInput
+  readonly produced: ClientEvent | undefined
+  readonly deliveries: readonly ClientEvent[]
+  /** The first commit that covers the record, and the requests before it that did not take effect. */
+  readonly commit: ClientEvent | undefined
+  readonly failedCommits: readonly ClientEvent[]
+  /** The attempts to produce its output. */
+  readonly attempts: readonly ClientEvent[]
+}
+
+function traceInput(input: LinkedInput, { history, logs }: Evidence, to: string): Trace {
+  const { offset, key } = input.record
+  const topic = nameHash(input.log.topic)
+  const isOwn = (it: ClientEvent) => it.topic === topic && it.partition === input.log.partition
+  const commit = history.commits.find(it => isOwn(it) && it.offset > offset)
+  const checksums = new Set(input.outputs.map(it => it.record.checksum))
+  // An output that is not in the log can be recognized only by its key, and only if no other input has that key.
+  const isKeyUnique = recordsIn(logs, 'visible', input.log.topic).filter(it => it.record.key === key).length <= 1
+  const output = nameHash(to)
+  return {
+    input,
+    produced: history.produced.find(it => isOwn(it) && it.offset === offset),
+    deliveries: history.fetched.filter(it => isOwn(it) && it.offset <= offset && offset < it.offset + it.count),
+    commit,
+    failedCommits: history.commitRequests.filter(
+      it =>
+        isOwn(it) &&
+        it.offset > offset &&
+        (it.code !== 0 || !isCommitted(it)) &&
+        it.order < (commit?.order ?? Number.POSITIVE_INFINITY),
+    ),
+    attempts: history.produced.filter(
+      it => it.topic === output && (checksums.has(it.checksum) || (isKeyUnique && it.key === key)),
+    ),
+  }
+}
+
+function describeAttempt(attempt: ClientEvent, { names, logs }: Evidence): string {
+  const { topic, partition, offset, code, acks, checksum, producer } = attempt
+  const name = partitionName(names.get(topic) ?? 'a topic', partition)
+  if (acks === 0) return `Output sent to ${name} with acks=0`
+  if (code === unanswered) return `Output sent to ${name}, but never acknowledged`
+  if (code !== 0) return `Output rejected by ${name} with ${errorName(code)}`
+  const stored = logs.find(it => partitionKey(it) === partitionKey(attempt))?.records.find(it => it.offset === offset)
+  const written = `Output written to ${name} at offset ${offset}`
+  if (stored?.checksum !== checksum) return `${written} with acks=${acks < 0 ? 'all' : acks}, but no longer in the log`
+  return producer < 0
+    ? written
+    : `${written}, in a transaction that is ${stored.state === 'visible' ? 'committed' : stored.state}`
+}
+
+/** A fetch names no member, so it is attributed to the member that was assigned the partition at that time. */
+function describeDelivery(fetch: ClientEvent, { history, names }: Evidence): string {
+  const owner = history.assignments.findLast(it => it.order < fetch.order && partitionKey(it) === partitionKey(fetch))
+  return `Delivered to ${owner === undefined ? 'a consumer' : `member ${names.get(owner.member) ?? 'with an unknown id'}`}`
+}
+
+function describeCommit({ offset, code, producer }: ClientEvent): string {
+  if (code === unanswered) return `Commit of offset ${offset} sent, but not acknowledged`
+  if (code !== 0) return `Commit of offset ${offset} rejected with ${errorName(code)}`
+  return `Offset ${offset} added to a transaction${producer < 0 ? '' : ' that was not seen to commit'}`
+}
+
+const toSteps = (events: readonly (ClientEvent | undefined)[], describe: (event: ClientEvent) => string): Step[] =>
+  events
+    .filter(it => it !== undefined)
+    // Of many retries, the first ones and the last tell the story.
+    .filter((_, index, { length }) => index < eventsShown - 1 || index === length - 1)
+    .map(it => ({ atMs: it.atMs, order: it.order, text: describe(it) }))
+
+/** Merges the steps with the faults that were active between the first of them and `untilMs`. */
+function narrate(steps: readonly Step[], untilMs: number, { disruptions, startMs }: Evidence): string[] {
+  const firstMs = Math.min(...steps.map(it => it.atMs))
+  const faults = disruptions
+    .filter(it => it.untilMs >= firstMs && it.fromMs <= untilMs)
+    .map((it): Step => ({ atMs: it.fromMs, text: `Fault: ${it.sentence.replace(/\.$/, '')}` }))
+  return [...steps, ...faults]
+    .toSorted((a, b) => a.atMs - b.atMs || (a.order ?? Number.MAX_VALUE) - (b.order ?? Number.MAX_VALUE))
+    .map(({ atMs, text }) => `${(Math.max(0, atMs - startMs) / 1_000).toFixed(3)} s: ${text}`)
+}
+
+function narrateTrace({ input, produced, deliveries, commit, failedCommits, attempts }: Trace, evidence: Evidence): string[] {
+  const steps = [
+    ...toSteps([produced], () => (input.record.state === 'aborted' ? 'Produced in a transaction that was aborted' : 'Produced')),
+    ...toSteps(deliveries, it => describeDelivery(it, evidence)),
+    ...toSteps(attempts, it => describeAttempt(it, evidence)),
+    ...toSteps(failedCommits, describeCommit),
+    ...toSteps([commit], it => `Offset ${it.offset} committed${it.producer < 0 ? '' : ' in a transaction'}`),
+  ]
+  const hasOutput = input.outputs.length > 0
+  const lastMs = Math.max(...steps.map(it => it.atMs))
+  // For a missing record, the fault that prevented its output comes after its last step.
+  const nextFaultMs = evidence.disruptions.find(it => it.fromMs >= lastMs)?.fromMs ?? lastMs
+  const ending = [
+    ...(deliveries.length === 0 ? ['Never delivered'] : []),
+    ...(hasOutput ? [] : [attempts.some(it => it.code === 0) ? 'No committed output is in the log' : 'Output never written']),
+    ...(commit === undefined ? ['Offset not committed'] : []),
+  ]
+  return [...narrate(steps, hasOutput ? lastMs : nextFaultMs, evidence), ...ending]
+}
+
+type Bug = keyof typeof likelyBugs
+
+function diagnoseMissing({ input, commit, attempts }: Trace, { logs, disruptions }: Evidence): Bug {
+  const last = attempts.at(-1)
+  const hasOpenTransaction = logs.some(log => log.records.some(it => it.state === 'open'))
+  if (last !== undefined && last.producer >= 0 && commit !== undefined && commit.producer < 0) return 'offsetsOutsideTransaction'
+  if (hasOpenTransaction && (commit === undefined || commit.producer >= 0)) return 'openTransaction'
+  if (commit === undefined)
+    return disruptions.some(it => it.planned === undefined) && input.log.partition === 0 ? 'poison' : 'stalled'
+  if (last === undefined) return 'earlyCommit'
+  if (last.producer >= 0) return 'noRewind'
+  if (last.acks >= 0 && (last.code === 0 || last.acks === 0)) return 'weakAcks'
+  if (last.code === 0) return 'uncleanElection'
+  return commit.order < last.order || last.code === unanswered ? 'noFlush' : 'ignoredError'
+}
+
+function diagnoseDuplicate({ input, deliveries, attempts, commit }: Trace, { disruptions }: Evidence): Bug {
+  const copies = input.log.records.filter(it => it.checksum === input.record.checksum).length
+  if (copies > 1) return 'noDeduplication'
+  const [first] = attempts
+  const last = attempts.at(-1)
+  if (first === undefined || last === undefined) return 'redelivery'
+  const isRetry =
+    first.code !== 0 && first.producer < 0 && !deliveries.some(it => it.order > first.order && it.order < last.order)
+  if (isRetry || deliveries.length < 2) return 'noIdempotence'
+  const fault = disruptions.findLast(it => it.fromMs <= last.atMs && it.planned?.application !== undefined)?.planned?.application
+  if (first.producer >= 0 && (commit?.producer ?? -1) < 0) return 'offsetsOutsideTransaction'
+  if (fault === 'freeze') return first.producer < 0 ? 'redelivery' : 'unfencedZombie'
+  if (fault === 'start' || fault === 'stop') return 'noCommitOnRevoke'
+  return first.producer < 0 ? 'redelivery' : 'offsetsOutsideTransaction'
+}
+
+function diagnose(problem: InputProblem, trace: Trace, evidence: Evidence): Bug {
+  const { attempts, commit } = trace
+  if (problem === 'aborted') return 'readUncommitted'
+  if (problem === 'duplicated') return diagnoseDuplicate(trace, evidence)
+  if (problem === 'reordered') return attempts.some(it => it.code !== 0) ? 'reorderedRetry' : 'parallelKeys'
+  if (problem === 'missing' || trace.input.outputs.length === 0) return diagnoseMissing(trace, evidence)
+  if (attempts.some(it => it.producer >= 0)) return 'offsetsOutsideTransaction'
+  return attempts.some(it => it.order < (commit?.order ?? 0)) ? 'noFlush' : 'earlyCommit'
+}
+
+/** Tells what happened to the first few of these records, and names the bug that the first one points to. */
+export function explainInputs(
+  problem: InputProblem,
+  inputs: readonly LinkedInput[],
+  evidence: Evidence,
+  to: string,
+): Explanation {
+  const traces = inputs.slice(0, recordsShown).map(input => traceInput(input, evidence, to))
+  const records = traces.map(trace => ({
+    position: describePosition(trace.input.log, trace.input.record.offset),
+    events: narrateTrace(trace, evidence),
+  }))
+  return { records, ...likelyBugs[traces[0] === undefined ? 'stalled' : diagnose(problem, traces[0], evidence)] }
+}
+
+/** The same for records of which only the attempts to produce them are known. */
+export function explainAttempts(
+  problem: 'lost' | 'dropped' | 'duplicated',
+  events: readonly ClientEvent[],
+  evidence: Evidence,
+): Explanation {
+  const attemptsOf = (event: ClientEvent) =>
+    evidence.history.produced.filter(it => it.topic === event.topic && it.checksum === event.checksum)
+  const records = events.slice(0, recordsShown).map(event => {
+    const name = partitionName(evidence.names.get(event.topic) ?? 'a topic', event.partition)
+    const steps = toSteps(attemptsOf(event), it => describeAttempt(it, evidence))
+    return {
+      position: event.offset < 0 ? `A record for ${name}` : `${name} at offset ${event.offset}`,
+      events: narrate(steps, steps.at(-1)?.atMs ?? 0, evidence),
+    }
+  })
+  const [first] = events
+  const bugs = {
+    lost: first?.acks === -1 ? 'uncleanElection' : 'weakAcks',
+    dropped: first?.acks === 0 ? 'weakAcks' : 'ignoredError',
+    duplicated: first !== undefined && attemptsOf(first).some(it => it.code !== 0) ? 'noIdempotence' : 'redelivery',
+  } as const
+  return { records, ...likelyBugs[bugs[problem]] }
+}
+
+export function explainLag(group: string, { history, disruptions }: Evidence): Explanation {
+  const isPending = history.commitRequests.some(it => it.group === nameHash(group) && it.producer >= 0 && it.end === undefined)
+  const bug = disruptions.some(it => it.planned === undefined) ? 'poison' : 'stalled'
+  return { records: [], ...likelyBugs[isPending ? 'openTransaction' : bug] }
+}

@@ -1,0 +1,79 @@
+import { entryKinds, type JournalEntry, nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
+
+export interface ClientEvent extends JournalEntry {
+  /** The position in the journal, which orders events across brokers. */
+  readonly order: number
+  /** Within a transaction: the first attempt to commit it. */
+  readonly commitAttempt: ClientEvent | undefined
+  /** Within a transaction: the request that was seen to end it. */
+  readonly end: ClientEvent | undefined
+}
+
+/** The journal of a run by kind of event, each oldest first. Except for `produced`, it has only the events of applications. */
+export interface History {
+  readonly produced: readonly ClientEvent[]
+  readonly fetched: readonly ClientEvent[]
+  /** The commits that took effect. In a transaction, their order and time are those of its end. `count` is how far each advanced. */
+  readonly commits: readonly ClientEvent[]
+  readonly commitRequests: readonly ClientEvent[]
+  readonly assignments: readonly ClientEvent[]
+}
+
+export const partitionKey = ({ topic, partition }: { readonly topic: number | string; readonly partition: number }): string =>
+  `${typeof topic === 'string' ? nameHash(topic) : topic} ${partition}`
+
+/** False for an event in a transaction that is aborted or still open. */
+export const isCommitted = ({ producer, end }: ClientEvent): boolean => producer < 0 || end?.kind === entryKinds.commitTransaction
+
+export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key): Map<Key, T[]> {
+  const groups = new Map<Key, T[]>()
+  for (const item of items) {
+    const key = keyOf(item)
+    const group = groups.get(key)
+    if (group === undefined) groups.set(key, [item])
+    else group.push(item)
+  }
+  return groups
+}
+
+/** `starts` has the end offsets before the run, by `partitionKey`. */
+export function readHistory(entries: readonly JournalEntry[], starts: ReadonlyMap<string, number>): History {
+  const events = linkTransactions(entries)
+  const ofKind = (kind: number) => events.filter(it => it.kind === kind)
+  const commitRequests = ofKind(entryKinds.commit)
+  return {
+    produced: ofKind(entryKinds.produce),
+    fetched: ofKind(entryKinds.fetch),
+    commits: findEffectiveCommits(commitRequests, starts),
+    commitRequests,
+    assignments: ofKind(entryKinds.assignment),
+  }
+}
+
+function linkTransactions(entries: readonly JournalEntry[]): ClientEvent[] {
+  const attempts = new Map<number, ClientEvent>()
+  const ends = new Map<number, ClientEvent>()
+  const newestFirst = entries.toReversed().map((entry, index) => {
+    const { kind, producer, code } = entry
+    const event = { ...entry, order: entries.length - index, commitAttempt: attempts.get(producer), end: ends.get(producer) }
+    if (kind === entryKinds.commitTransaction) attempts.set(producer, event)
+    if (code === 0 && (kind === entryKinds.commitTransaction || kind === entryKinds.abortTransaction)) ends.set(producer, event)
+    return event
+  })
+  return newestFirst.toReversed()
+}
+
+function findEffectiveCommits(requests: readonly ClientEvent[], starts: ReadonlyMap<string, number>): ClientEvent[] {
+  const highest = new Map<string, number>()
+  return requests
+    .filter(it => it.code === 0 && isCommitted(it))
+    .map(it => ({ ...it, order: (it.end ?? it).order, atMs: (it.end ?? it).atMs }))
+    .toSorted((a, b) => a.order - b.order)
+    .flatMap(it => {
+      const key = `${it.group} ${partitionKey(it)}`
+      const count = it.offset - (highest.get(key) ?? starts.get(partitionKey(it)) ?? 0)
+      if (count <= 0) return []
+      highest.set(key, it.offset)
+      return [{ ...it, count }]
+    })
+}

@@ -1,0 +1,150 @@
+import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
+import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
+import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import { explainAttempts } from './explain.ts'
+import { type ClientEvent, groupBy, partitionKey } from './history.ts'
+import {
+  checkGaps,
+  describePosition,
+  type Evidence,
+  failed,
+  inconclusive,
+  isOrAre,
+  type LocatedRecord,
+  passed,
+  recordsIn,
+  type Verdict,
+} from './verdict.ts'
+
+// The expectations that compare what applications sent with what the logs contain.
+
+const contentOfEvent = ({ topic, checksum }: ClientEvent): string => `${topic} ${checksum}`
+const sentIn = ({ history }: Evidence): ClientEvent[] => history.produced.filter(it => it.isApplication === 1)
+
+function groupByContent(records: readonly LocatedRecord[], { logs }: Evidence): Map<string, LocatedRecord[]> {
+  const hashes = new Map(logs.map(log => [log, nameHash(log.topic)]))
+  return groupBy(records, ({ log, record }) => `${hashes.get(log)} ${record.checksum}`)
+}
+
+export function judgeLost(evidence: Evidence): Verdict {
+  const sent = sentIn(evidence)
+  const logs = new Map(
+    evidence.logs.map(log => [partitionKey(log), { log, at: new Map(log.records.map(it => [it.offset, it])) }]),
+  )
+  const acknowledged = sent
+    .filter(it => it.code === 0 && it.offset >= 0 && it.answeredMs <= evidence.endMs)
+    .map(event => {
+      const { log, at } = logs.get(partitionKey(event)) ?? {}
+      return { event, log, record: at?.get(event.offset) }
+    })
+  const lost = acknowledged.filter(({ log, record, event }) =>
+    record ? record.checksum !== event.checksum : log && event.offset >= log.end,
+  )
+  const [first] = lost
+  if (first?.log !== undefined) {
+    const { offset, acks } = first.event
+    const count = `${formatCount(lost.length)} of ${plural(acknowledged.length, 'acknowledged record')} ${isOrAre(lost.length)}`
+    return {
+      ...failed(`${count} not in the log, first in ${describePosition(first.log, offset)} (acks=${acks < 0 ? 'all' : acks}).`),
+      explanation: explainAttempts(
+        'lost',
+        lost.map(it => it.event),
+        evidence,
+      ),
+      // Followers may still be replicating the records past the high watermark.
+      ...(lost.every(it => it.record === undefined) && { awaited: lost.length }),
+    }
+  }
+  const gone = acknowledged.find(it => it.record === undefined)
+  if (gone !== undefined)
+    return inconclusive(`Records of ${gone.log?.topic ?? 'a topic'} were deleted or compacted before they could be compared.`)
+  const { length } = acknowledged
+  if (length === 0 && sent.length > 0) return inconclusive(`No record was acknowledged, ${describeFailure(sent)}.`)
+  const { dropped } = findUnconfirmed(sent, evidence)
+  const others =
+    dropped.length === 0 ? '' : `, but ${plural(dropped.length, 'other')} never got there, ${describeFailure(dropped)}`
+  return passed(`${formatCount(length)} of ${plural(length, 'record')} ${isOrAre(length)} in the log${others}.`)
+}
+
+/**
+ * Sorts the records that got an error or no response during the timeline. A client's retry keeps the timestamp, while a record that the
+ * application sends again cannot be told from another one with the same content. Aborted records count as stored, since an abort may be
+ * intended.
+ */
+function findUnconfirmed(sent: readonly ClientEvent[], evidence: Evidence) {
+  const { logs, endMs } = evidence
+  const stored = groupByContent(
+    [...recordsIn(logs, 'visible'), ...recordsIn(logs, 'open'), ...recordsIn(logs, 'aborted')],
+    evidence,
+  )
+  const found = { all: 0, pending: [] as ClientEvent[], dropped: [] as ClientEvent[], ambiguous: [] as ClientEvent[] }
+  for (const [content, attempts] of groupBy(sent, contentOfEvent)) {
+    const acknowledged = attempts.filter(it => it.code === 0)
+    const failures = attempts.filter(it => it.code !== 0 && it.atMs <= endMs)
+    const last = failures.at(-1)
+    if (last === undefined) continue
+    found.all += 1
+    const lastByTimestamp = new Map(acknowledged.map(it => [it.timestamp, it.order]))
+    const unretried = failures.filter(it => (lastByTimestamp.get(it.timestamp) ?? 0) < it.order)
+    const unacknowledgedCopies = (stored.get(content)?.length ?? 0) - acknowledged.length
+    const isLast = last.order > (acknowledged.at(-1)?.order ?? 0)
+    if (isLast) found.pending.push(last)
+    if (isLast && unacknowledgedCopies <= 0) found.dropped.push(last)
+    else if (
+      acknowledged.length + unacknowledgedCopies > 1 &&
+      new Set(unretried.map(it => it.timestamp)).size > unacknowledgedCopies
+    )
+      found.ambiguous.push(last)
+  }
+  return found
+}
+
+function describeFailure([first]: readonly ClientEvent[]): string {
+  if (first?.acks === 0) return 'the first sent with acks=0'
+  return first === undefined || first.code === unanswered
+    ? 'the first left without a response'
+    : `the first rejected with ${errorName(first.code)}`
+}
+
+export function judgeDropped(evidence: Evidence): Verdict {
+  const gaps = checkGaps(evidence.logs)
+  if (gaps !== undefined) return gaps
+  const { all, dropped, ambiguous } = findUnconfirmed(sentIn(evidence), evidence)
+  if (dropped.length > 0)
+    return {
+      ...failed(`${plural(dropped.length, 'record')} never got into the log, ${describeFailure(dropped)}.`),
+      explanation: explainAttempts('dropped', dropped, evidence),
+      awaited: dropped.length,
+    }
+  if (ambiguous.length > 0)
+    return inconclusive(
+      `Records were not acknowledged, ${describeFailure(ambiguous)}. Others have the same key and value, so it is unknown whether they were sent again.`,
+    )
+  return passed(
+    all === 0
+      ? 'Every record that reached a broker was acknowledged.'
+      : `${plural(all, 'record')} got an error or no response, and none of them is missing.`,
+  )
+}
+
+export function judgeDuplicated(evidence: Evidence): Verdict {
+  const sent = sentIn(evidence)
+  const attempts = new Map(sent.map(it => [contentOfEvent(it), it]))
+  const own = [...groupByContent(recordsIn(evidence.logs, 'visible'), evidence)].filter(([content]) => attempts.has(content))
+  const copies = own.flatMap(([, records]) => records.slice(1))
+  const [first] = copies
+  if (first !== undefined) {
+    const repeated = own.flatMap(([content, records]) => (records.length > 1 ? (attempts.get(content) ?? []) : []))
+    const count = `${plural(copies.length, 'record')} ${copies.length === 1 ? 'is a copy' : 'are copies'}`
+    return {
+      ...failed(`${count} of earlier ones, first in ${describePosition(first.log, first.record.offset)}.`),
+      explanation: explainAttempts('duplicated', repeated, evidence),
+    }
+  }
+  if (own.length === 0 && sent.length > 0)
+    return { ...inconclusive('No record of an application is in the log, or committed.'), awaited: 1 }
+  const verdict = checkGaps(evidence.logs) ?? passed(`Each of ${plural(own.length, 'record')} is in the log once.`)
+  // A duplicate would only arrive with the retry.
+  const awaited = findUnconfirmed(sent, evidence).pending.filter(it => it.acks !== 0).length
+  return awaited === 0 ? verdict : { ...verdict, awaited }
+}

@@ -1,0 +1,88 @@
+import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
+import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
+import { durationText } from '../../../contract/text/amounts.ts'
+import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import type { ExpectationOf } from '../scenario.ts'
+import { explainLag } from './explain.ts'
+import { type ClientEvent, groupBy, partitionKey } from './history.ts'
+import { type Evidence, failed, firstFaultMs, inconclusive, lastFaultEndMs, passed, type Verdict, waiting } from './verdict.ts'
+
+/** Until a group's commit interval is known, allow for twice that of Kafka Streams. */
+export const slowCommitMs = 60_000
+const measureTimeoutMs = 10_000
+
+/** The median time between two commits of a partition. */
+function findCommitInterval(commits: readonly ClientEvent[]): number {
+  const gaps = [...groupBy(commits, partitionKey).values()].flatMap(own =>
+    own.slice(1).map((it, index) => it.atMs - (own[index]?.atMs ?? 0)),
+  )
+  return gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? slowCommitMs
+}
+
+/**
+ * The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. Lag is measured by
+ * committed offsets, so the deadline is extended by one commit interval.
+ */
+export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, evidence: Evidence): Verdict {
+  const { endMs, nowMs, isApplicationGone } = evidence
+  const calmMs = lastFaultEndMs(evidence)
+  const lags = evidence.lags.get(group) ?? []
+  const commits = evidence.history.commits.filter(it => it.group === nameHash(group))
+  const hasMembers = evidence.history.assignments.some(it => it.group === nameHash(group))
+  const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
+  const dueMs = calmMs + withinMs + (mayCommit ? findCommitInterval(commits) : 0)
+  const unlessDue = nowMs < dueMs ? waiting : inconclusive
+  const last = lags.at(-1)
+  if (last === undefined || commits.length === 0) return unlessDue(`${group} has committed no offset in this run.`)
+  const high = lags.findLast(it => it.lag >= under)
+  const back = lags.find(it => it.atMs >= calmMs && it.atMs > (high?.atMs ?? 0))
+  if (high !== undefined && high.atMs >= dueMs)
+    return {
+      ...failed(`${group} still had a lag of ${plural(high.lag, 'record')} after ${durationText(high.atMs - calmMs)}.`),
+      explanation: explainLag(group, evidence),
+    }
+  if (back === undefined || last.atMs < endMs)
+    return nowMs < Math.max(dueMs, endMs) + measureTimeoutMs
+      ? waiting(`${group} has a lag of ${plural(last.lag, 'record')}.`)
+      : inconclusive(`The lag of ${group} could not be measured at the end.`)
+  if (!commits.some(it => it.atMs >= calmMs)) return unlessDue(`${group} has committed no offset since the last fault.`)
+  const peak = formatCount(lags.reduce((most, it) => Math.max(most, it.lag), 0))
+  if (high === undefined) return passed(`The lag was never measured above ${peak}.`)
+  if (back.atMs > dueMs) return inconclusive(`The lag of ${group} could not be measured at the deadline.`)
+  if (high.atMs < calmMs)
+    return passed(`The lag peaked at ${peak}, and was below ${formatCount(under)} once the faults were over.`)
+  return passed(`The lag peaked at ${peak}, and was below ${formatCount(under)} after ${durationText(back.atMs - calmMs)}.`)
+}
+
+/** Based on acknowledgements, since a partition can have a leader and enough replicas in the metadata and still accept nothing. */
+export function judgeWritable({ withinMs, topics }: Omit<ExpectationOf<'writable'>, 'kind'>, evidence: Evidence): Verdict {
+  const attempts = evidence.history.produced.filter(it => it.acks !== 0)
+  const byPartition = groupBy(attempts, partitionKey)
+  const pauses = evidence.logs.flatMap(log => {
+    const own = byPartition.get(partitionKey(log))
+    return own === undefined ? [] : [{ name: partitionName(log.topic, log.partition), ...findLongestPause(own, evidence) }]
+  })
+  const [longest] = pauses.toSorted((a, b) => b.ms - a.ms)
+  if (longest === undefined) return inconclusive('No record was sent that could have been acknowledged.')
+  if (longest.ms > withinMs) return failed(`${longest.name} acknowledged no record for ${durationText(longest.ms)}.`)
+  const unused = topics?.find(topic => !attempts.some(it => it.topic === nameHash(topic)))
+  if (unused !== undefined) return inconclusive(`No record was sent to ${unused} that could have been acknowledged.`)
+  const open = pauses.filter(it => !it.isOver)
+  if (open.length > 0)
+    return { ...inconclusive(`${open[0]?.name} acknowledged no record after the last fault.`), awaited: open.length }
+  return passed(`The longest pause was ${durationText(longest.ms)}, in ${longest.name}.`)
+}
+
+/** From the first fault until the first acknowledgement after the last, or else until the last attempt. */
+function findLongestPause(attempts: readonly ClientEvent[], evidence: Evidence): { ms: number; isOver: boolean } {
+  const calmMs = lastFaultEndMs(evidence)
+  let acknowledgedMs = firstFaultMs(evidence)
+  const outcomes = attempts.map(it => ({ code: it.code, atMs: it.answeredMs || it.atMs })).filter(it => it.atMs >= acknowledgedMs)
+  let ms = 0
+  for (const { atMs, code } of outcomes.toSorted((a, b) => a.atMs - b.atMs)) {
+    ms = Math.max(ms, atMs - acknowledgedMs)
+    if (code === 0) acknowledgedMs = atMs
+    if (code === 0 && atMs >= calmMs) return { ms, isOver: true }
+  }
+  return { ms, isOver: false }
+}

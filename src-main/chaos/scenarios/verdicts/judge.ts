@@ -1,0 +1,33 @@
+import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
+import type { Log } from '../read-logs.ts'
+import type { Expectation, Scenario } from '../scenario.ts'
+import { judgeFlow } from './judge-flow.ts'
+import { judgeDropped, judgeDuplicated, judgeLost } from './judge-producers.ts'
+import { judgeGroup, judgeWritable } from './judge-recovery.ts'
+import { linkRecords } from './link-records.ts'
+import { checkGaps, type Evidence, limitToTopics, type LocatedRecord, type Verdict } from './verdict.ts'
+import { requireWork } from './work.ts'
+
+export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
+  /** Read after the logs of the evidence, so that they contain the input of every output there. */
+  readonly logs: readonly Log[]
+  /** The offsets of poison records, by `partitionName`. */
+  readonly poison: ReadonlyMap<string, readonly number[]>
+}
+
+export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inputs): Verdict =>
+  requireWork(findVerdict(expectation, evidence, inputs), expectation, evidence)
+
+const producerJudges = { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }
+
+function findVerdict(it: Expectation, evidence: Evidence, { logs, link, format, poison }: Inputs): Verdict {
+  if (it.kind === 'group') return judgeGroup(it, evidence)
+  if (it.kind === 'writable') return judgeWritable(it, limitToTopics(it.topics, evidence))
+  if (!('from' in it)) return producerJudges[it.kind](limitToTopics(it.topics, evidence))
+  const gaps = checkGaps(logs, it.from) ?? checkGaps(evidence.logs, it.to)
+  if (gaps !== undefined) return gaps
+  const isPoison = ({ log, record }: LocatedRecord) =>
+    poison.get(partitionName(log.topic, log.partition))?.includes(record.offset) === true
+  const linked = linkRecords({ ...it, link, inputLogs: logs, outputLogs: evidence.logs, history: evidence.history, isPoison })
+  return judgeFlow(it, linked, evidence, format)
+}

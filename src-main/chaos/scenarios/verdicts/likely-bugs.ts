@@ -1,0 +1,77 @@
+/** The bugs that an explanation can name, each with its fix. */
+export const likelyBugs = {
+  earlyCommit: {
+    cause:
+      'The offset is committed before the record is processed: by a commit right after the poll, by auto-commit with a worker pool, or by a commit that overtakes unfinished work.',
+    fix: 'Commit an offset only when the outputs of all earlier records of its partition are acknowledged. With a worker pool, turn off auto-commit and commit only the contiguous completed offsets.',
+  },
+  noFlush: {
+    cause: 'The offset is committed while the output is still unacknowledged.',
+    fix: 'Flush the producer, and check the result of every send, before you commit.',
+  },
+  ignoredError: {
+    cause: 'A delivery error is ignored, or the producer gives up too early.',
+    fix: 'Let the producer retry (delivery.timeout.ms), and check the result of every send. After a failure, do not commit: seek back or exit.',
+  },
+  weakAcks: {
+    cause: 'The producer does not wait for the replicas (acks=0 or acks=1), so a record is lost with its leader.',
+    fix: 'Set acks=all and enable.idempotence=true.',
+  },
+  uncleanElection: {
+    cause: 'A replica that lacked the record became the leader.',
+    fix: 'Use a replication factor of 3 with min.insync.replicas=2, and leave unclean.leader.election.enable off.',
+  },
+  noIdempotence: {
+    cause: 'The record was sent again after a lost response, by a producer without idempotence.',
+    fix: 'Set enable.idempotence=true, and leave retries to the producer: a record that the application sends again is a new record.',
+  },
+  redelivery: {
+    cause: 'The record was processed again, because its offset was not committed together with its output.',
+    fix: 'At-least-once delivery allows this. For exactly-once, produce and commit in one transaction (sendOffsetsToTransaction).',
+  },
+  noCommitOnRevoke: {
+    cause: 'The consumer gave up its partition without committing the work that it had finished.',
+    fix: 'Finish the work in progress and commit synchronously when partitions are revoked, and before closing on SIGTERM.',
+  },
+  offsetsOutsideTransaction: {
+    cause: 'The offsets are committed outside the transaction, so one can succeed without the other.',
+    fix: 'Turn off auto-commit, and commit only with sendOffsetsToTransaction.',
+  },
+  noRewind: {
+    cause: 'The consumer continued after an aborted transaction, and skipped its records.',
+    fix: 'After an abort, seek back to the committed offsets.',
+  },
+  unfencedZombie: {
+    cause: 'The zombie was not fenced, and committed work that its replacement had already done.',
+    fix: "Keep the transactional.id stable across restarts, and pass the consumer's group metadata to sendOffsetsToTransaction.",
+  },
+  openTransaction: {
+    cause:
+      'A transaction of an earlier instance is still open, probably because the transactional.id changes with each start. It blocks consumers until it times out.',
+    fix: 'Keep the transactional.id stable across restarts, so that initTransactions aborts the old transaction.',
+  },
+  noDeduplication: {
+    cause: 'The input topic has this record twice, and the application processed both copies.',
+    fix: 'Remember the ids of processed records, and skip those that come again.',
+  },
+  readUncommitted: {
+    cause: 'The consumer reads records of aborted transactions.',
+    fix: 'Set isolation.level=read_committed.',
+  },
+  parallelKeys: {
+    cause: 'Records with the same key are processed in parallel.',
+    fix: 'Give all records of a key, or of a partition, to the same worker.',
+  },
+  reorderedRetry: {
+    cause: 'A later record overtook one that was being retried.',
+    fix: 'Set enable.idempotence=true, or max.in.flight.requests.per.connection=1, and leave retries to the producer.',
+  },
+  poison: {
+    cause: 'The consumer never gets past the poison record.',
+    fix: 'Catch the error, send the record to a dead-letter topic or log its offset, and continue. A restart does not help.',
+  },
+  stalled: {
+    cause: 'The application stopped making progress, or is too slow to catch up.',
+    fix: 'Look in its output for an error that ended a consumer or producer. It should retry, or exit so that it is restarted.',
+  },
+} as const

@@ -1,0 +1,89 @@
+import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
+import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
+import type { ExpectationView } from '../../../contract/views/scenarios.ts'
+import type { Log, LoggedRecord, Offsets } from '../read-logs.ts'
+import type { PlannedFault } from '../scenario.ts'
+import type { History } from './history.ts'
+
+export interface GroupLag {
+  readonly atMs: number
+  readonly lag: number
+}
+
+/** A fault or poison record that has begun. */
+export interface Disruption {
+  readonly sentence: string
+  /** Undefined for a poison record. */
+  readonly planned: PlannedFault | undefined
+  /** Work from this time until `fromMs` counts as work before it. Overlapping disruptions share this time. */
+  readonly sinceMs: number
+  readonly fromMs: number
+  /** Infinite while it lasts. */
+  untilMs: number
+  /** Why it did not hit the application. */
+  miss: string | undefined
+}
+
+/** What is known once the timeline has ended. Times are epoch milliseconds. */
+export interface Evidence {
+  readonly history: History
+  /** Read after the history. */
+  readonly logs: readonly Log[]
+  /** The end offsets when the timeline ended. Applications may keep producing, and later records need not have arrived anywhere. */
+  readonly ends: Offsets
+  readonly disruptions: readonly Disruption[]
+  readonly startMs: number
+  readonly endMs: number
+  readonly nowMs: number
+  /** Every successful lag measurement by group, oldest first. */
+  readonly lags: ReadonlyMap<string, readonly GroupLag[]>
+  /** The names of topics, groups and members by their hash. */
+  readonly names: ReadonlyMap<number, string>
+  /** True if the scenario started the application, and none of its instances is left. */
+  readonly isApplicationGone: boolean
+}
+
+export const firstFaultMs = ({ disruptions, startMs }: Evidence): number => disruptions[0]?.fromMs ?? startMs
+export const lastFaultEndMs = ({ disruptions, startMs }: Evidence): number =>
+  Math.max(startMs, ...disruptions.map(it => it.untilMs))
+
+/** Limits the logs and produced records to these topics, if any are given. */
+export function limitToTopics(topics: readonly string[] | undefined, evidence: Evidence): Evidence {
+  if (topics === undefined) return evidence
+  const hashes = new Set(topics.map(nameHash))
+  const history = { ...evidence.history, produced: evidence.history.produced.filter(it => hashes.has(it.topic)) }
+  return { ...evidence, history, logs: evidence.logs.filter(it => topics.includes(it.topic)) }
+}
+
+export interface Verdict extends Omit<ExpectationView, 'title'> {
+  /** Set while waiting may change the verdict: how many records are still to come. */
+  readonly awaited?: number
+}
+
+export const passed = (evidence: string): Verdict => ({ state: 'met', evidence })
+export const failed = (evidence: string): Verdict => ({ state: 'missed', evidence })
+export const inconclusive = (evidence: string): Verdict => ({ state: 'unknown', evidence })
+export const waiting = (evidence: string): Verdict => ({ state: 'waiting', evidence })
+
+export interface LocatedRecord {
+  readonly log: Log
+  readonly record: LoggedRecord
+}
+
+export const recordsIn = (logs: readonly Log[], state: LoggedRecord['state'], topic?: string): LocatedRecord[] =>
+  logs
+    .filter(log => log.topic === (topic ?? log.topic))
+    .flatMap(log => log.records.filter(it => it.state === state).map(record => ({ log, record })))
+
+/** Identifies a record by partition and offset, since a report must not reveal its content. */
+export const describePosition = ({ topic, partition }: Log, offset: number): string =>
+  `${partitionName(topic, partition)} at offset ${offset}`
+
+export const isOrAre = (count: number): string => (count === 1 ? 'is' : 'are')
+
+/** Only retention and compaction leave gaps. */
+export function checkGaps(logs: readonly Log[], topic?: string): Verdict | undefined {
+  const hasGaps = ({ records, from, end }: Log) => records.filter(({ offset }) => offset < end).length < end - from
+  const log = logs.find(it => it.topic === (topic ?? it.topic) && hasGaps(it))
+  return log && inconclusive(`Records of ${log.topic} were deleted or compacted before they could be compared.`)
+}

@@ -1,0 +1,87 @@
+import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
+import type { WorkView } from '../../../contract/views/scenarios.ts'
+import { type Expectation, inWords } from '../scenario.ts'
+import { type History, isCommitted } from './history.ts'
+import { type Disruption, type Evidence, inconclusive, type Verdict } from './verdict.ts'
+
+/** What an application must be seen doing for an expectation to say anything about it. */
+export interface Work {
+  /** Completes "The application has …", with the number of records at the `#`. */
+  readonly phrase: string
+  /** The number of records from the first time until just before the second. */
+  count(fromMs: number, untilMs?: number): number
+}
+
+function toWork(phrase: string, events: readonly { readonly atMs: number; readonly count: number }[]): Work {
+  const count = (fromMs: number, untilMs = Number.POSITIVE_INFINITY) =>
+    events.reduce((sum, it) => sum + (it.atMs >= fromMs && it.atMs < untilMs ? it.count : 0), 0)
+  return { phrase, count }
+}
+
+/** The scenario's own feed, rejected records and transactions that are aborted or still open are not work. */
+export function findWork(expectation: Expectation, { produced, fetched, commits, assignments }: History): Work {
+  if ('group' in expectation) {
+    const group = nameHash(expectation.group)
+    const own = commits.filter(it => it.group === group)
+    if (expectation.kind === 'committed-early')
+      return toWork(
+        `committed # of ${expectation.from}`,
+        own.filter(it => it.topic === nameHash(expectation.from)),
+      )
+    const topics = new Set([...own, ...assignments.filter(it => it.group === group)].map(it => it.topic))
+    return toWork(
+      `consumed # in the group ${expectation.group}`,
+      fetched.filter(it => topics.has(it.topic)),
+    )
+  }
+  const topics = 'to' in expectation ? [expectation.to] : expectation.topics
+  const hashes = topics && new Set(topics.map(nameHash))
+  const outputs = produced.filter(
+    it => it.isApplication === 1 && (it.code === 0 || it.acks === 0) && isCommitted(it) && hashes?.has(it.topic) !== false,
+  )
+  return toWork(
+    `produced #${topics === undefined ? '' : ` to ${inWords(topics)}`}`,
+    outputs.map(({ atMs }) => ({ atMs, count: 1 })),
+  )
+}
+
+/** Adds the counts of work to a verdict, and turns a pass into an inconclusive result if any of them is zero or a fault missed. */
+export function requireWork(verdict: Verdict, expectation: Expectation, evidence: Evidence): Verdict {
+  const { history, disruptions } = evidence
+  const done = findWork(expectation, history)
+  const work = disruptions.map(
+    (it): WorkView => ({ fault: it.sentence, before: done.count(it.sinceMs, it.fromMs), after: done.count(it.untilMs) }),
+  )
+  const counted = { work, records: done.count(0) }
+  if (verdict.state !== 'met') return { ...verdict, ...counted }
+  const none = `The application ${done.phrase.replace('#', 'no records')}`
+  if (counted.records === 0) return { ...inconclusive(`${none}.`), ...counted, awaited: 1 }
+  const miss = disruptions.map(it => it.miss ?? findMiss(it, evidence)).find(it => it !== undefined)
+  if (miss !== undefined) return { ...inconclusive(miss), ...counted }
+  const idleBefore = work.find(it => it.before === 0)
+  if (idleBefore !== undefined) return { ...inconclusive(`${none} before this fault: ${idleBefore.fault}`), ...counted }
+  const idleAfter = work.find(it => it.after === 0)
+  if (idleAfter !== undefined) return { ...inconclusive(`${none} after this fault: ${idleAfter.fault}`), ...counted, awaited: 1 }
+  return { ...verdict, ...counted }
+}
+
+/** A fault on a broker can run its course without the application ever depending on that broker. */
+function findMiss({ planned, sentence, fromMs, untilMs }: Disruption, { history, logs }: Evidence): string | undefined {
+  const { broker, follower, topic } = planned?.fault ?? {}
+  if (broker === undefined) return undefined
+  const produced = history.produced.filter(it => it.isApplication === 1)
+  const replicated = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
+  const hashes = new Set(replicated.map(it => nameHash(it.topic)))
+  if (follower !== undefined) {
+    // Only these requests wait for followers. A fetch returns when they have caught up, which may be after the fault.
+    const isHit =
+      produced.some(it => it.acks < 0 && hashes.has(it.topic) && it.atMs >= fromMs && it.atMs <= untilMs) ||
+      history.fetched.some(it => hashes.has(it.topic) && it.atMs >= fromMs)
+    return isHit
+      ? undefined
+      : `This fault missed the application, which sent no record with acks=all that depended on it: ${sentence}`
+  }
+  const events = [...produced, ...history.fetched, ...history.commitRequests, ...history.assignments]
+  const isHit = events.some(it => it.broker === broker || hashes.has(it.topic))
+  return isHit ? undefined : `This fault missed the application, which does not use that broker: ${sentence}`
+}

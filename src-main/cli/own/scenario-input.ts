@@ -1,0 +1,208 @@
+import { join } from 'node:path'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { batchIsControl, batchIsTransactional, batchProducerId } from '../../../broker-core/kafka/records/batch-header.ts'
+import { batchesIn } from '../../../broker-core/kafka/records/batch-iterator.ts'
+import { type RecordView, recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
+import { messageOf } from '../../base/process-end.ts'
+import type { InputRecord, InputSource } from '../../chaos/scenarios/feed.ts'
+import type { Link } from '../../chaos/scenarios/link-field.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
+import { addressInUrl, type RegistryClient, registryClient } from '../../connections/registry/client.ts'
+import { latestSchema } from '../../connections/registry/registry-schemas.ts'
+import { schemaVersion } from '../../connections/registry/subjects.ts'
+import type { SlicedSchema } from '../../contract/slice-contents.ts'
+import { framedEncoder } from '../../formats/decoders/schemas/schemas.ts'
+import { createSchemaSample } from '../../records/produce/samples/schema-sample.ts'
+import { openRecordFile } from '../../transfer/import/record-file.ts'
+import { isBundle } from '../../transfer/slices/bundle/is-bundle.ts'
+import { openBundle } from '../../transfer/slices/bundle/open-bundle.ts'
+import type { Slice } from '../../transfer/slices/bundle/slice.ts'
+import { ImportJournal } from '../../transfer/slices/import/import-journal.ts'
+import { SchemaImporter } from '../../transfer/slices/import/import-schemas.ts'
+import type { ScenarioOptions } from './program-options.ts'
+
+/** The input records and schemas that the user supplies for `brokerbench scenario`. */
+export interface ScenarioInput {
+  /** Copies the schemas, with their ids, into the registry of a temporary cluster. */
+  registerSchemas(registry: HttpAddress, folder: string): Promise<void>
+  /** Call it once the application has started, since that may register the schema. */
+  createSource(registry: HttpAddress, link: Link | undefined): Promise<InputSource>
+}
+
+interface FileContents {
+  readonly records: readonly InputRecord[]
+  readonly schemas: readonly SlicedSchema[]
+  /** Whether the values still have to be encoded if there is a schema. */
+  readonly isText: boolean
+}
+
+// A run needs only the first records of a large file.
+const recordsMax = 20_000
+const bytesMax = 64 * 1_048_576
+
+/** Reads everything before a cluster starts. Returns undefined if the scenario's own records are to be used. */
+export async function readScenarioInput(options: ScenarioOptions['input'], topic: string): Promise<ScenarioInput | undefined> {
+  const { recordsFile, subject, registryUrl } = options
+  if (recordsFile === undefined && subject === undefined) return undefined
+  const file = recordsFile === undefined ? undefined : await explaining(recordsFile, () => readFile(recordsFile, topic))
+  if (file?.isText === false && subject !== undefined) throw new Error('a bundle has its own schemas: leave out --schema')
+  const copied =
+    registryUrl === undefined || subject === undefined
+      ? []
+      : await explaining(`--schema ${subject}`, () => readSubject(addressInUrl(registryUrl), subject))
+  return {
+    async registerSchemas(registry, folder) {
+      const importer = new SchemaImporter(
+        registryClient(registry),
+        new ImportJournal(join(folder, 'schemas.jsonl')),
+        name => name,
+      )
+      await importer.run([...(file?.schemas ?? []), ...copied], new AbortController().signal)
+    },
+    async createSource(registry, link) {
+      if (subject === undefined) return toSource(file?.records ?? [])
+      const hint =
+        registryUrl === undefined ? ' (the application must register it at startup, unless you give --registry URL)' : ''
+      const { id, ...schema } = await explaining(`--schema ${subject}${hint}`, () => latestSchema(registry, subject))
+      const encode = framedEncoder(id, schema)
+      if (file !== undefined) return toSource(encodeValues(file.records, encode))
+      const sample: unknown = JSON.parse(createSchemaSample(schema, Date.now()))
+      const linked = link?.input[0] === 'value' ? link.input.at(-1) : undefined
+      return {
+        size: Number.POSITIVE_INFINITY,
+        recordAt: number => ({ value: encode(JSON.stringify(withIds(sample, number, linked))) }),
+      }
+    },
+  }
+}
+
+async function explaining<T>(what: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    throw new Error(`${what}: ${messageOf(error)}`, { cause: error })
+  }
+}
+
+const toSource = (records: readonly InputRecord[]): InputSource => ({
+  size: records.length,
+  recordAt: number => records[number - 1] ?? { value: null },
+})
+
+function encodeValues(records: readonly InputRecord[], encode: (json: string) => Uint8Array): InputRecord[] {
+  return records.map((record, index) => {
+    try {
+      return record.value === null ? record : { ...record, value: encode(Buffer.from(record.value).toString()) }
+    } catch (error) {
+      throw new Error(`record ${index + 1} of --records cannot be encoded: ${messageOf(error)}`, { cause: error })
+    }
+  })
+}
+
+/** Makes the linked field, and every field that is named like an id, unique to a record. */
+function withIds(value: unknown, number: number, linked: unknown, isId = false): unknown {
+  if (Array.isArray(value)) return value.map(it => withIds(it, number, linked, isId))
+  if (typeof value === 'object' && value !== null) {
+    const isIdName = (name: string) => name === linked || /(^|_)(id|uuid|ID)$|[a-z](Id|ID|Uuid)$/.test(name)
+    return Object.fromEntries(
+      Object.entries(value).map(([name, it]) => [name, withIds(it, number, linked, isId || isIdName(name))]),
+    )
+  }
+  if (!isId) return value
+  if (typeof value !== 'string') return typeof value === 'number' ? number : value
+  if (/^[0-9a-f-]{36}$/.test(value)) return `${value.slice(0, 24)}${String(number).padStart(12, '0')}`
+  return `${value.replace(/\d+$/, '')}${number}`
+}
+
+/** The latest version of a subject, after the schemas that it references. */
+async function readSubject(address: HttpAddress, subject: string): Promise<SlicedSchema[]> {
+  const { id, registeredAs } = await latestSchema(address, subject)
+  const schemas = new Map<string, SlicedSchema>()
+  if (registeredAs === undefined) throw new Error(`the registry does not report the version of schema ${id}`)
+  await addVersion(registryClient(address), registeredAs, schemas)
+  return [...schemas.values()]
+}
+
+/** `latestSchema` has already rejected cyclic references. */
+async function addVersion(
+  client: RegistryClient,
+  { subject, version }: SlicedSchema['versions'][number],
+  schemas: Map<string, SlicedSchema>,
+) {
+  const key = `${version} ${subject}`
+  if (schemas.has(key)) return
+  const { id, type, schema, references } = await schemaVersion(client, { subject, version }, AbortSignal.timeout(30_000))
+  for (const reference of references) await addVersion(client, reference, schemas)
+  schemas.set(key, { id, type, schema, references: [...references], versions: [{ subject, version }] })
+}
+
+async function readFile(path: string, topic: string): Promise<FileContents> {
+  const contents = isBundle(path) ? await readBundle(path, topic) : await readJsonLines(path)
+  if (contents.records.length === 0) throw new Error('it has no records')
+  return contents
+}
+
+async function takeFirst<T extends InputRecord>(all: AsyncIterable<T>, share = 1): Promise<T[]> {
+  const records: T[] = []
+  let bytes = 0
+  for await (const record of all) {
+    records.push(record)
+    bytes += record.value?.length ?? 0
+    if (records.length >= recordsMax * share || bytes >= bytesMax * share) break
+  }
+  return records
+}
+
+async function readJsonLines(path: string): Promise<FileContents> {
+  const file = await openRecordFile({
+    path,
+    format: 'jsonl',
+    reading: null,
+    keepPartition: false,
+    keepTimestamp: false,
+    timeZone: 'UTC',
+  })
+  async function* read(): AsyncGenerator<InputRecord> {
+    for await (const { record } of file.records()) yield { key: record.key, value: record.value, headers: record.headers }
+  }
+  const records = await takeFirst(read())
+  const unclear = file.unclear()
+  if (unclear !== null) throw new Error(`${unclear} Write each record as {"key": …, "value": …}.`)
+  return { records, schemas: [], isText: true }
+}
+
+async function readBundle(path: string, name: string): Promise<FileContents> {
+  const bundle = await openBundle(path)
+  try {
+    const { topics, schemas } = bundle.contents
+    const topic = topics.find(it => it.name === name) ?? (topics.length === 1 ? topics[0] : undefined)
+    if (topic === undefined)
+      throw new Error(`it has no topic ${name}. Choose one of ${topics.map(it => it.name).join(', ')} with --input`)
+    const partitions: RecordView[][] = []
+    for (const partition of topic.partitions.keys())
+      partitions.push(await takeFirst(readCommitted(bundle, topic.name, partition), 1 / topic.partitions.length))
+    // Taking one record from each partition in turn keeps the order of every key.
+    const inTurn = partitions
+      .flatMap(own => own.map((record, index) => ({ record, index })))
+      .toSorted((a, b) => a.index - b.index)
+    return { records: inTurn.map(({ record: { key, value, headers } }) => ({ key, value, headers })), schemas, isText: false }
+  } finally {
+    await bundle.close()
+  }
+}
+
+async function* readCommitted(bundle: Slice, topic: string, partition: number): AsyncGenerator<RecordView> {
+  const { compression } = nodeEnv()
+  const pending = new Map<number, RecordView[]>()
+  for await (const piece of bundle.batchesOf(topic, partition))
+    for (const batch of batchesIn(Uint8Array.from(piece))) {
+      const records = [...recordsOf(batch, compression)]
+      const producerId = batchProducerId(batch, 0)
+      if (batchIsControl(batch, 0)) {
+        // The key of a marker is a version and a type, both int16. Type 1 is a commit.
+        if (records[0]?.key?.[3] === 1) yield* pending.get(producerId) ?? []
+        pending.delete(producerId)
+      } else if (batchIsTransactional(batch, 0)) pending.set(producerId, [...(pending.get(producerId) ?? []), ...records])
+      else yield* records
+    }
+}
