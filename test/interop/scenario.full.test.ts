@@ -18,8 +18,7 @@ const refusal = 'api: Produce, error: INVALID_RECORD, count: 2'
 const shell = (script: string) => ['sh', '-c', script, 'sh', ...payingProgram]
 
 it.concurrent.for([
-  // On a busy machine the restart takes seconds, and the application must still produce afterwards.
-  ['a killed broker keeps its receipts', scenario(kill, 'never: lost', '20s'), payingProgram, 0, 'The expectation is met.'],
+  ['a killed broker keeps its journal', scenario(kill), payingProgram, 0, 'The expectation passed.'],
   ['a fault that never hits', scenario('client: nobody, delay: 1s'), payingProgram, 2, 'This fault never hit'],
   [
     'a group that never appears',
@@ -31,7 +30,7 @@ it.concurrent.for([
   ['nothing is acknowledged', scenario(kill), [...payingProgram, '0'], 2, 'sent with acks=0'],
   ['refusals that are not retried', scenario(refusal, 'never: dropped'), payingProgram, 1, '2 records never got into the log'],
   ['a program that does not exist', scenario(kill), ['./no-such-program'], 2, 'there is no such program'],
-  ['an application that ends at once', scenario(kill), shell('exit 3'), 2, 'ended with status 3'],
+  ['an application that ends at once', scenario(kill), shell('exit 3'), 2, 'exited with status 3'],
 ] as const)('%s', async ([, text, command, status, sentence], context) => {
   const run = startScenario(context, text, ['--', ...command])
   context.expect(await run.status, run.stderr()).toBe(status)
@@ -106,7 +105,7 @@ it('the UI runs a scenario on its cluster with the connected application, and au
   const view = async () => (await workbench.first('scenarios.watch')) as ScenarioRunView
   await expect(workbench.call('scenarios.run', { name: 'network-split' })).rejects.toThrow('needs 3 brokers')
   await workbench.call('scenarios.run', { text: scenario('broker: 1, pause: true', 'never: lost', '5m') })
-  await expect(workbench.call('scenarios.run', { name: 'lost-response' })).rejects.toThrow('running already')
+  await expect(workbench.call('scenarios.run', { name: 'lost-response' })).rejects.toThrow('already running')
   await expect.poll(view).toMatchObject({ faults: [{ state: 'on' }] })
   await workbench.call('scenarios.stop')
   expect(await view()).toMatchObject({ outcome: 'unknown', expectations: [{ state: 'unknown' }] })
@@ -124,5 +123,6 @@ it('the UI runs a scenario on its cluster with the connected application, and au
   const fed = `${scenario(kill, '{ writable: payments, within: 1m }', '10s')}feed: [{ topic: payments, rate: 50, for: 10s }]`
   await workbench.call('scenarios.run', { text: fed })
   await expect.poll(view).toMatchObject({ phase: 'ended' })
-  expect((await view()).report).toContain('The expectation is met')
+  // The payer cannot authenticate, and the feed's own records are no evidence.
+  expect((await view()).report).toContain('The application produced no records to payments')
 })

@@ -7,6 +7,7 @@ const lostResponse = `brokers: 1
 topics: { payments: { partitions: 1 } }
 faults:
   - { at: 0s, api: Produce, lose: response, count: 1 }
+length: 1s
 expect: [never: lost, never: duplicated]
 `
 
@@ -19,7 +20,8 @@ it('a scenario finds the duplicate of kafkajs after a lost response, and reports
     expectations: [{ state: 'met' }, { state: 'missed' }],
   })
   const report = readFileSync(join(run.folder, 'report.md'), 'utf8')
-  expect(report).toContain('| MISSED | No record is written twice | 1 record is a copy')
+  expect(report).toContain('1 record is a copy')
+  expect(report).toContain('enable.idempotence=true')
   expect(report).toContain('no-idempotence')
   expect(report).not.toMatch(/payload|kafkajs-payer/)
   expect(run.leftOver()).toEqual([])

@@ -7,7 +7,7 @@ import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { createSampleShop, type SampleShop, type ShopStore } from '../../learning/sample-shop/sample-shop.ts'
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
-import { getRegistries } from '../worker-pool.ts'
+import { findRegistryAddress, getRegistries } from '../worker-pool.ts'
 import { demoSchemas } from '../../connections/registry/demo-schemas.ts'
 
 /** The labs and the scenarios are large, and most users of the sample shop never open them. */
@@ -25,6 +25,7 @@ export async function loadScenarioHandlers(workbench: Workbench): Promise<Handle
     version: workbench.version,
     client: () => workbench.clusters.client(localConnection),
     shop: () => getShops(workbench)(localConnection).shop.view.value,
+    registry: () => findRegistryAddress(workbench, localConnection) ?? undefined,
     findings: () => getDiagnoses(workbench)(localConnection).all(),
   })
   workbench.onClose(() => scenarios.close())

@@ -12,8 +12,9 @@ import { nodeProperties } from '../../local-cluster/cluster-shape.ts'
 import { readScenario } from './read-scenario.ts'
 import { markdownOf, reportedFinding } from './report.ts'
 import { ScenarioRun } from './scenario-run.ts'
-import { groupsOf, type Scenario, inWords, type ScenarioTopic } from './scenario.ts'
+import { groupsOf, type Scenario, inWords, type ScenarioTopic, titleOf } from './scenario.ts'
 import { shippedScenarios } from './shipped.ts'
+import { planFaults } from './timeline.ts'
 import { durationText } from '../../contract/text/amounts.ts'
 import { plural } from '../../contract/text/numbers.ts'
 import type { SampleShopView } from '../../contract/views/cluster.ts'
@@ -228,13 +229,14 @@ async function planned(request: ScenarioRequest, { host, client, shop: shopNow }
   const scenario = scenarioIn(text)
   const ofShop = name === shopScenarioName ? shopObstacle(shop) : takenByShop(scenario, shop)
   const obstacle = (name === null ? undefined : ofShop) ?? clusterObstacle(host, scenario) ?? null
-  if (obstacle !== null) return { name, scenario, brokers: host, plan: { obstacle, steps: [], doubts: [] } }
+  const outline = { faults: planFaults(scenario).map(it => it.sentence), expectations: scenario.expectations.map(titleOf) }
+  if (obstacle !== null) return { name, scenario, brokers: host, plan: { ...outline, obstacle, steps: [], doubts: [] } }
   const present = { properties: nodeProperties(host.shape, 1), topics: await describeExistingTopics(client(), scenario) }
   return {
     name,
     scenario,
     brokers: host,
-    plan: { obstacle, steps: planOf(scenario, present), doubts: doubtsAbout(scenario, present) },
+    plan: { ...outline, obstacle, steps: planOf(scenario, present), doubts: doubtsAbout(scenario, present) },
   }
 }
 

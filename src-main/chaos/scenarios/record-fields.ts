@@ -18,7 +18,7 @@ const fieldsMax = 1_000
 export function createFieldReader(topic: string, registry: HttpAddress | undefined): FieldReader {
   const decoding = newDecoding({ topic, key: 'auto', value: 'auto', schemas: registry && registrySchemas(registry) })
   return async records => {
-    await decoding.prepare(records)
+    await decoding.prepare(records.map(it => ({ ...it, headers: it.headers.map(({ key, value }) => ({ name: key, value })) })))
     return records.map(({ key, value, headers }) => {
       const fields = new Map<string, string>()
       addPart(fields, 'key', decodePart(decoding, 'key', key))

@@ -13,7 +13,7 @@ import { schemaVersion } from '../../connections/registry/subjects.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import { framedEncoder } from '../../formats/decoders/schemas/schemas.ts'
 import { createSchemaSample } from '../../records/produce/samples/schema-sample.ts'
-import { openRecordFile } from '../../transfer/import/record-file.ts'
+import { emptyParseOptions, openRecordFile } from '../../transfer/import/record-file.ts'
 import { isBundle } from '../../transfer/slices/bundle/is-bundle.ts'
 import { openBundle } from '../../transfer/slices/bundle/open-bundle.ts'
 import type { Slice } from '../../transfer/slices/bundle/slice.ts'
@@ -157,7 +157,7 @@ async function readJsonLines(path: string): Promise<FileContents> {
   const file = await openRecordFile({
     path,
     format: 'jsonl',
-    reading: null,
+    reading: emptyParseOptions,
     keepPartition: false,
     keepTimestamp: false,
     timeZone: 'UTC',

@@ -14,7 +14,9 @@ export interface ShippedScenarioView {
 }
 
 export interface ScenarioPlan {
-  /** Why it cannot run now. The lists are empty then. */
+  readonly faults: readonly string[]
+  readonly expectations: readonly string[]
+  /** Why it cannot run now. `steps` and `doubts` are empty then. */
   readonly obstacle: string | null
   /** What it needs, and what it creates and writes. */
   readonly steps: readonly string[]

@@ -1,5 +1,5 @@
 import { useState } from 'react'
-import type { ScenarioPlan, ScenarioProblem } from '../../../src-main/contract/views/scenarios.ts'
+import type { ScenarioPlan, ScenarioProblem, ShippedScenarioView } from '../../../src-main/contract/views/scenarios.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { FileButton } from '../../common/files/file-button.tsx'
@@ -9,13 +9,13 @@ import { Dialog } from '../../widgets/dialog.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { useAction } from '../../widgets/use-action.ts'
 import styles from './scenarios.module.css'
-import { runScenario } from './scenario-run.tsx'
+import { Lines, runScenario } from './scenario-run.tsx'
 import { texts } from './texts.ts'
 
 /** The contract's limit for the text of a scenario. */
 const textMax = 100_000
 
-interface Choice {
+interface Choice extends Partial<Pick<ShippedScenarioView, 'guarantee' | 'catches'>> {
   /** Null for a file that the user opened. */
   readonly name: string | null
   readonly title: string
@@ -84,15 +84,27 @@ export function ScenarioDialog({ onClose }: { readonly onClose: () => void }) {
             </label>
           ))}
         </div>
-        {chosen !== undefined && <Chosen {...chosen} plan={plan.data} />}
+        {chosen !== undefined && <Chosen key={chosen.name} {...chosen} plan={plan.data} />}
       </div>
     </Dialog>
   )
 }
 
-const Chosen = ({ title, about, text, problems = [], plan }: Choice & { readonly plan: ScenarioPlan | undefined }) => (
+const Chosen = ({
+  title,
+  about,
+  guarantee,
+  catches = [],
+  text,
+  problems = [],
+  plan,
+}: Choice & { readonly plan: ScenarioPlan | undefined }) => (
   <div>
     {about !== '' && <p className={styles.prose}>{about}</p>}
+    <Details title={texts.guarantee} lines={guarantee === undefined ? [] : [guarantee]} />
+    <Details title={texts.catches} lines={catches} />
+    <Details title={texts.faults} lines={plan?.faults ?? []} />
+    <Details title={texts.expected} lines={plan?.expectations ?? []} />
     {plan !== undefined && <Plan {...plan} />}
     {problems.map(({ line, message }) => (
       <p key={`${line} ${message}`} role="alert" className={styles.problem}>
@@ -102,9 +114,20 @@ const Chosen = ({ title, about, text, problems = [], plan }: Choice & { readonly
         <code className="mono">{text.split('\n')[line - 1]}</code>
       </p>
     ))}
-    <CodeBlock label={title} code={text} language="yaml" />
+    <details>
+      <summary>{texts.source}</summary>
+      <CodeBlock label={title} code={text} language="yaml" />
+    </details>
   </div>
 )
+
+const Details = ({ title, lines }: { readonly title: string; readonly lines: readonly string[] }) =>
+  lines.length > 0 && (
+    <section aria-label={title} className={styles.problem}>
+      <b>{title}</b>
+      <Lines lines={lines} />
+    </section>
+  )
 
 const Plan = ({ obstacle, steps, doubts }: ScenarioPlan) => (
   <section aria-label={texts.plan} className={styles.problem}>

@@ -1,6 +1,7 @@
 import { Check, CircleDashed, CircleQuestionMark, Undo2, X } from 'lucide-react'
 import { create } from 'zustand'
-import type { ExpectationView, ScenarioRunView } from '../../../src-main/contract/views/scenarios.ts'
+import type { ExpectationView, Explanation, ScenarioRunView } from '../../../src-main/contract/views/scenarios.ts'
+import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { bridge } from '../../bridge/bridge.ts'
 import { downloadText, fileNameOf } from '../../common/files/file-transfer.ts'
 import { stopScenario } from '../../common/faults/fault-state.ts'
@@ -71,7 +72,7 @@ export const ScenarioRun = ({ run }: { readonly run: ScenarioRunView }) => (
         </PanelList>
       </Section>
       {run.outcome === 'missed' && run.careful !== '' && (
-        <Section title={texts.careful}>
+        <Section title={texts.correct}>
           <p className={styles.prose}>{run.careful}</p>
         </Section>
       )}
@@ -86,7 +87,7 @@ const marks = {
   unknown: [CircleQuestionMark, 'muted'],
 } as const
 
-function Expectation({ title, state, evidence }: ExpectationView) {
+function Expectation({ title, state, evidence, work = [], explanation }: ExpectationView) {
   const [Icon, tone] = marks[state]
   return (
     <li>
@@ -94,7 +95,31 @@ function Expectation({ title, state, evidence }: ExpectationView) {
       <div>
         <b>{title}</b>
         <p className={state === 'missed' ? 'bad' : 'muted'}>{evidence}</p>
+        <div className="muted">
+          <Lines lines={work.map(it => `${texts.work(formatCount(it.before), formatCount(it.after))} ${it.fault}`)} />
+        </div>
+        {explanation !== undefined && <FailureExplanation {...explanation} />}
       </div>
     </li>
   )
 }
+
+const FailureExplanation = ({ records, cause, fix }: Explanation) => (
+  <div className={styles.explanation}>
+    <p>
+      <b>{texts.cause}:</b> {cause}
+    </p>
+    <p>
+      <b>{texts.fix}:</b> {fix}
+    </p>
+    {records.map(({ position, events }, at) => (
+      // oxlint-disable-next-line react/no-array-index-key -- two may have the same position, and none moves
+      <details key={at} open={at === 0}>
+        <summary>{position}</summary>
+        <Lines lines={events} />
+      </details>
+    ))}
+  </div>
+)
+
+export const Lines = ({ lines }: { readonly lines: readonly string[] }) => <p className={styles.lines}>{lines.join('\n')}</p>

@@ -88,6 +88,7 @@ feed:
 faults:
   - { at: 1s, client: faulty-nobody, delay: 50ms, for: 1s }
 length: ${length}
+patience: 1s
 expect:
   - never: lost
 `
@@ -95,26 +96,28 @@ expect:
 test('runs a custom scenario file, saves its report, and stops a run from another page', async ({ page }) => {
   const open = async (text: string) => {
     const file = { name: 'mine.yaml', mimeType: 'text/yaml', buffer: Buffer.from(text) }
-    await page.getByLabel('File of a scenario').setInputFiles(file)
+    await page.getByLabel('Scenario file').setInputFiles(file)
     await expect(page.getByRole('radio', { name: 'mine.yaml' })).toBeChecked()
   }
-  const run = page.getByRole('button', { name: 'Run the scenario' })
+  const run = page.getByRole('button', { name: 'Run scenario' })
   await goTo(page, 'Faults', 'Scenarios')
   await page.getByRole('button', { name: 'Choose a scenario' }).click()
   await expect(page.getByRole('radio', { name: 'Rolling restart' })).toBeChecked()
+  await expect(page.getByRole('dialog').getByRole('region', { name: 'Faults' })).toContainText('Broker 1 is stopped')
+  await expect(page.getByRole('dialog').locator('pre')).toBeHidden()
   await open(scenario('long'))
   await expect(page.getByRole('dialog').getByRole('alert')).toContainText(/^Line 7:.*length: long$/)
   await expect(run).toBeDisabled()
   await expectAccessible(page)
-  await open(scenario('6s'))
+  await open(scenario('2s'))
   await run.click()
 
   const download = page.waitForEvent('download', { timeout: 0 })
-  await page.getByRole('button', { name: 'Save the report' }).click()
+  await page.getByRole('button', { name: 'Save report' }).click()
   expect(readFileSync(await (await download).path(), 'utf8')).toContain('Late answers')
-  const expected = page.getByRole('region', { name: 'What you expect' })
-  await expect(expected.getByRole('img', { name: 'Not judged' })).toBeVisible()
-  await expect(expected).toContainText('No application has written a record.')
+  const expected = page.getByRole('region', { name: 'Expectations' })
+  await expect(expected.getByRole('img', { name: 'Inconclusive' })).toBeVisible()
+  await expect(expected).toContainText('The application produced no records.')
   await expectAccessible(page)
 
   await page.getByRole('button', { name: 'Run again' }).click()
@@ -122,6 +125,6 @@ test('runs a custom scenario file, saves its report, and stops a run from anothe
   await band(page).getByRole('button', { name: 'Stop the scenario' }).click()
   await expect(band(page)).toBeHidden()
   await goTo(page, 'Faults', 'Scenarios')
-  await page.getByRole('button', { name: 'Close the run' }).click()
+  await page.getByRole('button', { name: 'Close', exact: true }).click()
   await expect(page.getByText('No scenario is running')).toBeVisible()
 })

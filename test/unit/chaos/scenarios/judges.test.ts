@@ -1,166 +1,300 @@
-import { expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
-import { type Receipt, Receipts, receiptsBytes, topicHash, unanswered } from '../../../../broker-core/traffic/receipts.ts'
 import {
-  judgeDropped,
-  judgeDuplicated,
-  judgeKeys,
-  judgeLost,
-  judgeGroup,
-  judgeWritable,
-} from '../../../../src-main/chaos/scenarios/judge-expectations.ts'
+  emptyEntry,
+  entryKinds,
+  type JournalEntry,
+  nameHash,
+  unanswered,
+} from '../../../../broker-core/traffic/journal/journal.ts'
+import { parseLink } from '../../../../src-main/chaos/scenarios/link-field.ts'
 import type { Log } from '../../../../src-main/chaos/scenarios/read-logs.ts'
-import { limitToTopics, type Evidence, type Verdict } from '../../../../src-main/chaos/scenarios/verdict.ts'
+import type { Expectation } from '../../../../src-main/chaos/scenarios/scenario.ts'
+import { readHistory } from '../../../../src-main/chaos/scenarios/verdicts/history.ts'
+import { type Inputs, judge } from '../../../../src-main/chaos/scenarios/verdicts/judge.ts'
+import { likelyBugs } from '../../../../src-main/chaos/scenarios/verdicts/likely-bugs.ts'
+import type { Disruption, Evidence, Verdict } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
 
-/** Each letter is a record: a capital one is aborted, and a dot was removed by compaction. */
-function log(topic: string, letters: string): Log {
+/** Each letter is a record: a capital one is aborted, and a dot was removed by compaction. With `field`, all share one key. */
+function log(topic: string, letters: string, field?: string): Log {
   const records = letters.split('').flatMap((letter, offset) => {
     const checksum = letter.toLowerCase().charCodeAt(0)
     const state = letter === letter.toLowerCase() ? ('visible' as const) : ('aborted' as const)
-    return letter === '.' ? [] : [{ offset, checksum, key: checksum, state }]
+    const fields =
+      field === undefined
+        ? undefined
+        : new Map([
+            ['key', 'same'],
+            [field, letter],
+          ])
+    return letter === '.' ? [] : [{ offset, checksum, key: field === undefined ? checksum : 1, state, fields }]
   })
-  return { topic, partition: 0, from: 0, end: letters.length, records }
+  return { topic, partition: 0, replicas: [1, 2], from: 0, end: letters.length, records }
 }
 
-function sent(letter: string, offset: number, more: Partial<Receipt> = {}): Receipt {
-  return {
-    topic: topicHash('out'),
-    partition: 0,
+type More = Partial<JournalEntry>
+const entry = (second: number, more: More): JournalEntry => ({
+  ...emptyEntry,
+  partition: 0,
+  code: 0,
+  atMs: second * 1_000,
+  answeredMs: second * 1_000,
+  ...more,
+})
+const sent = (letter: string, offset: number, second: number, more: More = {}) =>
+  entry(second, {
+    topic: nameHash('out'),
     offset,
     checksum: letter.charCodeAt(0),
-    code: 0,
-    acks: -1,
-    isFed: 0,
-    atMs: 25_000,
+    key: letter.charCodeAt(0),
+    timestamp: second,
+    ...more,
+  })
+const fed = (letter: string, offset: number) => sent(letter, offset, 1, { topic: nameHash('in'), isApplication: 0 })
+const fetched = (offset: number, second: number) =>
+  entry(second, { kind: entryKinds.fetch, topic: nameHash('in'), offset, count: 1 })
+const commit = (offset: number, second: number, more: More = {}) =>
+  entry(second, { kind: entryKinds.commit, topic: nameHash('in'), group: nameHash('billing'), offset, ...more })
+const inTransaction = { producer: 7 }
+const ended = (second: number, kind: number = entryKinds.commitTransaction) => entry(second, { kind, ...inTransaction })
+
+const rejected = { code: errorCode('NOT_ENOUGH_REPLICAS') }
+const a = sent('a', 0, 5)
+const b = sent('b', 1, 25)
+const fault: Disruption = {
+  sentence: 'A fault.',
+  planned: undefined,
+  sinceMs: 0,
+  fromMs: 10_000,
+  untilMs: 20_000,
+  miss: undefined,
+}
+const planned = { atMs: 0, untilMs: 0, trigger: undefined }
+
+interface Run extends Partial<Evidence>, Partial<Pick<Inputs, 'link' | 'format'>> {
+  readonly input?: string | Log
+}
+
+/** One fault lasts from second 10 to 20. */
+function run(expectation: Expectation, output: string | Log, entries: readonly JournalEntry[], more: Run = {}): Verdict {
+  const { input = 'ab', link, format = 1 } = more
+  const logs = [typeof input === 'string' ? log('in', input) : input, typeof output === 'string' ? log('out', output) : output]
+  const evidence: Evidence = {
+    history: readHistory(entries, new Map()),
+    logs,
+    ends: new Map([['in-0', 2]]),
+    disruptions: [fault],
+    startMs: 0,
+    endMs: 30_000,
+    nowMs: 200_000,
+    lags: new Map(),
+    names: new Map(['in', 'out', 'member-1'].map(name => [nameHash(name), name])),
+    isApplicationGone: false,
     ...more,
   }
+  return judge(expectation, evidence, { logs, link, format, poison: new Map() })
 }
 
-const refused = { code: errorCode('NOT_ENOUGH_REPLICAS'), atMs: 15_000 }
-const [a, b] = [sent('a', 0), sent('b', 1)]
+const told = ({ state, evidence }: Verdict): string => `${state}: ${evidence}`
+const never = (kind: 'lost' | 'dropped' | 'duplicated'): Expectation => ({ kind, topics: ['out'] })
+const flow = { from: 'in', to: 'out' }
+const keys = (isOnce: boolean): Expectation => ({ kind: 'keys', ...flow, isOnce })
 
-function evidence(out: string, receipts: readonly Receipt[], more: Partial<Evidence> = {}): Evidence {
-  const times = { troubleMs: 10_000, calmMs: 20_000, endMs: 30_000, nowMs: 60_000 }
-  return { receipts, logs: [log('out', out)], ends: new Map([['in-0', 2]]), lags: new Map(), ...times, ...more }
-}
+describe.each([
+  never('lost'),
+  never('dropped'),
+  never('duplicated'),
+  keys(false),
+  { kind: 'writable', topics: undefined, withinMs: 60_000 } as const,
+])('evidence for $kind', expectation => {
+  const second = { ...fault, sinceMs: 20_000, fromMs: 26_000, untilMs: 27_000 }
+  const slowFollower = { ...fault, planned: { ...planned, fault: { broker: 2, follower: 'slow', topic: 'out' } as const } }
 
-const told = ({ state, evidence: sentence }: Verdict): string => `${state}: ${sentence}`
+  it('passes with work before and after the fault, and counts it', () => {
+    expect(run(expectation, 'ab', [a, b])).toMatchObject({ state: 'met', records: 2, work: [{ before: 1, after: 1 }] })
+  })
+
+  it.each<[string, JournalEntry[], Run]>([
+    ['nothing', [], {}],
+    ['only the feed', [a, b].map(it => ({ ...it, isApplication: 0 })), {}],
+    ['no work before', [sent('a', 0, 15), b], {}],
+    ['no work after', [a, sent('b', 1, 15)], {}],
+    ['no work after the second fault', [a, b], { disruptions: [fault, second] }],
+    ['an aborted transaction', [a, { ...b, ...inTransaction }, ended(26, entryKinds.abortTransaction)], {}],
+    ['an open transaction', [a, { ...b, ...inTransaction }], {}],
+    ['a fault without a hit', [a, b], { disruptions: [{ ...fault, miss: 'It never hit.' }] }],
+    ['an unused broker', [a, b], { disruptions: [{ ...fault, planned: { ...planned, fault: { broker: 3, kill: true } } }] }],
+    ['a slow follower and acks=1', [a, sent('a', 0, 15, { acks: 1 }), b], { disruptions: [slowFollower] }],
+  ])('is inconclusive with %s', (_, entries, more) => {
+    expect(run(expectation, 'ab', entries, more).state).toBe('unknown')
+  })
+})
 
 it.each([
-  ['ab', [a, b], 'met: 2 of 2 records'],
-  ['aB', [a, b], 'met'],
   ['ac', [a, b], 'missed: 1 of 2 acknowledged records is not in the log, first in out-0 at offset 1'],
   ['a', [a, b], 'missed'],
   ['a.', [a, b], 'unknown: Records of out were deleted or compacted'],
-  ['a', [a, sent('b', -1, refused)], 'met: 1 of 1 record is in the log, but 1 other never got there'],
-  ['a', [sent('a', -1, { acks: 0, code: unanswered })], 'unknown: No record was acknowledged, the first sent with acks=0'],
-  ['', [], 'unknown'],
-  ['a', [sent('a', 0, { isFed: 1 })], 'unknown'],
-  ['a', [sent('a', 0, { atMs: 5_000 })], 'unknown: No application has written a record since the first fault'],
-])('lost, case %#: %j', (out, receipts, wanted) => {
-  expect(told(judgeLost(evidence(out, receipts)))).toContain(wanted)
+  ['ab', [a, sent('c', -1, 15, rejected), b], 'met: 2 of 2 records are in the log, but 1 other never got there'],
+  ['a', [sent('a', -1, 5, { acks: 0, code: unanswered })], 'unknown: No record was acknowledged, the first sent with acks=0'],
+])('lost, case %#: %j', (out, entries, wanted) => {
+  expect(told(run(never('lost'), out, entries))).toContain(wanted)
 })
 
 it.each([
-  ['ab', [a, sent('b', -1, refused), b], 'met: 1 record got an error'],
-  ['ab', [a, sent('b', -1, { code: unanswered })], 'met'],
-  ['aB', [a, b], 'met'],
-  ['a', [a, sent('b', -1, refused)], 'missed: 1 record never got into the log, the first refused with NOT_ENOUGH_REPLICAS'],
-  ['a', [a, sent('b', -1, { acks: 0, code: unanswered })], 'missed'],
-  ['a', [a, sent('b', -1, { code: unanswered, atMs: 59_999 })], 'met'],
-  ['a.', [a, sent('b', -1, { code: unanswered })], 'unknown'],
-  ['', [], 'unknown'],
-])('dropped, case %#: %j', (out, receipts, wanted) => {
-  expect(told(judgeDropped(evidence(out, receipts)))).toContain(wanted)
+  ['ab', [a, sent('b', -1, 15, rejected), b], 'met: 1 record got an error'],
+  ['abc', [a, b, sent('c', -1, 26, { code: unanswered })], 'met'],
+  ['a', [a, sent('b', -1, 15, rejected)], 'missed: 1 record never got into the log, the first rejected with NOT_ENOUGH_REPLICAS'],
+  ['a', [a, sent('a', -1, 15, rejected)], 'missed'],
+  ['aa', [a, sent('a', -1, 15, rejected), sent('a', 1, 25)], 'unknown: Records were not acknowledged'],
+  ['aa', [a, sent('a', -1, 15, rejected), sent('a', 1, 25, { timestamp: 15 })], 'met'],
+  ['ab', [a, b, sent('c', -1, 59, { code: unanswered })], 'met'],
+  ['a.', [a, sent('b', -1, 15, { code: unanswered })], 'unknown'],
+])('dropped, case %#: %j', (out, entries, wanted) => {
+  expect(told(run(never('dropped'), out, entries))).toContain(wanted)
 })
 
 it.each([
-  ['ab', 'met: Each of 2 records'],
   ['aBb', 'met'],
   ['aba', 'missed: 1 record is a copy of earlier ones, first in out-0 at offset 2'],
   ['.ba', 'unknown'],
   ['AB', 'unknown'],
 ])('duplicated: %j', (out, wanted) => {
-  expect(told(judgeDuplicated(evidence(out, [a, b])))).toContain(wanted)
+  expect(told(run(never('duplicated'), out, [a, b]))).toContain(wanted)
 })
 
-it('a record without an answer is waited for, since its retry may be a copy', () => {
-  const first = sent('b', -1, { code: unanswered, atMs: 15_000 })
-  const awaited = (receipts: Receipt[]) => judgeDuplicated(evidence('ab', receipts)).awaited
-  expect([awaited([a, first]), awaited([a, first, b])]).toEqual([1, undefined])
+it('waits for a record without a response, since its retry may be a duplicate', () => {
+  const first = sent('b', -1, 15, { code: unanswered })
+  expect(run(never('duplicated'), 'ab', [a, first]).awaited).toBe(1)
+  expect(run(never('duplicated'), 'ab', [a, first, b]).awaited).toBeUndefined()
 })
 
 it.each([
   ['ab', 'ba', true, 'met'],
   ['aa', 'aa', true, 'met'],
   ['abc', 'ab', true, 'met'],
-  ['aba', 'aba', true, 'met'],
   ['ab', 'abz', true, 'met'],
   ['ab', 'abb', false, 'met'],
-  ['ab', 'abb', true, 'missed: 1 of 2 keys came again, first in out-0 at offset 2'],
+  ['ab', 'abb', true, 'missed: 1 of 2 records reached out more than once, first in-0 at offset 1'],
   ['aa', 'a', true, 'missed'],
-  ['ab', 'aB', false, 'missed: 1 of 2 keys did not reach out, first in in-0 at offset 1'],
+  ['ab', 'aB', false, 'missed: 1 of 2 records did not reach out, first in-0 at offset 1'],
   ['ab', '.ab', true, 'unknown'],
   ['', '', true, 'unknown'],
-])('keys of %j in %j, once: %j', (source, out, isOnce, wanted) => {
-  const verdict = judgeKeys({ kind: 'keys', from: 'in', to: 'out', isOnce }, evidence(out, [a]), [log('in', source)])
-  expect(told(verdict)).toContain(wanted)
+])('keys of %j in %j, once: %j', (input, out, isOnce, wanted) => {
+  expect(told(run(keys(isOnce), out, [a, b], { input }))).toContain(wanted)
 })
 
 it.each([
-  [{ 21: 50, 23: 5, 31: 0 }, 60, 'met: It was back after 3 s'],
-  [{ 21: 5, 31: 50 }, 60, 'missed'],
-  [{ 21: 50, 26: 10, 31: 0 }, 60, 'missed'],
-  [{ 21: 50, 31: 0 }, 60, 'unknown'],
-  [{ 21: 0 }, 31, 'waiting'],
-  [{ 21: 0 }, 60, 'unknown'],
-  [{}, 60, 'unknown: billing has committed no offset'],
-])('lag by second %j, at second %i', (bySecond, now, wanted) => {
-  const lags = new Map([
-    ['billing', Object.entries(bySecond).map(([second, lag]) => ({ atMs: Number(second) * 1_000, lag, read: Number(second) }))],
-  ])
-  const verdict = judgeGroup(
-    { kind: 'group', group: 'billing', under: 10, withinMs: 5_000 },
-    evidence('a', [a], { lags, nowMs: now * 1_000 }),
-  )
-  expect(told(verdict)).toContain(wanted)
+  [[fed('a', 0)], 'a', 'met'],
+  [[fed('a', 0)], 'aa', 'missed'],
+  [[fed('a', 0), fed('a', 1)], 'a', 'missed'],
+  [[fed('a', 0), fed('a', 1)], 'aa', 'met'],
+])('a copy is a new input only if it was produced, case %#', (feed, out, wanted) => {
+  expect(run(keys(true), out, [...feed, a, b], { input: 'aa' }).state).toBe(wanted)
 })
 
-it('a group that has read nothing since the first fault is unknown, however small its lag', () => {
-  const lags = new Map([['billing', [5_000, 21_000, 31_000].map(atMs => ({ atMs, lag: 0, read: 7 }))]])
-  const verdict = judgeGroup({ kind: 'group', group: 'billing', under: 10, withinMs: 5_000 }, evidence('a', [a], { lags }))
-  expect(verdict.state).toBe('unknown')
+describe('with repeated keys', () => {
+  const more = { input: log('in', 'abc', 'value.id'), format: 2 }
+
+  it.each([
+    ['abc', 'met: 2 records followed'],
+    ['ababc', 'met'],
+    ['acb', 'missed: 1 of 3 records came after a later one with the same key, first in-0 at offset 1'],
+    ['a', 'unknown'],
+    ['xyz', 'unknown: Several records of in have the same key'],
+  ])('the order %j', (out, wanted) => {
+    expect(told(run({ kind: 'reordered', ...flow }, log('out', out, 'value.paid'), [a, b], more))).toContain(wanted)
+  })
+
+  it('a duplicate does not hide a loss', () => {
+    const withLink = (text: string) =>
+      told(run(keys(false), log('out', 'aac', 'value.paid'), [a, b], { ...more, link: parseLink(text) }))
+    expect(withLink('value.id=value.paid')).toContain('missed: 1 of 2 records did not reach')
+    expect(withLink('key')).toContain('unknown: Several')
+    expect(withLink('value.id')).toContain('unknown: No record of out repeats the value.id')
+  })
 })
 
 it.each([
-  [[1, 12, 19, 21, 50], 'met: The longest pause was 7 s'],
-  [[1, 21], 'missed: out-0 acknowledged no record for 11 s'],
-  [[11, -15, -25], 'missed'],
-  [[1, 11], 'unknown'],
-  [[], 'unknown'],
-])('acknowledged, or refused if negative, at seconds %j', (seconds, wanted) => {
-  const receipts = seconds.map(second => sent('a', 0, { atMs: Math.abs(second) * 1_000, code: second < 0 ? refused.code : 0 }))
-  expect(told(judgeWritable({ withinMs: 8_000 }, evidence('a', receipts)))).toContain(wanted)
+  ['aXb', 'ab', 'met'],
+  ['aXb', 'axb', 'missed'],
+  ['abX', 'ab', 'unknown'],
+])('aborted input %j with the output %j', (input, out, wanted) => {
+  expect(run({ kind: 'read-aborted', ...flow }, out, [a, b], { input }).state).toBe(wanted)
 })
 
-it('a compacted topic that an expectation does not name leaves it judged', () => {
-  const all = evidence('', [a, sent('b', 0, { topic: topicHash('other') })], { logs: [log('out', 'a'), log('other', '.c')] })
-  expect(told(judgeLost(all))).toContain('unknown: Records of other')
-  expect(told(judgeLost(limitToTopics(['out'], all)))).toContain('met: 1 of 1')
+it.each<[string, JournalEntry[], string]>([
+  ['ab', [b, commit(2, 25)], 'met'],
+  ['ab', [commit(2, 25), b], 'missed'],
+  ['a', [commit(2, 25)], 'missed'],
+  ['ab', [commit(2, 24, rejected), b, commit(2, 25)], 'met'],
+  ['ab', [sent('b', -1, 15, rejected), commit(2, 24), b], 'missed'],
+  ['ab', [commit(2, 25, inTransaction), { ...b, ...inTransaction }, ended(26)], 'met'],
+  ['ab', [{ ...b, ...inTransaction }, commit(2, 25), ended(26)], 'missed'],
+  ['ab', [b], 'unknown'],
+])('committed early, case %#', (out, entries, wanted) => {
+  expect(run({ kind: 'committed-early', ...flow, group: 'billing' }, out, [a, commit(1, 6), ...entries]).state).toBe(wanted)
 })
 
-it('an application that is not there misses nothing', () => {
-  const lags = new Map([['billing', [21_000, 31_000].map(atMs => ({ atMs, lag: 600, read: 0 }))]])
-  const absent = evidence('', [], { lags })
-  expect(judgeKeys({ kind: 'keys', from: 'in', to: 'out', isOnce: true }, absent, [log('in', 'ab')]).state).toBe('unknown')
-  expect(judgeGroup({ kind: 'group', group: 'billing', under: 10, withinMs: 5_000 }, absent).state).toBe('unknown')
+it('tells what happened to a missing record', () => {
+  const assigned = entry(1, { kind: entryKinds.assignment, topic: nameHash('in'), member: nameHash('member-1') })
+  expect(run(keys(false), 'a', [fed('b', 1), assigned, a, fetched(1, 8), commit(2, 9)]).explanation).toEqual({
+    ...likelyBugs.earlyCommit,
+    records: [
+      {
+        position: 'in-0 at offset 1',
+        events: [
+          '1.000 s: Produced',
+          '8.000 s: Delivered to member member-1',
+          '9.000 s: Offset 2 committed',
+          '10.000 s: Fault: A fault',
+          'Output never written',
+        ],
+      },
+    ],
+  })
 })
 
-it('receipts are shared through their memory, and tell when it is full', () => {
-  const memory = new SharedArrayBuffer(receiptsBytes(2))
-  const [broker, host] = [new Receipts(memory), new Receipts(memory)]
-  broker.add(a)
-  broker.answer(broker.add(sent('b', -1, { code: unanswered, atMs: 1 })), 0, 1, b.atMs)
-  expect([host.all(), host.hasOverflowed]).toEqual([[a, b], false])
-  expect([broker.add(a), host.all(), host.hasOverflowed]).toEqual([-1, [a, b], true])
+it.each<[keyof typeof likelyBugs, string, JournalEntry[]]>([
+  ['ignoredError', 'a', [sent('b', -1, 15, rejected), commit(2, 16)]],
+  ['weakAcks', 'a', [sent('b', 1, 15, { acks: 1 }), commit(2, 16)]],
+  ['noFlush', 'a', [commit(2, 14), sent('b', -1, 15, rejected)]],
+  ['poison', 'a', []],
+  ['noIdempotence', 'abb', [sent('b', -1, 15, { code: unanswered }), sent('b', 2, 16)]],
+  [
+    'offsetsOutsideTransaction',
+    'abb',
+    [sent('b', 1, 9, inTransaction), ended(9), fetched(1, 21), sent('b', 2, 22, inTransaction), ended(22), commit(2, 23)],
+  ],
+])('names the bug %s', (bug, out, entries) => {
+  expect(run(keys(true), out, [a, fetched(1, 8), ...entries]).explanation).toMatchObject(likelyBugs[bug])
+})
+
+const everySecond = [4, 5, 6, 21, 22].map(second => commit(second, second))
+
+it.each([
+  [{ 21: 50, 23: 5, 31: 0 }, everySecond, 200, 'met: The lag peaked at 50, and was below 10 after 3 s'],
+  [{ 21: 3, 31: 0 }, everySecond, 200, 'met: The lag was never measured above 3'],
+  [{ 21: 5, 31: 50 }, everySecond, 200, 'missed'],
+  [{ 21: 50, 31: 0 }, everySecond, 200, 'unknown'],
+  [{ 21: 0 }, everySecond, 31, 'waiting'],
+  [{ 21: 0, 31: 0 }, everySecond.slice(0, 3), 200, 'unknown: billing has committed no offset since'],
+  [{}, [], 200, 'unknown: billing has committed no offset'],
+  // Like Kafka Streams, which commits every 30 s.
+  [{ 21: 50, 31: 50 }, [commit(1, 4)], 31, 'waiting'],
+  [{ 21: 50, 31: 50, 35: 0 }, [commit(1, 4), commit(51, 34)], 35, 'met'],
+])('lag by second %j, case %#', (bySecond, commits, now, wanted) => {
+  const lags = new Map([['billing', Object.entries(bySecond).map(([second, lag]) => ({ atMs: Number(second) * 1_000, lag }))]])
+  const group = { kind: 'group', group: 'billing', under: 10, withinMs: 5_000 } as const
+  expect(told(run(group, '', [fetched(0, 3), ...commits, fetched(1, 21)], { lags, nowMs: now * 1_000 }))).toContain(wanted)
+})
+
+it.each([
+  [[1, 12, 19, 21, 50], ['out'], 'met: The longest pause was 7 s'],
+  [[1, 12, 19, 21], ['out', 'other'], 'unknown: No record was sent to other'],
+  [[1, 21], ['out'], 'missed: out-0 acknowledged no record for 11 s'],
+  [[11, -15, -25], ['out'], 'missed'],
+  [[1, 11], ['out'], 'unknown'],
+])('acknowledged, or rejected if negative, at seconds %j', (seconds, topics, wanted) => {
+  const entries = seconds.map(second => sent('a', 0, Math.abs(second), second < 0 ? rejected : {}))
+  expect(told(run({ kind: 'writable', topics, withinMs: 8_000 }, 'a', entries))).toContain(wanted)
 })

@@ -39,7 +39,7 @@ it.each([
 it('the plan tells what is created and written', () => {
   const topics = new Map([['orders', { replicas: [[1]], configs: new Map() }]])
   expect(planOf(shipped('poison-record'), { ...empty, topics }).join(' ')).toContain(
-    'It creates payments. It writes 481 records, with poison, into orders, which exists already',
+    'It creates payments. It produces at least 481 records, with poison, to orders, which already exists',
   )
 })
 
@@ -49,7 +49,7 @@ it('the scenario of the shop has its names, writes nothing, and needs its traffi
   expect(scenario.expectations.map(titleOf).slice(0, 3)).toEqual([
     'Nothing acknowledged is lost in shop-orders, shop-payments and shipments',
     'shop-orders, shop-payments and shipments accept records again within 20 s',
-    'shop-billing is back under 200 within 20 s',
+    'The lag of shop-billing is below 200 within 20 s',
   ])
   const changes = [{}, { state: 'absent' }, { isReading: false }, { ordersPerSecond: 1 }] as const
   expect(changes.map(change => shopObstacle({ ...shop, ...change }) === undefined)).toEqual([true, false, false, false])

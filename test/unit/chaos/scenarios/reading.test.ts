@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { parseLaunchRequest } from '../../../../src-main/desktop/launch-request.ts'
 import { readScenario } from '../../../../src-main/chaos/scenarios/read-scenario.ts'
+import { renameInScenario } from '../../../../src-main/chaos/scenarios/rename.ts'
 import { shippedScenarios } from '../../../../src-main/chaos/scenarios/shipped.ts'
 import { parseScenarioOptions } from '../../../../src-main/cli/own/program-options.ts'
 
@@ -22,7 +23,7 @@ expect:
     reach: payments
 `
 
-it('plans faults in order, and one without an end until that of the time line', () => {
+it('plans faults in order, and one without an end until that of the timeline', () => {
   expect(readScenario(good).scenario).toMatchObject({
     lengthMs: 8_000,
     faults: [
@@ -56,6 +57,11 @@ it.each([
   ['  - keys', '    never', 14, 'there twice'],
   ['api: ', 'api:\u00a0', 8, 'no-break space'],
   ['brokers', '```yaml\nbrokers', 1, 'belongs to Markdown'],
+  ['brokers: 3', 'format: 3', 1, 'needs a newer Brokerbench'],
+  ['brokers: 3', 'link: value.id', 1, 'needs "format: 2"'],
+  ['broker: 2, kill: true', 'application: kill', 11, 'needs "format: 2"'],
+  ['never: lost', 'never: reordered', 13, 'needs "format: 2"'],
+  ['brokers: 3', 'format: 2\nlink: id', 2, 'such as key, value.id'],
   [good, '', 1, 'needs "expect"'],
 ])('%j mistyped as %j is told with its line', (right, wrong, line, message) => {
   expect(readScenario(good.replace(right, wrong))).toEqual({
@@ -80,4 +86,24 @@ it('what follows -- belongs to the application, also in the desktop program', ()
     args,
   })
   expect(() => parseScenarioOptions(['mine.yaml', 'node', 'app.js'])).toThrow('write -- between')
+})
+
+it('reads faults on the application, and lets the guarantee decide how often a record may arrive', () => {
+  const text = `format: 2\n${good.replace('broker: 2, kill: true', 'application: freeze, when: after-fetch, topic: orders')}`
+  expect(readScenario(text).scenario).toMatchObject({
+    faults: [{ application: 'freeze', trigger: { event: 'after-fetch', topic: 'orders' } }, {}],
+    expectations: [{}, { isOnce: false }],
+  })
+  expect(readScenario(text, '', 'exactly-once').scenario?.expectations[1]).toMatchObject({ isOnce: true })
+})
+
+it.each([
+  ['payments', 'orders', 'g'],
+  ['1.50', 'true', 'a: {b}, #c'],
+])('renames the topics to %j and %j, and the group to %j', (input, output, group) => {
+  const text = renameInScenario(`${good}  - { group: billing, under: 1, within: 1s }`, { input, output, group })
+  expect(readScenario(text).scenario).toMatchObject({
+    topics: expect.arrayContaining([expect.objectContaining({ name: input, configs: { 'retention.ms': '60000' } })]),
+    expectations: [{}, { from: input, to: output }, { group }],
+  })
 })
