@@ -192,8 +192,7 @@ export const brokenApplications: readonly BrokenApplication[] = [
     explainedBy: /INVALID_REPLICATION_FACTOR/,
     needsJvm: true,
     async run(session) {
-      await session.startWith('connect', workerProperties(session, 0)).prints(/InvalidReplicationFactor/)
-      await session.wait(10)
+      await session.startWith('connect', workerProperties(session, 0)).prints(/Timeout expired while trying to create topic/)
     },
   },
 ]

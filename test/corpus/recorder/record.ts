@@ -10,7 +10,8 @@ import { startRecordedBroker } from './recorded-broker.ts'
 import { Session } from './session.ts'
 
 /** Applications mostly wait. More at a time could starve one into a session timeout. */
-const concurrency = { jvm: 5, other: 16 }
+const concurrency = { jvm: 2, other: 8 }
+const pollGapMsMax = 9_000
 
 /** Records the applications into a folder. Returns false if one did not behave as its script expects. */
 export async function recordApplications(applications: readonly Application[], folder: string): Promise<boolean> {
@@ -51,11 +52,23 @@ async function recordApplication(
     const recordings = await Promise.all(brokers.map(broker => broker.finish()))
     for (const [index, recording] of recordings.entries()) {
       checkAnonymous(recording)
+      checkPolls(recording)
       writeFileSync(recordingPath(folder, names[index] ?? ''), await compressRecording(recording))
     }
   } finally {
     await session.close()
     await Promise.all(brokers.map(broker => broker.close()))
+  }
+}
+
+/** A starved broker distorts the timing of everything that it records. */
+function checkPolls(recording: Recording): void {
+  let gapMs = 0
+  for (const [delayMs, [kind]] of recording.slice(1)) {
+    gapMs += delayMs
+    if (gapMs > pollGapMsMax)
+      throw new Error(`The broker was not polled for ${gapMs} ms. Record it again on a less busy machine.`)
+    if (kind === 'poll') gapMs = 0
   }
 }
 

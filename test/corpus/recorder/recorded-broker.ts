@@ -3,14 +3,15 @@ import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { createTopics } from '../../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { steadyEnv } from '../../helpers/steady-env.ts'
 import type { RecordedEvent, Recording } from '../recording.ts'
 import { observerId, tapSockets } from './socket-tap.ts'
 import { StatePoller } from './state-poller.ts'
 
 /** Small internal topics keep the recordings small, and retention is checked often enough to act within one. */
 const properties = {
+  'broker.session.timeout.ms': '60000',
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
   'log.retention.check.interval.ms': '5000',
@@ -31,10 +32,11 @@ export async function startRecordedBroker() {
     recording.push([delayMs, event])
   }
 
-  const cluster = await startCluster({ brokers: 1, properties, envOf: (_, env) => tapSockets(env, add) })
+  // The broker runs on the real clock, like the applications whose timeouts it enforces.
+  const cluster = await startCluster({ brokers: 1, properties, envOf: () => tapSockets(nodeEnv(), add) })
   const bootstrap = cluster.bootstrap.map(({ host, port }) => `${host}:${port}`).join()
-  const observer = createClient({ bootstrap, clientId: observerId }, steadyEnv())
-  const shop = createClient({ bootstrap, clientId: 'shop' }, steadyEnv())
+  const observer = createClient({ bootstrap, clientId: observerId }, nodeEnv())
+  const shop = createClient({ bootstrap, clientId: 'shop' }, nodeEnv())
   const producer = new KafkaProducer({}, shop)
   const poller = new StatePoller(observer)
   let isPolling = true

@@ -25,39 +25,36 @@ export class StatePoller {
     this.#client = client
   }
 
-  /** Groups are read before end offsets, so that no committed offset lies beyond the end. */
+  /** Requests share a connection, so the broker handles them in order. No committed offset can then lie beyond its end offset. */
   async poll(): Promise<readonly RecordedEvent[]> {
     this.#changes = []
-    await this.#readGroups()
-    const metadata = await this.#read('metadata', { topics: null, allowAutoTopicCreation: false })
+    const [{ groups }, { transactionStates }, metadata] = await Promise.all([
+      this.#read('groups', {}),
+      this.#read('transactionalIds', {}),
+      this.#read('metadata', { topics: null, allowAutoTopicCreation: false }),
+    ])
     const topics = metadata.topics.map(({ name, isInternal, partitions }) => ({
       name: name ?? '',
       isInternal,
       partitions: partitions.map(it => it.partitionIndex),
     }))
-    const starts = await this.#read('startOffsets', offsetsRequest(topics, earliest, 0))
-    await this.#read('stableOffsets', offsetsRequest(topics, latest, 1))
-    await this.#read('endOffsets', offsetsRequest(topics, latest, 0))
     const userTopics = topics.filter(it => !it.isInternal)
-    await this.#readTransactions(userTopics)
-    await this.#readConfigs(topics)
+    // The producer state changes with every record, and matters only for transactions.
+    const producerTopics = transactionStates.length === 0 ? [] : userTopics
+    const [starts] = await Promise.all([
+      this.#read('startOffsets', offsetsRequest(topics, earliest, 0)),
+      this.#read('members', { groups: groups.map(it => it.groupId) }),
+      this.#read('committedOffsets', {
+        groups: groups.map(({ groupId }) => ({ groupId, memberId: null, memberEpoch: -1, topics: null })),
+      }),
+      this.#read('stableOffsets', offsetsRequest(topics, latest, 1)),
+      this.#read('endOffsets', offsetsRequest(topics, latest, 0)),
+      this.#read('transactions', { transactionalIds: transactionStates.map(it => it.transactionalId) }),
+      this.#read('producers', { topics: producerTopics.map(({ name, partitions }) => ({ name, partitionIndexes: partitions })) }),
+      this.#readConfigs(topics),
+    ])
     await this.#readBatches(starts.topics.filter(({ name }) => userTopics.some(it => it.name === name)))
     return [...this.#changes, ['poll']]
-  }
-
-  async #readGroups(): Promise<void> {
-    const ids = (await this.#read('groups', {})).groups.map(it => it.groupId)
-    await this.#read('members', { groups: ids })
-    const groups = ids.map(groupId => ({ groupId, memberId: null, memberEpoch: -1, topics: null }))
-    await this.#read('committedOffsets', { groups })
-  }
-
-  /** Only transactions make the producer state matter, and it changes with every record. */
-  async #readTransactions(topics: Topics): Promise<void> {
-    const transactionalIds = (await this.#read('transactionalIds', {})).transactionStates.map(it => it.transactionalId)
-    await this.#read('transactions', { transactionalIds })
-    const described = transactionalIds.length === 0 ? [] : topics
-    await this.#read('producers', { topics: described.map(({ name, partitions }) => ({ name, partitionIndexes: partitions })) })
   }
 
   async #readConfigs(topics: Topics): Promise<void> {
