@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AnyHandler, Write } from '../base/calls/dispatcher.ts'
 import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'
@@ -95,6 +96,12 @@ const loaders: { readonly [P in Exclude<Prefix, 'testCluster'>]: Loader<Handlers
 export function openApi(options: ApiOptions): Api {
   const context = createApiContext(options)
   let testCluster: TestClusterHooks | undefined
+  options.host?.onReplaced(event => {
+    context.state.emptiedGroups = new Set()
+    // In this order and in one step: the old monitor writes when it stops, and a window may start a new one at any moment.
+    context.state.onReplaced?.(event)
+    removeLocalHistory(context)
+  })
   return {
     dispatcher: transport =>
       lazyDispatcher(transport, {
@@ -119,6 +126,15 @@ export function openApi(options: ApiOptions): Api {
     get workbench() {
       return context.workbench.started
     },
+  }
+}
+
+/** Also needed without a workbench, because the files may be from an earlier run with a UI. */
+function removeLocalHistory({ dataDirectory, reportProblem }: ApiContext): void {
+  try {
+    for (const kind of ['lag-history', 'timeline']) rmSync(join(dataDirectory, kind, 'local'), { recursive: true, force: true })
+  } catch (error) {
+    reportProblem(`could not delete the history of the previous cluster: ${(error as Error).message}`)
   }
 }
 

@@ -1,4 +1,3 @@
-import { rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
 import { createHash } from 'node:crypto'
@@ -30,6 +29,7 @@ import { rebalanceLeadersAfterStart } from '../admin/brokers/preferred-leaders.t
 import { openLagStore } from '../monitoring/sampling/lag-store.ts'
 import { metadataDirectory } from '../storage/directories/known-directories.ts'
 import { createTimelines, type Timelines } from '../monitoring/timeline/timelines.ts'
+import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 
 export interface ApiOptions {
   /** The local cluster. Undefined if the app has opened another cluster or a log directory instead. */
@@ -63,6 +63,8 @@ export interface ApiContext extends ApiOptions {
     hasUi: boolean
     /** The groups that were running during the last reset of a test cluster. */
     emptiedGroups: ReadonlySet<string>
+    /** Set by the workbench, which passes the event on to its services. */
+    onReplaced?: (event: ClusterReplaced) => void
   }
   readonly workbench: Once<Workbench>
   readonly auditLog: Once<AuditLog>
@@ -79,8 +81,6 @@ export interface Workbench extends ApiContext, ReturnType<typeof openClients> {
   readonly monitors: ConnectionMonitors
   readonly throttles: ReturnType<typeof createReplicationThrottles>
   readonly nowMs: () => number
-  /** Drops the client, rates, lag history and timeline of the local cluster, after a reset or a restore has replaced it. */
-  readonly forgetLocalCluster: () => Promise<void>
   /** Calls `close` when the workbench closes, or immediately if it is already closed. */
   readonly onClose: (close: () => unknown) => void
   /** Stops all running work and saves what has to be kept. */
@@ -98,6 +98,12 @@ export function openWorkbench(context: ApiContext): Workbench {
   const closers: (() => unknown)[] = []
   let isClosed = false
   if (host !== undefined) monitors.of(localConnection)
+  context.state.onReplaced = event => {
+    connections.localMoved(context.requireHost().bootstrap)
+    void clusters.replace(localConnection, event)
+    // A window may have started the new monitor while the brokers were still starting.
+    void event.started.then(() => isClosed || monitors.of(localConnection).sampler.sampleNow())
+  }
   return {
     ...context,
     ...clients,
@@ -105,14 +111,6 @@ export function openWorkbench(context: ApiContext): Workbench {
     monitors,
     throttles,
     nowMs: Date.now,
-    async forgetLocalCluster(): Promise<void> {
-      if (host !== undefined) connections.localMoved(host.bootstrap)
-      await clusters.forget(localConnection)
-      // Remove synchronously: the UI may start a new monitor at any moment, whose files would make the removal fail.
-      for (const kind of ['lag-history', 'timeline'])
-        rmSync(join(dataDirectory, kind, localConnection), { recursive: true, force: true })
-      monitors.of(localConnection)
-    },
     onClose: (close: () => unknown): void => void (isClosed ? close() : closers.push(close)),
     async close(): Promise<void> {
       isClosed = true

@@ -33,6 +33,7 @@ export const getWorkerPool = oncePer((workbench: Workbench) => {
     crashing: crashingValues(tmpdir()),
     sourceOf: recordSources(workbench, schemaFolder),
     pinOf: workbench.pins.of,
+    untilReplaced: workbench.clusters.untilReplaced,
   }
   const worker = sharedWorker(workerParts)
   workbench.onClose(() => {

@@ -6,8 +6,10 @@ import { closeQuietly } from '../base/async.ts'
 import type { ConnectionPins } from './connection-pins.ts'
 import { type Connections, localConnection } from './connections.ts'
 import { securityOptions, type ClientSecurity } from './authentication/credentials.ts'
+import { type ClusterReplaced, stoppedByReplacement } from '../base/cluster-replaced.ts'
 
-type CloseListener = (connection: string, reason: 'changed' | 'cluster-accepted') => void
+/** `replaced` is undefined if the connection was only edited or removed. */
+type CloseListener = (connection: string, replaced: ClusterReplaced | undefined) => void
 
 /** One Kafka client per connection, created on the first request and then cached. */
 export interface Clusters {
@@ -24,8 +26,12 @@ export interface Clusters {
   ownClient(connection: string, clientId: string): KafkaClient
   /** Whether any of these clients has used this client id. */
   isOwnClientId(clientId: string): boolean
-  /** Calls the listener before a client is closed because its connection was removed or changed, or has accepted a new cluster. */
+  /** Calls the listener before a client is closed because its connection was removed or changed, or its cluster was replaced. */
   onClosed(listener: CloseListener): void
+  /** Passes the event to those listeners, and aborts the signal of `untilReplaced`. */
+  replace(connection: string, event: ClusterReplaced): Promise<void>
+  /** A signal for long-running work. When the cluster is replaced, it aborts with an error for the user. */
+  untilReplaced(connection: string): AbortSignal
   /** Moves a connection to the cluster that the user has confirmed. Running work stays on the previous one, and fails. */
   accept(connection: string, clusterId: ClusterId): Promise<void>
   /** Like `accept`, for the clusters that the user has confirmed in another process. */
@@ -37,6 +43,23 @@ export interface Clusters {
   close(): Promise<void>
 }
 
+const accepted: ClusterReplaced = { cause: 'accepted', summary: 'a new cluster was accepted', started: Promise.resolve() }
+
+function replacementSignals() {
+  const controllers = new Map<string, AbortController>()
+  return {
+    signal(connection: string): AbortSignal {
+      const controller = controllers.get(connection) ?? new AbortController()
+      controllers.set(connection, controller)
+      return controller.signal
+    },
+    abort(connection: string, event: ClusterReplaced): void {
+      controllers.get(connection)?.abort(stoppedByReplacement(event))
+      controllers.delete(connection)
+    },
+  }
+}
+
 export function openClusters(
   connections: Connections,
   envOf: (connection: string) => ClientEnv,
@@ -46,10 +69,12 @@ export function openClusters(
   const clients = new Map<string, KafkaClient>()
   const clientIds = new Set<string>()
   const listeners = new Set<CloseListener>()
-  const closeClient = async (id: string, reason: Parameters<CloseListener>[1]) => {
+  const replacements = replacementSignals()
+  const closeClient = async (id: string, replaced?: ClusterReplaced) => {
     const client = clients.get(id)
     clients.delete(id)
-    for (const listener of listeners) listener(id, reason)
+    if (replaced !== undefined) replacements.abort(id, replaced)
+    for (const listener of listeners) listener(id, replaced)
     await closeQuietly(client)
   }
   const newClient = (id: string, clientId: string): KafkaClient => {
@@ -85,17 +110,19 @@ export function openClusters(
     },
     isOwnClientId: clientId => clientIds.has(clientId),
     onClosed: listener => void listeners.add(listener),
+    replace: closeClient,
+    untilReplaced: replacements.signal,
     async accept(id, clusterId) {
-      if (pins.accept(id, clusterId)) await closeClient(id, 'cluster-accepted')
+      if (pins.accept(id, clusterId)) await closeClient(id, accepted)
     },
     adoptAccepted() {
-      for (const id of pins.adoptStored()) void closeClient(id, 'cluster-accepted')
+      for (const id of pins.adoptStored()) void closeClient(id, accepted)
     },
     remove(id) {
       pins.remove(id)
-      return closeClient(id, 'changed')
+      return closeClient(id)
     },
-    forget: id => closeClient(id, 'changed'),
+    forget: id => closeClient(id),
     async close() {
       const all = [...clients.values()]
       clients.clear()

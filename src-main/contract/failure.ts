@@ -20,6 +20,8 @@ type FailureCode =
 
 /** Identifies the failures that callers handle specially. Code checks this, never the message or the hint. */
 export type FailureReason =
+  /** A restore or a reset has ended the operation, and it cannot be resumed. */
+  | 'CLUSTER_REPLACED'
   | 'DISK_FULL'
   | 'FILE_EXISTS'
   | 'PORT_UNAVAILABLE'

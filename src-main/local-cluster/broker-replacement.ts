@@ -3,6 +3,8 @@ import type { ClusterMembers } from './cluster-members.ts'
 import type { ClusterShape } from './cluster-shape.ts'
 import type { HostEvents } from './host-events.ts'
 import type { HostTraffic } from './host-traffic.ts'
+import { deferred } from '../base/async.ts'
+import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 
 /** The error messages for operations during a replacement of all brokers, and after one that failed halfway. */
 interface Reasons {
@@ -10,12 +12,12 @@ interface Reasons {
   readonly failed: string
 }
 
-export const resetReasons: Reasons = {
+const resetReasons: Reasons = {
   running: 'the data directory is being reset',
   failed: 'the last reset of the data directory failed halfway: reset it again',
 }
 
-export const restoreReasons: Reasons = {
+const restoreReasons: Reasons = {
   running: 'a snapshot is being restored',
   failed: 'the last restore failed halfway: restart Brokerbench, which completes it',
 }
@@ -57,19 +59,26 @@ export interface HostParts {
   members(): ClusterMembers
   stop(): Promise<void>
   start(): Promise<void>
-  readonly log: Pick<HostEvents, 'beginAgain'>
+  readonly log: Pick<HostEvents, 'startOver'>
   readonly traffic: Pick<HostTraffic, 'forget'>
   /** Replaces the members with the brokers of this shape. */
   adopt(shape: ClusterShape): void
 }
 
-/** Runs `work`, then starts the brokers of the shape that it returns. If it fails before committing, the previous brokers are restarted. */
+/** `work` exchanges the brokers' files, and returns the shape of the new cluster. */
+export type ReplaceBrokers = (
+  why: Pick<ClusterReplaced, 'summary'> & { readonly cause: 'reset' | 'restore' },
+  work: (host: ReplacementHost) => Promise<ClusterShape>,
+) => Promise<void>
+
+/** Runs `work`, emits the event and starts the new brokers. If `work` fails before committing, the previous brokers are restarted. */
 export function brokerReplacement(
   { gate, members, stop, start, adopt, log, traffic }: HostParts,
   prepare: ((brokers: number) => void) | undefined,
-) {
-  return async (reasons: Reasons, work: (host: ReplacementHost) => Promise<ClusterShape>): Promise<void> => {
-    await gate.closedFor(reasons, async commit => {
+  emit: (event: ClusterReplaced) => void,
+): ReplaceBrokers {
+  return async (why, work) => {
+    await gate.closedFor(why.cause === 'reset' ? resetReasons : restoreReasons, async commit => {
       const { shape } = members()
       let toRestart = members()
         .all()
@@ -88,14 +97,16 @@ export function brokerReplacement(
       }
       try {
         const next = await work(host)
-        log.beginAgain()
         await traffic.forget()
+        log.startOver(why.summary)
         adopt(next)
       } catch (error) {
         await Promise.allSettled(toRestart.filter(({ view }) => view.state !== 'running').map(broker => broker.start()))
         throw error
       }
     })
-    await start()
+    const started = deferred<void>()
+    emit({ ...why, started: started.promise })
+    await start().finally(started.resolve)
   }
 }

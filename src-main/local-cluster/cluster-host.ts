@@ -8,14 +8,8 @@ import type { ClusterFaults, CreateFaultInjector } from './fault-injector.ts'
 import { hostEvents, type HostEvents } from './host-events.ts'
 import { type HostTraffic, hostTraffic } from './host-traffic.ts'
 import { hasEnded, type LocalBroker } from './local-broker.ts'
-import {
-  brokerReplacement,
-  type HostParts,
-  replacementGate,
-  type ReplacementHost,
-  resetReasons,
-  restoreReasons,
-} from './broker-replacement.ts'
+import { brokerReplacement, type HostParts, replacementGate, type ReplacementHost } from './broker-replacement.ts'
+import type { ClusterReplaced } from '../base/cluster-replaced.ts'
 import { type HostSnapshots, hostSnapshots } from './snapshots/host-snapshots.ts'
 import type { SnapshotStore } from './snapshots/snapshot-store.ts'
 
@@ -54,6 +48,8 @@ export interface ClusterHost extends Pick<HostSecurity, 'secure' | 'injectedFaul
    */
   reset(): Promise<void>
   readonly snapshots: HostSnapshots
+  /** Calls the listener after a reset or a restore has exchanged the files, and before the new brokers start. It must not throw. */
+  onReplaced(listener: (event: ClusterReplaced) => void): void
   /** Kills all running brokers at once, as a crash would. */
   kill(): Promise<void>
   /** Calls `RunningBroker.releaseLostClients` on all brokers, and returns the transactional ids of connected producers. */
@@ -197,20 +193,25 @@ function viewOf(members: ClusterMembers, log: HostEvents, readyAfterMs: number |
     readyAfterMs,
     failure: views.find(broker => broker.failure !== null)?.failure ?? null,
     hasOtherClients: log.hasOtherClients,
+    ...(log.replacements === 0 ? {} : { replacements: log.replacements }),
   }
 }
 
-function resetAndSnapshots(options: HostOptions, parts: HostParts): Pick<ClusterHost, 'reset' | 'snapshots'> {
-  const replace = brokerReplacement(parts, options.prepare)
+function resetAndSnapshots(options: HostOptions, parts: HostParts): Pick<ClusterHost, 'reset' | 'snapshots' | 'onReplaced'> {
+  const listeners = new Set<(event: ClusterReplaced) => void>()
+  const replace = brokerReplacement(parts, options.prepare, event => {
+    for (const listener of listeners) listener(event)
+  })
   return {
-    reset: () => replace(resetReasons, host => emptyDirectory(host, options.renew)),
+    onReplaced: listener => void listeners.add(listener),
+    reset: () => replace({ cause: 'reset', summary: 'the cluster was reset' }, host => emptyDirectory(host, options.renew)),
     snapshots: hostSnapshots({
       store: options.snapshotStore,
       brokers() {
         parts.gate.pass()
         return parts.members().all()
       },
-      replaceBrokers: work => replace(restoreReasons, async host => await withSecuredPorts(await work(host), options)),
+      replaceBrokers: (why, work) => replace(why, async host => await withSecuredPorts(await work(host), options)),
     }),
   }
 }

@@ -7,7 +7,7 @@ const eventsMax = 5_000
 /** These events are not kept: thousands can come at once, and the metadata log records the same changes. */
 const ignoredEvents: ReadonlySet<string> = new Set(['isr.changed'])
 
-/** A broker's log event, `host.broker-state` (the host saw a broker start or stop), or `host.fault` (which has broker id -1). */
+/** A broker's log event, `host.broker-state` (a broker started or stopped), or with broker id -1 `host.fault` or `host.replaced`. */
 export interface HostEvent extends BrokerEvent {
   readonly atMs: number
   readonly brokerId: number
@@ -22,13 +22,16 @@ export interface HostEvents {
   add(brokerId: number, event: BrokerEvent): void
   /** Adds an event for each broker whose state has changed since the last call. */
   compare(view: LocalClusterView): void
-  /** Starts a new feed for a new cluster. Subscribers of the old feed receive nothing more. */
-  beginAgain(): void
+  /** How many clusters have been replaced. */
+  readonly replacements: number
+  /** Starts a new feed, whose first event says why. Subscribers of the old feed receive nothing more. */
+  startOver(summary: string): void
 }
 
 export function hostEvents(nowMs: () => number): HostEvents {
   let events = feed<HostEvent>(eventsMax)
   let hasOtherClients = false
+  let replacements = 0
   const states = new Map<number, LocalBrokerView['state']>()
   const add = (brokerId: number, event: BrokerEvent) => {
     if (!ignoredEvents.has(event.event)) events.push({ ...event, atMs: nowMs(), brokerId })
@@ -42,6 +45,9 @@ export function hostEvents(nowMs: () => number): HostEvents {
     get hasOtherClients() {
       return hasOtherClients
     },
+    get replacements() {
+      return replacements
+    },
     add,
     compare({ brokers }) {
       for (const { brokerId, state, failure } of brokers) {
@@ -50,10 +56,12 @@ export function hostEvents(nowMs: () => number): HostEvents {
         add(brokerId, { level: 'info', event: 'host.broker-state', fields: { state, failure: failure ?? undefined } })
       }
     },
-    beginAgain() {
+    startOver(summary) {
       events = feed(eventsMax)
       hasOtherClients = false
+      replacements += 1
       states.clear()
+      add(-1, { level: 'info', event: 'host.replaced', fields: { summary } })
     },
   }
 }

@@ -169,7 +169,7 @@ function workbenchIn(
     runtime: 'test',
     dataDirectory: folder,
     startedAtMs: Date.now(),
-    mainFolder: folder,
+    mainFolder: join(import.meta.dirname, '../../out/main'),
     startWorker,
   })
   // A failure also rejects every call.

@@ -1,10 +1,8 @@
-import { join } from 'node:path'
-import { z } from 'zod'
-import { readJsonFile, writeJsonFile } from '../../settings/json-file.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import { createSampleShop, type SampleShop, type ShopStore } from '../../learning/sample-shop/sample-shop.ts'
+import { createSampleShop, type SampleShop } from '../../learning/sample-shop/sample-shop.ts'
+import { openShopStore } from '../../learning/sample-shop/shop-store.ts'
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
 import { findRegistryAddress, getRegistries } from '../worker-pool.ts'
@@ -37,7 +35,7 @@ const getShops = oncePer((workbench: Workbench) => {
   const { clusters, nowMs, dataDirectory, reportProblem } = workbench
   // Only the local cluster gets demo schemas, because the registries of other clusters are shared.
   const schemas = demoSchemas(() => getRegistries(workbench).find(localConnection)?.client)
-  const shops = new Map<string, { readonly shop: SampleShop; readonly replaced: AbortController }>()
+  const shops = new Map<string, { readonly shop: SampleShop; readonly closed: AbortController }>()
   const entryOf = (connection: string) => {
     const known = shops.get(connection)
     if (known !== undefined) return known
@@ -46,20 +44,22 @@ const getShops = oncePer((workbench: Workbench) => {
       client: () => clusters.writableClient(connection),
       reader: () => clusters.client(connection),
       serviceClient: clientId => clusters.ownClient(connection, clientId),
-      memory: openShopStore(dataDirectory, connection, reportProblem),
+      // Only the sample shop of the local cluster is remembered across restarts.
+      memory: openShopStore(connection === localConnection ? dataDirectory : undefined, reportProblem, nowMs()),
       schemas: connection === localConnection ? schemas : undefined,
       nowMs,
     })
-    const entry = { shop, replaced: new AbortController() }
+    const entry = { shop, closed: new AbortController() }
     shops.set(connection, entry)
     void shop.findLeftovers()
     return entry
   }
-  clusters.onClosed(connection => {
+  clusters.onClosed((connection, replaced) => {
     const entry = shops.get(connection)
+    if (replaced !== undefined) return void entry?.shop.followReplacement(replaced)
     shops.delete(connection)
     void entry?.shop.pause()
-    entry?.replaced.abort()
+    entry?.closed.abort()
   })
   workbench.onClose(() => {
     // Do not wait for the consumers to leave their groups: the local brokers stop at the same moment and would not respond.
@@ -76,8 +76,8 @@ export function shopHandlers(workbench: Workbench): HandlersOf<'sampleShop'> {
     async *'sampleShop.watch'({ connection }, { signal }) {
       // A connection that was edited gets a new shop.
       while (!signal.aborted) {
-        const { shop, replaced } = entryOf(connection)
-        yield* shop.view.read(AbortSignal.any([signal, replaced.signal]))
+        const { shop, closed } = entryOf(connection)
+        yield* shop.view.read(AbortSignal.any([signal, closed.signal]))
       }
     },
     async 'sampleShop.start'({ connection, ordersPerSecond }) {
@@ -101,22 +101,6 @@ export function shopHandlers(workbench: Workbench): HandlersOf<'sampleShop'> {
     async 'sampleShop.stop'({ connection }) {
       await shopOf(connection).stop()
       return null
-    },
-  }
-}
-
-const shopFile = z.record(z.string().max(249), z.string().max(64))
-
-/** Only the sample shop of the local cluster is remembered across restarts. */
-function openShopStore(dataDirectory: string, connection: string, reportProblem: (problem: string) => void): ShopStore {
-  const path = join(dataDirectory, 'sample-shop.json')
-  let topics: Readonly<Record<string, string>> =
-    connection === localConnection ? readJsonFile(path, shopFile, {}, reportProblem) : {}
-  return {
-    read: () => topics,
-    write(next) {
-      topics = next
-      if (connection === localConnection) writeJsonFile(path, next)
     },
   }
 }

@@ -61,12 +61,8 @@ export function localHandlers(context: ApiContext): HandlersOf<'local'> {
       runExclusively('the data directory is being reset', async () => {
         if (confirm !== host().shape.dataDirectory)
           throw badInput('confirm must be the path of the data directory', 'Nothing was deleted.')
-        const { forgetLocalCluster } = await workbench()
-        await forgetLocalCluster()
         // A reset cannot be cancelled, because a half-deleted cluster is useless.
         await host().reset()
-        // Calls during the reset may have stored data of the old cluster again.
-        await forgetLocalCluster()
         return null
       }),
   }

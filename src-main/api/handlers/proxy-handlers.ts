@@ -22,7 +22,7 @@ export const getProxies = oncePer((workbench: Workbench) => {
       return await startControlledProxy({ ...target, isReadOnly, port }, host)
     },
   })
-  clusters.onClosed((id, reason) => void (reason === 'cluster-accepted' ? proxies.followPin(id) : proxies.stop(id)))
+  clusters.onClosed((id, replaced) => void (replaced === undefined ? proxies.stop(id) : proxies.followPin(id)))
   workbench.onClose(() => proxies.close())
   return proxies
 })

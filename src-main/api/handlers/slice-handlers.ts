@@ -1,7 +1,7 @@
 import { rm, stat } from 'node:fs/promises'
 import { emitted, newest } from '../../base/calls/emitted.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import { badInput, refused } from '../../base/failures.ts'
+import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { jobsMax } from '../../contract/limits.ts'
 import type { SliceProgress } from '../../contract/views/slices.ts'
@@ -141,5 +141,10 @@ function runImport(
     const all = [...(before.report?.notes ?? []), ...notes]
     report({ phase: 'done', records: recordsTotal, fraction: 1, report: { ...summary, topics, bundle: null, notes: all } })
   }
-  return emitted(signal, run, newest)
+  const replaced = workbench.clusters.untilReplaced(localConnection)
+  const runUntilReplaced: typeof run = (emit, both) =>
+    run(emit, AbortSignal.any([both, replaced])).catch((error: unknown) => {
+      throw replaced.aborted ? cancelled(replaced) : error
+    })
+  return emitted(signal, runUntilReplaced, newest)
 }

@@ -20,15 +20,7 @@ export function snapshotHandlers(context: ApiContext): HandlersOf<'snapshots'> {
     'snapshots.save': ({ name, replaces }) =>
       runExclusively('a snapshot is being saved', () => host().snapshots.save(name, { replaces })),
     async 'snapshots.restore'({ name }) {
-      const restored = await runExclusively('a snapshot is being restored', async () => {
-        const { events } = host().log
-        try {
-          return await host().snapshots.restore(name)
-        } finally {
-          // A rejected restore keeps the history. Once the brokers have been replaced it is dropped, even if they then fail to start.
-          if (host().log.events !== events) await (await context.workbench.started)?.forgetLocalCluster()
-        }
-      })
+      const restored = await runExclusively('a snapshot is being restored', () => host().snapshots.restore(name))
       await context.waitForRegistry?.()
       return restored
     },

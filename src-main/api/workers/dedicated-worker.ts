@@ -1,9 +1,9 @@
-import { badInput, refused } from '../../base/failures.ts'
+import { badInput, cancelled, refused } from '../../base/failures.ts'
 import type { CallName, ItemOf, OutputOf, ParsedOf, StreamName } from '../../contract/contract.ts'
 import { valueOf } from '../../contract/encoded-json.ts'
 import { noGuard, type CrashingValues, type DecodeGuard } from './decode-guard.ts'
 import type { RecordSource } from './messages.ts'
-import { workerLink, type LinkOptions, type WorkerPort } from './worker-link.ts'
+import { connectionsOf, workerLink, type LinkOptions, type WorkerPort } from './worker-link.ts'
 import type { WorkerStore } from './worker-process.ts'
 import { loadScaledLimits, fixedLimits, WorkerLost, type WatchLimits } from './worker-watch.ts'
 
@@ -37,6 +37,8 @@ export interface DedicatedWorkerOptions extends Pick<LinkOptions, 'pinOf'> {
   readonly crashing: CrashingValues
   /** Throws NOT_FOUND. */
   readonly sourceOf: (connection: string) => RecordSource
+  /** Aborts when the cluster of a connection is replaced, which ends all runs on it. */
+  readonly untilReplaced?: (connection: string) => AbortSignal
   readonly limits?: WatchLimits
 }
 
@@ -46,14 +48,14 @@ export function createDedicatedWorkers(sources: DedicatedWorkerOptions): Dedicat
     stream(name, inputNow, options) {
       const run = (guard: DecodeGuard) => {
         const input = inputNow()
-        return withWorker(sources, { ...options, input, guard }, port => port.stream(name, input, options.signal))
+        return withWorker(sources, { ...options, input, guard }, (port, signal) => port.stream(name, input, signal))
       }
       return options.writes === true ? run(noGuard) : retryAfterCrash(crashing, run)
     },
     async call(name, input, signal) {
       const run = (guard: DecodeGuard) =>
-        withWorker(sources, { signal, input, guard }, async function* (port) {
-          yield valueOf(await port.call(name, input, signal))
+        withWorker(sources, { signal, input, guard }, async function* (port, runSignal) {
+          yield valueOf(await port.call(name, input, runSignal))
         })
       for await (const result of retryAfterCrash(crashing, run)) return result
       throw new Error(`${name} ended without an answer`)
@@ -90,18 +92,25 @@ interface WorkerRun extends RunOptions {
 
 /** Borrows a worker for one run. It is reused afterwards, unless it is still busy or has run the user's JavaScript. */
 async function* withWorker<Item>(
-  { workers, sourceOf, pinOf, limits }: DedicatedWorkerOptions,
-  { guard, input, credits, onWorker }: WorkerRun,
-  run: (port: WorkerPort) => AsyncIterable<Item>,
+  { workers, sourceOf, pinOf, limits, untilReplaced }: DedicatedWorkerOptions,
+  { guard, input, credits, onWorker, signal }: WorkerRun,
+  run: (port: WorkerPort, signal: AbortSignal) => AsyncIterable<Item>,
 ): AsyncGenerator<Item, void> {
   const worker = workers.take()
   const link = workerLink(worker, { guard, sourceOf, pinOf, limits: limits ?? limitsFor(input), credits })
   const port = link.port('run')
   onWorker?.(port)
+  const replaced = AbortSignal.any(connectionsOf(input).flatMap(connection => untilReplaced?.(connection) ?? []))
+  // A cancelled producer would still retry its last batches, and write them to the new cluster.
+  const kill = () => void worker.end()
+  replaced.addEventListener('abort', kill)
   try {
-    yield* run(port)
+    yield* run(port, AbortSignal.any([signal, replaced]))
+  } catch (error) {
+    throw replaced.aborted ? cancelled(replaced) : error
   } finally {
-    const isDone = !runsExpression(input) && (await link.idle(finishTimeoutMs))
+    replaced.removeEventListener('abort', kill)
+    const isDone = !replaced.aborted && !runsExpression(input) && (await link.idle(finishTimeoutMs))
     link.closePort('run')
     link.leave()
     if (isDone) workers.giveBack(worker)

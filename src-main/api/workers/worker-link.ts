@@ -141,6 +141,12 @@ function openCalls(worker: WorkerProcess) {
   }
 }
 
+/** The connections that a call reads from or writes to. */
+export function connectionsOf(input: unknown): string[] {
+  const { connection, to } = input as { readonly connection?: string; readonly to?: { readonly connection?: string } | null }
+  return [connection, to?.connection].filter(it => it !== undefined)
+}
+
 /** Returns a function that sends a worker the connections that a call needs, and any others that have changed. */
 function createSourceSender(
   { sourceOf, named = new Set() }: LinkOptions,
@@ -153,8 +159,7 @@ function createSourceSender(
     sent.set(connection, text)
   }
   return input => {
-    const { connection, to } = input as { readonly connection?: string; readonly to?: { readonly connection?: string } | null }
-    const used = [connection, to?.connection].filter(it => it !== undefined)
+    const used = connectionsOf(input)
     for (const one of used) {
       send(one, sourceOf(one))
       named.add(one)

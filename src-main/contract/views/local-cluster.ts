@@ -17,6 +17,8 @@ export interface LocalClusterView {
   readonly failure: string | null
   /** Whether any client other than Brokerbench's own has connected since the app started. */
   readonly hasOtherClients: boolean
+  /** How often a restore or a reset has replaced the cluster since the app started. Absent until the first time. */
+  readonly replacements?: number
 }
 
 /** The local cluster's listener with TLS and SASL. */

@@ -25,6 +25,8 @@ import { openTraffic, type Traffic } from './shop-traffic.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { ClusterReplaced } from '../../base/cluster-replaced.ts'
+import type { ShopStore } from './shop-store.ts'
 
 const requestTimeoutMs = 10_000
 /** The shop runs without its share group for users who may not use it. */
@@ -74,13 +76,6 @@ export function isForeign(state: string, committedTopics: readonly string[], own
   return committedTopics.some(topic => !ownTopics.has(topic))
 }
 
-/** Remembers which topics belong to the shop. Only these are deleted with it, not others with the same names. */
-export interface ShopStore {
-  /** Topic ids by name. */
-  read(): Readonly<Record<string, string>>
-  write(topics: Readonly<Record<string, string>>): void
-}
-
 /** The schema registry of the cluster. */
 interface ShopSchemas {
   /** Registers Avro schemas in order, and returns the id of the last. */
@@ -106,6 +101,8 @@ export interface SampleShop {
   stop(): Promise<void>
   /** Stops the shop but keeps its topics and groups: when the app exits, or for the given reason, which is then shown. */
   pause(reason?: Failure): Promise<void>
+  /** A running shop continues with new clients if the new cluster has its topics. Otherwise it stops and says why. */
+  followReplacement(event: ClusterReplaced): Promise<void>
 }
 
 export interface ShopSources {
@@ -133,83 +130,128 @@ const closed: SampleShopView = {
 }
 
 /** A small shop that creates all kinds of traffic on a cluster, at an adjustable rate. */
-export function createSampleShop(sources: ShopSources): SampleShop {
-  const view = watched<SampleShopView>(closed)
-  const change = (patch: Partial<SampleShopView>) => view.set({ ...view.value, ...patch })
-  let traffic: Traffic | undefined
+export const createSampleShop = (sources: ShopSources): SampleShop => new Shop(sources)
 
-  async function end(): Promise<void> {
-    const running = traffic
-    traffic = undefined
-    await running?.stop()
+class Shop implements SampleShop {
+  readonly view = watched<SampleShopView>(closed)
+  readonly #sources: ShopSources
+  #traffic: Traffic | undefined
+  /** Incremented by each pause and replacement, which cancel a start that is in progress. */
+  #epoch = 0
+
+  constructor(sources: ShopSources) {
+    this.#sources = sources
+  }
+
+  async findLeftovers(): Promise<void> {
+    const rest = await this.#loadLeftovers()
+    if (this.view.value.state === 'absent') this.#change(rest)
+  }
+
+  async start(ordersPerSecond: number): Promise<void> {
+    if (this.view.value.state !== 'absent') throw refused(`the sample shop is ${this.view.value.state}`)
+    this.#change({ ...closed, state: 'starting', ordersPerSecond, topics: shopTopicNames, groups: shopGroups })
+    await this.#open()
+  }
+
+  changeRate(ordersPerSecond: number): void {
+    this.#change({ ordersPerSecond })
+  }
+
+  async read(isReading: boolean): Promise<void> {
+    if (this.#traffic === undefined) throw refused('the sample shop is not running')
+    await this.#traffic.read(isReading)
+    this.#change({ isReading })
+  }
+
+  async stop(): Promise<void> {
+    const { state } = this.view.value
+    if (state === 'starting' || state === 'stopping') throw refused(`the sample shop is ${state}`)
+    this.#change({ state: 'stopping' })
+    try {
+      await this.#takeTraffic()?.stop()
+      await removeShop(this.#sources)
+      this.#change(closed)
+    } catch (error) {
+      this.#change({ ...closed, ...(await this.#loadLeftovers()), failure: toFailure(error) })
+      throw error
+    }
+  }
+
+  async pause(reason?: Failure): Promise<void> {
+    const { topics, groups, state } = this.view.value
+    this.#epoch += 1
+    await this.#takeTraffic()?.stop()
+    if (isActive(state) && reason !== undefined) this.#change({ ...closed, topics, groups, failure: reason })
+  }
+
+  async followReplacement({ summary, started }: ClusterReplaced): Promise<void> {
+    const epoch = ++this.#epoch
+    const wasActive = isActive(this.view.value.state)
+    const abandoned = this.#takeTraffic()?.abandon()
+    if (wasActive) this.#change({ state: 'starting', failure: null })
+    await Promise.all([abandoned, started])
+    if (epoch !== this.#epoch) return
+    if (!wasActive) return await this.findLeftovers()
+    const { topics } = await this.#loadLeftovers()
+    if (epoch !== this.#epoch) return
+    // Creating the topics again would change the state that the user has just asked for.
+    if (topics.length === 0)
+      this.#change({ ...closed, failure: refused(`Stopped because ${summary}: its topics are gone.`).failure })
+    // The view shows a failure.
+    else await this.#open().catch(() => undefined)
+  }
+
+  async #open(): Promise<void> {
+    const epoch = this.#epoch
+    const { client, memory, schemas, nowMs } = this.#sources
+    try {
+      const { names, shareGroup, content } = await setUpShop(client(), memory)
+      if (epoch !== this.#epoch) return
+      const schemaId = registeredId(schemas, names)
+      this.#traffic = openTraffic(
+        { ...this.#sources, names, shareGroup, schemaId, nextOrder: memory.nextOrder },
+        {
+          rate: () => this.view.value.ordersPerSecond,
+          change: patch => this.#change(patch),
+          isReading: this.view.value.isReading,
+        },
+      )
+      this.#change({ ...content, state: 'running', startedAtMs: nowMs() })
+    } catch (error) {
+      if (epoch === this.#epoch) this.#change({ ...closed, ...(await this.#loadLeftovers()), failure: toFailure(error) })
+      throw error
+    }
+  }
+
+  #takeTraffic(): Traffic | undefined {
+    const traffic = this.#traffic
+    this.#traffic = undefined
+    return traffic
+  }
+
+  #change(patch: Partial<SampleShopView>): void {
+    this.view.set({ ...this.view.value, ...patch })
   }
 
   /** Reports no leftovers if the lookup fails. */
-  async function loadLeftovers(): Promise<ShopContent> {
+  async #loadLeftovers(): Promise<ShopContent> {
     try {
-      return await shopContent(sources.reader(), sources.memory)
+      return await shopContent(this.#sources.reader(), this.#sources.memory)
     } catch {
       return nothing
     }
   }
-
-  return {
-    view,
-    async findLeftovers() {
-      const rest = await loadLeftovers()
-      if (view.value.state === 'absent') change(rest)
-    },
-    async start(ordersPerSecond) {
-      if (view.value.state !== 'absent') throw refused(`the sample shop is ${view.value.state}`)
-      change({ ...closed, state: 'starting', ordersPerSecond, topics: shopTopicNames, groups: shopGroups })
-      try {
-        const client = sources.client()
-        const { names, shareGroup, content } = await setUpShop(client, sources.memory)
-        change(content)
-        const schemaId = registeredId(sources.schemas, names)
-        traffic = openTraffic({ ...sources, names, shareGroup, schemaId }, { rate: () => view.value.ordersPerSecond, change })
-        change({ state: 'running', startedAtMs: sources.nowMs() })
-      } catch (error) {
-        change({ ...closed, ...(await loadLeftovers()), failure: toFailure(error) })
-        throw error
-      }
-    },
-    changeRate(ordersPerSecond) {
-      change({ ordersPerSecond })
-    },
-    async read(isReading) {
-      if (traffic === undefined) throw refused('the sample shop is not running')
-      await traffic.read(isReading)
-      change({ isReading })
-    },
-    async stop() {
-      if (view.value.state === 'starting' || view.value.state === 'stopping')
-        throw refused(`the sample shop is ${view.value.state}`)
-      change({ state: 'stopping' })
-      try {
-        await end()
-        await removeShop(sources)
-        change(closed)
-      } catch (error) {
-        change({ ...closed, ...(await loadLeftovers()), failure: toFailure(error) })
-        throw error
-      }
-    },
-    async pause(reason) {
-      const wasRunning = traffic !== undefined
-      const { topics, groups } = view.value
-      await end()
-      if (wasRunning && reason !== undefined) change({ ...closed, topics, groups, failure: reason })
-    },
-  }
 }
+
+const isActive = (state: SampleShopView['state']): boolean => state === 'starting' || state === 'running'
 
 async function setUpShop(client: KafkaClient, memory: ShopStore) {
   const { topics, brokers } = await client.refresh(null, { timeoutMs: 10_000 })
-  const ours = memory.read()
-  const { foreign } = await classifyGroups(client, ownTopics(topics, ours))
+  const ours = ownTopics(topics, memory)
+  const { foreign } = await classifyGroups(client, ours)
   const isTaken = {
-    topic: (name: string) => topics.has(name) && topics.get(name)?.topicId !== ours[name],
+    topic: (name: string) => topics.has(name) && !ours.has(name),
     group: (name: string) => foreign.includes(name),
   }
   const names = shopNames(isTaken)
@@ -231,25 +273,22 @@ async function setUpShop(client: KafkaClient, memory: ShopStore) {
 
 async function createShopTopics(client: KafkaClient, topics: readonly TopicToCreate[], memory: ShopStore): Promise<void> {
   const created = await createTopics(client, topics, { timeoutMs: 20_000 })
-  const kept = { ...memory.read() }
-  for (const topic of created) if (topic.error === 'NONE') kept[topic.name] = topic.topicId
-  memory.write(kept)
+  memory.addTopics(created.filter(topic => topic.error === 'NONE'))
   const failed = created.find(topic => topic.error !== 'NONE')
   if (failed !== undefined) throw brokerFailure(failed.error, failed.message, { topic: failed.name })
 }
 
-const ownTopics = (topics: ReadonlyMap<string, TopicMetadata>, ours: Readonly<Record<string, string>>): ReadonlySet<string> =>
-  new Set(Object.keys(ours).filter(name => topics.has(name) && topics.get(name)?.topicId === ours[name]))
+const ownTopics = (topics: ReadonlyMap<string, TopicMetadata>, memory: ShopStore): ReadonlySet<string> =>
+  new Set(memory.topics().flatMap(({ name, topicId }) => (topics.get(name)?.topicId === topicId ? name : [])))
 
 type ShopContent = Pick<SampleShopView, 'topics' | 'groups'>
 const nothing: ShopContent = { topics: [], groups: [] }
 
 /** The topics and groups that the shop has in a cluster. */
 async function shopContent(client: KafkaClient, memory: ShopStore): Promise<ShopContent> {
-  const ours = memory.read()
-  if (Object.keys(ours).length === 0) return nothing
+  if (memory.topics().length === 0) return nothing
   const { topics: existing } = await client.refresh(null, { timeoutMs: 10_000 })
-  const topics = ownTopics(existing, ours)
+  const topics = ownTopics(existing, memory)
   if (topics.size === 0) return nothing
   return { topics: [...topics], groups: (await classifyGroups(client, topics)).ours }
 }
@@ -270,7 +309,6 @@ async function removeShop({ client: clientOf, memory, schemas }: ShopSources): P
   const payments = topics.find(name => isShopTopic(name, 'payments'))
   // The registry may have been switched off since.
   if (payments !== undefined) await schemas?.remove(subjectOf(payments), paymentSchemas).catch(() => undefined)
-  memory.write({})
 }
 
 const subjectOf = (topic: string): string => `${topic}-value`

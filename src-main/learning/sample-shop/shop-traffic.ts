@@ -87,9 +87,12 @@ const inFlightMax = 20_000
 export interface Traffic {
   read(isReading: boolean): Promise<void>
   stop(): Promise<void>
+  /** Disconnects all clients first, so that none of them reaches the cluster again. */
+  abandon(): Promise<void>
 }
 
 interface TrafficSources {
+  readonly nextOrder: () => number
   readonly serviceClient: (clientId: string) => KafkaClient
   readonly names: ShopNames
   readonly shareGroup: ShopShareGroup | undefined
@@ -98,13 +101,21 @@ interface TrafficSources {
 }
 
 interface TrafficControl {
+  /** Whether the consumers start too. */
+  readonly isReading: boolean
   readonly rate: () => number
   readonly change: (patch: Partial<SampleShopView>) => void
 }
 
 /** Starts the shop's producers and consumers. */
 export function openTraffic(sources: TrafficSources, control: TrafficControl): Traffic {
-  const { nowMs, serviceClient, names, shareGroup, schemaId } = sources
+  const { nowMs, nextOrder, names, shareGroup, schemaId } = sources
+  const clients = new Map<string, KafkaClient>()
+  const serviceClient = (clientId: string) => {
+    const client = sources.serviceClient(clientId)
+    clients.set(clientId, client)
+    return client
+  }
   const producers = startShopProducers(serviceClient, names, control.rate)
   const counts = { produced: 0, inFlight: 0, failure: undefined as unknown }
   const paymentClient = serviceClient('payment-service')
@@ -119,7 +130,7 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): T
       counts.failure = error
     },
   })
-  const orders = createOrderSource({ producers, payments, nowMs }, counts)
+  const orders = createOrderSource({ producers, payments, nowMs, nextOrder }, counts)
   const timers = [
     setInterval(() => orders.make(control.rate()), stepMs),
     setInterval(() => {
@@ -131,21 +142,23 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): T
     counts.failure = error
   }
   // Only sent with a dead-letter topic. Otherwise the record would be lost, which is a real problem rather than a demonstration.
-  const poison = () => producers.send(unprintableShipment(`R-${Math.floor(nowMs() / 1_000) % 1_000_000}`, nowMs())).catch(failed)
+  const poison = () => producers.send(unprintableShipment(`R-${nextOrder()}`, nowMs())).catch(failed)
   if (shareGroup?.deadLetterTopic !== undefined) timers.push(setInterval(() => void poison(), unprintableEveryMs))
   const join = () => startShopConsumers({ serviceClient, names, shareGroup, ordersPerSecond: control.rate, failed })
-  let consumers: ShopConsumers | undefined = join()
+  let consumers: ShopConsumers | undefined = control.isReading ? join() : undefined
+  async function stop(): Promise<void> {
+    for (const timer of timers) clearInterval(timer)
+    await Promise.all([consumers?.stop('at once'), payments.stop()])
+    await Promise.all([producers.stop(), closeQuietly(paymentClient)])
+  }
   return {
+    stop,
+    abandon: async () => void (await Promise.all([...[...clients.values()].map(client => closeQuietly(client)), stop()])),
     async read(isReading) {
       const leaving = isReading ? undefined : consumers
       if (isReading) consumers ??= join()
       else consumers = undefined
       await leaving?.stop('in order')
-    },
-    async stop() {
-      for (const timer of timers) clearInterval(timer)
-      await Promise.all([consumers?.stop('at once'), payments.stop()])
-      await Promise.all([producers.stop(), closeQuietly(paymentClient)])
     },
   }
 }
@@ -153,16 +166,16 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): T
 interface OrderTools {
   readonly producers: ShopProducers
   readonly payments: ShopPayments
+  readonly nextOrder: () => number
   readonly nowMs: () => number
 }
 
 /** Creates as many orders as are due since the last call. */
 function createOrderSource(
-  { producers, payments, nowMs }: OrderTools,
+  { producers, payments, nowMs, nextOrder }: OrderTools,
   counts: { produced: number; inFlight: number; failure: unknown },
 ) {
   const fraction = seededRandom(nowMs())
-  let number = Math.floor(nowMs() / 1_000) % 1_000_000
   let due = 0
   let lastMs = performance.now()
   return {
@@ -171,8 +184,7 @@ function createOrderSource(
       due = Math.min(due + ((atMs - lastMs) / 1_000) * ordersPerSecond, ordersPerSecond)
       lastMs = atMs
       for (; due >= 1 && counts.inFlight < inFlightMax; due -= 1) {
-        number += 1
-        const { records, payment } = shopEvents(number, nowMs(), fraction)
+        const { records, payment } = shopEvents(nextOrder(), nowMs(), fraction)
         payments.add(payment)
         for (const record of records) {
           counts.inFlight += 1

@@ -181,6 +181,9 @@ function createTestCluster(parts: Parts, topics: readonly TopicToCreate[], bundl
       await authenticated?.close()
     }
   }
+  host.onReplaced(() => {
+    continued = []
+  })
   // A restore is likely to follow a snapshot or another restore, so its broker threads load their code during the test.
   const prepareThreads = () => threads.prepare(host.shape.ports.length)
   app.api.attachTestCluster({
@@ -191,11 +194,7 @@ function createTestCluster(parts: Parts, topics: readonly TopicToCreate[], bundl
     after: {
       'local.restartBroker': () => continueOffsets(continued),
       'snapshots.save': prepareThreads,
-      async 'snapshots.restore'() {
-        continued = []
-        await app.api.resetFindings([])
-        prepareThreads()
-      },
+      'snapshots.restore': prepareThreads,
     },
   })
   return {

@@ -4,8 +4,7 @@ import { messageOf } from '../../base/process-end.ts'
 import { type Watched, watched } from '../../base/watch.ts'
 import { FailureError } from '../../contract/failure.ts'
 import type { RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
-import type { ReplacementHost } from '../broker-replacement.ts'
-import type { ClusterShape } from '../cluster-shape.ts'
+import type { ReplaceBrokers, ReplacementHost } from '../broker-replacement.ts'
 import type { LocalBroker } from '../local-broker.ts'
 import { type Latch, newLatch, openLatch } from '../broker-blocking.ts'
 import type { SnapshotStore, StagedRestore, WhileHeld } from './snapshot-store.ts'
@@ -36,7 +35,7 @@ interface SnapshotParts {
   /** Throws while the brokers are being replaced. */
   readonly brokers: () => readonly LocalBroker[]
   /** Runs `work` while brokers cannot be started or changed, then starts the brokers of the shape that it returns. */
-  readonly replaceBrokers: (work: (host: ReplacementHost) => Promise<ClusterShape>) => Promise<void>
+  readonly replaceBrokers: ReplaceBrokers
 }
 
 export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
@@ -65,7 +64,7 @@ export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
     save: (name, { replaces }) => change('saved', it => it.save(name, replaces, holdBrokers(parts.brokers))),
     restore: name => change('restored', it => restore(name, it, parts)),
     rename: (name, to) => change('renamed', it => it.rename(name, to)),
-    remove: name => change('removed', it => it.remove(name)),
+    remove: name => change('deleted', it => it.remove(name)),
     async settled() {
       await running
       await (await loaded)?.settled()
@@ -75,7 +74,7 @@ export function hostSnapshots(parts: SnapshotParts): HostSnapshots {
 
 async function restore(name: string, store: SnapshotStore, { replaceBrokers }: SnapshotParts): Promise<RestoredSnapshot> {
   let replaced = ''
-  await replaceBrokers(async host => {
+  await replaceBrokers({ cause: 'restore', summary: `the snapshot “${name.trim()}” was restored` }, async host => {
     const staged = await stageAndCommit(name, store, host)
     host.commit()
     const done = staged.finish()
@@ -104,7 +103,7 @@ const holdBrokers =
     try {
       const before = settledBrokers(brokers())
       const given = await Promise.all(before.running.map(broker => holdBroker(broker, latch)))
-      if (settledBrokers(brokers()).states !== before.states) throw refused('a broker has just started or ended: save again')
+      if (settledBrokers(brokers()).states !== before.states) throw refused('a broker has just started or stopped: try again')
       copy(new Map(given))
     } finally {
       openLatch(latch)
@@ -114,7 +113,7 @@ const holdBrokers =
 /** Throws if a broker is starting or stopping, because it is then changing its files and cannot be held. */
 function settledBrokers(brokers: readonly LocalBroker[]) {
   const busy = brokers.find(({ view }) => view.state === 'starting' || view.state === 'stopping')?.view
-  if (busy !== undefined) throw refused(`broker ${busy.brokerId} is ${busy.state}: save when it has finished`)
+  if (busy !== undefined) throw refused(`broker ${busy.brokerId} is ${busy.state}: try again when it has finished`)
   return {
     running: brokers.filter(({ view }) => view.state === 'running'),
     states: brokers.map(({ view }) => `${view.brokerId} ${view.startedAtMs}`).join(),
@@ -125,7 +124,7 @@ async function holdBroker(broker: LocalBroker, latch: Latch): Promise<[folder: s
   const { brokerId } = broker.view
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(reject, holdTimeoutMs, refused(`broker ${brokerId} is too busy or its disk too slow: save again later`))
+    timer = setTimeout(reject, holdTimeoutMs, refused(`broker ${brokerId} is too busy, or its disk is too slow: try again later`))
   })
   try {
     return [`broker-${brokerId}`, await Promise.race([broker.hold(latch), late])]

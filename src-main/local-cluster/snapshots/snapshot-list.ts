@@ -29,10 +29,10 @@ export class SnapshotList {
     let present: { readonly of: string; readonly read: StateReader } | undefined
     let checked = new Map<string, string | undefined>()
     return async () => {
-      const { shape, snapshots } = this.#host
+      const { shape, snapshots, view } = this.#host
       const saved = savedSnapshots(shape.dataDirectory)
       // After a reset or a restore, the same paths refer to different files.
-      const of = `${shape.clusterId} ${snapshots.changes.value}`
+      const of = `${view.value.replacements} ${snapshots.changes.value}`
       if (present?.of !== of) {
         present = { of, read: stateReader(shape.dataDirectory) }
         checked = new Map()
@@ -46,7 +46,7 @@ export class SnapshotList {
       const states = Promise.all(all.map(async it => await this.#saved.get(it.folder)))
       const now = all.length === 0 ? undefined : await read(shape.chosen ?? {})
       const then = await states
-      return all.map(({ view }, at) => ({ ...view, since: changesSince(then[at], now) }))
+      return all.map((it, at) => ({ ...it.view, since: changesSince(then[at], now) }))
     }
   }
 }

@@ -42,6 +42,12 @@ function fromFault({ fields: { id, sentence, broker, hasEnded, hits, isAccess },
   return { event, similar: { key: '', text: () => '' }, span }
 }
 
+function fromReplacement({ fields, atMs }: HostEvent): ReportedEvent {
+  const text = String(fields['summary']).replace(/^the/, 'The')
+  const reason = 'the previous timeline and lag history were discarded'
+  return similar(newEvent('cluster', text, { atMs, reason }), 'replacements')
+}
+
 /** Partitions whose last deletion or compaction is remembered. */
 const partitionsMax = 10_000
 
@@ -85,6 +91,8 @@ export function createBrokerEventReader(): (event: HostEvent) => (ReportedEvent 
       case 'access.refused':
       case 'sign-in.refused':
         return [fromRefusal(event)]
+      case 'host.replaced':
+        return [fromReplacement(event)]
       case 'host.fault':
         return [fromFault(event)]
       default:

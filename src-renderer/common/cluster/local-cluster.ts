@@ -2,6 +2,7 @@ import { create } from 'zustand'
 import type { LocalClusterView } from '../../../src-main/contract/views/local-cluster.ts'
 import { closeToast, useToasts } from '../../widgets/toasts.ts'
 import { useConnection } from './connections.ts'
+import { reloadConnection } from '../../bridge/bridge.ts'
 
 /** The state of the local cluster, or undefined until it is known. The shell keeps this up to date. */
 export const useLocalCluster = create<{ readonly local: LocalClusterView | undefined }>(() => ({ local: undefined }))
@@ -13,6 +14,30 @@ useLocalCluster.subscribe(({ local }, { local: before }) => {
   for (const { id, level, title } of useToasts.getState().toasts)
     if (level === 'error' && recovered.some(({ brokerId }) => title === `Broker ${brokerId}`)) closeToast(id)
 })
+
+/**
+ * How often a restore or a reset has replaced the local cluster while this window was open. It changes once the new brokers have
+ * started, whoever caused it.
+ */
+const useReplacements = create(() => ({ count: 0 }))
+let knownReplacements: number | undefined
+
+useLocalCluster.subscribe(({ local }) => {
+  const replacements = local?.replacements ?? 0
+  knownReplacements ??= replacements
+  if (replacements === knownReplacements || local?.state !== 'running') return
+  knownReplacements = replacements
+  useReplacements.setState(({ count }) => ({ count: count + 1 }))
+})
+
+/** For state outside components, which has to forget what it knows about the previous local cluster. */
+export const onLocalReplaced = (listener: () => void): void => void useReplacements.subscribe(listener)
+
+/** A dependency for hooks that hold records or offsets of a connection. */
+export const useReplacementCount = (connection: string): number =>
+  useReplacements(({ count }) => (connection === 'local' ? count : 0))
+
+onLocalReplaced(() => reloadConnection('local'))
 
 /** The local cluster if the connection belongs to it. */
 export function useLocalOf(connection: string | null): LocalClusterView | undefined {

@@ -34,6 +34,9 @@ export function SampleShopCard({ connection }: { readonly connection: string }) 
   const { data, failure } = useLatest('sampleShop.watch', { connection })
   const isStopped = useIsStopped(connection)
   if (data === undefined && failure === undefined) return null
+  // Another cluster may be shared, so the shop is not offered there. One that was started on purpose can still be stopped.
+  const isUnused = data === undefined || (data.state === 'absent' && data.topics.length === 0 && data.failure === null)
+  if (connection !== 'local' && isUnused) return null
   return (
     <section className={styles.line} aria-label={words.title}>
       <h2>{words.title}</h2>

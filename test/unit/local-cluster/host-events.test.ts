@@ -10,7 +10,7 @@ it('remembers whether an external client has connected, until the cluster is res
   // Old clients do not send a software name.
   connect('')
   expect(log.hasOtherClients).toBe(true)
-  log.beginAgain()
+  log.startOver('the cluster was reset')
   expect(log.hasOtherClients).toBe(false)
   connect('librdkafka')
   expect(log.hasOtherClients).toBe(true)

@@ -26,11 +26,11 @@ interface GroupLegendProps {
   readonly onToggleTotal: () => void
 }
 
-/** The chart legend: a checkbox and the current lag for the total and for each group, with deleted groups last. */
+/** The chart legend: a checkbox and the current lag for the total and for each group. Sorted by name, so that rows never move. */
 export function GroupLegend(props: GroupLegendProps) {
   const { connection, lines, range, deleted, colours, total } = props
   const summaries = new Map(props.groups.map(it => [it.group, it]))
-  const rankOf = ({ group }: LagLine) => (deleted.has(group) ? -2 : (summaries.get(group)?.totalLag ?? -1))
+  const rankOf = ({ group }: LagLine) => (deleted.has(group) ? 1 : 0)
   const lags = lines.flatMap(({ group }) => summaries.get(group)?.totalLag ?? [])
   return (
     <div className={styles.ticks} role="group" aria-label={words.groups}>
@@ -52,7 +52,7 @@ export function GroupLegend(props: GroupLegendProps) {
         </LegendEntry>
       )}
       {lines
-        .toSorted((a, b) => rankOf(b) - rankOf(a))
+        .toSorted((a, b) => rankOf(a) - rankOf(b) || a.group.localeCompare(b.group))
         .map(({ group, records }) => {
           const name = group === '' ? texts.groups.emptyId : group
           const summary = summaries.get(group)

@@ -50,7 +50,12 @@ export function extendToRise(records: readonly ChartPoint[], range: TimeRange): 
   return foot !== undefined && isLow(foot) ? { ...range, fromMs: foot.atMs - causeBeforeMs } : range
 }
 
-export function explainLag({ group, range, records, stalls, events }: LagObservations): LagExplanation {
+export function explainLag({ group, range, records, ...observed }: LagObservations): LagExplanation {
+  // Both lists include whatever overlaps the period, but the explanation is only about the period itself.
+  const stalls = observed.stalls
+    .map(it => ({ ...it, fromMs: Math.max(it.fromMs, range.fromMs), untilMs: Math.min(it.untilMs, range.toMs) }))
+    .filter(it => it.fromMs < it.untilMs)
+  const events = observed.events.filter(({ atMs }) => atMs >= range.fromMs && atMs <= range.toMs)
   const inside = records.slice(firstAtOrAfter(records, range.fromMs)).filter(({ atMs }) => atMs <= range.toMs)
   const peak = inside.reduce<ChartPoint | undefined>((most, it) => ((it.value ?? 0) > (most?.value ?? 0) ? it : most), undefined)
   const stalledPartitions = new Set(stalls.map(partitionName))

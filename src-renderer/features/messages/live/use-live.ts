@@ -41,7 +41,7 @@ export function useLive(context: ReadContext | null, fields: readonly string[], 
           valueDecoder: context.valueDecoder,
           partitions: context.partitions === null ? null : [...context.partitions],
         }
-  useStream(
+  const { failure } = useStream(
     'records.tail',
     input,
     item => draw(withTailItem(pending.current.next, item)),
@@ -52,7 +52,8 @@ export function useLive(context: ReadContext | null, fields: readonly string[], 
     // Keeps filling the buffer while its tab is hidden, so that no record is missed.
     { whileHidden: true },
   )
-  return { buffer, shown: paused ?? buffer, isPaused: paused !== null, setPaused: on => setPaused(on ? buffer : null) }
+  const current = failure === undefined ? buffer : { ...buffer, problem: failure.message }
+  return { buffer: current, shown: paused ?? buffer, isPaused: paused !== null, setPaused: on => setPaused(on ? buffer : null) }
 }
 
 type TailItem = ItemOf<'records.tail'>

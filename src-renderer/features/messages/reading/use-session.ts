@@ -3,6 +3,7 @@ import { bridge, useLink } from '../../../bridge/bridge.ts'
 import type { ReadContext } from './read-context.ts'
 import type { ReadingPosition } from './row-window.ts'
 import { closedState, sessionLoader, type LoaderState, type SessionLoader } from './session-loader.ts'
+import { useReplacementCount } from '../../../common/cluster/local-cluster.ts'
 
 export interface SessionOptions {
   readonly fields: readonly string[]
@@ -32,7 +33,8 @@ export function useSession(
   const resume = useRef(resumeAt)
   const generation = useLink(state => state.generation)
   const isLinked = generation > 0
-  const key = context === null ? '' : JSON.stringify([context, options, round])
+  const replacements = useReplacementCount(context?.connection ?? '')
+  const key = context === null ? '' : JSON.stringify([context, options, round, replacements])
   const [cached, setCached] = useState<{ readonly key: string; readonly state: LoaderState }>({ key: '', state: closedState })
   const [loader, setLoader] = useState<SessionLoader | null>(null)
   useEffect(() => {

@@ -7,6 +7,7 @@ import type { ReadContext } from '../reading/read-context.ts'
 import { texts } from './texts.ts'
 import { scansFromText, scansToText } from './saved-scans.ts'
 import { canContinueScan, progressOf, rateOf, rowsKeptMax, scanReducer, startedScan, type ScanState } from './scan-state.ts'
+import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
 
 type ScanInput = InputOf<'records.scan'>
 export type ScanRequest = ReadContext & Pick<ScanInput, 'filter' | 'hitsMax' | 'fields'>
@@ -55,6 +56,11 @@ export function clearScan(key: string): void {
   discardTask(key)
   useScanRuns.setState(({ runs }) => ({ runs: new Map([...runs].filter(([other]) => other !== key)) }))
 }
+
+// The matches and remaining ranges are those of the previous cluster. A search that is on screen then runs again.
+onLocalReplaced(() => {
+  for (const [key, { request }] of useScanRuns.getState().runs) if (request.connection === 'local') clearScan(key)
+})
 
 function runScan(request: ScanRequest, initial: ScanState): void {
   const key = scanKey(request.connection, request.topic)

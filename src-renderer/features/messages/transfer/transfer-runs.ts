@@ -9,6 +9,7 @@ import { runTask, type TaskState } from '../../../tasks/tasks.ts'
 import { formatBytes, formatRate } from '../../../../src-main/contract/text/numbers.ts'
 import { toast } from '../../../widgets/toasts.ts'
 import { texts } from './texts.ts'
+import { onLocalReplaced } from '../../../common/cluster/local-cluster.ts'
 
 const words = texts.transferState
 
@@ -68,8 +69,9 @@ const dropOldest = (runs: readonly TransferRun[]): readonly TransferRun[] => {
 }
 
 /** Returns the request that resumes an interrupted import or copy, if it had started writing. */
-function resumeRequest({ request, phase, progress }: TransferRun): TransferRequest | undefined {
+function resumeRequest({ request, phase, progress, failure }: TransferRun): TransferRequest | undefined {
   if (phase === 'running' || phase === 'done' || request.kind === 'export') return undefined
+  if (failure?.reason === 'CLUSTER_REPLACED') return undefined
   if (request.kind === 'import') return progress?.position && { ...request, continueFrom: progress.position }
   // A copy reports progress before it writes, so without a report its position is unchanged.
   const continueFrom = progress === null ? request.continueFrom : progress.rest
@@ -84,6 +86,12 @@ export function continueTransfer(run: TransferRun): number {
 }
 
 export const dismissTransfer = (id: number): void => patch(id, { isDismissed: true })
+
+// Resuming would skip the records that a restore or a reset has removed from the target.
+onLocalReplaced(() => {
+  for (const { id, request } of useTransferRuns.getState().runs)
+    if (request.connection === 'local' || (request.kind === 'copy' && request.to.connection === 'local')) dismissTransfer(id)
+})
 
 /** Returns the latest import into the topic, or copy from it, if it can be resumed. */
 export const unfinishedTransfer = (kind: 'import' | 'copy', connection: string, topic: string): TransferRun | undefined => {

@@ -7,13 +7,15 @@ import { deleteGroups } from '../../../../broker-core/kafka/protocol/messages/42
 import { isForeign, createSampleShop, type ShopSources } from '../../../../src-main/learning/sample-shop/sample-shop.ts'
 import { isShopGroup, shopNames } from '../../../../src-main/learning/sample-shop/shop-topics.ts'
 import { scriptedCluster, type ScriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
+import { openShopStore } from '../../../../src-main/learning/sample-shop/shop-store.ts'
 
 const ordersId = 'AAAAAAAAAAAAAAAAAAAAAg'
 
 let cluster: ScriptedCluster
 let client: KafkaClient
 const shopOf = (topics: Readonly<Record<string, string>>, other: Partial<ShopSources> = {}) => {
-  const memory = { read: () => topics, write: () => undefined }
+  const memory = openShopStore(undefined, () => undefined, 0)
+  memory.addTopics(Object.entries(topics).map(([name, topicId]) => ({ name, topicId })))
   const usual = { client: () => client, reader: () => client, serviceClient: () => client }
   return createSampleShop({ ...usual, memory, nowMs: () => 0, ...other })
 }
