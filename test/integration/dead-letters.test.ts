@@ -112,7 +112,7 @@ it('follows no header to an internal or missing topic, and creates none', async 
   const { ids } = await page.read()
   const leftOut = { internal: 3, 'no-topic': 1, 'same-topic': 1, 'no-origin': 1, 'no-partition': 1, 'letter-gone': 2 }
   expect(await page.send({ letters: [...ids, '0:0:00000000', '9:0:00000000'] })).toEqual({ sent: 0, leftOut })
-  await expect(page.send({ letters: ids, to: 'nowhere' })).rejects.toThrow('there is no topic nowhere')
+  await expect(page.send({ letters: ids, to: 'nowhere' })).rejects.toThrow('the topic nowhere does not exist')
   await expect(page.send({ letters: ids, to: '_schemas' })).rejects.toThrow('internal topic')
   expect((await listTopics(topics.client)).map(({ name }) => name)).not.toContain('nowhere')
 
@@ -153,7 +153,7 @@ itInFullRun('knows after a cancellation which records were replayed, and replays
   const stop = new AbortController()
   const sending = async () => {
     for await (const _ of page.workbench.stream('deadLetters.send', { ...page.at, letters, ratePerSecond: 20 }, stop.signal)) {
-      await expect(page.send({ letters })).rejects.toThrow('being sent right now')
+      await expect(page.send({ letters })).rejects.toThrow('is already running')
       stop.abort()
     }
   }
@@ -260,3 +260,29 @@ for (const copies of [false, true])
       )
     },
   )
+
+it('marks a replay that the application has dead-lettered again', async () => {
+  const [first] = springLetters([{ topic: 'orders', offset: 1 }])
+  const mark = { name: 'brokerbench.dead-letter', value: Buffer.from('again-dlt:0:0:0000abcd') }
+  await topicsOn(bootstrap).create('again-dlt', 1)
+  await writeSamples(bootstrap, 'again-dlt', first === undefined ? [] : [first, { ...first, headers: [mark, ...first.headers] }])
+  const { letters } = await (await pageOf('again-dlt')).read()
+  expect(letters.map(it => it.replayOf)).toEqual([undefined, '0:0:0000abcd'])
+})
+
+itInFullRun(
+  'marks a replay that a share group has rejected again, although its record has no headers of the original',
+  async () => {
+    const { topics, page } = await rejectedIn('twice', true)
+    const { ids } = await page.read()
+    await page.send({ letters: ids })
+    const worker = shareWorker(bootstrap, 'twice', 'twice')
+    await eventually(async () => {
+      for (const { end } of await worker.poll(200)) end('reject')
+      await worker.commit()
+      return (await topics.read('dlq.twice'))[1]
+    }, 'the group has rejected the replay')
+    await worker.close()
+    expect((await page.read()).letters.map(it => it.replayOf)).toEqual([undefined, ids[0]])
+  },
+)

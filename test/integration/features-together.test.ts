@@ -99,7 +99,7 @@ itInFullRun(
 itInFullRun(
   'an active fault',
   async () => {
-    const fault = { api: 'Produce', error: 'NOT_LEADER_OR_FOLLOWER', share: 0.3 } as const
+    const fault = { api: 'Produce', delay: '200ms' } as const
     const { outcomes } = await disturb(1, ({ call }) => call('faults.add', { connection, fault }))
     expect(outcomes).toEqual(allContinue)
   },

@@ -98,7 +98,7 @@ it('every reader of a snapshot gets the saved records of a segment that has grow
   expect(await write('next')).toBe(3)
 
   truncateSync(saved, 1_000)
-  const damage = `its file ${segment} has 1000 bytes in place of ${bytes.length}`
+  const damage = `its file ${segment} has 1000 bytes instead of ${bytes.length}`
   expect(await listed('sliced')).toMatchObject({ problem: expect.stringContaining(damage), since: { records: null } })
   await expect(slice()).rejects.toThrow(damage)
   await expect(call('snapshots.restore', { name: 'sliced' })).rejects.toThrow(damage)
@@ -107,7 +107,7 @@ it('every reader of a snapshot gets the saved records of a segment that has grow
 itInFullRun('names are checked, and only the newest automatic snapshots stay', async () => {
   const { call, names, stream } = await started()
   await call('snapshots.save', { name: 'one' })
-  await expect(call('snapshots.save', { name: ' one ' })).rejects.toThrow('there is a snapshot “one” already')
+  await expect(call('snapshots.save', { name: ' one ' })).rejects.toThrow('a snapshot named “one” already exists')
   await expect(call('snapshots.save', { name: 'two\nlines' })).rejects.toThrow('one line')
   await expect(call('snapshots.restore', { name: 'none' })).rejects.toThrow('there is no snapshot “none”')
   await call('snapshots.save', { name: 'one', replaces: true })
@@ -200,7 +200,7 @@ itInFullRun('a snapshot that was changed, or saved by a newer release, is refuse
   const description = join(dirname(snapshotFolder(folder, 'newer')), 'snapshot.json')
   writeFileSync(description, readFileSync(description, 'utf8').replace('"version": 1', '"version": 2'))
   truncateSync(join(snapshotFolder(folder, 'cut'), 'broker-1/orders-0/leader-epoch-checkpoint'), 1)
-  await expect(call('snapshots.restore', { name: 'cut' })).rejects.toThrow(/leader-epoch-checkpoint has 1 bytes in place of/)
+  await expect(call('snapshots.restore', { name: 'cut' })).rejects.toThrow(/leader-epoch-checkpoint has 1 bytes instead of/)
   await expect(call('snapshots.restore', { name: 'newer' })).rejects.toThrow('saved by a newer version')
   expect((await call('snapshots.list', {}))[0]).toMatchObject({
     problem: expect.stringContaining('newer'),

@@ -10,7 +10,7 @@ const jobsMax = 8
 export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetters'> {
   const { clusters } = workbench
   const { workers, worker, forward } = getWorkerPool(workbench)
-  const enter = limitConcurrency(jobsMax, `the dead letters of ${jobsMax} topics are being read or sent already`)
+  const enter = limitConcurrency(jobsMax, `${jobsMax} dead-letter topics are already being read or replayed`)
   /** Running replays, keyed only by topic name, because two connections may lead to the same cluster. */
   const runs = new Map<string, { readonly signal: AbortSignal; readonly ended: Promise<void> }>()
   /** A replay that was stopped may still be waiting for its last acknowledgements. */
@@ -19,7 +19,7 @@ export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetter
     if (run?.signal.aborted === true) await run.ended
   }
   const enterIdle = (topic: string) => {
-    if (runs.has(topic)) throw refused(`letters of ${topic} are being sent right now`, 'Wait for that, or stop it.')
+    if (runs.has(topic)) throw refused(`a replay from ${topic} is already running`, 'Wait until it has finished, or stop it.')
     return enter()
   }
   return {
@@ -49,7 +49,7 @@ export function deadLetterHandlers(workbench: Workbench): HandlersOf<'deadLetter
       try {
         yield* workers.stream('deadLetters.send', () => request, { signal, writes: true })
       } catch (error) {
-        throw toWriteError(error, 'the sending')
+        throw toWriteError(error, 'the replay')
       } finally {
         runs.delete(request.topic)
         end.resolve()

@@ -189,7 +189,13 @@ export const deadLetterCalls = (context: WorkerContext) => {
     'deadLetters.read': (request, { signal }) =>
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
-        return emitted(signal, (emit, runSignal) => readDeadLetters({ ...request, client, decoding, signal: runSignal, emit }))
+        return emitted(signal, async (emit, runSignal) => {
+          const reading = { ...request, client, signal: runSignal }
+          // `deadLetters.sent` reports a journal that cannot be read.
+          const replays = (await journalOf(request.connection, reading).catch(() => undefined))?.entries() ?? []
+          const firstReplayAtMs = replays.reduce((first, it) => Math.min(first, it.atMs), Number.POSITIVE_INFINITY)
+          await readDeadLetters({ ...reading, decoding, emit, firstReplayAtMs })
+        })
       }),
     async 'deadLetters.plan'(request, { signal }) {
       const reading = await opened(request, signal)

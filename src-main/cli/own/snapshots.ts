@@ -56,7 +56,7 @@ const lineOf = ({ name, savedAtMs, bytes, problem, since }: ListedSnapshot): str
   `“${name}”, saved ${formatAgo(savedAtMs, Date.now())}, ${formatBytes(bytes)}. ${problem ?? `Since then: ${changesText(since)}.`}`
 
 function changesText(since: ChangesSince): string {
-  const counts: readonly (readonly [number | null | undefined, string])[] = [
+  const counts: readonly (readonly [number | null | undefined, string, string?])[] = [
     [since.records, 'new record'],
     [since.removedRecords, 'removed record'],
     [since.newTopics?.length, 'new topic'],
@@ -64,9 +64,11 @@ function changesText(since: ChangesSince): string {
     [since.changedSettings, 'changed setting'],
     [since.newGroups?.length, 'new group'],
     [since.deletedGroups?.length, 'deleted group'],
-    [since.movedGroups?.length, 'moved group'],
+    [since.movedGroups?.length, 'group with changed offsets', 'groups with changed offsets'],
     [since.schemaChanges, 'schema change'],
   ]
   if (counts.some(([count]) => typeof count !== 'number')) return 'unknown'
-  return counts.flatMap(([count, word]) => (count === 0 ? [] : plural(count as number, word))).join(', ') || 'no changes'
+  return (
+    counts.flatMap(([count, one, many]) => (count === 0 ? [] : plural(count as number, one, many))).join(', ') || 'no changes'
+  )
 }

@@ -4,7 +4,9 @@ import type { DeadLetterDetail, DeadLetterChunk, ReplayPlan, ReplayProgress, Rep
 import { call, offset, onTopic, partition, stream, topicName } from './common.ts'
 import { decoder, produceOne } from './records.ts'
 
-const deadLetterKey = z.string().regex(/^\d{1,7}:\d{1,15}:[0-9a-f]{8}$/, 'must be the id of a letter, from deadLetters.read')
+const deadLetterKey = z
+  .string()
+  .regex(/^\d{1,7}:\d{1,15}:[0-9a-f]{8}$/, 'must be the id of a dead-letter record, from deadLetters.read')
 
 const readLetters = onTopic.extend({
   /** Reads the records before these offsets. Null reads the newest records. */
@@ -32,7 +34,7 @@ const sendLetters = selectedRecords
     /** Replaces the original record. */
     edited: produceOne.pick({ key: true, value: true, headers: true }).nullable().default(null),
   })
-  .refine(({ edited, letters }) => edited === null || letters.length === 1, 'only one letter at a time can be edited')
+  .refine(({ edited, letters }) => edited === null || letters.length === 1, 'only one record can be edited at a time')
 
 export const deadLettersCalls = {
   /** Samples the last few records of a few partitions to see whether this is a dead-letter topic. */

@@ -36,6 +36,8 @@ export interface DeadLetterRow {
   /** The key and value, truncated. */
   readonly key: string | null
   readonly value: string | null
+  /** Set if the record that failed was itself a replay: the id of the dead letter that was replayed. */
+  readonly replayOf?: string
 }
 
 /** The next chunk of a scan, with the causes and dead letters found since the previous chunk. */

@@ -75,7 +75,7 @@ export function requireSpace(folder: string, bytes: number, volume: Volume): voi
   const freeBytes = volume.freeBytes(folder)
   if (freeBytes >= bytes + spareBytes) return
   const message = `the disk has ${formatBytes(freeBytes)} free, and this needs ${formatBytes(bytes + spareBytes)}`
-  throw refused(`${message}. Nothing was changed`, 'Remove a snapshot or a topic, and try again.')
+  throw refused(`${message}. Nothing was changed`, 'Delete a snapshot or a topic, and try again.')
 }
 
 /**

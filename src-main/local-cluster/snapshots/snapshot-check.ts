@@ -30,9 +30,7 @@ export function verifySnapshotFiles(snapshot: string, volume: Volume = realVolum
     const file = found.get(path)
     if (file === undefined) throw new Error(`its file ${path} is missing`)
     if (file.bytes === bytes || (file.bytes > bytes && wasAppendedTo(join(root, path), bytes))) return { ...file, bytes }
-    throw new Error(
-      `its file ${path} has ${file.bytes} bytes in place of ${bytes}, perhaps because an older version has run here`,
-    )
+    throw new Error(`its file ${path} has ${file.bytes} bytes instead of ${bytes}, possibly because an older version modified it`)
   })
   for (const { path, bytes } of files) if (found.get(path)?.bytes !== bytes) replaceWithPrefix(root, path, bytes, volume)
   return files

@@ -54,7 +54,7 @@ export class SnapshotList {
 const withDamage = (saved: SavedSnapshot, damage: string | undefined): SavedSnapshot =>
   damage === undefined
     ? saved
-    : { ...saved, view: { ...saved.view, problem: `It is damaged: ${damage}.` }, description: undefined }
+    : { ...saved, view: { ...saved.view, problem: `This snapshot is damaged: ${damage}.` }, description: undefined }
 
 const stateOf = async ({ folder, description }: SavedSnapshot): Promise<ClusterState | undefined> =>
   description && (await stateReader(brokersFolderOf(folder))(description.cluster.properties))

@@ -69,7 +69,8 @@ export class SnapshotStore {
     const name = replaces ? validateSnapshotName(given) : this.#freeName(given)
     const all = savedSnapshots(this.#path)
     const old = all.find(({ view }) => view.name === name)
-    if (old === undefined && all.length >= snapshotsMax) throw refused(`there are ${snapshotsMax} snapshots: remove one first`)
+    if (old === undefined && all.length >= snapshotsMax)
+      throw refused(`the limit of ${snapshotsMax} snapshots has been reached: delete one first`)
     const folder = join(snapshotsFolderOf(this.#path), newSnapshotId())
     const unfinished = `${folder}.unfinished`
     try {
@@ -133,7 +134,7 @@ export class SnapshotStore {
   #usableFiles(folder: string, name: string, voters: number): BrokerFile[] {
     try {
       if (voters !== this.#directory.file.brokers)
-        throw new Error(`it has ${voters} controllers, and this cluster has another number`)
+        throw new Error(`it has ${voters} controllers, but this cluster has ${this.#directory.file.brokers}`)
       const files = verifySnapshotFiles(folder, this.#volume)
       // Throws for feature levels of a newer release.
       brokersFitFirstFormat(brokersFolderOf(folder))
@@ -167,7 +168,7 @@ export class SnapshotStore {
   #freeName(given: string): string {
     const name = validateSnapshotName(given)
     if (this.list().some(view => view.name === name))
-      throw badInput(`there is a snapshot “${name}” already`, 'Choose another name.')
+      throw badInput(`a snapshot named “${name}” already exists`, 'Choose another name.')
     return name
   }
 

@@ -131,7 +131,7 @@ export const hasSameBytes = (one: LogRecord, other: LogRecord): boolean =>
   isEqual(one.key, other.key) && isEqual(one.value, other.value)
 
 /** The clock skew that is tolerated between two machines. */
-const clockSkewMs = 60_000
+export const clockSkewMs = 60_000
 
 /** If the topic was recreated, the offset holds a different record. Bytes alone can't decide, because Spring reserializes values. */
 function isOriginal(found: LogRecord, deadLetter: FoundDeadLetter): boolean {

@@ -22,6 +22,16 @@ export interface DeadLetter {
 /** Added to a replayed record. Its value identifies the dead-letter record. */
 export const replayHeader = 'brokerbench.dead-letter'
 
+/** The value of `replayHeader`. */
+export const replayHeaderValue = (topic: string, id: string): string => `${topic}:${id}`
+
+/** Returns the dead-letter record that a record was replayed from, if it was. */
+export function parseReplayHeader(headers: readonly LogHeader[]): { readonly topic: string; readonly id: string } | undefined {
+  const header = headers.findLast(({ name }) => name === replayHeader)
+  const [, topic, id] = ((header?.value?.length ?? 0) < 300 && /^([^:]+):(.+)$/.exec(textOf(header) ?? '')) || []
+  return topic === undefined || id === undefined ? undefined : { topic, id }
+}
+
 /** The header names that one framework uses. Where several are listed, the first one present is used. */
 interface HeaderFormat extends OriginHeaders {
   readonly writer: DeadLetterFormat
@@ -156,7 +166,6 @@ function listDetails(
     ['Then failed in', topics.slice(originAt + 1).join(', ')],
     ['Failed part', headers.some(({ name }) => /^kafka_(dlt-)?key-exception-/.test(name)) ? 'The key' : ''],
     ...Object.entries(format.facts).map(([title, name]): [string, string] => [title, all(name).at(-1) ?? '']),
-    ['Sent back before', all(replayHeader).length > 0 ? 'Yes, and it failed again' : ''],
   ]
   return facts.filter(([, text]) => text !== '').map(([name, text]) => [name, text.slice(0, nameCharsMax)])
 }

@@ -14,12 +14,13 @@ import {
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import { createDamageCount } from '../../records/reading/batch-records.ts'
-import { type DeadLetter, parseDeadLetter } from './error-headers.ts'
+import { type DeadLetter, parseReplayHeader, parseDeadLetter } from './error-headers.ts'
 import {
   type FoundDeadLetter,
   hasSameBytes,
   holdsRecord,
   isSystemTopic,
+  clockSkewMs,
   deadLetterId,
   fetchDeadLetters,
   needsOriginal,
@@ -50,6 +51,8 @@ export async function probeDeadLetters(source: TopicReader): Promise<OutputOf<'d
 export interface DeadLetterRead extends TopicReader {
   readonly before: ParsedOf<'deadLetters.read'>['before']
   readonly decoding: Decoding
+  /** The time of the earliest replay in the journal; infinite if there is none. */
+  readonly firstReplayAtMs: number
   readonly emit: (part: DeadLetterChunk) => void
 }
 
@@ -74,6 +77,7 @@ export async function readDeadLetters(source: DeadLetterRead): Promise<void> {
     for (const record of records)
       if (record.damage === undefined) found.add(partition, record)
       else damaged.add(partition, record)
+    await found.checkOriginals()
     if (found.isDue()) source.emit({ ...found.take(), ...progress() })
   })
   await selected.read(ranges, onChunk)
@@ -89,6 +93,8 @@ class DeadLetterCollector {
   readonly #known = new Set<string>()
   #causes: DeadLetterCause[] = []
   #deadLetters: DeadLetterRow[] = []
+  /** Records whose original may have been a replay, by topic. */
+  readonly #toCheck = new Map<string | null, FoundDeadLetter[]>()
   #takenAtMs = performance.now()
 
   constructor(source: DeadLetterRead) {
@@ -108,6 +114,13 @@ class DeadLetterCollector {
     })
     const id = deadLetterId(client, partition, record, deadLetter)
     const cause = this.#causeId(deadLetter)
+    const replayOf = parseReplayHeader(record.headers)?.id
+    if (needsOriginal(deadLetter) && record.timestampMs >= this.#source.firstReplayAtMs - clockSkewMs) {
+      const { topic } = deadLetter.origin
+      const ofTopic = this.#toCheck.get(topic) ?? []
+      ofTopic.push({ ...deadLetter, id, record })
+      this.#toCheck.set(topic, ofTopic)
+    }
     this.#deadLetters.push({
       id,
       partition,
@@ -117,6 +130,28 @@ class DeadLetterCollector {
       origin: deadLetter.origin,
       key,
       value,
+      ...(replayOf === undefined ? {} : { replayOf }),
+    })
+  }
+
+  /** A share group does not copy headers, so only the original shows that it was a replay. */
+  async checkOriginals(): Promise<void> {
+    const replays = new Map<string, string>()
+    for (const deadLetters of this.#toCheck.values())
+      try {
+        for await (const [{ id }, original] of withOriginals(this.#source, deadLetters)) {
+          const replayed = parseReplayHeader(original?.headers ?? [])
+          if (replayed !== undefined) replays.set(id, replayed.id)
+        }
+      } catch (error) {
+        // A user who can read the dead-letter topic may not have access to the original topic.
+        if (!(error instanceof KafkaClientError) || this.#source.signal.aborted) throw error
+      }
+    this.#toCheck.clear()
+    if (replays.size === 0) return
+    this.#deadLetters = this.#deadLetters.map(row => {
+      const replayOf = replays.get(row.id)
+      return replayOf === undefined ? row : { ...row, replayOf }
     })
   }
 
@@ -160,14 +195,14 @@ export async function describeDeadLetter(source: TopicReader, id: string): Promi
       errorHeaders: deadLetter.record.headers.map(({ name }) => name).filter(deadLetter.isErrorHeader),
     }
   }
-  throw notFound('this letter is no longer in the topic')
+  throw notFound('this record is no longer in the topic')
 }
 
 /** Keeps the end, which has the root cause. */
 const truncateTrace = (trace: string): string =>
   trace.length <= traceCharsMax
     ? trace
-    : `${trace.slice(0, traceCharsMax / 2)}\n\t... ${trace.length - traceCharsMax} characters are left out\n\t${trace.slice(-traceCharsMax / 2)}`
+    : `${trace.slice(0, traceCharsMax / 2)}\n\t... ${trace.length - traceCharsMax} characters omitted\n\t${trace.slice(-traceCharsMax / 2)}`
 
 async function originalState(source: TopicReader, deadLetter: FoundDeadLetter): Promise<DeadLetterDetail['original']> {
   const { topic, partition, offset } = deadLetter.origin

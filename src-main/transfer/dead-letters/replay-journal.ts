@@ -77,7 +77,7 @@ export class ReplayJournal {
       else if (statSync(this.#path).size > this.#limits.fileBytes) this.#rewrite()
       appendFileSync(this.#path, lineOf(entry), { mode: 0o600, flush: true })
     } catch (error) {
-      throw refused(`cannot note which letters are sent: ${reasonOf(error)}`, `Check that ${this.#path} can be written.`)
+      throw refused(`cannot write the replay journal: ${reasonOf(error)}`, `Check that ${this.#path} can be written.`)
     }
     this.#apply(entry)
   }
@@ -112,7 +112,10 @@ const lineOf = (entry: Entry | ReplayedRecords): string => `\n${JSON.stringify({
 
 function entryOf(text: string, path: string): Entry | undefined {
   if (Number(/^\{"version":(\d+)/.exec(text)?.[1]) > format)
-    throw refused(`${path} was written by a newer version of Brokerbench`, 'Update Brokerbench to see which letters were sent.')
+    throw refused(
+      `${path} was written by a newer version of Brokerbench`,
+      'Update Brokerbench to see which records were replayed.',
+    )
   try {
     return line.parse(JSON.parse(text))
   } catch {

@@ -5,7 +5,7 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { LeftOut, ReplayPlan } from '../../contract/views/dead-letters.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import type { ImportedRecord } from '../imported-record.ts'
-import { replayHeader } from './error-headers.ts'
+import { parseReplayHeader, replayHeader, replayHeaderValue } from './error-headers.ts'
 import {
   type FoundDeadLetter,
   holdsRecord,
@@ -104,9 +104,9 @@ export class ReplayPlanner {
   }
 
   async #checkChosen(to: string): Promise<void> {
-    if (to === this.#selection.topic) throw badInput(`the letters are in ${to} already`, 'Choose another topic.')
+    if (to === this.#selection.topic) throw badInput(`${to} is the dead-letter topic itself`, 'Choose another topic.')
     if (isSystemTopic(to)) throw badInput(`${to} is an internal topic`, 'Choose another topic.')
-    if ((await this.#partitionCount(to)) === 0) throw notFound(`there is no topic ${to}: create it first`)
+    if ((await this.#partitionCount(to)) === 0) throw notFound(`the topic ${to} does not exist: create it first`)
   }
 
   async #refusalOfOrigin({ origin: { topic, partition }, mayInheritOrigin }: FoundDeadLetter): Promise<LeftOut | undefined> {
@@ -173,9 +173,6 @@ const searchedMax = 200_000
 /** The clock of the machine that replayed the records may be behind. */
 const clockSkewMarginMs = 3_600_000
 
-/** The value of `replayHeader`. */
-const replayHeaderValue = (topic: string, id: string): string => `${topic}:${id}`
-
 interface TargetSearch {
   /** The time at which each record was replayed, by dead-letter id. */
   readonly found: ReadonlyMap<string, number>
@@ -186,20 +183,17 @@ interface TargetSearch {
 /** Searches the newest records of a target topic for replays from the topic `from`, including those by other users. */
 async function searchTarget(target: TopicReader, from: string, sinceMs: number): Promise<TargetSearch> {
   const found = new Map<string, number>()
-  const prefix = replayHeaderValue(from, '')
-  const utf8 = new TextDecoder()
   try {
     const start = { kind: 'time', timestampMs: Math.max(0, sinceMs - clockSkewMarginMs) } as const
     const { ranges, read, olderOffsets, unreadable } = await selectCommitted(target, { start, newest: searchedMax })
     const onChunk = inGroups(target.client, (_partition, records) => {
       for (const { headers, timestampMs } of records) {
-        const value = headers.findLast(({ name }) => name === replayHeader)?.value
-        const mark = value && value.length < 300 ? utf8.decode(value) : ''
-        if (mark.startsWith(prefix)) found.set(mark.slice(prefix.length), timestampMs)
+        const replayed = parseReplayHeader(headers)
+        if (replayed?.topic === from) found.set(replayed.id, timestampMs)
       }
     })
     await read(ranges.map(readRange), onChunk)
-    const reason = olderOffsets > 0 ? `was searched only in its newest ${formatCount(searchedMax)} records` : unreadable
+    const reason = olderOffsets > 0 ? `was only searched in its newest ${formatCount(searchedMax)} records` : unreadable
     return { found, unchecked: reason === null ? undefined : `${target.topic} ${reason}` }
   } catch (error) {
     if (!(error instanceof KafkaClientError) || target.signal.aborted) throw error

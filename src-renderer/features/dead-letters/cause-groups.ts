@@ -32,6 +32,8 @@ export function groupByCause(
   return groups.sort((a, b) => b.letters.length - a.letters.length)
 }
 
+export const countFailedAgain = (rows: readonly DeadLetterRow[]): number => rows.filter(row => row.replayOf !== undefined).length
+
 export const causeText = ({ id, exception, message }: DeadLetterCause): string =>
   id === otherCauses
     ? texts.causeList.others
@@ -47,7 +49,12 @@ export function summarizeCauses(groups: readonly CauseGroup[]): Sentence {
     groups.length,
     groups.some(({ id }) => id === otherCauses),
   )
-  const rest = [sent > 0 && texts.sentSoFar(sent, all), perhaps > 0 && texts.perhapsSent(perhaps)]
+  const again = sum(it => countFailedAgain(it.letters))
+  const rest = [
+    sent > 0 && texts.sentSoFar(sent, all),
+    again > 0 && texts.failedAgain(again),
+    perhaps > 0 && texts.perhapsSent(perhaps),
+  ]
   return {
     tone: sent === all ? 'good' : 'warn',
     main: texts.failed(all, texts.of(topics), causes),

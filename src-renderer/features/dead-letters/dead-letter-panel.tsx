@@ -17,7 +17,7 @@ import { copyText } from '../../widgets/clipboard.ts'
 import { Facts } from '../../widgets/layout.tsx'
 import { Loaded } from '../../widgets/states.tsx'
 import { recordTime } from '../../widgets/time.ts'
-import { groupFrames } from './cause-groups.ts'
+import { countFailedAgain, groupFrames } from './cause-groups.ts'
 import styles from './dead-letters.module.css'
 import type { ReplaySelection } from './replay-dialog.tsx'
 import { texts } from './texts.ts'
@@ -50,7 +50,10 @@ export function DeadLetterPanel(props: DeadLetterPanelProps) {
         <Button disabled={detail === undefined} disabledReason={reason} onClick={edit}>
           {words.edit}
         </Button>
-        <Button disabledReason={reason} onClick={() => onReplay({ letters: [letter.id] })}>
+        <Button
+          disabledReason={reason}
+          onClick={() => onReplay({ letters: [letter.id], failedAgain: countFailedAgain([letter]) })}
+        >
           {words.send}
         </Button>
       </div>
@@ -79,11 +82,12 @@ function DeadLetterFacts({
 }: DeadLetterPanelProps & { readonly detail: DeadLetterDetail }) {
   const timeZone = useTimeZone()
   const facts: (readonly [string, ReactNode])[] = [
-    [words.label, positionText(topic, letter.partition, letter.offset)],
+    [words.position, positionText(topic, letter.partition, letter.offset)],
     [words.original, originalOf(connection, letter, detail)],
   ]
   if (cause.id !== otherCauses) facts.push([words.writer, cause.writer])
   if (cause.reader !== null) facts.push([words.readerOf(cause.writer), cause.reader])
+  if (letter.replayOf !== undefined) facts.push([texts.letterList.states.again, words.afterReplay])
   if (sent !== undefined)
     facts.push([texts.letterList.states[sent.state], words.sentTo(sent.to, recordTime(sent.atMs, timeZone).text)])
   return <Facts facts={[...facts, ...detail.facts]} />

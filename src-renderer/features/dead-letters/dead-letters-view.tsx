@@ -10,7 +10,15 @@ import { ProgressBar } from '../../widgets/progress-bar.tsx'
 import { Banner, EmptyState, FailureState, FailureText, MissingBanner } from '../../widgets/states.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { filterRows } from '../../widgets/table/sort-and-filter.ts'
-import { type CauseGroup, summarizeCauses, groupByCause, sentById, causeText, type SentById } from './cause-groups.ts'
+import {
+  type CauseGroup,
+  summarizeCauses,
+  groupByCause,
+  sentById,
+  causeText,
+  countFailedAgain,
+  type SentById,
+} from './cause-groups.ts'
 import { DeadLetterPanel } from './dead-letter-panel.tsx'
 import styles from './dead-letters.module.css'
 import { type Editor, ReplayDialog, type ReplaySelection } from './replay-dialog.tsx'
@@ -145,7 +153,7 @@ function RecordsOfCause({ connection, topic, group, letters, isInspecting, onIns
   const [filter, setFilter] = useState('')
   const [deadLetterKey, setDeadLetterKey] = useState<string | null>(null)
   const timeZone = useTimeZone()
-  const columns = useMemo(() => recordColumns(timeZone, sent), [timeZone, sent])
+  const columns = useMemo(() => recordColumns(timeZone, sent, countFailedAgain(group.letters) > 0), [timeZone, sent, group])
   const rows = useMemo(
     () => group.letters.filter(({ id }) => showsSent || sent.get(id)?.state !== 'sent'),
     [group, showsSent, sent],
@@ -168,7 +176,7 @@ function RecordsOfCause({ connection, topic, group, letters, isInspecting, onIns
             <Button
               tone="primary"
               disabledReason={reason ?? (chosen.length === 0 ? words.noneListed : undefined)}
-              onClick={() => onReplay({ letters: chosen.map(({ id }) => id) })}
+              onClick={() => onReplay({ letters: chosen.map(({ id }) => id), failedAgain: countFailedAgain(chosen) })}
             >
               {words.send(chosen.length, checked.length > 0)}
             </Button>
@@ -176,7 +184,7 @@ function RecordsOfCause({ connection, topic, group, letters, isInspecting, onIns
           </div>
           <DataTable
             name={words.name}
-            rowNoun="letter"
+            rowNoun="record"
             storageKey="letters"
             rows={rows}
             columns={columns}
@@ -272,22 +280,28 @@ function causeColumns(timeZone: string, knowsSent: boolean): Column<CauseGroup>[
   ]
 }
 
-function recordColumns(timeZone: string, sent: SentById): Column<DeadLetterRow>[] {
+const stateTones = { sent: 'good', perhaps: 'warn', again: 'bad' } as const
+
+function recordColumns(timeZone: string, sent: SentById, hasFailedAgain: boolean): Column<DeadLetterRow>[] {
   const words = texts.letterList
+  const stateOf = ({ id, replayOf }: DeadLetterRow) => sent.get(id)?.state ?? (replayOf === undefined ? undefined : 'again')
   const state: Column<DeadLetterRow> = {
     id: 'state',
     title: words.state,
     widthPx: 116,
-    value: ({ id }) => sent.get(id)?.state ?? '',
-    render({ id }) {
-      const known = sent.get(id)?.state
-      return known && <Status tone={known === 'sent' ? 'good' : 'warn'}>{words.states[known]}</Status>
+    value(row) {
+      const known = stateOf(row)
+      return known === undefined ? '' : words.states[known]
+    },
+    render(row) {
+      const known = stateOf(row)
+      return known && <Status tone={stateTones[known]}>{words.states[known]}</Status>
     },
   }
   return [
     { ...time<DeadLetterRow>('time', words.time, timeZone, ({ atMs }) => atMs), spare: 1 },
     { id: 'key', title: words.key, widthPx: 96, mono: true, spare: 2, value: ({ key }) => key },
     { id: 'value', title: words.value, widthPx: 140, mono: true, grows: true, value: ({ value }) => value },
-    ...(sent.size === 0 ? [] : [state]),
+    ...(sent.size === 0 && !hasFailedAgain ? [] : [state]),
   ]
 }

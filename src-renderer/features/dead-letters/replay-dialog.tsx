@@ -41,6 +41,8 @@ export type Editor = ComponentType<{
 /** The dead-letter records that the user has selected for replay. */
 export interface ReplaySelection {
   readonly letters: readonly string[]
+  /** How many of them are replays that have failed again. */
+  readonly failedAgain?: number
   readonly edit?: DeadLetterToEdit
 }
 
@@ -53,7 +55,8 @@ interface ReplayDialogProps {
 }
 
 /** Previews which records would be replayed to which topics, and asks for confirmation. */
-export function ReplayDialog({ connection, topic, selection: { letters, edit }, Editor, onClose }: ReplayDialogProps) {
+export function ReplayDialog({ connection, topic, selection, Editor, onClose }: ReplayDialogProps) {
+  const { letters, edit, failedAgain = 0 } = selection
   const [to, setTo] = useState<string | null>(null)
   const [again, setAgain] = useState<readonly ReplayState[]>([])
   const [rate, setRate] = useState('0')
@@ -97,6 +100,7 @@ export function ReplayDialog({ connection, topic, selection: { letters, edit }, 
         {letters.length > 1 && <Select label={words.rate} value={rate} options={words.rates} onChange={setRate} />}
       </div>
       <div className={styles.plan} role="status">
+        {failedAgain > 0 && <Banner tone="warn">{words.failedAgain(failedAgain)}</Banner>}
         {plan.data !== undefined && <PlanText plan={plan.data} />}
         {plan.data === undefined && plan.failure === undefined && <p className="muted">{words.checking}</p>}
       </div>

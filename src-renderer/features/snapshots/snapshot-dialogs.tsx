@@ -110,7 +110,7 @@ export function RestoreDialog({
   onRestored,
   onClose,
 }: SnapshotDialogProps & { readonly onRestored: () => void }) {
-  const words = texts.back
+  const words = texts.restore
   const saved = savedText(savedAtMs, useNow(60_000), useTimeZone())
   const restore = async () => {
     const { replaced } = await bridge.call('snapshots.restore', { name })

@@ -49,7 +49,7 @@ export function SnapshotList({ local, onExport, onRestored }: SnapshotListProps)
       <Grow />
       <Button tone="primary" onClick={() => setDialog('save')}>
         <Plus aria-hidden />
-        {words.saveNow}
+        {words.save}
       </Button>
     </>
   )
@@ -131,12 +131,12 @@ function SnapshotActions({
     <div className={styles.actions}>
       <Button
         tone={isNewest ? 'plain' : 'quiet'}
-        aria-label={words.goBackTo(snapshot.name)}
+        aria-label={words.restoreNamed(snapshot.name)}
         disabledReason={snapshot.problem ?? undefined}
         onClick={() => onAction('restore', snapshot)}
       >
         {isNewest && <Undo2 aria-hidden />}
-        {words.goBack}
+        {words.restore}
       </Button>
       <Menu entries={entries} align="end">
         <IconButton label={words.more(snapshot.name)}>

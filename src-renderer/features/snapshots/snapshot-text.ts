@@ -11,17 +11,21 @@ const nouns: Readonly<Record<keyof ChangesSince, string>> = {
   changedSettings: 'changed setting',
   newGroups: 'new group',
   deletedGroups: 'deleted group',
-  movedGroups: 'moved group',
+  movedGroups: 'group with changed offsets',
   schemaChanges: 'schema change',
 }
+
+const plurals: Partial<typeof nouns> = { movedGroups: 'groups with changed offsets' }
 
 /** For example `1 new topic, 2 changed settings`. An unknown count is never reported as unchanged. */
 export function sinceText(since: ChangesSince): string {
   const counts = (Object.keys(nouns) as (keyof ChangesSince)[]).map(kind => {
     const change = since[kind]
-    return { noun: nouns[kind], count: typeof change === 'number' ? change : change?.length }
+    return { kind, noun: nouns[kind], count: typeof change === 'number' ? change : change?.length }
   })
-  const changes = counts.flatMap(({ noun, count = 0 }) => (count === 0 ? [] : [plural(count, noun)])).join(', ')
+  const changes = counts
+    .flatMap(({ kind, noun, count = 0 }) => (count === 0 ? [] : [plural(count, noun, plurals[kind])]))
+    .join(', ')
   if (counts.every(it => it.count !== undefined)) return changes === '' ? texts.since.nothing : changes
   return changes === '' ? texts.since.unknown : `${changes}; ${texts.since.partly}`
 }

@@ -149,14 +149,18 @@ test('lists changes to a foreign cluster in the audit', async ({ page, serve }) 
   // An edit, here as from another window, gives the connection a new client and a new shop.
   const workbench = await connectWorkbench(serve.workbench)
   const all = (await workbench.first('connections.watch')) as readonly ConnectionView[]
-  await expect(page.getByRole('button', { name: 'Start the sample shop' })).toBeEnabled()
-  await workbench.call('connections.update', { connection: all.find(it => it.name === 'changed')?.id, route: null })
+  const connection = all.find(it => it.name === 'changed')?.id
+  await expect(page.getByRole('heading', { name: 'Brokers' }).filter({ visible: true })).toBeVisible()
+  await workbench.call('connections.update', { connection, route: null })
+  // The shop is not offered on another cluster, but one that is running can be stopped.
+  const shop = page.getByRole('region', { name: 'Sample shop' }).filter({ visible: true })
+  await expect(shop).toBeHidden()
+  await workbench.call('sampleShop.start', { connection })
   workbench.close()
-  await page.getByRole('button', { name: 'Start the sample shop' }).click()
   await expect(page.getByRole('button', { name: 'Stop and delete the shop' })).toBeEnabled()
   await page.getByRole('button', { name: 'Stop and delete the shop' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Stop and delete the shop' }).click()
-  await expect(page.getByRole('button', { name: 'Start the sample shop' })).toBeEnabled()
+  await expect(shop).toBeHidden()
   await openConnections(page)
   const audit = page.getByRole('table', { name: 'Audit' })
   await expect(audit.getByRole('row').filter({ hasText: 'sampleShop.stop' })).toContainText('done')

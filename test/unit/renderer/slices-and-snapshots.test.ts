@@ -103,10 +103,10 @@ describe('a snapshot', () => {
   const unchanged: ChangesSince = { ...lists, records: 0, removedRecords: 0, changedSettings: 0, schemaChanges: 0 }
 
   it.each<[Partial<ChangesSince>, string]>([
-    [{}, 'no change seen'],
+    [{}, 'none detected'],
     [{ newTopics: ['a'], changedSettings: 2 }, '1 new topic, 2 changed settings'],
-    [{ records: null }, 'not known'],
-    [{ records: 1_200, movedGroups: null }, '1,200 new records; the rest is not known'],
+    [{ records: null }, 'unknown'],
+    [{ records: 1_200, movedGroups: null }, '1,200 new records; other changes are unknown'],
   ])('says what has changed: %j', (changed, text) => {
     expect(sinceText({ ...unchanged, ...changed })).toBe(text)
   })

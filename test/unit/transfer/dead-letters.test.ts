@@ -156,6 +156,6 @@ describe('the journal', () => {
     const path = join(newFolder(), 'topic')
     writeFileSync(path, '\n{"version":2}')
     expect(() => new ReplayJournal(path)).toThrow('written by a newer version')
-    expect(() => new ReplayJournal(join(path, 'below')).add(entry('perhaps', 'a'))).toThrow('cannot note which letters are sent')
+    expect(() => new ReplayJournal(join(path, 'below')).add(entry('perhaps', 'a'))).toThrow('cannot write the replay journal')
   })
 })

@@ -35,6 +35,14 @@ it('explains a peak in order: who left, how long partitions stalled, and at whic
   ])
 })
 
+it('stays within its period, although stalls and events overlap it', () => {
+  const range = { fromMs: 61 * second, toMs: 100 * second }
+  const stalls = [stall(1, 0, 60 * second), stall(2, 40 * second, 70 * second)]
+  const { steps, longest } = explainLag({ group: 'g', range, records: lags, events: [left], stalls })
+  expect(steps.filter(({ atMs }) => atMs < range.fromMs || atMs > range.toMs)).toEqual([])
+  expect(longest).toMatchObject({ partition: 2, fromMs: 61 * second, untilMs: 70 * second })
+})
+
 it('reports nothing for a quiet period', () => {
   const story = explainLag({ group: 'g', range: { fromMs: 0, toMs: second }, records: lags, events: [], stalls: [] })
   expect(story).toEqual({
