@@ -10,7 +10,7 @@ import { steadyEnv } from './steady-env.ts'
 import { type LocalWorkbench, openLocalWorkbench } from './workbench-in-process.ts'
 
 const connection = 'local'
-const polling = { timeout: 60_000, interval: 200 }
+const polling = { timeout: 40_000, interval: 200 }
 const seededRecords = 40
 
 /** `continues`, `starts over`, or the message with which the activity stopped. */
@@ -109,22 +109,25 @@ const everything = () => ({ connection, fromMs: 0, toMs: Date.now() + 60_000 })
 
 const timeline: Activity = async ({ call }) => {
   const texts = async () => (await call('timeline.window', everything())).events.map(it => it.text)
-  const createTopic = async (topic: string) => {
-    await call('topics.create', { connection, topic, partitions: 1, replicationFactor: 1 })
-    await expect.poll(texts, polling).toContain(`Topic ${topic} was created with 1 partition`)
+  // The creation of a topic would be combined with those of the shop into one event.
+  const configure = async (topic: string) => {
+    await call('topics.alterConfig', { connection, topic, set: { 'retention.ms': '86400000' } })
+    await expect.poll(texts, polling).toContainEqual(expect.stringContaining(`Topic ${topic}: retention.ms`))
   }
-  await createTopic('before')
+  await configure('seeded')
   return async () => {
-    await createTopic('after')
+    await call('topics.create', { connection, topic: 'after', partitions: 1, replicationFactor: 1 })
+    await configure('after')
     const all = await texts()
     expect(all).not.toContain('The cluster started again')
-    if (all.some(text => text.startsWith('Topic before'))) return 'continues'
+    if (all.some(text => text.startsWith('Topic seeded: retention.ms'))) return 'continues'
     return `starts over: ${all.find(text => /was (restored|reset)$/.test(text))}`
   }
 }
 
 const lagHistory: Activity = async ({ call }) => {
-  const stored = async () => (await call('timeline.lag', everything())).samples.map(it => it.atMs)
+  // Samples are stored only every 15 s, but the file begins with the time when sampling started.
+  const stored = async () => (await call('groups.lagHistory', { ...everything(), group: 'billing' })).restartsAtMs
   const sampledAtMs = async () => (await call('topics.lags', { connection })).asOfMs
   await expect.poll(stored, polling).not.toEqual([])
   const startedMs = Date.now()
@@ -160,7 +163,11 @@ export async function disturb(brokers: number, disturbance: (bench: LocalWorkben
   await bench.call('snapshots.save', { name: 'seeded' })
   const started = await Promise.all(Object.entries(activities).map(async ([name, start]) => [name, await start(bench)] as const))
   await disturbance(bench)
-  const outcomes = Object.fromEntries(await Promise.all(started.map(async ([name, outcomeOf]) => [name, await outcomeOf()])))
+  const outcomes = Object.fromEntries(
+    await Promise.all(
+      started.map(async ([name, outcomeOf]) => [name, await outcomeOf().catch((error: Error) => `hangs: ${error.message}`)]),
+    ),
+  )
   return {
     bench,
     outcomes: outcomes as Record<keyof typeof activities, Outcome>,

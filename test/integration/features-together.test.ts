@@ -56,7 +56,7 @@ itInFullRun(
       liveView: stopped,
       search: stopped,
       copy: stopped,
-      proxy: expect.stringMatching(/cluster/),
+      proxy: expect.stringMatching(/(another|different) cluster|replaced|cluster id/i),
       timeline: 'starts over: The cluster was reset',
       lagHistory: 'starts over',
     })
@@ -79,7 +79,8 @@ itInFullRun(
       await call('local.secure', {})
       await call('local.closePlain', { isClosed: true })
     })
-    expect(outcomes).toEqual(allContinue)
+    // Like any other client of the plain listener, the proxy has no credentials.
+    expect(outcomes).toEqual({ ...allContinue, proxy: expect.stringMatching(/^cannot reach the cluster/) })
   },
   timeoutMs,
 )

@@ -41,6 +41,7 @@ interface Opened extends Pick<OpenSource, 'client' | 'files'> {
   readonly schemas: Registries
 }
 
+type SaslOptions = ReturnType<typeof securityOptions>['sasl']
 type Registries = Pick<SchemaSources, 'schemas' | 'glue'>
 
 export function openSources(decoderAt: (path: string) => CustomDecoder, send: (message: FromWorker) => void): Sources {
@@ -92,7 +93,10 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     },
     async *run(connection, clientId, work) {
       const source = get(connection)
-      const client = clientOf(source, clientId, pinOf(connection, source))
+      // The local cluster can start or stop requiring authentication during a run.
+      const sasl =
+        source.localData === null ? undefined : () => securityOptions((sources.get(connection) ?? source).security).sasl
+      const client = clientOf(source, clientId, pinOf(connection, source), sasl)
       try {
         const schemas = await schemaSources(source, registeredSchemas(source))
         yield* work({ client, schemas, files: filesOf(source) })
@@ -104,13 +108,13 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
   }
 }
 
-function clientOf(source: RecordSource, clientId: string, pin: ClusterPin): KafkaClient {
+function clientOf(source: RecordSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
   const { bootstrap, security, directory } = source
   const env = nodeEnv()
   const network = directory === null ? tunneledNetwork(source.route) : createDirectoryNetwork(directory, env)
   // Errors in a log directory are permanent, so there is no point in retrying.
   const options = { bootstrap, clientId, pin, retries: directory === null }
-  return createClient({ ...options, ...securityOptions(security) }, { ...env, network })
+  return createClient({ ...options, ...securityOptions(security), ...(sasl && { sasl }) }, { ...env, network })
 }
 
 const registeredSchemas = ({ registry, glue }: RecordSource): Registries => ({

@@ -8,6 +8,7 @@ import type { DecodeGuard } from './decode-guard.ts'
 import { remember, type FromWorker, type RecordSource, type ToWorker } from './messages.ts'
 import type { WorkerProcess } from './worker-process.ts'
 import { watchWorker, type WatchLimits, type WorkerLost } from './worker-watch.ts'
+import { localConnection } from '../../connections/connections.ts'
 
 /** A response without binary data stays JSON-encoded, so that a page of records is not parsed and serialized a second time. */
 export type WorkerResponse<N extends CallName> = OutputOf<N> | EncodedJson<OutputOf<N>>
@@ -49,6 +50,7 @@ export interface LinkOptions {
 /** Connects to a worker until it is lost or `leave` is called. */
 export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerLink {
   const { guard, memory = new Map<string, unknown>(), lost = (error: WorkerLost) => error } = options
+  const named = options.named ?? new Set<string>()
   const clients = new Map<string, BridgeClient>()
   const post = (message: ToWorker) => worker.post(message)
   const open = openCalls(worker)
@@ -70,12 +72,14 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
         receive(message.port, { kind: 'ok', id: message.id, value: new EncodedJson(message.text) })
       else if (message.kind === 'remember') remember(memory, message.name, message.value)
       else if (message.kind === 'cluster-id') learnClusterId(message, options)
+      // A busy worker responds to pings, which keeps the credentials of a long run up to date.
+      else if (message.kind === 'pong' && named.has(localConnection)) sendSources({})
     }),
     watchWorker(worker, fail, { limits: options.limits, isBusy: open.isBusy }),
   ]
   post({ kind: 'guard', guard })
   for (const [name, value] of memory) post({ kind: 'remembered', name, value })
-  const sendSources = createSourceSender(options, post)
+  const sendSources = createSourceSender(options.sourceOf, named, post)
   const newClient = (port: string) =>
     bridgeClient(message => {
       if (message.kind === 'call' || message.kind === 'open') open.change(1)
@@ -149,7 +153,8 @@ export function connectionsOf(input: unknown): string[] {
 
 /** Returns a function that sends a worker the connections that a call needs, and any others that have changed. */
 function createSourceSender(
-  { sourceOf, named = new Set() }: LinkOptions,
+  sourceOf: LinkOptions['sourceOf'],
+  named: Set<string>,
   post: (message: ToWorker) => void,
 ): (input: unknown) => void {
   const sent = new Map<string, string>()

@@ -188,9 +188,9 @@ class Shop implements SampleShop {
   async followReplacement({ summary, started }: ClusterReplaced): Promise<void> {
     const epoch = ++this.#epoch
     const wasActive = isActive(this.view.value.state)
-    const abandoned = this.#takeTraffic()?.abandon()
+    this.#takeTraffic()?.abandon()
     if (wasActive) this.#change({ state: 'starting', failure: null })
-    await Promise.all([abandoned, started])
+    await started
     if (epoch !== this.#epoch) return
     if (!wasActive) return await this.findLeftovers()
     const { topics } = await this.#loadLeftovers()

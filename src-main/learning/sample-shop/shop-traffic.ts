@@ -88,7 +88,7 @@ export interface Traffic {
   read(isReading: boolean): Promise<void>
   stop(): Promise<void>
   /** Disconnects all clients first, so that none of them reaches the cluster again. */
-  abandon(): Promise<void>
+  abandon(): void
 }
 
 interface TrafficSources {
@@ -153,7 +153,11 @@ export function openTraffic(sources: TrafficSources, control: TrafficControl): T
   }
   return {
     stop,
-    abandon: async () => void (await Promise.all([...[...clients.values()].map(client => closeQuietly(client)), stop()])),
+    abandon() {
+      for (const client of clients.values()) void closeQuietly(client)
+      // Records that are still queued fail in the background, which can take until their delivery timeout.
+      stop().catch(() => undefined)
+    },
     async read(isReading) {
       const leaving = isReading ? undefined : consumers
       if (isReading) consumers ??= join()
