@@ -4,7 +4,7 @@ import { Page, Stack } from '../widgets/layout.tsx'
 import { SnapshotList } from '../features/snapshots/snapshot-list.tsx'
 import { SaveBundleDialog } from '../features/slices/bundle-dialogs.tsx'
 import { SliceHead } from '../features/slices/slice-head.tsx'
-import { closeSliceRun, routeOfRun, useSliceRun } from '../features/slices/slice-run.ts'
+import { routeOfRun, useSliceRun } from '../features/slices/slice-run.ts'
 import { texts } from '../features/snapshots/texts.ts'
 
 /** The snapshots of the local cluster, and the progress of exporting one. */
@@ -17,12 +17,7 @@ export function SnapshotsPage({ connection }: { readonly connection: string }) {
     <Page label={texts.title}>
       <Stack>
         {run !== null && routeOfRun(run).kind === 'snapshots' && <SliceHead run={run} />}
-        <SnapshotList
-          local={local}
-          onExport={setExported}
-          // After a restore, the slice's report would link to topics that no longer exist.
-          onRestored={closeSliceRun}
-        />
+        <SnapshotList local={local} onExport={setExported} />
       </Stack>
       {exported !== null && <SaveBundleDialog connection={connection} name={exported} onClose={() => setExported(null)} />}
     </Page>

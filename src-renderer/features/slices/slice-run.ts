@@ -11,6 +11,7 @@ import type { SliceForm } from './slice-form.ts'
 import { texts } from './texts.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { connectionColour, useConnections } from '../../common/cluster/connections.ts'
+import { onLocalReplaced } from '../../common/cluster/local-cluster.ts'
 
 const words = texts.run
 
@@ -38,6 +39,11 @@ export const useSliceRun = create<{ readonly run: SliceRun | null }>(() => ({ ru
 export const closeSliceRun = (): void => useSliceRun.setState(({ run }) => ({ run: run?.phase === 'running' ? run : null }))
 export const useBusyReason = (): string | undefined =>
   useSliceRun(({ run }) => (run?.phase === 'running' ? texts.problems.busy : undefined))
+
+// The report of a finished slice would link to topics that no longer exist. A failure stays, because it says why the slice stopped.
+onLocalReplaced(() => {
+  if (useSliceRun.getState().run?.phase === 'done') closeSliceRun()
+})
 
 export function startSlice(description: SliceDescription, open: (signal: AbortSignal) => AsyncIterable<SliceProgress>): void {
   if (useSliceRun.getState().run?.phase === 'running') return

@@ -105,16 +105,11 @@ export function RemoveDialog({ snapshot: { name }, onClose }: SnapshotDialogProp
   )
 }
 
-export function RestoreDialog({
-  snapshot: { name, savedAtMs, since },
-  onRestored,
-  onClose,
-}: SnapshotDialogProps & { readonly onRestored: () => void }) {
+export function RestoreDialog({ snapshot: { name, savedAtMs, since }, onClose }: SnapshotDialogProps) {
   const words = texts.restore
   const saved = savedText(savedAtMs, useNow(60_000), useTimeZone())
   const restore = async () => {
     const { replaced } = await bridge.call('snapshots.restore', { name })
-    onRestored()
     toast({ level: 'info', title: words.done(name), detail: words.replaced(replaced.name) })
   }
   return (

@@ -25,11 +25,10 @@ type OnAction = (action: SnapshotAction, snapshot: ListedSnapshot) => void
 interface SnapshotListProps {
   readonly local: ConnectionView
   readonly onExport: (name: string) => void
-  readonly onRestored: () => void
 }
 
 /** Lists the local cluster's snapshots, with a button to save one. */
-export function SnapshotList({ local, onExport, onRestored }: SnapshotListProps) {
+export function SnapshotList({ local, onExport }: SnapshotListProps) {
   const { data: snapshots, failure } = useLatest('snapshots.watch', undefined)
   const [dialog, setDialog] = useState<'save' | { action: SnapshotAction; snapshot: ListedSnapshot } | null>(null)
   const onAction: OnAction = (action, snapshot) =>
@@ -61,7 +60,7 @@ export function SnapshotList({ local, onExport, onRestored }: SnapshotListProps)
           (snapshots.length === 0 ? <NoSnapshots /> : <SnapshotTable snapshots={snapshots} onAction={onAction} />)}
       </Section>
       {dialog === 'save' && <SaveDialog snapshots={snapshots ?? []} onClose={close} />}
-      {selected?.action === 'restore' && <RestoreDialog snapshot={selected.snapshot} onRestored={onRestored} onClose={close} />}
+      {selected?.action === 'restore' && <RestoreDialog snapshot={selected.snapshot} onClose={close} />}
       {selected?.action === 'rename' && <RenameDialog snapshot={selected.snapshot} onClose={close} />}
       {selected?.action === 'remove' && <RemoveDialog snapshot={selected.snapshot} onClose={close} />}
     </div>

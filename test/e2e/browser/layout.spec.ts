@@ -139,7 +139,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [['local', 'topics'], topic, openDialog('Create topic')],
       [ofTopic('keys'), /order-\d/, openDialog('Export')],
       [['local', 'topic', `${topic}-dlt`, 'dead-letters'], 'IllegalStateException'],
-      [['local', 'topic', `${topic}-dlt`, 'dead-letters'], 'IllegalStateException', openDialog('Edit and send')],
+      [['local', 'topic', `${topic}-dlt`, 'dead-letters'], 'IllegalStateException', openDialog('Edit and replay')],
       [ofTopic('partitions'), 'Leader'],
       [ofTopic('consumers'), group],
       [ofTopic('storage', 'partition', '0', 'segment', '0', 'batch', '0'), 'Batch at byte 0'],

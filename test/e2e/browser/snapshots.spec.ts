@@ -6,12 +6,12 @@ import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
 import { layoutFaults } from '../layout-faults.ts'
 import { longBrokerTimeouts } from '../shared-serve.ts'
-import { goTo, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
+import { goTo, openWorkbench, recordRows, searchProgress, typeToFind, workbench } from '../workbench.ts'
 
 const markup = '<img src=x onerror=alert(1)>'
 const servers: ServeProcess[] = []
 
-/** Going back restarts the brokers, so these tests have clusters of their own. */
+/** A restore restarts the brokers, so these tests have clusters of their own. */
 async function ownCluster(): Promise<ServeProcess> {
   const serve = await startServe({ args: [...longBrokerTimeouts, '--brokers', '1'] })
   servers.push(serve)
@@ -44,7 +44,7 @@ async function choose(page: Page, button: string, text: string): Promise<void> {
 }
 
 async function fromMenu(page: Page, state: string, entry: string): Promise<void> {
-  await press(page, `More about ${state}`)
+  await press(page, `More actions for ${state}`)
   await page.getByRole('menuitem', { name: entry }).click()
 }
 
@@ -133,4 +133,41 @@ test('takes a masked slice of another cluster, after a first attempt was cancell
   await report.getByRole('button', { name: 'orders' }).click()
   await expect(recordRows(page).filter({ hasText: '@example.invalid' })).toHaveCount(20)
   await expect(page.getByRole('grid', { name: 'Messages' })).not.toContainText(/@real.example|ultramarine/)
+})
+
+test('an open window follows a restore that another program has started', async ({ page }) => {
+  const serve = await ownCluster()
+  await fillOrders(serve, 100)
+  const other = await connectWorkbench(serve.workbench)
+  const order = { connection: 'local', topic: 'orders', partition: 0, key: null }
+  const produce = (text: string) => other.call('records.produce', { ...order, value: { encoding: 'text', text } })
+  const restore = () => other.call('snapshots.restore', { name: 'Seeded' })
+  const rowsWith = (text: string) => recordRows(page).filter({ hasText: text })
+  const liveState = page.getByRole('group', { name: 'Live tail' }).getByText('live', { exact: true })
+  await other.call('snapshots.save', { name: 'Seeded' })
+  await produce('listed')
+  await openWorkbench(page, serve.workbench)
+  await page.evaluate(() => (location.hash = '#/local/topic/orders/messages'))
+  await expect(rowsWith('listed')).toHaveCount(1)
+  await restore()
+  await expect(rowsWith('listed')).toHaveCount(0)
+  await expect(rowsWith('ada99@')).toHaveCount(1)
+
+  await workbench(page).startAt('Live')
+  await expect(liveState).toBeVisible()
+  await produce('undone')
+  await expect(rowsWith('undone')).toHaveCount(1)
+  await restore()
+  await expect(rowsWith('undone')).toHaveCount(0)
+  await expect(liveState).toBeVisible()
+  await produce('needle')
+  await expect(rowsWith('needle')).toHaveCount(1)
+
+  await workbench(page).search('needle')
+  await expect(searchProgress(page)).toContainText('Done')
+  await expect(rowsWith('needle')).toHaveCount(1)
+  await restore()
+  await expect(rowsWith('needle')).toHaveCount(0)
+  await expect(searchProgress(page)).toContainText('Done')
+  other.close()
 })
