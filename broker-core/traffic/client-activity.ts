@@ -1,10 +1,12 @@
+import type { ClientError } from './client-errors.ts'
+import type { FaultHits } from './fault-hits.ts'
 import type { ObservedClient } from './clients.ts'
 import type { CommitActivity } from './commits.ts'
 import type { GroupIncidents } from './group-incidents.ts'
 import type { MetadataActivity } from './metadata-requests.ts'
 import type { ObservedMember } from './members.ts'
 import type { OffsetActivity } from './offsets.ts'
-import type { OversizedActivity, ProducedTopic } from './produced-topics.ts'
+import type { ProducedTopic } from './produced-topics.ts'
 import { mergeRequestTimes, type ProducerActivity } from './producers.ts'
 import type { ConsumedTopic } from './consumed-topics.ts'
 import { mergeCounts, type Count, type Counts } from './tally.ts'
@@ -15,86 +17,62 @@ export interface ClientActivity {
   readonly asOfMs: number
   /** The activity of all merged brokers is complete from this time on. */
   readonly sinceMs: number
-  /** The number of evicted rows. */
+  /** When the first of the merged brokers began to observe. */
+  readonly startedMs: number
+  /** When a broker last resumed after it was not running, for example because the computer slept. 0 if never. */
+  readonly resumedMs: number
+  /** The number of evicted rows, plus 1 for each running broker whose activity could not be read. */
   readonly forgotten: number
   readonly clients: readonly ObservedClient[]
-  readonly writes: readonly ProducedTopic[]
+  readonly produced: readonly ProducedTopic[]
   readonly producers: readonly ProducerActivity[]
-  readonly oversized: readonly OversizedActivity[]
+  readonly errors: readonly ClientError[]
+  readonly faultHits: readonly FaultHits[]
   /** Topics whose partition count was increased, regardless of the scope. */
   readonly grownTopics: readonly string[]
-  readonly reads: readonly ConsumedTopic[]
+  readonly consumed: readonly ConsumedTopic[]
   readonly members: readonly ObservedMember[]
   readonly offsets: readonly OffsetActivity[]
-  readonly groupTroubles: readonly GroupIncidents[]
-  readonly lookups: readonly MetadataActivity[]
+  readonly groupIncidents: readonly GroupIncidents[]
+  readonly metadataRequests: readonly MetadataActivity[]
   readonly commits: readonly CommitActivity[]
   readonly transactionalIds: readonly TransactionalIdActivity[]
 }
 
+type TableName = { [Name in keyof ClientActivity]: ClientActivity[Name] extends readonly object[] ? Name : never }[keyof ClientActivity]
+type RowOf<Name extends TableName> = ClientActivity[Name][number]
+
 /** Merges the activity of several brokers. Counts are added up; for everything else, the newest value wins. */
 export function mergeActivity(all: readonly ClientActivity[], nowMs: number): ClientActivity {
-  const rows = <Row>(of: (activity: ClientActivity) => readonly Row[]): Row[] => all.flatMap(of)
+  const merge = <Name extends TableName>(
+    name: Name,
+    keyOf: (row: RowOf<Name>) => string,
+    mergeTwo: (one: RowOf<Name>, other: RowOf<Name>) => RowOf<Name>,
+  ): RowOf<Name>[] =>
+    mergeByKey(
+      all.flatMap(it => it[name] as readonly RowOf<Name>[]),
+      keyOf,
+      mergeTwo,
+    )
   return {
     asOfMs: nowMs,
     sinceMs: all.length === 0 ? nowMs : Math.max(...all.map(it => it.sinceMs)),
+    startedMs: Math.min(nowMs, ...all.map(it => it.startedMs)),
+    resumedMs: Math.max(0, ...all.map(it => it.resumedMs)),
     forgotten: all.reduce((sum, it) => sum + it.forgotten, 0),
-    clients: mergeByKey(
-      rows(it => it.clients),
-      it => it.key,
-      mergeClients,
-    ),
-    writes: mergeByKey(
-      rows(it => it.writes),
-      it => `${it.topic} ${it.client}`,
-      mergeProducedTopics,
-    ),
-    producers: mergeByKey(
-      rows(it => it.producers),
-      it => it.client,
-      mergeProducers,
-    ),
-    oversized: mergeByKey(
-      rows(it => it.oversized),
-      it => `${it.topic} ${it.client}`,
-      mergeOversized,
-    ),
-    grownTopics: [...new Set(rows(it => it.grownTopics))],
-    reads: mergeByKey(
-      rows(it => it.reads),
-      it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`,
-      mergeConsumedTopics,
-    ),
-    members: mergeByKey(
-      rows(it => it.members),
-      it => `${it.memberId} ${it.groupId}`,
-      mergeMembers,
-    ),
-    offsets: mergeByKey(
-      rows(it => it.offsets),
-      it => `${it.client} ${it.topic} ${it.groupId}`,
-      mergeRows,
-    ),
-    groupTroubles: mergeByKey(
-      rows(it => it.groupTroubles),
-      it => `${it.client} ${it.groupId}`,
-      mergeRows,
-    ),
-    lookups: mergeByKey(
-      rows(it => it.lookups),
-      it => it.client,
-      mergeRows,
-    ),
-    commits: mergeByKey(
-      rows(it => it.commits),
-      it => `${it.client} ${it.memberId} ${it.groupId}`,
-      mergeRows,
-    ),
-    transactionalIds: mergeByKey(
-      rows(it => it.transactionalIds),
-      it => `${it.client} ${it.transactionalId}`,
-      mergeTransactionalIds,
-    ),
+    clients: merge('clients', it => it.key, mergeClients),
+    produced: merge('produced', it => `${it.topic} ${it.client}`, mergeProducedTopics),
+    producers: merge('producers', it => it.client, mergeProducers),
+    errors: merge('errors', it => it.key, mergeErrors),
+    faultHits: merge('faultHits', it => `${it.client} ${it.api} ${it.description}`, mergeCounted),
+    grownTopics: [...new Set(all.flatMap(it => it.grownTopics))],
+    consumed: merge('consumed', it => `${it.topic} ${it.client} ${it.shareGroup ?? ''}`, mergeConsumedTopics),
+    members: merge('members', it => `${it.memberId} ${it.groupId}`, mergeMembers),
+    offsets: merge('offsets', it => `${it.client} ${it.topic} ${it.groupId}`, mergeRows),
+    groupIncidents: merge('groupIncidents', it => `${it.client} ${it.groupId}`, mergeRows),
+    metadataRequests: merge('metadataRequests', it => it.client, mergeRows),
+    commits: merge('commits', it => `${it.client} ${it.memberId} ${it.groupId}`, mergeRows),
+    transactionalIds: merge('transactionalIds', it => `${it.client} ${it.transactionalId}`, mergeTransactionalIds),
   }
 }
 
@@ -128,7 +106,6 @@ const mergeClients = (one: ObservedClient, other: ObservedClient): ObservedClien
   ...mergeRows(one, other),
   connections: one.connections + other.connections,
   apis: mergeByKey([...one.apis, ...other.apis], it => it.api, mergeCounted),
-  errors: mergeByKey([...one.errors, ...other.errors], it => `${it.api} ${it.error}`, mergeCounted),
   lastClosing: (other.lastClosing?.atMs ?? 0) > (one.lastClosing?.atMs ?? 0) ? other.lastClosing : one.lastClosing,
 })
 
@@ -137,7 +114,8 @@ function mergeProducedTopics(one: ProducedTopic, other: ProducedTopic): Produced
   const second = other.sample
   const partitions = mergeByKey([...first.partitions, ...second.partitions], it => String(it.partition), mergeCounted)
   const { gzipTrial } = (second.gzipTrial?.bytes ?? 0) > (first.gzipTrial?.bytes ?? 0) ? second : first
-  return { ...mergeRows(one, other), sample: { partitions, keys: [...first.keys, ...second.keys], gzipTrial } }
+  const { oldestBatch } = (other.oldestBatch?.ageMs ?? 0) > (one.oldestBatch?.ageMs ?? 0) ? other : one
+  return { ...mergeRows(one, other), oldestBatch, sample: { partitions, keys: [...first.keys, ...second.keys], gzipTrial } }
 }
 
 const mergeProducers = (one: ProducerActivity, other: ProducerActivity): ProducerActivity => ({
@@ -145,15 +123,15 @@ const mergeProducers = (one: ProducerActivity, other: ProducerActivity): Produce
   lastRequests: mergeRequestTimes(one.lastRequests, other.lastRequests),
 })
 
-const mergeOversized = (one: OversizedActivity, other: OversizedActivity): OversizedActivity => ({
-  ...mergeRows(one, other),
-  aloneBytes: Math.max(one.aloneBytes, other.aloneBytes),
-  togetherBytes: Math.max(one.togetherBytes, other.togetherBytes),
+const mergeErrors = (one: ClientError, other: ClientError): ClientError => ({
+  ...mergeCounted(one, other),
+  persistedMs: Math.max(one.persistedMs, other.persistedMs),
 })
 
 const mergeTransactionalIds = (one: TransactionalIdActivity, other: TransactionalIdActivity): TransactionalIdActivity => ({
   ...mergeRows(one, other),
   isConnected: one.isConnected || other.isConnected,
+  timeoutMs: one.timeoutMs ?? other.timeoutMs,
   claims: [...one.claims, ...other.claims],
   fencings: [...one.fencings, ...other.fencings],
 })
@@ -164,7 +142,7 @@ const mergeConsumedTopics = (one: ConsumedTopic, other: ConsumedTopic): Consumed
   positions: mergeByKey(
     [...one.positions, ...other.positions],
     it => String(it.partition),
-    (first, second) => (second.askedMs > first.askedMs ? second : first),
+    (first, second) => (second.requestedMs > first.requestedMs ? second : first),
   ),
 })
 

@@ -1,5 +1,4 @@
 import { ipOf } from '../kafka/env/network.ts'
-import { errorName, type KafkaErrorName } from '../kafka/model/kafka-errors.ts'
 import type { Api } from '../kafka/protocol/api.ts'
 import type { ConnectionEnd } from '../kafka/wire/inbound-connection.ts'
 import type { Connection, Peer, Software } from './exchange.ts'
@@ -10,6 +9,7 @@ const countNames = [
   'requests',
   'bytesIn',
   'bytesOut',
+  'errors',
   // Connections opened, and how they were closed.
   'opened',
   'closedByClient',
@@ -37,7 +37,6 @@ export interface ObservedClient {
   readonly lastMs: number
   readonly counts: Counts<(typeof countNames)[number]>
   readonly apis: readonly ApiUse[]
-  readonly errors: readonly ErrorCount[]
   /** Why the broker last closed one of its connections. */
   readonly lastClosing: { readonly reason: string; readonly atMs: number } | null
 }
@@ -46,23 +45,12 @@ interface ApiUse {
   readonly api: string
   /** The version of the most recent request. */
   readonly version: number
-  /** True if Kafka 4 no longer supports this version. */
-  readonly isTooOld: boolean
-  readonly count: Count
-}
-
-/** How often one error occurred in the responses to one API, including partition-level errors. */
-export interface ErrorCount {
-  readonly api: string
-  readonly error: KafkaErrorName
   readonly count: Count
 }
 
 type Identity = Pick<ObservedClient, 'key' | 'clientId' | 'host' | 'user' | 'software'>
 
 const clientsMax = 1_000
-/** The limit on distinct errors per client. Further ones are not counted. */
-const errorsMax = 40
 
 export class Client {
   readonly identity: Identity
@@ -70,10 +58,11 @@ export class Client {
   readonly id: number
   readonly tallies = newTallies(countNames)
   connections = 0
+  /** Lets the ErrorTracker skip the responses of healthy clients without a lookup. */
+  hasOngoingErrors = false
   lastMs: number
   #lastClosing: ObservedClient['lastClosing'] = null
   readonly #apis = new Map<Api, { version: number; readonly tally: Tally }>()
-  readonly #errors = new Map<string, Omit<ErrorCount, 'count'> & { readonly tally: Tally }>()
   /** True once the client was evicted or its table was cleared. Its connections then get a new Client. */
   readonly isForgotten: () => boolean
 
@@ -92,13 +81,6 @@ export class Client {
     this.tallies.requests.add(nowMs)
     this.tallies.bytesIn.add(nowMs, sizeBytes)
     this.lastMs = nowMs
-  }
-
-  failed(api: Api, code: number, nowMs: number): void {
-    const key = `${api.key} ${code}`
-    if (!this.#errors.has(key) && this.#errors.size < errorsMax)
-      this.#errors.set(key, { api: api.name, error: errorName(code), tally: new Tally() })
-    this.#errors.get(key)?.tally.add(nowMs)
   }
 
   fetchedNothing(connection: Connection, nowMs: number): void {
@@ -122,7 +104,6 @@ export class Client {
   }
 
   activity(scope: Scope, nowMs: number): ObservedClient {
-    const errors = [...this.#errors.values()].map(({ api, error, tally }) => ({ api, error, count: tally.count(scope, nowMs) }))
     return {
       ...this.identity,
       connections: this.connections,
@@ -131,10 +112,8 @@ export class Client {
       apis: [...this.#apis].map(([api, { version, tally }]) => ({
         api: api.name,
         version,
-        isTooOld: version < api.versions[0],
         count: tally.count(scope, nowMs),
       })),
-      errors: errors.filter(({ count }) => count.total > 0),
       lastClosing: this.#lastClosing,
     }
   }

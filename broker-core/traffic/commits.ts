@@ -69,10 +69,7 @@ export class CommitTracker {
     const errorCode = firstError(response)
     row.isTransactional = exchange.api.key === txnOffsetCommit.key
     row.lastMs = nowMs
-    if (errorCode !== 0) {
-      exchange.client.failed(exchange.api, errorCode, nowMs)
-      return row.tallies.refused.add(nowMs)
-    }
+    if (errorCode !== 0) return row.tallies.refused.add(nowMs)
     row.tallies.commits.add(nowMs)
     const pauseMs = nowMs - (row.acceptedMs ?? nowMs)
     if (pauseMs >= pauseMinMs && row.pausesMs.push(pauseMs) > pausesMax) row.pausesMs.shift()

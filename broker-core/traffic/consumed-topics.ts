@@ -9,6 +9,7 @@ import {
   type Codecs,
   codecNames,
   recordDelivery,
+  retractDelivery,
   leaveSession,
   markOutOfRange,
   movePosition,
@@ -18,7 +19,7 @@ import {
   type PositionRow,
   markShared,
 } from './positions.ts'
-import { type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver } from './exchange.ts'
+import { type Connection, type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
@@ -30,6 +31,8 @@ const countNames = [
   'deliveries',
   /** Records of aborted transactions that were delivered under read_uncommitted. */
   'aborted',
+  /** How often a position moved backwards. */
+  'rewinds',
   /** How often the same records were delivered again. */
   'repeats',
   /** How often the consumer skipped ahead after OFFSET_OUT_OF_RANGE. */
@@ -101,6 +104,20 @@ export class FetchTracker {
     }))
   }
 
+  /** See `Position.deliveredEnd`. */
+  deliveredEnd(client: Client, topic: string, partition: number): number {
+    return this.#findRow(client, topic, '')?.positions.get(partition)?.batches.endOffset ?? -1
+  }
+
+  /** Call this if the response to a connection's last Fetch did not reach the client, or did so without the records of one topic. */
+  retract(connection: Connection, topic: string | undefined): void {
+    for (const row of this.table.rows('all', 0)) {
+      if (row.client !== connection.client || row.topic !== (topic ?? row.topic)) continue
+      for (const position of row.positions.values())
+        if (position.connection === connection && position.deliveredMs === connection.lastFetchMs) retractDelivery(position)
+    }
+  }
+
   #onFetchRequest(exchange: Exchange<typeof fetch>): void {
     const { client, connection, request, startedMs } = exchange
     for (const { topic, topicId, partitions } of request.forgottenTopicsData) {
@@ -125,7 +142,7 @@ export class FetchTracker {
     }
     if (position.connection !== connection && position.connection.closedMs === null) markShared(position)
     if (offset !== position.offset) movePosition(row, position, offset, connection, startedMs)
-    position.askedMs = startedMs
+    position.requestedMs = startedMs
     position.isInSession = isInSession
     position.connection = connection
   }
@@ -141,7 +158,6 @@ export class FetchTracker {
       const row = this.#findRow(client, topic, topicId)
       let sizeBytes = 0
       for (const { partitionIndex, errorCode: code, records } of partitions) {
-        if (code !== 0) client.failed(fetch, code, nowMs)
         if (code === outOfRange) markOutOfRange(row?.positions.get(partitionIndex))
         if (records === null || records.sizeBytes === 0) continue
         sizeBytes += records.sizeBytes

@@ -38,6 +38,8 @@ export interface Connection {
   /** The start of the most recent second in which a Fetch returned no records. */
   emptySecondMs: number
   closedMs: number | null
+  /** The correlation id of the most recent request whose response an injected fault replaces or drops. */
+  faultedRequest: number | null
 }
 
 /** One request. The bytes of the request and its response are borrowed, so anything that is kept must be copied. */
@@ -48,6 +50,8 @@ export interface Exchange<A extends Api = Api> {
   readonly connection: Connection
   readonly client: Client
   readonly startedMs: number
+  /** True if an injected fault keeps the broker's response from reaching the client. */
+  readonly isFaulted: boolean
 }
 
 /** Observes the requests and responses of one API. */

@@ -9,6 +9,7 @@ import { consumerGroupHeartbeat } from '../kafka/protocol/messages/68-consumer-g
 import type { Client } from './clients.ts'
 import { type Connection, type Exchange, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
+import type { PauseDetector } from './pause-detector.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
 const countNames = [
@@ -18,10 +19,6 @@ const countNames = [
   'absences',
   /** The member stayed connected, but was silent for longer than its session timeout and was removed from the group. */
   'silences',
-  /** Joins that were rejected because the group supports none of the member's assignors. */
-  'refusedJoins',
-  /** Commits that were rejected because the client is not a member and the group is not empty. */
-  'refusedCommits',
   // Eager rebalances, in which the member gave up all its partitions, and their total duration.
   'stops',
   'stoppedMs',
@@ -35,8 +32,6 @@ export interface GroupIncidents {
   readonly limitMs: number
   /** The duration of the most recent silence. */
   readonly silentMs: number
-  /** The assignors offered in the most recent rejected join. */
-  readonly assignors: readonly string[]
   readonly lastMs: number
   readonly counts: Counts<(typeof countNames)[number]>
 }
@@ -64,7 +59,6 @@ interface Membership {
 type GroupApi = Api<{ readonly groupId: string; readonly memberId: string }>
 
 const rowsMax = 2_000
-const assignorsMax = 8
 const eagerAssignors = new Set(['range', 'roundrobin', 'sticky', 'RoundRobinAssigner'])
 /** An auto-commit can happen this long after the last poll. */
 const commitIntervalMs = 5_500
@@ -83,6 +77,11 @@ export class GroupIncidentTracker {
     observe(consumerGroupHeartbeat, { answered: (...seen) => this.#onConsumerHeartbeat(...seen) }),
   ]
   readonly #memberships = new WeakMap<Connection, Membership>()
+  readonly #pauses: PauseDetector
+
+  constructor(pauses: PauseDetector) {
+    this.#pauses = pauses
+  }
 
   activity(scope: Scope, nowMs: number): GroupIncidents[] {
     return this.table
@@ -92,10 +91,6 @@ export class GroupIncidentTracker {
 
   #joined(exchange: Exchange<typeof joinGroup>, response: ResponseOf<typeof joinGroup> | undefined, nowMs: number): void {
     const { request, startedMs } = exchange
-    if (response?.errorCode === errorCode('INCONSISTENT_GROUP_PROTOCOL')) {
-      const row = this.#count(exchange, 'refusedJoins', nowMs)
-      row.assignors = request.protocols.slice(0, assignorsMax).map(({ name }) => truncateText(name))
-    }
     this.#rejoined(exchange, nowMs)
     const known = this.#touch(exchange, response?.errorCode ?? 0, nowMs)
     if (response?.errorCode !== 0) return
@@ -116,8 +111,6 @@ export class GroupIncidentTracker {
     nowMs: number,
   ): void {
     const code = response?.topics[0]?.partitions[0]?.errorCode ?? 0
-    const isOutsider = exchange.request.memberId === '' && this.#membershipOf(exchange) === undefined
-    if (isOutsider && code === unknownMember) this.#count(exchange, 'refusedCommits', nowMs)
     const membership = this.#touch(exchange, code, nowMs)
     if (membership !== undefined) membership.committedMs = nowMs
   }
@@ -138,11 +131,12 @@ export class GroupIncidentTracker {
   #left(exchange: Exchange<GroupApi>, reason: string | null | undefined, atMs: number): void {
     const membership = this.#membershipOf(exchange)
     const isLate = /poll timeout|max\.poll\.interval/i.test(reason ?? '')
-    if (isLate) this.#count(exchange, 'latePolls', atMs).limitMs = membership?.pollIntervalMs ?? 0
+    const wasPaused = this.#pauses.resumedMs > (membership?.committedMs || membership?.joinedMs || atMs)
+    if (isLate && !wasPaused) this.#count(exchange, 'latePolls', atMs).limitMs = membership?.pollIntervalMs ?? 0
     if (membership === undefined || membership.end !== null) return
     const { committedMs, joinedMs, pollIntervalMs } = membership
     const wasIdle = atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
-    membership.end = { atMs, isSuspect: !reason && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs }
+    membership.end = { atMs, isSuspect: !reason && !wasPaused && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs }
   }
 
   #rejoined(exchange: Exchange<GroupApi>, nowMs: number): void {
@@ -162,7 +156,7 @@ export class GroupIncidentTracker {
       return membership
     }
     const silentMs = exchange.startedMs - membership.heardMs
-    if (silentMs >= membership.sessionTimeoutMs)
+    if (silentMs >= membership.sessionTimeoutMs && membership.heardMs >= this.#pauses.resumedMs)
       Object.assign(this.#count(exchange, 'silences', nowMs), { silentMs, limitMs: membership.sessionTimeoutMs })
     membership.end = { atMs: nowMs, isSuspect: false }
     return undefined
@@ -182,7 +176,7 @@ export class GroupIncidentTracker {
   #count({ client, request }: Exchange<GroupApi>, name: (typeof countNames)[number], lastMs: number): IncidentRow {
     const groupId = truncateText(request.groupId)
     const key = `${client.id} ${groupId}`
-    const empty = { limitMs: 0, silentMs: 0, assignors: [] }
+    const empty = { limitMs: 0, silentMs: 0 }
     const row = this.table.get(key) ?? this.table.add(key, { client, groupId, lastMs, ...empty, tallies: newTallies(countNames) })
     row.lastMs = lastMs
     row.tallies[name].add(lastMs)

@@ -3,7 +3,7 @@ import type { ResponseOf } from '../kafka/protocol/api.ts'
 import { metadata } from '../kafka/protocol/messages/03-metadata.ts'
 import type { Client } from './clients.ts'
 import { type Exchange, observe, type ApiObserver } from './exchange.ts'
-import { ActivityTable, truncateText } from './activity-table.ts'
+import { ActivityTable } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
 
 const countNames = [
@@ -18,8 +18,6 @@ const countNames = [
 /** The Metadata requests of one client. */
 export interface MetadataActivity {
   readonly client: string
-  /** The most recently requested topic that did not exist. */
-  readonly unknownTopic: string | null
   /** The addresses of the first few brokers in the most recent response. */
   readonly addresses: readonly string[]
   readonly lastMs: number
@@ -28,7 +26,6 @@ export interface MetadataActivity {
 
 interface MetadataRow {
   readonly client: Client
-  unknownTopic: string | null
   brokers: ResponseOf<typeof metadata>['brokers']
   lastMs: number
   readonly tallies: Tallies<(typeof countNames)[number]>
@@ -59,15 +56,13 @@ export class MetadataTracker {
     const key = String(client.id)
     const row =
       this.table.get(key) ??
-      this.table.add(key, { client, unknownTopic: null, brokers: [], lastMs: nowMs, tallies: newTallies(countNames) })
+      this.table.add(key, { client, brokers: [], lastMs: nowMs, tallies: newTallies(countNames) })
     if (nowMs > row.lastMs && nowMs - row.lastMs < soonMs) row.tallies.soonAgain.add(nowMs)
     row.lastMs = nowMs
     row.brokers = response.brokers.slice(0, addressesMax)
     if (isForAllTopics) return row.tallies.ofAll.add(nowMs)
     if (request.topics?.length === 0) return
-    const unknown = response.topics.find(it => it.errorCode === unknownCode)?.name
-    if (!unknown) return row.tallies.ofKnown.add(nowMs)
-    row.unknownTopic = truncateText(unknown)
-    row.tallies.ofUnknown.add(nowMs)
+    const hasUnknown = response.topics.some(it => it.errorCode === unknownCode)
+    row.tallies[hasUnknown ? 'ofUnknown' : 'ofKnown'].add(nowMs)
   }
 }

@@ -2,6 +2,7 @@ import type { ResponseOf } from '../kafka/protocol/api.ts'
 import { offsetCommit } from '../kafka/protocol/messages/08-offset-commit.ts'
 import { offsetFetch } from '../kafka/protocol/messages/09-offset-fetch.ts'
 import type { Client } from './clients.ts'
+import type { FetchTracker } from './consumed-topics.ts'
 import { type Connection, type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver } from './exchange.ts'
 import { ActivityTable, truncateText } from './activity-table.ts'
 import { type Counts, readCounts, newTallies, type Scope, type Tallies } from './tally.ts'
@@ -10,6 +11,13 @@ const countNames = [
   // Commits that advanced this topic's offsets, and those among them that advanced the offsets by exactly one record in total.
   'steps',
   'stepsOfOne',
+  /** The number of records by which the offsets advanced. */
+  'records',
+  /** Commits of a partition with a lower offset than before. */
+  'backwards',
+  // Commits of the last delivered record's own offset, and of the offset after it. Only known where the coordinator is also the leader.
+  'atLastRecord',
+  'afterLastRecord',
 ] as const
 
 /** The committed offsets of one topic and group, as one client has fetched or committed them. */
@@ -18,12 +26,13 @@ export interface OffsetActivity {
   readonly groupId: string
   readonly topic: string
   readonly lastMs: number
-  readonly isConnected: boolean
+  /** When the connection of the most recent request closed. Null while it is open. */
+  readonly closedMs: number | null
   readonly counts: Counts<(typeof countNames)[number]>
   readonly partitions: readonly CommittedOffset[]
 }
 
-interface CommittedOffset {
+export interface CommittedOffset {
   readonly partition: number
   /** Negative if there is none. */
   readonly offset: number
@@ -64,9 +73,11 @@ export class OffsetTracker {
     observe(offsetCommit, { answered: (...seen) => this.#committed(...seen) }),
   ]
   readonly #names: TopicNames
+  readonly #fetches: Pick<FetchTracker, 'deliveredEnd'>
 
-  constructor(names: TopicNames) {
+  constructor(names: TopicNames, fetches: Pick<FetchTracker, 'deliveredEnd'>) {
     this.#names = names
+    this.#fetches = fetches
   }
 
   activity(scope: Scope, nowMs: number): OffsetActivity[] {
@@ -75,7 +86,7 @@ export class OffsetTracker {
       .map(({ client, connection, tallies, partitions, ...row }) => ({
         ...row,
         client: client.identity.key,
-        isConnected: connection.closedMs === null,
+        closedMs: connection.closedMs,
         counts: readCounts(tallies, scope, nowMs),
         partitions: [...partitions].map(([partition, committed]) => ({ partition, ...committed })),
       }))
@@ -109,11 +120,19 @@ export class OffsetTracker {
       for (const { partitionIndex, committedOffset } of partitions) {
         const before = row.partitions.get(partitionIndex)?.offset ?? -1
         if (before >= 0) step += Math.max(0, committedOffset - before)
+        if (committedOffset < before && committedOffset >= 0) row.tallies.backwards.add(nowMs)
+        if (committedOffset > before) this.#compareWithDelivered(row, partitionIndex, committedOffset, nowMs)
         this.#set(row, partitionIndex, committedOffset, nowMs)
       }
+      if (step > 0) row.tallies.records.add(nowMs, step)
       if (step > 0) row.tallies.steps.add(nowMs)
       if (step === 1) row.tallies.stepsOfOne.add(nowMs)
     }
+  }
+
+  #compareWithDelivered({ client, topic, tallies }: OffsetRow, partition: number, offset: number, nowMs: number): void {
+    const end = this.#fetches.deliveredEnd(client, topic, partition)
+    if (end > 0 && offset >= end - 1) (offset < end ? tallies.atLastRecord : tallies.afterLastRecord).add(nowMs)
   }
 
   #set(row: OffsetRow, partition: number, offset: number, nowMs: number) {

@@ -7,6 +7,7 @@ import {
   batchHeaderBytes,
   batchIsControl,
   batchIsTransactional,
+  batchLastOffset,
   batchProducerId,
   batchRecordCount,
   batchSizeBytes,
@@ -20,11 +21,15 @@ export interface Position {
   /** When the consumer first requested this offset. */
   readonly sinceMs: number
   /** When the partition was last fetched, including implicitly through a fetch session. */
-  readonly askedMs: number
+  readonly requestedMs: number
   /** How often the records at this offset were delivered. More than once means that the consumer refetched them. */
   readonly deliveries: number
   /** When records of this partition were last delivered. Null if never. */
   readonly deliveredMs: number | null
+  /** The offset and the time of the first delivery. */
+  readonly firstDelivery: { readonly offset: number; readonly atMs: number } | null
+  /** The offset after the last delivered record. -1 if it is unknown, or if transaction markers make it ambiguous. */
+  readonly deliveredEnd: number
   readonly isConnected: boolean
   /** The codecs of the first batches delivered at this offset. */
   readonly codecs: readonly CompressionName[]
@@ -33,10 +38,11 @@ export interface Position {
 }
 
 /** The offset that the consumer last rewound to, and how many times in a row its records were redelivered. */
-interface Repeat {
+export interface Repeat {
   readonly offset: number
   readonly times: number
   readonly sinceMs: number
+  readonly lastMs: number
 }
 
 /** The most recent forward offset reset after OFFSET_OUT_OF_RANGE. */
@@ -53,9 +59,10 @@ export interface Jump {
 export interface PositionRow {
   offset: number
   sinceMs: number
-  askedMs: number
+  requestedMs: number
   deliveries: number
   deliveredMs: number | null
+  firstDelivery: Position['firstDelivery']
   isInSession: boolean
   connection: Connection
   readonly batches: DeliveredBatches
@@ -74,7 +81,7 @@ export interface PositionRow {
 interface TopicRow {
   readonly isReadCommitted: boolean
   codecsRead: Codecs
-  readonly tallies: Tallies<'offsets' | 'aborted' | 'repeats' | 'jumps'>
+  readonly tallies: Tallies<'offsets' | 'aborted' | 'rewinds' | 'repeats' | 'jumps'>
   readonly positions: ReadonlyMap<number, PositionRow>
 }
 
@@ -89,6 +96,7 @@ export function movePosition(row: TopicRow, position: PositionRow, to: number, c
     row.codecsRead |= position.batches.codecs
     position.reached = Math.max(position.reached, to)
   }
+  if (to < from) row.tallies.rewinds.add(atMs)
   if (!hasReadOn) position.batches.forgetTransactions()
   position.wasReading = hasReadOn && lost === null
   position.lost = null
@@ -120,34 +128,48 @@ export function recordDelivery(row: TopicRow, partition: number, records: Record
   const hasComeBack = offset < position.reached && (position.deliveries > 0 || !position.wasReading)
   const isAlone = position.other === null || (position.other.closedMs ?? nowMs) < nowMs
   if (hasComeBack && isAlone) {
-    position.repeat = repeat?.offset === offset ? { ...repeat, times: repeat.times + 1 } : { offset, times: 1, sinceMs: nowMs }
+    const { times, sinceMs } = repeat?.offset === offset ? repeat : { times: 0, sinceMs: nowMs }
+    position.repeat = { offset, times: times + 1, sinceMs, lastMs: nowMs }
     row.tallies.repeats.add(nowMs)
   }
   position.reached = Math.max(position.reached, offset + 1)
   position.deliveries += 1
   position.deliveredMs = nowMs
+  position.firstDelivery ??= { offset, atMs: nowMs }
+}
+
+/** Takes back the most recent delivery, because its response never reached the consumer. */
+export function retractDelivery(position: PositionRow): void {
+  if (position.firstDelivery?.atMs === position.deliveredMs) position.firstDelivery = null
+  position.deliveries = 0
+  position.reached = Math.min(position.reached, position.offset)
+  position.repeat = null
+  position.batches.endOffset = -1
+  position.batches.forgetTransactions()
 }
 
 export function leaveSession(position: PositionRow | undefined, connection: Connection): void {
   if (position?.connection !== connection) return
-  position.askedMs = connection.lastFetchMs
+  position.requestedMs = connection.lastFetchMs
   position.isInSession = false
 }
 
 export function toPosition(partition: number, row: PositionRow): Position {
-  const { batches, connection, deliveredMs, deliveries, jump, offset, repeat, sinceMs } = row
-  const requestedMs = row.isInSession ? Math.max(row.askedMs, connection.lastFetchMs) : row.askedMs
+  const { batches, connection, deliveredMs, deliveries, firstDelivery, jump, offset, repeat, sinceMs } = row
+  const requestedMs = row.isInSession ? Math.max(row.requestedMs, connection.lastFetchMs) : row.requestedMs
   const isConnected = connection.closedMs === null
   const codecs = deliveries > 0 ? codecNames(batches.codecs) : []
-  return { partition, offset, sinceMs, askedMs: requestedMs, deliveries, deliveredMs, isConnected, codecs, repeat, jump }
+  const delivered = { deliveries, deliveredMs, firstDelivery, deliveredEnd: batches.endOffset }
+  return { partition, offset, sinceMs, requestedMs, ...delivered, isConnected, codecs, repeat, jump }
 }
 
 export const newPosition = (offset: number, isInSession: boolean, connection: Connection, nowMs: number): PositionRow => ({
   offset,
   sinceMs: nowMs,
-  askedMs: nowMs,
+  requestedMs: nowMs,
   deliveries: 0,
   deliveredMs: null,
+  firstDelivery: null,
   isInSession,
   connection,
   batches: new DeliveredBatches(),
@@ -175,6 +197,8 @@ const markerTypeAt = batchHeaderBytes + 8
 class DeliveredBatches {
   /** The codecs in the most recent response. */
   codecs: Codecs = 0
+  /** See `Position.deliveredEnd`. */
+  endOffset = -1
   /** The record counts of transactions whose marker has not been seen yet, by producer id. */
   #open: Map<number, number> | undefined
 
@@ -188,10 +212,13 @@ class DeliveredBatches {
         headers += 1
         if (headers > (this.#open === undefined ? headersMax : transactionalHeadersMax) || !isCompleteBatch(chunk, at)) {
           this.forgetTransactions()
+          this.endOffset = -1
           return aborted
         }
         this.codecs |= 1 << compressionNames.indexOf(batchCompression(chunk, at) ?? 'none')
-        if (!isReadCommitted && batchIsTransactional(chunk, at)) aborted += this.#trackTransaction(chunk, at)
+        const isTransactional = batchIsTransactional(chunk, at)
+        this.endOffset = isTransactional ? -1 : batchLastOffset(chunk, at) + 1
+        if (!isReadCommitted && isTransactional) aborted += this.#trackTransaction(chunk, at)
       }
     }
     return aborted

@@ -11,6 +11,7 @@ import {
   batchRecordCount,
   batchBaseTimestamp,
   batchCrc,
+  batchMaxTimestamp,
 } from '../kafka/records/batch-header.ts'
 import type { Client } from './clients.ts'
 import { type Exchange, type TopicNames, resolveTopicName, observe, type ApiObserver, type Connection } from './exchange.ts'
@@ -38,9 +39,19 @@ export interface ProducedTopic {
   readonly lastMs: number
   readonly counts: Counts<(typeof countNames)[number]>
   readonly sample: SampledRecords
+  /** The batch whose timestamps were furthest in the past when it was produced. Null if all were recent. */
+  readonly oldestBatch: OldBatch | null
 }
 
-type Settings = Pick<ProducedTopic, 'acks' | 'codec' | 'isIdempotent' | 'transactionalId' | 'lastMs'>
+export interface OldBatch {
+  readonly partition: number
+  /** -1 with acks=0. */
+  readonly offset: number
+  readonly ageMs: number
+  readonly atMs: number
+}
+
+type Settings = Pick<ProducedTopic, 'acks' | 'codec' | 'isIdempotent' | 'transactionalId' | 'lastMs' | 'oldestBatch'>
 type ProduceRow = { -readonly [Name in keyof Settings]: Settings[Name] } & {
   readonly client: Client
   readonly topic: string
@@ -54,13 +65,13 @@ const weightMax = 50_000
 const rowWeight = 10
 const grownTopicsMax = 1_000
 
-const tooLarge = errorCode('MESSAGE_TOO_LARGE')
+/** Hardly any topic has a shorter retention time, and clocks can differ by this much. */
+const oldTimestampMs = 10_000
 /** Errors after which the batch is in the leader's log, because only the wait for replication failed. */
 const afterAppend = [errorCode('REQUEST_TIMED_OUT'), errorCode('NOT_ENOUGH_REPLICAS_AFTER_APPEND')]
 
 export class ProduceTracker {
   readonly table = new ActivityTable<ProduceRow>(weightMax, row => rowWeight + row.sample.weight)
-  readonly oversized = new OversizedBatchTracker()
   /** Topics whose partition count was increased. Producers may keep using the old count for minutes. */
   readonly grownTopics = new Set<string>()
   readonly observers: readonly ApiObserver[] = [
@@ -70,6 +81,7 @@ export class ProduceTracker {
   readonly #names: TopicNames
   readonly #compression: Compression
   readonly #budget = new SampleBudget()
+  #lastRow: ProduceRow | undefined
 
   constructor(names: TopicNames, compression: Compression) {
     this.#names = names
@@ -79,7 +91,7 @@ export class ProduceTracker {
   activity(scope: Scope, nowMs: number): ProducedTopic[] {
     return this.table
       .rows(scope, nowMs)
-      .map(({ acks, client, codec, isIdempotent, lastMs, sample, tallies, topic, transactionalId }) => ({
+      .map(({ acks, client, codec, isIdempotent, lastMs, oldestBatch, sample, tallies, topic, transactionalId }) => ({
         client: client.identity.key,
         topic,
         acks,
@@ -87,6 +99,7 @@ export class ProduceTracker {
         isIdempotent,
         transactionalId,
         lastMs,
+        oldestBatch,
         counts: readCounts(tallies, scope, nowMs),
         sample: sample.activity(scope, nowMs),
       }))
@@ -94,31 +107,36 @@ export class ProduceTracker {
 
   #produced(exchange: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, nowMs: number): void {
     const { client, request } = exchange
-    for (const [topicIndex, { name, topicId, partitionData }] of request.topicData.entries()) {
+    let topicIndex = 0
+    for (const { name, topicId, partitionData } of request.topicData) {
       const topic = resolveTopicName(name, topicId, this.#names)
-      const results = resultsOf(response, topicIndex, name, topicId)
+      const results = resultsOf(response, topicIndex++, name, topicId)
       let row: ProduceRow | undefined
-      for (const [position, { index, records }] of partitionData.entries()) {
-        const result = results?.[position]?.index === index ? results[position] : results?.find(it => it.index === index)
+      let position = 0
+      for (const { index, records } of partitionData) {
+        const inOrder = results?.[position++]
+        const result = inOrder?.index === index ? inOrder : results?.find(it => it.index === index)
         const code = result?.errorCode ?? 0
-        if (code !== 0) client.failed(produce, code, nowMs)
         // A request has one batch for each partition (PROD-03).
         const batch = records?.chunks[0]
         if (topic === undefined || batch === undefined || batch.length < batchHeaderBytes) continue
-        if (code === tooLarge) this.oversized.refused(client, topic, batch, nowMs)
         if (code !== 0 && !afterAppend.includes(code)) continue
         row ??= this.#rowOf(client, topic, nowMs)
         this.#wrote(row, request, index, batch, nowMs)
+        if ((result?.logAppendTimeMs ?? -1) < 0) noteOldBatch(row, index, result?.baseOffset ?? -1, batch, nowMs)
         if (!row.isIdempotent && request.acks !== 0) detectRetry(row, exchange, index, batch, code, nowMs)
       }
     }
   }
 
+  /** A producer mostly sends to the same topic again, so its last row is checked before a key is built. */
   #rowOf(client: Client, topic: string, nowMs: number): ProduceRow {
+    const last = this.#lastRow
+    if (last?.client === client && last.topic === topic && last.lastMs === nowMs) return last
     const key = `${client.id} ${topic}`
-    return (
+    this.#lastRow =
       this.table.get(key) ?? this.table.add(key, newRow(client, topic, nowMs, new RecordSampler(this.#compression, this.#budget)))
-    )
+    return this.#lastRow
   }
 
   #wrote(row: ProduceRow, request: RequestOf<typeof produce>, partition: number, batch: Uint8Array, nowMs: number): void {
@@ -141,6 +159,14 @@ export class ProduceTracker {
   }
 }
 
+function noteOldBatch(row: ProduceRow, partition: number, offset: number, batch: Uint8Array, atMs: number): void {
+  const timestampMs = batchMaxTimestamp(batch, 0)
+  const ageMs = atMs - timestampMs
+  // A fixed timestamp gets older with every batch. Keeping the first such batch shows sooner that retention has deleted it.
+  if (timestampMs >= 0 && ageMs > Math.max(oldTimestampMs, 1.1 * (row.oldestBatch?.ageMs ?? 0)))
+    row.oldestBatch = { partition, offset, ageMs, atMs }
+}
+
 function detectRetry(
   row: ProduceRow,
   exchange: Exchange,
@@ -149,7 +175,7 @@ function detectRetry(
   code: number,
   nowMs: number,
 ): void {
-  if (code !== 0 || exchange.connection.closedMs !== null) return row.repeats.unconfirmed(partition, batch, nowMs)
+  if (code !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null) return row.repeats.unconfirmed(partition, batch, nowMs)
   const duplicates = row.repeats.confirmed(exchange, partition, batch)
   if (duplicates > 0) row.tallies.duplicates.add(nowMs, duplicates)
 }
@@ -169,56 +195,11 @@ const newRow = (client: Client, topic: string, lastMs: number, sample: RecordSam
   codec: 'none',
   isIdempotent: false,
   transactionalId: null,
+  oldestBatch: null,
   lastMs,
   tallies: newTallies(countNames),
   sample,
   repeats: new RetryDetector(),
-})
-
-/** Batches with one record, and batches with several, which some libraries split and retry. */
-const oversizedCountNames = ['alone', 'together'] as const
-
-/** The batches of one client that were rejected as too large for a topic. */
-export interface OversizedActivity {
-  readonly client: string
-  readonly topic: string
-  readonly lastMs: number
-  /** The size of the most recent batch of each kind, or 0 if there was none. */
-  readonly aloneBytes: number
-  readonly togetherBytes: number
-  readonly counts: Counts<(typeof oversizedCountNames)[number]>
-}
-
-type OversizedRow = { -readonly [Name in Exclude<keyof OversizedActivity, 'counts'>]: OversizedActivity[Name] } & {
-  readonly tallies: Tallies<(typeof oversizedCountNames)[number]>
-}
-
-const oversizedRowsMax = 500
-
-class OversizedBatchTracker {
-  readonly table = new ActivityTable<OversizedRow>(oversizedRowsMax)
-
-  refused(client: Client, topic: string, batch: Uint8Array, nowMs: number): void {
-    const key = `${client.id} ${topic}`
-    const row = this.table.get(key) ?? this.table.add(key, newOversizedRow(client.identity.key, topic, nowMs))
-    const kind = batchRecordCount(batch, 0) > 1 ? 'together' : 'alone'
-    row.lastMs = nowMs
-    row[`${kind}Bytes`] = batch.length
-    row.tallies[kind].add(nowMs)
-  }
-
-  activity(scope: Scope, nowMs: number): OversizedActivity[] {
-    return this.table.rows(scope, nowMs).map(({ tallies, ...row }) => ({ ...row, counts: readCounts(tallies, scope, nowMs) }))
-  }
-}
-
-const newOversizedRow = (client: string, topic: string, lastMs: number): OversizedRow => ({
-  client,
-  topic,
-  lastMs,
-  aloneBytes: 0,
-  togetherBytes: 0,
-  tallies: newTallies(oversizedCountNames),
 })
 
 interface AcknowledgedBatch {

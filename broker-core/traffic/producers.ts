@@ -40,6 +40,7 @@ interface ProducerRow {
 }
 
 const rowsMax = 1_000
+const timesMin = 8
 const timesMax = 32
 
 export class ProducerTracker {
@@ -52,7 +53,7 @@ export class ProducerTracker {
   activity(scope: Scope, nowMs: number): ProducerActivity[] {
     return this.table.rows(scope, nowMs).map(({ client, lastMs, requestsInRow, tallies, times }) => {
       const oldest = requestsInRow % timesMax
-      const lastRequests = requestsInRow < timesMax ? [] : [...times.slice(oldest), ...times.slice(0, oldest)]
+      const lastRequests = requestsInRow < timesMin ? [] : [...times.slice(oldest, requestsInRow), ...times.slice(0, oldest)]
       return { client, lastMs, counts: readCounts(tallies, scope, nowMs), lastRequests }
     })
   }

@@ -6,6 +6,14 @@ import { apiVersions } from '../kafka/protocol/messages/18-api-versions.ts'
 import type { ConnectionEnd, ReplyChunks } from '../kafka/wire/inbound-connection.ts'
 import { type Author, AuthorTracker, type CurrentTopic, type RecordCoordinates } from './authors.ts'
 import { ClientTracker } from './clients.ts'
+import { errorCode } from '../kafka/model/kafka-errors.ts'
+import { fetch } from '../kafka/protocol/messages/01-fetch.ts'
+import { endTxn } from '../kafka/protocol/messages/26-end-txn.ts'
+import { ErrorTracker } from './client-errors.ts'
+import { FaultHitTracker, replacesResponse } from './fault-hits.ts'
+import type { Fault } from './faults/fault.ts'
+import type { MatchedRequest } from './faults/matched-request.ts'
+import { PauseDetector } from './pause-detector.ts'
 import { CommitTracker } from './commits.ts'
 import type { Connection, Exchange, Peer, TopicNames, ApiObserver } from './exchange.ts'
 import { readPage, type Page, truncateText } from './activity-table.ts'
@@ -58,6 +66,7 @@ export const runTrafficQuery = (traffic: TrafficQueries, { name, args }: Traffic
   (traffic[name] as (...args: unknown[]) => unknown).apply(traffic, args)
 
 const rowsPerPage = 1_000
+const unsupportedVersion = errorCode('UNSUPPORTED_VERSION')
 
 /** Marks connections from other nodes, so that their client id is checked only once. */
 const peerNode = null
@@ -73,12 +82,15 @@ export class Traffic implements TrafficQueries {
   readonly #commits = new CommitTracker()
   readonly #ids = new TransactionalIdTracker()
   readonly #metadata = new MetadataTracker()
-  readonly #incidents = new GroupIncidentTracker()
+  readonly #pauses = new PauseDetector()
+  readonly #incidents = new GroupIncidentTracker(this.#pauses)
+  readonly #errors: ErrorTracker
+  readonly #faultHits = new FaultHitTracker()
   readonly #offsets: OffsetTracker
   readonly #members: MemberTracker
   readonly #producers = new ProducerTracker()
-  readonly #reads: FetchTracker
-  readonly #writes: ProduceTracker
+  readonly #consumed: FetchTracker
+  readonly #produced: ProduceTracker
   readonly #observers = new Map<number, ApiObserver[]>()
   #sinceMs: number
 
@@ -88,13 +100,14 @@ export class Traffic implements TrafficQueries {
     this.#sinceMs = options.clock.nowMs()
     this.#authors = new AuthorTracker(options.topicNames, options.topicNamed ?? (() => undefined))
     this.#members = new MemberTracker(options.topicNames)
-    this.#offsets = new OffsetTracker(options.topicNames)
-    this.#reads = new FetchTracker(options.topicNames)
-    this.#writes = new ProduceTracker(options.topicNames, options.compression)
+    this.#errors = new ErrorTracker(options.topicNames)
+    this.#consumed = new FetchTracker(options.topicNames)
+    this.#offsets = new OffsetTracker(options.topicNames, this.#consumed)
+    this.#produced = new ProduceTracker(options.topicNames, options.compression)
     for (const part of [
-      this.#writes,
+      this.#produced,
       this.#producers,
-      this.#reads,
+      this.#consumed,
       this.#commits,
       this.#members,
       this.#ids,
@@ -109,7 +122,7 @@ export class Traffic implements TrafficQueries {
 
   /** Call this for every request. If it returns an exchange, `answered` must be called with it. */
   requested(frame: Uint8Array, decoded: DecodedRequest, peer: Peer): Exchange | undefined {
-    const { apiVersion: version, clientId } = decoded.header
+    const { apiVersion: version, clientId, correlationId } = decoded.header
     const connection = this.#connectionOf(peer, clientId)
     if (connection === peerNode || decoded.kind === 'unknown-api') return undefined
     const { api } = decoded
@@ -119,26 +132,49 @@ export class Traffic implements TrafficQueries {
     client.requested(api, version, frame.length, startedMs)
     connection.requests += 1
     connection.lastRequestMs = startedMs
-    if (decoded.kind !== 'request') return undefined
+    this.#pauses.check(startedMs)
+    const request = decoded.kind === 'request' ? decoded.body : undefined
+    const isFaulted = connection.faultedRequest === correlationId
+    const exchange: Exchange = { api, version, request, connection, client, startedMs, isFaulted }
+    if (request === undefined) return void this.#errors.failed(exchange, { code: unsupportedVersion }, startedMs)
     connection.waiting += 1
-    const exchange: Exchange = { api, version, request: decoded.body, connection, client, startedMs }
     for (const observer of this.#observersOf(api)) observer.requested?.(exchange)
     return exchange
   }
 
-  /** `response` is undefined if the protocol has none, or if the request failed and its connection is closed (`hasFailed`). */
+  /**
+   * `response` is undefined if the protocol has none. `hasFailed` means that the connection is closed instead; `response` then holds the
+   * errors that the client is not told, as with acks=0.
+   */
   answered(exchange: Exchange, response: unknown, reply: ReplyChunks, hasFailed = false): void {
     const { api, client, connection } = exchange
     connection.waiting -= 1
-    if (hasFailed) return
     const nowMs = this.#options.clock.nowMs()
+    if (this.#countsErrors(exchange, nowMs)) this.#errors.answered(exchange, response, nowMs)
+    if (hasFailed) return
     let sizeBytes = 0
     for (const chunk of reply ?? []) sizeBytes += chunk.length
     this.recording.encoded(reply, response, sizeBytes)
     client.tallies.bytesOut.add(nowMs, sizeBytes)
-    const code = (response as { readonly errorCode?: number } | undefined)?.errorCode ?? 0
-    if (code !== 0) client.failed(api, code, nowMs)
     for (const observer of this.#observersOf(api)) observer.answered?.(exchange, response, nowMs)
+  }
+
+  /** Call this when an injected fault hits a request: for a Fetch after `answered`, and for all others before `requested`. */
+  faultHit(peer: Peer, { api, header }: Pick<MatchedRequest, 'api' | 'header'>, fault: Fault): void {
+    const connection = this.#connectionOf(peer, header.clientId)
+    if (connection === peerNode || api === apiVersions) return
+    const nowMs = this.#options.clock.nowMs()
+    this.#faultHits.hit(this.#clients.of(connection, header.clientId, peer, nowMs), api.name, fault, nowMs)
+    if (!replacesResponse(fault)) return
+    if (api === fetch) this.#consumed.retract(connection, fault.error === undefined ? undefined : fault.topic)
+    // An error for one topic leaves the response for the other topics intact.
+    else if (fault.error === undefined || fault.topic === undefined || fault.applied === true)
+      connection.faultedRequest = header.correlationId
+  }
+
+  /** Call this every `tickIntervalMs` to have pauses of the process detected. */
+  tick(): void {
+    this.#pauses.tick(this.#options.clock.nowMs())
   }
 
   /** Call this after authentication, when `peer` has its new principal. SASL requests are not observed, because they hold secrets. */
@@ -153,17 +189,20 @@ export class Traffic implements TrafficQueries {
     return {
       asOfMs: nowMs,
       sinceMs: this.#sinceMs,
+      startedMs: this.#sinceMs,
+      resumedMs: this.#pauses.resumedMs,
       forgotten: this.#tables().reduce((sum, table) => sum + table.forgotten, 0),
       clients: this.#clients.activity(scope, nowMs),
-      writes: this.#writes.activity(scope, nowMs),
+      produced: this.#produced.activity(scope, nowMs),
       producers: this.#producers.activity(scope, nowMs),
-      oversized: this.#writes.oversized.activity(scope, nowMs),
-      grownTopics: [...this.#writes.grownTopics],
-      reads: this.#reads.activity(scope, nowMs),
+      errors: this.#errors.activity(scope, nowMs),
+      faultHits: this.#faultHits.activity(scope, nowMs),
+      grownTopics: [...this.#produced.grownTopics],
+      consumed: this.#consumed.activity(scope, nowMs),
       members: this.#members.activity(scope, nowMs),
       offsets: this.#offsets.activity(scope, nowMs),
-      groupTroubles: this.#incidents.activity(scope, nowMs),
-      lookups: this.#metadata.activity(scope, nowMs),
+      groupIncidents: this.#incidents.activity(scope, nowMs),
+      metadataRequests: this.#metadata.activity(scope, nowMs),
       commits: this.#commits.activity(scope, nowMs),
       transactionalIds: this.#ids.activity(scope, nowMs),
     }
@@ -174,7 +213,7 @@ export class Traffic implements TrafficQueries {
   }
 
   pageCount(): number {
-    const large = [this.#clients, this.#writes, this.#reads, this.#commits, this.#members, this.#ids, this.#offsets]
+    const large = [this.#clients, this.#produced, this.#consumed, this.#commits, this.#members, this.#ids, this.#offsets, this.#errors]
     return 1 + Math.floor(large.reduce((sum, { table }) => sum + table.size, 0) / rowsPerPage)
   }
 
@@ -190,7 +229,7 @@ export class Traffic implements TrafficQueries {
     for (const table of this.#tables())
       if (lasting.includes(table)) table.forgotten = 0
       else table.clear()
-    this.#writes.grownTopics.clear()
+    this.#produced.grownTopics.clear()
     this.signIns.beginAgain()
     this.#members.forgetPast()
     this.#ids.forgetPast()
@@ -213,10 +252,16 @@ export class Traffic implements TrafficQueries {
     return this.#ids.connected()
   }
 
+  /** Only errors that reach the client count. A producer that aborts while it shuts down has lost nothing, whatever the response. */
+  #countsErrors({ api, request, connection, isFaulted }: Exchange, nowMs: number): boolean {
+    if (isFaulted || connection.closedMs !== null || this.#pauses.isRecovering(nowMs)) return false
+    return api !== endTxn || (request as RequestOf<typeof endTxn>).committed
+  }
+
   #tables() {
-    const producerTrackers = [this.#writes, this.#writes.oversized, this.#producers, this.#ids]
-    const consumerTrackers = [this.#reads, this.#commits, this.#members, this.#offsets, this.#incidents]
-    return [this.#clients, this.#metadata, ...producerTrackers, ...consumerTrackers].map(({ table }) => table)
+    const producerTrackers = [this.#produced, this.#producers, this.#ids]
+    const consumerTrackers = [this.#consumed, this.#commits, this.#members, this.#offsets, this.#incidents]
+    return [this.#clients, this.#errors, this.#faultHits, this.#metadata, ...producerTrackers, ...consumerTrackers].map(({ table }) => table)
   }
 
   #observersOf(api: Api): readonly ApiObserver[] {
@@ -261,4 +306,5 @@ const newConnection = ({ connectionId, principal }: Peer, nowMs: number): Connec
   lastFetchMs: 0,
   emptySecondMs: 0,
   closedMs: null,
+  faultedRequest: null,
 })

@@ -19,6 +19,8 @@ export interface TransactionalIdActivity {
   readonly transactionalId: string
   readonly lastMs: number
   readonly isConnected: boolean
+  /** The producer's `transaction.timeout.ms`. Null if this broker has not seen its InitProducerId. */
+  readonly timeoutMs: number | null
   readonly counts: Counts<(typeof countNames)[number]>
   /** The most recent epochs assigned to new instances, regardless of the scope. Epoch bumps of a running instance are not included. */
   readonly claims: readonly EpochUse[]
@@ -39,6 +41,7 @@ interface IdRow {
   readonly transactionalId: string
   /** The connection of the most recent InitProducerId. Null if this broker has only fenced the producer. */
   connection: Connection | null
+  timeoutMs: number | null
   lastMs: number
   readonly tallies: Tallies<(typeof countNames)[number]>
   claims: readonly EpochUse[]
@@ -77,6 +80,7 @@ export class TransactionalIdTracker {
         transactionalId: row.transactionalId,
         lastMs: row.lastMs,
         isConnected: isConnected(row),
+        timeoutMs: row.timeoutMs,
         counts,
         claims: row.claims,
         fencings: counts.fenced.total === 0 ? [] : row.fencings.slice(-counts.fenced.total),
@@ -105,6 +109,7 @@ export class TransactionalIdTracker {
     if (request.transactionalId === null) return
     const row = this.#rowOf(client, request.transactionalId, nowMs)
     row.connection = connection
+    row.timeoutMs = request.transactionTimeoutMs
     row.tallies.inits.add(nowMs)
     if (request.producerId < 0 && response?.errorCode === 0) row.claims = withEpoch(row.claims, response, nowMs)
   }
@@ -155,6 +160,7 @@ const newRow = (client: Client, transactionalId: string, lastMs: number): IdRow 
   client,
   transactionalId,
   connection: null,
+  timeoutMs: null,
   lastMs,
   tallies: newTallies(countNames),
   claims: [],

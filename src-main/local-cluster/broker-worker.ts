@@ -7,6 +7,7 @@ import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { NetworkError } from '../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
+import { tickIntervalMs } from '../../broker-core/traffic/pause-detector.ts'
 import { runTrafficQuery } from '../../broker-core/traffic/traffic.ts'
 import { rpcClient, serveRpc } from '../base/thread-rpc.ts'
 import { serveFaults, serveHolds } from './broker-blocking.ts'
@@ -72,6 +73,7 @@ async function start(options: BrokerStart, faultPort: MessagePort, holdPort: Mes
     }
     opening = startBroker(config, faults.env, observer, faults.requests)
     broker = await opening
+    setInterval(() => broker?.traffic.tick(), tickIntervalMs).unref()
     if (isStopping) return await broker.stop()
     void broker.failed.then(error => exitWithFailure(error))
     await broker.ready

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import type { InFlightQuestion, PartitionInFlight } from '../../broker-core/kafka/model/records-in-flight.ts'
 import { recentMs, type Scope } from '../../broker-core/traffic/tally.ts'
 import { mergeActivity, type ClientActivity } from '../../broker-core/traffic/client-activity.ts'
@@ -31,6 +32,7 @@ const pastRunsMax = 30
 const pastRowsMax = 50_000
 /** Each row costs about 10 µs in its broker and as much in this thread, so larger results are cached for longer. */
 const cachePerRowMs = 0.3
+const rowsAtOnce = 2_000
 const cacheMinMs = 500
 const cacheMaxMs = 10_000
 
@@ -87,12 +89,17 @@ export class BrokersTraffic implements HostTraffic {
     const cached = this.#cache.get(scope)
     if (cached !== undefined && Math.abs(this.#nowMs() - cached.asOfMs) < cacheDurationMs(cached)) return cached
     const sources = [...this.#running.values()]
+    const startMs = performance.now()
     const results = await Promise.all(sources.map(source => fetchActivity(source, scope, queryTimeoutMs)))
+    // A broker that is still starting responds at once, and has no activity yet.
+    const hasTimedOut = performance.now() - startMs >= queryTimeoutMs - 100
     await this.#saving
     const responded = new Set(sources.filter((_, index) => results[index] !== undefined))
     const past = this.#pastRuns.filter(it => !responded.has(it.handle)).map(it => it[scope])
     const inScope = past.filter(it => scope === 'all' || this.#nowMs() - it.asOfMs < recentMs)
-    const activity = mergeActivity([...inScope, ...results.flatMap(it => it ?? [])], this.#nowMs())
+    const merged = await mergeInSteps([...inScope, ...results.flatMap(it => it ?? [])], this.#nowMs())
+    const silent = [...this.#running.values()].filter(it => hasTimedOut && sources.includes(it) && !responded.has(it))
+    const activity = { ...merged, forgotten: merged.forgotten + silent.length }
     this.#cache.set(scope, activity)
     return activity
   }
@@ -144,7 +151,22 @@ async function fetchActivity(source: TrafficSource, scope: Scope, timeoutMs: num
     pages.push(page)
   }
   const [first] = pages
-  return first === undefined || count === 1 ? first : mergeActivity(pages, first.asOfMs)
+  return first === undefined || count === 1 ? first : await mergeInSteps(pages, first.asOfMs)
+}
+
+/** Large tables are merged one at a time, so that the main thread is never blocked for long. */
+async function mergeInSteps(all: readonly ClientActivity[], nowMs: number): Promise<ClientActivity> {
+  if (all.reduce((sum, it) => sum + countRows(it), 0) < rowsAtOnce) return mergeActivity(all, nowMs)
+  const empty = mergeActivity([], nowMs)
+  const tables = Object.keys(empty).filter(name => Array.isArray(empty[name as keyof ClientActivity])) as (keyof ClientActivity)[]
+  const noRows = Object.fromEntries(tables.map(name => [name, []]))
+  const mergeOnly = (name: keyof ClientActivity) => mergeActivity(all.map(it => ({ ...it, ...noRows, [name]: it[name] })), nowMs)
+  const merged = mergeOnly('asOfMs')
+  for (const name of tables) {
+    await setImmediate()
+    Object.assign(merged, { [name]: mergeOnly(name)[name] })
+  }
+  return merged
 }
 
 const querySource = <Name extends keyof TrafficQueries>(source: TrafficSource, query: TrafficQuery<Name>, timeoutMs: number) =>
@@ -154,6 +176,6 @@ const querySource = <Name extends keyof TrafficQueries>(source: TrafficSource, q
 const markDisconnected = (activity: ClientActivity): ClientActivity => ({
   ...activity,
   clients: activity.clients.map(it => ({ ...it, connections: 0 })),
-  reads: activity.reads.map(it => ({ ...it, positions: it.positions.map(position => ({ ...position, isConnected: false })) })),
+  consumed: activity.consumed.map(it => ({ ...it, positions: it.positions.map(position => ({ ...position, isConnected: false })) })),
   transactionalIds: activity.transactionalIds.map(it => ({ ...it, isConnected: false })),
 })

@@ -4,7 +4,7 @@ import { unlessMalformed } from '../../broker-core/kafka/base/bytes/wire-format-
 import { decodeRequest, decodeResponse } from '../../broker-core/kafka/protocol/frames.ts'
 import { apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
 import { mergeActivity } from '../../broker-core/traffic/client-activity.ts'
-import { doctorFindings } from '../../src-main/monitoring/diagnosis/doctor/doctor.ts'
+import { doctorFindings } from '../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { playedTraffic } from '../helpers/played-traffic.ts'
 import { isFullRun } from '../setup/tier.ts'
 import { type FrameSample, recordedFrames } from './frame-samples.ts'

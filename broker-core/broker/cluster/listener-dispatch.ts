@@ -127,7 +127,7 @@ export function listenerDispatches(parts: DispatchParts): ListenerDispatches {
     logger: env.logger,
     bug,
   })
-  const place = { brokerId: config.nodeId, topicNames: (id: string) => image().topicsById.get(id)?.name }
+  const place = { brokerId: config.nodeId, topicNames: (id: string) => image().topicsById.get(id)?.name, traffic: parts.traffic }
   const throttled = faultyDispatch(throttling.dispatch(unlimited), parts.faults, place)
   const clientDispatch = (listener: string) => recordedDispatch(security.dispatch(listener, throttled), parts.traffic.recording)
   const controllerDispatch: Dispatch = createDispatch({

@@ -5,3 +5,13 @@
 export class ConnectionMustClose extends Error {
   override readonly name = 'ConnectionMustClose'
 }
+
+/** A request without a response has failed. `response` is what the client would have been told. */
+export class UnacknowledgedFailure extends ConnectionMustClose {
+  readonly response: unknown
+
+  constructor(message: string, response: unknown) {
+    super(message)
+    this.response = response
+  }
+}

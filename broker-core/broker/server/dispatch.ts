@@ -8,7 +8,7 @@ import { apiVersions } from '../../kafka/protocol/messages/18-api-versions.ts'
 import type { Exchange, Peer } from '../../traffic/exchange.ts'
 import type { Traffic } from '../../traffic/traffic.ts'
 import type { Access } from './access.ts'
-import { ConnectionMustClose } from './connection-must-close.ts'
+import { ConnectionMustClose, UnacknowledgedFailure } from './connection-must-close.ts'
 import type { Handler, RequestContext } from './handler.ts'
 import { apiKeysOf, type ServedApi } from './handlers/18-api-versions.ts'
 
@@ -63,7 +63,7 @@ export function createDispatch(options: DispatchOptions): Dispatch {
   const { traffic } = options
 
   const failed = (error: unknown, api: Api, caller: RequestOrigin, seen: Exchange | undefined): ConnectionMustClose => {
-    if (seen !== undefined) traffic?.answered(seen, undefined, undefined, true)
+    if (seen !== undefined) traffic?.answered(seen, error instanceof UnacknowledgedFailure ? error.response : undefined, undefined, true)
     return closingFor(error, api, caller, options)
   }
   const encoded = (api: Api, context: RequestContext, response: unknown, seen: Exchange | undefined): Reply => {

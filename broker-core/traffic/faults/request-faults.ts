@@ -36,6 +36,8 @@ export interface FaultContext {
   /** Undefined on the bootstrap port of a proxy. */
   readonly brokerId: number | undefined
   readonly topicNames: TopicNames
+  /** Is told of each hit, so that the diagnosis judges what the client received. */
+  readonly traffic?: { faultHit(peer: Connection, request: Pick<MatchedRequest, 'api' | 'header'>, fault: Fault): void }
 }
 
 type Connection = Pick<Peer, 'isClosed'>
@@ -95,7 +97,7 @@ export class RequestFaults {
       it => matchesGroup(it, frame, api, clientId) && matchesRequest(it.fault, api, clientId, context),
     )
     const through = (next: PassOn, active: ActiveFault): PassOn => {
-      return given => this.#apply(active, matchRequest(given, active, context, next), from) ?? next(given)
+      return given => this.#apply(active, matchRequest(given, active, from, context, next), from) ?? next(given)
     }
     return chosen.reduceRight(through, passOn)(frame)
   }
@@ -163,7 +165,7 @@ function matchesRequest(fault: Fault, api: string, clientId: string, { brokerId 
 }
 
 /** Returns undefined for a request that cannot be decoded. The broker will reject it. */
-function matchRequest(frame: Uint8Array, active: ActiveFault, context: FaultContext, passOn: PassOn): MatchedRequest | undefined {
+function matchRequest(frame: Uint8Array, active: ActiveFault, from: Connection, context: FaultContext, passOn: PassOn): MatchedRequest | undefined {
   const decoded = tryDecodeRequest(frame)
   if (decoded?.kind !== 'request') return undefined
   const { topic } = active.fault
@@ -173,7 +175,11 @@ function matchRequest(frame: Uint8Array, active: ActiveFault, context: FaultCont
     frame,
     passOn,
     matchesTopic: part => topic === undefined || nameOfPart(part, context.topicNames) === topic,
-    takeHit: () => takeHit(active),
+    takeHit() {
+      const isHit = takeHit(active)
+      if (isHit) context.traffic?.faultHit(from, decoded, active.fault)
+      return isHit
+    },
   }
 }
 

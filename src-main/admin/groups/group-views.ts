@@ -5,7 +5,7 @@ import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafk
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
 import { reasonOf, brokerFailure } from '../../base/failures.ts'
-import { pastEndOf, type GroupLagTracker } from '../../monitoring/sampling/group-lag.ts'
+import { knownLag, pastEndOf, type GroupLagTracker } from '../../monitoring/sampling/group-lag.ts'
 import { fetchShareOffsets } from '../../monitoring/sampling/kafka-probe.ts'
 import { keyOf, type Committed, type DescribedMember, type SampledGroup } from '../../monitoring/sampling/probe.ts'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
@@ -38,6 +38,8 @@ export function summarizeGroup(
 ): GroupSummary {
   const lag = lagTracker?.now
   const worst = lag?.worst
+  const uncommitted = lag?.uncommitted.length ?? 0
+  const totalLag = knownLag(lag?.totalLag ?? null, uncommitted)
   return {
     group: group.group,
     state: group.state === '' ? 'Unknown' : group.state,
@@ -46,11 +48,12 @@ export function summarizeGroup(
     memberCount,
     coordinatorId: group.coordinatorId,
     topics: [...new Set(group.committed.map(it => it.topic))].sort(),
-    totalLag: lag?.totalLag ?? null,
+    totalLag,
+    ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
     worstLag: worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: worst.lag ?? 0 },
     lagGrowthPerSecond: lag?.growthPerSecond ?? null,
-    lagMs: lag?.lagMs ?? null,
-    secondsToCatchUp: lag?.secondsToCatchUp ?? null,
+    lagMs: totalLag === null ? null : (lag?.lagMs ?? null),
+    secondsToCatchUp: totalLag === null ? null : (lag?.secondsToCatchUp ?? null),
     committedPerSecond: lag?.committedPerSecond ?? null,
     pastEnd: lag?.pastEnd ?? null,
     removed: lag?.removed ?? 0,
@@ -72,7 +75,8 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   const options = { signal, timeoutMs: 10_000 }
   const { description, committed } = await describeWithOffsets(client, group, options)
   const missing: string[] = []
-  const partitionsOfGroup = groupPartitions(description, committed)
+  const named = groupPartitions(description, committed)
+  const partitionsOfGroup = groupPartitions(description, [...named, ...(await fetchPartitionsOfTopics(client, named, options))])
   const offsetsAt = async (at: 'earliest' | 'latest') => {
     if (partitionsOfGroup.length === 0) return new Map<string, number>()
     const queries = partitionsOfGroup.map(({ topic, partition }) => ({ topic, partition, at }))
@@ -121,6 +125,18 @@ export async function fetchGroupDetail(group: string, sources: GroupSources): Pr
   }
 }
 
+/** Lists all partitions of these partitions' topics, so that one without a commit is not overlooked. Empty if that fails. */
+export async function fetchPartitionsOfTopics(
+  client: KafkaClient,
+  some: readonly TopicPartition[],
+  options: RetryOptions = {},
+): Promise<TopicPartition[]> {
+  const names = [...new Set(some.map(it => it.topic))]
+  const cached = client.cluster()
+  const { topics } = names.every(it => cached.topics.has(it)) ? cached : await client.refresh(null, options).catch(() => cached)
+  return names.flatMap(topic => topics.get(topic)?.partitions.map(({ partition }) => ({ topic, partition })) ?? [])
+}
+
 /** Fetches both in parallel. If the description reveals a share group, its offsets need a different request. */
 async function describeWithOffsets(
   client: KafkaClient,
@@ -149,13 +165,17 @@ function summarizeFreshGroup(
     (most, it) => (nonNegativeLag(it) > (most?.lag ?? -1) ? it : most),
     undefined,
   )
+  const uncommitted = partitions.filter(it => it.committed === null && it.endOffset !== it.startOffset).length
+  const totalLag = knownLag(known.length === 0 ? null : known.reduce((sum, it) => sum + nonNegativeLag(it), 0), uncommitted)
   return {
     ...sampled,
+    ...(uncommitted > 0 && { uncommittedPartitions: uncommitted }),
+    ...(totalLag === null && { lagMs: null, secondsToCatchUp: null }),
     pastEnd: pastEndOf(known.map(it => ({ ...it, recordsPastEnd: Math.max(0, -(it.lag ?? 0)) }))),
     removed: known.reduce((sum, it) => sum + Math.max(0, nextOffset(it) - (it.committed ?? 0)), 0),
     memberCount: description.members.length,
     topics: [...new Set(partitions.map(it => it.topic))],
-    totalLag: known.length === 0 ? null : known.reduce((sum, it) => sum + nonNegativeLag(it), 0),
+    totalLag,
     worstLag: worst === undefined ? null : { topic: worst.topic, partition: worst.partition, lag: nonNegativeLag(worst) },
   }
 }

@@ -1,7 +1,7 @@
 import type { RecordClients } from '../../contract/views/applications.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { TopicConsumer, TopicLags, TopicReader } from '../../contract/views/topics.ts'
-import type { GroupLagTracker, PartitionLag } from '../../monitoring/sampling/group-lag.ts'
+import { type GroupLag, type GroupLagTracker, knownLag, type PartitionLag } from '../../monitoring/sampling/group-lag.ts'
 import type { SampledGroup } from '../../monitoring/sampling/probe.ts'
 
 export interface ConsumersSample {
@@ -13,17 +13,17 @@ export interface ConsumersSample {
 export function listTopicConsumers(topic: string, { groups, lagTracker }: ConsumersSample): TopicConsumer[] {
   const readers = groups.flatMap(group => {
     const lags = (lagTracker(group.group)?.now.partitions ?? []).filter(it => it.topic === topic)
-    return lags.length === 0 ? [] : [consumerOf(group, lags)]
+    return lags.length === 0 ? [] : [consumerOf(group, lags, lagTracker(group.group)?.now)]
   })
   return readers.sort((a, b) => (b.totalLag ?? -1) - (a.totalLag ?? -1) || (a.group < b.group ? -1 : 1))
 }
 
-function consumerOf(group: SampledGroup, lags: readonly PartitionLag[]): TopicConsumer {
+function consumerOf(group: SampledGroup, lags: readonly PartitionLag[], now: GroupLag | undefined): TopicConsumer {
   return {
     group: group.group,
     state: group.state === '' ? 'Unknown' : group.state,
     type: group.type,
-    totalLag: totalOf(lags),
+    totalLag: totalOf(lags, now),
     worstLag: lags.reduce<number | null>((worst, { lag }) => (lag === null ? worst : Math.max(worst ?? 0, lag)), null),
     lagMs: ageOf(lags),
     partitions: lags.map(({ partition, offset, endOffset, lag, lagMs }) => ({
@@ -36,9 +36,10 @@ function consumerOf(group: SampledGroup, lags: readonly PartitionLag[]): TopicCo
   }
 }
 
-/** The sum of the known lags; null if none is known. */
-function totalOf(lags: readonly PartitionLag[]): number | null {
-  return lags.reduce<number | null>((total, { lag }) => (lag === null ? total : (total ?? 0) + lag), null)
+/** The sum of the known lags of one topic. See `knownLag`. */
+function totalOf(lags: readonly PartitionLag[], now: GroupLag | undefined): number | null {
+  const sum = lags.reduce<number | null>((total, { lag }) => (lag === null ? total : (total ?? 0) + lag), null)
+  return knownLag(sum, now?.uncommitted.filter(it => it.topic === lags[0]?.topic).length ?? 0)
 }
 
 /** The greatest age; null if one is unknown. */
@@ -54,7 +55,7 @@ export function computeTopicLags({ groups, lagTracker }: ConsumersSample): Topic
     for (const [topic, lags] of byTopic(lagTracker(group)?.now.partitions ?? [])) {
       const readers = topics.get(topic) ?? []
       topics.set(topic, readers)
-      readers.push({ group, lag: totalOf(lags), lagMs: ageOf(lags) })
+      readers.push({ group, lag: totalOf(lags, lagTracker(group)?.now), lagMs: ageOf(lags) })
     }
   }
   return [...topics].map(([topic, all]) => {
@@ -76,7 +77,7 @@ export const listGroupProgress = ({ groups, lagTracker }: ConsumersSample): Grou
     const now = lagTracker(group)?.now
     return [...byTopic(now?.partitions ?? [])].map(([topic, lags]) => {
       const perSecond = now?.committedByTopic.get(topic) ?? null
-      return { group, topic, lag: totalOf(lags), lagMs: ageOf(lags), perSecond }
+      return { group, topic, lag: totalOf(lags, now), lagMs: ageOf(lags), perSecond }
     })
   })
 

@@ -49,6 +49,7 @@ function createHandlers(proxy: RunningProxy, name: string): Partial<Handlers> {
     ...faultHandlers(async () => proxy.faults),
     'findings.all': () => proxy.findings('all'),
     'findings.recent': () => proxy.findings('recent'),
+    'findings.coverage': () => proxy.coverage(),
     // The CLI then diagnoses the group from its offsets.
     'findings.group': async () => null,
   }

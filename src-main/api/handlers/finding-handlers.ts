@@ -46,6 +46,7 @@ export function findingHandlers(workbench: Workbench): HandlersOf<'findings'> {
   return {
     'findings.all': async ({ connection }) => (await of(connection).all()).filter(isRelevant),
     'findings.recent': async ({ connection }) => (await of(connection).now()).findings.filter(isRelevant),
+    'findings.coverage': ({ connection }) => of(connection).coverage(),
     'findings.group': ({ connection, group }) => of(connection).ofGroup(group),
     'findings.topic': ({ connection, topic }) => of(connection).ofTopic(topic),
     async *'findings.watch'({ connection }, { signal }) {

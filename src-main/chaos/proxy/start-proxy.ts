@@ -10,8 +10,8 @@ import { validateProxyFault } from '../../../broker-core/traffic/faults/validate
 import type { ProxyAddress } from '../../../broker-core/traffic/proxy/proxy.ts'
 import type { Scope } from '../../../broker-core/traffic/tally.ts'
 import { messageOf } from '../../base/process-end.ts'
-import type { Finding } from '../../contract/views/findings.ts'
-import { doctorFindings } from '../../monitoring/diagnosis/doctor/doctor.ts'
+import type { Coverage, Finding } from '../../contract/views/findings.ts'
+import { coverageOf, doctorFindings } from '../../monitoring/diagnosis/clients/diagnose-clients.ts'
 import { raiseHeapFloor } from '../../local-cluster/broker-thread.ts'
 import { BrokersTraffic, type HostTraffic } from '../../local-cluster/host-traffic.ts'
 import type { Endpoint } from '../../../broker-core/kafka/env/network.ts'
@@ -41,6 +41,7 @@ export interface RunningProxy {
   readonly faults: Faults
   /** Runs the doctor's checks on the proxy's clients. */
   findings(scope: Scope): Promise<Finding[]>
+  coverage(): Promise<Coverage>
   /** Resolves when the setting applies to all further requests, including those on open connections. */
   setReadOnly(isReadOnly: boolean): Promise<void>
   /** Switches to the cluster that the pin now names, if that has changed. The clients then reconnect. */
@@ -132,6 +133,10 @@ class ProxyThread implements RunningProxy {
     if (scope === 'all') this.traffic.expire()
     const activity = await this.traffic.activity(scope)
     return doctorFindings(activity, await this.#thread.call('topics'), { seesAllClients: false })
+  }
+
+  async coverage(): Promise<Coverage> {
+    return coverageOf(await this.traffic.activity('all'))
   }
 
   setReadOnly(isReadOnly: boolean): Promise<void> {

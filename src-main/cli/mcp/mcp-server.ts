@@ -13,7 +13,7 @@ import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { toPublicFinding } from '../../contract/views/findings.ts'
 import { registryClient } from '../../connections/registry/client.ts'
 import { CommandFailure } from '../shell/failure.ts'
-import { GroupDiagnoses, formatVerdict, fetchLags } from '../own/lag/group-diagnoses.ts'
+import { GroupDiagnoses, formatVerdict, fetchLags, totalLagOf } from '../own/lag/group-diagnoses.ts'
 import type { CommandDecoders } from '../own/records/command-decoding.ts'
 import { readRecords } from './mcp-records.ts'
 import { topicMatcher } from '../shell/topic-pattern.ts'
@@ -178,7 +178,7 @@ const groupLag = tool({
     const client = await context.client()
     const group = await describeGroup(client, given.group)
     const offsets = await fetchLags(client, group)
-    const lag = offsets.reduce((sum, it) => sum + Math.max(0, it.lag ?? 0), 0)
+    const lag = totalLagOf(offsets)
     const diagnoses = new GroupDiagnoses(client, await context.running().catch(() => undefined))
     const about = {
       group: given.group,
@@ -204,13 +204,14 @@ const groupLag = tool({
 const listFindings = tool({
   name: 'list_findings',
   description:
-    'What brokerbench doctor finds: problems, risks and hints about the cluster and its clients, each with evidence and cure. Only for a local cluster of Brokerbench.',
+    'What brokerbench doctor finds: problems, risks and hints about the cluster and its clients, each with a headline (sentence), details (evidence) and a fix (cure). The coverage says how many clients were checked. Only for a local cluster of Brokerbench.',
   input: { recent: z.boolean().optional().describe('only what is wrong now, instead of everything since the start') },
   effect: 'reads',
   async run({ recent }, context) {
     const cluster = await context.running()
     const findings = await cluster.call(recent === true ? 'findings.recent' : 'findings.all', { connection: 'local' })
-    return { rows: findings.map(toPublicFinding), rowsAre: 'findings' }
+    const coverage = await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null)
+    return { about: { coverage }, rows: findings.map(toPublicFinding), rowsAre: 'findings' }
   },
 })
 

@@ -1,10 +1,12 @@
-import { plural } from '../../contract/text/numbers.ts'
-import { type FindingLevel, toPublicFinding, type PublicFinding } from '../../contract/views/findings.ts'
+import { messageOf } from '../../base/process-end.ts'
+import { createIgnoreFilter } from '../../contract/text/finding-ids.ts'
+import { formatDuration, plural } from '../../contract/text/numbers.ts'
+import { type Coverage, type FindingLevel, toPublicFinding, type PublicFinding } from '../../contract/views/findings.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
 import { command } from '../shell/command.ts'
 import { withoutControls } from '../shell/columns.ts'
 import { UsageFailure } from '../shell/failure.ts'
-import { flag, text } from '../shell/options.ts'
+import { flag, text, texts } from '../shell/options.ts'
 
 const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 
@@ -13,6 +15,7 @@ export const doctor = command({
   options: {
     data: text('DIR', "the data directory of the cluster, instead of an address; default: the app's directory"),
     'fail-on': text('LEVEL', 'problem, risk or hint: the lowest level that results in status 1; default problem'),
+    ignore: texts('ID[:CLIENT]', 'leave out findings with this id, or only those of one client; * matches any id or part of a client id'),
     recent: flag('only what is wrong now, instead of everything since the start or the last reset'),
   },
   example: '--fail-on risk',
@@ -23,27 +26,51 @@ export const doctor = command({
     const failing = levels.slice(0, levels.findIndex(it => it === (given['fail-on'] ?? 'problem')) + 1)
     if (failing.length === 0) throw new UsageFailure(`--fail-on takes problem, risk or hint, not ${given['fail-on']}`)
     if (rest.length > 0) throw new UsageFailure(`write --bootstrap-server or --data before ${rest[0]}`)
+    const isKept = parseIgnored(given.ignore)
     const cluster = await runningCluster(context, { data: given.data })
-    const findings = (await cluster.call(given.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })).map(
-      toPublicFinding,
-    )
+    const all = await cluster.call(given.recent ? 'findings.recent' : 'findings.all', { connection: 'local' })
+    const findings = all.map(toPublicFinding).filter(isKept)
+    // An app of an earlier release does not report its coverage.
+    const coverage = formatCoverage(await cluster.call('findings.coverage', { connection: 'local' }).catch(() => null))
+    const report = `${formatFindings(findings, all.length - findings.length)}${coverage}\n`
     // Return the status even if the output pipe was closed, for example by `head`.
-    await io
-      .write(given.json ? `${withoutControls(JSON.stringify(findings))}\n` : formatFindings(findings))
-      .catch(() => undefined)
+    await io.write(given.json ? `${withoutControls(JSON.stringify(findings))}\n` : report).catch(() => undefined)
+    if (given.json) io.printError(coverage)
     return findings.some(it => failing.includes(it.level)) ? 1 : 0
   },
 })
 
-function formatFindings(findings: readonly PublicFinding[]): string {
-  if (findings.length === 0) return 'No findings.\n'
+function parseIgnored(values: readonly string[]): ReturnType<typeof createIgnoreFilter> {
+  const rules = values.map(value => {
+    const [id, ...client] = value.split(':')
+    return { id: id === '*' ? undefined : id, client: client.length === 0 ? undefined : client.join(':') }
+  })
+  try {
+    return createIgnoreFilter(rules)
+  } catch (error) {
+    throw new UsageFailure(`--ignore: ${messageOf(error)}`)
+  }
+}
+
+function formatCoverage(coverage: Coverage | null): string {
+  if (coverage === null) return 'The cluster did not report how many clients it has seen.'
+  const duration = formatDuration(Math.max(1, Math.round(coverage.durationMs / 1_000)) * 1_000)
+  const gap = coverage.isComplete ? '' : ' The activity of some clients is missing.'
+  if (coverage.clients === 0) return `No client has connected in ${duration}, so no application was checked.${gap}`
+  return `Checked ${plural(coverage.clients, 'client')} and ${plural(coverage.groups, 'group')} over ${duration}.${gap}`
+}
+
+function formatFindings(findings: readonly PublicFinding[], ignored: number): string {
   const counts = levels.map(level => plural(findings.filter(it => it.level === level).length, level))
-  return `${findings.map(formatFinding).join('\n')}\n${counts.join(', ')}.\n`
+  const summary = `${findings.length === 0 ? 'No findings' : counts.join(', ')}${ignored === 0 ? '' : ` (${ignored} ignored)`}.\n`
+  return [...findings.map(formatFinding), summary].join('\n')
 }
 
 /** Only the first line begins at the margin, so a client id with a line break cannot pose as a finding. */
-function formatFinding({ id, level, clients, sentence, evidence, cure }: PublicFinding): string {
-  const named = clients.length === 0 ? [] : [`Clients: ${clients.map(it => JSON.stringify(it)).join(', ')}`]
+function formatFinding({ id, level, clients, groups, topics, sentence, evidence, cure }: PublicFinding): string {
+  const named = Object.entries({ Clients: clients, Groups: groups, Topics: topics })
+    .filter(([, names]) => names.length > 0)
+    .map(([label, names]) => `${label}: ${names.map(it => JSON.stringify(it)).join(', ')}`)
   const details = [evidence, ...cure.split('\n'), ...named].filter(line => line !== '')
   return [`${level}: ${sentence} [${id}]`, ...details.map(line => `  ${line}`)].map(line => `${withoutControls(line)}\n`).join('')
 }

@@ -1,6 +1,6 @@
 import type { ClusterBrief } from './cluster.ts'
 
-/** `problem`: causes harm now. `risk`: causes harm when something else fails. `hint`: only wastes resources. */
+/** `problem`: the brokers observed harm. `risk`: harm is possible, or inferred from timing. `hint`: only wastes resources. */
 export type FindingLevel = 'problem' | 'risk' | 'hint'
 
 /** Something wrong in a cluster or an application. The UI, the CLI and the library share its wording. */
@@ -12,9 +12,13 @@ export interface Finding {
   readonly level: FindingLevel
   /** The client ids of the affected applications. */
   readonly clients: readonly string[]
-  /** What was observed, starting with the cause. */
+  readonly groups: readonly string[]
+  readonly topics: readonly string[]
+  /** The Kafka error that the clients received, if the finding is about one. */
+  readonly error?: { readonly api: string; readonly name: string; readonly count: number }
+  /** The headline, with at most 80 characters. */
   readonly sentence: string
-  /** The supporting numbers, and the consequences. */
+  /** The details: numbers, consequences and, for a risk, the harmless explanation. */
   readonly evidence: string
   /** How to fix it, including the settings in `lines`. */
   readonly cure: string
@@ -28,16 +32,21 @@ export interface Finding {
 }
 
 /** The part of a finding that the library, `brokerbench doctor` and MCP return. These fields are a public API. */
-export type PublicFinding = Pick<Finding, 'id' | 'level' | 'clients' | 'sentence' | 'evidence' | 'cure'>
+export type PublicFinding = Pick<Finding, 'id' | 'level' | 'clients' | 'groups' | 'topics' | 'error' | 'sentence' | 'evidence' | 'cure'>
 
-export const toPublicFinding = ({ id, level, clients, sentence, evidence, cure }: Finding): PublicFinding => ({
-  id,
-  level,
-  clients,
-  sentence,
-  evidence,
-  cure,
-})
+/** An app of an earlier release sends neither groups nor topics. */
+export function toPublicFinding({ id, level, clients, groups, topics, error, sentence, evidence, cure }: Finding): PublicFinding {
+  return { id, level, clients, groups: groups ?? [], topics: topics ?? [], ...(error && { error }), sentence, evidence, cure }
+}
+
+/** What a diagnosis has seen since the cluster was started or reset. Brokerbench's own clients do not count. */
+export interface Coverage {
+  readonly clients: number
+  readonly groups: number
+  readonly durationMs: number
+  /** False if clients were evicted, or a broker did not respond. */
+  readonly isComplete: boolean
+}
 
 interface FixSnippet {
   readonly library: string

@@ -11,7 +11,10 @@ export interface GroupSummary {
   readonly memberCount: number | null
   readonly coordinatorId: number | null
   readonly topics: readonly string[]
+  /** A lower bound if some partitions have no commit, and null instead of 0 in that case. */
   readonly totalLag: number | null
+  /** The partitions of its topics that have records but no committed offset. Absent if there are none. */
+  readonly uncommittedPartitions?: number
   readonly worstLag: { readonly topic: string; readonly partition: number; readonly lag: number } | null
   /** Records per second. Positive if the group is falling behind; null while unknown. */
   readonly lagGrowthPerSecond: number | null

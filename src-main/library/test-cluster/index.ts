@@ -5,6 +5,7 @@ import { Worker } from 'node:worker_threads'
 import { connectThread } from './connect-thread.ts'
 import { isTestRun, threadOptions } from './host-process.ts'
 import { trackUnmatchedFaults } from './unmatched-faults.ts'
+import { createIgnoreFilter } from '../../contract/text/finding-ids.ts'
 import { toPublicFinding } from '../../contract/views/findings.ts'
 import type { FaultFields } from '../../contract/views/faults.ts'
 
@@ -60,22 +61,31 @@ export interface SecuredListener {
   readonly clientFolder: string
 }
 
-/** A `problem` is doing harm now. A `risk` does harm when something else fails. A `hint` only wastes resources. */
+/** A `problem` is harm that the brokers observed. A `risk` may do harm, or is inferred from timing. A `hint` only wastes resources. */
 export type FindingLevel = 'problem' | 'risk' | 'hint'
 
-/** Something that is wrong in the cluster or in one of its clients. Rely only on `id`, `level` and `clients`: the texts may change. */
+/** Something that is wrong in the cluster or in one of its clients. The three texts may change between releases. */
 export interface Finding {
   /** The kind of finding, such as `weak-acks`. It never changes. */
   readonly id: string
   readonly level: FindingLevel
   /** The client ids of the applications that it is about. */
   readonly clients: readonly string[]
-  /** What was observed. */
+  readonly groups: readonly string[]
+  readonly topics: readonly string[]
+  /** The Kafka error that the clients received, if the finding is about one. */
+  readonly error?: { readonly api: string; readonly name: string; readonly count: number }
+  /** The headline, with at most 80 characters. */
   readonly sentence: string
   /** The numbers that prove it, and what follows from it. */
   readonly evidence: string
   /** What to do, with the setting for the client's library if that is known. */
   readonly cure: string
+}
+
+export interface FindingsOptions {
+  /** Findings to leave out, by id, by client id (`*` is a wildcard), or by both. An unknown id is an error. */
+  readonly ignore?: readonly { readonly id?: string; readonly client?: string }[]
 }
 
 // The published types cannot import the brokers' types. `test-cluster.ts` does not compile unless the two match.
@@ -214,7 +224,7 @@ export interface Cluster extends AsyncDisposable {
    * What clients have done wrong since the start or the last `reset()`, and what is wrong with the cluster and its groups now. The worst
    * comes first. Every request that was answered before the call counts.
    */
-  findings(): Promise<Finding[]>
+  findings(options?: FindingsOptions): Promise<Finding[]>
   /** Stops the cluster and removes its files. Safe to call again. */
   stop(): Promise<void>
 }
@@ -256,7 +266,10 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     setBaseline: async () => void (await call('testCluster.setBaseline', {})),
     snapshot: async name => void (await call('snapshots.save', { name, replaces: true })),
     restore: async name => void (await call('snapshots.restore', { name })),
-    findings: async () => (await call('findings.all', { connection })).map(toPublicFinding),
+    async findings(findingsOptions) {
+      const isKept = createIgnoreFilter(findingsOptions?.ignore ?? [])
+      return (await call('findings.all', { connection })).map(toPublicFinding).filter(isKept)
+    },
     stop,
     [Symbol.asyncDispose]: stop,
   }

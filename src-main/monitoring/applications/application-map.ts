@@ -52,7 +52,7 @@ interface IndexedTraffic extends ObservedTraffic {
 /** A client belongs to a group if it is a member, or commits for it as a consumer or in a transaction. An offset reset is neither. */
 function groupsOfClients({ all, recent }: ObservedTraffic, groupProgress: readonly GroupProgress[]): GroupsOfClients {
   const committed = groupedBy(groupProgress, it => it.group)
-  const consumers = new Set(all.reads.filter(it => it.shareGroup === undefined).map(it => it.client))
+  const consumers = new Set(all.consumed.filter(it => it.shareGroup === undefined).map(it => it.client))
   const groupsOf = new Map<string, Map<string, Set<string>>>()
   const add = (client: string, group: string, topics: readonly string[]) => {
     const groups = groupsOf.get(client) ?? new Map<string, Set<string>>()
@@ -63,7 +63,7 @@ function groupsOfClients({ all, recent }: ObservedTraffic, groupProgress: readon
     if ((protocolType ?? 'consumer') !== 'consumer') continue
     add(client, groupId, topics ?? assigned?.map(it => it.topic) ?? committedTopics(groupId))
   }
-  for (const { client, topic, shareGroup } of recent.reads) if (shareGroup !== undefined) add(client, shareGroup, [topic])
+  for (const { client, topic, shareGroup } of recent.consumed) if (shareGroup !== undefined) add(client, shareGroup, [topic])
   for (const { client, groupId, isTransactional, memberId } of recent.commits) {
     const isReading = isTransactional || (memberId === '' && consumers.has(client))
     if (isReading && committed.has(groupId)) add(client, groupId, committedTopics(groupId))
@@ -75,9 +75,9 @@ function groupsOfClients({ all, recent }: ObservedTraffic, groupProgress: readon
 function addReads(map: UseList, { recent, clients, groupsOf }: IndexedTraffic): void {
   const fetched = new Map<Use, number>()
   const shared = new Set<Use>()
-  for (const { client: key, topic, counts, positions, shareGroup } of recent.reads) {
+  for (const { client: key, topic, counts, positions, shareGroup } of recent.consumed) {
     // A consumer that has left its group, or the topic, may keep its connections.
-    if (shareGroup === undefined && positions.every(({ askedMs }) => recent.asOfMs - askedMs >= recentMs)) continue
+    if (shareGroup === undefined && positions.every(({ requestedMs }) => recent.asOfMs - requestedMs >= recentMs)) continue
     const client = clients.get(key)
     if (client === undefined || isOurOwn(client)) continue
     const joined = [...(groupsOf.get(key) ?? [])].filter(([, topics]) => topics.has(topic)).map(([group]) => group)
@@ -95,8 +95,8 @@ function addReads(map: UseList, { recent, clients, groupsOf }: IndexedTraffic): 
 const defaultClientId = /^(|rdkafka|kafkajs|sarama|kgo|aiokafka-[\d.]+|kafka-python-[\d.]+|brokerbench(-.*)?)$/
 
 function addWrites(map: UseList, { all, recent, clients, groupsOf }: IndexedTraffic, createdMs: MapSources['createdMs']): void {
-  const recently = new Map(recent.writes.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
-  for (const { client: key, topic, lastMs } of all.writes.toSorted((one, other) => one.lastMs - other.lastMs)) {
+  const recently = new Map(recent.produced.map(it => [`${it.topic} ${it.client}`, it.counts.records]))
+  for (const { client: key, topic, lastMs } of all.produced.toSorted((one, other) => one.lastMs - other.lastMs)) {
     const client = clients.get(key)
     if (client === undefined || lastMs < (createdMs?.get(topic) ?? 0)) continue
     const [group, ...others] = groupsOf.get(key)?.keys() ?? []

@@ -1,37 +1,123 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
+import type { FindingId } from '../../contract/text/finding-ids.ts'
 import type { Finding, FindingLevel, Verdict } from '../../contract/views/findings.ts'
+import type { Harm } from './harm.ts'
+import { distinct, fitHeadline, formatList, joinSentences, stripBidiControls } from './wording.ts'
 
-type Needed = 'id' | 'level' | 'sentence' | 'evidence' | 'cure' | 'about'
-/** `of` distinguishes findings of the same kind about the same subject. */
-export type FindingDraft = Pick<Finding, Needed> & Partial<Omit<Finding, Needed | 'key'>> & { readonly of?: string }
+/**
+ * What a finding rests on. A check cannot choose the level `problem`: it can only present harm that the brokers observed. Everything else
+ * is at most a risk, which has to state its harmless explanation.
+ */
+export type Basis =
+  | { readonly harm: Harm | undefined; readonly harmless?: string; readonly level?: never }
+  | { readonly level: 'risk'; readonly harmless: string }
+  | { readonly level: 'hint'; readonly harmless?: string }
 
-/** Unicode bidirectional controls. In the name of a group or a client, they would reverse the rest of the sentence. */
-const bidiControls = /[\u202A-\u202E\u2066-\u2069]/g
-export const stripBidiControls = (text: string): string => text.replace(bidiControls, '')
+/** In the order of their rank within a level. */
+const roles = ['outage', 'fault', 'error', 'cause', 'redelivery', 'other', 'symptom', 'advice'] as const
+/**
+ * An injected `fault` explains the causes and symptoms of the clients that it hits. An `error` from the brokers, or another `cause`,
+ * explains their redeliveries and symptoms, and a `redelivery` their symptoms. `advice` concerns settings, and never becomes the headline of a page.
+ */
+type Role = (typeof roles)[number]
 
-export function finding({ of = '', ...draft }: FindingDraft): Finding {
-  return {
-    key: JSON.stringify([draft.id, { ...draft.about, records: undefined }, of]),
-    clients: [],
-    lines: [],
-    cost: null,
-    sinceMs: null,
-    ...draft,
-    sentence: stripBidiControls(draft.sentence),
-    evidence: stripBidiControls(draft.evidence),
-    cure: stripBidiControls(draft.cure),
-  }
+const explainedRoles: Partial<Readonly<Record<Role, readonly Role[]>>> = {
+  fault: ['cause', 'redelivery', 'symptom'],
+  error: ['redelivery', 'symptom'],
+  cause: ['redelivery', 'symptom'],
+  redelivery: ['symptom'],
 }
 
-const ranks: Readonly<Record<FindingLevel, number>> = { problem: 0, risk: 1, hint: 2 }
-
-/** Sorts by level and removes duplicates. The sort is stable, so causes that were listed before their effects stay there. */
-export function worstFirst(findings: readonly Finding[]): Finding[] {
-  const seen = new Set<string>()
-  return findings
-    .toSorted((one, other) => ranks[one.level] - ranks[other.level])
-    .filter(it => !seen.has(it.key) && seen.add(it.key))
+export interface DraftContent
+  extends Pick<Finding, 'sentence' | 'evidence' | 'cure' | 'about'>,
+    Partial<Pick<Finding, 'clients' | 'groups' | 'topics' | 'lines' | 'cost' | 'sinceMs' | 'error'>> {
+  readonly id: FindingId
+  /** Distinguishes findings of the same kind about the same subject. */
+  readonly of?: string
+  /** Drafts with the same id and the same shared cause are merged, whatever their subject. */
+  readonly sharedCause?: string
+  readonly role?: Role
+  /** When it last occurred. Absent for a current state. */
+  readonly lastMs?: number
+  readonly occurrences?: number
 }
 
+/** The result of a check. Only `toFindings` turns drafts into findings. */
+export type Draft = DraftContent & Basis
+
+/** A member is evicted, or appears to be stuck, up to a session timeout after the cause. */
+const aftermathMs = 60_000
+const levels: readonly FindingLevel[] = ['problem', 'risk', 'hint']
 const tones: Readonly<Record<FindingLevel, Verdict['tone']>> = { problem: 'bad', risk: 'warn', hint: 'info' }
 
+export const levelOf = (basis: Basis): FindingLevel => basis.level ?? (basis.harm === undefined ? 'risk' : 'problem')
+export const isAdvice = (draft: Draft): boolean => draft.role === 'advice'
+const rankOf = (draft: Draft): number => levels.indexOf(levelOf(draft)) * roles.length + roles.indexOf(draft.role ?? 'other')
+
+export const keyOfDraft = ({ id, about, of = '', sharedCause }: Draft): string =>
+  JSON.stringify([id, sharedCause ?? [{ ...about, records: undefined }, of]])
+
+/** Leaves out what another draft explains, merges drafts with one cause, and sorts the rest: worst first, and causes before effects. */
+export function rankDrafts(drafts: readonly Draft[], nowMs: number): Draft[] {
+  const causes = drafts.filter(it => explainedRoles[it.role ?? 'other'] !== undefined)
+  const bySubject = groupedBy(
+    causes.flatMap(cause => subjectsOf(cause).map(subject => ({ subject, cause }))),
+    it => it.subject,
+  )
+  const isExplained = (draft: Draft) =>
+    subjectsOf(draft, true).some(subject => bySubject.get(subject)?.some(({ cause }) => explains(cause, draft, nowMs)))
+  const ranked = drafts.filter(it => !isExplained(it)).sort((one, other) => rankOf(one) - rankOf(other))
+  return [...groupedBy(ranked, keyOfDraft).values()].map(mergeDrafts)
+}
+
+/** An effect is matched by its clients, or by its groups if it names no client. */
+function subjectsOf({ clients = [], groups = [], role }: Draft, isEffect = false): string[] {
+  if (isEffect && !explainedRoles.fault?.includes(role ?? 'other')) return []
+  return [...clients.map(it => `client ${it}`), ...(isEffect && clients.length > 0 ? [] : groups.map(it => `group ${it}`))]
+}
+
+function explains(cause: Draft, effect: Draft, nowMs: number): boolean {
+  if (!explainedRoles[cause.role ?? 'other']?.includes(effect.role ?? 'other')) return false
+  // Clients with a default id can be different applications.
+  if (cause.groups?.length && effect.groups?.length && !cause.groups.some(it => effect.groups?.includes(it))) return false
+  // One unrelated event must not hide lasting harm.
+  if (effect.role !== 'cause' && levelOf(effect) === 'problem' && (cause.occurrences ?? 1) < 2) return false
+  const atMs = effect.lastMs ?? nowMs
+  return atMs >= (cause.sinceMs ?? 0) && atMs <= (cause.lastMs ?? nowMs) + aftermathMs
+}
+
+function mergeDrafts(drafts: readonly Draft[]): Draft {
+  const worst = drafts[0] as Draft
+  if (drafts.length === 1) return worst
+  const union = (field: 'clients' | 'groups' | 'topics') => distinct(drafts.flatMap(it => it[field] ?? []))
+  const keys = distinct(drafts.flatMap(({ about }) => (about.kind === 'clients' ? about.keys : [])))
+  const about = worst.about.kind === 'clients' ? { ...worst.about, keys } : worst.about
+  return { ...worst, about, clients: union('clients'), groups: union('groups'), topics: union('topics') }
+}
+
+export const toFindings = (drafts: readonly Draft[], nowMs: number): Finding[] => rankDrafts(drafts, nowMs).map(toFinding)
+
+export function toFinding(draft: Draft): Finding {
+  const { id, about, clients = [], groups = [], topics = [], lines = [], cost = null, sinceMs = null, error } = draft
+  const level = levelOf(draft)
+  const sentence = fitHeadline(stripBidiControls(draft.sentence))
+  const details = joinSentences(draft.evidence, level !== 'problem' && draft.harmless)
+  // The text must stand alone, so it ends with the names that it has not mentioned in full.
+  const unnamed = (label: string, names: readonly string[]) => {
+    const missing = names.filter(it => !sentence.includes(it) && !details.includes(it))
+    return missing.length > 0 && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
+  }
+  const evidence = joinSentences(details, unnamed('Group', groups), unnamed('Topic', topics), unnamed('Client', clients))
+  const cure = [draft.cure, ...lines.map(({ library, text }) => `With ${library}: ${text}`)].join('\n')
+  const texts = { sentence, evidence: stripBidiControls(evidence), cure: stripBidiControls(cure) }
+  return { id, key: keyOfDraft(draft), level, clients, groups, topics, ...texts, lines, cost, sinceMs, about, ...(error && { error }) }
+}
+
 export const verdictOf = (it: Finding): Verdict => ({ tone: tones[it.level], main: it.sentence, rest: it.evidence, finding: it })
+
+export const plainVerdict = (tone: Verdict['tone'], main: string, rest = ''): Verdict => ({
+  tone,
+  main: fitHeadline(stripBidiControls(main)),
+  rest: stripBidiControls(rest),
+  finding: null,
+})

@@ -7,6 +7,8 @@ export type Library =
   | 'kafkajs'
   | 'franz-go'
   | 'sarama'
+  | 'kafka-go'
+  | '@platformatic/kafka'
   | 'kafka-python'
   | 'aiokafka'
   | 'brokerbench/client'
@@ -25,6 +27,7 @@ const byName: readonly (readonly [RegExp, Library])[] = [
   [/sarama/, 'sarama'],
   [/^kafka-python/, 'kafka-python'],
   [/^aiokafka/, 'aiokafka'],
+  [/^platformatic/, '@platformatic/kafka'],
   [/^brokerbench$/, 'brokerbench/client'],
 ]
 
@@ -34,12 +37,14 @@ const byClientId: readonly (readonly [RegExp, Library])[] = [
   [/^aiokafka-/, 'aiokafka'],
   [/^kafka-python/, 'kafka-python'],
   [/^sarama$/, 'sarama'],
+  [/segmentio\/kafka-go/, 'kafka-go'],
 ]
 
 /** The newest API versions that each library supports. No other unnamed library has exactly these. */
 const byVersions: readonly (readonly [Readonly<Record<string, number>>, Library])[] = [
   [{ Metadata: 6, Produce: 7, Fetch: 11, OffsetCommit: 5, JoinGroup: 5 }, 'kafkajs'],
   [{ Metadata: 5, Produce: 7, Fetch: 11, OffsetCommit: 3, JoinGroup: 5 }, 'aiokafka'],
+  [{ Metadata: 8, Produce: 8 }, 'kafka-go'],
 ]
 
 export function identifyLibrary({

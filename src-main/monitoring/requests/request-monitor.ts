@@ -8,7 +8,7 @@ import type {
   RecordedMessageView,
   RecordedRequestView,
 } from '../../contract/views/requests.ts'
-import { stripBidiControls } from '../diagnosis/finding.ts'
+import { stripBidiControls } from '../diagnosis/wording.ts'
 import { isOurOwn, libraryText } from '../diagnosis/libraries.ts'
 import type { HostTraffic } from '../../local-cluster/host-traffic.ts'
 import { apisByKey, knownApis } from '../../../broker-core/kafka/protocol/registry.ts'

@@ -68,6 +68,7 @@ const newGrowth = (): Growth => ({ trend: createTrend(3_000), appended: 0 })
 export function createEndOffsets(): EndOffsets {
   const now = new Map<string, number>()
   let lastReported: ReadonlyMap<string, number> = new Map()
+  let topics: ClusterMetadata['topics'] = new Map()
   const histories = new Map<string, OffsetHistory>()
   const topicTrends = new Map<string, Growth>()
   const brokerTrends = new Map<number, Growth>()
@@ -89,6 +90,7 @@ export function createEndOffsets(): EndOffsets {
     add(atMs, cluster, reported, groups) {
       removeDeleted(cluster)
       lastReported = reported
+      topics = cluster.topics
       unreported = findUnreported(cluster, reported)
       const consumed = new Set(groups.flatMap(group => group.committed.map(it => keyOf(it.topic, it.partition))))
       for (const nodeId of cluster.brokers.keys()) if (!brokerTrends.has(nodeId)) brokerTrends.set(nodeId, newGrowth())
@@ -119,6 +121,7 @@ export function createEndOffsets(): EndOffsets {
       total.trend.add(atMs, total.appended)
       topicRates.add(atMs, topicTrends)
     },
+    partitionCount: topic => topics.get(topic)?.partitions.length ?? 0,
     isCurrent: at => lastReported.has(keyOf(at.topic, at.partition)),
     end: at => now.get(keyOf(at.topic, at.partition)),
     history: at => histories.get(keyOf(at.topic, at.partition)),

@@ -1,3 +1,4 @@
+import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { LagHistory, LagSample, PastEnd } from '../../contract/views/groups.ts'
 import type { OffsetHistory } from './offset-history.ts'
 import { type OffsetReset, createResetDetector, type ResetDetector } from './offset-resets.ts'
@@ -48,6 +49,9 @@ export interface PartitionLag extends Committed {
 /** The current lag of one group. */
 export interface GroupLag {
   readonly partitions: readonly PartitionLag[]
+  /** The other partitions of its topics, unless they are empty. Their lag is unknown. */
+  readonly uncommitted: readonly PartitionKey[]
+  /** The sum of the known lags. */
   readonly totalLag: number | null
   readonly lagMs: number | null
   readonly worst: PartitionLag | undefined
@@ -78,6 +82,7 @@ export interface GroupLagTracker {
 export interface Ends {
   end(at: PartitionKey): number | undefined
   history(at: PartitionKey): OffsetHistory | undefined
+  partitionCount?(topic: string): number
   /** False if the last poll did not return the partition, so that its end offset is stale. */
   readonly isCurrent?: (at: PartitionKey) => boolean
   readonly unread?: Pick<UnreadRecords, 'startOffset' | 'timestampMs' | 'pastMarkers'>
@@ -118,7 +123,7 @@ export function createGroupLagTracker(group: string, samplesMax: number): GroupL
       rates.appended.add(atMs, sum(lags.map(it => it.endOffset ?? it.offset)))
       if (reset !== null) rates.byTopic.clear()
       addByTopic(rates.byTopic, atMs, lags)
-      now = { ...lagNow(lags, rates), reset }
+      now = { ...lagNow(lags, rates), reset, uncommitted: findUncommitted(lags, ends) }
       const sample = { ...sampleOf(atMs, now), ...gapBefore(atMs, samples) }
       samples = [...samples.slice(-(samplesMax - 1)), sample]
       return isChanged ? undefined : sample
@@ -128,6 +133,7 @@ export function createGroupLagTracker(group: string, samplesMax: number): GroupL
 
 const noLag: GroupLag = {
   partitions: [],
+  uncommitted: [],
   totalLag: null,
   lagMs: null,
   worst: undefined,
@@ -140,6 +146,20 @@ const noLag: GroupLag = {
   removed: 0,
   reset: null,
 }
+
+function findUncommitted(committed: readonly PartitionKey[], ends: Ends): PartitionKey[] {
+  return [...groupedBy(committed, it => it.topic)].flatMap(([topic, some]) => {
+    const length = ends.partitionCount?.(topic) ?? 0
+    if (some.length >= length) return []
+    const known = new Set(some.map(it => it.partition))
+    const others = Array.from({ length }, (_, partition) => ({ topic, partition })).filter(it => !known.has(it.partition))
+    return others.filter(it => ends.end(it) !== (ends.unread?.startOffset(it) ?? 0))
+  })
+}
+
+/** A sum of 0 would claim that everything is consumed, so it is unknown if some partitions have no commit. Other sums are lower bounds. */
+export const knownLag = (sumOfKnown: number | null, uncommitted: number): number | null =>
+  sumOfKnown === 0 && uncommitted > 0 ? null : sumOfKnown
 
 function gapBefore(atMs: number, samples: readonly LagSample[]): Pick<LagSample, 'gapSinceMs'> {
   const last = samples.at(-1)
@@ -207,7 +227,7 @@ export function pastEndOf(partitions: readonly (PartitionKey & { readonly record
   return { topic, partition, records, partitionCount: past.length }
 }
 
-function lagNow(lags: readonly PartitionLag[], rates: Rates): Omit<GroupLag, 'reset'> {
+function lagNow(lags: readonly PartitionLag[], rates: Rates): Omit<GroupLag, 'reset' | 'uncommitted'> {
   const known = lags.filter(it => it.lag !== null)
   const committedPerSecond = rates.committed.perSecond()
   const appendedPerSecond = rates.appended.perSecond()

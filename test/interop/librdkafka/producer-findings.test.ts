@@ -129,7 +129,7 @@ it('finds the duplicate after a lost response', async () => {
   const { cluster, librdkafka } = await scene([{ name: 'orders', assignments: [[1]] }])
   librdkafka('rd', 'flush_each', 'orders', { 'enable.idempotence': false })
   librdkafka('rd-twin', 'flush_each', 'orders')
-  const written = () => cluster.facts().writes.map(it => it.counts.records.total)
+  const written = () => cluster.facts().produced.map(it => it.counts.records.total)
   await expect.poll(written, { timeout: 20_000 }).toHaveLength(2)
   for (const client of ['rd', 'rd-twin']) await cluster.faults.add({ client, api: 'Produce', lose: 'response', count: 1 })
   await expect.poll(() => cluster.faults.list().map(it => it.hits), { timeout: 20_000 }).toEqual([1, 1])

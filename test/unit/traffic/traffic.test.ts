@@ -14,7 +14,7 @@ import { leaveGroup } from '../../../broker-core/kafka/protocol/messages/13-leav
 import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/76-share-group-heartbeat.ts'
 import { syncGroup } from '../../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
-import { doctorFindings } from '../../../src-main/monitoring/diagnosis/doctor/doctor.ts'
+import { doctorFindings } from '../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { type PlayedConnection, playedTraffic } from '../../helpers/played-traffic.ts'
 
 const member = { groupId: 'billing', memberId: 'm-1' }
@@ -198,7 +198,7 @@ describe('a position', () => {
     connection.ask(fetch, 13, asking(5, -1))()
     for (let count = 0; count < 2; count++) connection.ask(fetch, 13, asking(500, -1))(given)
     const counts = { offsets: { total: 5 }, bytes: { total: 210 } }
-    expect(traffic.activity('all').reads).toMatchObject([
+    expect(traffic.activity('all').consumed).toMatchObject([
       { topic: 'orders', counts, positions: [{ offset: 500, deliveries: 2 }] },
     ])
   })
@@ -206,7 +206,7 @@ describe('a position', () => {
   it('counts as fetched by every request of its fetch session, until it is removed from the session', () => {
     const { connect, nowMs, pass, traffic } = playedTraffic({ [topicId]: 'orders' })
     const connection = connect('app')
-    const askedAgoMs = () => nowMs() - (traffic.activity('recent').reads[0]?.positions[0]?.askedMs ?? 0)
+    const askedAgoMs = () => nowMs() - (traffic.activity('recent').consumed[0]?.positions[0]?.requestedMs ?? 0)
     connection.ask(fetch, 13, asking(0, 0))()
     pass(60_000)
     connection.ask(fetch, 13, { sessionEpoch: 1 })()

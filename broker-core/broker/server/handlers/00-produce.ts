@@ -7,7 +7,7 @@ import { waitFor } from '../../replication/delayed/wait-for.ts'
 import type { Partition } from '../../replication/partition.ts'
 import { noRefusals, type ProduceRefusals, transactionAdmissions } from '../produce-admission.ts'
 import type { TransactionGate } from '../transaction-gate.ts'
-import { ConnectionMustClose } from '../connection-must-close.ts'
+import { UnacknowledgedFailure } from '../connection-must-close.ts'
 import { handler, type Handler, type RequestContext } from '../handler.ts'
 import {
   findReplica,
@@ -180,6 +180,6 @@ function answer(deps: ProduceDeps, context: RequestContext, responses: Response[
 /** WIRE-13: there is no reply, so a failure closes the connection for the client to notice. */
 function finishUnacknowledged(responses: Response['responses']): undefined {
   const failed = responses.flatMap(topic => topic.partitionResponses).find(response => response.errorCode !== 0)
-  if (failed !== undefined) throw new ConnectionMustClose(`produce with acks=0 failed: ${failed.errorMessage ?? ''}`)
+  if (failed !== undefined) throw new UnacknowledgedFailure(`produce with acks=0 failed: ${failed.errorMessage ?? ''}`, { responses })
   return undefined
 }

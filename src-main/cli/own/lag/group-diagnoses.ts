@@ -3,33 +3,49 @@ import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts
 import { partitionName, type TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { GroupDiagnosis, Verdict } from '../../../contract/views/findings.ts'
 import type { GroupDetail } from '../../../contract/views/groups.ts'
+import { knownLag } from '../../../monitoring/sampling/group-lag.ts'
 import { GroupObstacles } from '../../../monitoring/diagnosis/collectors/group-obstacles.ts'
 import { createDenialCache } from '../../../monitoring/sampling/denial-cache.ts'
 import { diagnoseGroup } from '../../../monitoring/diagnosis/groups/diagnose-group.ts'
 import { GroupProgress } from '../../../monitoring/diagnosis/groups/progress.ts'
 import { toOffsetSample } from '../../../monitoring/diagnosis/groups/group-context.ts'
-import { fetchGroupDetail } from '../../../admin/groups/group-views.ts'
+import { fetchGroupDetail, fetchPartitionsOfTopics } from '../../../admin/groups/group-views.ts'
 import type { RunningCluster } from '../../connection/running-cluster.ts'
 import type { GroupDescription } from '../../../../broker-core/client/admin/describe-group.ts'
 import { listOffsets } from '../../../../broker-core/client/admin/offsets.ts'
 import { type GroupOffset, fetchGroupOffsets } from '../../kafka/groups/groups-describe.ts'
 
-/** Computes the lag as the UI does. Kafka's tool also counts unread records that retention has deleted; here they are `removed`. */
-export async function fetchLags(
-  client: KafkaClient,
-  group: GroupDescription,
-): Promise<readonly (GroupOffset & { readonly removed: number })[]> {
-  const offsets = await fetchGroupOffsets(client, group)
-  const starts = await listOffsets(
-    client,
-    offsets.map(({ topic, partition }) => ({ topic, partition, at: 'earliest' as const })),
-  )
-  return offsets.map((it, index) => {
-    if (it.lag === null || it.committed === null) return { ...it, removed: 0 }
-    const removed = Math.max(0, (starts[index]?.offset ?? 0) - it.committed)
-    return { ...it, lag: Math.max(0, it.lag - removed), removed }
+export interface PartitionLag extends GroupOffset {
+  readonly removed: number
+  /** True if the partition may have records, but its lag is unknown, usually because nothing is committed. */
+  readonly isUnknown: boolean
+}
+
+/**
+ * Computes the lag as the UI does. Kafka's tool also counts unread records that retention has deleted; here they are `removed`. It also
+ * omits the partitions that have neither a commit nor a member.
+ */
+export async function fetchLags(client: KafkaClient, group: GroupDescription): Promise<readonly PartitionLag[]> {
+  const listed = await fetchGroupOffsets(client, group)
+  const names = new Set(listed.map(nameOf))
+  const others = (await fetchPartitionsOfTopics(client, listed)).filter(it => !names.has(nameOf(it)))
+  const offsetsAt = (at: 'earliest' | 'latest', some: readonly TopicPartition[]) =>
+    listOffsets(client, some.map(({ topic, partition }) => ({ topic, partition, at })))
+  const ends = others.length === 0 ? [] : await offsetsAt('latest', others)
+  const uncommitted = { member: null, committed: null, leaderEpoch: null, lag: null }
+  const offsets = [...listed, ...others.map((it, index) => ({ ...it, ...uncommitted, end: ends[index]?.error === 'NONE' ? ends[index].offset : null }))]
+  const starts = await offsetsAt('earliest', offsets)
+  return offsets.flatMap((it, index): PartitionLag[] => {
+    const start = starts[index]?.offset ?? 0
+    if (it.lag === null || it.committed === null)
+      return it.end === start && index >= listed.length ? [] : [{ ...it, removed: 0, isUnknown: it.end !== start }]
+    const removed = Math.max(0, start - it.committed)
+    return [{ ...it, lag: Math.max(0, it.lag - removed), removed, isUnknown: false }]
   })
 }
+
+export const totalLagOf = (lags: readonly PartitionLag[]): number | null =>
+  knownLag(lags.reduce((sum, it) => sum + (it.lag ?? 0), 0), lags.filter(it => it.isUnknown).length)
 
 const obstacleFetchesMax = 64
 const obstacleTimeoutMs = 3_000
@@ -70,7 +86,7 @@ export class GroupDiagnoses {
   /** The groups for which a local cluster has findings, even if they have no lag. */
   async troubled(): Promise<ReadonlySet<string>> {
     const findings = (await this.#running?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
-    return new Set(findings.flatMap(({ about }) => (about.kind === 'group' ? [about.group] : [])))
+    return new Set(findings.flatMap(({ about, groups, level }) => (about.kind === 'group' ? [about.group] : level === 'hint' ? [] : (groups ?? []))))
   }
 
   async #diagnosis(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {

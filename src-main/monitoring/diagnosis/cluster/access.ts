@@ -1,8 +1,8 @@
-import { formatCount } from '../../../contract/text/numbers.ts'
-import type { Finding } from '../../../contract/views/findings.ts'
 import type { ClientView, RefusalView } from '../../../contract/views/local-cluster.ts'
-import { finding } from '../finding.ts'
-import type { ClusterFacts, SecurityFault } from './cluster-facts.ts'
+import type { ClusterState, SecurityFault } from './cluster-state.ts'
+import { type Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { formatTimes } from '../wording.ts'
 
 /** librdkafka waits up to 10 s between retries, and kafkajs up to 30 s. A client that is silent for longer has given up. */
 export const rejectionWindowMs = 35_000
@@ -10,7 +10,7 @@ export const rejectionWindowMs = 35_000
 const about = { kind: 'access' } as const
 
 /** Finds the clients that the local cluster rejects. An active fault is listed first, since it causes the rejections. */
-export function accessFindings({ access, local, nowMs }: ClusterFacts): Finding[] {
+export function checkAccess({ access, local, nowMs }: ClusterState): Draft[] {
   const fault = local?.securityFault
   // Rejections that were in flight may be reported just after a fault has ended.
   const fromMs = Math.max(nowMs - rejectionWindowMs, (access?.rehearsal?.untilMs ?? Number.NEGATIVE_INFINITY) + 1_000)
@@ -19,60 +19,63 @@ export function accessFindings({ access, local, nowMs }: ClusterFacts): Finding[
     // Ignore the app's own clients, which probe their permissions by trying.
     ...(access?.refused.filter(it => it.lastMs > fromMs && !/^brokerbench($|-)/.test(it.clientId)).map(permissionRefused) ?? []),
   ]
-  return fault === undefined ? refused : [ofFault(fault, refused.length > 0), ...refused]
+  return fault === undefined ? refused : [describeFault(fault, refused), ...refused]
 }
 
-function ofFault({ fault, sentence, startedAtMs }: SecurityFault, hasRefused: boolean): Finding {
-  const common = { cure: 'End the fault.', sinceMs: startedAtMs, about }
+function describeFault({ fault, sentence, startedAtMs }: SecurityFault, refused: readonly Draft[]): Draft {
+  const common = { cure: 'End the fault.', sinceMs: startedAtMs, about, role: 'outage' } as const
   const what = `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`
   if (fault.certificate !== undefined)
-    return finding({
+    return ({
       ...common,
       id: 'nobody-signs-in',
-      level: 'problem',
-      sentence: `Nobody can sign in: ${what}`,
-      evidence: 'A fault is on. Only clients that do not check the certificate get in at the secure address.',
+      harm: Harm.fromState('access-denied', [fault]),
+      sentence: `No client can authenticate: ${what}`,
+      evidence: 'A fault is active. Only clients that do not verify the certificate can use the secure address.',
     })
-  const evidence = hasRefused ? 'Applications are refused.' : 'Nobody has been refused lately.'
-  return finding({
+  const evidence = refused.length > 0 ? 'Applications are being rejected.' : 'No application has been rejected recently.'
+  return ({
     ...common,
     id: 'security-fault',
-    level: hasRefused ? 'problem' : 'risk',
-    sentence: `A fault is on: ${what}`,
+    harm: Harm.fromState('access-denied', refused),
+harmless: 'This is expected while you test with this fault.',
+    sentence: `Active fault: ${what}`,
     evidence,
   })
 }
 
-const timesText = (count: number): string => (count === 1 ? 'once' : `${formatCount(count)} times`)
-
-function authenticationFailure({ clientId, host, lastSignInMs, refusal, user }: ClientView, fromMs: number): Finding[] {
+function authenticationFailure({ clientId, host, lastSignInMs, refusal, user }: ClientView, fromMs: number): Draft[] {
   if (refusal?.step !== 'sign-in' || refusal.lastMs <= Math.max(fromMs, lastSignInMs ?? 0)) return []
   const name = clientId === '' ? user : clientId
   return [
-    finding({
+    ({
       id: 'sign-in-refused',
       of: JSON.stringify([host, clientId, user, name === '' ? refusal.reason : '']),
-      level: 'problem',
+      role: 'error',
+harm: Harm.fromState('access-denied', [refusal]),
       clients: clientId === '' ? [] : [clientId],
-      sentence: `${name === '' ? `A client at ${host}` : name} cannot sign in${clientId !== '' && user !== '' ? ` as ${user}` : ''}.`,
-      evidence: `It failed ${timesText(refusal.count)}: ${refusal.reason}.`,
-      cure: 'Compare its settings with those on the page Access.',
+      sentence: `${name === '' ? `A client at ${host}` : name} cannot authenticate${clientId !== '' && user !== '' ? ` as ${user}` : ''}.`,
+      evidence: `It failed ${formatTimes(refusal.count)}: ${refusal.reason}.`,
+      cure: 'Compare its settings with those on the Access page.',
       sinceMs: refusal.firstMs,
       about,
     }),
   ]
 }
 
-function permissionRefused(refusal: RefusalView): Finding {
+function permissionRefused(refusal: RefusalView): Draft {
   const { clientId, count, firstMs, host, isDenied, operation, principal, resource, resourceType } = refusal
   const words = (name: string) => name.toLowerCase().replaceAll('_', ' ')
-  return finding({
+  return ({
     id: 'permission-refused',
     of: JSON.stringify([principal, operation, resourceType, resource, host]),
-    level: 'problem',
+    role: 'error',
+harm: Harm.fromState('access-denied', [refusal]),
     clients: clientId === '' ? [] : [clientId],
+    groups: resourceType === 'GROUP' ? [resource] : [],
+    topics: resourceType === 'TOPIC' ? [resource] : [],
     sentence: `${principal.replace(/^User:/, '')} has no permission to ${words(operation)} the ${words(resourceType)} ${resource}.`,
-    evidence: `${clientId === '' ? `A client at ${host}` : clientId} was refused ${timesText(count)}.`,
+    evidence: `${clientId === '' ? `A client at ${host}` : clientId} was denied ${formatTimes(count)}.`,
     cure: isDenied ? 'An ACL denies it. If that is a mistake, delete that ACL.' : 'If it needs that, add an ACL that allows it.',
     sinceMs: firstMs,
     about,

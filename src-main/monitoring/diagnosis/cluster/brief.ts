@@ -1,7 +1,7 @@
 import { plural } from '../../../contract/text/numbers.ts'
 import type { ClusterBrief, ClusterFigures, ClusterStatus } from '../../../contract/views/cluster.ts'
 import type { Diagnosis } from '../../../contract/views/findings.ts'
-import type { ClusterFacts, LocalFacts } from './cluster-facts.ts'
+import type { ClusterState, LocalState } from './cluster-state.ts'
 import { lostQuorum } from './cluster-findings.ts'
 import { brokersDown, partitionHealth } from './partitions.ts'
 
@@ -9,16 +9,16 @@ interface Counts extends Pick<ClusterStatus, 'reachable' | 'brokersUp' | 'broker
   readonly health: ReturnType<typeof partitionHealth>
 }
 
-export function clusterBrief(facts: ClusterFacts): ClusterBrief | undefined {
-  const { brokers, failure, local } = facts
+export function clusterBrief(cluster: ClusterState): ClusterBrief | undefined {
+  const { brokers, failure, local } = cluster
   if (brokers === null && failure === null) return undefined
   const brokersUp = local?.brokers.length ?? brokers?.length ?? 0
-  const brokersTotal = local === null ? brokersUp + brokersDown(facts).length : brokersUp
-  return briefOf({ reachable: failure === null, brokersUp, brokersTotal, health: partitionHealth(facts) }, local ?? undefined)
+  const brokersTotal = local === null ? brokersUp + brokersDown(cluster).length : brokersUp
+  return briefOf({ reachable: failure === null, brokersUp, brokersTotal, health: partitionHealth(cluster) }, local ?? undefined)
 }
 
 /** Summarizes brokers and replicas, in the colour of the corresponding finding. Red means that clients cannot produce or consume. */
-function briefOf({ brokersTotal, brokersUp, health, reachable }: Counts, local: LocalFacts | undefined): ClusterBrief {
+function briefOf({ brokersTotal, brokersUp, health, reachable }: Counts, local: LocalState | undefined): ClusterBrief {
   if (local !== undefined && lostQuorum(local) !== undefined) return { tone: 'bad', text: 'no controller' }
   if (!reachable) return { tone: 'bad', text: 'not reachable' }
   // The state of local brokers is known immediately, and that of remote brokers from the metadata.
@@ -35,7 +35,7 @@ function briefOf({ brokersTotal, brokersUp, health, reachable }: Counts, local: 
 
 interface Listed {
   readonly figures: Pick<ClusterFigures, 'brokersUp' | 'brokersTotal' | 'health' | 'topicCount'>
-  readonly local: LocalFacts | undefined
+  readonly local: LocalState | undefined
   /** Undefined until a page of the cluster has been opened. */
   readonly diagnosis: Pick<Diagnosis, 'verdict' | 'brief'> | undefined
 }

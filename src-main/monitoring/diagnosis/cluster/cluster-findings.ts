@@ -1,36 +1,38 @@
-import type { Finding } from '../../../contract/views/findings.ts'
-import { finding } from '../finding.ts'
-import { accessFindings } from './access.ts'
-import { type ClusterFacts, type LocalFacts, asSentence, listText } from './cluster-facts.ts'
+import { checkAccess } from './access.ts'
+import { type ClusterState, type LocalState, } from './cluster-state.ts'
 import { findPartitionProblems } from './partitions.ts'
+import { type Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { formatList, asSentence } from '../wording.ts'
 
 const about = { kind: 'cluster' } as const
 
 /** Finds what is wrong with a cluster, causes first. Groups and clients are diagnosed separately. */
-export function clusterFindings(facts: ClusterFacts): Finding[] {
-  const outage = detectOutage(facts)
+export function checkCluster(cluster: ClusterState): Draft[] {
+  const outage = detectOutage(cluster)
   if (outage !== undefined) return [outage]
-  if (!isRunning(facts)) return []
-  return [...findPartitionProblems(facts), ...accessFindings(facts), ...facts.connectors.flatMap(connectorFindings)]
+  if (!isRunning(cluster)) return []
+  return [...findPartitionProblems(cluster), ...checkAccess(cluster), ...cluster.connectors.flatMap(checkConnector)]
 }
 
-export const isRunning = ({ local }: ClusterFacts): boolean => local?.brokers.some(it => it.state === 'running') !== false
+export const isRunning = ({ local }: ClusterState): boolean => local?.brokers.some(it => it.state === 'running') !== false
 
 /** Detects an outage, which makes everything else that is known about the cluster stale. */
-export function detectOutage(facts: ClusterFacts): Finding | undefined {
-  const { failure, local } = facts
+export function detectOutage(cluster: ClusterState): Draft | undefined {
+  const { failure, local } = cluster
   const quorum = local === null ? undefined : lostQuorum(local)
   if (quorum !== undefined) return quorum
   if (local?.state === 'failed') {
     const evidence = local.failure === null ? '' : asSentence(local.failure)
     const cure = 'Remove the cause, then start it again.'
-    return finding({ id: 'cluster-failed', level: 'problem', sentence: 'The cluster did not start.', evidence, cure, about })
+    return ({ id: 'cluster-failed', role: 'outage', harm: Harm.fromState('unavailable', [local]), sentence: 'The cluster did not start.', evidence, cure, about })
   }
   if (failure === null || (local !== null && local.state !== 'running')) return undefined
-  const cure = 'Check that its brokers run, and the address and sign-in of the connection.'
-  return finding({
+  const cure = 'Check that its brokers are running, and that the address and credentials of the connection are correct.'
+  return ({
     id: 'unreachable',
-    level: 'problem',
+    role: 'outage',
+harm: Harm.fromState('unavailable', [{ failure }]),
     sentence: 'The cluster cannot be reached.',
     evidence: failure,
     cure,
@@ -39,7 +41,7 @@ export function detectOutage(facts: ClusterFacts): Finding | undefined {
 }
 
 /** A controller needs a majority of the voters. Starting voters count as up, or every start would raise this finding. */
-export function lostQuorum({ brokers }: Pick<LocalFacts, 'brokers'>): Finding | undefined {
+export function lostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draft | undefined {
   const voters = brokers.filter(it => it.isVoter)
   const down = voters.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
   const needed = Math.floor(voters.length / 2) + 1 - (voters.length - down.length)
@@ -49,26 +51,27 @@ export function lostQuorum({ brokers }: Pick<LocalFacts, 'brokers'>): Finding | 
     down.length === voters.length
       ? 'every voter is'
       : `${down.length} of ${voters.length} voters ${down.length === 1 ? 'is' : 'are'}`
-  return finding({
+  return ({
     id: 'no-controller',
-    level: 'problem',
+    role: 'outage',
+harm: Harm.fromState('unavailable', voters),
     sentence: `No controller: ${count} down.`,
     evidence: `No leader can change until ${needed === 1 ? 'one is' : `${needed} are`} back.`,
     cure:
-      down.length === 1 ? `Start broker ${down[0]}.` : `Start ${needed === 1 ? 'one' : needed} of the brokers ${listText(down)}.`,
+      down.length === 1 ? `Start broker ${down[0]}.` : `Start ${needed === 1 ? 'one' : needed} of the brokers ${formatList(down)}.`,
     about,
   })
 }
 
-function connectorFindings({ cause, name, state, tasks }: ClusterFacts['connectors'][number]): Finding[] {
+function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'][number]): Draft[] {
   const failed = tasks.filter(it => it.state === 'FAILED')
   if (state !== 'FAILED' && failed.length === 0) return []
   const what = failed.length === 1 ? `Task ${failed[0]?.task} of` : `${failed.length} of ${tasks.length} tasks of`
   const isWhole = state === 'FAILED'
   return [
-    finding({
+    ({
       id: isWhole ? 'connector-failed' : 'task-failed',
-      level: 'problem',
+      harm: Harm.fromState('unavailable', isWhole ? [{ name }] : failed),
       sentence: isWhole
         ? `The connector ${name} has failed.`
         : `${what} the connector ${name} ${failed.length === 1 ? 'has' : 'have'} failed.`,

@@ -1,10 +1,12 @@
 import type { ClusterHealth } from '../../../contract/views/cluster.ts'
-import type { Finding, Subject } from '../../../contract/views/findings.ts'
-import { finding } from '../finding.ts'
-import { type ClusterFacts, type PartitionFacts, type TopicFacts, brokersThat, countThat, listText } from './cluster-facts.ts'
+import type { Subject } from '../../../contract/views/findings.ts'
+import { type ClusterState, type ReplicaState, type TopicState, brokersWithVerb, } from './cluster-state.ts'
+import { type Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { formatList, distinct, countWithVerb } from '../wording.ts'
 
-interface Partition extends PartitionFacts {
-  readonly topic: TopicFacts
+interface Partition extends ReplicaState {
+  readonly topic: TopicState
   /** The ISR without brokers that are down, which the cluster may not have removed yet. */
   readonly working: readonly number[]
 }
@@ -12,19 +14,19 @@ interface Partition extends PartitionFacts {
 const ascending = (ids: Iterable<number>): number[] => [...new Set(ids)].sort((a, b) => a - b)
 
 /** Local broker states are known directly. A remote broker is down if it is still a replica, but no longer listed. */
-export function brokersDown({ brokers, local, topics }: ClusterFacts): number[] {
+export function brokersDown({ brokers, local, topics }: ClusterState): number[] {
   if (local !== null) return local.brokers.filter(it => it.state === 'stopped' || it.state === 'failed').map(it => it.brokerId)
   const holding = ascending(topics.flatMap(topic => topic.partitions.flatMap(it => it.replicas)))
   return holding.filter(id => brokers?.includes(id) === false)
 }
 
 /** Finds what is wrong with brokers and replicas, in the whole cluster or `only` for one topic. */
-export function findPartitionProblems(facts: ClusterFacts, only?: TopicFacts): Finding[] {
-  const allDown = brokersDown(facts)
-  const partitions = partitionsOf(only === undefined ? facts.topics : [only], allDown)
+export function findPartitionProblems(cluster: ClusterState, only?: TopicState): Draft[] {
+  const allDown = brokersDown(cluster)
+  const partitions = partitionsOf(only === undefined ? cluster.topics : [only], allDown)
   const concerned = (ids: readonly number[]) => (only === undefined ? ids : holdersOf(partitions, ids))
   const down = concerned(allDown)
-  const lostDisk = concerned(facts.brokersWithLostDisk)
+  const lostDisk = concerned(cluster.brokersWithLostDisk)
   const leaderless = partitions.filter(hasNoLeader)
   const led = partitions.filter(it => !hasNoLeader(it))
   const refusing = led.filter(refusesWrites)
@@ -42,8 +44,8 @@ export function findPartitionProblems(facts: ClusterFacts, only?: TopicFacts): F
 }
 
 /** Counts the unhealthy partitions. */
-export function partitionHealth(facts: ClusterFacts): Omit<ClusterHealth, 'notPreferred'> {
-  const partitions = partitionsOf(facts.topics, brokersDown(facts))
+export function partitionHealth(cluster: ClusterState): Omit<ClusterHealth, 'notPreferred'> {
+  const partitions = partitionsOf(cluster.topics, brokersDown(cluster))
   return {
     offline: partitions.filter(hasNoLeader).length,
     underMinIsr: partitions.filter(refusesWrites).length,
@@ -52,7 +54,7 @@ export function partitionHealth(facts: ClusterFacts): Omit<ClusterHealth, 'notPr
 }
 
 /** Leaves out healthy partitions, of which there may be 100,000. */
-const partitionsOf = (topics: readonly TopicFacts[], down: readonly number[]): Partition[] =>
+const partitionsOf = (topics: readonly TopicState[], down: readonly number[]): Partition[] =>
   topics.flatMap(topic =>
     topic.partitions
       .filter(it => it.leaderId < 0 || it.replicas.some(id => down.includes(id) || !it.isr.includes(id)))
@@ -69,7 +71,7 @@ const hasNoLeader = ({ leaderId, working }: Partition): boolean => leaderId < 0 
 const refusesWrites = ({ topic, working, replicas }: Partition): boolean =>
   working.length < Math.min(topic.minInSync ?? 0, replicas.length)
 
-const namesOf = (partitions: readonly Partition[]): string => listText(partitions.map(it => `${it.topic.name}-${it.partition}`))
+const namesOf = (partitions: readonly Partition[]): string => formatList(partitions.map(it => `${it.topic.name}-${it.partition}`))
 
 function subjectOf([first, ...others]: readonly Partition[]): Subject {
   const topic = first?.topic.name ?? ''
@@ -78,69 +80,76 @@ function subjectOf([first, ...others]: readonly Partition[]): Subject {
 
 function causeText(partitions: readonly Partition[], down: readonly number[]): string {
   const holders = holdersOf(partitions, down)
-  return holders.length === 0 ? '' : `${brokersThat(holders, 'is', 'are')} down: `
+  return holders.length === 0 ? '' : `${brokersWithVerb(holders, 'is', 'are')} down: `
 }
 
 function leadersText(partitions: readonly Partition[], down: readonly number[]): string {
   const waiting = partitions.filter(it => down.includes(it.leaderId)).length
   return waiting === 0
     ? 'Every partition still has a leader.'
-    : `${countThat(waiting, 'partition', 'waits', 'wait')} for a new leader.`
+    : `${countWithVerb(waiting, 'partition', 'is', 'are')} waiting for a new leader.`
 }
 
 const missingText = ({ length }: readonly Partition[]): string =>
-  length === 0 ? '' : `${countThat(length, 'partition', 'is', 'are')} missing a replica.`
+  length === 0 ? '' : `${countWithVerb(length, 'partition', 'is', 'are')} missing a replica.`
 
-const noLeader = (partitions: readonly Partition[], down: readonly number[]): Finding =>
-  finding({
+const noLeader = (partitions: readonly Partition[], down: readonly number[]): Draft => ({
     id: 'no-leader',
-    level: 'problem',
-    sentence: `${causeText(partitions, down)}${countThat(partitions.length, 'partition', 'has', 'have')} no leader.`,
-    evidence: `Nobody can write to or read from ${namesOf(partitions)}.`,
+    role: 'outage',
+harm: Harm.fromState('unavailable', partitions),
+topics: distinct(partitions.map(it => it.topic.name)),
+    sentence: `${causeText(partitions, down)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
+    evidence: `No client can produce to or consume from ${namesOf(partitions)}.`,
     cure: 'Start a broker that was in sync last. Electing another replica loses the records that it lacks.',
     about: subjectOf(partitions),
   })
 
-const tooFewInSync = (partitions: readonly Partition[], down: readonly number[]): Finding =>
-  finding({
+const tooFewInSync = (partitions: readonly Partition[], down: readonly number[]): Draft => ({
     id: 'too-few-in-sync',
-    level: 'problem',
-    sentence: `${causeText(partitions, down)}${countThat(partitions.length, 'partition', 'refuses', 'refuse')} records with acks=all.`,
-    evidence: `Fewer replicas of ${namesOf(partitions)} are in sync than min.insync.replicas asks for.`,
+    role: 'outage',
+harm: Harm.fromState('unavailable', partitions),
+topics: distinct(partitions.map(it => it.topic.name)),
+    sentence: `${causeText(partitions, down)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
+    evidence: `Fewer replicas of ${namesOf(partitions)} are in sync than min.insync.replicas requires.`,
     cure: 'Bring back the brokers with the other replicas. A lower min.insync.replicas lets records through, but keeps fewer copies of them.',
     about: subjectOf(partitions),
   })
 
-const brokerDown = (down: readonly number[], evidence: string): Finding =>
-  finding({
+const brokerDown = (down: readonly number[], evidence: string): Draft => ({
     id: 'broker-down',
-    level: 'risk',
-    sentence: `${brokersThat(down, 'is', 'are')} down.`,
+    role: 'outage',
+level: 'risk',
+harmless: 'This is expected during a restart.',
+    sentence: `${brokersWithVerb(down, 'is', 'are')} down.`,
     evidence,
     cure: 'Start it again before another one fails.',
     about: { kind: 'cluster' },
   })
 
-const diskLost = (brokers: readonly number[], evidence: string): Finding =>
-  finding({
+const diskLost = (brokers: readonly number[], evidence: string): Draft => ({
     id: 'disk-lost',
-    level: 'risk',
-    sentence: `${brokersThat(brokers, 'has', 'have')} lost a log directory.`,
+    role: 'outage',
+level: 'risk',
+harmless: 'No records are lost while other replicas have them.',
+    sentence: `${brokersWithVerb(brokers, 'has', 'have')} lost a log directory.`,
     evidence,
     cure: 'Repair or replace the disk, then restart the broker.',
     about: { kind: 'cluster' },
   })
 
-function outOfSync(partitions: readonly Partition[], explained: ReadonlySet<number>): Finding {
+function outOfSync(partitions: readonly Partition[], explained: ReadonlySet<number>): Draft {
   const behind = ascending(partitions.flatMap(it => it.replicas.filter(id => !it.isr.includes(id) && !explained.has(id))))
   // Whether records with acks=all are accepted depends on a setting that not every user may read.
-  const effect = partitions.every(it => it.topic.minInSync !== null) ? 'Reading and writing go on.' : 'Reading goes on.'
-  return finding({
+  const effect = partitions.every(it => it.topic.minInSync !== null) ? 'Producing and consuming continue.' : 'Consuming continues.'
+  return ({
     id: 'replica-out-of-sync',
-    level: 'risk',
-    sentence: `${countThat(partitions.length, 'partition', 'has', 'have')} a replica out of sync.`,
-    evidence: `${brokersThat(behind, 'is', 'are')} behind. ${effect}`,
-    cure: 'A broker that has just started catches up by itself. If it does not, look at its disk, its network and the replication throttles.',
+    role: 'outage',
+level: 'risk',
+harmless: 'This is expected just after a restart.',
+topics: distinct(partitions.map(it => it.topic.name)),
+    sentence: `${countWithVerb(partitions.length, 'partition', 'has', 'have')} a replica out of sync.`,
+    evidence: `${brokersWithVerb(behind, 'is', 'are')} behind. ${effect}`,
+    cure: 'If the broker does not catch up, check its disk, its network and the replication throttles.',
     about: subjectOf(partitions),
   })
 }

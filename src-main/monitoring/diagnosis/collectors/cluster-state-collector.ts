@@ -7,7 +7,7 @@ import {
 import { reasonOf } from '../../../base/failures.ts'
 import type { ConnectionView } from '../../../contract/views/app.ts'
 import { rejectionWindowMs } from '../cluster/access.ts'
-import type { ClusterFacts, TopicFacts } from '../cluster/cluster-facts.ts'
+import type { ClusterState, TopicState } from '../cluster/cluster-state.ts'
 import type { TopicUse } from '../cluster/verdicts.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
@@ -23,7 +23,7 @@ export interface DiagnosisSources {
   readonly monitor: ConnectionMonitor
   /** Undefined for remote clusters, whose processes and clients cannot be observed. */
   readonly host: ClusterHost | undefined
-  readonly connectors: (signal: AbortSignal) => Promise<ClusterFacts['connectors']>
+  readonly connectors: (signal: AbortSignal) => Promise<ClusterState['connectors']>
   readonly nowMs: () => number
 }
 
@@ -41,8 +41,8 @@ export class ClusterStateCollector {
   readonly #probe: () => Promise<string | null>
   readonly #settings: () => Promise<unknown>
   readonly #adding: () => Promise<ReadonlyMap<string, readonly number[]>>
-  readonly #connectors: () => Promise<ClusterFacts['connectors']>
-  readonly #access: () => Promise<ClusterFacts['access']>
+  readonly #connectors: () => Promise<ClusterState['connectors']>
+  readonly #access: () => Promise<ClusterState['access']>
   #brokerStates: string | undefined
 
   constructor(sources: DiagnosisSources) {
@@ -62,7 +62,7 @@ export class ClusterStateCollector {
   }
 
   /** Ignores denials from before `sinceMs`, which is when a test cluster was reset. */
-  async now(sinceMs = 0): Promise<ClusterFacts> {
+  async now(sinceMs = 0): Promise<ClusterState> {
     const { host, kind, monitor, nowMs } = this.#sources
     const { client, facts, sampler } = monitor
     this.#followBrokers()
@@ -93,11 +93,11 @@ export class ClusterStateCollector {
     }
   }
 
-  use(topic: TopicFacts, { groups }: ClusterFacts): TopicUse {
+  use(topic: TopicState, { groups }: ClusterState): TopicUse {
     const { sampler } = this.#sources.monitor
     return {
       topic,
-      readers: groups && listTopicConsumers(topic.name, { groups: sampler.now.value.groups, lagTracker: sampler.group }),
+      consumers: groups && listTopicConsumers(topic.name, { groups: sampler.now.value.groups, lagTracker: sampler.group }),
       isEmpty: topic.partitions.every(it => sampler.end(topic.name, it.partition) === 0),
       mayBeLimited: this.#sources.kind === 'foreign',
     }
@@ -122,14 +122,14 @@ export class ClusterStateCollector {
     return monitor.client.metadataAgeMs() < sampleFreshMs || failure === null ? null : reason
   }
 
-  async #topics({ topics }: ClusterMetadata): Promise<TopicFacts[]> {
+  async #topics({ topics }: ClusterMetadata): Promise<TopicState[]> {
     const all = [...topics.values()]
     const isInSync = all.every(topic => topic.partitions.every(it => it.isr.length >= it.replicas.length))
     const adding = isInSync || this.#sources.kind === 'directory' ? undefined : await this.#adding()
     return all.map(topic => this.#topic(topic, adding))
   }
 
-  #topic({ name, partitions }: TopicMetadata, adding: ReadonlyMap<string, readonly number[]> | undefined): TopicFacts {
+  #topic({ name, partitions }: TopicMetadata, adding: ReadonlyMap<string, readonly number[]> | undefined): TopicState {
     const minInSync = this.#sources.monitor.facts.config(name, 'min.insync.replicas') ?? null
     const here = partitions.filter(it => !isElsewhere(it))
     const expected = (it: (typeof here)[number]) => {
@@ -141,7 +141,7 @@ export class ClusterStateCollector {
 }
 
 /** The brokers' permission report can be large, so it is only fetched after they have logged a denial, which they repeat every 10 s. */
-async function accessOf({ host, nowMs }: DiagnosisSources): Promise<ClusterFacts['access']> {
+async function accessOf({ host, nowMs }: DiagnosisSources): Promise<ClusterState['access']> {
   const last = host?.log.events.items.findLast(({ event }) => refusalEvents.has(event))
   if (host === undefined || last === undefined || nowMs() - last.atMs > rejectionWindowMs + 10_000) return null
   const context = { security: host.shape.security, injected: host.injectedFault(), isOwnClientId: () => false }

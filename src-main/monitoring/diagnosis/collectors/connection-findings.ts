@@ -1,25 +1,27 @@
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import { isShareGroup } from '../../../contract/text/member-name.ts'
-import type { Diagnosis, Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
-import type { ClusterFacts } from '../cluster/cluster-facts.ts'
+import type { Coverage, Diagnosis, Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { ClusterState } from '../cluster/cluster-state.ts'
 import { diagnoseCluster, diagnoseTopic, type OtherFindings } from '../cluster/verdicts.ts'
-import type { TopicShape } from '../doctor/check.ts'
-import { doctorFindings } from '../doctor/doctor.ts'
+import type { TopicShape } from '../clients/client-context.ts'
+import { checkClients, coverageOf } from '../clients/diagnose-clients.ts'
 import type { HostTraffic } from '../../../local-cluster/host-traffic.ts'
 import { ClusterStateCollector, type DiagnosisSources } from './cluster-state-collector.ts'
-import { GroupFindings } from './group-findings.ts'
+import { GroupFindings, retentionMsOf } from './group-findings.ts'
+import { createTimeSlicer } from './time-slicer.ts'
 import { ShareGroupCollector } from './share-group-collector.ts'
+import { type Draft, keyOfDraft } from '../finding.ts'
 
 const keptMs = 20_000
 
 /** Hints depend on rates that fluctuate around their thresholds. Each hint is held for a while, so that it does not flap. */
 export class SteadyHints {
-  readonly #found = new Map<string, { readonly hint: Finding; readonly atMs: number }>()
+  readonly #found = new Map<string, { readonly hint: Draft; readonly atMs: number }>()
 
   /** Returns the current findings, with the hints in the order in which they first appeared. */
-  of(findings: readonly Finding[], nowMs: number): Finding[] {
-    for (const hint of findings) if (hint.level === 'hint') this.#found.set(hint.key, { hint, atMs: nowMs })
+  of(findings: readonly Draft[], nowMs: number): Draft[] {
+    for (const hint of findings) if (hint.level === 'hint') this.#found.set(keyOfDraft(hint), { hint, atMs: nowMs })
     for (const [key, { atMs }] of this.#found) if (Math.abs(nowMs - atMs) >= keptMs) this.#found.delete(key)
     return [...findings.filter(it => it.level !== 'hint'), ...[...this.#found.values()].map(({ hint }) => hint)]
   }
@@ -27,7 +29,7 @@ export class SteadyHints {
 
 /** One evaluation of a cluster, shared by its own diagnosis and those of its topics. */
 interface Evaluation extends OtherFindings {
-  readonly facts: ClusterFacts
+  readonly cluster: ClusterState
   readonly diagnosis: Diagnosis
 }
 
@@ -71,16 +73,16 @@ export class ConnectionFindings {
   /** The verdict is null for a topic that is not known yet. */
   async ofTopic(name: string): Promise<Diagnosis> {
     const evaluation = await this.#recent()
-    const { facts } = evaluation
-    const topic = facts.topics.find(it => it.name === name)
-    if (topic === undefined) return { asOfMs: facts.nowMs, findings: [], alarmCount: 0, adviceCount: 0, verdict: null }
-    return diagnoseTopic(facts, this.#cluster.use(topic, facts), evaluation)
+    const { cluster } = evaluation
+    const topic = cluster.topics.find(it => it.name === name)
+    if (topic === undefined) return { asOfMs: cluster.nowMs, findings: [], alarmCount: 0, adviceCount: 0, verdict: null }
+    return diagnoseTopic(cluster, this.#cluster.use(topic, cluster), evaluation)
   }
 
   #recent(): Promise<Evaluation> {
     const atMs = this.#sources.nowMs()
     if (this.#last === undefined || Math.abs(atMs - this.#last.atMs) >= freshMs)
-      this.#last = { atMs, evaluation: this.#diagnosed('recent') }
+      this.#last = { atMs, evaluation: this.#evaluate('recent') }
     return this.#last.evaluation
   }
 
@@ -90,53 +92,73 @@ export class ConnectionFindings {
     await waitForFreshSample(monitor, isWhole ? sampledWithinMs : sampledWithoutBrokerMs)
     host?.traffic.expire()
     this.#proxyTraffic()?.expire()
-    return (await this.#diagnosed('all')).diagnosis.findings
+    return (await this.#evaluate('all')).diagnosis.findings
   }
 
   async ofGroup(group: string): Promise<GroupDiagnosis | null> {
     return await this.#groups.of(group, () => this.now())
   }
 
-  async #diagnosed(scope: Scope): Promise<Evaluation> {
-    const traffic = await this.#sources.host?.traffic.activity(scope)
+  /** Null if the clients of this connection cannot be observed. */
+  async coverage(): Promise<Coverage | null> {
+    const activity = await (this.#sources.host?.traffic ?? this.#proxyTraffic())?.activity('all')
+    return activity === undefined ? null : coverageOf(activity)
+  }
+
+  async #evaluate(scope: Scope): Promise<Evaluation> {
+    const local = await this.#sources.host?.traffic.activity(scope)
     // A proxy sees only some of the clients, so nothing about groups or the cluster follows from it.
-    const seen =
-      traffic ??
+    const activity =
+      local ??
       (await this.#proxyTraffic()
         ?.activity(scope)
         .catch(() => undefined))
-    const [facts, groups, found] = await Promise.all([
-      this.#cluster.now(traffic?.sinceMs),
-      this.#ofGroups(scope, traffic),
-      this.#ofClients(seen),
-    ])
-    const doctor = scope === 'recent' && seen !== undefined ? this.#steadied(found, seen) : found
-    return { facts, groups, doctor, diagnosis: diagnoseCluster(facts, { groups, doctor }) }
+    const [cluster, found] = await Promise.all([this.#cluster.now(local?.sinceMs), this.#checkClients(activity)])
+    const steady = scope === 'recent' && activity !== undefined ? this.#holdHints(found, activity) : found
+    // While a permission is still missing, the cluster's own finding says which one.
+    const denied = new Set(cluster.access?.refused.map(it => it.clientId))
+    const clients = steady.filter(it => !(it.error?.name.endsWith('_AUTHORIZATION_FAILED') && it.role === 'error' && it.clients?.every(id => denied.has(id))))
+    const groups = await this.#checkGroups(scope, local, clients)
+    return { cluster, groups, clients, diagnosis: diagnoseCluster(cluster, { groups, clients }) }
   }
 
-  async #ofGroups(scope: Scope, traffic: ClientActivity | undefined): Promise<Finding[]> {
+  async #checkGroups(scope: Scope, activity: ClientActivity | undefined, ofClients: readonly Draft[]): Promise<Draft[]> {
     const hasShareGroups = this.#sources.monitor.sampler.now.value.groups.some(isShareGroup)
-    const shareGroups = hasShareGroups ? await this.#shareGroups?.now(scope === 'all' ? traffic?.sinceMs : undefined) : undefined
-    return await this.#groups.all(traffic, shareGroups)
+    const shareGroups = hasShareGroups ? await this.#shareGroups?.now(scope === 'all' ? activity?.sinceMs : undefined) : undefined
+    return await this.#groups.all(activity, shareGroups, ofClients)
   }
 
   /** Resetting the client activity also clears the held hints. */
-  #steadied(findings: readonly Finding[], { asOfMs, sinceMs }: ClientActivity): Finding[] {
+  #holdHints(drafts: readonly Draft[], { asOfMs, sinceMs }: ClientActivity): Draft[] {
     if (sinceMs !== this.#hints.sinceMs) this.#hints = { sinceMs, steady: new SteadyHints() }
-    return this.#hints.steady.of(findings, asOfMs)
+    return this.#hints.steady.of(drafts, asOfMs)
+  }
+
+  async #checkClients(activity: ClientActivity | undefined): Promise<Draft[]> {
+    if (activity === undefined) return []
+    const topics = await this.#describeTopics(activity)
+    const pauseIfDue = createTimeSlicer()
+    const found: Draft[][] = []
+    for (const drafts of checkClients(activity, topics, this.#sources.host !== undefined)) {
+      found.push(drafts)
+      await pauseIfDue()
+    }
+    return found.flat()
   }
 
   /** The sampler may not know a topic yet that was created a moment ago. */
-  async #ofClients(traffic: ClientActivity | undefined): Promise<Finding[]> {
-    if (traffic === undefined) return []
-    const { client, sampler } = this.#sources.monitor
+  async #describeTopics({ produced }: ClientActivity): Promise<ReadonlyMap<string, TopicShape>> {
+    const { client, facts: details, sampler } = this.#sources.monitor
     const sampled = sampler.now.value.cluster
-    const isComplete = traffic.writes.every(({ topic }) => sampled.topics.has(topic))
+    const isComplete = produced.every(({ topic }) => sampled.topics.has(topic))
     const { topics } = isComplete ? sampled : await client.refresh(null, { timeoutMs: 1_000 }).catch(() => sampled)
-    const shapes = [...topics].map(([name, { partitions }]): [string, TopicShape] => [
-      name,
-      { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1 },
-    ])
-    return doctorFindings(traffic, new Map(shapes), { seesAllClients: this.#sources.host !== undefined })
+    if (produced.some(it => it.oldestBatch !== null)) await details.refresh([...topics.values()], 10_000, 1_000)
+    const shapeOf = (name: string, partitions: readonly { readonly replicas: readonly number[] }[]): TopicShape => ({
+      partitions: partitions.length,
+      replicas: partitions[0]?.replicas.length ?? 1,
+      retentionMs: retentionMsOf(details, name),
+      startOffset: partition => details.startOffset(name, partition),
+    })
+    return new Map([...topics].map(([name, { partitions }]) => [name, shapeOf(name, partitions)]))
   }
 }

@@ -1,29 +1,33 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
-import type { Finding, GroupDiagnosis } from '../../../contract/views/findings.ts'
+import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
-import { diagnoseGroup } from '../groups/diagnose-group.ts'
-import type { ShareGroupActivity, Rebalance } from '../groups/group-facts.ts'
-import { plainVerdict } from '../groups/pace.ts'
+import { examineGroup } from '../groups/diagnose-group.ts'
+import type { ShareGroupActivity, Rebalance } from '../groups/group-input.ts'
 import { GroupProgress, isRebalancing } from '../groups/progress.ts'
+import { createTimeSlicer } from './time-slicer.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { summarizeGroup, memberView } from '../../../admin/groups/group-views.ts'
 import { type DescribedMember, keyOf, type PartitionKey, type SampledGroup } from '../../sampling/probe.ts'
 import type { ClusterSample } from '../../sampling/sampler-round.ts'
 import { GroupObstacles } from './group-obstacles.ts'
 import { isTroubled } from './share-group-collector.ts'
+import { type Draft, plainVerdict, isAdvice } from '../finding.ts'
 
 type Sources = Pick<ConnectionMonitor, 'facts' | 'polling' | 'refusals' | 'sampler'>
 
 /** What one round of diagnoses has in common. */
 interface Round {
   readonly sample: ClusterSample
-  readonly traffic: ClientActivity | undefined
+  readonly activity: ClientActivity | undefined
   readonly shareGroups: ReadonlyMap<string, ShareGroupActivity>
   readonly rebalances: ReadonlyMap<string, readonly Rebalance[]>
   /** Cached so that a group's page shows exactly the same text as the list. */
-  readonly diagnoses: Map<string, GroupDiagnosis>
+  readonly examined: Map<string, Examined>
+  readonly clientDrafts: ReadonlyMap<string, readonly { readonly draft: Draft }[]>
 }
+
+type Examined = ReturnType<typeof examineGroup>
 
 /** Obstacles are only checked after this wait. A group that commits every 5 s has none, and checking costs requests. */
 const obstacleCheckAfterMs = 7_000
@@ -46,7 +50,7 @@ export class GroupFindings {
   readonly #obstacles: GroupObstacles
   #progress = new Map<string, { readonly progress: GroupProgress; lag: unknown }>()
   /** The last findings of each suspect. */
-  #found = new Map<string, { readonly atMs: number; readonly findings: readonly Finding[] }>()
+  #found = new Map<string, { readonly atMs: number; readonly findings: readonly Draft[] }>()
   /** The groups that a caller has requested since the last round. */
   readonly #shown = new Set<string>()
   #followed: ClusterSample | undefined
@@ -68,31 +72,36 @@ export class GroupFindings {
   }
 
   /** The findings of all groups. */
-  async all(traffic: ClientActivity | undefined, shareGroups: Round['shareGroups'] = new Map()): Promise<Finding[]> {
+  async all(activity: ClientActivity | undefined, shareGroups: Round['shareGroups'] = new Map(), ofClients: readonly Draft[] = []): Promise<Draft[]> {
     const { sampler } = this.#sources
     await this.#checkObstacles(sampler.now.value)
     const sample = sampler.now.value
     this.#follow(sample)
     this.#excuse(sample)
     const rebalances = groupedBy(sampler.rebalances.items, it => it.group)
-    const round: Round = { sample, traffic, shareGroups, rebalances, diagnoses: new Map() }
+    const named = ofClients.filter(it => !isAdvice(it)).flatMap(draft => draft.groups?.map(group => ({ group, draft })) ?? [])
+    const clientDrafts = groupedBy(named, it => it.group)
+    const round: Round = { sample, activity, shareGroups, rebalances, clientDrafts, examined: new Map() }
     this.#round = round
-    const troubled = groupsWithQuietMembers(traffic)
-    for (const [group, queue] of shareGroups) if (isTroubled(queue)) troubled.add(group)
+    const troubled = findTroubledGroups(activity)
+    for (const [group, shareGroup] of shareGroups) if (isTroubled(shareGroup)) troubled.add(group)
     const suspects = sample.groups.filter(it => troubled.has(it.group) || this.#isSuspect(it, round))
     const before = this.#found
     const turnOf = ({ group }: SampledGroup) =>
       troubled.has(group) || this.#shown.has(group) ? -1 : (before.get(group)?.atMs ?? -1)
     const due = new Set(suspects.toSorted((one, other) => turnOf(one) - turnOf(other)).slice(0, diagnosedPerRound))
     this.#shown.clear()
-    this.#found = new Map()
+    const all = new Map<string, { readonly atMs: number; readonly findings: readonly Draft[] }>()
+    const pauseIfDue = createTimeSlicer()
     for (const group of suspects) {
+      await pauseIfDue()
       const kept = due.has(group) ? undefined : before.get(group.group)
-      const found = kept ?? { atMs: sample.asOfMs, findings: this.#diagnosed(group, round).findings }
-      this.#found.set(group.group, found)
+      const found = kept ?? { atMs: sample.asOfMs, findings: this.#examine(group, round).drafts }
+      all.set(group.group, found)
       if (found.findings.length > 0 || troubled.has(group.group)) sampler.describeSoon(group.group)
     }
-    return [...this.#found.values()].flatMap(it => it.findings)
+    this.#found = all
+    return [...all.values()].flatMap(it => it.findings)
   }
 
   /** `refresh` must call `all`, unless that just happened. Returns null if the cluster does not list the group. */
@@ -105,7 +114,7 @@ export class GroupFindings {
     await refresh()
     const round = this.#round
     const group = round && (find(round.sample) ?? find(sampler.now.value))
-    return round === undefined || group === undefined ? null : this.#diagnosed(group, round)
+    return round === undefined || group === undefined ? null : this.#examine(group, round).diagnosis
   }
 
   /** A cheap filter: other groups cannot have findings. */
@@ -169,33 +178,34 @@ export class GroupFindings {
     }
   }
 
-  #diagnosed(group: SampledGroup, round: Round): GroupDiagnosis {
-    const diagnosis = round.diagnoses.get(group.group) ?? this.#diagnosis(group, round)
-    round.diagnoses.set(group.group, diagnosis)
-    return diagnosis
+  #examine(group: SampledGroup, round: Round): Examined {
+    const examined = round.examined.get(group.group) ?? this.#examineAnew(group, round)
+    round.examined.set(group.group, examined)
+    return examined
   }
 
-  #diagnosis(group: SampledGroup, { sample, traffic, shareGroups, rebalances }: Round): GroupDiagnosis {
+  #examineAnew(group: SampledGroup, { sample, activity, shareGroups, rebalances, clientDrafts }: Round): Examined {
     const progress = this.#progress.get(group.group)?.progress
     const asOfMs = progress?.lastMs ?? 0
     if (group.error !== null) return unknown(sample, `Its offsets could not be read: ${group.error}`)
-    if (sample.failure !== null || asOfMs < sample.asOfMs) return unknown(sample, 'Its coordinator does not answer.')
+    if (sample.failure !== null || asOfMs < sample.asOfMs) return unknown(sample, 'Its coordinator is not responding.')
     const description = group.state === 'Empty' ? { state: 'Empty', members: [] } : this.#sources.sampler.description(group.group)
     const { members, state = '' } = description ?? {}
     if (members === undefined || (members.length === 0 && group.state === 'Stable'))
       return unknown(sample, 'Its members are not known yet.')
     const markers = this.#sources.sampler.group(group.group)?.now.partitions.filter(it => it.lag !== 0 && !it.isBehind) ?? []
     const hasOnlyMarkers = (at: PartitionKey) => markers.some(it => it.topic === at.topic && it.partition === at.partition)
-    return diagnoseGroup({
+    return examineGroup({
       // A description from the middle of a rebalance names no owners, so the rebalance lasts until the next one.
       detail: this.#detail(isRebalancing(state) ? { ...group, state } : group, members, sample),
       progress,
-      traffic,
-      queue: shareGroups.get(group.group),
+      clientActivity: activity,
+      clientDrafts: clientDrafts.get(group.group)?.map(it => it.draft),
+      shareGroup: shareGroups.get(group.group),
       rebalances: rebalances.get(group.group),
       held: this.#obstacles.held,
       hasRecordsFrom: at => !hasOnlyMarkers(at) && this.#obstacles.hasRecordsFrom(at),
-      retentionMs: topic => this.#retentionMs(topic),
+      retentionMs: topic => retentionMsOf(this.#sources.facts, topic),
     })
   }
 
@@ -212,6 +222,7 @@ export class GroupFindings {
       const known = hasLeader(sample, { topic, partition }) ? { lag, lagMs } : { endOffset: null }
       partitions.set(keyOf(topic, partition), { ...uncommitted(topic, partition), committed, ...known })
     }
+    for (const { topic, partition } of tracker?.now.uncommitted ?? []) partitions.set(keyOf(topic, partition), uncommitted(topic, partition))
     for (const { memberId, assignment } of group.type === 'share' ? [] : members)
       for (const { topic, partition } of assignment) {
         const key = keyOf(topic, partition)
@@ -228,30 +239,36 @@ export class GroupFindings {
       missing: [],
     }
   }
-
-  #retentionMs(topic: string): number | undefined {
-    const { facts } = this.#sources
-    const limitMs = Number.parseInt(facts.config(topic, 'retention.ms') ?? '', 10)
-    return facts.config(topic, 'cleanup.policy')?.includes('delete') === true && limitMs >= 0 ? limitMs : undefined
-  }
 }
 
-function groupsWithQuietMembers(traffic: ClientActivity | undefined): Set<string> {
-  const { asOfMs = 0, members = [] } = traffic ?? {}
-  const quiet = members.filter(it => it.end === null && (it.disconnectedMs !== null || asOfMs - it.lastMs > quietMs))
-  return new Set(quiet.map(it => it.groupId))
+/** Undefined if it is unknown, or if the topic keeps its records. */
+export function retentionMsOf(details: Pick<Sources['facts'], 'config'>, topic: string): number | undefined {
+  const limitMs = Number.parseInt(details.config(topic, 'retention.ms') ?? '', 10)
+  return details.config(topic, 'cleanup.policy')?.includes('delete') === true && limitMs >= 0 ? limitMs : undefined
+}
+
+/** The groups that may have findings without any known lag: a member is quiet, has never committed, or members come and go. */
+function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
+  const { asOfMs = 0, members = [], commits = [] } = activity ?? {}
+  const committing = new Set(commits.map(it => it.groupId))
+  const troubled = members.filter(it =>
+    it.end === null
+      ? it.disconnectedMs !== null || asOfMs - it.lastMs > quietMs || (!committing.has(it.groupId) && asOfMs - it.firstMs > oldMs)
+      : asOfMs - it.end.atMs < oldMs,
+  )
+  return new Set(troubled.map(it => it.groupId))
 }
 
 const hasLeader = ({ cluster }: ClusterSample, { topic, partition }: PartitionKey): boolean =>
   (cluster.topics.get(topic)?.partitions[partition]?.leaderId ?? -1) >= 0
 
-const unknown = ({ asOfMs }: ClusterSample, why: string): GroupDiagnosis => ({
+const unknown = ({ asOfMs }: ClusterSample, why: string): Examined => ({ drafts: [], diagnosis: {
   asOfMs,
-  verdict: plainVerdict('muted', 'What the group does is unknown.', why),
+  verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
   findings: [],
   members: [],
   held: [],
   standing: [],
   readPerSecond: null,
   writtenPerSecond: null,
-})
+}})

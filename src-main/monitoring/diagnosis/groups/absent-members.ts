@@ -1,12 +1,14 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
-import type { Finding, FindingLevel } from '../../../contract/views/findings.ts'
-import { type MemberContext, type GroupContext, waitingIn, type MemberTraffic } from './group-context.ts'
-import { groupFinding, roundedDuration, listed, sentences, wait } from './finding-text.ts'
+import { type MemberContext, type GroupContext, waitingIn, type MemberActivity } from './group-context.ts'
+import { type Draft } from '../finding.ts'
+import { formatList, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
+import { groupDraft, formatWaiting } from './group-draft.ts'
 
 /** A member that is still in its group, but no longer sends requests to the coordinator. */
 export interface Absence {
   readonly consumer: MemberContext
-  readonly activity: MemberTraffic
+  readonly activity: MemberActivity
   readonly how: 'gone' | 'silent'
   readonly sinceMs: number
 }
@@ -17,12 +19,12 @@ const silentMinMs = 10_000
 /** The session timeout to assume until two heartbeats have been seen. Kafka advises a heartbeat interval of at most a third of it. */
 const usualSessionMs = 45_000
 
-export const sessionEndOf = ({ member }: MemberTraffic): number | null =>
+export const sessionEndOf = ({ member }: MemberActivity): number | null =>
   member.sessionTimeoutMs === null ? null : member.lastMs + member.sessionTimeoutMs
 
-export function findAbsentMembers({ members, traffic, progress, nowMs }: GroupContext): Absence[] {
+export function findAbsentMembers({ members, clientActivity, progress, nowMs }: GroupContext): Absence[] {
   // If the offsets are much older than the client activity, the computer was asleep and the members could not send anything.
-  if (traffic === undefined || traffic.asOfMs - nowMs > silentMinMs) return []
+  if (clientActivity === undefined || clientActivity.asOfMs - nowMs > silentMinMs) return []
   return members.flatMap((consumer): Absence[] => {
     const { activity } = consumer
     if (activity === undefined || activity.member.end !== null) return []
@@ -32,49 +34,57 @@ export function findAbsentMembers({ members, traffic, progress, nowMs }: GroupCo
       heartbeatIntervalMs === null ? (sessionTimeoutMs ?? usualSessionMs) / 2 : 2.5 * heartbeatIntervalMs,
     )
     // A member whose coordinator has changed or restarted needs time to find it again.
-    const watchedMs = traffic.asOfMs - Math.max(traffic.sinceMs, progress.watchedSinceMs)
-    const isSilent = Math.min(traffic.asOfMs - lastMs, watchedMs) >= limitMs
+    const watchedMs = clientActivity.asOfMs - Math.max(clientActivity.sinceMs, clientActivity.resumedMs, progress.watchedSinceMs === progress.startedMs ? 0 : progress.watchedSinceMs)
+    const isSilent = Math.min(clientActivity.asOfMs - lastMs, watchedMs) >= limitMs
     if (disconnectedMs === null)
       return isSilent && joiningSinceMs === null ? [{ consumer, activity, how: 'silent', sinceMs: lastMs }] : []
-    const isGone = traffic.asOfMs - disconnectedMs >= reconnectedWithinMs && (isSilent || hasClosedAll(activity))
+    const isGone = clientActivity.asOfMs - disconnectedMs >= reconnectedWithinMs && (isSilent || hasClosedAll(activity))
     return isGone ? [{ consumer, activity, how: 'gone', sinceMs: disconnectedMs }] : []
   })
 }
 
 /** Several applications may share a client id. In that case, check the connections that fetched the member's partitions. */
-function hasClosedAll({ client, member, position }: MemberTraffic): boolean {
+function hasClosedAll({ client, member, position }: MemberActivity): boolean {
   const positions = (member.assigned ?? []).flatMap(it => position(it) ?? [])
   return (client?.connections ?? 0) === 0 || (positions.length > 0 && positions.every(it => !it.isConnected))
 }
 
-export function absenceFinding(context: GroupContext, absence: Absence, all: readonly Absence[]): Finding {
-  const { consumer, activity, how, sinceMs } = absence
-  const nowMs = context.traffic?.asOfMs ?? context.nowMs
-  const hasOtherMembers = context.members.some(
-    it => !it.activity?.member.disconnectedMs && all.every(absent => absent.consumer !== it),
-  )
-  const common = { of: consumer.member.memberId, members: [consumer], sinceMs }
-  const silence = roundedDuration(nowMs - activity.member.lastMs)
-  const follows = whatFollows(context, absence, hasOtherMembers, nowMs)
+/** Returns one draft for the members that are gone, and one for those that are silent. */
+export const describeAbsences = (context: GroupContext, absences: readonly Absence[]): Draft[] =>
+  [...groupedBy(absences, it => it.how).values()].map(same => describeAbsence(context, same, absences.length < context.members.length))
+
+function describeAbsence(context: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean): Draft {
+  const { activity, how, sinceMs } = absences[0] as Absence
+  const members = absences.map(it => it.consumer)
+  const who = nameOrCount(members.map(it => it.name), 'member')
+  const nowMs = context.clientActivity?.asOfMs ?? context.nowMs
+  const silence = formatSeconds(nowMs - activity.member.lastMs)
+  const common = { members, sinceMs, role: 'symptom' } as const
+  const handover = describeHandover(context, absences, hasOtherMembers, nowMs)
   if (how === 'silent')
-    return groupFinding(context, {
+    return groupDraft(context, {
       ...common,
       id: 'member-silent',
       level: 'risk',
-      sentence: `${consumer.name} has sent no heartbeat for ${silence}.`,
-      evidence: `Its connection is still open, so it is paused, blocked or cut off. ${follows}`,
-      cure: 'Look whether its process runs, stands in a debugger, or has lost its network.',
+      harmless: 'This is harmless if the process is paused in a debugger.',
+      sentence: `${who} of ${context.name} stopped sending heartbeats.`,
+      evidence: `The last one came ${silence} ago, and the connection is still open. ${handover}`,
+      cure: 'Check whether the process is blocked or has lost its network.',
     })
-  return groupFinding(context, {
+  const isStreams = absences.every(it => it.activity.member.assignors.includes('stream'))
+  const isStatic = members.every(it => it.member.instanceId !== null)
+  return groupDraft(context, {
     ...common,
     id: 'member-gone',
-    level: levelOfGone(context, absence, hasOtherMembers),
-    sentence: `${consumer.name} is gone.`,
-    evidence: `It disconnected without leaving the group, and has sent no heartbeat for ${silence}. ${follows}`,
-    cure:
-      consumer.member.instanceId === null
-        ? 'Find out why it ended. A consumer that is closed before its program ends hands over its partitions at once.'
-        : 'Start it again: as a static member, it gets its partitions back without a rebalance.',
+    level: isStreams || isStatic ? 'hint' : 'risk',
+    harmless: isStreams ? 'Kafka Streams does this on purpose when it is closed.' : 'This is harmless if it was stopped on purpose.',
+    sentence: `${who} disconnected without leaving ${context.name}.`,
+    evidence: `The last heartbeat came ${silence} ago. ${handover}`,
+    cure: isStreams
+      ? 'To hand over its partitions at once, close it with CloseOptions that leave the group.'
+      : isStatic
+        ? 'Start it again. As a static member, it gets its partitions back without a rebalance.'
+        : 'Find out why it exited. A consumer that is closed before its process exits hands over its partitions at once.',
   })
 }
 
@@ -82,31 +92,14 @@ export function absenceFinding(context: GroupContext, absence: Absence, all: rea
 const namesOwnedBy = ({ consumer, activity }: Absence): string[] =>
   activity.member.assigned?.map(it => partitionName(it.topic, it.partition)) ?? consumer.partitions.map(it => it.name)
 
-function whatFollows({ partitions }: GroupContext, absence: Absence, hasOtherMembers: boolean, nowMs: number): string {
-  const names = namesOwnedBy(absence)
-  const endMs = sessionEndOf(absence.activity)
-  const when =
-    endMs === null
-      ? 'When its session ends,'
-      : endMs - nowMs < 1_000
-        ? 'Any moment now,'
-        : `In ${roundedDuration(endMs - nowMs)},`
-  if (names.length === 0) return `${when} the group gives it up.`
-  const waiting = waitingIn(partitions.filter(it => names.includes(it.name)))
-  const isOne = names.length === 1
-  return sentences(
-    hasOtherMembers
-      ? `${when} ${listed(names)} ${isOne ? 'moves to another member' : 'move to other members'}.`
-      : `${when} another member can take over ${listed(names)}.`,
-    waiting > 0 && `${wait(waiting)} there.`,
+function describeHandover({ partitions }: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean, nowMs: number): string {
+  const names = new Set(absences.flatMap(namesOwnedBy))
+  const endMs = sessionEndOf((absences[0] as Absence).activity)
+  const when = endMs === null ? 'When the session expires,' : `In ${formatSeconds(endMs - nowMs)},`
+  if (names.size === 0) return `${when} the coordinator will update the group.`
+  const waiting = waitingIn(partitions.filter(it => names.has(it.name)))
+  return joinSentences(
+    `${when} another member ${hasOtherMembers ? 'will' : 'can'} take over ${formatList([...names])}.`,
+    waiting > 0 && `${formatWaiting(waiting)} there.`,
   )
-}
-
-/** A script that has just exited does no harm, and static members are designed to be restarted like this. */
-function levelOfGone({ partitions }: GroupContext, absence: Absence, hasOtherMembers: boolean): FindingLevel {
-  if (absence.consumer.member.instanceId !== null) return 'hint'
-  const names = new Set(namesOwnedBy(absence))
-  const unread = partitions.filter(it => names.has(it.name) && it.waiting > 0)
-  const isWrittenOn = unread.some(it => (it.progress?.writtenMs ?? 0) > absence.sinceMs + reconnectedWithinMs)
-  return unread.length > 0 && (hasOtherMembers || isWrittenOn) ? 'problem' : 'risk'
 }

@@ -1,30 +1,31 @@
 import { isShareGroup } from '../../../contract/text/member-name.ts'
-import type { Finding, GroupDiagnosis, MemberState, StalledPartition } from '../../../contract/views/findings.ts'
-import { verdictOf, worstFirst } from '../finding.ts'
-import { type Absence, absenceFinding, findAbsentMembers, sessionEndOf } from './absent-members.ts'
-import type { GroupFacts, Rebalance } from './group-facts.ts'
+import type { GroupDiagnosis, MemberState, StalledPartition } from '../../../contract/views/findings.ts'
+import { type Absence, describeAbsences, findAbsentMembers, sessionEndOf } from './absent-members.ts'
+import type { GroupInput, Rebalance } from './group-input.ts'
 import {
   commitsWithoutMembers,
   findBlockedPartitions,
-  pastEndFinding,
-  removedFinding,
-  removedText,
-  retentionFinding,
-  stoppedFinding,
-  transactionFinding,
-  unassignedFinding,
+  checkPastEnd,
+  checkDeleted,
+  describeDeleted,
+  checkRetention,
+  checkStopped,
+  checkTransactions,
+  checkUnassigned,
 } from './offsets.ts'
-import { lagFinding, verdictWithoutFindings } from './pace.ts'
-import { dropFindings, shareGroupCauses } from './share-groups.ts'
+import { checkLag, verdictWithoutFindings } from './pace.ts'
+import { checkDrops, checkShareGroup } from './share-groups.ts'
 import { type PartitionState, type MemberContext, type GroupContext, buildGroupContext } from './group-context.ts'
 import {
   maxPollIntervalOf,
   findStalledPartitions,
-  stuckFinding,
-  unacceptedFinding,
+  describeStuckMembers,
+  checkUnaccepted,
   minStallThresholdMs,
 } from './stalled-partitions.ts'
-import { recordOf, sentences, groupFinding, roundedDuration, listed } from './finding-text.ts'
+import { type Draft, verdictOf, toFindings } from '../finding.ts'
+import { formatSeconds, joinSentences, nameOrCount, distinct } from '../wording.ts'
+import { groupDraft, positionOf } from './group-draft.ts'
 
 const withinMs = 300_000
 /** A member that stays longer does not count as churn. */
@@ -34,7 +35,7 @@ const staysMin = 3
 const calmAfterMinMs = 30_000
 
 /** Detects members that keep joining and leaving, interrupting the others each time. */
-function churnFinding(context: GroupContext): Finding[] {
+function checkChurn(context: GroupContext): Draft[] {
   const { nowMs, rebalances = [] } = context
   const recent = rebalances.filter(it => it.atMs > nowMs - withinMs)
   const stays = shortStays(recent)
@@ -44,15 +45,17 @@ function churnFinding(context: GroupContext): Finding[] {
   const everyMs = (last.untilMs - first.untilMs) / (stays.length - 1)
   if (nowMs - last.untilMs > Math.max(calmAfterMinMs, 2 * everyMs)) return []
   const times = recent.filter(it => it.atMs >= first.fromMs)
-  const draft = groupFinding(context, {
+  const draft = groupDraft(context, {
     id: 'rebalances-repeat',
-    level: 'problem',
-    sentence: 'The group rebalances again and again.',
-    evidence: `${times.length} times within ${roundedDuration(nowMs - first.fromMs)}. The last time: ${times.at(-1)?.reason}.`,
-    cure: 'Find out why members come and go: a program that restarts, a consumer for each request, or one that polls too late.',
+    role: 'symptom',
+level: 'risk',
+harmless: 'This is harmless if instances are started and stopped on purpose.',
+    sentence: `${context.name} keeps rebalancing.`,
+    evidence: `It rebalanced ${times.length} times in ${formatSeconds(nowMs - first.fromMs)}. The last time: ${times.at(-1)?.reason}.`,
+    cure: 'Find out why members come and go: an application that restarts, a new consumer for each request, or a consumer that polls too late.',
     sinceMs: first.fromMs,
   })
-  return [{ ...draft, clients: [...new Set(stays.map(it => it.clientId))].sort() }]
+  return [{ ...draft, clients: distinct(stays.map(it => it.clientId)) }]
 }
 
 interface Stay {
@@ -79,7 +82,7 @@ function shortStays(rebalances: readonly Rebalance[]): Stay[] {
 }
 
 /** In the classic protocol, consumption stops until every member has rejoined. */
-function delayedRebalanceFinding(context: GroupContext): Finding[] {
+function checkDelayedRebalance(context: GroupContext): Draft[] {
   const { detail, nowMs, progress, members } = context
   const waitedMs = nowMs - progress.settledSinceMs
   // The detail can be newer than the last sample, and then `settledSinceMs` is the start of the previous state.
@@ -89,15 +92,17 @@ function delayedRebalanceFinding(context: GroupContext): Finding[] {
     ({ activity }) => activity?.member.joiningSinceMs === null && activity.member.counts.heartbeats.lastMs > 0,
   )
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'rebalance-held-up',
-      level: 'risk',
-      sentence: `The rebalance has waited for ${late.length === 0 ? 'a member' : listed(late.map(it => it.name))} for ${roundedDuration(waitedMs)}.`,
+      role: 'symptom',
+level: 'risk',
+harmless: 'This is harmless if it is finishing a long batch.',
+      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${late.length === 0 ? 'a member' : nameOrCount(late.map(it => it.name), 'member')}.`,
       evidence:
         late.length === 0
-          ? 'One has not joined again: either it is busy with records, or it has ended without leaving the group.'
-          : 'A member joins again only when it polls. Partitions that change their member are not read meanwhile.',
-      cure: 'Look at what keeps the member from polling.',
+          ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'
+          : 'A member rejoins only when it polls. Partitions that move are not consumed meanwhile.',
+      cure: 'Find out what keeps the member from polling.',
       sinceMs: progress.settledSinceMs,
       members: late,
     }),
@@ -108,86 +113,91 @@ function delayedRebalanceFinding(context: GroupContext): Finding[] {
 interface MemberSymptoms {
   readonly consumer: MemberContext
   readonly absence: Absence | undefined
-  readonly standing: readonly PartitionState[]
+  readonly stalled: readonly PartitionState[]
 }
 
-/** Diagnoses a group. One sample from any cluster is enough; the optional fields of `GroupFacts` make the diagnosis more precise. */
-export function diagnoseGroup(facts: GroupFacts): GroupDiagnosis {
-  const context = buildGroupContext(facts)
+/** Diagnoses a group. One sample from any cluster is enough; the optional fields of `GroupInput` make the diagnosis more precise. */
+export const diagnoseGroup = (input: GroupInput): GroupDiagnosis => examineGroup(input).diagnosis
+
+/** Also returns the group's own drafts, for the diagnosis of the cluster. */
+export function examineGroup(input: GroupInput): { readonly diagnosis: GroupDiagnosis; readonly drafts: readonly Draft[] } {
+  const context = buildGroupContext(input)
   const absences = findAbsentMembers(context)
   const symptoms = context.members.map(consumer => findSymptoms(context, consumer, absences))
-  const findings = findingsOf(context, symptoms, absences)
+  const drafts = checkGroup(context, symptoms, absences)
+  const findings = toFindings([...(input.clientDrafts ?? []), ...drafts], context.nowMs)
   const members = symptoms.map(it => memberState(context, it))
   const [worst] = findings
-  const held = findBlockedPartitions(context).map(recordOf)
-  const standing = members.flatMap(it => it.standing)
-  const hasStopped = held.length + standing.length > 0 || (members.length === 0 && !commitsWithoutMembers(context))
-  return {
+  const held = findBlockedPartitions(context).map(positionOf)
+  const stalled = members.flatMap(it => it.standing)
+  const hasStopped = held.length + stalled.length > 0 || (members.length === 0 && !commitsWithoutMembers(context))
+  const diagnosis = {
     asOfMs: context.nowMs,
-    verdict: worst === undefined ? withRemoved(context) : verdictOf(worst),
+    verdict: worst === undefined ? verdictWithDeleted(context) : verdictOf(worst),
     findings,
     members,
     held,
-    standing,
+    standing: stalled,
     // Once commits stop, the rate between the last ones is stale.
-    readPerSecond: hasStopped ? (context.detail.summary.committedPerSecond ?? null) : context.read,
-    writtenPerSecond: context.written,
+    readPerSecond: hasStopped ? (context.detail.summary.committedPerSecond ?? null) : context.consumeRate,
+    writtenPerSecond: context.produceRate,
   }
+  return { diagnosis, drafts }
 }
 
 function findSymptoms(context: GroupContext, consumer: MemberContext, absences: readonly Absence[]): MemberSymptoms {
   const absence = absences.find(it => it.consumer === consumer)
-  if (absence !== undefined) return { consumer, absence, standing: consumer.partitions.filter(it => it.waiting > 0) }
+  if (absence !== undefined) return { consumer, absence, stalled: consumer.partitions.filter(it => it.waiting > 0) }
   // A static member that has shut down cleanly keeps its partitions until it returns.
   const hasLeft = (consumer.activity?.member.end ?? null) !== null
-  return { consumer, absence, standing: hasLeft ? [] : findStalledPartitions(context, consumer) }
+  return { consumer, absence, stalled: hasLeft ? [] : findStalledPartitions(context, consumer) }
 }
 
 /** Causes come before their effects, and an effect that a cause explains is left out. */
-function findingsOf(context: GroupContext, symptoms: readonly MemberSymptoms[], absences: readonly Absence[]): Finding[] {
-  const stuck = symptoms.filter(it => it.absence === undefined && it.standing.length > 0)
-  const ofShareGroup = shareGroupCauses(context)
+function checkGroup(context: GroupContext, symptoms: readonly MemberSymptoms[], absences: readonly Absence[]): Draft[] {
+  const stuck = symptoms.filter(it => it.absence === undefined && it.stalled.length > 0)
+  const ofShareGroup = checkShareGroup(context)
   const causes = [
-    ...absences.map(it => absenceFinding(context, it, absences)),
+    ...describeAbsences(context, absences),
     // A share group keeps consuming while members join and leave.
-    ...(isShareGroup(context.detail.summary) ? [] : churnFinding(context)),
-    ...(absences.length === 0 ? delayedRebalanceFinding(context) : []),
-    ...transactionFinding(context),
-    ...stuck.map(({ consumer, standing }) => stuckFinding(context, consumer, standing)),
-    ...(ofShareGroup.length > 0 ? ofShareGroup : unacceptedFinding(context)),
+    ...(isShareGroup(context.detail.summary) ? [] : checkChurn(context)),
+    ...(absences.length === 0 ? checkDelayedRebalance(context) : []),
+    ...checkTransactions(context),
+    ...describeStuckMembers(context, stuck),
+    ...(ofShareGroup.length > 0 ? ofShareGroup : checkUnaccepted(context)),
   ]
-  return worstFirst([
-    ...pastEndFinding(context),
+  return [
+    ...checkPastEnd(context),
     ...causes,
-    ...dropFindings(context),
-    ...retentionFinding(context),
-    ...removedFinding(context),
-    ...(causes.length === 0 ? [...lagFinding(context), ...stoppedFinding(context)] : []),
-    ...unassignedFinding(context),
-  ])
+    ...checkDrops(context),
+    ...checkRetention(context),
+    ...checkDeleted(context),
+    ...(causes.length === 0 ? [...checkLag(context), ...checkStopped(context)] : []),
+    ...checkUnassigned(context),
+  ]
 }
 
-function withRemoved(context: GroupContext): GroupDiagnosis['verdict'] {
+function verdictWithDeleted(context: GroupContext): GroupDiagnosis['verdict'] {
   const verdict = verdictWithoutFindings(context)
   const { removed = 0 } = context.detail.summary
-  return removed === 0 ? verdict : { ...verdict, tone: 'warn', rest: sentences(verdict.rest, removedText(removed)) }
+  return removed === 0 ? verdict : { ...verdict, tone: 'warn', rest: joinSentences(verdict.rest, describeDeleted(removed)) }
 }
 
-function memberState({ nowMs }: GroupContext, { consumer, absence, standing }: MemberSymptoms): MemberState {
+function memberState({ nowMs }: GroupContext, { consumer, absence, stalled }: MemberSymptoms): MemberState {
   const { member, name, activity } = consumer
   const toStalledPartition = (it: PartitionState): StalledPartition => ({
-    ...recordOf(it),
+    ...positionOf(it),
     sinceMs: nowMs - it.stalledMs,
     waiting: it.waiting,
   })
   return {
     memberId: member.memberId,
     name,
-    state: absence?.how ?? (standing.length > 0 ? 'stuck' : activity?.member.end === null ? 'alive' : 'unknown'),
+    state: absence?.how ?? (stalled.length > 0 ? 'stuck' : activity?.member.end === null ? 'alive' : 'unknown'),
     heardMs: activity?.member.lastMs ?? null,
     sessionEndsMs: activity === undefined ? null : sessionEndOf(activity),
     maxPollIntervalMs: maxPollIntervalOf(consumer),
     commitsEveryMs: consumer.commitIntervalMs,
-    standing: standing.map(toStalledPartition),
+    standing: stalled.map(toStalledPartition),
   }
 }

@@ -4,7 +4,8 @@ import type { CommitActivity } from '../../../../broker-core/traffic/commits.ts'
 import { isShareGroup, memberName } from '../../../contract/text/member-name.ts'
 import type { GroupDetail, GroupMember, GroupPartition } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
-import type { GroupFacts, Rebalance } from './group-facts.ts'
+import { averageRates, earlierRebalances, withEarlierProgress } from './earlier-history.ts'
+import type { GroupInput, Rebalance } from './group-input.ts'
 import { GroupProgress, type PartitionProgress, type OffsetSample, type Wait } from './progress.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
@@ -12,7 +13,7 @@ import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 
 /** The activity of one member, as observed by the brokers. */
-export interface MemberTraffic {
+export interface MemberActivity {
   readonly member: ObservedMember
   readonly client: ObservedClient | undefined
   readonly commits: CommitActivity | undefined
@@ -20,25 +21,28 @@ export interface MemberTraffic {
   position(at: TopicPartition): (Position & { readonly isReadCommitted: boolean }) | undefined
 }
 
-type Index = (group: string, memberId: string) => MemberTraffic | undefined
+interface Index {
+  member(group: string, memberId: string): MemberActivity | undefined
+  clientId(key: string): string
+}
 
 /** Cached, because the same client activity serves thousands of groups. */
 const indexes = new WeakMap<ClientActivity, Index>()
 
-function memberTraffic(traffic: ClientActivity, group: string, memberId: string): MemberTraffic | undefined {
-  const index = indexes.get(traffic) ?? indexOf(traffic)
-  indexes.set(traffic, index)
-  return index(group, memberId)
+function cachedIndexOf(activity: ClientActivity): Index {
+  const index = indexes.get(activity) ?? indexOf(activity)
+  indexes.set(activity, index)
+  return index
 }
 
-function indexOf(traffic: ClientActivity): Index {
-  const members = new Map(traffic.members.map(it => [`${it.memberId} ${it.groupId}`, it]))
-  const commits = new Map(traffic.commits.map(it => [`${it.memberId} ${it.groupId}`, it]))
-  const clients = new Map(traffic.clients.map(it => [it.key, it]))
-  const positions = new Map<string, NonNullable<ReturnType<MemberTraffic['position']>>>()
-  for (const { client, topic, isReadCommitted, positions: some } of traffic.reads)
+function indexOf(clientActivity: ClientActivity): Index {
+  const members = new Map(clientActivity.members.map(it => [`${it.memberId} ${it.groupId}`, it]))
+  const commits = new Map(clientActivity.commits.map(it => [`${it.memberId} ${it.groupId}`, it]))
+  const clients = new Map(clientActivity.clients.map(it => [it.key, it]))
+  const positions = new Map<string, NonNullable<ReturnType<MemberActivity['position']>>>()
+  for (const { client, topic, isReadCommitted, positions: some } of clientActivity.consumed)
     for (const it of some) positions.set(`${partitionName(topic, it.partition)} ${client}`, { ...it, isReadCommitted })
-  return (group, memberId) => {
+  const findMember: Index['member'] = (group, memberId) => {
     const member = members.get(`${memberId} ${group}`)
     if (member === undefined) return undefined
     return {
@@ -48,11 +52,13 @@ function indexOf(traffic: ClientActivity): Index {
       position: ({ topic, partition }) => positions.get(`${partitionName(topic, partition)} ${member.client}`),
     }
   }
+  return { member: findMember, clientId: key => clients.get(key)?.clientId ?? '' }
 }
 
 /** The inputs of a group's diagnosis, organized by partition and by member. */
-export interface GroupContext extends GroupFacts {
+export interface GroupContext extends GroupInput {
   readonly progress: GroupProgress
+  readonly name: string
   readonly nowMs: number
   readonly partitions: readonly PartitionState[]
   readonly members: readonly MemberContext[]
@@ -60,12 +66,14 @@ export interface GroupContext extends GroupFacts {
   readonly unowned: Owner
   readonly waiting: number
   /** Records per second. */
-  readonly read: number | null
-  readonly written: number | null
+  readonly consumeRate: number | null
+  readonly produceRate: number | null
 }
 
 export interface PartitionState extends GroupPartition {
   readonly name: string
+  /** The committed offset or, before the first commit, the first offset that the member received. */
+  readonly nextOffset: number
   /** The lag, or 0 if only transaction markers follow. */
   readonly waiting: number
   /** How long the current member has gone without committing the waiting records. */
@@ -87,34 +95,39 @@ export interface Owner {
 export interface MemberContext extends Owner {
   readonly member: GroupMember
   readonly name: string
-  readonly activity: MemberTraffic | undefined
+  readonly activity: MemberActivity | undefined
 }
 
 const sureAfterCommits = 3
 const handOverMs = 4_000
+const ratesKnownAfterMs = 5_000
 
-export function buildGroupContext(facts: GroupFacts): GroupContext {
-  const { detail, traffic } = facts
-  const progress = facts.progress ?? progressOf(facts.earlier === undefined ? [detail] : [facts.earlier, detail])
-  const activity = new Map(
-    detail.members.map(it => [it.memberId, traffic && memberTraffic(traffic, detail.summary.group, it.memberId)]),
-  )
-  const partitions = detail.partitions.map(it => buildPartitionState(it, facts, progress, activity.get(it.memberId ?? '')))
+export function buildGroupContext(given: GroupInput): GroupContext {
+  const { detail, clientActivity } = given
+  const name = detail.summary.group
+  const progress = given.progress ?? progressOf(given.earlier === undefined ? [detail] : [given.earlier, detail])
+  const index = clientActivity && cachedIndexOf(clientActivity)
+  const activity = new Map(detail.members.map(it => [it.memberId, index?.member(name, it.memberId)]))
+  const beforeMs = Math.min(progress.startedMs ?? 0, given.rebalances?.[0]?.atMs ?? Number.POSITIVE_INFINITY)
+  const earlier = clientActivity && index ? earlierRebalances(name, clientActivity, beforeMs, index.clientId) : []
+  const input = { ...given, rebalances: [...earlier, ...(given.rebalances ?? [])] }
+  const partitions = detail.partitions.map(it => buildPartitionState(it, input, progress, activity.get(it.memberId ?? '')))
   const byMember = groupedBy(partitions, it => it.memberId)
   return {
-    ...facts,
+    ...input,
     progress,
+    name,
     nowMs: detail.asOfMs,
     partitions,
     members: detail.members.map(member => ({
-      ...ownerOf(byMember.get(member.memberId) ?? [], activity.get(member.memberId), facts),
+      ...ownerOf(byMember.get(member.memberId) ?? [], activity.get(member.memberId), input),
       member,
       name: memberName(detail.members, member.memberId),
       activity: activity.get(member.memberId),
     })),
-    unowned: ownerOf(byMember.get(null) ?? [], undefined, facts),
+    unowned: ownerOf(byMember.get(null) ?? [], undefined, input),
     waiting: waitingIn(partitions),
-    ...ratesOf(detail, progress),
+    ...ratesOf(input, progress),
   }
 }
 
@@ -137,26 +150,30 @@ const lagOf = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0)
 
 function buildPartitionState(
   partition: GroupPartition,
-  facts: GroupFacts,
+  input: GroupInput,
   all: GroupProgress,
-  activity: MemberTraffic | undefined,
+  activity: MemberActivity | undefined,
 ): PartitionState {
-  const { detail, held = [], rebalances = [] } = facts
+  const { detail, held = [], rebalances = [] } = input
   const isHere = (it: Pick<GroupPartition, 'topic' | 'partition'>) =>
     it.topic === partition.topic && it.partition === partition.partition
-  const progress = all.of(partition)
-  const lag = lagOf(partition)
-  const offset = partition.committed ?? 0
-  const hasRecords = lag === 0 ? false : facts.hasRecordsFrom?.({ ...partition, offset })
+  const sampled = all.of(partition)
+  const beganUnsampled = sampled !== undefined && sampled.waitingSinceMs === all.startedMs && !sampled.wasExcused
+  const progress = beganUnsampled && input.clientActivity ? withEarlierProgress(sampled, partition, detail, input.clientActivity) : sampled
+  const delivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
+  const offset = partition.committed ?? delivery?.offset ?? 0
+  const lag = delivery ? Math.max(0, (partition.endOffset ?? 0) - offset) : lagOf(partition)
+  const hasRecords = lag > 0 && (delivery ? true : input.hasRecordsFrom?.({ ...partition, offset }))
   // A single unchecked offset may be a marker, which some libraries never commit.
   const isStalled = hasRecords ?? lag > 1
   const ownedSinceMs = activity?.member.assigned?.find(isHere)?.sinceMs ?? rebalances.at(-1)?.atMs ?? 0
-  const sinceMs = Math.max(progress?.waitingSinceMs ?? detail.asOfMs, ownedSinceMs)
+  const sinceMs = Math.max(progress?.waitingSinceMs ?? delivery?.atMs ?? detail.asOfMs, ownedSinceMs, input.clientActivity?.resumedMs ?? 0)
   const holds = (it: HeldPartition) =>
     isHere(it) && offset <= it.lastStableOffset && it.waitingGroups.includes(detail.summary.group)
   return {
     ...partition,
     name: partitionName(partition.topic, partition.partition),
+    nextOffset: offset,
     waiting: hasRecords === false ? 0 : lag,
     stalledMs: isStalled ? Math.max(0, detail.asOfMs - sinceMs) : 0,
     progress,
@@ -169,8 +186,8 @@ function buildPartitionState(
  */
 function ownerOf(
   partitions: readonly PartitionState[],
-  activity: MemberTraffic | undefined,
-  { rebalances = [] }: GroupFacts,
+  activity: MemberActivity | undefined,
+  { rebalances = [] }: GroupInput,
 ): Owner {
   const waits = partitions.map(it => regularWaitsMs(it.progress?.waits ?? [], rebalances))
   const isWatched = waits.some(it => it.length >= sureAfterCommits)
@@ -198,11 +215,15 @@ function regularWaitsMs(waits: readonly Wait[], rebalances: readonly Rebalance[]
 }
 
 /** Prefers the sampler's produce rate, which notices the end of a burst sooner. A share group keeps consuming past its start offset. */
-function ratesOf({ summary }: GroupDetail, progress: GroupProgress): Pick<GroupContext, 'read' | 'written'> {
+function ratesOf({ detail, clientActivity }: GroupInput, progress: GroupProgress): Pick<GroupContext, 'consumeRate' | 'produceRate'> {
+  const { summary } = detail
   const rounded = (rate: number | null) => (rate === null ? null : Math.max(0, Math.round(rate * 10) / 10))
   const { committedPerSecond = null, lagGrowthPerSecond } = summary
-  const written = committedPerSecond === null || lagGrowthPerSecond === null ? null : committedPerSecond + lagGrowthPerSecond
+  const produced = committedPerSecond === null || lagGrowthPerSecond === null ? null : committedPerSecond + lagGrowthPerSecond
+  const isJustSampled = detail.asOfMs - (progress.startedMs ?? 0) < ratesKnownAfterMs
+  const average = isJustSampled && clientActivity ? averageRates(detail, clientActivity) : undefined
+  if (average !== undefined) return { consumeRate: rounded(average.consumed), produceRate: rounded(average.produced) }
   const measured = progress.rates()
-  const read = isShareGroup(summary) ? (committedPerSecond ?? measured?.read) : measured?.read
-  return { read: rounded(read ?? null), written: rounded(written ?? measured?.written ?? null) }
+  const consumed = isShareGroup(summary) ? (committedPerSecond ?? measured?.consumed) : measured?.consumed
+  return { consumeRate: rounded(consumed ?? null), produceRate: rounded(produced ?? measured?.produced ?? null) }
 }

@@ -1,11 +1,13 @@
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { isShareGroup, consumerNames } from '../../../contract/text/member-name.ts'
 import { formatDuration, plural } from '../../../contract/text/numbers.ts'
-import type { Finding } from '../../../contract/views/findings.ts'
 import { isRebalancing } from './progress.ts'
 import { type PartitionState, type GroupContext, waitingIn } from './group-context.ts'
 import { overdueAfterMs, minStallThresholdMs } from './stalled-partitions.ts'
-import { groupFinding, roundedDuration, listed, wait } from './finding-text.ts'
+import { type Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { formatList, formatSeconds, nameOrCount, distinct, countWithVerb } from '../wording.ts'
+import { groupDraft, formatWaiting } from './group-draft.ts'
 
 /** Most transactions end sooner. */
 const transactionMinMs = 5_000
@@ -15,56 +17,65 @@ const retentionShare = 0.9
 /** Brokers check for expired segments every five minutes. */
 const deletedWithinMs = 600_000
 /** A topic counts as active for this long after its last record. */
-const writtenWithinMs = 300_000
+const producedWithinMs = 300_000
 
-export function pastEndFinding(context: GroupContext): Finding[] {
+export function checkPastEnd(context: GroupContext): Draft[] {
   const { pastEnd } = context.detail.summary
   if (pastEnd === null || pastEnd === undefined) return []
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'offset-past-end',
       level: 'risk',
-      sentence: `The offset of ${partitionName(pastEnd.topic, pastEnd.partition)} is past its end.`,
-      evidence: `By ${plural(pastEnd.records, 'record')}.`,
+harmless: 'This is expected after the topic was recreated.',
+topics: [pastEnd.topic],
+      sentence: `The offset of ${context.name} is past the end of ${partitionName(pastEnd.topic, pastEnd.partition)}.`,
+      evidence: `It is ahead by ${plural(pastEnd.records, 'record')}.`,
       cure: 'Reset the offsets. Otherwise a consumer starts where auto.offset.reset says, or skips the records up to this offset.',
     }),
   ]
 }
 
 /** The records may have been deleted by retention, or by emptying the topic. */
-export const removedText = (records: number): string =>
-  `${plural(records, 'record')} ${records === 1 ? 'was' : 'were'} deleted unread.`
+export const describeDeleted = (records: number): string =>
+  `${plural(records, 'record')} ${records === 1 ? 'was' : 'were'} deleted before being committed.`
 
-export function removedFinding(context: GroupContext): Finding[] {
+export function checkDeleted(context: GroupContext): Draft[] {
   const { removed = 0 } = context.detail.summary
-  if (removed === 0 || context.members.length === 0) return []
+  // Kafka Streams purges its own repartition topics, and can do so just before its commit becomes visible.
+  const affected = context.partitions.filter(it => (it.startOffset ?? 0) > (it.committed ?? Number.POSITIVE_INFINITY))
+  const isStreams = context.partitions.some(it => it.topic.startsWith(`${context.name}-`) && it.topic.endsWith('-repartition'))
+  const isPurged = isStreams && affected.every(it => it.topic.endsWith('-repartition'))
+  if (removed === 0 || context.members.length === 0 || isPurged) return []
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'deleted-unread',
       level: 'risk',
-      sentence: removedText(removed),
-      evidence: 'The group had not committed them when retention, or somebody, deleted them.',
-      cure: 'Keep records for longer, or let the group read faster.',
+harmless: 'This is harmless if they had already been processed.',
+      sentence: `${plural(removed, 'record')} ${removed === 1 ? 'was' : 'were'} deleted before ${context.name} committed them.`,
+      evidence: 'Retention or a DeleteRecords request removed them.',
+      cure: 'Keep records for longer, or consume them faster.',
     }),
   ]
 }
 
 /** Skips records that are far past their retention time: they have a misleading timestamp, or share a segment with newer records. */
-export function retentionFinding(context: GroupContext): Finding[] {
-  const inDanger = context.partitions.flatMap(partitionState => {
-    const ageMs = partitionState.lagMs ?? 0
-    const limitMs = partitionState.waiting === 0 ? undefined : context.retentionMs?.(partitionState.topic)
+export function checkRetention(context: GroupContext): Draft[] {
+  const inDanger = context.partitions.flatMap(partition => {
+    const ageMs = partition.lagMs ?? 0
+    const limitMs = partition.waiting === 0 ? undefined : context.retentionMs?.(partition.topic)
     const isDue = limitMs !== undefined && ageMs >= Math.max(minStallThresholdMs, limitMs * retentionShare)
-    return isDue && ageMs <= 2 * limitMs + deletedWithinMs ? [{ place: partitionState, ageMs, limitMs }] : []
+    return isDue && ageMs <= 2 * limitMs + deletedWithinMs ? [{ partition, ageMs, limitMs }] : []
   })
   const [first] = inDanger.sort((one, other) => other.ageMs - one.ageMs)
   if (first === undefined) return []
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'unread-near-retention',
       level: 'risk',
-      sentence: `Unread records of ${first.place.name} may soon be deleted.`,
-      evidence: `The oldest is ${formatDuration(first.ageMs)} old, and the topic keeps records for ${formatDuration(first.limitMs)}. They go when the newest record of their segment is that old.`,
+harmless: 'This is harmless if the group no longer needs them.',
+topics: [first.partition.topic],
+      sentence: `${first.partition.name} may soon delete records that ${context.name} has not consumed.`,
+      evidence: `The oldest is ${formatDuration(first.ageMs)} old, and the topic keeps records for ${formatDuration(first.limitMs)}. They are deleted when the newest record of their segment is that old.`,
       cure: 'Raise retention.ms of the topic until the group has caught up.',
     }),
   ]
@@ -78,28 +89,32 @@ export function findBlockedPartitions({ partitions, nowMs, progress }: GroupCont
   return partitions.filter(isLong)
 }
 
-export function transactionFinding(context: GroupContext): Finding[] {
+export function checkTransactions(context: GroupContext): Draft[] {
   const partitions = findBlockedPartitions(context)
   const held = partitions[0]?.heldBy
   if (held === undefined) return []
   const isNamed = held.producerId >= 0
   const owner = held.transactionalId ?? held.idOfProducer ?? (isNamed ? `producer ${held.producerId}` : 'its producer')
   const who = isNamed
-    ? `${owner} last wrote ${roundedDuration(context.nowMs - held.lastWrittenAtMs)} ago.`
-    : 'The cluster does not say whose it is.'
+    ? `${owner} last produced ${formatSeconds(context.nowMs - held.lastWrittenAtMs)} ago.`
+    : 'The cluster does not report its producer.'
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'held-by-transaction',
-      level: held.isHanging ? 'problem' : 'risk',
-      sentence: `An open transaction holds back ${listed(partitions.map(it => it.name))}.`,
+      sharedCause: `${held.producerId} ${held.topic}`,
+role: 'cause',
+harm: Harm.fromState('records-unreachable', held.isHanging ? [held] : []),
+harmless: 'This is harmless if the transaction is meant to take that long.',
+topics: distinct(partitions.map(it => it.topic)),
+      sentence: `An open transaction is blocking ${nameOrCount(partitions.map(it => it.name), 'partition')}.`,
       evidence: `${who} Consumers with read_committed wait until it ends.`,
-      cure: `Let ${owner} commit or abort its transaction, or abort it yourself.`,
+      cure: `Commit or abort the transaction in ${owner}, or abort it on the Transactions page.`,
     }),
   ]
 }
 
-const isWritten = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
-  partitions.some(it => nowMs - (it.progress?.writtenMs ?? Number.NEGATIVE_INFINITY) < writtenWithinMs)
+const isProducedTo = ({ nowMs }: GroupContext, partitions: readonly PartitionState[]): boolean =>
+  partitions.some(it => nowMs - (it.progress?.producedMs ?? Number.NEGATIVE_INFINITY) < producedWithinMs)
 
 /** An application that assigns partitions manually commits without joining. A single commit may just be a reset. */
 export const commitsWithoutMembers = ({ detail, nowMs, partitions, progress, unowned }: GroupContext): boolean =>
@@ -107,33 +122,46 @@ export const commitsWithoutMembers = ({ detail, nowMs, partitions, progress, uno
   progress.commits >= 2 &&
   partitions.some(it => nowMs - (it.progress?.movedMs ?? 0) < overdueAfterMs({ ...unowned, isCommitIntervalKnown: true }))
 
-export function nobodyReadsText({ detail, partitions, waiting }: GroupContext): string {
-  if (waiting === 0) return 'No record is waiting.'
+const withUnknownLag = (partitions: readonly PartitionState[]) =>
+  partitions.filter(it => it.lag === null && (it.endOffset === null || it.endOffset !== it.startOffset))
+export const hasUnknownLag = (partitions: readonly PartitionState[]): boolean => withUnknownLag(partitions).length > 0
+
+export function describeUnknownLag(partitions: readonly PartitionState[]): string {
+  const unknown = withUnknownLag(partitions)
+  const names = formatList(unknown.map(it => it.name))
+  if (unknown.some(it => it.committed !== null || it.endOffset === null)) return `The lag of ${names} is unknown.`
+  const records = unknown.reduce((sum, it) => sum + (it.endOffset ?? 0) - (it.startOffset ?? 0), 0)
+  return `The lag of ${names} is unknown: ${countWithVerb(records, 'record', 'has', 'have')} no committed offset.`
+}
+
+export function describeBacklog({ detail, partitions, waiting }: GroupContext): string {
+  if (waiting === 0) return hasUnknownLag(partitions) ? describeUnknownLag(partitions) : 'No record is waiting.'
   const ages = partitions.flatMap(it => (it.waiting > 0 && it.lagMs !== null ? [it.lagMs] : []))
   const ageMs = ages.length === 0 ? detail.summary.lagMs : ages.reduce((most, ms) => Math.max(most, ms))
-  return `${wait(waiting)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}.`
+  return `${formatWaiting(waiting)}${ageMs === null ? '' : `, the oldest for ${formatDuration(ageMs)}`}.`
 }
 
 /** Clusters are full of abandoned groups, so a group is only reported if its topics still receive records. */
-export function stoppedFinding(context: GroupContext): Finding[] {
+export function checkStopped(context: GroupContext): Draft[] {
   const { detail, partitions, members, unowned } = context
   // A group that never had a member may belong to an application that commits rarely.
   const limitMs = detail.summary.protocolType === '' ? overdueAfterMs(unowned) : minStallThresholdMs
-  const standing = partitions.filter(it => it.stalledMs >= limitMs)
-  if (members.length > 0 || commitsWithoutMembers(context) || !isWritten(context, standing)) return []
+  const stalled = partitions.filter(it => it.stalledMs >= limitMs)
+  if (members.length > 0 || commitsWithoutMembers(context) || !isProducedTo(context, stalled)) return []
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'group-stopped',
       level: 'hint',
-      sentence: 'Nobody reads.',
-      evidence: nobodyReadsText(context),
+      role: 'symptom',
+sentence: `${context.name} has no consumers, but records keep arriving.`,
+      evidence: describeBacklog(context),
       cure: 'Start its consumers, or delete the group if it is no longer needed.',
     }),
   ]
 }
 
 /** Records must have waited for `minMs`, since partitions are without a member for a moment whenever they move. */
-export function unassignedFinding(context: GroupContext, minMs = unassignedMinMs): Finding[] {
+export function checkUnassigned(context: GroupContext, minMs = unassignedMinMs): Draft[] {
   const { detail, members } = context
   if (members.length === 0 || isRebalancing(detail.summary.state)) return []
   const candidates = isShareGroup(detail.summary)
@@ -142,11 +170,14 @@ export function unassignedFinding(context: GroupContext, minMs = unassignedMinMs
   const unread = candidates.filter(it => it.waiting > 0 && it.stalledMs >= minMs)
   if (unread.length === 0) return []
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'partition-unassigned',
-      level: isWritten(context, unread) ? 'risk' : 'hint',
-      sentence: `Nobody reads ${listed(unread.map(it => it.name))}.`,
-      evidence: `No member has ${unread.length === 1 ? 'it' : 'them'}, and ${wait(waitingIn(unread))}.`,
+      role: 'symptom',
+level: isProducedTo(context, unread) ? 'risk' : 'hint',
+harmless: 'This is harmless if the group has unsubscribed on purpose.',
+topics: distinct(unread.map(it => it.topic)),
+      sentence: `No member of ${context.name} is assigned ${nameOrCount(unread.map(it => it.name), 'partition')}.`,
+      evidence: `${formatWaiting(waitingIn(unread))} in ${formatList(unread.map(it => it.name))}.`,
       cure: 'Subscribe to the topic again, or delete these offsets if the group no longer needs them.',
     }),
   ]

@@ -31,7 +31,7 @@ export interface PartitionProgress {
   /** How long records waited for each of the last commits. */
   readonly waits: Wait[]
   movedMs: number | null
-  writtenMs: number | null
+  producedMs: number | null
   /** Since when each commit has left records behind that were already waiting at the previous commit; null if the last one did not. */
   behindSinceMs: number | null
   /** The time of the last commit that left such a backlog. */
@@ -45,7 +45,7 @@ export interface Wait {
 
 interface Totals {
   readonly atMs: number
-  readonly read: number
+  readonly committed: number
   readonly end: number
 }
 
@@ -65,6 +65,8 @@ export class GroupProgress {
   #totals: Totals[] = []
   #last: Omit<OffsetSample, 'partitions'> | undefined
   #stepMs = Number.POSITIVE_INFINITY
+  /** The time of the first sample. */
+  startedMs: number | undefined
   /** Since when the group has been sampled without a gap, at the same coordinator. */
   watchedSinceMs = 0
   /** Like `watchedSinceMs`, but also restarts when the group's state changes. */
@@ -86,6 +88,7 @@ export class GroupProgress {
 
   add({ partitions, ...sample }: OffsetSample): void {
     const { atMs } = sample
+    this.startedMs ??= atMs
     const isInterrupted = this.#isInterrupted(sample)
     const before = this.#partitions
     this.#partitions = new Map()
@@ -120,12 +123,12 @@ export class GroupProgress {
   }
 
   /** Records per second from commit to commit; undefined before the first. */
-  rates(): { readonly read: number; readonly written: number } | undefined {
+  rates(): { readonly consumed: number; readonly produced: number } | undefined {
     const first = this.#totals[0]
     const last = this.#totals.at(-1)
     if (first === undefined || last === undefined || last.atMs <= first.atMs) return undefined
     const seconds = (last.atMs - first.atMs) / 1_000
-    return { read: (last.read - first.read) / seconds, written: Math.max(0, last.end - first.end) / seconds }
+    return { consumed: (last.committed - first.committed) / seconds, produced: Math.max(0, last.end - first.end) / seconds }
   }
 
   #isInterrupted(sample: Omit<OffsetSample, 'partitions'>): boolean {
@@ -142,12 +145,12 @@ export class GroupProgress {
   }
 
   #addTotals(atMs: number, hasMoved: boolean, isComparable: boolean): void {
-    const now = { atMs, read: 0, end: 0 }
+    const now = { atMs, committed: 0, end: 0 }
     for (const { offset, end } of this.#partitions.values()) {
-      now.read += offset
+      now.committed += offset
       now.end += end
     }
-    const isIdle = !hasMoved && now.read === now.end && atMs - (this.#totals.at(-1)?.atMs ?? atMs) > gapMinMs
+    const isIdle = !hasMoved && now.committed === now.end && atMs - (this.#totals.at(-1)?.atMs ?? atMs) > gapMinMs
     if (!isComparable || isIdle) this.#totals = [now]
     else if (hasMoved) this.#totals.push(now)
     while (this.#totals.length > 3 && atMs - (this.#totals[0]?.atMs ?? atMs) > ratesOverMs) this.#totals.shift()
@@ -163,7 +166,7 @@ const initialProgress = (offset: number, end: number, waits: Wait[]): PartitionP
   wasExcused: false,
   waits,
   movedMs: null,
-  writtenMs: null,
+  producedMs: null,
   behindSinceMs: null,
   workedOffMs: null,
 })
@@ -171,7 +174,7 @@ const initialProgress = (offset: number, end: number, waits: Wait[]): PartitionP
 function advance(progress: PartitionProgress, offset: number, end: number, atMs: number): void {
   if (offset > progress.offset) noteCommit(progress, offset, atMs)
   const mayHaveBeenMarker = !progress.isRecord && progress.end === offset + 1 && end > progress.end
-  if (end > progress.end) progress.writtenMs = atMs
+  if (end > progress.end) progress.producedMs = atMs
   progress.offset = offset
   progress.end = end
   if (end === offset) progress.waitingSinceMs = progress.behindSinceMs = null

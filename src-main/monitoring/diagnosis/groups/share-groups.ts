@@ -2,11 +2,14 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import type { DroppedRecords, PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
-import type { Finding, PartitionPosition } from '../../../contract/views/findings.ts'
+import type { PartitionPosition } from '../../../contract/views/findings.ts'
 import { repeatedDeliveryMin, recordsIn } from '../../../contract/views/in-flight.ts'
-import type { ShareGroupActivity } from './group-facts.ts'
+import type { ShareGroupActivity } from './group-input.ts'
 import type { GroupContext } from './group-context.ts'
-import { groupFinding, roundedDuration, sentences, wait } from './finding-text.ts'
+import { type Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { formatSeconds, joinSentences } from '../wording.ts'
+import { groupDraft, formatPosition } from './group-draft.ts'
 
 /** A busy partition is always at its in-flight limit, but its start offset advances. */
 const blockedMinMs = 5_000
@@ -23,18 +26,16 @@ export const isAtLimit = (it: PartitionInFlight): boolean =>
 export const isRedelivered = (it: PartitionInFlight): boolean => (it.mostDelivered?.deliveryCount ?? 0) >= repeatedDeliveryMin
 
 /** Finds what keeps a share group from finishing its records, causes first. */
-export function shareGroupCauses(context: GroupContext): Finding[] {
-  const { queue } = context
-  if (queue === undefined) return []
-  return [...blockedFinding(context, queue), ...lockFindings(context, queue), ...redeliveryFinding(context, queue)]
+export function checkShareGroup(context: GroupContext): Draft[] {
+  const { shareGroup } = context
+  if (shareGroup === undefined) return []
+  return [...checkInFlightLimit(context, shareGroup), ...checkLocks(context, shareGroup), ...checkRedeliveries(context, shareGroup)]
 }
 
-const positionOf = ({ topic, partition }: PartitionInFlight, offset: number): PartitionPosition => ({ topic, partition, offset })
-const nameOf = ({ topic, partition, offset }: PartitionPosition): string =>
-  `${partitionName(topic, partition)} @ ${formatCount(offset)}`
+const recordAt = ({ topic, partition }: PartitionInFlight, offset: number): PartitionPosition => ({ topic, partition, offset })
 const sum = (numbers: readonly number[]): number => numbers.reduce((all, it) => all + it, 0)
 
-function redeliveryFinding(context: GroupContext, { partitions }: ShareGroupActivity): Finding[] {
+function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
   const returning = partitions
     .filter(isRedelivered)
     .flatMap(it =>
@@ -48,37 +49,39 @@ function redeliveryFinding(context: GroupContext, { partitions }: ShareGroupActi
   const failuresLeft = it.deliveryCountLimit - run.deliveryCount + (run.state === 'acquired' ? 1 : 0)
   const ending = failuresLeft <= 1 ? 'The next failure drops' : `${failuresLeft} more failures drop`
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'record-comes-back',
       level: 'risk',
-      sentence: isOne ? `One record keeps coming back. ${ending} it.` : `Records keep coming back. ${ending} the first.`,
-      evidence: `${nameOf(positionOf(it, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. The limit is ${it.deliveryCountLimit}.`,
-      cure: `Look at the record. If no worker of ${context.detail.summary.group} can ever handle it, reject it at its first delivery.`,
+harmless: 'This is harmless if the failure is temporary.',
+      sentence: `${isOne ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
+      evidence: `${formatPosition(recordAt(it, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${ending} it.`,
+      cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
       members: context.members.filter(({ member }) => member.memberId === run.lock?.memberId),
-      records: returning.map(each => positionOf(each.it, each.run.firstOffset)),
+      records: returning.map(each => recordAt(each.it, each.run.firstOffset)),
     }),
   ]
 }
 
 const isOpen = ({ state }: RecordRun): boolean => state !== 'acknowledged' && state !== 'archived'
 
-function blockedFinding(context: GroupContext, { partitions }: ShareGroupActivity): Finding[] {
+function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupActivity): Draft[] {
   return partitions.filter(isAtLimit).flatMap(it => {
     const [first] = it.runs
-    const partitionState = context.partitions.find(at => at.topic === it.topic && at.partition === it.partition)
+    const partition = context.partitions.find(at => at.topic === it.topic && at.partition === it.partition)
     // A renewed lock has a low age, so also consider how long the start offset has been stalled.
-    const heldMs = Math.max(first?.lock?.ageMs ?? 0, partitionState?.committed === it.startOffset ? partitionState.stalledMs : 0)
+    const heldMs = Math.max(first?.lock?.ageMs ?? 0, partition?.committed === it.startOffset ? partition.stalledMs : 0)
     const open = sum(it.runs.filter(isOpen).map(recordsIn))
     if (first?.lock === undefined || heldMs < blockedMinMs || open > it.recordLocksMax * openShareMax) return []
     const members = context.members.filter(({ member }) => member.memberId === first.lock?.memberId)
-    const record = positionOf(it, it.startOffset)
-    return groupFinding(context, {
+    const record = recordAt(it, it.startOffset)
+    return groupDraft(context, {
       id: 'in-flight-limit',
       of: partitionName(it.topic, it.partition),
-      level: 'problem',
-      sentence: `${partitionName(it.topic, it.partition)} stands still behind one record.`,
-      evidence: `${nameOf(record)} has been open for ${roundedDuration(heldMs)}, and ${members[0]?.name ?? 'a worker'} holds it. No record is handed out beyond the ${formatCount(it.recordLocksMax)} that begin with it, so ${wait(it.readableEndOffset - it.endOffset)}.`,
-      cure: 'Let the worker finish or reject it sooner, or raise share.partition.max.record.locks of the group.',
+      level: 'risk',
+harmless: 'This is harmless if the record just takes long to process.',
+      sentence: `One record is blocking ${partitionName(it.topic, it.partition)} for ${context.name}.`,
+      evidence: `${formatPosition(record)} has been open for ${formatSeconds(heldMs)}, and ${members[0]?.name ?? 'a member'} holds it. The limit of ${formatCount(it.recordLocksMax)} records in flight is reached, so ${plural(it.readableEndOffset - it.endOffset, 'record')} cannot be delivered.`,
+      cure: 'Accept or reject the record sooner, or raise share.partition.max.record.locks of the group.',
       sinceMs: context.nowMs - heldMs,
       members,
       records: [record],
@@ -87,26 +90,27 @@ function blockedFinding(context: GroupContext, { partitions }: ShareGroupActivit
 }
 
 /** Acknowledgements are also rejected after a leader change, which is not the member's fault. */
-function lockFindings(context: GroupContext, { lostLocks, partitions }: ShareGroupActivity): Finding[] {
+function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroupActivity): Draft[] {
   const byMember = groupedBy(lostLocks, it => it.memberId)
-  const lock = roundedDuration(partitions[0]?.lockDurationMs ?? 0)
+  const lock = formatSeconds(partitions[0]?.lockDurationMs ?? 0)
   return context.members.flatMap(consumer => {
     const lost = byMember.get(consumer.member.memberId) ?? []
     const expired = sum(lost.map(it => it.expired))
     const isLate = lost.some(it => it.expired > 0 && it.refused > 0)
     if (!isLate && expired < expiredMin) return []
-    return groupFinding(context, {
+    return groupDraft(context, {
       id: isLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
-      level: isLate ? 'problem' : 'risk',
-      sentence: isLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} run out.`,
-      evidence: sentences(
-        `It held ${plural(expired, 'record')} for longer than the ${lock} of a lock.`,
+      harm: Harm.fromState('records-rejected', isLate ? lost : []),
+harmless: 'This is harmless if the member was restarted.',
+      sentence: isLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
+      evidence: joinSentences(
+        `It held ${plural(expired, 'record')} for longer than the lock duration of ${lock}.`,
         isLate
-          ? 'What it acknowledged afterwards was refused, so its work did not count.'
+          ? 'Its later acknowledgements were rejected, so its work did not count.'
           : 'Each time counts as a failed delivery.',
       ),
-      cure: 'Let it fetch fewer records at once or renew its locks, or raise share.record.lock.duration.ms of the group.',
+      cure: 'Fetch fewer records at once, renew the locks, or raise share.record.lock.duration.ms of the group.',
       members: [consumer],
     })
   })
@@ -115,27 +119,27 @@ function lockFindings(context: GroupContext, { lostLocks, partitions }: ShareGro
 const dropKinds = {
   lost: {
     id: 'dead-letter-lost',
-    level: 'problem',
-    outcome: 'dropped, and no dead letter could be written',
+    isLoss: true,
+    outcome: 'dropped and could not be dead-lettered',
     cure: 'Make sure that the topic in errors.deadletterqueue.topic.name exists, has errors.deadletterqueue.group.enable=true, and accepts records of this size.',
   },
   failed: {
     id: 'records-dropped',
-    level: 'problem',
+    isLoss: true,
     outcome: 'dropped',
-    cure: 'Look at why the workers fail. To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
+    cure: 'Find out why the members fail. To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
   },
   rejected: {
     id: 'records-rejected',
-    level: 'hint',
-    outcome: 'rejected, and the group keeps no dead letters',
+    isLoss: false,
+    outcome: 'rejected without a dead-letter topic',
     cure: 'To keep track of such records, name a topic in errors.deadletterqueue.topic.name of the group.',
   },
   kept: {
     id: 'dead-letters',
-    level: 'hint',
-    outcome: 'dropped for the dead letter topic',
-    cure: 'Look at why the workers fail, and send again what is still needed.',
+    isLoss: false,
+    outcome: 'sent to the dead-letter topic',
+    cure: 'Find out why the members fail, and replay what is still needed.',
   },
 } as const
 
@@ -149,19 +153,20 @@ function endOf({ cause, deliveryCount }: DroppedRecords): string {
   return `${cause === 'released' ? 'was released' : 'lost its lock'} in the last of its ${deliveryCount} deliveries,`
 }
 
-export function dropFindings(context: GroupContext): Finding[] {
-  const { partitions = [], droppedWithinMs = 0 } = context.queue ?? {}
+export function checkDrops(context: GroupContext): Draft[] {
+  const { partitions = [], droppedWithinMs = 0 } = context.shareGroup ?? {}
   const drops = partitions.flatMap(it => it.dropped.filter(drop => drop.agoMs < droppedWithinMs).map(drop => ({ it, drop })))
   const mayBeMore = [...groupedBy(drops, ({ it }) => it).values()].some(some => some.length >= dropsKept)
   return [...groupedBy(drops, ({ drop }) => kindOf(drop))].map(([kind, some]) => {
     const { it, drop } = some.reduce((newest, each) => (each.drop.agoMs < newest.drop.agoMs ? each : newest))
-    const { outcome, ...draft } = dropKinds[kind]
+    const { outcome, isLoss, ...draft } = dropKinds[kind]
     const count = sum(some.map(each => recordsIn(each.drop)))
-    const record = positionOf(it, drop.lastOffset)
-    return groupFinding(context, {
+    const record = recordAt(it, drop.lastOffset)
+    return groupDraft(context, {
       ...draft,
+...(isLoss ? { harm: Harm.fromState('records-lost', some) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
-      evidence: `${nameOf(record)} ${endOf(drop)} ${roundedDuration(drop.agoMs)} ago. It is not delivered to ${context.detail.summary.group} again.`,
+      evidence: `${formatPosition(record)} ${endOf(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => some.some(each => each.drop.memberId === member.memberId)),
       records: [record],
     })

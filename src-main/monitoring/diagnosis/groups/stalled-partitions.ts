@@ -1,6 +1,5 @@
 import { isShareGroup } from '../../../contract/text/member-name.ts'
-import { formatCount } from '../../../contract/text/numbers.ts'
-import type { Finding } from '../../../contract/views/findings.ts'
+import { plural } from '../../../contract/text/numbers.ts'
 import { identifyLibrary } from '../libraries.ts'
 import {
   mostWaitingFirst,
@@ -10,7 +9,9 @@ import {
   type GroupContext,
   waitingIn,
 } from './group-context.ts'
-import { groupFinding, atOffset, roundedDuration, listed, sentences, wait } from './finding-text.ts'
+import { type Draft } from '../finding.ts'
+import { formatList, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
+import { groupDraft, formatWaiting, positionOf, formatPosition } from './group-draft.ts'
 
 /** Most clients commit every 5 s, so a shorter pause means nothing. */
 export const minStallThresholdMs = 15_000
@@ -33,21 +34,23 @@ export function findStalledPartitions(context: GroupContext, owner: Owner | Memb
   const limitMs = hasStopped
     ? Math.min(overdueAfterMs(owner), Math.max(idleStallThresholdMs, 2 * (owner.commitIntervalMs ?? 0)))
     : overdueAfterMs(owner)
-  const isOverdue = (partitionState: PartitionState): boolean => {
-    const position = activity?.position(partitionState)
-    const isRefetched = position?.offset === partitionState.committed && position.deliveries >= refetchesMin
+  const isOverdue = (partition: PartitionState): boolean => {
+    const position = activity?.position(partition)
+    const isRefetched = position?.offset === partition.nextOffset && position.deliveries >= refetchesMin
+    // A member that keeps fetching without ever committing has a finding of its own.
+    if (partition.committed === null && !hasStopped && !isRefetched) return false
     return isRefetched
-      ? partitionState.stalledMs >= minStallThresholdMs
-      : Math.min(partitionState.stalledMs, context.nowMs - busyMs) >= limitMs
+      ? partition.stalledMs >= minStallThresholdMs
+      : Math.min(partition.stalledMs, context.nowMs - busyMs) >= limitMs
   }
   return mostWaitingFirst(owner.partitions.filter(it => it.heldBy === undefined && isOverdue(it)))
 }
 
 /** Ongoing fetches don't prove progress: some clients prefetch thousands of records while the application is blocked. */
-export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: MemberContext): 'on' | 'stopped' | undefined {
+export function fetchStatus({ nowMs }: GroupContext, { partitions, activity }: MemberContext): 'active' | 'stopped' | 'unknown' {
   const positions = partitions.flatMap(it => activity?.position(it) ?? [])
-  if (positions.length === 0) return undefined
-  return positions.some(it => nowMs - it.askedMs < minStallThresholdMs) ? 'on' : 'stopped'
+  if (positions.length === 0) return 'unknown'
+  return positions.some(it => nowMs - it.requestedMs < minStallThresholdMs) ? 'active' : 'stopped'
 }
 
 /** Only some libraries send max.poll.interval.ms as their rebalance timeout. */
@@ -60,66 +63,66 @@ export function maxPollIntervalOf({ activity }: MemberContext): number | null {
 const shortestMs = (partitions: readonly PartitionState[]): number =>
   partitions.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
 
-export function stuckFinding(context: GroupContext, consumer: MemberContext, stalled: readonly PartitionState[]): Finding {
-  const stalledMs = shortestMs(stalled)
-  // The member as a whole is only blamed if it consumes none of its partitions.
-  const isWhole = consumer.partitions.every(
-    it => stalled.includes(it) || (it.waiting > 0 && it.stalledMs >= minStallThresholdMs / 2),
-  )
-  const where = isWhole ? '' : ` in ${listed(stalled.map(it => it.name))}`
-  const [first] = stalled
-  const at = !isWhole && stalled.length === 1 ? `offset ${formatCount(first?.committed)}` : listed(stalled.map(atOffset))
-  const pollMs = maxPollIntervalOf(consumer)
-  return groupFinding(context, {
-    id: 'member-stuck',
-    of: consumer.member.memberId,
-    level: consumer.isCommitIntervalKnown && consumer.activity !== undefined ? 'problem' : 'risk',
-    sentence: `${consumer.name} has not committed${where} for ${roundedDuration(stalledMs)}.`,
-    evidence: sentences(
-      `It stands at ${at}, where ${wait(waitingIn(stalled))}.`,
-      causeOf(context, consumer, stalled.length),
-      isWhole &&
-        pollMs !== null &&
-        stalledMs < pollMs &&
-        `If it does not poll for ${roundedDuration(pollMs)} (max.poll.interval.ms), it loses its partitions.`,
-    ),
-    cure: `Look at ${stalled.length === 1 ? 'this record' : 'these records'}, and at what the application is doing. It may have got further than it has committed.`,
-    sinceMs: context.nowMs - stalledMs,
-    members: [consumer],
-    partitions: stalled,
-  })
+export interface StuckMember {
+  readonly consumer: MemberContext
+  readonly stalled: readonly PartitionState[]
 }
 
-function causeOf(context: GroupContext, consumer: MemberContext, partitions: number): string {
-  const isObserved = consumer.activity !== undefined
-  if (!consumer.isCommitIntervalKnown)
-    return isObserved && fetchStatus(context, consumer) === 'stopped'
-      ? 'It sends heartbeats but no longer fetches: it is blocked, or needs long for what it has fetched.'
-      : 'Either it is blocked, or it commits rarely.'
-  const interval = `Before, it committed within ${roundedDuration(consumer.commitIntervalMs ?? 0)}.`
-  if (!isObserved) return `${interval} Either it is blocked, or it has ended without leaving the group.`
-  return `${interval} It still sends heartbeats${partitions > 1 ? ', and one record can hold up all its partitions' : ''}.`
+/** The brokers cannot tell a blocked consumer from a paused one, so this is never more than a risk. */
+export function describeStuckMembers(context: GroupContext, stuck: readonly StuckMember[]): Draft[] {
+  const [first] = stuck
+  if (first === undefined) return []
+  const stalled = mostWaitingFirst(stuck.flatMap(it => it.stalled))
+  const stalledMs = shortestMs(stalled)
+  const records = stalled.map(positionOf)
+  const members = stuck.map(it => it.consumer)
+  return [
+    groupDraft(context, {
+      id: 'member-stuck',
+      role: 'symptom',
+      level: 'risk',
+      harmless: first.consumer.isCommitIntervalKnown
+        ? 'This is harmless if the application has paused consumption.'
+        : 'This is harmless if the application has paused consumption, or commits rarely.',
+      sentence: `${context.name} is stuck on ${nameOrCount(stalled.map(it => it.name), 'partition')}.`,
+      evidence: joinSentences(
+        `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(waitingIn(stalled))}.`,
+        describeLiveness(context, first.consumer),
+      ),
+      cure: `Check what the application is doing with ${formatList(records.map(formatPosition))}. It may have processed more than it has committed.`,
+      sinceMs: context.nowMs - stalledMs,
+      members,
+      records,
+    }),
+  ]
+}
+
+function describeLiveness(context: GroupContext, consumer: MemberContext): string {
+  if (consumer.activity === undefined) return 'The consumer may be blocked, or may have exited without leaving the group.'
+  return `Heartbeats continue${fetchStatus(context, consumer) === 'stopped' ? ', but fetching has stopped' : ''}.`
 }
 
 /** Only the local brokers report the lock duration. A member may hold a record for that long. */
-export function unacceptedFinding(context: GroupContext): Finding[] {
+export function checkUnaccepted(context: GroupContext): Draft[] {
   if (!isShareGroup(context.detail.summary) || context.members.length === 0) return []
-  const lockMs = context.queue?.partitions[0]?.lockDurationMs
+  const lockMs = context.shareGroup?.partitions[0]?.lockDurationMs
   const limitMs = Math.max(minStallThresholdMs, 2 * (context.unowned.commitIntervalMs ?? 0), lockMs ?? 0)
   const [worst] = mostWaitingFirst(context.partitions.filter(it => it.heldBy === undefined && it.stalledMs >= limitMs))
   if (worst === undefined) return []
   return [
-    groupFinding(context, {
+    groupDraft(context, {
       id: 'record-not-accepted',
-      level: 'risk',
-      sentence: `${atOffset(worst)} has not been accepted for ${roundedDuration(worst.stalledMs)}.`,
-      evidence: sentences(
-        `${wait(worst.waiting)} in this partition.`,
-        context.traffic === undefined && 'Brokers do not tell which member has which.',
+      role: 'symptom',
+level: 'risk',
+harmless: 'This is harmless if the record just takes long to process.',
+      sentence: `${context.name} has not accepted ${formatPosition(positionOf(worst))} for ${formatSeconds(worst.stalledMs)}.`,
+      evidence: joinSentences(
+        `The partition has a lag of ${plural(worst.waiting, 'record')}.`,
+        context.clientActivity === undefined && 'The brokers do not report which member holds the record.',
       ),
-      cure: 'Look at this record, and at what the members do with it.',
+      cure: 'Check this record, and what the members do with it.',
       sinceMs: context.nowMs - worst.stalledMs,
-      partitions: [worst],
+      records: [positionOf(worst)],
     }),
   ]
 }

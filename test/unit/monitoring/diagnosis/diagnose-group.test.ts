@@ -3,7 +3,7 @@ import { memberName } from '../../../../src-main/contract/text/member-name.ts'
 import type { GroupDetail, GroupMember, GroupSummary } from '../../../../src-main/contract/views/groups.ts'
 import type { HeldPartition } from '../../../../src-main/contract/views/transactions.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
-import type { GroupFacts } from '../../../../src-main/monitoring/diagnosis/groups/group-facts.ts'
+import type { GroupInput } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
 import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
 import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
 
@@ -51,8 +51,8 @@ function reading(seconds: number, given: readonly Given[], summary: Partial<Grou
   return { summary: { ...usual, ...summary }, asOfMs, assignor: null, epoch: null, members, partitions, missing: [] }
 }
 
-const one = (given: Given, summary: Partial<GroupSummary> = {}): GroupFacts => ({ detail: reading(0, [given], summary) })
-const two = (seconds: number, before: readonly Given[], after = before, summary: Partial<GroupSummary> = {}): GroupFacts => ({
+const one = (given: Given, summary: Partial<GroupSummary> = {}): GroupInput => ({ detail: reading(0, [given], summary) })
+const two = (seconds: number, before: readonly Given[], after = before, summary: Partial<GroupSummary> = {}): GroupInput => ({
   earlier: reading(0, before, summary),
   detail: reading(seconds, after, summary),
 })
@@ -70,13 +70,13 @@ const held: HeldPartition = {
 }
 const share = { type: 'share', protocolType: 'share' }
 
-function said(facts: GroupFacts): string {
-  const { finding, main, rest } = diagnoseGroup(facts).verdict
+function said(input: GroupInput): string {
+  const { finding, main, rest } = diagnoseGroup(input).verdict
   return `${finding === null ? '' : `${finding.id}: `}${main} ${rest}`.trim()
 }
 
 describe('one sample', () => {
-  it.each<[GroupFacts, string]>([
+  it.each<[GroupInput, string]>([
     [one([null, 5, 'a']), 'No offset is committed yet. 1 member is connected; how far they have read is unknown.'],
     [one([null, 5, 'a'], share), 'The share group has no offsets yet. 1 member is connected.'],
     [
@@ -121,7 +121,7 @@ describe('one sample', () => {
       },
       'It keeps up. All records of 1 partition are read. The lag of 1 partition is unknown.',
     ],
-  ])('%#', (facts, text) => expect(said(facts)).toBe(text))
+  ])('%#', (input, text) => expect(said(input)).toBe(text))
 
   it('warns of retention, but not for a record that has long outlived it', () => {
     const { detail } = one([0, 500, 'a'])
@@ -133,7 +133,7 @@ describe('one sample', () => {
 })
 
 describe('two samples', () => {
-  it.each<[GroupFacts, string]>([
+  it.each<[GroupInput, string]>([
     [two(10, [[0, 500, 'a']], [[300, 700, 'a']]), 'It catches up. 400 records wait, for about 40 s.'],
     [two(10, [[0, 500, 'a']], [[100, 700, 'a']]), 'It reads too slowly. 10 of 20 records/s are read, and 600 records wait.'],
     [
@@ -167,7 +167,7 @@ describe('two samples', () => {
       two(20, [[100, 900, 'a']], undefined, share),
       'record-not-accepted: t-0 @ 100 has not been accepted for 20 s. 800 records wait in this partition. Brokers do not tell which member has which.',
     ],
-  ])('%#', (facts, text) => expect(said(facts)).toBe(text))
+  ])('%#', (input, text) => expect(said(input)).toBe(text))
 
   it('reports a partition without a member once that has lasted', () => {
     const given: Given[] = [
@@ -178,9 +178,9 @@ describe('two samples', () => {
   })
 
   it('blames no member for a single offset that may be a marker', () => {
-    const facts = two(600, [[7, 8, 'a']])
-    expect(diagnoseGroup(facts).findings).toEqual([])
-    expect(said({ ...facts, hasRecordsFrom: () => true })).toMatch(/^member-stuck: a has not committed for 10 min/)
+    const input = two(600, [[7, 8, 'a']])
+    expect(diagnoseGroup(input).findings).toEqual([])
+    expect(said({ ...input, hasRecordsFrom: () => true })).toMatch(/^member-stuck: a has not committed for 10 min/)
   })
 
   it('names a transaction even if its producer is unknown', () => {

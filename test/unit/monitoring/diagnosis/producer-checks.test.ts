@@ -11,7 +11,7 @@ import { type BatchToWrite, encodeBatch } from '../../../../broker-core/kafka/re
 import { hashKey, type PartitionerName } from '../../../../broker-core/traffic/record-sampler.ts'
 import type { Scope } from '../../../../broker-core/traffic/tally.ts'
 import { mergeActivity } from '../../../../broker-core/traffic/client-activity.ts'
-import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/doctor/doctor.ts'
+import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { type PlayedConnection, playedTraffic } from '../../../helpers/played-traffic.ts'
 
 const codecs = { compression: nodeCompression, crc32c: steadyEnv().crc32c }
@@ -147,7 +147,7 @@ describe('keys', () => {
     at.send(connection, { keys: ['é'.repeat(10) + 'x'.repeat(100), Uint8Array.of(0, 255), 'y'.repeat(600)] })()
     for (const compression of ['none', 'gzip'] as const)
       at.send(connection, { compression, keys: ['a'], change: it => it.fill(255, 61) })()
-    const texts = () => at.facts().writes[0]?.sample.keys.map(it => it.text)
+    const texts = () => at.facts().produced[0]?.sample.keys.map(it => it.text)
     expect(texts()).toEqual([`${'é'.repeat(10)}${'x'.repeat(20)}…`, '0x00ff'])
     times(50, round => (at.pass(500), at.send(connection, { keys: times(8, index => `${round}-${index}`) })()))
     expect(texts()).toHaveLength(32)
@@ -156,7 +156,7 @@ describe('keys', () => {
   it('are taken from a bounded number of batches, however many producers there are', () => {
     const at = scene()
     times(600, index => at.send(at.connect(`app-${index}`, java), { keys: ['a'] })())
-    expect(at.facts().writes.filter(it => it.sample.keys.length > 0)).toHaveLength(400)
+    expect(at.facts().produced.filter(it => it.sample.keys.length > 0)).toHaveLength(400)
   })
 })
 
@@ -283,7 +283,7 @@ it.each([
 ])('MESSAGE_TOO_LARGE to %s for %i records: %j', (software, records, expected) => {
   const at = scene()
   at.send(at.connect('app', software), { keys: times(records, String) })('MESSAGE_TOO_LARGE')
-  expect([at.ids(), at.facts().writes]).toEqual([expected, []])
+  expect([at.ids(), at.facts().produced]).toEqual([expected, []])
 })
 
 describe('costs', () => {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { DroppedRecords, PartitionInFlight, RecordRun } from '../../../../broker-core/kafka/model/records-in-flight.ts'
 import type { GroupDetail } from '../../../../src-main/contract/views/groups.ts'
 import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
-import { type GroupFacts, LockHistory } from '../../../../src-main/monitoring/diagnosis/groups/group-facts.ts'
+import { type GroupInput, LockHistory } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
 import { ShareGroupCollector } from '../../../../src-main/monitoring/diagnosis/collectors/share-group-collector.ts'
 
 const nowMs = 10_000_000
@@ -63,11 +63,11 @@ const full = (ageMs: number, rest: RecordRun['state'], readableEndOffset = 150) 
   runs: [run(10, 10, 'acquired', 1, ageMs), run(11, 109, rest)],
 })
 
-async function found(given: Partial<PartitionInFlight>, facts: Partial<GroupFacts> = {}, sinceMs?: number) {
+async function found(given: Partial<PartitionInFlight>, input: Partial<GroupInput> = {}, sinceMs?: number) {
   const inFlight = ({ groupId }: { groupId?: string }) =>
     Promise.resolve([flight(groupId === undefined ? { ...given, runs: [] } : given)])
   const queues = await new ShareGroupCollector({ inFlight }, () => nowMs).now(sinceMs)
-  const { findings } = diagnoseGroup({ detail: reading(), queue: queues.get('g'), ...facts })
+  const { findings } = diagnoseGroup({ detail: reading(), queue: queues.get('g'), ...input })
   return findings.map(({ level, id, sentence, evidence }) => `${level} ${id}: ${sentence} ${evidence}`)
 }
 
@@ -101,7 +101,7 @@ const restarts = [1, 2, 3, 4, 5, 6, 7, 8].map(at => {
   return { atMs: nowMs - 40_000 + at * 4_000, reason: '', joined, left, membersAfter: 4 + joined.length }
 })
 
-it.each<[string, Partial<PartitionInFlight>, Partial<GroupFacts>?]>([
+it.each<[string, Partial<PartitionInFlight>, Partial<GroupInput>?]>([
   ['more members than partitions', {}],
   ['a single retry', { mostDelivered: run(12, 12, 'acquired', 2) }],
   ['one lock that ran out', lost(1, 0)],
@@ -112,8 +112,8 @@ it.each<[string, Partial<PartitionInFlight>, Partial<GroupFacts>?]>([
   ['the limit, with nothing behind it', full(6_000, 'acknowledged', 110)],
   ['long work within its lock', {}, { earlier: reading(nowMs - 25_000) }],
   ['workers that come and go', {}, { rebalances: restarts }],
-])('raises nothing for %s', async (_, given, facts) => {
-  expect(await found(given, facts)).toEqual([])
+])('raises nothing for %s', async (_, given, input) => {
+  expect(await found(given, input)).toEqual([])
 })
 
 it('reports all drops since a test cluster was reset', async () => {
@@ -122,8 +122,8 @@ it('reports all drops since a test cluster was reset', async () => {
 })
 
 it('says that records wait without a member', async () => {
-  const facts = { earlier: reading(nowMs - 20_000, []), detail: reading(nowMs, [], 30) }
-  expect(await found({}, facts)).toEqual(['hint group-stopped: Nobody reads. 20 records wait.'])
+  const input = { earlier: reading(nowMs - 20_000, []), detail: reading(nowMs, [], 30) }
+  expect(await found({}, input)).toEqual(['hint group-stopped: Nobody reads. 20 records wait.'])
 })
 
 it('counts lost locks until none was lost for 30 s, and starts over for a new leader', () => {

@@ -3,11 +3,11 @@ import { describeFault } from '../../../../../broker-core/traffic/faults/describ
 import type { Fault } from '../../../../../broker-core/traffic/faults/fault.ts'
 import type { ClientView, RefusalView } from '../../../../../src-main/contract/views/local-cluster.ts'
 import { listedBrief } from '../../../../../src-main/monitoring/diagnosis/cluster/brief.ts'
-import type { ClusterFacts } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-facts.ts'
+import type { ClusterState } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
 import { diagnoseCluster, type OtherFindings } from '../../../../../src-main/monitoring/diagnosis/cluster/verdicts.ts'
 import { cluster, found, group, local, nothingElse, nowMs, running, topic, withoutThree } from './situations.ts'
 
-function said(facts: Partial<ClusterFacts>, others: Partial<OtherFindings> = {}) {
+function said(facts: Partial<ClusterState>, others: Partial<OtherFindings> = {}) {
   const diagnosis = diagnoseCluster(cluster(facts), { ...nothingElse, ...others })
   const { verdict, findings } = diagnosis
   return { ...diagnosis, text: verdict && `${verdict.main} ${verdict.rest}`.trim(), ids: findings.map(({ id }) => id) }
@@ -47,13 +47,13 @@ const forbidden = (clientId: string): RefusalView => ({
   lastMs: nowMs,
   isDenied: false,
 })
-const access = (more: Partial<NonNullable<ClusterFacts['access']>>) => ({
+const access = (more: Partial<NonNullable<ClusterState['access']>>) => ({
   access: { clients: [], refused: [], rehearsal: null, ...more },
 })
 const undone = { mishap: { kind: 'changed-password', user: 'app' }, sinceMs: 1, untilMs: nowMs - 2_000 } as const
 const allGood = 'All good. Three brokers run.'
 
-it.each<[string, Partial<ClusterFacts>, string | null]>([
+it.each<[string, Partial<ClusterState>, string | null]>([
   ['a fresh cluster', { topics: [] }, allGood],
   ['nothing is known yet', { brokers: null, groups: null }, null],
   ['one broker', { local: local('running'), brokers: [1], topics: [] }, 'All good. One broker runs.'],
@@ -100,7 +100,7 @@ it.each<[string, Partial<ClusterFacts>, string | null]>([
 
 const outOfSync = { isr: [1, 2] }
 
-it.each<[string, Partial<ClusterFacts>, string[], string]>([
+it.each<[string, Partial<ClusterState>, string[], string]>([
   [
     'two voters are killed, and requests hang',
     { local: local('running', 'stopped', 'stopped'), failure: 'slow' },
@@ -245,7 +245,7 @@ it('puts a broker before the groups that wait for it, and blames no group during
   expect(said({ local: local('running', 'stopped', 'stopped') }, { groups }).ids).toEqual(['no-controller'])
 })
 
-it.each<[Partial<ClusterFacts>, string, string]>([
+it.each<[Partial<ClusterState>, string, string]>([
   [{}, 'good', '3 brokers'],
   [{ local: withoutThree }, 'warn', '2 of 3 brokers'],
   [{ local: null, brokers: [1, 2], topics: [topic('orders', [{ leaderId: -1 }])] }, 'bad', '2 of 3 brokers'],

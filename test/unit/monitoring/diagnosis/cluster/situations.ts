@@ -1,19 +1,19 @@
 import type { Finding, FindingLevel, Subject } from '../../../../../src-main/contract/views/findings.ts'
 import type { LocalBrokerState } from '../../../../../src-main/contract/views/local-cluster.ts'
 import type {
-  ClusterFacts,
-  GroupFacts,
-  LocalFacts,
-  PartitionFacts,
-  TopicFacts,
-} from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-facts.ts'
+  ClusterState,
+  GroupStatus,
+  LocalState,
+  ReplicaState,
+  TopicState,
+} from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
 import { finding } from '../../../../../src-main/monitoring/diagnosis/finding.ts'
 import { clusterStateOf } from '../../../../../src-main/local-cluster/cluster-host.ts'
 
 export const nowMs = 1_000_000
 
 /** The first three brokers are voters. */
-export const local = (...states: readonly LocalBrokerState[]): LocalFacts => ({
+export const local = (...states: readonly LocalBrokerState[]): LocalState => ({
   state: clusterStateOf(states),
   failure: null,
   brokers: states.map((state, at) => ({ brokerId: at + 1, state, isVoter: at < 3 })),
@@ -23,9 +23,9 @@ export const withoutThree = local('running', 'running', 'stopped')
 
 export const topic = (
   name: string,
-  partitions: readonly Partial<PartitionFacts>[] = [{}],
+  partitions: readonly Partial<ReplicaState>[] = [{}],
   minInSync: number | null = 1,
-): TopicFacts => ({
+): TopicState => ({
   name,
   minInSync,
   partitions: partitions.map((it, partition) => ({ partition, leaderId: 1, replicas: [1, 2, 3], isr: [1, 2, 3], ...it })),
@@ -35,8 +35,8 @@ export const group = (
   name: string,
   totalLag: number | null,
   lagMs: number | null,
-  more: Partial<GroupFacts> = {},
-): GroupFacts => ({
+  more: Partial<GroupStatus> = {},
+): GroupStatus => ({
   group: name,
   state: 'Stable',
   protocolType: 'consumer',
@@ -46,7 +46,7 @@ export const group = (
 })
 
 /** A healthy local cluster, except for `more`. */
-export const cluster = (more: Partial<ClusterFacts> = {}): ClusterFacts => ({
+export const cluster = (more: Partial<ClusterState> = {}): ClusterState => ({
   nowMs,
   local: running,
   failure: null,

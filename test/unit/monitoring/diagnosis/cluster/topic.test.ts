@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { ClusterFacts } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-facts.ts'
+import type { ClusterState } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
 import { diagnoseCluster, diagnoseTopic, type TopicUse } from '../../../../../src-main/monitoring/diagnosis/cluster/verdicts.ts'
 import { cluster, found, group, local, nothingElse, topic, withoutThree } from './situations.ts'
 
@@ -12,7 +12,7 @@ const use = (more: Partial<TopicUse>): TopicUse => ({
 })
 const inSync = 'All replicas of 1 partition are in sync.'
 
-it.each<[string, Partial<TopicUse>, Partial<ClusterFacts>, string | null]>([
+it.each<[string, Partial<TopicUse>, Partial<ClusterState>, string | null]>([
   ['a fresh topic', { isEmpty: true, readers: null }, {}, 'Nothing has been written yet.'],
   ['a paused sampler', { readers: null }, {}, null],
   ['no readers', {}, {}, 'No group reads this topic. A consumer without a group may still read it.'],

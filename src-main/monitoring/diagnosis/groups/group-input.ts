@@ -4,6 +4,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import type { GroupDetail, RebalanceEvent } from '../../../contract/views/groups.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
 import type { GroupProgress } from './progress.ts'
+import { type Draft } from '../finding.ts'
 
 /** Records that a member of a share group held for too long. */
 export interface LostLocks {
@@ -57,22 +58,24 @@ function counted(now: LostLocks, last: Counted | undefined, nowMs: number): Coun
 }
 
 /** The input of a group's diagnosis. Only `detail` is required; each other field allows more findings. */
-export interface GroupFacts {
+export interface GroupInput {
   readonly detail: GroupDetail
   /** An earlier sample, for callers without `progress`. */
   readonly earlier?: GroupDetail | undefined
   /** The history of all samples up to `detail`. */
   readonly progress?: GroupProgress | undefined
   /** Only available for the local cluster. */
-  readonly traffic?: ClientActivity | undefined
+  readonly clientActivity?: ClientActivity | undefined
+  /** What the checks of clients have found about this group. */
+  readonly clientDrafts?: readonly Draft[] | undefined
   /** Only available for a share group of the local cluster. */
-  readonly queue?: ShareGroupActivity | undefined
+  readonly shareGroup?: ShareGroupActivity | undefined
   /** Partitions in which read_committed consumers wait for an open transaction. A producer that is unknown has the id -1. */
   readonly held?: readonly HeldPartition[] | undefined
   /** The group's rebalances, oldest first. */
   readonly rebalances?: readonly Rebalance[] | undefined
   /** Whether a record follows this offset, and not only transaction markers and aborted records. Undefined if unknown. */
-  readonly hasRecordsFrom?: (partitionState: TopicPartition & { readonly offset: number }) => boolean | undefined
+  readonly hasRecordsFrom?: (partition: TopicPartition & { readonly offset: number }) => boolean | undefined
   /** Undefined if it is unknown, or if the topic keeps its records. */
   readonly retentionMs?: (topic: string) => number | undefined
 }

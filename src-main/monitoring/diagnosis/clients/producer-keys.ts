@@ -1,3 +1,4 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import {
   type PartitionerName,
@@ -8,9 +9,12 @@ import {
 import { perActiveSecond } from '../../../../broker-core/traffic/tally.ts'
 import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
-import type { Finding } from '../../../contract/views/findings.ts'
+import type { Draft } from '../finding.ts'
 import { clientName, type Library, identifyLibrary, libraryText } from '../libraries.ts'
-import { clientFinding, type Check, type DoctorFacts, groupedBy, percentText, sumOf } from './check.ts'
+import { Harm } from '../harm.ts'
+import * as settings from '../library-settings.ts'
+import { formatList, formatPercent } from '../wording.ts'
+import { clientDraft, type Check, type ClientContext, sumOf } from './client-context.ts'
 
 /** A producer whose partitioner has been identified. */
 interface KeyedProducer {
@@ -29,27 +33,27 @@ const defaultPartitioners: Partial<Readonly<Record<Library, PartitionerName>>> =
  */
 const oddsNeeded = { usual: 8, usualInOnePartition: 100, otherwise: 1_000 }
 
-function identifyPartitioner(write: ProducedTopic, { clientOf, topics, traffic }: DoctorFacts): KeyedProducer[] {
-  const partitions = topics.get(write.topic)?.partitions ?? 1
+function identifyPartitioner(row: ProducedTopic, { clientOf, topics, activity }: ClientContext): KeyedProducer[] {
+  const partitions = topics.get(row.topic)?.partitions ?? 1
   // Libraries disagree on whether an empty key is a key.
-  const keys = write.sample.keys.filter(key => key.text !== '')
+  const keys = row.sample.keys.filter(key => key.text !== '')
   const fitting = partitionerNames.filter(partitioner =>
     keys.every(key => key.hashes[partitioner] % partitions === key.partition),
   )
-  const client = clientOf(write)
+  const client = clientOf(row)
   const library = identifyLibrary(client)?.library
   const usual = library === undefined ? undefined : (defaultPartitioners[library] ?? 'murmur2')
   const partitioner = fitting.find(it => it === usual) ?? fitting[0]
   const distinct = new Set(keys.map(key => key.hashes.murmur2)).size
   const isInOnePartition = distinct > 1 && new Set(keys.map(key => key.partition)).size === 1
-  const isUsual = partitioner === usual && !traffic.grownTopics.includes(write.topic)
+  const isUsual = partitioner === usual && !activity.grownTopics.includes(row.topic)
   const needed = isUsual ? oddsNeeded[isInOnePartition ? 'usualInOnePartition' : 'usual'] : oddsNeeded.otherwise
   return partitioner !== undefined && partitions ** distinct >= needed ? [{ client, partitioner, fitting, keys }] : []
 }
 
-export const differentPartitioners: Check = facts =>
-  [...groupedBy(facts.traffic.writes, it => it.topic)].flatMap(([topic, writes]) => {
-    const producers = writes.length < 2 ? [] : writes.flatMap(write => identifyPartitioner(write, facts))
+export const differentPartitioners: Check = context =>
+  [...groupedBy(context.activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
+    const producers = produced.length < 2 ? [] : produced.flatMap(row => identifyPartitioner(row, context))
     const pairs = disagreeing(producers.sort((one, other) => one.client.key.localeCompare(other.client.key)))
     const pair = pairs.find(it => splitKey(...it) !== undefined) ?? pairs[0]
     return pair === undefined ? [] : [disagreement(topic, ...pair, pairs.flat())]
@@ -73,7 +77,7 @@ function splitKey(one: KeyedProducer, other: KeyedProducer): readonly [SampledKe
   return undefined
 }
 
-function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, all: readonly KeyedProducer[]): Finding {
+function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, all: readonly KeyedProducer[]): Draft {
   const haveOneName = clientName(one.client) === clientName(other.client)
   const nameOf = ({ client }: KeyedProducer): string =>
     haveOneName ? `${clientName(client)} (${libraryText(client)})` : clientName(client)
@@ -83,51 +87,74 @@ function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, a
     split === undefined
       ? 'If both write the same key, it can end up in two partitions.'
       : `The key "${split[0].text}" is in partition ${split[0].partition} from the first and in partition ${split[1].partition} from the second.`
-  return clientFinding(
+  return clientDraft(
     all.map(it => it.client),
     {
       id: split === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
-      of: topic,
-      level: split === undefined ? 'risk' : 'problem',
-      sentence: `${nameOf(one)} and ${nameOf(other)} hash the keys of ${topic} differently.`,
+      sharedCause: topic,
+topics: [topic],
+      harm: Harm.fromState('records-misplaced', split ?? []),
+harmless: 'This is harmless if their keys never overlap.',
+      sentence: `The producers of ${topic} use different partitioners.`,
       evidence: `${rules} ${seen} Order, joins and compaction only work within a partition.`,
-      cure: 'Give all producers one rule; every library has murmur2. This moves the keys of the producer that changes, in all its topics: stop it and let the consumers catch up first. Records that are already written stay where they are.',
+      cure: 'Use murmur2 in all producers. This moves the keys of the producer that changes, in all its topics, so stop it and let the consumers catch up first. Existing records stay where they are.',
       toChange: all.filter(it => it.partitioner !== 'murmur2').map(it => it.client),
-      lines: {
-        librdkafka: 'partitioner=murmur2_random',
-        kafkajs: 'kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })',
-        'franz-go': 'kgo.RecordPartitioner(kgo.StickyKeyPartitioner(nil))',
-        sarama: 'config.Producer.Partitioner = sarama.NewMurmur2Partitioner',
-      },
+      settings: settings.murmur2,
     },
   )
 }
 
+/** Kafka Streams, Kafka Connect and MirrorMaker choose some partitions themselves. */
+const frameworkProducer = /-StreamThread-|^connector-producer-|->/
+
+export const keySpread: Check = ({ activity, clientOf }) =>
+  activity.produced.flatMap(row => {
+    const client = clientOf(row)
+    if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || frameworkProducer.test(client.clientId)) return []
+    const byKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
+    const spread = [...byKey.values()].find(same => same.length > 1 && same[0]?.text !== '')
+    if (spread === undefined) return []
+    return clientDraft([client], {
+      id: 'key-spread',
+      of: row.topic,
+      level: 'risk',
+      harmless: 'This is fine if the order of records with one key does not matter.',
+      sentence: `${clientName(client)} sends one key to several partitions of ${row.topic}.`,
+      evidence: `The key "${spread[0]?.text}" went to partitions ${formatList(spread.map(it => it.partition).sort((a, b) => a - b))}. Order, joins and compaction only work within a partition.`,
+      cure: 'Use a partitioner that hashes the key, and do not set the partition yourself.',
+      settings: settings.murmur2,
+      topics: [row.topic],
+      sinceMs: row.counts.records.firstMs,
+    })
+  })
+
 /** All producers of a topic count together: each may have one key of its own. */
-export const hotKey: Check = ({ clientOf, topics, traffic }) =>
-  [...groupedBy(traffic.writes, it => it.topic)].flatMap(([topic, writes]) => {
+export const hotKey: Check = ({ clientOf, topics, activity }) =>
+  [...groupedBy(activity.produced, it => it.topic)].flatMap(([topic, produced]) => {
     const partitions = topics.get(topic)?.partitions ?? 1
-    const records = sumOf(writes, it => it.counts.records)
+    const records = sumOf(produced, it => it.counts.records)
     if (partitions < 3 || records.seconds < 4 || perActiveSecond(records) < 100) return []
-    const shares = writes.flatMap(write =>
-      write.sample.partitions.flatMap(({ commonKey, count }) =>
+    const shares = produced.flatMap(row =>
+      row.sample.partitions.flatMap(({ commonKey, count }) =>
         commonKey === null || commonKey.of < 12
           ? []
-          : [{ write, key: commonKey.key, records: (count.total * commonKey.matches) / commonKey.of }],
+          : [{ row, key: commonKey.key, records: (count.total * commonKey.matches) / commonKey.of }],
       ),
     )
     return [...groupedBy(shares, ({ key }) => `${key.partition} ${key.hashes.murmur2}`).values()].flatMap(ofKey => {
       const share = ofKey.reduce((sum, it) => sum + it.records, 0) / records.total
       const key = ofKey[0]?.key
       if (key === undefined || share < 0.6) return []
-      return clientFinding(
-        ofKey.map(it => clientOf(it.write)),
+      return clientDraft(
+        ofKey.map(it => clientOf(it.row)),
         {
           id: 'hot-key',
-          of: topic,
-          level: 'hint',
-          sentence: `Most records of ${topic} have ${key.text === '' ? 'an empty key' : `the key "${key.text}"`}.`,
-          evidence: `By a sample, these are about ${percentText(share)} of ${plural(records.total, 'record')}. They go to partition ${key.partition}, one of ${formatCount(partitions)}, so one consumer of each group does most of the work.`,
+          sharedCause: topic,
+topics: [topic],
+          role: 'advice',
+ level: 'hint',
+          sentence: `Most records of ${topic} have the same key.`,
+          evidence: `In a sample, ${key.text === '' ? 'the empty key' : `the key "${key.text}"`} has about ${formatPercent(share)} of ${plural(records.total, 'record')}. They go to partition ${key.partition}, one of ${formatCount(partitions)}, so one consumer of each group does most of the work.`,
           cure: 'If these records need no order among themselves and the topic is not compacted, give them a finer key, or null. More partitions do not help.',
           sinceMs: records.firstMs,
         },

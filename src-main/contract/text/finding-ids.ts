@@ -1,0 +1,34 @@
+import { FailureError } from '../failure.ts'
+import type { PublicFinding } from '../views/findings.ts'
+
+/** Programs rely on these ids, so none is ever renamed or removed. */
+export const findingIds = ['aborted-records-read', 'acknowledged-too-late', 'assign-and-subscribe', 'batch-timeout', 'batch-too-large', 'blocked-heartbeat', 'broker-down', 'busy-fetches', 'cluster-failed', 'commit-off-by-one', 'commit-per-record', 'commits-go-backwards', 'connector-failed', 'dead-letter-lost', 'dead-letters', 'deleted-unread', 'disk-lost', 'duplicates-written', 'eager-rebalances', 'facts-forgotten', 'group-behind', 'group-stopped', 'held-by-transaction', 'hot-key', 'in-flight-limit', 'injected-fault', 'key-in-two-partitions', 'key-spread', 'late-poll', 'locks-run-out', 'member-gone', 'member-silent', 'member-stuck', 'metadata-storm', 'missing-codec', 'mixed-subscriptions', 'never-commits', 'no-common-assignor', 'no-controller', 'no-idempotence', 'no-leader', 'nobody-signs-in', 'offset-past-end', 'old-api-version', 'one-record-at-a-time', 'only-metadata', 'partition-unassigned', 'partitioners-differ', 'permission-refused', 'poison-record', 'position-lost', 'producer-per-record', 'rebalance-held-up', 'rebalances-repeat', 'record-comes-back', 'record-not-accepted', 'record-too-large', 'records-dropped', 'records-rejected', 'replica-out-of-sync', 'request-rejected', 'security-fault', 'shared-instance-id', 'shared-transactional-id', 'sign-in-refused', 'small-batches', 'task-failed', 'timestamps-expired', 'too-few-in-sync', 'transaction-timeout', 'unknown-topic', 'unreachable', 'unread-codec', 'unread-near-retention', 'unread-subscription', 'weak-acks'] as const
+
+export type FindingId = (typeof findingIds)[number]
+
+/** Matches findings by id, by client id, or by both. In `client`, `*` is a wildcard. */
+export interface IgnoreRule {
+  readonly id?: string | undefined
+  readonly client?: string | undefined
+}
+
+/**
+ * Returns a filter that keeps the findings that no rule ignores. A finding about several clients stays until all of them are ignored.
+ * Throws for a rule that would match everything or, because of a typo, nothing.
+ */
+export function createIgnoreFilter(rules: readonly IgnoreRule[]): (finding: Pick<PublicFinding, 'id' | 'clients'>) => boolean {
+  const matchers = rules.map(({ id, client }) => {
+    if (id === undefined && client === undefined) throw invalid('an ignore rule needs an id, a client or both')
+    if (id !== undefined && !findingIds.some(it => it === id))
+      throw invalid(`cannot ignore ${JSON.stringify(id)}: no finding has this id. The id is shown in brackets after each finding`)
+    const parts = client?.split('*').map(part => part.replace(/[^\w\s]/g, '\\$&'))
+    return { id, pattern: parts && new RegExp(`^${parts.join('.*')}$`, 's') }
+  })
+  return ({ id, clients }) => {
+    const patterns = matchers.filter(it => (it.id ?? id) === id).map(it => it.pattern)
+    if (patterns.includes(undefined)) return false
+    return clients.length === 0 || clients.some(client => !patterns.some(it => it?.test(client)))
+  }
+}
+
+const invalid = (message: string): FailureError => new FailureError({ code: 'INVALID_INPUT', message })

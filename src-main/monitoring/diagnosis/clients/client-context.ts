@@ -1,0 +1,117 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
+import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import { type Count, mergeCounts } from '../../../../broker-core/traffic/tally.ts'
+import type { Basis, Draft, DraftContent } from '../finding.ts'
+import { clientName, identifyLibrary } from '../libraries.ts'
+import type { Settings } from '../library-settings.ts'
+import { distinct } from '../wording.ts'
+
+export interface TopicShape {
+  readonly partitions: number
+  readonly replicas: number
+  /** Undefined if it is unknown, or if the topic keeps its records. */
+  readonly retentionMs?: number | undefined
+  readonly startOffset?: (partition: number) => number | undefined
+}
+
+/** The input of the checks. A check does not know whether the counts are recent or cumulative. */
+export interface ClientContext {
+  /** Excludes the rows of Brokerbench's own clients and of evicted clients. */
+  readonly activity: ClientActivity
+  readonly topics: ReadonlyMap<string, TopicShape>
+  /** False behind a proxy: other clients, also members of the same groups, may go to the cluster directly. */
+  readonly seesAllClients: boolean
+  clientOf(row: { readonly client: string }): ObservedClient
+}
+
+/** Checks for one kind of mistake. */
+export type Check = (context: ClientContext) => readonly Draft[]
+
+/** Returns a lookup in a table of the activity. The index is built once per table, so that no check takes quadratic time. */
+function indexBy<Key extends string>(field: Key) {
+  const indexes = new WeakMap<object, ReadonlyMap<string | null, readonly object[]>>()
+  return <Row extends Readonly<Record<Key, string | null>>>(table: readonly Row[], value: string | null): readonly Row[] => {
+    const index = indexes.get(table) ?? groupedBy(table, row => row[field])
+    indexes.set(table, index)
+    return (index.get(value) ?? []) as readonly Row[]
+  }
+}
+
+export const rowsOfClient = indexBy('client')
+export const rowsOfGroup = indexBy('groupId')
+export const rowsOfTopic = indexBy('topic')
+export const rowsOfTransactionalId = indexBy('transactionalId')
+
+/** The offsets of a consumed topic, in each group that the consumer has used for it. */
+export const offsetsOf = ({ activity }: ClientContext, { client, topic }: ConsumedTopic) =>
+  rowsOfClient(activity.offsets, client).filter(it => it.topic === topic)
+
+export const consumedTopicOf = ({ activity }: ClientContext, { client, topic }: Pick<ConsumedTopic, 'client' | 'topic'>) =>
+  rowsOfClient(activity.consumed, client).find(it => it.topic === topic)
+
+/** Clients whose ids differ only in the number that their library appends to each new producer, with their activity rows. */
+interface Application<Row> {
+  readonly key: string
+  readonly name: string
+  readonly clients: readonly ObservedClient[]
+  readonly rows: readonly Row[]
+}
+
+/** The default client ids of Java, kafka-python and aiokafka end like this. */
+const producerNumber = /(?<=^(|kafka-python-|aiokafka-)producer-)\d+$/
+const namedMax = 5
+
+export function groupByApplication<Row extends { readonly client: string }>(
+  rows: readonly Row[],
+  clientOf: ClientContext['clientOf'],
+): Application<Row>[] {
+  const idOf = ({ clientId }: ObservedClient): string => clientId.replace(producerNumber, '*')
+  const keyOf = (client: ObservedClient): string => JSON.stringify([idOf(client), client.host, client.user, client.software?.name])
+  return [...groupedBy(rows, row => keyOf(clientOf(row)))].map(([key, theirs]) => {
+    const clients = [...new Set(theirs.map(clientOf))]
+    const first = clients[0] as ObservedClient
+    return { key, name: clients.length === 1 ? clientName(first) : idOf(first), clients, rows: theirs }
+  })
+}
+
+export type ClientDraft = Omit<DraftContent, 'about' | 'clients' | 'lines'> &
+  Basis & {
+    readonly settings?: Settings
+    /** The clients that should change, if not all. */
+    readonly toChange?: readonly ObservedClient[]
+  }
+
+/** Creates a draft about some clients, with the fix for each of their libraries. */
+export function clientDraft(clients: readonly ObservedClient[], draft: ClientDraft): Draft {
+  const { settings = {}, toChange = clients } = draft
+  const libraries = new Set(toChange.flatMap(client => identifyLibrary(client)?.library ?? []))
+  return {
+    ...draft,
+    about: { kind: 'clients', keys: distinct(clients.map(it => it.key)) },
+    clients: distinct(clients.map(it => it.clientId)),
+    lines: [...libraries].flatMap(library => (settings[library] === undefined ? [] : [{ library, text: settings[library] }])),
+  }
+}
+
+/** Creates a draft whose key stays the same while the application's producers come and go. */
+export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
+  const newest = clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedMax)
+  return clientDraft(newest, { ...draft, sharedCause: key })
+}
+
+const noCount: Count = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
+
+/** Adds up counts. Rows may be consecutive in time, so each second in which one of them began also counts as active. */
+export function sumOf<Row>(rows: readonly Row[], countOf: (row: Row) => Count): Count {
+  const counts = rows.map(countOf).filter(it => it.total > 0)
+  const sum = counts.reduce(mergeCounts, noCount)
+  return { ...sum, seconds: Math.max(sum.seconds, new Set(counts.map(it => Math.floor(it.firstMs / 1000))).size) }
+}
+
+/** When and how often something happened, in the fields of a draft. */
+export const timesOf = ({ firstMs, lastMs, total }: Count) => ({ sinceMs: firstMs, lastMs, occurrences: total })
+
+/** Twice as long, in whole seconds. */
+export const raiseLimit = (ms: number): number => Math.ceil(ms / 500) * 1_000

@@ -1,0 +1,124 @@
+import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
+import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
+import type { Coverage, Finding } from '../../../contract/views/findings.ts'
+import { type Draft, levelOf, toFindings } from '../finding.ts'
+import { isOurOwn } from '../libraries.ts'
+import { distinct, joinSentences } from '../wording.ts'
+import { type Check, type ClientContext, rowsOfClient } from './client-context.ts'
+import { metadataStorm, onlyMetadata } from './connection-checks.ts'
+import { commitOffByOne, commitsGoBackwards, neverCommits } from './consumer-commits.ts'
+import { busyFetches, commitPerRecord, eagerRebalances } from './consumer-costs.ts'
+import { abortedRecordsRead, missingCodec, poisonRecord, positionLost } from './consumer-fetches.ts'
+import { blockedHeartbeat, latePoll, mixedSubscriptions } from './consumer-groups.ts'
+import { injectedFaults, receivedErrors } from './error-checks.ts'
+import { duplicates, expiredTimestamps, noIdempotence, weakAcks } from './producer-checks.ts'
+import { batching, batchTimeout, producerPerRecord, uncompressed } from './producer-costs.ts'
+import { differentPartitioners, hotKey, keySpread } from './producer-keys.ts'
+
+/** Without this, a list without problems would look like proof that there were none. */
+const missingActivity: Check = ({ activity }) =>
+  activity.forgotten === 0
+    ? []
+    : [
+        {
+          id: 'facts-forgotten',
+          level: 'hint',
+          role: 'advice',
+          sentence: 'Findings about some clients may be missing.',
+          evidence: 'The brokers have seen more clients, topics or members than they can track, or a broker did not respond.',
+          cure: 'Give each application one stable client id. In tests, check the findings after each test, and then reset the cluster.',
+          about: { kind: 'cluster' },
+        },
+      ]
+
+/** The order decides between findings with the same level and role. */
+const checks: readonly Check[] = [
+  injectedFaults,
+  receivedErrors,
+  differentPartitioners,
+  duplicates,
+  expiredTimestamps,
+  keySpread,
+  abortedRecordsRead,
+  positionLost,
+  mixedSubscriptions,
+  latePoll,
+  blockedHeartbeat,
+  missingCodec,
+  commitOffByOne,
+  commitsGoBackwards,
+  neverCommits,
+  poisonRecord,
+  onlyMetadata,
+  weakAcks,
+  noIdempotence,
+  producerPerRecord,
+  batchTimeout,
+  batching,
+  uncompressed,
+  hotKey,
+  eagerRebalances,
+  commitPerRecord,
+  busyFetches,
+  metadataStorm,
+  missingActivity,
+]
+
+/** Finds what applications do wrong, based on their requests. Yields after each check, so that the caller can pause in between. */
+export function* checkClients(all: ClientActivity, topics: ClientContext['topics'], seesAllClients: boolean): Generator<Draft[]> {
+  const clients = listApplications(all)
+  const activity = restrictTo(all, clients)
+  const context: ClientContext = { activity, topics, seesAllClients, clientOf: row => clients.get(row.client) as ObservedClient }
+  for (const check of checks) yield check(context).map(draft => mentionFaults(draft, activity))
+}
+
+/** The findings about clients alone, as a proxy reports them. */
+export const doctorFindings = (activity: ClientActivity, topics: ClientContext['topics'], { seesAllClients = true } = {}): Finding[] =>
+  toFindings([...checkClients(activity, topics, seesAllClients)].flat(), activity.asOfMs)
+
+export function coverageOf(all: ClientActivity): Coverage {
+  const { clients, members, commits } = restrictTo(all, listApplications(all))
+  return {
+    clients: clients.length,
+    groups: distinct([...members, ...commits].map(it => it.groupId)).length,
+    durationMs: Math.max(0, all.asOfMs - all.startedMs),
+    isComplete: all.forgotten === 0,
+  }
+}
+
+/** A problem that followed an injected fault is the application's reaction to it, so the finding names the fault. */
+function mentionFaults(draft: Draft, { faultHits }: ClientActivity): Draft {
+  if (draft.about.kind !== 'clients' || draft.role === 'fault' || levelOf(draft) !== 'problem') return draft
+  const hits = draft.about.keys.flatMap(key => rowsOfClient(faultHits, key))
+  const fault = hits.findLast(({ count }) => count.firstMs <= (draft.lastMs ?? Number.POSITIVE_INFINITY))?.description
+  return fault === undefined ? draft : { ...draft, evidence: joinSentences(draft.evidence, `It was hit by an injected fault: ${fault}`) }
+}
+
+/** The clients other than Brokerbench's own, by key. An evicted client is still listed if it received errors. */
+function listApplications({ clients, errors }: ClientActivity): ReadonlyMap<string, ObservedClient> {
+  const template = clients[0]
+  const evicted = template === undefined ? [] : errors.map(it => ({ ...template, ...it.identity, apis: [], connections: 0 }))
+  const never = { total: 0, seconds: 0, firstMs: 0, lastMs: 0 }
+  const counts = Object.fromEntries(Object.keys(template?.counts ?? {}).map(name => [name, never])) as ObservedClient['counts']
+  const all = [...evicted.map(it => ({ ...it, counts, lastMs: 0, lastClosing: null })), ...clients]
+  return new Map(all.filter(client => !isOurOwn(client)).map(client => [client.key, client]))
+}
+
+function restrictTo(activity: ClientActivity, clients: ReadonlyMap<string, ObservedClient>): ClientActivity {
+  const theirs = <Row extends { readonly client: string }>(rows: readonly Row[]) => rows.filter(row => clients.has(row.client))
+  return {
+    ...activity,
+    clients: [...clients.values()],
+    produced: theirs(activity.produced),
+    producers: theirs(activity.producers),
+    errors: theirs(activity.errors),
+    faultHits: theirs(activity.faultHits),
+    consumed: theirs(activity.consumed),
+    members: theirs(activity.members),
+    offsets: theirs(activity.offsets),
+    groupIncidents: theirs(activity.groupIncidents),
+    metadataRequests: theirs(activity.metadataRequests),
+    commits: theirs(activity.commits),
+    transactionalIds: theirs(activity.transactionalIds),
+  }
+}

@@ -1,0 +1,249 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import type { KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
+import { knownApis } from '../../../../broker-core/kafka/protocol/registry.ts'
+import type { ClientError } from '../../../../broker-core/traffic/client-errors.ts'
+import type { TransactionalIdActivity } from '../../../../broker-core/traffic/transactional-ids.ts'
+import { formatBytes, formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { adviceFor } from '../error-table.ts'
+import type { Draft } from '../finding.ts'
+import { Harm } from '../harm.ts'
+import { clientName, identifyLibrary, libraryText } from '../libraries.ts'
+import * as settings from '../library-settings.ts'
+import { asSentence, distinct, formatList, formatSeconds, formatTimes, joinSentences, nameOrCount } from '../wording.ts'
+import { type Check, type ClientContext, type ClientDraft, clientDraft, raiseLimit, sumOf, timesOf } from './client-context.ts'
+import { rowsOfClient, rowsOfGroup, rowsOfTransactionalId } from './client-context.ts'
+
+/** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */
+const recurringMs = 5_000
+const stillRecurringMs = 15_000
+
+/** A more specific cause than the error table can give. `sentence` gets the name, or the number, of the affected clients. */
+interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
+  sentence(who: string): string
+  readonly cause?: string
+  readonly fix?: string
+  /** Errors with the same id and subject become one finding. By default, the subject is the topic and the group. */
+  readonly subject?: string
+  /** Clients that cause the error without receiving it. */
+  readonly others?: readonly { readonly client: string }[]
+  /** Reports a retriable error at its first occurrence. */
+  readonly isCertain?: boolean
+}
+
+/** Returns undefined if the table's cause applies, and `harmless` if the error is expected in this situation. */
+type Refinement = (error: ClientError, context: ClientContext) => SpecificCause | 'harmless' | undefined
+
+/** Reports the errors that clients received. Each cause becomes one finding, which lists all affected clients. */
+export const receivedErrors: Check = context => {
+  const judged = context.activity.errors.flatMap(error => {
+    const specific = adviceFor(error.error).errorClass === 'routine' ? 'harmless' : refinements[error.error]?.(error, context)
+    if (specific === 'harmless' || error.count.total === 0) return []
+    const isRecent = context.activity.asOfMs - error.count.lastMs < stillRecurringMs
+    const isRecurring = error.isOngoing && isRecent && error.persistedMs >= recurringMs
+    if (Harm.fromError(error) === undefined && !isRecurring && specific?.isCertain !== true) return []
+    const subject = specific?.subject ?? [error.topic, error.groupId]
+    return { error, specific, key: JSON.stringify([specific?.id ?? error.error, subject]) }
+  })
+  const drafts = [...groupedBy(judged, it => it.key)].map(([key, same]) => {
+    const errors = same.map(it => it.error).sort((one, other) => other.count.total - one.count.total)
+    return describeErrors(context, key, errors, same[0]?.specific)
+  })
+  // Later errors are often consequences of the first.
+  return drafts.sort((one, other) => (one.sinceMs ?? 0) - (other.sinceMs ?? 0))
+}
+
+function describeErrors(context: ClientContext, key: string, errors: readonly ClientError[], specific?: SpecificCause): Draft {
+  const { api, error, message } = errors[0] as ClientError
+  const advice = adviceFor(error)
+  const clients = [...new Set([...errors, ...(specific?.others ?? [])].map(it => context.clientOf(it)))]
+  const who = nameOrCount(distinct(clients.map(clientName)), 'client')
+  const count = sumOf(errors, it => it.count)
+  const topics = distinct(errors.map(it => it.topic))
+  const groups = distinct(errors.map(it => it.groupId))
+  const target = [...topics, ...groups].length === 0 ? '' : ` for ${formatList([...topics, ...groups])}`
+  const failed = `${formatList(distinct(errors.map(it => it.api)))}${target} failed ${formatTimes(count.total)}`
+  const persistedMs = errors.reduce((longest, it) => Math.max(longest, it.persistedMs), 0)
+  return clientDraft(clients, {
+    id: specific?.id ?? 'request-rejected',
+    sharedCause: key,
+    role: 'error',
+    harm: errors.map(it => Harm.fromError(it)).find(it => it !== undefined),
+    harmless: 'This is harmless if it ends soon, for example when a broker or a topic becomes available.',
+    sentence: specific?.sentence(who) ?? `${api} fails with ${error} for ${who}.`,
+    evidence: joinSentences(
+      `${failed} with ${formatList(distinct(errors.map(it => it.error)))}${persistedMs < recurringMs ? '' : `, for ${formatSeconds(persistedMs)}`}.`,
+      specific?.cause ?? advice.cause,
+      specific === undefined && message !== null && message !== advice.cause && `The broker said: ${asSentence(message)}`,
+    ),
+    cure: specific?.fix ?? advice.fix,
+    settings: specific?.settings ?? {},
+    error: { api, name: error, count: count.total },
+    topics,
+    groups,
+    ...timesOf(count),
+  })
+}
+
+const tooLarge: Refinement = (error, { clientOf }) => {
+  const { batch, topic } = error
+  if (batch === null) return undefined
+  if (batch.records === 1)
+    return {
+      id: 'record-too-large',
+      sentence: who => `Records from ${who} are too large for ${topic}.`,
+      cause: `One record had ${formatBytes(batch.sizeBytes)}.`,
+      fix: `Send smaller records, or raise max.message.bytes of the topic to at least ${batch.sizeBytes}.`,
+    }
+  // The other libraries split such a batch and send the parts.
+  const library = identifyLibrary(clientOf(error))?.library
+  if (library === undefined || settings.smallerBatches[library] === undefined) return 'harmless'
+  return {
+    id: 'batch-too-large',
+    sentence: who => `Batches from ${who} are too large for ${topic}.`,
+    cause: `One batch had ${formatBytes(batch.sizeBytes)}. ${library} does not split such a batch, so all its records fail.`,
+    fix: 'Keep the batches within max.message.bytes of the topic, or raise that limit.',
+    settings: settings.smallerBatches,
+  }
+}
+
+/** Admin clients probe for topics, and a producer keeps requesting the metadata of a deleted topic for minutes. */
+const unknownTopic: Refinement = ({ api, client, topic }, { activity, topics }) => {
+  if (api !== 'Metadata') return /^(Describe|Delete|Create)|Alter/.test(api) ? 'harmless' : undefined
+  const used = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
+  if (topic === null || topics.has(topic) || used.some(it => it.topic === topic)) return 'harmless'
+  return { id: 'unknown-topic', sentence: who => `${topic}, requested by ${who}, does not exist.` }
+}
+
+const oldVersion: Refinement = (error, { clientOf }) => {
+  const { api, version } = error
+  if (version >= (knownApis.find(it => it.name === api)?.versions[0] ?? 0)) return undefined
+  return {
+    id: 'old-api-version',
+    subject: error.client,
+    sentence: who => `${who} sends requests that Kafka 4 no longer supports.`,
+    cause: `The broker closes the connection after ${api} version ${version} (${libraryText(clientOf(error))}).`,
+    settings: settings.negotiatedVersions,
+  }
+}
+
+const noCommonAssignor: Refinement = ({ assignors, count, groupId }, { activity }) => {
+  if (assignors.length === 0) return undefined
+  const members = rowsOfGroup(activity.members, groupId).filter(
+    it => it.assignors.length > 0 && it.firstMs <= count.lastMs && (it.end === null || it.end.atMs >= count.lastMs),
+  )
+  const common = (members[0]?.assignors ?? []).filter(name => members.every(it => it.assignors.includes(name)))
+  return {
+    id: 'no-common-assignor',
+    sentence: who => `${who} cannot join ${groupId}: there is no common assignor.`,
+    cause: `The consumer offers ${formatList(assignors)}${common.length === 0 ? '' : `, and the members ${formatList(common)}`}.`,
+    settings: settings.assignor(common[0] ?? ''),
+  }
+}
+
+const sharedInstanceId: Refinement = ({ groupId, instanceId }, { activity }) => ({
+  id: 'shared-instance-id',
+  subject: `${groupId} ${instanceId}`,
+  sentence: () => `Two consumers of ${groupId} have the same group.instance.id.`,
+  cause: `Both use ${instanceId ?? 'the same id'}, so only one of them can be a member at a time.`,
+  others: rowsOfGroup(activity.members, groupId).filter(it => instanceId !== null && it.instanceId === instanceId),
+})
+
+const notMember: Refinement = ({ api, client, count, groupId, isMember }, { activity }) => {
+  // An eviction has its own finding, which also names the reason.
+  const incidents = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
+  if (incidents !== undefined && incidents.latePolls.total + incidents.silences.total + incidents.absences.total > 0) return 'harmless'
+  if (api !== 'OffsetCommit' || isMember) return undefined
+  // An offset reset tool is rejected in the same way, but fetches nothing. So is a last commit after leaving.
+  const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)
+  if (rowsOfClient(activity.consumed, client).length === 0) return 'harmless'
+  if (wasMember && (count.total <= 2 || count.seconds < 2)) return undefined
+  return {
+    id: 'assign-and-subscribe',
+    isCertain: true,
+    sentence: who => `Commits from ${who} are rejected: not a member of ${groupId}.`,
+    cause: 'The consumer assigns its own partitions, while others subscribe with the same group id. Its progress is not saved.',
+    fix: 'Give the consumer its own group id, and set the offsets of that group before it starts.',
+  }
+}
+
+/** The coordinator fences a producer only if another one takes its transactional id, or if its transaction times out. */
+const fenced: Refinement = ({ error, transactionalId, count }, { activity }) => {
+  // A producer that is only idempotent bumps its epoch and retries.
+  if (transactionalId === null) return error === 'INVALID_PRODUCER_EPOCH' ? 'harmless' : undefined
+  const rows = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
+  const successors = findSuccessors(rows)
+  if (successors.length > 0)
+    return {
+      id: 'shared-transactional-id',
+      subject: transactionalId,
+      sentence: () => `Two producers have the same transactional id, ${transactionalId}.`,
+      cause: "One took the id over while the other was still running, so the other's transaction was rejected.",
+      fix: 'Give each instance its own id, which it keeps across restarts. If one instance replaces another, stop the old one first.',
+      settings: settings.uniqueTransactionalId,
+      others: successors,
+    }
+  const timeoutMs = rows.find(it => it.timeoutMs !== null)?.timeoutMs ?? 0
+  const isOldEnough = rows.some(row => row.claims.some(claim => count.lastMs - claim.atMs >= timeoutMs))
+  if (timeoutMs <= 0 || !isOldEnough || rows.every(it => it.fencings.length === 0)) return undefined
+  return {
+    id: 'transaction-timeout',
+    subject: transactionalId,
+    sentence: who => `A transaction of ${who} timed out and was aborted.`,
+    cause: `No other producer took over ${transactionalId}, and its transactions may last ${formatDuration(timeoutMs)} (transaction.timeout.ms).`,
+    fix: 'Do less work in each transaction, or raise its timeout. Consumers with read_committed wait for as long as it is open.',
+    settings: settings.transactionTimeout(raiseLimit(timeoutMs)),
+  }
+}
+
+/** Finds the producers that fenced a running one. After a restart none is fenced, and after a timeout no newer epoch precedes the error. */
+function findSuccessors(rows: readonly TransactionalIdActivity[]): TransactionalIdActivity[] {
+  const fencings = rows.flatMap(it => it.fencings)
+  const claims = rows.flatMap(row => row.claims.map(claim => ({ ...claim, row }))).sort((one, other) => one.atMs - other.atMs)
+  return claims.flatMap(({ atMs, producerEpoch, producerId, row }, index) => {
+    const untilMs = claims[index + 1]?.atMs ?? Number.POSITIVE_INFINITY
+    const hasFenced = fencings.some(
+      it => it.producerId === producerId && it.producerEpoch < producerEpoch && it.atMs >= atMs && it.atMs <= untilMs,
+    )
+    return hasFenced ? [row] : []
+  })
+}
+
+const refinements: Partial<Readonly<Record<KafkaErrorName, Refinement>>> = {
+  MESSAGE_TOO_LARGE: tooLarge,
+  UNKNOWN_TOPIC_OR_PARTITION: unknownTopic,
+  UNSUPPORTED_VERSION: oldVersion,
+  INCONSISTENT_GROUP_PROTOCOL: noCommonAssignor,
+  FENCED_INSTANCE_ID: sharedInstanceId,
+  UNRELEASED_INSTANCE_ID: sharedInstanceId,
+  UNKNOWN_MEMBER_ID: notMember,
+  ILLEGAL_GENERATION: notMember,
+  PRODUCER_FENCED: fenced,
+  INVALID_PRODUCER_EPOCH: fenced,
+  INVALID_TXN_STATE: fenced,
+}
+
+/** A fault is a risk at most: the user injected it, and the application may well cope. */
+export const injectedFaults: Check = ({ activity, clientOf }) => {
+  const replacing = activity.faultHits.filter(it => it.replacesResponse && it.count.total > 0)
+  return [...groupedBy(replacing, it => it.description)].map(([description, hits]) => {
+    const clients = [...new Set(hits.map(clientOf))]
+    const count = sumOf(hits, it => it.count)
+    const apis = distinct(hits.map(it => it.api))
+    const error = hits[0]?.error ?? null
+    const requests = apis.length === 1 ? `${apis[0]} requests` : 'requests'
+    return clientDraft(clients, {
+      id: 'injected-fault',
+      sharedCause: description,
+      role: 'fault',
+      level: 'risk',
+      harmless: 'This is expected while you test with this fault.',
+      sentence: `An injected fault is failing ${requests} of ${nameOrCount(distinct(clients.map(clientName)), 'client')}.`,
+      evidence: `${description} It has hit ${plural(count.total, 'request')}.`,
+      cure: 'End the fault, and check that the application recovers.',
+      groups: distinct(clients.flatMap(it => rowsOfClient(activity.members, it.key).map(member => member.groupId))),
+      topics: distinct(hits.map(it => it.topic)),
+      ...(error !== null && { error: { api: formatList(apis), name: error, count: count.total } }),
+      ...timesOf(count),
+    })
+  })
+}

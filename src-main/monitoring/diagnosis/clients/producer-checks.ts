@@ -1,0 +1,109 @@
+import type { ProducedTopic } from '../../../../broker-core/traffic/produced-topics.ts'
+import { formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { Harm } from '../harm.ts'
+import { clientName, identifyLibrary } from '../libraries.ts'
+import * as settings from '../library-settings.ts'
+import { distinct, joinSentences, nameOrCount } from '../wording.ts'
+import { applicationDraft, type Check, clientDraft, groupByApplication, sumOf, timesOf } from './client-context.ts'
+
+const recordsOf = (row: ProducedTopic) => row.counts.records
+const topicsOf = (rows: readonly ProducedTopic[]): string[] => distinct(rows.map(it => it.topic))
+const hasDuplicates = (row: ProducedTopic): boolean => row.counts.duplicates.total > 0
+const idempotenceFix = 'Enable idempotence, which requires acks=all. The brokers then recognize a batch that they already have.'
+/** Kafka Connect disables idempotence for the producers of its own topics, whatever the worker's properties say. */
+const connectInternal = /-(statuses|offsets|configs)$|offset-syncs/
+
+export const weakAcks: Check = ({ activity, clientOf, topics }) => {
+  const isWeak = (it: ProducedTopic) => it.acks !== -1 && recordsOf(it).total > 0 && (topics.get(it.topic)?.replicas ?? 1) > 1
+  return groupByApplication(activity.produced.filter(isWeak), clientOf).map(application => {
+    const { name, rows } = application
+    const records = sumOf(rows, recordsOf)
+    const acks = distinct(rows.map(it => String(it.acks))).join(' or ')
+    return applicationDraft(application, {
+      id: 'weak-acks',
+      role: 'advice',
+      level: 'risk',
+      harmless: 'This is fine if the application can afford to lose records.',
+      sentence: `${name} does not wait for the replicas of ${nameOrCount(topicsOf(rows), 'topic')}.`,
+      evidence: `It produced ${plural(records.total, 'record')} with acks=${acks}. If a leader fails, the newest ones are lost without an error.`,
+      cure: 'Wait for all in-sync replicas with acks=all.',
+      settings: settings.acksAll,
+      topics: topicsOf(rows),
+      sinceMs: records.firstMs,
+    })
+  })
+}
+
+export const duplicates: Check = ({ activity, clientOf }) =>
+  groupByApplication(activity.produced.filter(hasDuplicates), clientOf).map(application => {
+    const { name, rows, clients } = application
+    const copies = sumOf(rows, it => it.counts.duplicates)
+    const lacksIdempotence = clients.every(it => identifyLibrary(it)?.library === 'kafka-go')
+    return applicationDraft(application, {
+      id: 'duplicates-written',
+      harm: Harm.fromCounter(rows, 'duplicates'),
+      sentence: `${name} has written duplicates to ${nameOrCount(topicsOf(rows), 'topic')}.`,
+      evidence: `After a timeout or a lost response, it resent records that the broker already had. Consumers get at least ${plural(copies.total, 'record')} too many.`,
+      cure: lacksIdempotence ? 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.' : idempotenceFix,
+      settings: settings.idempotence,
+      topics: topicsOf(rows),
+      ...timesOf(copies),
+    })
+  })
+
+/** Only for long-lived producers that can be made idempotent. With acks=0 there are no retries. */
+export const noIdempotence: Check = ({ activity, clientOf }) => {
+  const longLived = activity.producers.filter(producer => {
+    const { requests, connections } = producer.counts
+    const client = clientOf(producer)
+    const library = identifyLibrary(client)?.library
+    const isFixable = library !== 'kafka-go' && !(library === 'Java' && connectInternal.test(client.clientId))
+    return isFixable && requests.seconds >= 3 && requests.total >= 2 * connections.total
+  })
+  const keys = new Set(longLived.map(it => it.client))
+  const produced = activity.produced.filter(it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && recordsOf(it).total > 0)
+  return groupByApplication(produced, clientOf)
+    .filter(({ rows }) => !rows.some(hasDuplicates))
+    .map(application => {
+      const { name, rows } = application
+      const records = sumOf(rows, recordsOf)
+      return applicationDraft(application, {
+        id: 'no-idempotence',
+        role: 'advice',
+        level: 'risk',
+        harmless: 'This is fine if the consumers tolerate duplicates.',
+        sentence: `${name} produces to ${nameOrCount(topicsOf(rows), 'topic')} without idempotence.`,
+        evidence: `It produced ${plural(records.total, 'record')} without a producer id. A retry can store records twice or out of order.`,
+        cure: idempotenceFix,
+        settings: name.startsWith('connector-producer-') ? settings.connectIdempotence : settings.idempotence,
+        topics: topicsOf(rows),
+        sinceMs: records.firstMs,
+      })
+    })
+}
+
+export const expiredTimestamps: Check = ({ activity, clientOf, topics }) =>
+  activity.produced.flatMap(row => {
+    const { oldestBatch: batch, topic } = row
+    const { retentionMs, startOffset } = topics.get(topic) ?? {}
+    if (batch === null || retentionMs === undefined || batch.ageMs <= retentionMs) return []
+    const isDeleted = batch.offset >= 0 && (startOffset?.(batch.partition) ?? 0) > batch.offset
+    const isEarly = isDeleted && activity.asOfMs - batch.atMs < retentionMs
+    const timestampMs = batch.atMs - batch.ageMs
+    const isInSeconds = Math.abs(timestampMs * 1_000 - batch.atMs) < batch.atMs / 10
+    return clientDraft([clientOf(row)], {
+      id: 'timestamps-expired',
+      sharedCause: topic,
+      harm: Harm.fromState('records-lost', isEarly ? [batch] : []),
+      harmless: 'This is harmless for old data that may expire at once.',
+      sentence: `The timestamps from ${clientName(clientOf(row))} are past the retention of ${topic}.`,
+      evidence: joinSentences(
+        `A batch had the timestamp ${new Date(timestampMs).toISOString()}, and the topic keeps records for ${formatDuration(retentionMs)}.`,
+        isInSeconds && 'The timestamp seems to be in seconds instead of milliseconds.',
+        isDeleted ? 'Those records have already been deleted.' : 'Retention can delete such records at its next check.',
+      ),
+      cure: 'Send current timestamps in milliseconds, or set message.timestamp.type=LogAppendTime or a longer retention.ms on the topic.',
+      topics: [topic],
+      sinceMs: batch.atMs,
+    })
+  })

@@ -1,0 +1,220 @@
+import type { Library } from './libraries.ts'
+
+// The fixes for each library, checked against the sources of Kafka 4, librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
+// kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Where the right value is the default, the fix is to remove the override.
+// A library that lacks the setting has no entry.
+
+export type Settings = Partial<Readonly<Record<Library, string>>>
+
+const remove = (setting: string, remark = 'the default is right'): string => `remove ${setting} (${remark})`
+
+/** A setting that Java, librdkafka, the Python libraries and our own client spell alike. */
+function property(name: string, value: string | number): Settings {
+  const literal = typeof value === 'number' ? value : `'${value}'`
+  const python = `${name.replaceAll('.', '_')}=${literal}`
+  const plain = `${name}=${value}`
+  return { Java: plain, librdkafka: plain, 'kafka-python': python, aiokafka: python, 'brokerbench/client': `'${name}': ${literal}` }
+}
+
+export const acksAll: Settings = {
+  Java: remove('acks', 'all is the default since 3.0'),
+  librdkafka: remove('acks'),
+  kafkajs: remove('acks from send()'),
+  'franz-go': remove('kgo.RequiredAcks'),
+  sarama: 'config.Producer.RequiredAcks = sarama.WaitForAll',
+  'kafka-go': 'kafka.Writer{RequiredAcks: kafka.RequireAll}',
+  'kafka-python': remove('acks', 'all is the default since 3.0'),
+  aiokafka: "acks='all'",
+  '@platformatic/kafka': 'acks: ProduceAcks.ALL',
+  'brokerbench/client': remove('acks'),
+}
+
+export const idempotence: Settings = {
+  Java: remove('enable.idempotence=false, acks and retries=0', 'idempotence is the default since 3.0'),
+  librdkafka: 'enable.idempotence=true',
+  kafkajs: 'kafka.producer({ idempotent: true, maxInFlightRequests: 1 })',
+  'franz-go': remove('kgo.DisableIdempotentWrite and kgo.RequiredAcks'),
+  sarama: 'config.Producer.Idempotent = true; config.Producer.RequiredAcks = sarama.WaitForAll; config.Net.MaxOpenRequests = 1',
+  'kafka-python': remove('enable_idempotence=False and acks', 'idempotence is the default since 3.0'),
+  aiokafka: 'enable_idempotence=True',
+  '@platformatic/kafka': 'new Producer({ idempotent: true })',
+  'brokerbench/client': remove("'enable.idempotence' and acks"),
+}
+
+/** Kafka Connect turns idempotence off for the producers of its connectors. */
+export const connectIdempotence: Settings = { Java: "producer.enable.idempotence=true in the worker's properties" }
+
+export const uniqueTransactionalId: Settings = {
+  ...property('transactional.id', 'APPLICATION-INSTANCE'),
+  kafkajs: "kafka.producer({ transactionalId: 'APPLICATION-INSTANCE' })",
+  'franz-go': 'kgo.TransactionalID("APPLICATION-INSTANCE")',
+  sarama: 'config.Producer.Transaction.ID = "APPLICATION-INSTANCE"',
+  '@platformatic/kafka': "new Producer({ transactionalId: 'APPLICATION-INSTANCE' })",
+}
+
+export const transactionTimeout = (ms: number): Settings => ({
+  ...property('transaction.timeout.ms', ms),
+  kafkajs: `kafka.producer({ transactionTimeout: ${ms} })`,
+  'franz-go': `kgo.TransactionTimeout(${ms / 1_000} * time.Second)`,
+  sarama: `config.Producer.Transaction.Timeout = ${ms / 1_000} * time.Second`,
+})
+
+export const smallerBatches: Settings = {
+  librdkafka: 'batch.size=MAX_MESSAGE_BYTES',
+  kafkajs: 'await producer.send({ topic, messages: fewerMessages })',
+  'franz-go': 'kgo.ProducerBatchMaxBytes(MAX_MESSAGE_BYTES)',
+  sarama: 'config.Producer.MaxMessageBytes = MAX_MESSAGE_BYTES',
+  'kafka-go': 'kafka.Writer{BatchBytes: MAX_MESSAGE_BYTES}',
+  aiokafka: 'max_batch_size=MAX_MESSAGE_BYTES',
+  '@platformatic/kafka': 'await producer.send({ messages: fewerMessages })',
+}
+
+export const murmur2: Settings = {
+  librdkafka: 'partitioner=murmur2_random',
+  kafkajs: remove('createPartitioner', 'murmur2 is the default since 2.0'),
+  'franz-go': remove('kgo.RecordPartitioner'),
+  sarama: 'config.Producer.Partitioner = sarama.NewMurmur2Partitioner // since sarama 1.50',
+  'kafka-go': 'kafka.Writer{Balancer: &kafka.Murmur2Balancer{}}',
+}
+
+export const asyncSend: Settings = {
+  Java: 'producer.send(record, callback); // no get(), and flush() only at the end',
+  librdkafka: 'flush() once, after the last produce()',
+  kafkajs: 'await producer.send({ topic, messages: manyMessages })',
+  'franz-go': 'client.Produce(ctx, record, callback) // not ProduceSync',
+  sarama: 'sarama.NewAsyncProducer(brokers, config)',
+  'kafka-go': 'writer.WriteMessages(ctx, manyMessages...)',
+  'kafka-python': 'producer.send(topic, value)  # no get(), and flush() only at the end',
+  aiokafka: 'await producer.send(topic, value)  # not send_and_wait',
+  'brokerbench/client': 'await Promise.all(records.map(record => producer.send(record)))',
+}
+
+export const shortBatchTimeout: Settings = { 'kafka-go': 'kafka.Writer{BatchTimeout: 10 * time.Millisecond}' }
+
+export const linger = (ms: number): Settings => ({
+  ...property('linger.ms', ms),
+  kafkajs: 'await producer.send({ topic, messages: collectedMessages })',
+  'franz-go': `kgo.ProducerLinger(${ms} * time.Millisecond)`,
+  sarama: `config.Producer.Flush.Frequency = ${ms} * time.Millisecond`,
+  'kafka-go': `kafka.Writer{BatchTimeout: ${ms} * time.Millisecond}`,
+})
+
+export const gzip: Settings = {
+  ...property('compression.type', 'gzip'),
+  kafkajs: 'producer.send({ topic, messages, compression: CompressionTypes.GZIP })',
+  'franz-go': 'kgo.ProducerBatchCompression(kgo.GzipCompression())',
+  sarama: 'config.Producer.Compression = sarama.CompressionGZIP',
+  'kafka-go': 'kafka.Writer{Compression: kafka.Gzip}',
+  '@platformatic/kafka': "compression: 'gzip'",
+}
+
+export const readCommitted: Settings = {
+  ...property('isolation.level', 'read_committed'),
+  librdkafka: remove('isolation.level'),
+  kafkajs: remove('readUncommitted'),
+  'franz-go': 'kgo.FetchIsolationLevel(kgo.ReadCommitted())',
+  sarama: 'config.Consumer.IsolationLevel = sarama.ReadCommitted',
+  'kafka-go': 'kafka.ReaderConfig{IsolationLevel: kafka.ReadCommitted}',
+}
+
+export const resetToEarliest: Settings = {
+  ...property('auto.offset.reset', 'earliest'),
+  kafkajs: 'consumer.subscribe({ topics, fromBeginning: true })',
+  'franz-go': 'kgo.ConsumeResetOffset(kgo.NewOffset().AtStart())',
+  sarama: 'config.Consumer.Offsets.Initial = sarama.OffsetOldest',
+}
+
+export const pollInterval = (ms: number): Settings => property('max.poll.interval.ms', ms)
+
+export const sessionTimeout = (ms: number): Settings => ({
+  ...property('session.timeout.ms', ms),
+  kafkajs: 'eachMessage: async ({ message, heartbeat }) => { /* between the steps of long work: */ await heartbeat() }',
+  'franz-go': `kgo.SessionTimeout(${ms / 1_000} * time.Second)`,
+  sarama: `config.Consumer.Group.Session.Timeout = ${ms / 1_000} * time.Second`,
+  'kafka-go': `kafka.ReaderConfig{SessionTimeout: ${ms / 1_000} * time.Second}`,
+  aiokafka: 'await asyncio.to_thread(handle, message)',
+  '@platformatic/kafka': `sessionTimeout: ${ms}`,
+})
+
+export const fewerRebalances: Settings = {
+  Java: 'group.protocol=consumer',
+  librdkafka: 'group.protocol=consumer',
+  'franz-go': 'kgo.InstanceID(instanceName)',
+  sarama: 'config.Consumer.Group.InstanceId = instanceName',
+  'kafka-python': 'group_instance_id=instance_name',
+  aiokafka: 'group_instance_id=instance_name',
+  '@platformatic/kafka': 'groupInstanceId: instanceName',
+  'brokerbench/client': "'group.protocol': 'consumer'",
+}
+
+export const commitPerPoll: Settings = {
+  Java: 'consumer.commitSync(); // once, after the loop over the records of a poll',
+  librdkafka: 'enable.auto.offset.store=false with automatic commits, and store each offset after processing',
+  kafkajs: remove('autoCommitThreshold and commitOffsets'),
+  'franz-go': 'kgo.AutoCommitMarks(), and client.MarkCommitRecords(record) after processing',
+  sarama: 'session.MarkMessage(message, "") // without session.Commit()',
+  'kafka-go': 'kafka.ReaderConfig{CommitInterval: time.Second}',
+  'kafka-python': 'consumer.commit()  # once, after the loop over the records of a poll',
+  aiokafka: 'await consumer.commit()  # once, after the loop over the records of getmany',
+  'brokerbench/client': 'await consumer.commitSync() // once, after the loop over the records of a poll',
+}
+
+export const markProcessed: Settings = {
+  sarama: 'session.MarkMessage(message, "")',
+  'kafka-go': 'reader.CommitMessages(ctx, message) // after FetchMessage',
+}
+
+export const fetchWait: Settings = {
+  Java: remove('fetch.max.wait.ms and fetch.min.bytes'),
+  librdkafka: remove('fetch.wait.max.ms'),
+  kafkajs: remove('maxWaitTimeInMs and minBytes'),
+  'franz-go': remove('kgo.FetchMaxWait and kgo.FetchMinBytes'),
+  sarama: remove('config.Consumer.MaxWaitTime'),
+  'kafka-go': remove('MaxWait'),
+  'kafka-python': remove('fetch_max_wait_ms and fetch_min_bytes'),
+  aiokafka: remove('fetch_max_wait_ms and fetch_min_bytes'),
+  'brokerbench/client': remove("'fetch.max.wait.ms' and 'fetch.min.bytes'"),
+}
+
+export const negotiatedVersions: Settings = {
+  'franz-go': remove('kgo.MaxVersions'),
+  sarama: 'config.Version = sarama.V2_1_0_0 // or newer',
+  'kafka-python': remove('api_version'),
+  librdkafka: remove('api.version.request=false'),
+}
+
+const kafkajsCodecs: Readonly<Record<string, string>> = {
+  snappy: "CompressionCodecs[CompressionTypes.Snappy] = require('kafkajs-snappy')",
+  lz4: "CompressionCodecs[CompressionTypes.LZ4] = new (require('kafkajs-lz4'))().codec",
+  zstd: "CompressionCodecs[CompressionTypes.ZSTD] = require('@kafkajs/zstd')()",
+}
+
+/** These libraries support only gzip without an extra package. The others have all codecs built in. */
+export function codecPackage(codec: string): Settings {
+  const kafkajs = kafkajsCodecs[codec]
+  if (kafkajs === undefined) return {}
+  return { kafkajs, 'kafka-python': `pip install 'kafka-python[${codec}]'`, aiokafka: `pip install 'aiokafka[${codec}]'` }
+}
+
+const assignorClasses = new Map([
+  ['range', 'Range'],
+  ['roundrobin', 'RoundRobin'],
+  ['sticky', 'Sticky'],
+  ['cooperative-sticky', 'CooperativeSticky'],
+])
+
+export function assignor(name: string): Settings {
+  const className = assignorClasses.get(name)
+  if (className === undefined) return {}
+  const isCooperative = name === 'cooperative-sticky'
+  const python = `partition_assignment_strategy=[${className}${isCooperative ? '' : 'Partition'}Assignor]`
+  return {
+    Java: `partition.assignment.strategy=org.apache.kafka.clients.consumer.${className}Assignor`,
+    'franz-go': `kgo.Balancers(kgo.${className}Balancer())`,
+    sarama: `config.Consumer.Group.Rebalance.GroupStrategies = []sarama.BalanceStrategy{sarama.NewBalanceStrategy${className}()}`,
+    'kafka-python': python,
+    'brokerbench/client': `'partition.assignment.strategy': '${name}'`,
+    ...(name !== 'sticky' && { librdkafka: `partition.assignment.strategy=${name}` }),
+    ...(!isCooperative && { aiokafka: python }),
+  }
+}
