@@ -4,11 +4,14 @@ import { decodeRequest, encodeRequest, encodeResponse } from '../../broker-core/
 import { apiVersions } from '../../broker-core/kafka/protocol/messages/18-api-versions.ts'
 import type { ConnectionEnd } from '../../broker-core/kafka/wire/inbound-connection.ts'
 import type { Peer } from '../../broker-core/traffic/exchange.ts'
+import type { Fault } from '../../broker-core/traffic/faults/fault.ts'
 import { Traffic } from '../../broker-core/traffic/traffic.ts'
 
 export interface PlayedConnection {
   /** Sends a request, and returns a function that sends the response. Omitted fields have their defaults. */
   ask<A extends Api>(api: A, version: number, request: Partial<RequestOf<A>>): (response?: Partial<ResponseOf<A>>) => void
+  /** Reports that a fault has hit the last request. */
+  hit(api: Api, fault: Fault): void
   close(end?: ConnectionEnd): void
 }
 
@@ -64,6 +67,7 @@ function playedConnection(traffic: Traffic, connectionId: number, clientId: stri
         if (exchange !== undefined) traffic.answered(exchange, response, encodeResponse(api, version, 1, response))
       }
     },
+    hit: (api, fault) => traffic.faultHit(peer, { api, header: { apiKey: api.key, apiVersion: 0, correlationId: 1, clientId } }, fault),
     close(end = { by: 'client' }) {
       isClosed = true
       onClosed?.(end)

@@ -43,10 +43,10 @@ describe.concurrent('the collected state of a real cluster', () => {
     await Promise.all([create(bench, 'single', [[3]]), create(bench, 'strict', [[1, 3]], 2), create(bench, 'safe', [[1, 3]])])
     await host.broker(3).stop(30_000)
     const sentences = () => Promise.all([said(), ...['strict', 'safe'].map(topic => saidOfTopic(bench, topic))])
-    const starts = [/^Broker 3 is down: 1 partition has no leader/, /1 partition refuses records/, /^Broker 3 is down. Every/]
+    const starts = [/^Broker 3 is down: 1 partition has no leader/, /1 partition rejects records/, /^Broker 3 is down. Every/]
     await context.expect.poll(sentences, calmly).toEqual(starts.map(start => context.expect.stringMatching(start)))
     await host.broker(3).start()
-    await context.expect.poll(said, calmly).toBe('All good. Three brokers run.')
+    await context.expect.poll(said, calmly).toBe('All good. 3 brokers are running.')
   })
 
   it('do not count a replica that is being added, but a leader that has crashed', async context => {

@@ -31,20 +31,24 @@ it('reports the same findings to a test, the CLI and MCP, also after a kill, and
   const address = ['--bootstrap-server', cluster.bootstrap.replaceAll('127.0.0.1', 'localhost')]
   await write(cluster.bootstrap, 'careful', 'all')
   expect(await cluster.findings()).toEqual([])
-  expect(await doctor(...address, '--fail-on', 'hint')).toEqual({ status: 0, stdout: 'No findings.\n', stderr: '' })
+  expect(await doctor(...address, '--fail-on', 'hint')).toEqual({ status: 0, stdout: expect.stringMatching(/^No findings\.\nChecked 1 client and 0 groups over /), stderr: '' })
 
   const name = '<b>\u001b[2J\u009b\nproblem: forged'
   await write(cluster.bootstrap, name, 1)
   const findings = await cluster.findings()
   expect(weakAcks(findings)).toEqual([name])
-  expect(Object.keys(findings[0] ?? {})).toEqual(['id', 'level', 'clients', 'sentence', 'evidence', 'cure'])
+  expect(Object.keys(findings[0] ?? {})).toEqual(['id', 'level', 'clients', 'groups', 'topics', 'sentence', 'evidence', 'cure'])
   const [words, json] = [await doctor(...address), await doctor(...address, '--json', '--fail-on', 'risk')]
   expect([words.status, json.status]).toEqual([0, 1])
   expect(JSON.parse(json.stdout)).toEqual(findings)
   expect(words.stdout).toMatch(/^risk: <b>.* \[weak-acks\]$/m)
   expect(words.stdout).not.toMatch(/^problem/m)
   expect(`${words.stdout}${json.stdout}`.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u)
-  expect(await askedAsAgent(address)).toEqual({ findings })
+  expect(await askedAsAgent(address)).toMatchObject({ findings, coverage: { clients: 2 } })
+  expect(await cluster.findings({ ignore: [{ id: 'weak-acks', client: 'other' }] })).toEqual(findings)
+  expect(await cluster.findings({ ignore: [{ id: 'weak-acks', client: '<b>*' }] })).toEqual([])
+  const ignoring = await doctor(...address, '--fail-on', 'risk', '--ignore', 'weak-acks:<b>*')
+  expect(ignoring).toMatchObject({ status: 0, stdout: expect.stringContaining('No findings (1 ignored).') })
 
   await cluster.killBroker(2)
   expect((await cluster.findings()).find(it => it.id === 'weak-acks')).toEqual(findings.find(it => it.id === 'weak-acks'))
@@ -98,8 +102,8 @@ it('reaches a cluster without a workbench by directory and by address, but only 
   }
   const question = { name: 'findings', scope: 'all' }
 
-  expect(await doctor('--data', serve.dataFolder, '--json')).toEqual({ status: 0, stdout: '[]\n', stderr: '' })
-  expect(await doctor('-b', serve.bootstrap, '--json', '--recent')).toEqual({ status: 0, stdout: '[]\n', stderr: '' })
+  expect(await doctor('--data', serve.dataFolder, '--json')).toEqual({ status: 0, stdout: '[]\n', stderr: expect.stringContaining('No client has connected') })
+  expect(await doctor('-b', serve.bootstrap, '--json', '--recent')).toEqual({ status: 0, stdout: '[]\n', stderr: expect.stringContaining('No client has connected') })
   if (process.platform !== 'win32') expect(statSync(path).mode & 0o077).toBe(0)
   expect(await sent(JSON.stringify({ token, question }))).toContain('"answer":[]')
   for (const line of [JSON.stringify({ question }), JSON.stringify({ token: 'wrong', question }), 'null', 'x'.repeat(300_000)])
@@ -136,6 +140,7 @@ it('exits with status 2 and the reason if the result is unknown', async () => {
     [['-b', 'kafka.invalid:9092'], 'only where the cluster runs'],
     [['-b', broker.bootstrap, '--data', 'here'], 'leave the address out'],
     [['--fail-on', 'warning'], 'takes problem, risk or hint'],
+    [['--ignore', 'weak-ack'], 'no finding has this id'],
     [['--fail-at', 'risk'], 'fail-at'],
   ] as const
   for (const [words, why] of cases)

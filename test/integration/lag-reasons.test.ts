@@ -41,10 +41,10 @@ it('lag names an open transaction, and does not call its marker a waiting record
   const member = startConsuming(client, { 'group.id': topic, 'enable.auto.commit': false }, [topic])
   onTestFinished(() => member.crash())
   await expect.poll(() => member.status().assignment).toHaveLength(1)
-  await expect.poll(reason, calmly).toMatch(/^payments: An open transaction holds back payments-0\. billing last wrote /)
+  await expect.poll(reason, calmly).toMatch(/^payments: An open transaction is blocking payments-0\. billing last produced /)
   await writer.commitTransaction()
   await member.consumer.commitSync([{ topic, partition: 0, offset: 1 }])
-  await expect.poll(reason, calmly).toMatch(/^payments: It keeps up\..* Its lag consists of transaction markers/)
+  await expect.poll(reason, calmly).toMatch(/^payments: The group is keeping up\..* Its lag consists of transaction markers/)
   expect((await run('lag', `--group ${topic}`)).stdout).toMatch(/^GROUP +TOPIC +PARTITIONS +LAG\npayments +payments +1 +1\n$/)
 })
 

@@ -92,10 +92,10 @@ describe.concurrent('a group that reads', () => {
     const quick = await scene('quick', [3])
     await expect
       .poll(flowing(quick, [quick.join('a')], { written: 5, read: 5 }), calmly)
-      .toMatch(/^It keeps up\. [\d.]+ records\/s are read, and \d+ records wait\.$/)
+      .toMatch(/^The group is keeping up\. [\d.]+ records\/s are read, and \d+ records are waiting\.$/)
     await expect
       .poll(() => saidOfTopic(workbench, quick.name), calmly)
-      .toBe('All good. 1 group reads it, less than a minute behind. All replicas of 1 partition are in sync.')
+      .toBe('All good. 1 group consumes it, less than a minute behind. All replicas of 1 partition are in sync.')
   })
 
   it('has read everything, as far as is known', async ({ expect }) => {
@@ -104,9 +104,9 @@ describe.concurrent('a group that reads', () => {
     done.join('a')
     await expect
       .poll(() => done.said(), calmly)
-      .toBe('It keeps up. All records of 1 partition are read. The lag of 1 partition is unknown.')
+      .toBe('The group is keeping up. It has consumed all records of 1 partition. The lag of 1 partition is unknown.')
     await done.write([2])
-    await expect.poll(() => done.said(), calmly).toMatch(/^It keeps up\. Only 2 records wait\./)
+    await expect.poll(() => done.said(), calmly).toMatch(/^The group is keeping up\. Only 2 records are waiting\./)
   })
 })
 
@@ -116,21 +116,21 @@ describe.concurrent('a group that does not read', () => {
     fresh.join('a')
     await expect
       .poll(() => fresh.said(), calmly)
-      .toBe('No offset is committed yet. 1 member is connected; how far they have read is unknown.')
+      .toBe('No offset has been committed yet. 1 member is connected, and the lag is unknown.')
     await expect
       .poll(() => saidOfTopic(workbench, fresh.name), calmly)
-      .toMatch(/^No group that this user may see reads this topic/)
+      .toMatch(/^No group that this user may see consumes this topic/)
   })
 
   it('has no members, and then loses its records', async ({ expect }) => {
     const left = await scene('left', [40])
     await left.commit([0])
-    await expect.poll(() => left.said(), calmly).toMatch(/^Nobody reads\. 40 records wait, the oldest for /)
+    await expect.poll(() => left.said(), calmly).toMatch(/^The group has no consumers\. 40 records are waiting, the oldest for /)
     await expect
       .poll(() => saidOfTopic(workbench, left.name), calmly)
       .toMatch(/^All good\. 1 group has offsets here, but no members\./)
     await workbench.call('topics.empty', { connection: workbench.connection, topic: left.name })
-    await expect.poll(() => left.said(), calmly).toBe('Nobody reads. No record is waiting. 40 records were deleted unread.')
+    await expect.poll(() => left.said(), calmly).toBe('The group has no consumers. No record is waiting. 40 records were deleted unread.')
   })
 
   it('waits for a member that has not noticed the rebalance', async ({ expect }) => {
@@ -142,7 +142,7 @@ describe.concurrent('a group that does not read', () => {
     waiting.join('b')
     await expect
       .poll(() => waiting.said(), calmly)
-      .toBe('The group rebalances. Partitions that change their member are not read meanwhile. 30 records wait.')
+      .toBe('The group rebalances. Partitions that change their member are not read meanwhile. 30 records are waiting.')
   })
 
   it('has committed past the log end', async ({ expect }) => {
@@ -158,7 +158,7 @@ it('knows nothing of a group that does not exist', async ({ expect }) => {
 
 it('warns before retention deletes unread records', async ({ expect }) => {
   const brief = await scene('brief', [0], { 'retention.ms': String(hourMs) })
-  await expect.poll(() => saidOfTopic(workbench, brief.name), calmly).toBe('Nothing has been written yet.')
+  await expect.poll(() => saidOfTopic(workbench, brief.name), calmly).toBe('Nothing has been produced yet.')
   await brief.write([3], Date.now() - 0.95 * hourMs)
   await brief.commit([0])
   // Records that a workbench has seen arrive are as old as their arrival, whatever their timestamp.

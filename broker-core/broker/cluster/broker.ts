@@ -61,7 +61,7 @@ export interface RunningBroker {
    */
   releaseLostClients(): Promise<readonly string[]>
   /** What it has seen of its clients. */
-  readonly traffic: TrafficQueries
+  readonly traffic: TrafficQueries & { tick(): void }
   /** The share partitions that it leads. Asking changes nothing. */
   recordsInFlight(question: InFlightQuestion): readonly PartitionInFlight[]
   /** For the reset of a test cluster: see ContinuedOffsets. Replaces those that it was told before. */

@@ -82,7 +82,7 @@ export interface GroupLagTracker {
 export interface Ends {
   end(at: PartitionKey): number | undefined
   history(at: PartitionKey): OffsetHistory | undefined
-  partitionCount?(topic: string): number
+  readonly partitionCount?: ((topic: string) => number) | undefined
   /** False if the last poll did not return the partition, so that its end offset is stale. */
   readonly isCurrent?: (at: PartitionKey) => boolean
   readonly unread?: Pick<UnreadRecords, 'startOffset' | 'timestampMs' | 'pastMarkers'>
@@ -147,7 +147,8 @@ const noLag: GroupLag = {
   reset: null,
 }
 
-function findUncommitted(committed: readonly PartitionKey[], ends: Ends): PartitionKey[] {
+/** The partitions without a commit in the topics that a group has committed to, unless they are known to be empty. */
+export function findUncommitted(committed: readonly PartitionKey[], ends: Pick<Ends, 'end' | 'partitionCount' | 'unread'>): PartitionKey[] {
   return [...groupedBy(committed, it => it.topic)].flatMap(([topic, some]) => {
     const length = ends.partitionCount?.(topic) ?? 0
     if (some.length >= length) return []

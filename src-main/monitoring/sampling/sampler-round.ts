@@ -119,7 +119,7 @@ export async function sampleOnce(
     const groups = 'code' in sampled ? kept : kept.length === 0 ? sampled.groups : [...sampled.groups, ...kept].sort(byGroup)
     ends.add(atMs, cluster, reported, groups)
     if (!('code' in sampled)) {
-      const round = { atMs, groups: sampled.groups, end: ends.end, probe }
+      const round = { atMs, groups: sampled.groups, end: ends.end, partitionCount: ends.partitionCount, probe }
       await state.unread.fetchStarts({ ...round, signal })
       updateLags(state, atMs, sampled.groups, kept)
       // Not awaited, because one unresponsive broker must not delay polling.

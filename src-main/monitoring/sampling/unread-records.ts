@@ -1,4 +1,5 @@
 import { mapConcurrently } from '../../base/async.ts'
+import { findUncommitted } from './group-lag.ts'
 import { keyOf, type Committed, type PartitionKey, type Probe, type SampledGroup } from './probe.ts'
 
 /** Fetches what end offsets cannot provide: start offsets, and the age of records that were produced before the app started. */
@@ -9,7 +10,7 @@ export interface UnreadRecords {
   timestampMs(at: PartitionKey, offset: number): number | undefined
   /** The offset itself, or a later one if only transaction markers are known to lie between them. */
   pastMarkers(at: PartitionKey, offset: number): number
-  /** Fetches the start offsets of the partitions in which some group has lag. */
+  /** Fetches the start offsets of the partitions in which some group has lag, or no commit. */
   fetchStarts(round: Round): Promise<void>
   /** Fetches the timestamps of the records that groups consume next, a few per poll. */
   readTimes(round: Round): Promise<void>
@@ -19,6 +20,7 @@ interface Round {
   readonly atMs: number
   readonly groups: readonly SampledGroup[]
   readonly end: (at: PartitionKey) => number | undefined
+  readonly partitionCount?: ((topic: string) => number) | undefined
   readonly probe: Probe
   readonly signal: AbortSignal
 }
@@ -41,7 +43,8 @@ export function createUnreadRecords(): UnreadRecords {
     timestampMs: (at, offset) => times.get(recordKey(at, offset))?.timestampMs,
     pastMarkers: (at, offset) => times.get(recordKey(at, offset))?.markersUpTo ?? offset,
     async fetchStarts(round) {
-      const partitions = new Map(unreadIn(round).map(at => [keyOf(at.topic, at.partition), at]))
+      const uncommitted = round.groups.flatMap(it => findUncommitted(it.committed, round)).slice(0, partitionsMax)
+      const partitions = new Map([...unreadIn(round), ...uncommitted].map(at => [keyOf(at.topic, at.partition), at]))
       const isNew = [...partitions.keys()].some(key => !requestedKeys.has(key))
       if (partitions.size === 0 || (!isNew && round.atMs - requestedAtMs < startsMaxAgeMs)) return
       requestedKeys = new Set(partitions.keys())

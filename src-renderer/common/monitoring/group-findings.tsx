@@ -5,10 +5,13 @@ import { useDiagnosis, useFinding } from './diagnosis.ts'
 
 export const levelTones = { problem: 'bad', risk: 'warn', hint: 'info' } as const satisfies Record<FindingLevel, Tone>
 
+/** A hint about a client's settings says nothing about the state of its group. */
+const affectedGroups = ({ about, groups, level }: Finding): readonly string[] => (about.kind === 'group' || level !== 'hint' ? groups : [])
+
 /** The worst finding of each group that has one. */
 function worstFindingByGroup(findings: readonly Finding[]): ReadonlyMap<string, Finding> {
   const worst = new Map<string, Finding>()
-  for (const it of findings) if (it.about.kind === 'group' && !worst.has(it.about.group)) worst.set(it.about.group, it)
+  for (const it of findings) for (const group of affectedGroups(it)) if (!worst.has(group)) worst.set(group, it)
   return worst
 }
 
@@ -19,7 +22,7 @@ export function useGroupFindings(connection: string): ReadonlyMap<string, Findin
 }
 
 export const useGroupFinding = (connection: string | null, group: string): Finding | undefined =>
-  useFinding(connection, ({ about }) => about.kind === 'group' && about.group === group)
+  useFinding(connection, it => affectedGroups(it).includes(group))
 
 /** The colour of a group's lag. Hints need no attention, so they get none. */
 export const alarmTone = (finding: Finding | undefined): Tone | undefined =>

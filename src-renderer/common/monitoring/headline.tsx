@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react'
+import type { Verdict } from '../../../src-main/contract/views/findings.ts'
 import { classes } from '../../widgets/classes.ts'
 import type { Sentence } from './sentence.ts'
 import styles from './headline.module.css'
@@ -56,6 +57,17 @@ const withWholeDurations = (text: ReactNode): ReactNode =>
           </span>
         ),
       )
+
+/** A diagnosis: its headline, with the details below it in body text. */
+export const VerdictHeadline = ({ verdict, ...style }: { readonly verdict: Verdict } & Pick<HeadlineProps, 'isTitle' | 'isSmall'>) =>
+  verdict.finding === null ? (
+    <Headline tone={verdict.tone} main={verdict.main} rest={verdict.rest} {...style} />
+  ) : (
+    <div className="grow">
+      <Headline tone={verdict.tone} main={verdict.main} rest="" {...style} />
+      <p className={styles.note}>{verdict.rest}</p>
+    </div>
+  )
 
 interface PageHeadProps extends Omit<HeadlineProps, 'isSmall'> {
   /** A line below the sentence. */

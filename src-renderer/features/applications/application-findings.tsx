@@ -13,9 +13,9 @@ export function groupFindingsByApplication(
   applications: readonly Application[],
   findings: readonly Finding[],
 ): Map<string, Finding[]> {
-  const isAbout = ({ clients, isGroup, name }: Application, { about }: Finding) =>
+  const isAbout = ({ clients, isGroup, name }: Application, { about, groups }: Finding) =>
     about.kind === 'group'
-      ? isGroup && about.group === name
+      ? isGroup && groups.includes(name)
       : about.kind === 'clients' && about.keys.some(key => clients.includes(key))
   const all = applications.map(it => [it.id, findings.filter(finding => isAbout(it, finding))] as const)
   return new Map(all.filter(([, own]) => own.length > 0))

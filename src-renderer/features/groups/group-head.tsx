@@ -30,8 +30,7 @@ interface GroupHeadProps {
 
 /** Shows a group's diagnosis, the suggested fix, and links to the records that the group is stuck at. */
 export function GroupHead({ connection, verdict, findings, next, isShareGroup = false }: GroupHeadProps) {
-  const { finding, tone, rest } = verdict
-  const [main, consequence = ''] = finding?.id === 'record-comes-back' ? verdict.main.split(/(?<=\.) /) : [verdict.main]
+  const { finding, tone, main, rest } = verdict
   const records = findings.flatMap(({ about }) => (about.kind === 'group' ? (about.records ?? []) : []))
   const named = isShareGroup ? records[0] : undefined
   const others = findings.slice(1)
@@ -44,7 +43,7 @@ export function GroupHead({ connection, verdict, findings, next, isShareGroup = 
   )
   return (
     <>
-      <PageHead tone={tone} main={main} rest={finding === null ? rest : consequence} note={note ?? undefined}>
+      <PageHead tone={tone} main={main} rest={finding === null ? rest : ''} note={note ?? undefined}>
         {finding?.id === 'held-by-transaction' ? (
           <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
             {words.showTransactions}

@@ -156,6 +156,7 @@ export function MemberCards(props: MembersProps) {
   const cards = buildMemberRows(props).map(row => ({
     ...row,
     name: memberName(members, row.memberId),
+    hasUnknownLag: partitions.some(it => it.memberId === row.memberId && it.lag === null && it.endOffset !== it.startOffset),
     lag: partitions.reduce((sum, it) => sum + (it.memberId === row.memberId ? Math.max(0, it.lag ?? 0) : 0), 0),
   }))
   const problemsFirst = (a: MemberRow, b: MemberRow) => Number(b.problem !== '') - Number(a.problem !== '')
@@ -171,7 +172,7 @@ export function MemberCards(props: MembersProps) {
             </Status>
             <Assigned {...card} />
             <p className="muted">
-              <MemberHealth {...card} /> {!isShareGroup(summary) && words.behind(card.lag)}
+              <MemberHealth {...card} /> {!isShareGroup(summary) && (card.lag === 0 && card.hasUnknownLag ? 'The lag is unknown.' : words.behind(card.lag))}
             </p>
           </li>
         ))}

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import { useDiagnosis } from '../../common/monitoring/diagnosis.ts'
-import { Headline } from '../../common/monitoring/headline.tsx'
+import { VerdictHeadline } from '../../common/monitoring/headline.tsx'
 import { FindingLink } from '../../navigation/finding-link.tsx'
 import { PageLink } from '../../navigation/page-link.tsx'
 import { plural } from '../../../src-main/contract/text/numbers.ts'
@@ -18,7 +18,7 @@ interface ClusterHeadProps {
   readonly children: ReactNode
 }
 
-/** Shows the most severe finding with a link to it, the other findings below, and the number of suggestions for clients. */
+/** Shows the most severe finding with a link to it, the other findings below, and the number of findings about the settings of clients. */
 export function ClusterHead({ connection, children }: ClusterHeadProps) {
   const [isOpen, setOpen] = useRemembered('overview.findings', false, isBoolean)
   const { verdict = null, findings = [], alarmCount = 0, adviceCount = 0 } = useDiagnosis(connection) ?? {}
@@ -31,7 +31,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
         {verdict === null ? (
           <span className="grow" />
         ) : (
-          <Headline tone={verdict.tone} main={verdict.main} rest={verdict.rest} isTitle />
+          <VerdictHeadline verdict={verdict} isTitle />
         )}
         {about !== undefined && about.kind !== 'cluster' && <FindingLink connection={connection} about={about} isButton />}
         {children}
@@ -41,7 +41,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
           {listed.map(it => (
             <li key={it.key}>
               <Status tone={it.level === 'problem' ? 'bad' : 'warn'}>{it.sentence}</Status>
-              <span className="muted cut" title={it.evidence}>
+              <span className="muted">
                 {it.evidence}
               </span>
               {it.about.kind !== 'cluster' && <FindingLink connection={connection} about={it.about} />}
@@ -56,7 +56,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
       )}
       {adviceCount > 0 && (
         <p className={styles.quiet}>
-          The doctor has {plural(adviceCount, 'suggestion')} for your clients.{' '}
+          The doctor has {plural(adviceCount, 'finding')} about the settings of your clients.{' '}
           <PageLink route={{ kind: 'findings', connection }}>Open Findings</PageLink>
         </p>
       )}

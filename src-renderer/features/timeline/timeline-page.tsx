@@ -51,7 +51,7 @@ function TimelineHead({ connection, view, period, filter }: TimelineHeadProps) {
   const { tone, main, rest, finding } = verdict
   const past = `${period.tone === 'warn' ? 'Earlier: ' : ''}${period.main} ${period.rest}`.trim()
   return (
-    <PageHead tone={tone} main={main} rest={finding === null ? past : rest} isOneLine>
+    <PageHead tone={tone} main={main} rest={finding === null ? past : ''} note={finding === null ? undefined : rest} isOneLine>
       {finding !== null && <FindingLink connection={connection} about={finding.about} isButton />}
     </PageHead>
   )

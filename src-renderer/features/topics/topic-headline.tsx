@@ -1,5 +1,5 @@
 import { useCall } from '../../bridge/use-call.ts'
-import { Headline } from '../../common/monitoring/headline.tsx'
+import { VerdictHeadline } from '../../common/monitoring/headline.tsx'
 import { FindingLink } from '../../navigation/finding-link.tsx'
 import styles from './topics.module.css'
 
@@ -26,7 +26,7 @@ export function TopicHeadline({ connection, topic, onlyTrouble }: TopicHeadlineP
   const others = findings.slice(1, Math.min(alarmCount, 4)).map(it => it.sentence)
   return (
     <div className={styles.sentence}>
-      <Headline tone={verdict.tone} main={verdict.main} rest={verdict.rest} isSmall />
+      <VerdictHeadline verdict={verdict} isSmall />
       {about !== undefined && about.kind !== 'topic' && <FindingLink connection={connection} about={about} />}
       {!onlyTrouble && others.length > 0 && <p className="muted">Also: {others.join(' ')}</p>}
     </div>

@@ -288,7 +288,7 @@ test('says on every page that a killed member is gone', async ({ page }) => {
   const cards = page.getByRole('list', { name: 'Members' })
   try {
     await openGroup(page, 'crashing')
-    await expect(page.getByRole('heading', { name: 'It keeps up.' })).toBeVisible()
+    await expect(page.getByRole('heading', { name: 'The group is keeping up.' })).toBeVisible()
     await expect(cards).toContainText('Last heard')
   } finally {
     member.kill('SIGKILL')

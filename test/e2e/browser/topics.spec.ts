@@ -221,7 +221,7 @@ test('reviews and applies several configuration changes together', async () => {
 
 test('says that no group reads a topic', async () => {
   await page.getByRole('tablist', { name: 'Views of the topic' }).getByRole('tab', { name: 'Groups' }).click()
-  await expect(page.getByText('No group reads this topic')).toBeVisible()
+  await expect(page.getByText('No group consumes this topic')).toBeVisible()
 })
 
 test('tries another retention on the real files, and then deletes exactly what it forecast', { tag: '@quick' }, async ({
@@ -276,7 +276,7 @@ test('deletes one or several topics after their name or number was typed', async
   await fromMenu('shop.orders', 'Delete…')
   const one = page.getByRole('dialog', { name: 'Delete topic' })
   await expect(one).toContainText('0 records')
-  await expect(one).toContainText('no group reads it')
+  await expect(one).toContainText('no group consumes it')
   const confirm = one.getByRole('button', { name: 'Delete shop.orders' })
   await one.getByRole('textbox').fill('shop.order')
   await expect(confirm).toBeDisabled()

@@ -10,7 +10,7 @@ let desktop: Desktop
 test.beforeAll(async () => {
   desktop = await startDesktop()
   // After a failure the app is restarted, and the next test must find it ready too.
-  await expect(desktop.page.getByRole('heading', { name: 'Three brokers run' })).toBeVisible()
+  await expect(desktop.page.getByRole('heading', { name: '3 brokers are running' })).toBeVisible()
 })
 test.afterAll(() => desktop.close())
 

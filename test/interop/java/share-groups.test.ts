@@ -47,8 +47,8 @@ it.skipIf(missing !== undefined).each([
     return said()
   }
   // The group starts at the end of the topic, at a moment that only the broker knows.
-  await expect.poll(() => write(1).then(acceptAllBut(-1)), calmly).toMatch(/^It keeps up\./)
-  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^All good\. 1 group reads it/)
+  await expect.poll(() => write(1).then(acceptAllBut(-1)), calmly).toMatch(/^The group is keeping up\./)
+  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^All good\. 1 group consumes it/)
   const kept = (await write(50))[7]?.offset ?? 0
   // The records after it are finished, so the lag is less than the distance to the end.
   await expect
@@ -62,7 +62,7 @@ it.skipIf(missing !== undefined).each([
 
   await member.close()
   await write(20)
-  await expect.poll(said, calmly).toMatch(/^Nobody reads\. 21 records wait/)
+  await expect.poll(said, calmly).toMatch(/^The group has no consumers\. 21 records wait/)
   expect(await call('groups.inFlight', { connection, group })).toBeNull()
   const { rows } = await call('groups.planReset', { connection, group, target: { kind: 'earliest' } })
   const moves = rows.map(({ partition, from, to }) => ({ topic, partition, from, to }))

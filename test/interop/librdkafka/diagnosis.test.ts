@@ -80,13 +80,13 @@ async function scene({ expect, onTestFinished }: TestContext, name: string) {
   }
 }
 
-const keepsUp = /^It keeps up\./
+const keepsUp = /^The group is keeping up\./
 
 describe.concurrent('what is said about consumers on librdkafka', () => {
   it('commits once a minute', async context => {
     const { ids, says, start } = await scene(context, 'rare')
     start('rare-1', {}, { 'auto.commit.interval.ms': 60_000 })
-    await says(/^It keeps up\. .* which last took (5\d s|1 min)/)
+    await says(/^The group is keeping up\. .* which last took (5\d s|1 min)/)
     context.expect(ids).toEqual([])
   })
 
@@ -96,7 +96,7 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
     const victim = start('crash-2')
     await settles(2)
     await victim.kill()
-    await says(/^crash-2 is gone\. .* In \d+ s, crash-\d moves to another member\./)
+    await says(/^crash-2 disconnected without leaving crash\. .* In \d+ s, another member will take over/)
     await says(keepsUp)
     context.expect(ids).toEqual(['member-gone'])
   })
@@ -113,7 +113,7 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
       [0, 1].map(partition => ({ topic: 'again', partition, offset: 0 })),
     )
     start('again-1', { seconds: 0.03 })
-    await says(/^It catches up\./)
+    await says(/^The group is catching up\./)
     await says(keepsUp)
     context.expect(ids).toEqual([])
   })
@@ -122,20 +122,20 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
     const { ids, says, start } = await scene(context, 'slow')
     start('slow-1', { seconds: 0.4 })
     await context.expect.poll(() => ids, patiently).toEqual(['group-behind'])
-    await says(/^It reads too slowly\. 2(\.\d)? of [56](\.\d)? records\/s are read/)
+    await says(/^slow is falling behind\. It consumes 2(\.\d)? of [56](\.\d)? records\/s/)
   })
 
   it('retries one record for ever', async context => {
     const { diagnosis, says, start } = await scene(context, 'retry')
     start('retry-1', { retries: [1, 70] })
-    await says(/^retry-1 has not committed in retry-1 for \d+ s\. It stands at offset 70, /)
-    context.expect((await diagnosis())?.standing).toMatchObject([{ partition: 1, offset: 70 }])
+    await says(/^retry-1 keeps retrying offset 70 of retry-1\./)
+    await context.expect.poll(async () => (await diagnosis())?.standing, patiently).toMatchObject([{ partition: 1, offset: 70 }])
   })
 
   it('blocks in one record', async context => {
     const { diagnosis, says, start } = await scene(context, 'block')
     start('block-1', { blocks: [1, 70] })
-    await says(/^block-1 has not committed for \d+ s\. It stands at .* and .* 5 min \(max\.poll\.interval\.ms\)/)
+    await says(/^block is stuck on 2 partitions\. No commits from block-1 for/)
     context.expect((await diagnosis())?.standing).toContainEqual(context.expect.objectContaining({ partition: 1, offset: 70 }))
   })
 
@@ -146,7 +146,7 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
     const billing = new KafkaProducer({ 'transactional.id': 'billing', 'transaction.timeout.ms': 300_000 }, client)
     billing.beginTransaction()
     await send(0, billing)
-    await says(/^An open transaction holds back held-0\. billing last wrote [34]\d s ago/)
+    await says(/^An open transaction is blocking held-0\. billing last produced [34]\d s ago/)
     await billing.commitTransaction()
     await billing.close()
     await says(keepsUp)
@@ -157,7 +157,7 @@ describe.concurrent('what is said about consumers on librdkafka', () => {
     const { ids, says, start } = await scene(context, 'restless')
     start('steady')
     start('guest', { stays: 8 })
-    await says(/^The group rebalances again and again\./)
+    await says(/^restless keeps rebalancing\./)
     await context.expect.poll(() => ids, patiently).toEqual(['rebalances-repeat'])
   })
 

@@ -8,6 +8,7 @@ import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import { mergeActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { Finding, GroupDiagnosis } from '../../../src-main/contract/views/findings.ts'
 import { GroupFindings } from '../../../src-main/monitoring/diagnosis/collectors/group-findings.ts'
+import { toFindings } from '../../../src-main/monitoring/diagnosis/finding.ts'
 import { startSampler } from '../../../src-main/monitoring/sampling/cluster-sampler.ts'
 import { createKafkaProbe } from '../../../src-main/monitoring/sampling/kafka-probe.ts'
 import { createDenialCache } from '../../../src-main/monitoring/sampling/denial-cache.ts'
@@ -117,7 +118,7 @@ export class Stage {
     expect(this.said).toMatch(pattern)
   }
 
-  /** Waits for a finding, such as `problem member-gone`, which the page must repeat. */
+  /** Waits for a finding, such as `risk member-gone`, which the page must repeat. */
   async alarm(levelAndId: string, pattern: RegExp, withinSeconds: number): Promise<Finding> {
     const [level, id = ''] = levelAndId.split(' ')
     this.expected.push(id)
@@ -211,7 +212,7 @@ export class Stage {
     void (async () => {
       while (!sampler.stopped.aborted) {
         await pause(env, lookEveryMs)
-        const findings = await groups.all(this.#traffic())
+        const findings = toFindings(await groups.all(this.#traffic()), nowMs())
         const isListed = sampler.now.value.groups.some(it => it.group === group)
         this.diagnosis = isListed ? await groups.of(group, () => Promise.resolve()) : null
         this.raised.push(...findings.filter(({ key }) => !this.findings.some(it => it.key === key)).map(it => it.id))

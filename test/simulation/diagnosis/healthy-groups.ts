@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import type { Habits, Situation, Stage } from './group-stage.ts'
 
-export const keepsUp = /^It keeps up\./
+export const keepsUp = /^The group is keeping up\./
 const everyMinute: Habits = { properties: { 'auto.commit.interval.ms': 60_000 } }
 
 /** Two members that have kept up with 5 records a second in each of two partitions for a while. */
@@ -23,7 +23,7 @@ async function rareCommits(stage: Stage): Promise<void> {
     await stage.says(keepsUp)
     await stage.pass(10)
   }
-  await stage.says(/^It keeps up\. [56](\.\d)? records\/s are read.* which last took (5\d s|1 min)/, 5)
+  await stage.says(/^The group is keeping up\. It consumes [56](\.\d)? records\/s.* which last took (5\d s|1 min)/, 5)
 }
 
 /** Nothing may be found in these, at any moment. */
@@ -37,7 +37,7 @@ export const healthy: readonly Situation[] = [
       stage.rates = [3, 3]
       stage.start('a', everyMinute)
       await stage.pass(50)
-      await stage.says(/^No offset is committed yet\. 1 member is connected/)
+      await stage.says(/^No offset has been committed yet\. 1 member is connected/)
       await stage.says(keepsUp, 90)
     },
   },
@@ -47,7 +47,7 @@ export const healthy: readonly Situation[] = [
       await atWork(stage)
       stage.rates = []
       await stage.pass(200)
-      await stage.says(/^It keeps up\. All records of 2 partitions are read\.$/)
+      await stage.says(/^The group is keeping up\. It has consumed all records of 2 partitions\.$/)
       stage.rates = [5, 5]
       await stage.calm(0)
     },
@@ -60,8 +60,8 @@ export const healthy: readonly Situation[] = [
       await stage.pass(30)
       only.msPerRecord = 50
       await stage.write([900, 900])
-      await stage.says(/^It catches up\. [\d,]+ records wait, for about/, 20)
-      await stage.says(/All records of 2 partitions are read/, 110)
+      await stage.says(/^The group is catching up\. Its lag of [\d,]+ records will be gone in about/, 20)
+      await stage.says(/It has consumed all records of 2 partitions/, 110)
     },
   },
   {
@@ -72,7 +72,7 @@ export const healthy: readonly Situation[] = [
       await stage.commit([0, 0])
       await stage.pass(5)
       for (const name of ['c', 'd']) stage.start(name).msPerRecord = 40
-      await stage.says(/^It catches up\./, 20)
+      await stage.says(/^The group is catching up\./, 20)
       await stage.says(keepsUp, 60)
     },
   },
@@ -136,7 +136,7 @@ export const healthy: readonly Situation[] = [
     async play(stage) {
       await atWork(stage)
       stage.cluster.crash(1, 'everything')
-      await stage.says(/^What the group does is unknown\./, 45)
+      await stage.says(/^The state of the group is unknown\./, 45)
       stage.cluster.start(1)
       await stage.says(keepsUp, 40)
       await stage.calm(0)
@@ -189,9 +189,9 @@ export const healthy: readonly Situation[] = [
         await (await stage.transaction([1, 1])).commitTransaction()
         await stage.pass(seconds)
       }
-      await stage.says(/^It keeps up\..* Its lag consists of transaction markers/)
+      await stage.says(/^The group is keeping up\..* Its lag consists of transaction markers/)
       await reader.close()
-      await stage.says(/^Nobody reads\. No record is waiting\.$/, 5)
+      await stage.says(/^The group has no consumers\. No record is waiting\.$/, 5)
     },
   },
   {
@@ -209,7 +209,7 @@ export const healthy: readonly Situation[] = [
       await stage.write([20, 20])
       await stage.commit([5, 20])
       await stage.pass(200)
-      await stage.says(/^Nobody reads\. 15 records wait, the oldest for 3 min/)
+      await stage.says(/^The group has no consumers\. 15 records are waiting, the oldest for 3 min/)
     },
   },
   {
@@ -221,7 +221,7 @@ export const healthy: readonly Situation[] = [
       await stage.commit([0, 0])
       stage.workbench.process.resume()
       await stage.pass(30)
-      expect(stage.said).toMatch(/^Nobody reads\. 3 records wait/)
+      expect(stage.said).toMatch(/^The group has no consumers\. 3 records are waiting/)
     },
   },
 ]

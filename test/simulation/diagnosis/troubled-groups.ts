@@ -2,13 +2,13 @@ import { expect } from 'vitest'
 import { type Habits, type Situation, type Stage, topic } from './group-stage.ts'
 import { atWork, keepsUp } from './healthy-groups.ts'
 
-const gone = /^b is gone\. .* In (39|4\d) s, jobs-\d moves to another member\. \d+ records wait there\.$/
+const gone = /^b disconnected without leaving workers\. .* In (39|4\d) s, another member will take over jobs-\d\. \d+ records are waiting/
 
 /** The alarm goes when the partition has moved, and the survivor is not blamed for the time before. */
 async function killed(stage: Stage, pattern: RegExp, habits: Habits = {}): Promise<void> {
   const [, victim] = await atWork(stage, habits)
   victim.process.die('killed')
-  await stage.alarm('problem member-gone', pattern, 5)
+  await stage.alarm('risk member-gone', pattern, 5)
   await stage.pass(30)
   expect(stage.diagnosis?.members.map(it => it.state).sort()).toEqual(['alive', 'gone'])
   await stage.calm(20)
@@ -29,11 +29,11 @@ export const troubled: readonly Situation[] = [
   {
     name: 'a member is killed, in the new protocol',
     play: stage =>
-      killed(stage, /^b is gone\. .* When its session ends, jobs-\d moves/, { properties: { 'group.protocol': 'consumer' } }),
+      killed(stage, /^b disconnected .* When the session expires, another member will/, { properties: { 'group.protocol': 'consumer' } }),
   },
   {
     name: 'one of two members with the same client id is killed',
-    play: stage => killed(stage, /^twin \(\w+\) is gone\./, { clientId: 'twin' }),
+    play: stage => killed(stage, /^twin \(\w+\) disconnected/, { clientId: 'twin' }),
   },
   {
     name: 'a member is killed and started again, so that the rebalance waits for it',
@@ -41,7 +41,7 @@ export const troubled: readonly Situation[] = [
       const [, victim] = await atWork(stage)
       victim.process.die('killed')
       stage.start('c')
-      await stage.alarm('problem member-gone', gone, 5)
+      await stage.alarm('risk member-gone', gone, 5)
       await stage.calm(50)
     },
   },
@@ -52,7 +52,7 @@ export const troubled: readonly Situation[] = [
       const script = stage.start('a')
       await stage.pass(8)
       script.process.die('killed')
-      await stage.alarm('risk member-gone', /^a is gone\. .* another member can take over jobs-0 and jobs-1\.$/, 5)
+      await stage.alarm('risk member-gone', /^a disconnected .* another member can take over jobs-0 and jobs-1\./, 5)
       await stage.calm(45)
     },
   },
@@ -64,7 +64,7 @@ export const troubled: readonly Situation[] = [
       const first = stage.start('a', habits)
       await stage.pass(30)
       await first.close()
-      await stage.alarm('hint member-gone', /^pod-1 is gone\./, 5)
+      await stage.alarm('hint member-gone', /^pod-1 disconnected/, 5)
       await stage.pass(20)
       stage.start('a2', habits)
       await stage.calm(5)
@@ -75,7 +75,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const [, victim] = await atWork(stage)
       victim.process.pause()
-      await stage.alarm('risk member-silent', /^b has sent no heartbeat for 1\d s\. Its connection is still open/, 12)
+      await stage.alarm('risk member-silent', /^b of workers stopped sending heartbeats\. The last one came 1\d s ago/, 12)
       await stage.pass(15)
       victim.process.resume()
       await stage.calm(3)
@@ -86,7 +86,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const [, victim] = await atWork(stage)
       victim.process.die('power-lost')
-      await stage.alarm('risk member-silent', /^b has sent no heartbeat .* In 3\d s, jobs-\d moves to another member/, 12)
+      await stage.alarm('risk member-silent', /^b of workers stopped .* In 3\d s, another member will/, 12)
       await stage.calm(45)
     },
   },
@@ -96,7 +96,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const [, victim] = await atWork(stage)
       victim.process.die('killed')
-      await stage.alarm('risk member-stuck', /^b has not committed .* Either it is blocked, or it has ended without leaving/, 20)
+      await stage.alarm('risk member-stuck', /^workers is stuck on jobs-\d\. No commits from b .* may have exited without leaving/, 20)
       await stage.calm(40)
     },
   },
@@ -106,8 +106,8 @@ export const troubled: readonly Situation[] = [
       const only = await alone(stage)
       only.blocksAt = { partition: 1, offset: 0 }
       const said =
-        /^a has not committed for 1\d s\. It stands at jobs-\d @ \d+ and jobs-\d @ \d+, .* 5 min \(max\.poll\.interval\.ms\)/
-      const { about } = await stage.alarm('problem member-stuck', said, 20)
+        /^workers is stuck on 2 partitions\. No commits from a for 1\d s/
+      const { about } = await stage.alarm('risk member-stuck', said, 20)
       expect(about).toMatchObject({ records: [{ topic }, { topic }] })
       await stage.pass(30)
       only.blocksAt = undefined
@@ -121,7 +121,7 @@ export const troubled: readonly Situation[] = [
       const only = stage.start('a', { properties: { 'auto.commit.interval.ms': 60_000 } })
       await stage.pass(250)
       only.blocksAt = { partition: 1, offset: 0 }
-      await stage.alarm('problem member-stuck', /^a has not committed for (1 min 5|2 min)/, 130)
+      await stage.alarm('risk member-stuck', /No commits from a for (1 min 5|2 min)/, 130)
       only.blocksAt = undefined
       await stage.calm(8)
     },
@@ -134,7 +134,7 @@ export const troubled: readonly Situation[] = [
       await stage.commit([10, 10])
       const only = stage.start('a')
       only.blocksAt = { partition: 0, offset: 10 }
-      await stage.alarm('risk member-stuck', /^a has not committed .* It sends heartbeats but no longer fetches/, 40)
+      await stage.alarm('risk member-stuck', /No commits from a .* but fetching has stopped/, 40)
       only.blocksAt = undefined
       await stage.calm(8)
     },
@@ -144,7 +144,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const only = await alone(stage)
       only.retriesAt = { partition: 1, offset: 170 }
-      await stage.alarm('problem member-stuck', /^a has not committed in jobs-1 for 1\d s\. It stands at offset 170, /, 30)
+      await stage.alarm('risk member-stuck', /^workers is stuck on jobs-1\. No commits from a for 1\d s/, 30)
       await stage.pass(20)
       only.retriesAt = undefined
       await stage.calm(8)
@@ -159,7 +159,7 @@ export const troubled: readonly Situation[] = [
       const first = stage.start('a', { properties: { 'enable.auto.commit': false } })
       await stage.alarm(
         'risk member-stuck',
-        /^a has not committed for 2 min 3\d s\..* Either it is blocked, or it commits rarely\.$/,
+        /No commits from a for 2 min 3\d s.* or commits rarely\./,
         160,
       )
       await first.close()
@@ -174,7 +174,7 @@ export const troubled: readonly Situation[] = [
       only.blocksAt = { partition: 1, offset: 0 }
       await stage.pass(2)
       stage.start('b')
-      await stage.alarm('risk rebalance-held-up', /^The rebalance has waited for a for 1\d s\./, 20)
+      await stage.alarm('risk rebalance-held-up', /^The rebalance of workers has waited 1\d s for a\./, 20)
       only.blocksAt = undefined
       await stage.calm(5)
     },
@@ -190,8 +190,8 @@ export const troubled: readonly Situation[] = [
         await stage.pass(5)
       }
       await stage.alarm(
-        'problem rebalances-repeat',
-        /^The group rebalances again and again\. \d+ times within .* guest-6 left/,
+        'risk rebalances-repeat',
+        /^workers keeps rebalancing\. It rebalanced \d+ times in .* guest-6 left/,
         0,
       )
       await stage.calm(35)
@@ -202,7 +202,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       await atWork(stage, { properties: { 'isolation.level': 'read_committed' } })
       const producer = await stage.transaction([1])
-      await stage.alarm('risk held-by-transaction', /^An open transaction holds back jobs-0\. billing last wrote/, 15)
+      await stage.alarm('risk held-by-transaction', /^An open transaction is blocking jobs-0\. billing last wrote/, 15)
       await stage.pass(50)
       await producer.commitTransaction()
       await stage.calm(6)
@@ -213,7 +213,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const members = await atWork(stage)
       for (const it of members) it.msPerRecord = 500
-      await stage.alarm('risk group-behind', /^It reads too slowly\. [\d.]+ of (9\.\d|1[01]) records\/s are read/, 45)
+      await stage.alarm('risk group-behind', /^workers is falling behind\. It consumes [\d.]+ of (9\.\d|1[01]) records\/s/, 45)
       await stage.pass(60)
       for (const it of members) it.msPerRecord = 0
       await stage.calm(15)
@@ -227,8 +227,8 @@ export const troubled: readonly Situation[] = [
       stage.start('a')
       const slow = stage.start('b')
       slow.msPerRecord = 160
-      await stage.alarm('risk group-behind', / is behind\./, 120)
-      await stage.says(/^b is behind\. It has \d+% of the lag, on 2 partitions\.$/, 60)
+      await stage.alarm('risk group-behind', / has most of the lag/, 120)
+      await stage.says(/^b has most of the lag of workers\. It has \d+% of the lag, on 2 partitions\./, 60)
       slow.msPerRecord = 0
       await stage.calm(15)
     },
@@ -238,7 +238,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       for (const it of await atWork(stage)) it.msPerRecord = 100
       stage.rates = [2, 25]
-      await stage.alarm('risk group-behind', /^jobs-1 is behind\. It has \d+% of the lag, and [ab] reads it\.$/, 45)
+      await stage.alarm('risk group-behind', /^jobs-1 has most of the lag of workers\. It has \d+% of the lag, and [ab] consumes it\./, 45)
       stage.rates = [2, 2]
       await stage.calm(15)
     },
@@ -247,7 +247,7 @@ export const troubled: readonly Situation[] = [
     name: 'it is stopped while records come',
     async play(stage) {
       await Promise.all((await atWork(stage)).map(it => it.close()))
-      await stage.alarm('hint group-stopped', /^Nobody reads\. \d+ records wait, the oldest for /, 20)
+      await stage.alarm('hint group-stopped', /^workers has no consumers, but records keep arriving\. \d+ records are waiting, the oldest for /, 20)
       stage.start('c')
       await stage.calm(5)
     },
@@ -257,7 +257,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       await stage.write([5, 5])
       await stage.commit([100, 5])
-      await stage.alarm('risk offset-past-end', /^The offset of jobs-0 is past its end\. By 95 records\.$/, 5)
+      await stage.alarm('risk offset-past-end', /^The offset of workers is past the end of jobs-0\. It is ahead by 95 records\./, 5)
       await stage.commit([5, 5])
       await stage.calm(3)
     },
@@ -270,7 +270,7 @@ export const troubled: readonly Situation[] = [
       await stage.commit([0, 5])
       await stage.alarm(
         'risk unread-near-retention',
-        /^Unread records of jobs-0 may soon be deleted\. The oldest is 1 min 3\d s old/,
+        /^jobs-0 may soon delete records that workers has not consumed\. The oldest is 1 min 3\d s old/,
         95,
       )
       await stage.commit([5, 5])

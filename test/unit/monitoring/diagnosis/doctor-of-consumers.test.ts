@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest'
 import { zeroUuid } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
-import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
+import { errorCode, errorName, type KafkaErrorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.ts'
 import { metadata } from '../../../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { findCoordinator } from '../../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
+import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
+import { stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
+import { adviceFor } from '../../../../src-main/monitoring/diagnosis/error-table.ts'
 import { identifyLibrary } from '../../../../src-main/monitoring/diagnosis/libraries.ts'
 import { batch, marker, PlayedConsumer } from '../../../helpers/played-consumer.ts'
 import { type PlayedConnection, type PlayedTraffic, playedTraffic } from '../../../helpers/played-traffic.ts'
@@ -66,7 +69,7 @@ table('aborted records', [
         .fetch(0, batch(4, 'none', 7))
         .fetch(4, marker(7, false)),
     'aborted-records-read',
-    'isolation.level=read_committed',
+    'remove isolation.level',
   ],
   ['committed ones', s => s.start().fetch(0, batch(2, 'none', 7), marker(7, true))],
   ['a marker of records that it never got', s => s.start().fetch(0, batch(2, 'none', 8), marker(7, false))],
@@ -116,7 +119,7 @@ table('subscriptions', [
     'that leave a topic unread',
     s => twoMembers(s, ['refunds'], 4, []),
     'unread-subscription',
-    'nobody reads 1 partition of refunds',
+    'consumes 1 partition of refunds',
   ],
   ['after both have left', s => twoMembers(s, ['refunds'], 4, []).map(it => it.leave().close()), 'unread-subscription'],
   ['of a deployment that never ends', s => twoMembers(s, ['orders', 'refunds'], 121), 'mixed-subscriptions'],
@@ -159,7 +162,7 @@ table('late polls', [
     'with the reason of Java',
     s => away(s, { reason: 'consumer poll timeout has expired.' }),
     'late-poll',
-    'saying that it had not polled for 20 s',
+    'because it had not polled for 20 s',
   ],
   ['without a reason', s => away(s, {}), 'late-poll', 'max.poll.interval.ms=40000'],
   ['another reason', s => away(s, { reason: 'the consumer unsubscribed from all topics' })],
@@ -200,7 +203,7 @@ table('joining and committing', [
     'beside the members',
     s => [s.start('member').join(), s.start().fetch(0, batch(1)).commit(1, 'UNKNOWN_MEMBER_ID')],
     'assign-and-subscribe',
-    'app commits for billing',
+    'not a member of billing',
   ],
   ['without any member', s => s.start().fetch(0, batch(1)).commit(1)],
   ['a refused reset of offsets', s => [s.start('member').join(), s.start().commit(1, 'UNKNOWN_MEMBER_ID')]],
@@ -237,7 +240,7 @@ function again(s: Stage, consumer: PlayedConsumer, offset: number, times = 4): P
 }
 
 table('the same records again', [
-  ['after each seek', s => again(s, s.start().resume(5), 5), 'poison-record', 'offset 5 of orders, partition 0'],
+  ['after each seek', s => again(s, s.start().resume(5), 5), 'poison-record', 'offset 5 of orders-0'],
   ['after each crash', s => s.repeat(4, 500, () => again(s, s.start().resume(5), 5, 1).close()), 'poison-record', '4 times'],
   [
     'before the first commit',
@@ -275,6 +278,94 @@ table('rebalances', [
   ['cooperative ones', s => restart(s, 'cooperative-sticky')],
   ['while a group grows', s => [s.start().join()].map(first => s.repeat(4, 1_000, () => [s.start().join(), first.join()]))],
   ['of tests that restart their consumer', s => s.repeat(5, 1_000, () => s.start().join().leave().close())],
+])
+
+const levelsOf = (s: Stage) => doctorFindings(s.traffic.activity('all'), topics).map(it => `${it.level} ${it.id}`)
+
+it.each([
+  ['ten quick attempts', 10, 300, 'risk'],
+  ['ten slow attempts', 10, 9_000, 'risk'],
+  ['many quick attempts', 90, 300, 'risk'],
+  ['many attempts for 30 s', 12, 3_000, 'problem'],
+])('the level of a redelivery with %s', (_, times, pauseMs, level) => {
+  const s = staged()
+  const consumer = s.start().resume(5)
+  s.repeat(times, pauseMs, () => consumer.fetch(5, tenRecords).fetch(15))
+  expect(levelsOf(s)).toEqual([`${level} poison-record`])
+})
+
+it('names an injected fault, and does not count the deliveries that it replaced', () => {
+  const s = staged()
+  const consumer = s.start().join().resume(5)
+  s.repeat(40, 1_000, () => consumer.fetch(5, tenRecords).connection.hit(fetch, { api: 'Fetch', error: 'CORRUPT_MESSAGE' }))
+  expect(levelsOf(s)).toEqual(['risk injected-fault'])
+})
+
+it('does not blame a member for a session that expired while the broker was not running', () => {
+  const s = staged()
+  const member = s.start().join()
+  s.traffic.tick()
+  s.pass(600_000)
+  member.beat('UNKNOWN_MEMBER_ID')
+  expect(levelsOf(s)).toEqual([])
+})
+
+function heartbeats(s: Stage, seconds: number, errorOf: (turn: number) => KafkaErrorName, clientId = 'app'): void {
+  const { connection } = s.start(clientId)
+  s.repeat(seconds, 1_000, turn => connection.ask(heartbeat, 3, { groupId: 'billing' })({ errorCode: errorCode(errorOf(turn)) }))
+}
+
+it('judges every error code by its class, and reports it with API, count and group', () => {
+  for (let code = -1; code === -1 || errorName(code) !== 'UNKNOWN_SERVER_ERROR'; code++) {
+    const name = errorName(code)
+    const { errorClass, cause, fix } = adviceFor(name)
+    const found = (seconds: number, errorOf = (_: number) => name) => {
+      const s = staged()
+      heartbeats(s, seconds, errorOf)
+      return doctorFindings(s.traffic.activity('all'), topics)
+    }
+    const levels = [found(1), found(8), found(32), found(40, turn => (turn % 3 === 0 ? 'NONE' : name))].map(it => it[0]?.level)
+    const expected = {
+      routine: [undefined, undefined, undefined, undefined],
+      retriable: [undefined, 'risk', 'problem', undefined],
+      fatal: ['problem', 'problem', 'problem', 'problem'],
+    }
+    expect([cause, fix], name).not.toContain('')
+    if (name === 'INVALID_PRODUCER_EPOCH') continue // It is fatal only with a transactional id.
+    expect(levels, name).toEqual(expected[errorClass])
+    for (const it of found(32)) {
+      expect(it).toMatchObject({ clients: ['app'], groups: ['billing'], error: { api: 'Heartbeat', name, count: 32 } })
+      expect(it.sentence.length).toBeLessThanOrEqual(80)
+    }
+  }
+})
+
+it('merges one error of many clients into one finding, which outlasts their eviction', () => {
+  const s = staged()
+  for (const clientId of ['a', 'b']) heartbeats(s, 1, () => 'INVALID_GROUP_ID', clientId)
+  s.repeat(1_500, 1, turn => heartbeats(s, 1, () => 'NONE', `other-${turn}`))
+  expect(doctorFindings(s.traffic.activity('all'), topics)).toMatchObject([{ clients: ['a', 'b'] }, { id: 'facts-forgotten' }])
+})
+
+/** Receives one record a second, and commits its offset plus `distance`. */
+function consume(s: Stage, seconds: number, distance: number | null): PlayedConsumer {
+  const member = s.start().join().resume(-1)
+  s.repeat(seconds, 1_000, offset => {
+    const record = batch(1)
+    stampOffsetAndEpoch(record, 0, offset, 0)
+    member.fetch(offset, record).beat()
+    if (distance !== null) member.commit(offset + distance)
+  })
+  return member
+}
+
+table('committed offsets', [
+  ['of the next record', s => consume(s, 40, 1)],
+  ['of the last record', s => consume(s, 10, 0), 'commit-off-by-one', 'offset + 1'],
+  ['that go backwards', s => consume(s, 10, 1).commit(4), 'commits-go-backwards', 'once'],
+  ['after a seek back', s => consume(s, 10, 1).fetch(3).commit(4)],
+  ['that never come', s => consume(s, 40, null), 'never-commits', 'app consumes for billing'],
+  ['that have not come yet', s => consume(s, 20, null)],
 ])
 
 function commits(s: Stage, step: number, perFetch: number, pauseMs = 20): void {
@@ -340,7 +431,7 @@ table('connections', [
   ['only its coordinator', s => visits(s, it => it.connection.ask(findCoordinator, 2, {})()), 'only-metadata'],
   ['a tool that lists a topic', s => visits(s, () => undefined)],
   ['a producer with nothing to write', s => lookUps(s, s.start(), 'orders', 20, 300_000)],
-  ['a topic that is missing', s => lookUps(s, s.start(), 'ordres', 6, 1_000), 'unknown-topic', 'ordres, which does not exist'],
+  ['a topic that is missing', s => lookUps(s, s.start(), 'ordres', 6, 1_000), 'unknown-topic', 'ordres, requested by app, does not exist'],
   ['a topic that comes a moment later', s => lookUps(s, s.start(), 'ordres', 20, 100)],
   ['all topics all the time', s => lookUps(s, s.start().fetch(0), null, 60, 100), 'metadata-storm', '"now":10'],
   ['a refresh every second', s => lookUps(s, s.start().fetch(0), null, 60, 1_000)],
@@ -377,7 +468,7 @@ it.each([
   [undefined, null, { Metadata: 5, Fetch: 6 }],
 ])('recognizes %s with a custom client id', (library, name, versions) => {
   const count = { total: 1, seconds: 1, firstMs: 1, lastMs: 1 }
-  const apis = Object.entries<number>(versions).map(([api, version]) => ({ api, version, isTooOld: false, count }))
+  const apis = Object.entries<number>(versions).map(([api, version]) => ({ api, version, count }))
   expect(identifyLibrary({ apis, clientId: 'app', software: name === null ? null : { name, version: '1' } })?.library).toBe(
     library,
   )

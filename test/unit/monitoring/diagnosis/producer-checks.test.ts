@@ -34,7 +34,7 @@ function scene(partitions = 1, replicas = 1) {
   const [first, second] = [playedTraffic(), playedTraffic()]
   const facts = (scope: Scope = 'all') =>
     mergeActivity([first.traffic.activity(scope), second.traffic.activity(scope)], first.nowMs())
-  const findings = (scope?: Scope) => doctorFindings(facts(scope), new Map([['orders', { partitions, replicas }]]))
+  const findings = (scope?: Scope) => doctorFindings(facts(scope), new Map([['orders', { partitions, replicas, retentionMs: 3_600_000 }]]))
   function send(connection: PlayedConnection, write: Write = {}): (error?: KafkaErrorName) => void {
     const { acks = -1, change = batch => batch, createdMs = first.nowMs(), keys = [null], partition: index = 0 } = write
     const records = keys.map(key => ({
@@ -213,7 +213,7 @@ describe('retries', () => {
       plain,
       false,
     ],
-    ['equal records with a fixed time from the next run', lostAnswer, { ...plain, createdMs: 1_000 }, false],
+    ['equal records with a fixed time from the next run', lostAnswer, { ...plain, createdMs: 1_799_999_000_000 }, false],
   ])('%s', (_, play, write, hasDuplicates) => {
     const at = scene()
     play(at, at.connect('app', rdkafka), write)
@@ -270,7 +270,8 @@ describe('a transactional id', () => {
       steps[step]!()
       at.pass(100)
     }
-    expect(at.findings().map(it => it.sentence)).toEqual(isShared ? ['a and b use the same transactional id, ledger.'] : [])
+    const shared = at.findings().filter(it => it.id === 'shared-transactional-id')
+    expect(shared.map(it => it.clients)).toEqual(isShared ? [['a', 'b']] : [])
     at.pass(31_000)
     expect(at.ids('recent')).toEqual([])
   })
@@ -284,6 +285,26 @@ it.each([
   const at = scene()
   at.send(at.connect('app', software), { keys: times(records, String) })('MESSAGE_TOO_LARGE')
   expect([at.ids(), at.facts().produced]).toEqual([expected, []])
+})
+
+it('a transaction that outlasts its timeout is a problem', () => {
+  const at = scene()
+  const [connection, transactionalId] = [at.connect('app', java), 'ledger']
+  connection.ask(initProducerId, 4, { transactionalId, producerId: -1, transactionTimeoutMs: 5_000 })({ producerId: 7 })
+  at.pass(15_000)
+  connection.ask(endTxn, 3, { transactionalId, producerId: 7, committed: true })({ errorCode: errorCode('PRODUCER_FENCED') })
+  expect(at.findings()).toMatchObject([{ id: 'transaction-timeout', level: 'problem' }])
+})
+
+it.each<[string, readonly Write[], string[]]>([
+  ['one key in two partitions', [{ keys: ['a'] }, { keys: ['a'], partition: 1 }], ['key-spread']],
+  ['timestamps in seconds', [{ createdMs: 1_800_000_000 }], ['timestamps-expired']],
+  ['old timestamps within the retention time', [{ createdMs: 1_799_999_000_000 }], []],
+])('one producer with %s', (_, writes, expected) => {
+  const at = scene(2)
+  const connection = at.connect('app', java)
+  for (const write of writes) at.send(connection, write)()
+  expect(at.ids()).toEqual(expected)
 })
 
 describe('costs', () => {

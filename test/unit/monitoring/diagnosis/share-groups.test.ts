@@ -67,17 +67,17 @@ async function found(given: Partial<PartitionInFlight>, input: Partial<GroupInpu
   const inFlight = ({ groupId }: { groupId?: string }) =>
     Promise.resolve([flight(groupId === undefined ? { ...given, runs: [] } : given)])
   const queues = await new ShareGroupCollector({ inFlight }, () => nowMs).now(sinceMs)
-  const { findings } = diagnoseGroup({ detail: reading(), queue: queues.get('g'), ...input })
+  const { findings } = diagnoseGroup({ detail: reading(), shareGroup: queues.get('g'), ...input })
   return findings.map(({ level, id, sentence, evidence }) => `${level} ${id}: ${sentence} ${evidence}`)
 }
 
 it.each<[Partial<PartitionInFlight>, string]>([
   [
     { mostDelivered: run(12, 12, 'available', 4) },
-    'risk record-comes-back: One record keeps coming back. The next failure drops it. t-0 @ 12 was delivered 4 times, and never accepted. The limit is 5.',
+    'risk record-comes-back: One record keeps being redelivered to g. t-0 @ 12 was delivered 4 times, and never accepted. The next failure drops it.',
   ],
-  [{ mostDelivered: run(12, 12, 'acquired', 4) }, 'One record keeps coming back. 2 more failures drop it.'],
-  [{ mostDelivered: run(12, 14, 'acquired', 3) }, 'Records keep coming back. 3 more failures drop the first.'],
+  [{ mostDelivered: run(12, 12, 'acquired', 4) }, '2 more failures drop it.'],
+  [{ mostDelivered: run(12, 14, 'acquired', 3) }, 'Records keep being redelivered to g.'],
   [
     dropped('released', 'none'),
     'problem records-dropped: 1 record was dropped. t-0 @ 7 was released in the last of its 5 deliveries, 2 s ago.',
@@ -85,11 +85,11 @@ it.each<[Partial<PartitionInFlight>, string]>([
   [dropped('rejected', 'none'), 'hint records-rejected: '],
   [dropped('lock-expired', 'written'), 'hint dead-letters: '],
   [dropped('rejected', 'lost'), 'problem dead-letter-lost: '],
-  [lost(2, 0), 'risk locks-run-out: The locks of a run out. It held 2 records for longer than the 30 s of a lock.'],
+  [lost(2, 0), 'risk locks-run-out: The locks of a keep expiring. It held 2 records for longer than the lock duration of 30 s.'],
   [lost(1, 1), 'problem acknowledged-too-late: a acknowledges too late.'],
   [
     full(6_000, 'acknowledged'),
-    'problem in-flight-limit: t-0 stands still behind one record. t-0 @ 10 has been open for 6 s, and a holds it.',
+    'risk in-flight-limit: One record is blocking t-0 for g. t-0 @ 10 has been open for 6 s, and a holds it.',
   ],
 ])('finds the problem of a share group: %#', async (given, text) => {
   expect(await found(given)).toEqual([expect.stringContaining(text)])
@@ -121,9 +121,9 @@ it('reports all drops since a test cluster was reset', async () => {
   expect(await found(dropped('released', 'none', 60_000), {}, nowMs - 59_000)).toHaveLength(0)
 })
 
-it('says that records wait without a member', async () => {
+it('says that records are waiting without a member', async () => {
   const input = { earlier: reading(nowMs - 20_000, []), detail: reading(nowMs, [], 30) }
-  expect(await found({}, input)).toEqual(['hint group-stopped: Nobody reads. 20 records wait.'])
+  expect(await found({}, input)).toEqual(['hint group-stopped: g has no consumers, but records keep arriving. 20 records are waiting. Topic: t.'])
 })
 
 it('counts lost locks until none was lost for 30 s, and starts over for a new leader', () => {

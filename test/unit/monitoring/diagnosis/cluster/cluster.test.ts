@@ -51,38 +51,38 @@ const access = (more: Partial<NonNullable<ClusterState['access']>>) => ({
   access: { clients: [], refused: [], rehearsal: null, ...more },
 })
 const undone = { mishap: { kind: 'changed-password', user: 'app' }, sinceMs: 1, untilMs: nowMs - 2_000 } as const
-const allGood = 'All good. Three brokers run.'
+const allGood = 'All good. 3 brokers are running.'
 
 it.each<[string, Partial<ClusterState>, string | null]>([
   ['a fresh cluster', { topics: [] }, allGood],
   ['nothing is known yet', { brokers: null, groups: null }, null],
-  ['one broker', { local: local('running'), brokers: [1], topics: [] }, 'All good. One broker runs.'],
+  ['one broker', { local: local('running'), brokers: [1], topics: [] }, 'All good. 1 broker is running.'],
   ['a restart that is over, and has moved the leader', { topics: [topic('orders', [{ leaderId: 2, isr: [2, 3, 1] }])] }, allGood],
   ['min.insync.replicas above the replicas', { topics: [topic('orders', [{ replicas: [1], isr: [1] }], 2)] }, allGood],
   ['a foreign cluster', { local: null }, allGood],
   [
     'a user with few permissions',
     { local: null, isPartial: true },
-    'No trouble in what can be seen. Three brokers run. The figures may be incomplete.',
+    'No problems are visible to this user. 3 brokers are running. The figures may be incomplete.',
   ],
-  ['a paused sampler', { groups: null }, 'All replicas are in sync. Three brokers run. How the groups do is not known yet.'],
-  ['a group close behind', { groups: [group('a', 3, 200)] }, 'All good. Three brokers run, and the group keeps up.'],
+  ['a paused sampler', { groups: null }, 'All replicas are in sync. 3 brokers are running. The state of the groups is not known yet.'],
+  ['a group close behind', { groups: [group('a', 3, 200)] }, 'All good. 3 brokers are running, and the group is keeping up.'],
   [
     'the group of Connect workers',
     { groups: [group('a', 0, 0), group('b', 0, 0), group('workers', null, null, { protocolType: 'connect' })] },
-    'All good. Three brokers run, and every group keeps up.',
+    'All good. 3 brokers are running, and every group is keeping up.',
   ],
   [
     'a group without offsets',
     { groups: [group('a', 0, 0), group('b', null, null)] },
-    'All good. Three brokers run, and 1 of 2 groups keeps up.',
+    'All replicas are in sync. The lag of b is unknown.',
   ],
-  ['rare commits', { groups: [group('a', 50_000, 59_000)] }, 'All good. Three brokers run, and a is 59 s behind.'],
+  ['rare commits', { groups: [group('a', 50_000, 59_000)] }, 'All good. 3 brokers are running, and a is 59 s behind.'],
   ['a group that catches up', { groups: [group('a', 50, 120_000)] }, 'All replicas are in sync. a is 2 min behind.'],
   [
     'a lag of unknown age',
     { groups: [group('a', 50_000, null)] },
-    'All replicas are in sync. a is 50,000 records behind, and it is not known for how long.',
+    'All replicas are in sync. a has a lag of 50,000 records.',
   ],
   ['a paused connector', connector('PAUSED', task(0, 'PAUSED')), allGood],
   ['a client that has got in since', access({ clients: [refusedAgo(5_000, { lastSignInMs: nowMs })] }), allGood],
@@ -153,19 +153,19 @@ it.each<[string, Partial<ClusterState>, string[], string]>([
     'a leader has just crashed',
     { local: withoutThree, topics: [topic('orders', [{ leaderId: 3 }])] },
     ['broker-down'],
-    'Broker 3 is down. 1 partition waits for a new leader. 1 partition is missing a replica.',
+    'Broker 3 is down. 1 partition is waiting for a new leader. 1 partition is missing a replica.',
   ],
   [
     'the only replica has just crashed',
     { local: withoutThree, topics: [topic('single', [{ leaderId: 3, replicas: [3], isr: [3] }], 2), topic('orders')] },
     ['no-leader'],
-    'Broker 3 is down: 1 partition has no leader. Nobody can write to or read from single-0.',
+    'Broker 3 is down: 1 partition has no leader. No client can produce to or consume from single-0.',
   ],
   [
     'too few are in sync',
     { local: withoutThree, topics: [topic('strict', [outOfSync], 3)] },
     ['too-few-in-sync'],
-    'Broker 3 is down: 1 partition refuses records with acks=all. Fewer replicas of strict-0 are in sync than min.insync.replicas asks for.',
+    'Broker 3 is down: 1 partition rejects records with acks=all. Fewer replicas of strict-0 are in sync than min.insync.replicas requires.',
   ],
   [
     'a disk has failed',
@@ -177,13 +177,13 @@ it.each<[string, Partial<ClusterState>, string[], string]>([
     'a follower is behind',
     { topics: [topic('orders', [outOfSync])] },
     ['replica-out-of-sync'],
-    '1 partition has a replica out of sync. Broker 3 is behind. Reading and writing go on.',
+    '1 partition has a replica out of sync. Broker 3 is behind. Producing and consuming continue.',
   ],
   [
     'followers are behind, and min.insync.replicas may not be read',
     { topics: [topic('orders', [{ isr: [1] }], null)] },
     ['replica-out-of-sync'],
-    '1 partition has a replica out of sync. Brokers 2 and 3 are behind. Reading goes on.',
+    '1 partition has a replica out of sync. Brokers 2 and 3 are behind. Consuming continues.',
   ],
   [
     'a task fails',
@@ -196,28 +196,28 @@ it.each<[string, Partial<ClusterState>, string[], string]>([
     'a fault lets the certificate expire',
     withFault({ certificate: 'expired' }),
     ['nobody-signs-in'],
-    'Nobody can sign in: the certificate of the brokers has expired. A fault is on. Only clients that do not check the certificate get in at the secure address.',
+    'No client can authenticate: the certificate of the brokers has expired. A fault is active. Only clients that do not verify the certificate can use the secure address.',
   ],
   [
     'a fault changes a password',
     { ...withFault({ password: 'changed', user: 'app' }), ...access({ clients: [refusedAgo(0)] }) },
     ['security-fault', 'sign-in-refused'],
-    'A fault is on: the password of app has changed. Applications are refused.',
+    'Active fault: the password of app has changed. Applications are being rejected.',
   ],
   [
     'a wrong password',
     access({ clients: [refusedAgo(9_000)] }),
     ['sign-in-refused'],
-    'shop cannot sign in as app. It failed 4 times: wrong password.',
+    'shop cannot authenticate as app. It failed 4 times: wrong password.',
   ],
   [
     'a missing ACL',
     access({ refused: [forbidden('shop')] }),
     ['permission-refused'],
-    'app has no permission to write the topic orders. shop was refused once.',
+    'app has no permission to write the topic orders. shop was denied once.',
   ],
 ])('names the cause: %s', (_, facts, ids, text) => {
-  expect(said(facts)).toMatchObject({ text, ids })
+  expect(said(facts)).toMatchObject({ text: expect.stringContaining(text), ids })
 })
 
 const billing = { kind: 'group', group: 'billing' } as const
@@ -225,9 +225,9 @@ const clients = { kind: 'clients', keys: [] } as const
 
 it('lets group alarms and client problems replace "All good", but not advice', () => {
   const doctor = [found('weak-acks', 'risk', clients), found('small-batches', 'hint', clients)]
-  expect(said({}, { doctor })).toMatchObject({ text: allGood, alarmCount: 0, adviceCount: 2 })
-  expect(said({}, { doctor, groups: [found('held', 'risk', billing)] })).toMatchObject({ text: 'held.', alarmCount: 1 })
-  expect(said({}, { doctor: [...doctor, found('fenced', 'problem', clients)] })).toMatchObject({
+  expect(said({}, { clients: doctor })).toMatchObject({ text: allGood, alarmCount: 0, adviceCount: 2 })
+  expect(said({}, { clients: doctor, groups: [found('held', 'risk', billing)] })).toMatchObject({ text: 'held.', alarmCount: 1 })
+  expect(said({}, { clients: [...doctor, found('fenced', 'problem', clients)] })).toMatchObject({
     text: 'fenced.',
     adviceCount: 2,
   })

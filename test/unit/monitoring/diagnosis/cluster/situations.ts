@@ -1,4 +1,4 @@
-import type { Finding, FindingLevel, Subject } from '../../../../../src-main/contract/views/findings.ts'
+import type { FindingLevel, Subject } from '../../../../../src-main/contract/views/findings.ts'
 import type { LocalBrokerState } from '../../../../../src-main/contract/views/local-cluster.ts'
 import type {
   ClusterState,
@@ -7,7 +7,9 @@ import type {
   ReplicaState,
   TopicState,
 } from '../../../../../src-main/monitoring/diagnosis/cluster/cluster-state.ts'
-import { finding } from '../../../../../src-main/monitoring/diagnosis/finding.ts'
+import type { FindingId } from '../../../../../src-main/contract/text/finding-ids.ts'
+import type { Draft } from '../../../../../src-main/monitoring/diagnosis/finding.ts'
+import { Harm } from '../../../../../src-main/monitoring/diagnosis/harm.ts'
 import { clusterStateOf } from '../../../../../src-main/local-cluster/cluster-host.ts'
 
 export const nowMs = 1_000_000
@@ -61,7 +63,10 @@ export const cluster = (more: Partial<ClusterState> = {}): ClusterState => ({
 })
 
 /** A finding of another diagnosis. */
-export const found = (id: string, level: FindingLevel, about: Subject): Finding =>
-  finding({ id, level, about, sentence: `${id}.`, evidence: '', cure: '' })
+export function found(id: string, level: FindingLevel, about: Subject): Draft {
+  const basis = level === 'problem' ? { harm: Harm.fromState('unavailable', [about]) } : { level, harmless: '' }
+  const role = about.kind === 'clients' && level !== 'problem' ? 'advice' : 'other'
+  return { id: id as FindingId, ...basis, role, about, sentence: `${id}.`, evidence: '', cure: '' }
+}
 
-export const nothingElse = { groups: [], doctor: [] }
+export const nothingElse = { groups: [], clients: [] }
