@@ -39,7 +39,9 @@ export interface ClientActivity {
   readonly transactionalIds: readonly TransactionalIdActivity[]
 }
 
-type TableName = { [Name in keyof ClientActivity]: ClientActivity[Name] extends readonly object[] ? Name : never }[keyof ClientActivity]
+type TableName = {
+  [Name in keyof ClientActivity]: ClientActivity[Name] extends readonly object[] ? Name : never
+}[keyof ClientActivity]
 type RowOf<Name extends TableName> = ClientActivity[Name][number]
 
 /** Merges the activity of several brokers. Counts are added up; for everything else, the newest value wins. */

@@ -163,7 +163,9 @@ export class ErrorTracker {
   }
 
   #topicOf({ name, topic, topicName, topicId }: Fields): string | null {
-    return textOf(name) ?? textOf(topic) ?? textOf(topicName) ?? (typeof topicId === 'string' ? textOf(this.#names(topicId)) : null)
+    return (
+      textOf(name) ?? textOf(topic) ?? textOf(topicName) ?? (typeof topicId === 'string' ? textOf(this.#names(topicId)) : null)
+    )
   }
 
   #describe({ api, request, version }: Omit<Exchange, 'connection'>, outcome: Outcome): RequestDetails {

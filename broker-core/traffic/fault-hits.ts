@@ -33,7 +33,8 @@ export class FaultHitTracker {
     const key = `${client.id} ${api} ${description}`
     const effect = { error: fault.error ?? null, topic: fault.topic ?? null, replacesResponse: replacesResponse(fault) }
     const row =
-      this.table.get(key) ?? this.table.add(key, { client: client.identity.key, api, description, ...effect, tally: new Tally(), lastMs })
+      this.table.get(key) ??
+      this.table.add(key, { client: client.identity.key, api, description, ...effect, tally: new Tally(), lastMs })
     row.lastMs = lastMs
     row.tally.add(lastMs)
   }

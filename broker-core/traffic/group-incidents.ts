@@ -136,7 +136,10 @@ export class GroupIncidentTracker {
     if (membership === undefined || membership.end !== null) return
     const { committedMs, joinedMs, pollIntervalMs } = membership
     const wasIdle = atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
-    membership.end = { atMs, isSuspect: !reason && !wasPaused && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs }
+    membership.end = {
+      atMs,
+      isSuspect: !reason && !wasPaused && wasIdle && pollIntervalMs > 0 && atMs - joinedMs >= pollIntervalMs,
+    }
   }
 
   #rejoined(exchange: Exchange<GroupApi>, nowMs: number): void {

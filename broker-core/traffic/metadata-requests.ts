@@ -55,8 +55,7 @@ export class MetadataTracker {
     if (response === undefined) return
     const key = String(client.id)
     const row =
-      this.table.get(key) ??
-      this.table.add(key, { client, brokers: [], lastMs: nowMs, tallies: newTallies(countNames) })
+      this.table.get(key) ?? this.table.add(key, { client, brokers: [], lastMs: nowMs, tallies: newTallies(countNames) })
     if (nowMs > row.lastMs && nowMs - row.lastMs < soonMs) row.tallies.soonAgain.add(nowMs)
     row.lastMs = nowMs
     row.brokers = response.brokers.slice(0, addressesMax)

@@ -175,7 +175,8 @@ function detectRetry(
   code: number,
   nowMs: number,
 ): void {
-  if (code !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null) return row.repeats.unconfirmed(partition, batch, nowMs)
+  if (code !== 0 || exchange.isFaulted || exchange.connection.closedMs !== null)
+    return row.repeats.unconfirmed(partition, batch, nowMs)
   const duplicates = row.repeats.confirmed(exchange, partition, batch)
   if (duplicates > 0) row.tallies.duplicates.add(nowMs, duplicates)
 }

@@ -213,7 +213,16 @@ export class Traffic implements TrafficQueries {
   }
 
   pageCount(): number {
-    const large = [this.#clients, this.#produced, this.#consumed, this.#commits, this.#members, this.#ids, this.#offsets, this.#errors]
+    const large = [
+      this.#clients,
+      this.#produced,
+      this.#consumed,
+      this.#commits,
+      this.#members,
+      this.#ids,
+      this.#offsets,
+      this.#errors,
+    ]
     return 1 + Math.floor(large.reduce((sum, { table }) => sum + table.size, 0) / rowsPerPage)
   }
 
@@ -261,7 +270,9 @@ export class Traffic implements TrafficQueries {
   #tables() {
     const producerTrackers = [this.#produced, this.#producers, this.#ids]
     const consumerTrackers = [this.#consumed, this.#commits, this.#members, this.#offsets, this.#incidents]
-    return [this.#clients, this.#errors, this.#faultHits, this.#metadata, ...producerTrackers, ...consumerTrackers].map(({ table }) => table)
+    return [this.#clients, this.#errors, this.#faultHits, this.#metadata, ...producerTrackers, ...consumerTrackers].map(
+      ({ table }) => table,
+    )
   }
 
   #observersOf(api: Api): readonly ApiObserver[] {

@@ -160,7 +160,11 @@ async function mergeInSteps(all: readonly ClientActivity[], nowMs: number): Prom
   const empty = mergeActivity([], nowMs)
   const tables = Object.keys(empty).filter(name => Array.isArray(empty[name as keyof ClientActivity])) as (keyof ClientActivity)[]
   const noRows = Object.fromEntries(tables.map(name => [name, []]))
-  const mergeOnly = (name: keyof ClientActivity) => mergeActivity(all.map(it => ({ ...it, ...noRows, [name]: it[name] })), nowMs)
+  const mergeOnly = (name: keyof ClientActivity) =>
+    mergeActivity(
+      all.map(it => ({ ...it, ...noRows, [name]: it[name] })),
+      nowMs,
+    )
   const merged = mergeOnly('asOfMs')
   for (const name of tables) {
     await setImmediate()
@@ -176,6 +180,9 @@ const querySource = <Name extends keyof TrafficQueries>(source: TrafficSource, q
 const markDisconnected = (activity: ClientActivity): ClientActivity => ({
   ...activity,
   clients: activity.clients.map(it => ({ ...it, connections: 0 })),
-  consumed: activity.consumed.map(it => ({ ...it, positions: it.positions.map(position => ({ ...position, isConnected: false })) })),
+  consumed: activity.consumed.map(it => ({
+    ...it,
+    positions: it.positions.map(position => ({ ...position, isConnected: false })),
+  })),
   transactionalIds: activity.transactionalIds.map(it => ({ ...it, isConnected: false })),
 })

@@ -67,7 +67,8 @@ function playedConnection(traffic: Traffic, connectionId: number, clientId: stri
         if (exchange !== undefined) traffic.answered(exchange, response, encodeResponse(api, version, 1, response))
       }
     },
-    hit: (api, fault) => traffic.faultHit(peer, { api, header: { apiKey: api.key, apiVersion: 0, correlationId: 1, clientId } }, fault),
+    hit: (api, fault) =>
+      traffic.faultHit(peer, { api, header: { apiKey: api.key, apiVersion: 0, correlationId: 1, clientId } }, fault),
     close(end = { by: 'client' }) {
       isClosed = true
       onClosed?.(end)

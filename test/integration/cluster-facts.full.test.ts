@@ -60,9 +60,9 @@ describe.concurrent('the collected state of a real cluster', () => {
     await bench.call('topics.reassign', { connection: bench.connection, moves, throttleBytesPerSecond: 1_024 })
     const { call, connection } = bench
     await context.expect.poll(async () => (await call('cluster.overview', { connection })).health.underReplicated, calmly).toBe(1)
-    await context.expect.poll(said, calmly).toBe('All good. Two brokers run.')
+    await context.expect.poll(said, calmly).toBe('All good. 2 brokers are running.')
     await host.broker(2).kill()
-    await context.expect.poll(said, calmly).toMatch(/^Broker 2 is down\. .* leader\. 1 partition is missing a replica\.$/)
+    await context.expect.poll(said, calmly).toMatch(/^Broker 2 is down\. .* leader\. 1 partition is missing a replica\./)
   })
 
   it('do not call a broker down that has only lost a disk', async context => {
@@ -97,6 +97,8 @@ describe.concurrent('the collected state of a real cluster', () => {
     await writeToBoth()
     await context.expect
       .poll(() => saidOfCluster(bench), calmly)
-      .toBe('Broker 2 has lost a log directory. Every partition still has a leader.')
+      .toBe(
+        'Broker 2 has lost a log directory. Every partition still has a leader. No records are lost while other replicas have them.',
+      )
   })
 })

@@ -31,7 +31,11 @@ it('reports the same findings to a test, the CLI and MCP, also after a kill, and
   const address = ['--bootstrap-server', cluster.bootstrap.replaceAll('127.0.0.1', 'localhost')]
   await write(cluster.bootstrap, 'careful', 'all')
   expect(await cluster.findings()).toEqual([])
-  expect(await doctor(...address, '--fail-on', 'hint')).toEqual({ status: 0, stdout: expect.stringMatching(/^No findings\.\nChecked 1 client and 0 groups over /), stderr: '' })
+  expect(await doctor(...address, '--fail-on', 'hint')).toEqual({
+    status: 0,
+    stdout: expect.stringMatching(/^No findings\.\nChecked 1 client and 0 groups over /),
+    stderr: '',
+  })
 
   const name = '<b>\u001b[2J\u009b\nproblem: forged'
   await write(cluster.bootstrap, name, 1)
@@ -102,8 +106,16 @@ it('reaches a cluster without a workbench by directory and by address, but only 
   }
   const question = { name: 'findings', scope: 'all' }
 
-  expect(await doctor('--data', serve.dataFolder, '--json')).toEqual({ status: 0, stdout: '[]\n', stderr: expect.stringContaining('No client has connected') })
-  expect(await doctor('-b', serve.bootstrap, '--json', '--recent')).toEqual({ status: 0, stdout: '[]\n', stderr: expect.stringContaining('No client has connected') })
+  expect(await doctor('--data', serve.dataFolder, '--json')).toEqual({
+    status: 0,
+    stdout: '[]\n',
+    stderr: expect.stringContaining('No client has connected'),
+  })
+  expect(await doctor('-b', serve.bootstrap, '--json', '--recent')).toEqual({
+    status: 0,
+    stdout: '[]\n',
+    stderr: expect.stringContaining('No client has connected'),
+  })
   if (process.platform !== 'win32') expect(statSync(path).mode & 0o077).toBe(0)
   expect(await sent(JSON.stringify({ token, question }))).toContain('"answer":[]')
   for (const line of [JSON.stringify({ question }), JSON.stringify({ token: 'wrong', question }), 'null', 'x'.repeat(300_000)])

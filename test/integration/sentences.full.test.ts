@@ -92,7 +92,7 @@ describe.concurrent('a group that reads', () => {
     const quick = await scene('quick', [3])
     await expect
       .poll(flowing(quick, [quick.join('a')], { written: 5, read: 5 }), calmly)
-      .toMatch(/^The group is keeping up\. [\d.]+ records\/s are read, and \d+ records are waiting\.$/)
+      .toMatch(/^The group is keeping up\. It consumes [\d.]+ records\/s, with a lag of \d+ records\.$/)
     await expect
       .poll(() => saidOfTopic(workbench, quick.name), calmly)
       .toBe('All good. 1 group consumes it, less than a minute behind. All replicas of 1 partition are in sync.')
@@ -102,11 +102,9 @@ describe.concurrent('a group that reads', () => {
     const done = await scene('done', [4, 4])
     await done.commit([4])
     done.join('a')
-    await expect
-      .poll(() => done.said(), calmly)
-      .toBe('The group is keeping up. It has consumed all records of 1 partition. The lag of 1 partition is unknown.')
+    await expect.poll(() => done.said(), calmly).toMatch(/^The lag is partly unknown\. .* no committed offset\.$/)
     await done.write([2])
-    await expect.poll(() => done.said(), calmly).toMatch(/^The group is keeping up\. Only 2 records are waiting\./)
+    await expect.poll(() => done.said(), calmly).toMatch(/^The group is keeping up\. Its lag is only 2 records\./)
   })
 })
 
@@ -130,7 +128,9 @@ describe.concurrent('a group that does not read', () => {
       .poll(() => saidOfTopic(workbench, left.name), calmly)
       .toMatch(/^All good\. 1 group has offsets here, but no members\./)
     await workbench.call('topics.empty', { connection: workbench.connection, topic: left.name })
-    await expect.poll(() => left.said(), calmly).toBe('The group has no consumers. No record is waiting. 40 records were deleted unread.')
+    await expect
+      .poll(() => left.said(), calmly)
+      .toBe('The group has no consumers. No record is waiting. 40 records were deleted before being committed.')
   })
 
   it('waits for a member that has not noticed the rebalance', async ({ expect }) => {
@@ -142,13 +142,13 @@ describe.concurrent('a group that does not read', () => {
     waiting.join('b')
     await expect
       .poll(() => waiting.said(), calmly)
-      .toBe('The group rebalances. Partitions that change their member are not read meanwhile. 30 records are waiting.')
+      .toBe('The group is rebalancing. Partitions that move are not consumed meanwhile. 30 records are waiting.')
   })
 
   it('has committed past the log end', async ({ expect }) => {
     const beyond = await scene('beyond', [65])
     await beyond.commit([1_000])
-    await expect.poll(() => beyond.said(), calmly).toBe('The offset of beyond-0 is past its end. By 935 records.')
+    await expect.poll(() => beyond.said(), calmly).toContain('is past the end of beyond-0. It is ahead by 935 records.')
   })
 })
 

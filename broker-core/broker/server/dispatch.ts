@@ -63,7 +63,8 @@ export function createDispatch(options: DispatchOptions): Dispatch {
   const { traffic } = options
 
   const failed = (error: unknown, api: Api, caller: RequestOrigin, seen: Exchange | undefined): ConnectionMustClose => {
-    if (seen !== undefined) traffic?.answered(seen, error instanceof UnacknowledgedFailure ? error.response : undefined, undefined, true)
+    if (seen !== undefined)
+      traffic?.answered(seen, error instanceof UnacknowledgedFailure ? error.response : undefined, undefined, true)
     return closingFor(error, api, caller, options)
   }
   const encoded = (api: Api, context: RequestContext, response: unknown, seen: Exchange | undefined): Reply => {

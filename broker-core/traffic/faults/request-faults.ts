@@ -165,7 +165,13 @@ function matchesRequest(fault: Fault, api: string, clientId: string, { brokerId 
 }
 
 /** Returns undefined for a request that cannot be decoded. The broker will reject it. */
-function matchRequest(frame: Uint8Array, active: ActiveFault, from: Connection, context: FaultContext, passOn: PassOn): MatchedRequest | undefined {
+function matchRequest(
+  frame: Uint8Array,
+  active: ActiveFault,
+  from: Connection,
+  context: FaultContext,
+  passOn: PassOn,
+): MatchedRequest | undefined {
   const decoded = tryDecodeRequest(frame)
   if (decoded?.kind !== 'request') return undefined
   const { topic } = active.fault

@@ -15,7 +15,10 @@ export const doctor = command({
   options: {
     data: text('DIR', "the data directory of the cluster, instead of an address; default: the app's directory"),
     'fail-on': text('LEVEL', 'problem, risk or hint: the lowest level that results in status 1; default problem'),
-    ignore: texts('ID[:CLIENT]', 'leave out findings with this id, or only those of one client; * matches any id or part of a client id'),
+    ignore: texts(
+      'ID[:CLIENT]',
+      'leave out findings with this id, or only those of one client; * matches any id or part of a client id',
+    ),
     recent: flag('only what is wrong now, instead of everything since the start or the last reset'),
   },
   example: '--fail-on risk',

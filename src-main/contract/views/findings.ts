@@ -32,7 +32,10 @@ export interface Finding {
 }
 
 /** The part of a finding that the library, `brokerbench doctor` and MCP return. These fields are a public API. */
-export type PublicFinding = Pick<Finding, 'id' | 'level' | 'clients' | 'groups' | 'topics' | 'error' | 'sentence' | 'evidence' | 'cure'>
+export type PublicFinding = Pick<
+  Finding,
+  'id' | 'level' | 'clients' | 'groups' | 'topics' | 'error' | 'sentence' | 'evidence' | 'cure'
+>
 
 /** An app of an earlier release sends neither groups nor topics. */
 export function toPublicFinding({ id, level, clients, groups, topics, error, sentence, evidence, cure }: Finding): PublicFinding {

@@ -16,7 +16,11 @@ export interface ErrorAdvice {
 
 const advise =
   (errorClass: ErrorClass) =>
-  (fix: string, cause?: string): Omit<ErrorAdvice, 'cause'> & { readonly cause: string | undefined } => ({ errorClass, fix, cause })
+  (fix: string, cause?: string): Omit<ErrorAdvice, 'cause'> & { readonly cause: string | undefined } => ({
+    errorClass,
+    fix,
+    cause,
+  })
 const retriable = advise('retriable')
 const fatal = advise('fatal')
 
@@ -81,7 +85,10 @@ const table: Readonly<Record<KafkaErrorName, ReturnType<typeof fatal>>> = {
   REQUEST_TIMED_OUT: retriable('Look for a slow or stopped replica, or raise request.timeout.ms.'),
   BROKER_NOT_AVAILABLE: brokerFailure,
   REPLICA_NOT_AVAILABLE: leaderMoved,
-  MESSAGE_TOO_LARGE: fatal('Send smaller records, or raise max.message.bytes of the topic.', 'A batch exceeds max.message.bytes.'),
+  MESSAGE_TOO_LARGE: fatal(
+    'Send smaller records, or raise max.message.bytes of the topic.',
+    'A batch exceeds max.message.bytes.',
+  ),
   STALE_CONTROLLER_EPOCH: betweenBrokers,
   OFFSET_METADATA_TOO_LARGE: fatal('Commit less metadata, or raise offset.metadata.max.bytes of the brokers.'),
   NETWORK_EXCEPTION: brokerFailure,
@@ -231,4 +238,7 @@ const table: Readonly<Record<KafkaErrorName, ReturnType<typeof fatal>>> = {
   CONTROLLER_ID_NOT_REGISTERED: adminResult,
 }
 
-export const adviceFor = (error: KafkaErrorName): ErrorAdvice => ({ ...table[error], cause: table[error].cause ?? errorMessage(error) })
+export const adviceFor = (error: KafkaErrorName): ErrorAdvice => ({
+  ...table[error],
+  cause: table[error].cause ?? errorMessage(error),
+})

@@ -110,7 +110,20 @@ export function toFinding(draft: Draft): Finding {
   const evidence = joinSentences(details, unnamed('Group', groups), unnamed('Topic', topics), unnamed('Client', clients))
   const cure = [draft.cure, ...lines.map(({ library, text }) => `With ${library}: ${text}`)].join('\n')
   const texts = { sentence, evidence: stripBidiControls(evidence), cure: stripBidiControls(cure) }
-  return { id, key: keyOfDraft(draft), level, clients, groups, topics, ...texts, lines, cost, sinceMs, about, ...(error && { error }) }
+  return {
+    id,
+    key: keyOfDraft(draft),
+    level,
+    clients,
+    groups,
+    topics,
+    ...texts,
+    lines,
+    cost,
+    sinceMs,
+    about,
+    ...(error && { error }),
+  }
 }
 
 export const verdictOf = (it: Finding): Verdict => ({ tone: tones[it.level], main: it.sentence, rest: it.evidence, finding: it })

@@ -12,7 +12,13 @@ const defaultDeliveriesMax = 10
 type HarmCounter = 'duplicates' | 'aborted' | 'jumps' | 'latePolls' | 'silences'
 
 /** What the cluster can report about its own state. */
-type ReportedState = 'unavailable' | 'access-denied' | 'records-lost' | 'records-rejected' | 'records-misplaced' | 'records-unreachable'
+type ReportedState =
+  | 'unavailable'
+  | 'access-denied'
+  | 'records-lost'
+  | 'records-rejected'
+  | 'records-misplaced'
+  | 'records-unreachable'
 
 /**
  * Harm that the brokers observed. A finding is a problem only if its draft holds one, and the constructor is private, so a check has to

@@ -13,7 +13,13 @@ function property(name: string, value: string | number): Settings {
   const literal = typeof value === 'number' ? value : `'${value}'`
   const python = `${name.replaceAll('.', '_')}=${literal}`
   const plain = `${name}=${value}`
-  return { Java: plain, librdkafka: plain, 'kafka-python': python, aiokafka: python, 'brokerbench/client': `'${name}': ${literal}` }
+  return {
+    Java: plain,
+    librdkafka: plain,
+    'kafka-python': python,
+    aiokafka: python,
+    'brokerbench/client': `'${name}': ${literal}`,
+  }
 }
 
 export const acksAll: Settings = {

@@ -6,7 +6,8 @@ const shortenedWordMin = 12
 
 /** `a`, `a and b`, or `a, b, c and 4 more`. */
 export function formatList(names: readonly (string | number)[]): string {
-  const named = names.length > namedMax + 1 ? [...names.slice(0, namedMax), `${formatCount(names.length - namedMax)} more`] : names
+  const named =
+    names.length > namedMax + 1 ? [...names.slice(0, namedMax), `${formatCount(names.length - namedMax)} more`] : names
   return named.length < 2 ? named.join('') : `${named.slice(0, -1).join(', ')} and ${named.at(-1)}`
 }
 

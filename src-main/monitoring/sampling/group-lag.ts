@@ -148,7 +148,10 @@ const noLag: GroupLag = {
 }
 
 /** The partitions without a commit in the topics that a group has committed to, unless they are known to be empty. */
-export function findUncommitted(committed: readonly PartitionKey[], ends: Pick<Ends, 'end' | 'partitionCount' | 'unread'>): PartitionKey[] {
+export function findUncommitted(
+  committed: readonly PartitionKey[],
+  ends: Pick<Ends, 'end' | 'partitionCount' | 'unread'>,
+): PartitionKey[] {
   return [...groupedBy(committed, it => it.topic)].flatMap(([topic, some]) => {
     const length = ends.partitionCount?.(topic) ?? 0
     if (some.length >= length) return []

@@ -6,7 +6,8 @@ import { useDiagnosis, useFinding } from './diagnosis.ts'
 export const levelTones = { problem: 'bad', risk: 'warn', hint: 'info' } as const satisfies Record<FindingLevel, Tone>
 
 /** A hint about a client's settings says nothing about the state of its group. */
-const affectedGroups = ({ about, groups, level }: Finding): readonly string[] => (about.kind === 'group' || level !== 'hint' ? groups : [])
+const affectedGroups = ({ about, groups, level }: Finding): readonly string[] =>
+  about.kind === 'group' || level !== 'hint' ? groups : []
 
 /** The worst finding of each group that has one. */
 function worstFindingByGroup(findings: readonly Finding[]): ReadonlyMap<string, Finding> {

@@ -59,7 +59,10 @@ const withWholeDurations = (text: ReactNode): ReactNode =>
       )
 
 /** A diagnosis: its headline, with the details below it in body text. */
-export const VerdictHeadline = ({ verdict, ...style }: { readonly verdict: Verdict } & Pick<HeadlineProps, 'isTitle' | 'isSmall'>) =>
+export const VerdictHeadline = ({
+  verdict,
+  ...style
+}: { readonly verdict: Verdict } & Pick<HeadlineProps, 'isTitle' | 'isSmall'>) =>
   verdict.finding === null ? (
     <Headline tone={verdict.tone} main={verdict.main} rest={verdict.rest} {...style} />
   ) : (

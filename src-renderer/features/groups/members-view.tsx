@@ -172,7 +172,8 @@ export function MemberCards(props: MembersProps) {
             </Status>
             <Assigned {...card} />
             <p className="muted">
-              <MemberHealth {...card} /> {!isShareGroup(summary) && (card.lag === 0 && card.hasUnknownLag ? 'The lag is unknown.' : words.behind(card.lag))}
+              <MemberHealth {...card} />{' '}
+              {!isShareGroup(summary) && (card.lag === 0 && card.hasUnknownLag ? 'The lag is unknown.' : words.behind(card.lag))}
             </p>
           </li>
         ))}

@@ -28,11 +28,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
   return (
     <header>
       <div className={page.head}>
-        {verdict === null ? (
-          <span className="grow" />
-        ) : (
-          <VerdictHeadline verdict={verdict} isTitle />
-        )}
+        {verdict === null ? <span className="grow" /> : <VerdictHeadline verdict={verdict} isTitle />}
         {about !== undefined && about.kind !== 'cluster' && <FindingLink connection={connection} about={about} isButton />}
         {children}
       </div>
@@ -41,9 +37,7 @@ export function ClusterHead({ connection, children }: ClusterHeadProps) {
           {listed.map(it => (
             <li key={it.key}>
               <Status tone={it.level === 'problem' ? 'bad' : 'warn'}>{it.sentence}</Status>
-              <span className="muted">
-                {it.evidence}
-              </span>
+              <span className="muted">{it.evidence}</span>
               {it.about.kind !== 'cluster' && <FindingLink connection={connection} about={it.about} />}
             </li>
           ))}

@@ -206,16 +206,16 @@ test('warns about a group past the end in the list, on its page and in the plan'
   await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   const row = page.getByRole('grid', { name: 'Groups' }).getByRole('row').filter({ hasText: 'beyond' })
-  await expect(row).toContainText(`The offset of ${topic}-0 is past its end.`)
-  await expect(page.getByRole('tree').getByTitle('is past its end')).toBeVisible()
+  await expect(row).toContainText(`The offset of beyond is past the end of ${topic}-0.`)
+  await expect(page.getByRole('tree').getByTitle('is past the end of')).toBeVisible()
   await row.dblclick()
   await expect(page.getByRole('status').filter({ hasText: /is \d+ records past the end/ })).toContainText('auto.offset.reset')
-  await expect(page.getByRole('heading', { name: 'is past its end' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'is past the end of' })).toBeVisible()
   await page.getByRole('button', { name: 'Reset offsets…' }).click()
   await expect(planRows(page).nth(1)).toContainText('1000 is past the end')
   await page.keyboard.press('Escape')
   await commitAt('beyond', '30')
-  await expect(page.getByRole('heading', { name: 'Nobody reads' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'The group has no consumers' })).toBeVisible()
 })
 
 test('sets offsets for a new group, and deletes those of a topic once it has no members', async ({ page }) => {
@@ -293,15 +293,15 @@ test('says on every page that a killed member is gone', async ({ page }) => {
   } finally {
     member.kill('SIGKILL')
   }
-  await expect(page.getByRole('heading', { name: /is gone\./ })).toBeVisible()
+  await expect(page.getByRole('heading', { name: /disconnected without leaving/ })).toBeVisible()
   await expect(cards).toContainText('Gone.')
   await expectAccessible(page, shown)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   await expect(page.getByRole('grid', { name: 'Groups' }).getByRole('row').filter({ hasText: 'crashing' })).toContainText(
-    'is gone.',
+    'disconnected without leaving',
   )
   await page.getByRole('tree').getByText('Lag', { exact: true }).click()
-  await expect(page.getByRole('heading', { name: /^crashing: .* is gone\./ })).toBeVisible()
+  await expect(page.getByRole('heading', { name: /^crashing: .* disconnected without leaving/ })).toBeVisible()
 })
 
 async function joined(groupId: string): Promise<Consumer> {

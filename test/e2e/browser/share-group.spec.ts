@@ -37,9 +37,7 @@ test('names the record that keeps coming back, and opens it by keyboard', { tag:
   for (let delivery = 2; delivery < 5; delivery += 1) (await worker.take(1))[0]?.acknowledge('release')
   const [last] = await worker.take(1)
   await openGroup(page, serve, 'printers')
-  await expect(
-    panel(page).getByRole('heading', { name: 'One record keeps coming back. The next failure drops it.' }),
-  ).toBeVisible()
+  await expect(panel(page).getByRole('heading', { name: 'One record keeps being redelivered' })).toBeVisible()
   await expect(count(page, 'With a worker')).toContainText('2 records')
   await expect(count(page, 'Acknowledged')).toContainText('8 records')
   await expect(table(page).getByRole('row').nth(1)).toContainText(/labels-to-print-0 @ 3P-3printer-1[\d.]+ of 60 s5 of 5/)

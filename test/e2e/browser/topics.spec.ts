@@ -276,7 +276,7 @@ test('deletes one or several topics after their name or number was typed', async
   await fromMenu('shop.orders', 'Delete…')
   const one = page.getByRole('dialog', { name: 'Delete topic' })
   await expect(one).toContainText('0 records')
-  await expect(one).toContainText('no group consumes it')
+  await expect(one).toContainText('no group reads it')
   const confirm = one.getByRole('button', { name: 'Delete shop.orders' })
   await one.getByRole('textbox').fill('shop.order')
   await expect(confirm).toBeDisabled()

@@ -53,16 +53,14 @@ it.skipIf(missing !== undefined).each([
   // The records after it are finished, so the lag is less than the distance to the end.
   await expect
     .poll(acceptAllBut(kept), { ...calmly, timeout: 120_000 })
-    .toMatch(
-      /^labels-0 @ \d+ has not been accepted for \d+ s\. 1 record waits in this partition\. Brokers do not tell which member has which\.$/,
-    )
+    .toMatch(/ has not accepted labels-0 @ \d+ for \d+ s\. The partition has a lag of 1 record\. The brokers do not report/)
   const listed = async () => (await call('groups.list', { connection })).groups
   await expect.poll(listed, calmly).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
   await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^labels-0 @ \d+ has not been accepted/)
 
   await member.close()
   await write(20)
-  await expect.poll(said, calmly).toMatch(/^The group has no consumers\. 21 records wait/)
+  await expect.poll(said, calmly).toMatch(/has no consumers.* 21 records are waiting/)
   expect(await call('groups.inFlight', { connection, group })).toBeNull()
   const { rows } = await call('groups.planReset', { connection, group, target: { kind: 'earliest' } })
   const moves = rows.map(({ partition, from, to }) => ({ topic, partition, from, to }))

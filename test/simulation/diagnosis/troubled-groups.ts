@@ -2,7 +2,8 @@ import { expect } from 'vitest'
 import { type Habits, type Situation, type Stage, topic } from './group-stage.ts'
 import { atWork, keepsUp } from './healthy-groups.ts'
 
-const gone = /^b disconnected without leaving workers\. .* In (39|4\d) s, another member will take over jobs-\d\. \d+ records are waiting/
+const gone =
+  /^b disconnected without leaving workers\. .* In (39|4\d) s, another member will take over jobs-\d\. \d+ records are waiting/
 
 /** The alarm goes when the partition has moved, and the survivor is not blamed for the time before. */
 async function killed(stage: Stage, pattern: RegExp, habits: Habits = {}): Promise<void> {
@@ -29,7 +30,9 @@ export const troubled: readonly Situation[] = [
   {
     name: 'a member is killed, in the new protocol',
     play: stage =>
-      killed(stage, /^b disconnected .* When the session expires, another member will/, { properties: { 'group.protocol': 'consumer' } }),
+      killed(stage, /^b disconnected .* When the session expires, another member will/, {
+        properties: { 'group.protocol': 'consumer' },
+      }),
   },
   {
     name: 'one of two members with the same client id is killed',
@@ -96,7 +99,11 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const [, victim] = await atWork(stage)
       victim.process.die('killed')
-      await stage.alarm('risk member-stuck', /^workers is stuck on jobs-\d\. No commits from b .* may have exited without leaving/, 20)
+      await stage.alarm(
+        'risk member-stuck',
+        /^workers is stuck on jobs-\d\. No commits from b .* may have exited without leaving/,
+        20,
+      )
       await stage.calm(40)
     },
   },
@@ -105,8 +112,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       const only = await alone(stage)
       only.blocksAt = { partition: 1, offset: 0 }
-      const said =
-        /^workers is stuck on 2 partitions\. No commits from a for 1\d s/
+      const said = /^workers is stuck on 2 partitions\. No commits from a for 1\d s/
       const { about } = await stage.alarm('risk member-stuck', said, 20)
       expect(about).toMatchObject({ records: [{ topic }, { topic }] })
       await stage.pass(30)
@@ -157,11 +163,7 @@ export const troubled: readonly Situation[] = [
       stage.rates = [2, 2]
       await stage.commit([0, 0])
       const first = stage.start('a', { properties: { 'enable.auto.commit': false } })
-      await stage.alarm(
-        'risk member-stuck',
-        /No commits from a for 2 min 3\d s.* or commits rarely\./,
-        160,
-      )
+      await stage.alarm('risk member-stuck', /No commits from a for 2 min 3\d s.* or commits rarely\./, 160)
       await first.close()
       stage.start('b')
       await stage.calm(5)
@@ -189,11 +191,7 @@ export const troubled: readonly Situation[] = [
         await guest.close()
         await stage.pass(5)
       }
-      await stage.alarm(
-        'risk rebalances-repeat',
-        /^workers keeps rebalancing\. It rebalanced \d+ times in .* guest-6 left/,
-        0,
-      )
+      await stage.alarm('risk rebalances-repeat', /^workers keeps rebalancing\. It rebalanced \d+ times in .* guest-6 left/, 0)
       await stage.calm(35)
     },
   },
@@ -238,7 +236,11 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       for (const it of await atWork(stage)) it.msPerRecord = 100
       stage.rates = [2, 25]
-      await stage.alarm('risk group-behind', /^jobs-1 has most of the lag of workers\. It has \d+% of the lag, and [ab] consumes it\./, 45)
+      await stage.alarm(
+        'risk group-behind',
+        /^jobs-1 has most of the lag of workers\. It has \d+% of the lag, and [ab] consumes it\./,
+        45,
+      )
       stage.rates = [2, 2]
       await stage.calm(15)
     },
@@ -247,7 +249,11 @@ export const troubled: readonly Situation[] = [
     name: 'it is stopped while records come',
     async play(stage) {
       await Promise.all((await atWork(stage)).map(it => it.close()))
-      await stage.alarm('hint group-stopped', /^workers has no consumers, but records keep arriving\. \d+ records are waiting, the oldest for /, 20)
+      await stage.alarm(
+        'hint group-stopped',
+        /^workers has no consumers, but records keep arriving\. \d+ records are waiting, the oldest for /,
+        20,
+      )
       stage.start('c')
       await stage.calm(5)
     },
@@ -257,7 +263,11 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       await stage.write([5, 5])
       await stage.commit([100, 5])
-      await stage.alarm('risk offset-past-end', /^The offset of workers is past the end of jobs-0\. It is ahead by 95 records\./, 5)
+      await stage.alarm(
+        'risk offset-past-end',
+        /^The offset of workers is past the end of jobs-0\. It is ahead by 95 records\./,
+        5,
+      )
       await stage.commit([5, 5])
       await stage.calm(3)
     },

@@ -180,6 +180,7 @@ function answer(deps: ProduceDeps, context: RequestContext, responses: Response[
 /** WIRE-13: there is no reply, so a failure closes the connection for the client to notice. */
 function finishUnacknowledged(responses: Response['responses']): undefined {
   const failed = responses.flatMap(topic => topic.partitionResponses).find(response => response.errorCode !== 0)
-  if (failed !== undefined) throw new UnacknowledgedFailure(`produce with acks=0 failed: ${failed.errorMessage ?? ''}`, { responses })
+  if (failed !== undefined)
+    throw new UnacknowledgedFailure(`produce with acks=0 failed: ${failed.errorMessage ?? ''}`, { responses })
   return undefined
 }

@@ -30,10 +30,16 @@ export async function fetchLags(client: KafkaClient, group: GroupDescription): P
   const names = new Set(listed.map(nameOf))
   const others = (await fetchPartitionsOfTopics(client, listed)).filter(it => !names.has(nameOf(it)))
   const offsetsAt = (at: 'earliest' | 'latest', some: readonly TopicPartition[]) =>
-    listOffsets(client, some.map(({ topic, partition }) => ({ topic, partition, at })))
+    listOffsets(
+      client,
+      some.map(({ topic, partition }) => ({ topic, partition, at })),
+    )
   const ends = others.length === 0 ? [] : await offsetsAt('latest', others)
   const uncommitted = { member: null, committed: null, leaderEpoch: null, lag: null }
-  const offsets = [...listed, ...others.map((it, index) => ({ ...it, ...uncommitted, end: ends[index]?.error === 'NONE' ? ends[index].offset : null }))]
+  const offsets = [
+    ...listed,
+    ...others.map((it, index) => ({ ...it, ...uncommitted, end: ends[index]?.error === 'NONE' ? ends[index].offset : null })),
+  ]
   const starts = await offsetsAt('earliest', offsets)
   return offsets.flatMap((it, index): PartitionLag[] => {
     const start = starts[index]?.offset ?? 0
@@ -45,7 +51,10 @@ export async function fetchLags(client: KafkaClient, group: GroupDescription): P
 }
 
 export const totalLagOf = (lags: readonly PartitionLag[]): number | null =>
-  knownLag(lags.reduce((sum, it) => sum + (it.lag ?? 0), 0), lags.filter(it => it.isUnknown).length)
+  knownLag(
+    lags.reduce((sum, it) => sum + (it.lag ?? 0), 0),
+    lags.filter(it => it.isUnknown).length,
+  )
 
 const obstacleFetchesMax = 64
 const obstacleTimeoutMs = 3_000
@@ -86,7 +95,11 @@ export class GroupDiagnoses {
   /** The groups for which a local cluster has findings, even if they have no lag. */
   async troubled(): Promise<ReadonlySet<string>> {
     const findings = (await this.#running?.call('findings.recent', { connection: 'local' }).catch(() => undefined)) ?? []
-    return new Set(findings.flatMap(({ about, groups, level }) => (about.kind === 'group' ? [about.group] : level === 'hint' ? [] : (groups ?? []))))
+    return new Set(
+      findings.flatMap(({ about, groups, level }) =>
+        about.kind === 'group' ? [about.group] : level === 'hint' ? [] : (groups ?? []),
+      ),
+    )
   }
 
   async #diagnosis(group: string, signal: AbortSignal): Promise<GroupDiagnosis> {

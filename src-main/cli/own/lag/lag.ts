@@ -44,7 +44,8 @@ export const lag = command({
           }
         }),
       )
-      if (denied.length > 0 && before.size === 0) io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
+      if (denied.length > 0 && before.size === 0)
+        io.printError(`not shown, because this user may not describe them: ${denied.sort().join(', ')}`)
       return rows.flat()
     }
     do {
@@ -82,7 +83,7 @@ function lagOf(group: string, offsets: Awaited<ReturnType<typeof fetchLags>>): r
       lag: totalLagOf(some),
       partitions: some.length,
       ...(unknownPartitions > 0 && { unknownPartitions }),
-...(removed > 0 && { removed }),
+      ...(removed > 0 && { removed }),
     }
   })
 }

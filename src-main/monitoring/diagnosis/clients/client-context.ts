@@ -68,7 +68,8 @@ export function groupByApplication<Row extends { readonly client: string }>(
   clientOf: ClientContext['clientOf'],
 ): Application<Row>[] {
   const idOf = ({ clientId }: ObservedClient): string => clientId.replace(producerNumber, '*')
-  const keyOf = (client: ObservedClient): string => JSON.stringify([idOf(client), client.host, client.user, client.software?.name])
+  const keyOf = (client: ObservedClient): string =>
+    JSON.stringify([idOf(client), client.host, client.user, client.software?.name])
   return [...groupedBy(rows, row => keyOf(clientOf(row)))].map(([key, theirs]) => {
     const clients = [...new Set(theirs.map(clientOf))]
     const first = clients[0] as ObservedClient

@@ -27,8 +27,8 @@ export const onlyMetadata: Check = ({ clientOf, activity }) =>
     return clientDraft([client], {
       id: 'only-metadata',
       role: 'symptom',
-level: 'risk',
-harmless: 'This is harmless if it only monitors the cluster.',
+      level: 'risk',
+      harmless: 'This is harmless if it only monitors the cluster.',
       sentence: `${clientName(client)} requests metadata but never produces or consumes.`,
       evidence: `It was told ${plural(soonAgain.total + 1, 'time')} to connect to ${row.addresses.join(', ')}. It probably cannot reach these addresses.`,
       cure: 'Advertise addresses that the client can reach (advertised.listeners). Forwarding the bootstrap port is not enough.',
@@ -52,7 +52,7 @@ export const metadataStorm: Check = ({ clientOf, activity }) =>
     return clientDraft([client], {
       id: 'metadata-storm',
       role: 'advice',
- level: 'hint',
+      level: 'hint',
       sentence: `${clientName(client)} requests metadata at ${formatRate(now)}.`,
       evidence: `It sent ${plural(requested.total, 'request')}${ofAll.total > 0 ? `, ${ofAll.total === requested.total ? 'each' : ofAll.total} of them for all topics` : ''}. Clients refresh their metadata automatically.`,
       cure: 'Do not list or describe topics for each record, and remove any setting that shortens the refresh interval.',

@@ -5,7 +5,15 @@ import { formatCount } from '../../../contract/text/numbers.ts'
 import { clientName, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatSeconds, formatTimes } from '../wording.ts'
-import { type Check, type ClientContext, clientDraft, consumedTopicOf, rowsOfClient, rowsOfGroup, timesOf } from './client-context.ts'
+import {
+  type Check,
+  type ClientContext,
+  clientDraft,
+  consumedTopicOf,
+  rowsOfClient,
+  rowsOfGroup,
+  timesOf,
+} from './client-context.ts'
 
 const offByOneCommitsMin = 5
 /** Longer than the usual commit interval of 5 s. */
@@ -24,7 +32,8 @@ export const commitOffByOne: Check = context =>
     const isHabit = atLastRecord.total >= offByOneCommitsMin && steps.lastMs - atLastRecord.lastMs < 1_000
     const short = findShortCommits(context, row, consumed)
     if (!isHabit && short.length === 0) return []
-    const example = short[0] && ` In partition ${short[0].partition}, it committed ${formatCount(short[0].offset)} after receiving that record.`
+    const example =
+      short[0] && ` In partition ${short[0].partition}, it committed ${formatCount(short[0].offset)} after receiving that record.`
     return clientDraft([context.clientOf(row)], {
       id: 'commit-off-by-one',
       sharedCause: `${row.groupId} ${row.topic}`,

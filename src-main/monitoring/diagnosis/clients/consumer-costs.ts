@@ -15,15 +15,16 @@ export const eagerRebalances: Check = ({ clientOf, activity }) =>
     const leftMs = Math.min(...members.flatMap(it => (it.end?.how === 'left' ? it.end.atMs : [])))
     const isRestart = members.some(it => it.firstMs > leftMs && it.firstMs <= counts.stops.lastMs)
     const stayed = members.some(
-      it => it.client === incidents.client && it.firstMs < leftMs && it.counts.joins.total >= 2 && it.lastMs >= counts.stops.lastMs,
+      it =>
+        it.client === incidents.client && it.firstMs < leftMs && it.counts.joins.total >= 2 && it.lastMs >= counts.stops.lastMs,
     )
     if (!isRestart || !stayed) return []
     return clientDraft([clientOf(incidents)], {
       id: 'eager-rebalances',
       sharedCause: groupId,
-groups: [groupId],
+      groups: [groupId],
       role: 'advice',
- level: 'hint',
+      level: 'hint',
       sentence: `All members of ${groupId} stop whenever one of them restarts.`,
       evidence: `${clientName(clientOf(incidents))} revoked all its partitions ${plural(counts.stops.total, 'time')}, and waited ${formatDuration(counts.stoppedMs.total)} in total for new ones.`,
       cure: 'Use the consumer protocol of Kafka 4, which moves only the partitions that must move. Or use static membership, so that a restart within the session timeout moves none.',
@@ -37,7 +38,7 @@ const singleCommitsPerSecondMin = 10
 
 export const commitPerRecord: Check = context =>
   context.activity.offsets.flatMap(row => {
-const { clientOf } = context
+    const { clientOf } = context
     const { steps, stepsOfOne } = row.counts
     const now = perActiveSecond(steps)
     if (stepsOfOne.total < Math.max(singleCommitsMin, steps.total * 0.8) || now < singleCommitsPerSecondMin || steps.seconds < 3)
@@ -47,10 +48,10 @@ const { clientOf } = context
     return clientDraft([clientOf(row)], {
       id: 'commit-per-record',
       of: `${row.topic} ${row.groupId}`,
-groups: [row.groupId],
-topics: [row.topic],
+      groups: [row.groupId],
+      topics: [row.topic],
       role: 'advice',
- level: 'hint',
+      level: 'hint',
       sentence: `${clientName(clientOf(row))} commits after each record of ${row.topic}.`,
       evidence: `${formatCount(stepsOfOne.total)} of ${plural(steps.total, 'commit')} for ${row.groupId} advanced by one record, although it had fetched more. The cluster writes each of them to disk.`,
       cure: 'Commit once per poll, or every few seconds. After a crash, more records are then processed again.',
@@ -78,10 +79,10 @@ export const busyFetches: Check = context =>
     const now = perActiveSecond(emptyFetches)
     return clientDraft([client], {
       id: 'busy-fetches',
-groups: offsetsOf(context, consumed).map(it => it.groupId),
-topics: [consumed.topic],
+      groups: offsetsOf(context, consumed).map(it => it.groupId),
+      topics: [consumed.topic],
       role: 'advice',
- level: 'hint',
+      level: 'hint',
       sentence: `${clientName(client)} fetches in a busy loop.`,
       evidence: `Its fetches come back empty at ${formatRate(now)}, since ${consumed.minBytes <= 0 ? 'they ask for at least 0 bytes' : `they wait for at most ${consumed.maxWaitMs} ms`}.`,
       cure: 'Let the broker hold a fetch until there is a record. It still responds as soon as one arrives.',

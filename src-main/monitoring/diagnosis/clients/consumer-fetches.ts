@@ -112,7 +112,8 @@ function findUnreadCodec(context: ClientContext, consumed: ConsumedTopic) {
 /** Groups that fail on the same record share one finding. */
 export const poisonRecord: Check = context =>
   context.activity.consumed.flatMap(consumed => {
-    const stuck = consumed.counts.repeats.total === 0 ? [] : consumed.positions.flatMap(it => findLoop(context, consumed, it) ?? [])
+    const stuck =
+      consumed.counts.repeats.total === 0 ? [] : consumed.positions.flatMap(it => findLoop(context, consumed, it) ?? [])
     const first = stuck.find(it => it.harm !== undefined) ?? stuck[0]
     if (first === undefined) return []
     const { groupId, harm, partition, repeat } = first

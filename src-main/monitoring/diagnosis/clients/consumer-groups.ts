@@ -64,13 +64,19 @@ function describeMismatch(context: ClientContext, all: readonly Subscriber[], pa
   const both = `${says(older)}; ${says(newer)}.`
   const clients = pair.map(it => context.clientOf(it))
   const cure = 'Give each application its own group id, and set the offsets of a new group before it starts.'
-  const common = { of: groupId, groups: [groupId], topics: distinct(pair.flatMap(it => it.topics)), cure, sinceMs: newer.topicsSinceMs }
+  const common = {
+    of: groupId,
+    groups: [groupId],
+    topics: distinct(pair.flatMap(it => it.topics)),
+    cure,
+    sinceMs: newer.topicsSinceMs,
+  }
   if (unread.length === 0)
     return clientDraft(clients, {
       ...common,
       id: 'mixed-subscriptions',
       level: 'risk',
-harmless: 'This is harmless during a long deployment.',
+      harmless: 'This is harmless during a long deployment.',
       sentence: `The members of ${groupId} subscribe to different topics.`,
       evidence: `${both} They share their rebalances, and when one of them stops, the group looks alive while a topic may have no consumer.`,
     })
@@ -111,9 +117,9 @@ export const latePoll: Check = context =>
       id: 'late-poll',
       of: incidents.groupId,
       role: 'cause',
-harm: Harm.fromCounter([incidents], 'latePolls'),
-harmless: 'It may also unsubscribe and subscribe again on purpose.',
-groups: [incidents.groupId],
+      harm: Harm.fromCounter([incidents], 'latePolls'),
+      harmless: 'It may also unsubscribe and subscribe again on purpose.',
+      groups: [incidents.groupId],
       sentence: `${clientName(client)} ${isReported ? '' : 'probably '}polls too late and drops out of ${incidents.groupId}.`,
       evidence: isReported
         ? `It left ${formatTimes(count.total)} because it had not polled for ${limit}. Uncommitted records are processed again.`
@@ -126,7 +132,11 @@ groups: [incidents.groupId],
 
 function hasRefetched({ activity }: ClientContext, { client, counts: { absences }, groupId }: GroupIncidents): boolean {
   if (absences.total === 0) return false
-  const topics = new Set(rowsOfClient(activity.offsets, client).filter(it => it.groupId === groupId).map(it => it.topic))
+  const topics = new Set(
+    rowsOfClient(activity.offsets, client)
+      .filter(it => it.groupId === groupId)
+      .map(it => it.topic),
+  )
   return rowsOfClient(activity.consumed, client).some(it => topics.has(it.topic) && it.counts.repeats.lastMs >= absences.firstMs)
 }
 
@@ -138,8 +148,8 @@ export const blockedHeartbeat: Check = ({ clientOf, activity }) =>
         id: 'blocked-heartbeat',
         of: incidents.groupId,
         role: 'cause',
-harm: Harm.fromCounter([incidents], 'silences'),
-groups: [incidents.groupId],
+        harm: Harm.fromCounter([incidents], 'silences'),
+        groups: [incidents.groupId],
         sentence: `${clientName(clientOf(incidents))} missed its heartbeats and was removed from ${incidents.groupId}.`,
         evidence: `It stayed connected but sent no heartbeat for ${formatDuration(incidents.silentMs)}, and its session timeout is ${formatDuration(incidents.limitMs)}. This happened ${formatTimes(incidents.counts.silences.total)}. Uncommitted records are processed again.`,
         cure: 'Find what blocks the consumer: a long handler, a blocked event loop or a paused process. A longer session helps too, but a crash is then noticed later.',

@@ -73,8 +73,11 @@ export function* checkClients(all: ClientActivity, topics: ClientContext['topics
 }
 
 /** The findings about clients alone, as a proxy reports them. */
-export const doctorFindings = (activity: ClientActivity, topics: ClientContext['topics'], { seesAllClients = true } = {}): Finding[] =>
-  toFindings([...checkClients(activity, topics, seesAllClients)].flat(), activity.asOfMs)
+export const doctorFindings = (
+  activity: ClientActivity,
+  topics: ClientContext['topics'],
+  { seesAllClients = true } = {},
+): Finding[] => toFindings([...checkClients(activity, topics, seesAllClients)].flat(), activity.asOfMs)
 
 export function coverageOf(all: ClientActivity): Coverage {
   const { clients, members, commits } = restrictTo(all, listApplications(all))
@@ -91,7 +94,9 @@ function mentionFaults(draft: Draft, { faultHits }: ClientActivity): Draft {
   if (draft.about.kind !== 'clients' || draft.role === 'fault' || levelOf(draft) !== 'problem') return draft
   const hits = draft.about.keys.flatMap(key => rowsOfClient(faultHits, key))
   const fault = hits.findLast(({ count }) => count.firstMs <= (draft.lastMs ?? Number.POSITIVE_INFINITY))?.description
-  return fault === undefined ? draft : { ...draft, evidence: joinSentences(draft.evidence, `It was hit by an injected fault: ${fault}`) }
+  return fault === undefined
+    ? draft
+    : { ...draft, evidence: joinSentences(draft.evidence, `It was hit by an injected fault: ${fault}`) }
 }
 
 /** The clients other than Brokerbench's own, by key. An evicted client is still listed if it received errors. */

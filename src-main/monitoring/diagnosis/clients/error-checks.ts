@@ -151,7 +151,8 @@ const sharedInstanceId: Refinement = ({ groupId, instanceId }, { activity }) => 
 const notMember: Refinement = ({ api, client, count, groupId, isMember }, { activity }) => {
   // An eviction has its own finding, which also names the reason.
   const incidents = rowsOfClient(activity.groupIncidents, client).find(it => it.groupId === groupId)?.counts
-  if (incidents !== undefined && incidents.latePolls.total + incidents.silences.total + incidents.absences.total > 0) return 'harmless'
+  if (incidents !== undefined && incidents.latePolls.total + incidents.silences.total + incidents.absences.total > 0)
+    return 'harmless'
   if (api !== 'OffsetCommit' || isMember) return undefined
   // An offset reset tool is rejected in the same way, but fetches nothing. So is a last commit after leaving.
   const wasMember = rowsOfGroup(activity.members, groupId).some(it => it.client === client)

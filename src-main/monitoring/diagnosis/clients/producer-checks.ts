@@ -44,7 +44,9 @@ export const duplicates: Check = ({ activity, clientOf }) =>
       harm: Harm.fromCounter(rows, 'duplicates'),
       sentence: `${name} has written duplicates to ${nameOrCount(topicsOf(rows), 'topic')}.`,
       evidence: `After a timeout or a lost response, it resent records that the broker already had. Consumers get at least ${plural(copies.total, 'record')} too many.`,
-      cure: lacksIdempotence ? 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.' : idempotenceFix,
+      cure: lacksIdempotence
+        ? 'kafka-go has no idempotent producer. Deduplicate in the consumers, or use another library.'
+        : idempotenceFix,
       settings: settings.idempotence,
       topics: topicsOf(rows),
       ...timesOf(copies),
@@ -61,7 +63,9 @@ export const noIdempotence: Check = ({ activity, clientOf }) => {
     return isFixable && requests.seconds >= 3 && requests.total >= 2 * connections.total
   })
   const keys = new Set(longLived.map(it => it.client))
-  const produced = activity.produced.filter(it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && recordsOf(it).total > 0)
+  const produced = activity.produced.filter(
+    it => keys.has(it.client) && !it.isIdempotent && it.acks !== 0 && recordsOf(it).total > 0,
+  )
   return groupByApplication(produced, clientOf)
     .filter(({ rows }) => !rows.some(hasDuplicates))
     .map(application => {

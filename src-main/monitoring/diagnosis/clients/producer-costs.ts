@@ -7,7 +7,15 @@ import type { Draft } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatPercent } from '../wording.ts'
-import { clientDraft, type Check, type ClientContext, applicationDraft, groupByApplication, rowsOfClient, sumOf } from './client-context.ts'
+import {
+  clientDraft,
+  type Check,
+  type ClientContext,
+  applicationDraft,
+  groupByApplication,
+  rowsOfClient,
+  sumOf,
+} from './client-context.ts'
 
 const rateOf = (count: Count): number => Math.round(perActiveSecond(count))
 
@@ -39,9 +47,9 @@ export const producerPerRecord: Check = ({ clientOf, activity }) =>
         : ` It asked for a producer id ${plural(ids.total, 'time')}, and brokers keep each id in memory, by default for a day.`
     return applicationDraft(application, {
       id: 'producer-per-record',
-topics: distinct(application.rows.flatMap(it => listTopics(it, activity))),
+      topics: distinct(application.rows.flatMap(it => listTopics(it, activity))),
       role: 'advice',
- level: 'hint',
+      level: 'hint',
       sentence: `${application.name} reconnects for nearly every record.`,
       evidence: `It sent ${plural(records.total, 'record')} on ${plural(connections.total, 'connection')}.${remembered}`,
       cure: 'Create one producer at startup, and use it for all records.',
@@ -101,9 +109,9 @@ function oneAtATime(producer: ProducerActivity, { activity, clientOf }: ClientCo
   const { requests } = producer.counts
   return clientDraft([clientOf(producer)], {
     id: 'one-record-at-a-time',
-topics: listTopics(producer, activity),
+    topics: listTopics(producer, activity),
     role: 'advice',
- level: 'hint',
+    level: 'hint',
     sentence: `${clientName(clientOf(producer))} sends one record at a time.`,
     evidence: `It makes ${formatCount(rateOf(requests))} requests a second, each with one record, and the next right after the response, so every record costs a round trip.`,
     cure: 'If it waits or flushes after each record, send many and wait once. More linger helps only if it does not wait; otherwise that makes it slower.',
@@ -117,9 +125,9 @@ function smallBatches(producer: ProducerActivity, cured: number, { activity, cli
   const { batches, records, requests } = producer.counts
   return clientDraft([clientOf(producer)], {
     id: 'small-batches',
-topics: listTopics(producer, activity),
+    topics: listTopics(producer, activity),
     role: 'advice',
- level: 'hint',
+    level: 'hint',
     sentence: `${clientName(clientOf(producer))} sends many small batches.`,
     evidence: `It makes ${formatCount(rateOf(requests))} requests a second, with ${(records.total / batches.total).toFixed(1)} records in a batch on average.`,
     cure: `Collect records for ${lingerMs} ms. Each then arrives up to that much later, which slows code that waits for single records.`,
@@ -166,9 +174,9 @@ export const uncompressed: Check = ({ clientOf, activity }) =>
     return clientDraft([clientOf(row)], {
       id: 'uncompressed',
       of: row.topic,
-topics: [row.topic],
+      topics: [row.topic],
       role: 'advice',
- level: 'hint',
+      level: 'hint',
       sentence: `${clientName(clientOf(row))} produces to ${row.topic} without compression.`,
       evidence: `It sends ${formatBytes(rateOf(bytes))} a second. With gzip, a sample of ${formatBytes(trial.bytes)} became ${formatPercent(1 - share)} smaller.`,
       cure: 'Compress with gzip, which every consumer can read. It costs CPU time; lz4 and zstd cost less, but some libraries need a package for them.',

@@ -92,9 +92,9 @@ function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, a
     {
       id: split === undefined ? 'partitioners-differ' : 'key-in-two-partitions',
       sharedCause: topic,
-topics: [topic],
+      topics: [topic],
       harm: Harm.fromState('records-misplaced', split ?? []),
-harmless: 'This is harmless if their keys never overlap.',
+      harmless: 'This is harmless if their keys never overlap.',
       sentence: `The producers of ${topic} use different partitioners.`,
       evidence: `${rules} ${seen} Order, joins and compaction only work within a partition.`,
       cure: 'Use murmur2 in all producers. This moves the keys of the producer that changes, in all its topics, so stop it and let the consumers catch up first. Existing records stay where they are.',
@@ -110,7 +110,8 @@ const frameworkProducer = /-StreamThread-|^connector-producer-|->/
 export const keySpread: Check = ({ activity, clientOf }) =>
   activity.produced.flatMap(row => {
     const client = clientOf(row)
-    if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || frameworkProducer.test(client.clientId)) return []
+    if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || frameworkProducer.test(client.clientId))
+      return []
     const byKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
     const spread = [...byKey.values()].find(same => same.length > 1 && same[0]?.text !== '')
     if (spread === undefined) return []
@@ -150,9 +151,9 @@ export const hotKey: Check = ({ clientOf, topics, activity }) =>
         {
           id: 'hot-key',
           sharedCause: topic,
-topics: [topic],
+          topics: [topic],
           role: 'advice',
- level: 'hint',
+          level: 'hint',
           sentence: `Most records of ${topic} have the same key.`,
           evidence: `In a sample, ${key.text === '' ? 'the empty key' : `the key "${key.text}"`} has about ${formatPercent(share)} of ${plural(records.total, 'record')}. They go to partition ${key.partition}, one of ${formatCount(partitions)}, so one consumer of each group does most of the work.`,
           cure: 'If these records need no order among themselves and the topic is not compacted, give them a finer key, or null. More partitions do not help.',

@@ -26,51 +26,51 @@ function describeFault({ fault, sentence, startedAtMs }: SecurityFault, refused:
   const common = { cure: 'End the fault.', sinceMs: startedAtMs, about, role: 'outage' } as const
   const what = `${sentence.charAt(0).toLowerCase()}${sentence.slice(1)}`
   if (fault.certificate !== undefined)
-    return ({
+    return {
       ...common,
       id: 'nobody-signs-in',
       harm: Harm.fromState('access-denied', [fault]),
       sentence: `No client can authenticate: ${what}`,
       evidence: 'A fault is active. Only clients that do not verify the certificate can use the secure address.',
-    })
+    }
   const evidence = refused.length > 0 ? 'Applications are being rejected.' : 'No application has been rejected recently.'
-  return ({
+  return {
     ...common,
     id: 'security-fault',
     harm: Harm.fromState('access-denied', refused),
-harmless: 'This is expected while you test with this fault.',
+    harmless: 'This is expected while you test with this fault.',
     sentence: `Active fault: ${what}`,
     evidence,
-  })
+  }
 }
 
 function authenticationFailure({ clientId, host, lastSignInMs, refusal, user }: ClientView, fromMs: number): Draft[] {
   if (refusal?.step !== 'sign-in' || refusal.lastMs <= Math.max(fromMs, lastSignInMs ?? 0)) return []
   const name = clientId === '' ? user : clientId
   return [
-    ({
+    {
       id: 'sign-in-refused',
       of: JSON.stringify([host, clientId, user, name === '' ? refusal.reason : '']),
       role: 'error',
-harm: Harm.fromState('access-denied', [refusal]),
+      harm: Harm.fromState('access-denied', [refusal]),
       clients: clientId === '' ? [] : [clientId],
       sentence: `${name === '' ? `A client at ${host}` : name} cannot authenticate${clientId !== '' && user !== '' ? ` as ${user}` : ''}.`,
       evidence: `It failed ${formatTimes(refusal.count)}: ${refusal.reason}.`,
       cure: 'Compare its settings with those on the Access page.',
       sinceMs: refusal.firstMs,
       about,
-    }),
+    },
   ]
 }
 
 function permissionRefused(refusal: RefusalView): Draft {
   const { clientId, count, firstMs, host, isDenied, operation, principal, resource, resourceType } = refusal
   const words = (name: string) => name.toLowerCase().replaceAll('_', ' ')
-  return ({
+  return {
     id: 'permission-refused',
     of: JSON.stringify([principal, operation, resourceType, resource, host]),
     role: 'error',
-harm: Harm.fromState('access-denied', [refusal]),
+    harm: Harm.fromState('access-denied', [refusal]),
     clients: clientId === '' ? [] : [clientId],
     groups: resourceType === 'GROUP' ? [resource] : [],
     topics: resourceType === 'TOPIC' ? [resource] : [],
@@ -79,5 +79,5 @@ harm: Harm.fromState('access-denied', [refusal]),
     cure: isDenied ? 'An ACL denies it. If that is a mistake, delete that ACL.' : 'If it needs that, add an ACL that allows it.',
     sinceMs: firstMs,
     about,
-  })
+  }
 }

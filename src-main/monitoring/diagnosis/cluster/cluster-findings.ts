@@ -1,5 +1,5 @@
 import { checkAccess } from './access.ts'
-import { type ClusterState, type LocalState, } from './cluster-state.ts'
+import { type ClusterState, type LocalState } from './cluster-state.ts'
 import { findPartitionProblems } from './partitions.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
@@ -25,19 +25,27 @@ export function detectOutage(cluster: ClusterState): Draft | undefined {
   if (local?.state === 'failed') {
     const evidence = local.failure === null ? '' : asSentence(local.failure)
     const cure = 'Remove the cause, then start it again.'
-    return ({ id: 'cluster-failed', role: 'outage', harm: Harm.fromState('unavailable', [local]), sentence: 'The cluster did not start.', evidence, cure, about })
+    return {
+      id: 'cluster-failed',
+      role: 'outage',
+      harm: Harm.fromState('unavailable', [local]),
+      sentence: 'The cluster did not start.',
+      evidence,
+      cure,
+      about,
+    }
   }
   if (failure === null || (local !== null && local.state !== 'running')) return undefined
   const cure = 'Check that its brokers are running, and that the address and credentials of the connection are correct.'
-  return ({
+  return {
     id: 'unreachable',
     role: 'outage',
-harm: Harm.fromState('unavailable', [{ failure }]),
+    harm: Harm.fromState('unavailable', [{ failure }]),
     sentence: 'The cluster cannot be reached.',
     evidence: failure,
     cure,
     about,
-  })
+  }
 }
 
 /** A controller needs a majority of the voters. Starting voters count as up, or every start would raise this finding. */
@@ -51,16 +59,18 @@ export function lostQuorum({ brokers }: Pick<LocalState, 'brokers'>): Draft | un
     down.length === voters.length
       ? 'every voter is'
       : `${down.length} of ${voters.length} voters ${down.length === 1 ? 'is' : 'are'}`
-  return ({
+  return {
     id: 'no-controller',
     role: 'outage',
-harm: Harm.fromState('unavailable', voters),
+    harm: Harm.fromState('unavailable', voters),
     sentence: `No controller: ${count} down.`,
     evidence: `No leader can change until ${needed === 1 ? 'one is' : `${needed} are`} back.`,
     cure:
-      down.length === 1 ? `Start broker ${down[0]}.` : `Start ${needed === 1 ? 'one' : needed} of the brokers ${formatList(down)}.`,
+      down.length === 1
+        ? `Start broker ${down[0]}.`
+        : `Start ${needed === 1 ? 'one' : needed} of the brokers ${formatList(down)}.`,
     about,
-  })
+  }
 }
 
 function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'][number]): Draft[] {
@@ -69,7 +79,7 @@ function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'
   const what = failed.length === 1 ? `Task ${failed[0]?.task} of` : `${failed.length} of ${tasks.length} tasks of`
   const isWhole = state === 'FAILED'
   return [
-    ({
+    {
       id: isWhole ? 'connector-failed' : 'task-failed',
       harm: Harm.fromState('unavailable', isWhole ? [{ name }] : failed),
       sentence: isWhole
@@ -78,6 +88,6 @@ function checkConnector({ cause, name, state, tasks }: ClusterState['connectors'
       evidence: cause ?? failed[0]?.cause ?? '',
       cure: 'Remove the cause, then restart it: Kafka Connect does not do that by itself.',
       about: { kind: 'connector', connector: name },
-    }),
+    },
   ]
 }

@@ -1,6 +1,6 @@
 import type { ClusterHealth } from '../../../contract/views/cluster.ts'
 import type { Subject } from '../../../contract/views/findings.ts'
-import { type ClusterState, type ReplicaState, type TopicState, brokersWithVerb, } from './cluster-state.ts'
+import { type ClusterState, type ReplicaState, type TopicState, brokersWithVerb } from './cluster-state.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { formatList, distinct, countWithVerb } from '../wording.ts'
@@ -94,62 +94,64 @@ const missingText = ({ length }: readonly Partition[]): string =>
   length === 0 ? '' : `${countWithVerb(length, 'partition', 'is', 'are')} missing a replica.`
 
 const noLeader = (partitions: readonly Partition[], down: readonly number[]): Draft => ({
-    id: 'no-leader',
-    role: 'outage',
-harm: Harm.fromState('unavailable', partitions),
-topics: distinct(partitions.map(it => it.topic.name)),
-    sentence: `${causeText(partitions, down)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
-    evidence: `No client can produce to or consume from ${namesOf(partitions)}.`,
-    cure: 'Start a broker that was in sync last. Electing another replica loses the records that it lacks.',
-    about: subjectOf(partitions),
-  })
+  id: 'no-leader',
+  role: 'outage',
+  harm: Harm.fromState('unavailable', partitions),
+  topics: distinct(partitions.map(it => it.topic.name)),
+  sentence: `${causeText(partitions, down)}${countWithVerb(partitions.length, 'partition', 'has', 'have')} no leader.`,
+  evidence: `No client can produce to or consume from ${namesOf(partitions)}.`,
+  cure: 'Start a broker that was in sync last. Electing another replica loses the records that it lacks.',
+  about: subjectOf(partitions),
+})
 
 const tooFewInSync = (partitions: readonly Partition[], down: readonly number[]): Draft => ({
-    id: 'too-few-in-sync',
-    role: 'outage',
-harm: Harm.fromState('unavailable', partitions),
-topics: distinct(partitions.map(it => it.topic.name)),
-    sentence: `${causeText(partitions, down)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
-    evidence: `Fewer replicas of ${namesOf(partitions)} are in sync than min.insync.replicas requires.`,
-    cure: 'Bring back the brokers with the other replicas. A lower min.insync.replicas lets records through, but keeps fewer copies of them.',
-    about: subjectOf(partitions),
-  })
+  id: 'too-few-in-sync',
+  role: 'outage',
+  harm: Harm.fromState('unavailable', partitions),
+  topics: distinct(partitions.map(it => it.topic.name)),
+  sentence: `${causeText(partitions, down)}${countWithVerb(partitions.length, 'partition', 'rejects', 'reject')} records with acks=all.`,
+  evidence: `Fewer replicas of ${namesOf(partitions)} are in sync than min.insync.replicas requires.`,
+  cure: 'Bring back the brokers with the other replicas. A lower min.insync.replicas lets records through, but keeps fewer copies of them.',
+  about: subjectOf(partitions),
+})
 
 const brokerDown = (down: readonly number[], evidence: string): Draft => ({
-    id: 'broker-down',
-    role: 'outage',
-level: 'risk',
-harmless: 'This is expected during a restart.',
-    sentence: `${brokersWithVerb(down, 'is', 'are')} down.`,
-    evidence,
-    cure: 'Start it again before another one fails.',
-    about: { kind: 'cluster' },
-  })
+  id: 'broker-down',
+  role: 'outage',
+  level: 'risk',
+  harmless: 'This is expected during a restart.',
+  sentence: `${brokersWithVerb(down, 'is', 'are')} down.`,
+  evidence,
+  cure: 'Start it again before another one fails.',
+  about: { kind: 'cluster' },
+})
 
 const diskLost = (brokers: readonly number[], evidence: string): Draft => ({
-    id: 'disk-lost',
-    role: 'outage',
-level: 'risk',
-harmless: 'No records are lost while other replicas have them.',
-    sentence: `${brokersWithVerb(brokers, 'has', 'have')} lost a log directory.`,
-    evidence,
-    cure: 'Repair or replace the disk, then restart the broker.',
-    about: { kind: 'cluster' },
-  })
+  id: 'disk-lost',
+  role: 'outage',
+  level: 'risk',
+  harmless: 'No records are lost while other replicas have them.',
+  sentence: `${brokersWithVerb(brokers, 'has', 'have')} lost a log directory.`,
+  evidence,
+  cure: 'Repair or replace the disk, then restart the broker.',
+  about: { kind: 'cluster' },
+})
 
 function outOfSync(partitions: readonly Partition[], explained: ReadonlySet<number>): Draft {
   const behind = ascending(partitions.flatMap(it => it.replicas.filter(id => !it.isr.includes(id) && !explained.has(id))))
   // Whether records with acks=all are accepted depends on a setting that not every user may read.
-  const effect = partitions.every(it => it.topic.minInSync !== null) ? 'Producing and consuming continue.' : 'Consuming continues.'
-  return ({
+  const effect = partitions.every(it => it.topic.minInSync !== null)
+    ? 'Producing and consuming continue.'
+    : 'Consuming continues.'
+  return {
     id: 'replica-out-of-sync',
     role: 'outage',
-level: 'risk',
-harmless: 'This is expected just after a restart.',
-topics: distinct(partitions.map(it => it.topic.name)),
+    level: 'risk',
+    harmless: 'This is expected just after a restart.',
+    topics: distinct(partitions.map(it => it.topic.name)),
     sentence: `${countWithVerb(partitions.length, 'partition', 'has', 'have')} a replica out of sync.`,
     evidence: `${brokersWithVerb(behind, 'is', 'are')} behind. ${effect}`,
     cure: 'If the broker does not catch up, check its disk, its network and the replication throttles.',
     about: subjectOf(partitions),
-  })
+  }
 }

@@ -1,7 +1,7 @@
 import { formatCount, formatDuration, plural } from '../../../contract/text/numbers.ts'
 import type { Diagnosis, Verdict } from '../../../contract/views/findings.ts'
 import { clusterBrief } from './brief.ts'
-import { type ClusterState, type GroupStatus, type TopicState, brokersWithVerb, } from './cluster-state.ts'
+import { type ClusterState, type GroupStatus, type TopicState, brokersWithVerb } from './cluster-state.ts'
 import { checkCluster, isRunning, detectOutage } from './cluster-findings.ts'
 import { findPartitionProblems } from './partitions.ts'
 import { type Draft, plainVerdict, verdictOf, toFinding, rankDrafts, levelOf, isAdvice } from '../finding.ts'
@@ -80,14 +80,7 @@ function ageIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
   const [most] = groups
     .filter(it => (it.totalLag ?? 0) > 0 && it.lagMs === null)
     .sort((a, b) => (b.totalLag ?? 0) - (a.totalLag ?? 0))
-  return (
-    most &&
-    plainVerdict(
-      'good',
-      inSync,
-      `${most.group} has a lag of ${plural(most.totalLag ?? 0, 'record')}.`,
-    )
-  )
+  return most && plainVerdict('good', inSync, `${most.group} has a lag of ${plural(most.totalLag ?? 0, 'record')}.`)
 }
 
 function lagIsUnknown(groups: readonly TopicGroup[]): Verdict | undefined {
@@ -108,7 +101,8 @@ function describeLag(groups: readonly TopicGroup[]): string | undefined {
 function describeGroups(groups: readonly GroupStatus[]): string {
   const known = groups.filter(it => it.totalLag !== null && (it.pastEnd ?? null) === null)
   if (known.length === 0) return ''
-  if (known.length === groups.length) return describeLag(known) ?? `${known.length === 1 ? 'the group' : 'every group'} is keeping up`
+  if (known.length === groups.length)
+    return describeLag(known) ?? `${known.length === 1 ? 'the group' : 'every group'} is keeping up`
   return (
     describeLag(known) ??
     `${formatCount(known.length)} of ${plural(groups.length, 'group')} ${known.length === 1 ? 'is' : 'are'} keeping up`
@@ -135,7 +129,11 @@ export function diagnoseTopic(cluster: ClusterState, use: TopicUse, others: Othe
   const concerns = ({ about, topics }: Draft) =>
     about.kind === 'group' ? use.consumers?.some(it => it.group === about.group) : topics?.includes(use.topic.name)
   const own = [...findPartitionProblems(cluster, use.topic), ...others.groups.filter(concerns)]
-  const diagnosis = diagnosisOf(cluster, own, others.clients.filter(it => concerns(it) && !isAdvice(it)))
+  const diagnosis = diagnosisOf(
+    cluster,
+    own,
+    others.clients.filter(it => concerns(it) && !isAdvice(it)),
+  )
   return { ...diagnosis, verdict: diagnosis.verdict ?? healthyTopicVerdict(use, own) }
 }
 
@@ -152,7 +150,10 @@ function healthyTopicVerdict({ isEmpty, mayBeLimited, consumers, topic }: TopicU
       : plainVerdict('muted', 'No group consumes this topic.', 'A consumer without a group may still consume it.')
   const replicas = `All replicas of ${plural(topic.partitions.length, 'partition')} are in sync.`
   return (
-    lateGroup(consumers, hints) ?? ageIsUnknown(consumers) ?? lagIsUnknown(consumers) ?? plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
+    lateGroup(consumers, hints) ??
+    ageIsUnknown(consumers) ??
+    lagIsUnknown(consumers) ??
+    plainVerdict('good', 'All good.', `${describeConsumers(consumers)} ${replicas}`)
   )
 }
 

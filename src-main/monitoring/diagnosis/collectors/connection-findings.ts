@@ -117,7 +117,9 @@ export class ConnectionFindings {
     const steady = scope === 'recent' && activity !== undefined ? this.#holdHints(found, activity) : found
     // While a permission is still missing, the cluster's own finding says which one.
     const denied = new Set(cluster.access?.refused.map(it => it.clientId))
-    const clients = steady.filter(it => !(it.error?.name.endsWith('_AUTHORIZATION_FAILED') && it.role === 'error' && it.clients?.every(id => denied.has(id))))
+    const clients = steady.filter(
+      it => !(it.error?.name.endsWith('_AUTHORIZATION_FAILED') && it.role === 'error' && it.clients?.every(id => denied.has(id))),
+    )
     const groups = await this.#checkGroups(scope, local, clients)
     return { cluster, groups, clients, diagnosis: diagnoseCluster(cluster, { groups, clients }) }
   }

@@ -72,7 +72,11 @@ export class GroupFindings {
   }
 
   /** The findings of all groups. */
-  async all(activity: ClientActivity | undefined, shareGroups: Round['shareGroups'] = new Map(), ofClients: readonly Draft[] = []): Promise<Draft[]> {
+  async all(
+    activity: ClientActivity | undefined,
+    shareGroups: Round['shareGroups'] = new Map(),
+    ofClients: readonly Draft[] = [],
+  ): Promise<Draft[]> {
     const { sampler } = this.#sources
     await this.#checkObstacles(sampler.now.value)
     const sample = sampler.now.value
@@ -222,7 +226,8 @@ export class GroupFindings {
       const known = hasLeader(sample, { topic, partition }) ? { lag, lagMs } : { endOffset: null }
       partitions.set(keyOf(topic, partition), { ...uncommitted(topic, partition), committed, ...known })
     }
-    for (const { topic, partition } of tracker?.now.uncommitted ?? []) partitions.set(keyOf(topic, partition), uncommitted(topic, partition))
+    for (const { topic, partition } of tracker?.now.uncommitted ?? [])
+      partitions.set(keyOf(topic, partition), uncommitted(topic, partition))
     for (const { memberId, assignment } of group.type === 'share' ? [] : members)
       for (const { topic, partition } of assignment) {
         const key = keyOf(topic, partition)
@@ -262,13 +267,16 @@ function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
 const hasLeader = ({ cluster }: ClusterSample, { topic, partition }: PartitionKey): boolean =>
   (cluster.topics.get(topic)?.partitions[partition]?.leaderId ?? -1) >= 0
 
-const unknown = ({ asOfMs }: ClusterSample, why: string): Examined => ({ drafts: [], diagnosis: {
-  asOfMs,
-  verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
-  findings: [],
-  members: [],
-  held: [],
-  standing: [],
-  readPerSecond: null,
-  writtenPerSecond: null,
-}})
+const unknown = ({ asOfMs }: ClusterSample, why: string): Examined => ({
+  drafts: [],
+  diagnosis: {
+    asOfMs,
+    verdict: plainVerdict('muted', 'The state of the group is unknown.', why),
+    findings: [],
+    members: [],
+    held: [],
+    standing: [],
+    readPerSecond: null,
+    writtenPerSecond: null,
+  },
+})

@@ -34,7 +34,13 @@ export function findAbsentMembers({ members, clientActivity, progress, nowMs }: 
       heartbeatIntervalMs === null ? (sessionTimeoutMs ?? usualSessionMs) / 2 : 2.5 * heartbeatIntervalMs,
     )
     // A member whose coordinator has changed or restarted needs time to find it again.
-    const watchedMs = clientActivity.asOfMs - Math.max(clientActivity.sinceMs, clientActivity.resumedMs, progress.watchedSinceMs === progress.startedMs ? 0 : progress.watchedSinceMs)
+    const watchedMs =
+      clientActivity.asOfMs -
+      Math.max(
+        clientActivity.sinceMs,
+        clientActivity.resumedMs,
+        progress.watchedSinceMs === progress.startedMs ? 0 : progress.watchedSinceMs,
+      )
     const isSilent = Math.min(clientActivity.asOfMs - lastMs, watchedMs) >= limitMs
     if (disconnectedMs === null)
       return isSilent && joiningSinceMs === null ? [{ consumer, activity, how: 'silent', sinceMs: lastMs }] : []
@@ -51,12 +57,17 @@ function hasClosedAll({ client, member, position }: MemberActivity): boolean {
 
 /** Returns one draft for the members that are gone, and one for those that are silent. */
 export const describeAbsences = (context: GroupContext, absences: readonly Absence[]): Draft[] =>
-  [...groupedBy(absences, it => it.how).values()].map(same => describeAbsence(context, same, absences.length < context.members.length))
+  [...groupedBy(absences, it => it.how).values()].map(same =>
+    describeAbsence(context, same, absences.length < context.members.length),
+  )
 
 function describeAbsence(context: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean): Draft {
   const { activity, how, sinceMs } = absences[0] as Absence
   const members = absences.map(it => it.consumer)
-  const who = nameOrCount(members.map(it => it.name), 'member')
+  const who = nameOrCount(
+    members.map(it => it.name),
+    'member',
+  )
   const nowMs = context.clientActivity?.asOfMs ?? context.nowMs
   const silence = formatSeconds(nowMs - activity.member.lastMs)
   const common = { members, sinceMs, role: 'symptom' } as const
@@ -77,7 +88,9 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
     ...common,
     id: 'member-gone',
     level: isStreams || isStatic ? 'hint' : 'risk',
-    harmless: isStreams ? 'Kafka Streams does this on purpose when it is closed.' : 'This is harmless if it was stopped on purpose.',
+    harmless: isStreams
+      ? 'Kafka Streams does this on purpose when it is closed.'
+      : 'This is harmless if it was stopped on purpose.',
     sentence: `${who} disconnected without leaving ${context.name}.`,
     evidence: `The last heartbeat came ${silence} ago. ${handover}`,
     cure: isStreams
@@ -92,7 +105,12 @@ function describeAbsence(context: GroupContext, absences: readonly Absence[], ha
 const namesOwnedBy = ({ consumer, activity }: Absence): string[] =>
   activity.member.assigned?.map(it => partitionName(it.topic, it.partition)) ?? consumer.partitions.map(it => it.name)
 
-function describeHandover({ partitions }: GroupContext, absences: readonly Absence[], hasOtherMembers: boolean, nowMs: number): string {
+function describeHandover(
+  { partitions }: GroupContext,
+  absences: readonly Absence[],
+  hasOtherMembers: boolean,
+  nowMs: number,
+): string {
   const names = new Set(absences.flatMap(namesOwnedBy))
   const endMs = sessionEndOf((absences[0] as Absence).activity)
   const when = endMs === null ? 'When the session expires,' : `In ${formatSeconds(endMs - nowMs)},`

@@ -48,8 +48,8 @@ function checkChurn(context: GroupContext): Draft[] {
   const draft = groupDraft(context, {
     id: 'rebalances-repeat',
     role: 'symptom',
-level: 'risk',
-harmless: 'This is harmless if instances are started and stopped on purpose.',
+    level: 'risk',
+    harmless: 'This is harmless if instances are started and stopped on purpose.',
     sentence: `${context.name} keeps rebalancing.`,
     evidence: `It rebalanced ${times.length} times in ${formatSeconds(nowMs - first.fromMs)}. The last time: ${times.at(-1)?.reason}.`,
     cure: 'Find out why members come and go: an application that restarts, a new consumer for each request, or a consumer that polls too late.',
@@ -95,9 +95,16 @@ function checkDelayedRebalance(context: GroupContext): Draft[] {
     groupDraft(context, {
       id: 'rebalance-held-up',
       role: 'symptom',
-level: 'risk',
-harmless: 'This is harmless if it is finishing a long batch.',
-      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${late.length === 0 ? 'a member' : nameOrCount(late.map(it => it.name), 'member')}.`,
+      level: 'risk',
+      harmless: 'This is harmless if it is finishing a long batch.',
+      sentence: `The rebalance of ${context.name} has waited ${formatSeconds(waitedMs)} for ${
+        late.length === 0
+          ? 'a member'
+          : nameOrCount(
+              late.map(it => it.name),
+              'member',
+            )
+      }.`,
       evidence:
         late.length === 0
           ? 'A member has not rejoined: it is busy with records, or it has exited without leaving the group.'

@@ -54,14 +54,21 @@ export function averageRates({ summary }: GroupDetail, activity: ClientActivity)
 }
 
 /** The joins and departures of a group's members before a given time, oldest first. */
-export function earlierRebalances(group: string, activity: ClientActivity, beforeMs: number, clientIdOf: (key: string) => string): Rebalance[] {
+export function earlierRebalances(
+  group: string,
+  activity: ClientActivity,
+  beforeMs: number,
+  clientIdOf: (key: string) => string,
+): Rebalance[] {
   const events = rowsOfGroup(activity.members, group)
     .filter(it => it.counts.joins.lastMs > 0)
     .flatMap(({ client, memberId, firstMs, end, disconnectedMs }) => {
       const member = { memberId, clientId: clientIdOf(client), host: '' }
       const leftMs = end?.atMs ?? disconnectedMs
       const joined = { atMs: firstMs, reason: `${member.clientId} joined`, joined: [member], left: [] }
-      return leftMs === null ? [joined] : [joined, { atMs: leftMs, reason: `${member.clientId} left`, joined: [], left: [member] }]
+      return leftMs === null
+        ? [joined]
+        : [joined, { atMs: leftMs, reason: `${member.clientId} left`, joined: [], left: [member] }]
     })
   let members = 0
   return events

@@ -159,7 +159,8 @@ function buildPartitionState(
     it.topic === partition.topic && it.partition === partition.partition
   const sampled = all.of(partition)
   const beganUnsampled = sampled !== undefined && sampled.waitingSinceMs === all.startedMs && !sampled.wasExcused
-  const progress = beganUnsampled && input.clientActivity ? withEarlierProgress(sampled, partition, detail, input.clientActivity) : sampled
+  const progress =
+    beganUnsampled && input.clientActivity ? withEarlierProgress(sampled, partition, detail, input.clientActivity) : sampled
   const delivery = partition.committed === null ? activity?.position(partition)?.firstDelivery : undefined
   const offset = partition.committed ?? delivery?.offset ?? 0
   const lag = delivery ? Math.max(0, (partition.endOffset ?? 0) - offset) : lagOf(partition)
@@ -167,7 +168,11 @@ function buildPartitionState(
   // A single unchecked offset may be a marker, which some libraries never commit.
   const isStalled = hasRecords ?? lag > 1
   const ownedSinceMs = activity?.member.assigned?.find(isHere)?.sinceMs ?? rebalances.at(-1)?.atMs ?? 0
-  const sinceMs = Math.max(progress?.waitingSinceMs ?? delivery?.atMs ?? detail.asOfMs, ownedSinceMs, input.clientActivity?.resumedMs ?? 0)
+  const sinceMs = Math.max(
+    progress?.waitingSinceMs ?? delivery?.atMs ?? detail.asOfMs,
+    ownedSinceMs,
+    input.clientActivity?.resumedMs ?? 0,
+  )
   const holds = (it: HeldPartition) =>
     isHere(it) && offset <= it.lastStableOffset && it.waitingGroups.includes(detail.summary.group)
   return {
@@ -215,7 +220,10 @@ function regularWaitsMs(waits: readonly Wait[], rebalances: readonly Rebalance[]
 }
 
 /** Prefers the sampler's produce rate, which notices the end of a burst sooner. A share group keeps consuming past its start offset. */
-function ratesOf({ detail, clientActivity }: GroupInput, progress: GroupProgress): Pick<GroupContext, 'consumeRate' | 'produceRate'> {
+function ratesOf(
+  { detail, clientActivity }: GroupInput,
+  progress: GroupProgress,
+): Pick<GroupContext, 'consumeRate' | 'produceRate'> {
   const { summary } = detail
   const rounded = (rate: number | null) => (rate === null ? null : Math.max(0, Math.round(rate * 10) / 10))
   const { committedPerSecond = null, lagGrowthPerSecond } = summary

@@ -7,8 +7,13 @@ import type { GroupContext, MemberContext, PartitionState } from './group-contex
 export const formatWaiting = (records: number): string => `${countWithVerb(records, 'record', 'is', 'are')} waiting`
 export const formatRecordRate = (rate: number): string => formatRate(rate).replace('/s', rate === 1 ? ' record/s' : ' records/s')
 
-export const positionOf = ({ topic, partition, nextOffset }: PartitionState): PartitionPosition => ({ topic, partition, offset: nextOffset })
-export const formatPosition = ({ topic, partition, offset }: PartitionPosition): string => `${topic}-${partition} @ ${formatCount(offset)}`
+export const positionOf = ({ topic, partition, nextOffset }: PartitionState): PartitionPosition => ({
+  topic,
+  partition,
+  offset: nextOffset,
+})
+export const formatPosition = ({ topic, partition, offset }: PartitionPosition): string =>
+  `${topic}-${partition} @ ${formatCount(offset)}`
 
 export type GroupDraft = Omit<DraftContent, 'about' | 'clients' | 'groups'> &
   Basis & {

@@ -39,7 +39,18 @@ export function checkLag(context: GroupContext): Draft[] {
   const sinceMs = context.partitions.reduce((first, it) => Math.min(first, it.progress?.behindSinceMs ?? first), context.nowMs)
   if (context.nowMs - sinceMs < minStallThresholdMs) return []
   const slow = [noConsumers, keepsUp, catchesUp].some(rule => rule(context) !== undefined) ? undefined : slowness(context)
-  return slow === undefined ? [] : [groupDraft(context, { id: 'group-behind', role: 'symptom', level: 'risk', harmless: 'This is harmless during a temporary peak.', sinceMs, ...slow })]
+  return slow === undefined
+    ? []
+    : [
+        groupDraft(context, {
+          id: 'group-behind',
+          role: 'symptom',
+          level: 'risk',
+          harmless: 'This is harmless during a temporary peak.',
+          sinceMs,
+          ...slow,
+        }),
+      ]
 }
 
 function noOffsets({ detail: { summary }, partitions, members }: GroupContext): Verdict | undefined {
@@ -90,7 +101,8 @@ function keepsUp(context: GroupContext): Verdict | undefined {
   const isUsual =
     isLittle || (waiting <= (produceRate ?? 0) * (commitIntervalMs / 1_000 + normalLagSeconds) && owners.every(commitsOnSchedule))
   if (!isUsual && !(isRare && partitions.every(it => it.stalledMs <= 2 * commitIntervalMs))) return undefined
-  if (waiting === 0 && hasUnknownLag(partitions)) return plainVerdict('info', 'The lag is partly unknown.', describeUnknownLag(partitions))
+  if (waiting === 0 && hasUnknownLag(partitions))
+    return plainVerdict('info', 'The lag is partly unknown.', describeUnknownLag(partitions))
   const rest = joinSentences(
     consumeRate !== null && consumeRate > 0
       ? `It consumes ${formatRecordRate(consumeRate)}, with a lag of ${plural(waiting, 'record')}.`

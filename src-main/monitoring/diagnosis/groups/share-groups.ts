@@ -29,7 +29,11 @@ export const isRedelivered = (it: PartitionInFlight): boolean => (it.mostDeliver
 export function checkShareGroup(context: GroupContext): Draft[] {
   const { shareGroup } = context
   if (shareGroup === undefined) return []
-  return [...checkInFlightLimit(context, shareGroup), ...checkLocks(context, shareGroup), ...checkRedeliveries(context, shareGroup)]
+  return [
+    ...checkInFlightLimit(context, shareGroup),
+    ...checkLocks(context, shareGroup),
+    ...checkRedeliveries(context, shareGroup),
+  ]
 }
 
 const recordAt = ({ topic, partition }: PartitionInFlight, offset: number): PartitionPosition => ({ topic, partition, offset })
@@ -52,7 +56,7 @@ function checkRedeliveries(context: GroupContext, { partitions }: ShareGroupActi
     groupDraft(context, {
       id: 'record-comes-back',
       level: 'risk',
-harmless: 'This is harmless if the failure is temporary.',
+      harmless: 'This is harmless if the failure is temporary.',
       sentence: `${isOne ? 'One record keeps' : 'Records keep'} being redelivered to ${context.name}.`,
       evidence: `${formatPosition(recordAt(it, run.firstOffset))} was delivered ${run.deliveryCount} times, and never accepted. ${ending} it.`,
       cure: `Check the record. If no member can ever process it, reject it at its first delivery.`,
@@ -78,7 +82,7 @@ function checkInFlightLimit(context: GroupContext, { partitions }: ShareGroupAct
       id: 'in-flight-limit',
       of: partitionName(it.topic, it.partition),
       level: 'risk',
-harmless: 'This is harmless if the record just takes long to process.',
+      harmless: 'This is harmless if the record just takes long to process.',
       sentence: `One record is blocking ${partitionName(it.topic, it.partition)} for ${context.name}.`,
       evidence: `${formatPosition(record)} has been open for ${formatSeconds(heldMs)}, and ${members[0]?.name ?? 'a member'} holds it. The limit of ${formatCount(it.recordLocksMax)} records in flight is reached, so ${plural(it.readableEndOffset - it.endOffset, 'record')} cannot be delivered.`,
       cure: 'Accept or reject the record sooner, or raise share.partition.max.record.locks of the group.',
@@ -102,7 +106,7 @@ function checkLocks(context: GroupContext, { lostLocks, partitions }: ShareGroup
       id: isLate ? 'acknowledged-too-late' : 'locks-run-out',
       of: consumer.member.memberId,
       harm: Harm.fromState('records-rejected', isLate ? lost : []),
-harmless: 'This is harmless if the member was restarted.',
+      harmless: 'This is harmless if the member was restarted.',
       sentence: isLate ? `${consumer.name} acknowledges too late.` : `The locks of ${consumer.name} keep expiring.`,
       evidence: joinSentences(
         `It held ${plural(expired, 'record')} for longer than the lock duration of ${lock}.`,
@@ -164,7 +168,7 @@ export function checkDrops(context: GroupContext): Draft[] {
     const record = recordAt(it, drop.lastOffset)
     return groupDraft(context, {
       ...draft,
-...(isLoss ? { harm: Harm.fromState('records-lost', some) } : { level: 'hint' }),
+      ...(isLoss ? { harm: Harm.fromState('records-lost', some) } : { level: 'hint' }),
       sentence: `${mayBeMore ? 'At least ' : ''}${plural(count, 'record')} ${count === 1 ? 'was' : 'were'} ${outcome}.`,
       evidence: `${formatPosition(record)} ${endOf(drop)} ${formatSeconds(drop.agoMs)} ago. It is not delivered to ${context.name} again.`,
       members: context.members.filter(({ member }) => some.some(each => each.drop.memberId === member.memberId)),

@@ -84,7 +84,10 @@ export function describeStuckMembers(context: GroupContext, stuck: readonly Stuc
       harmless: first.consumer.isCommitIntervalKnown
         ? 'This is harmless if the application has paused consumption.'
         : 'This is harmless if the application has paused consumption, or commits rarely.',
-      sentence: `${context.name} is stuck on ${nameOrCount(stalled.map(it => it.name), 'partition')}.`,
+      sentence: `${context.name} is stuck on ${nameOrCount(
+        stalled.map(it => it.name),
+        'partition',
+      )}.`,
       evidence: joinSentences(
         `No commits from ${formatList(members.map(it => it.name))} for ${formatSeconds(stalledMs)}, and ${formatWaiting(waitingIn(stalled))}.`,
         describeLiveness(context, first.consumer),
@@ -113,8 +116,8 @@ export function checkUnaccepted(context: GroupContext): Draft[] {
     groupDraft(context, {
       id: 'record-not-accepted',
       role: 'symptom',
-level: 'risk',
-harmless: 'This is harmless if the record just takes long to process.',
+      level: 'risk',
+      harmless: 'This is harmless if the record just takes long to process.',
       sentence: `${context.name} has not accepted ${formatPosition(positionOf(worst))} for ${formatSeconds(worst.stalledMs)}.`,
       evidence: joinSentences(
         `The partition has a lag of ${plural(worst.waiting, 'record')}.`,

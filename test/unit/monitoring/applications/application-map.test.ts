@@ -11,21 +11,21 @@ const write = (client: string, topic: string, records: number) => ({
   lastMs: 5,
   counts: { records: count(records) },
 })
-const read = (client: string, topic: string, offsets: number, askedMs = asOfMs) => ({
+const read = (client: string, topic: string, offsets: number, requestedMs = asOfMs) => ({
   client,
   topic,
-  positions: [{ askedMs }],
+  positions: [{ requestedMs }],
   counts: { offsets: count(offsets) },
 })
 const member = (client: string, groupId: string, ...topics: string[]) => ({ client, groupId, topics, protocolType: 'consumer' })
 const reading = (group: string, topic: string) => ({ group, topic, lag: 7, lagMs: 100, perSecond: 1 })
 
-type Rows = Partial<Record<'writes' | 'reads' | 'members' | 'commits', readonly { readonly client: string }[]>>
+type Rows = Partial<Record<'produced' | 'consumed' | 'members' | 'commits', readonly { readonly client: string }[]>>
 
 function factsOf(rows: Rows): ClientActivity {
   const keys = new Set(Object.values(rows).flatMap(table => table.map(row => row.client)))
   const clients = [...keys].map(key => ({ key, clientId: key, host: '::1', software: { name: 'brokerbench' } }))
-  return { asOfMs, clients, writes: [], reads: [], members: [], commits: [], ...rows } as unknown as ClientActivity
+  return { asOfMs, clients, produced: [], consumed: [], members: [], commits: [], ...rows } as unknown as ClientActivity
 }
 
 const topics = new Set(['orders', 'invoices'])
@@ -47,7 +47,7 @@ it('treats the members of a share group as one application, although they have n
     positions: [],
     shareGroup: 'labels',
   })
-  expect(usesOf({ reads: [acquired('l-1', 100), acquired('l-2', 50)] })).toEqual([
+  expect(usesOf({ consumed: [acquired('l-1', 100), acquired('l-2', 50)] })).toEqual([
     'group labels reads orders 15/s lag null idle null',
   ])
 })
@@ -55,8 +55,8 @@ it('treats the members of a share group as one application, although they have n
 it('treats the members of a group as one application, including what they produce', () => {
   const rows = {
     members: [member('b-1', 'billing', 'orders'), member('b-2', 'billing', 'orders')],
-    reads: [read('b-1', 'orders', 100), read('b-2', 'orders', 50)],
-    writes: [write('b-1', 'invoices', 30), write('b-2', 'invoices', 10)],
+    consumed: [read('b-1', 'orders', 100), read('b-2', 'orders', 50)],
+    produced: [write('b-1', 'invoices', 30), write('b-2', 'invoices', 10)],
   }
   expect(usesOf(rows, [reading('billing', 'orders')])).toEqual([
     'group billing writes invoices 4/s lag null idle null',
@@ -65,25 +65,25 @@ it('treats the members of a group as one application, including what they produc
 })
 
 it('does not mistake a producer for a member because both have the default client id', () => {
-  const rows = { members: [member('rdkafka', 'billing', 'orders')], writes: [write('rdkafka', 'invoices', 10)] }
+  const rows = { members: [member('rdkafka', 'billing', 'orders')], produced: [write('rdkafka', 'invoices', 10)] }
   expect(usesOf(rows)).toEqual(['client rdkafka writes invoices 1/s lag null idle null'])
 })
 
 it('lists consumers without a group, but neither the UI nor a stopped consumer', () => {
-  const reads = [
+  const consumed = [
     read('left', 'orders', 0, asOfMs - 60_000),
     read('tail', 'orders', 20),
     read('brokerbench', 'orders', 20),
     read('b-1', 'invoices', 0),
   ]
-  expect(usesOf({ reads, members: [member('b-1', 'billing', 'orders')] })).toEqual([
+  expect(usesOf({ consumed, members: [member('b-1', 'billing', 'orders')] })).toEqual([
     'client b-1 reads invoices 0/s lag null idle null',
     'client tail reads orders 2/s lag null idle null',
   ])
 })
 
 it('takes the rates from the commits if one client consumes a topic in two groups', () => {
-  const rows = { members: [member('app', 'a', 'orders'), member('app', 'b', 'orders')], reads: [read('app', 'orders', 900)] }
+  const rows = { members: [member('app', 'a', 'orders'), member('app', 'b', 'orders')], consumed: [read('app', 'orders', 900)] }
   expect(usesOf(rows, [reading('a', 'orders')])).toEqual([
     'group a reads orders 1/s lag 7 idle null',
     'group b reads orders null/s lag null idle null',
@@ -91,12 +91,12 @@ it('takes the rates from the commits if one client consumes a topic in two group
 })
 
 it('keeps a stopped producer, unless its topic is gone', () => {
-  const all = { writes: [write('script', 'orders', 3), write('script', 'deleted', 3)] }
+  const all = { produced: [write('script', 'orders', 3), write('script', 'deleted', 3)] }
   expect(usesOf({}, [], all)).toEqual(['client script writes orders 0/s lag null idle 5'])
 })
 
 it('omits the producers of an earlier topic with the same name', () => {
-  const facts = factsOf({ writes: [write('script', 'orders', 3)] })
+  const facts = factsOf({ produced: [write('script', 'orders', 3)] })
   const createdMs = new Map([['orders', 6]])
   expect(buildApplicationMap({ topics, createdMs, groupProgress: [], traffic: { all: facts, recent: facts } }).uses).toEqual([])
 })

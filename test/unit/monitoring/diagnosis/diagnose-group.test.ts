@@ -83,14 +83,22 @@ describe('one sample', () => {
       one([null, 0, 'a'], { protocolType: 'connect' }),
       'This group consumes no records. Workers of Kafka Connect use it to share their work. 1 member is connected.',
     ],
-    [{ detail: { ...reading(0, [[0, 5, 'a']]), partitions: reading(0, [[0, 5, 'a']]).partitions.map(it => ({ ...it, lag: null })) } }, 'The lag is unknown. The ends of the partitions could not be read.'],
+    [
+      {
+        detail: {
+          ...reading(0, [[0, 5, 'a']]),
+          partitions: reading(0, [[0, 5, 'a']]).partitions.map(it => ({ ...it, lag: null })),
+        },
+      },
+      'The lag is unknown. The ends of the partitions could not be read.',
+    ],
     [one([0, 500, 'a']), 'The lag is 500 records. The consume rate is not known yet.'],
     [one([0, 500, null], { lagMs: 180_000 }), 'The group has no consumers. 500 records are waiting, the oldest for 3 min.'],
-    [one([9, 9, null], { removed: 40 }), 'The group has no consumers. No record is waiting. 40 records were deleted before being committed.'],
     [
-      one([9, 9, 'a'], { removed: 40 }),
-      'deleted-unread: 40 records were deleted before g committed them.',
+      one([9, 9, null], { removed: 40 }),
+      'The group has no consumers. No record is waiting. 40 records were deleted before being committed.',
     ],
+    [one([9, 9, 'a'], { removed: 40 }), 'deleted-unread: 40 records were deleted before g committed them.'],
     [
       one([0, 500, 'a'], { state: 'PreparingRebalance' }),
       'The group is rebalancing. Partitions that move are not consumed meanwhile. 500 records are waiting.',
@@ -135,7 +143,10 @@ describe('one sample', () => {
 describe('two samples', () => {
   it.each<[GroupInput, string]>([
     [two(10, [[0, 500, 'a']], [[300, 700, 'a']]), 'The group is catching up. Its lag of 400 records will be gone in about 40 s.'],
-    [two(10, [[0, 500, 'a']], [[100, 700, 'a']]), 'g is falling behind. It consumes 10 of 20 records/s, with a lag of 600 records.'],
+    [
+      two(10, [[0, 500, 'a']], [[100, 700, 'a']]),
+      'g is falling behind. It consumes 10 of 20 records/s, with a lag of 600 records.',
+    ],
     [
       two(10, [[0, 500, 'a']], [[200, 700, 'a']]),
       'g is not catching up. It consumes only as fast as records arrive, 20 records/s',
@@ -180,12 +191,16 @@ describe('two samples', () => {
   it('blames no member for a single offset that may be a marker', () => {
     const input = two(600, [[7, 8, 'a']])
     expect(diagnoseGroup(input).findings).toEqual([])
-    expect(said({ ...input, hasRecordsFrom: () => true })).toMatch(/^member-stuck: g is stuck on t-0\. No commits from a for 10 min/)
+    expect(said({ ...input, hasRecordsFrom: () => true })).toMatch(
+      /^member-stuck: g is stuck on t-0\. No commits from a for 10 min/,
+    )
   })
 
   it('names a transaction even if its producer is unknown', () => {
     const unknown = { ...held, producerId: -1, transactionalId: null, lastWrittenAtMs: startMs + 600_000 }
-    expect(said({ ...two(600, [[100, 150, 'a']]), held: [unknown] })).toMatch(/^held-by-transaction: .* does not report its producer/)
+    expect(said({ ...two(600, [[100, 150, 'a']]), held: [unknown] })).toMatch(
+      /^held-by-transaction: .* does not report its producer/,
+    )
   })
 })
 

@@ -115,12 +115,7 @@ table('subscriptions', [
     'mixed-subscriptions',
     'old subscribes to orders; new subscribes to refunds',
   ],
-  [
-    'that leave a topic unread',
-    s => twoMembers(s, ['refunds'], 4, []),
-    'unread-subscription',
-    'consumes 1 partition of refunds',
-  ],
+  ['that leave a topic unread', s => twoMembers(s, ['refunds'], 4, []), 'unread-subscription', 'consumes 1 partition of refunds'],
   ['after both have left', s => twoMembers(s, ['refunds'], 4, []).map(it => it.leave().close()), 'unread-subscription'],
   ['of a deployment that never ends', s => twoMembers(s, ['orders', 'refunds'], 121), 'mixed-subscriptions'],
   [
@@ -319,7 +314,7 @@ it('judges every error code by its class, and reports it with API, count and gro
   for (let code = -1; code === -1 || errorName(code) !== 'UNKNOWN_SERVER_ERROR'; code++) {
     const name = errorName(code)
     const { errorClass, cause, fix } = adviceFor(name)
-    const found = (seconds: number, errorOf = (_: number) => name) => {
+    const found = (seconds: number, errorOf: (turn: number) => KafkaErrorName = () => name) => {
       const s = staged()
       heartbeats(s, seconds, errorOf)
       return doctorFindings(s.traffic.activity('all'), topics)
@@ -431,7 +426,12 @@ table('connections', [
   ['only its coordinator', s => visits(s, it => it.connection.ask(findCoordinator, 2, {})()), 'only-metadata'],
   ['a tool that lists a topic', s => visits(s, () => undefined)],
   ['a producer with nothing to write', s => lookUps(s, s.start(), 'orders', 20, 300_000)],
-  ['a topic that is missing', s => lookUps(s, s.start(), 'ordres', 6, 1_000), 'unknown-topic', 'ordres, requested by app, does not exist'],
+  [
+    'a topic that is missing',
+    s => lookUps(s, s.start(), 'ordres', 6, 1_000),
+    'unknown-topic',
+    'ordres, requested by app, does not exist',
+  ],
   ['a topic that comes a moment later', s => lookUps(s, s.start(), 'ordres', 20, 100)],
   ['all topics all the time', s => lookUps(s, s.start().fetch(0), null, 60, 100), 'metadata-storm', '"now":10'],
   ['a refresh every second', s => lookUps(s, s.start().fetch(0), null, 60, 1_000)],

@@ -34,7 +34,8 @@ function scene(partitions = 1, replicas = 1) {
   const [first, second] = [playedTraffic(), playedTraffic()]
   const facts = (scope: Scope = 'all') =>
     mergeActivity([first.traffic.activity(scope), second.traffic.activity(scope)], first.nowMs())
-  const findings = (scope?: Scope) => doctorFindings(facts(scope), new Map([['orders', { partitions, replicas, retentionMs: 3_600_000 }]]))
+  const findings = (scope?: Scope) =>
+    doctorFindings(facts(scope), new Map([['orders', { partitions, replicas, retentionMs: 3_600_000 }]]))
   function send(connection: PlayedConnection, write: Write = {}): (error?: KafkaErrorName) => void {
     const { acks = -1, change = batch => batch, createdMs = first.nowMs(), keys = [null], partition: index = 0 } = write
     const records = keys.map(key => ({

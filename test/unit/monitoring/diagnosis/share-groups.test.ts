@@ -123,7 +123,9 @@ it('reports all drops since a test cluster was reset', async () => {
 
 it('says that records are waiting without a member', async () => {
   const input = { earlier: reading(nowMs - 20_000, []), detail: reading(nowMs, [], 30) }
-  expect(await found({}, input)).toEqual(['hint group-stopped: g has no consumers, but records keep arriving. 20 records are waiting. Topic: t.'])
+  expect(await found({}, input)).toEqual([
+    'hint group-stopped: g has no consumers, but records keep arriving. 20 records are waiting. Topic: t.',
+  ])
 })
 
 it('counts lost locks until none was lost for 30 s, and starts over for a new leader', () => {

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest'
 import type { FindingLevel } from '../../../../src-main/contract/views/findings.ts'
 import { SteadyHints } from '../../../../src-main/monitoring/diagnosis/collectors/connection-findings.ts'
-import { finding } from '../../../../src-main/monitoring/diagnosis/finding.ts'
+import { found } from './cluster/situations.ts'
 
-const of = (level: FindingLevel) =>
-  finding({ id: level, level, sentence: '', evidence: '', cure: '', about: { kind: 'cluster' } })
+const of = (level: FindingLevel) => found(level, level, { kind: 'cluster' })
 
 it('holds a hint whose rate dips below its threshold, drops it later, and holds no other finding', () => {
   const hints = new SteadyHints()

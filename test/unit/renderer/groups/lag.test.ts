@@ -39,7 +39,7 @@ describe('lag text', () => {
     expect(computeLagTrend(0, 0).text).toBe('caught up')
     expect(computeLagTrend(null, 3).text).toBe('—')
     expect(computeLagTrend(100_000_000, 100).text).toBe('steady')
-    // The group is keeping up, so its lag does not grow.
+    // The group keeps up, so its lag does not grow.
     expect(computeLagTrend(12, 2.6, 800).text).toBe('steady')
   })
 

@@ -65,7 +65,11 @@ it.each<[string, Partial<ClusterState>, string | null]>([
     { local: null, isPartial: true },
     'No problems are visible to this user. 3 brokers are running. The figures may be incomplete.',
   ],
-  ['a paused sampler', { groups: null }, 'All replicas are in sync. 3 brokers are running. The state of the groups is not known yet.'],
+  [
+    'a paused sampler',
+    { groups: null },
+    'All replicas are in sync. 3 brokers are running. The state of the groups is not known yet.',
+  ],
   ['a group close behind', { groups: [group('a', 3, 200)] }, 'All good. 3 brokers are running, and the group is keeping up.'],
   [
     'the group of Connect workers',
@@ -79,11 +83,7 @@ it.each<[string, Partial<ClusterState>, string | null]>([
   ],
   ['rare commits', { groups: [group('a', 50_000, 59_000)] }, 'All good. 3 brokers are running, and a is 59 s behind.'],
   ['a group that catches up', { groups: [group('a', 50, 120_000)] }, 'All replicas are in sync. a is 2 min behind.'],
-  [
-    'a lag of unknown age',
-    { groups: [group('a', 50_000, null)] },
-    'All replicas are in sync. a has a lag of 50,000 records.',
-  ],
+  ['a lag of unknown age', { groups: [group('a', 50_000, null)] }, 'All replicas are in sync. a has a lag of 50,000 records.'],
   ['a paused connector', connector('PAUSED', task(0, 'PAUSED')), allGood],
   ['a client that has got in since', access({ clients: [refusedAgo(5_000, { lastSignInMs: nowMs })] }), allGood],
   ['a client that has given up', access({ clients: [refusedAgo(60_000)] }), allGood],

@@ -30,12 +30,7 @@ it.each<[string, Partial<TopicUse>, Partial<ClusterState>, string | null]>([
     `All good. 1 group has offsets here, but no members. ${inSync}`,
   ],
   ['a late reader', { consumers: [group('a', 3, 120_000)] }, {}, 'All replicas are in sync. a is 2 min behind.'],
-  [
-    'an unknown age',
-    { consumers: [group('a', 3, null)] },
-    {},
-    'All replicas are in sync. a has a lag of 3 records.',
-  ],
+  ['an unknown age', { consumers: [group('a', 3, null)] }, {}, 'All replicas are in sync. a has a lag of 3 records.'],
   [
     'a broker without its replicas is down',
     { topic: topic('orders', [{ replicas: [1], isr: [1] }]), isEmpty: true },
