@@ -2,7 +2,7 @@ import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { FindingId } from '../../contract/text/finding-ids.ts'
 import type { Finding, FindingLevel, Verdict } from '../../contract/views/findings.ts'
 import type { Harm } from './harm.ts'
-import { distinct, fitHeadline, formatList, joinSentences, stripBidiControls } from './wording.ts'
+import { distinct, fitHeadline, formatList, joinSentences, mentions, stripBidiControls } from './wording.ts'
 
 /**
  * What a finding rests on. A check cannot choose the level `problem`: it can only present harm that the brokers observed. Everything else
@@ -104,7 +104,7 @@ export function toFinding(draft: Draft): Finding {
   const details = joinSentences(draft.evidence, level !== 'problem' && draft.harmless)
   // The text must stand alone, so it ends with the names that it has not mentioned in full.
   const unnamed = (label: string, names: readonly string[]) => {
-    const missing = names.filter(it => !sentence.includes(it) && !details.includes(it))
+    const missing = names.filter(it => !mentions(`${sentence} ${details}`, it))
     return missing.length > 0 && `${label}${names.length === 1 ? '' : 's'}: ${formatList(names)}.`
   }
   const evidence = joinSentences(details, unnamed('Group', groups), unnamed('Topic', topics), unnamed('Client', clients))

@@ -44,3 +44,9 @@ export function fitHeadline(text: string): string {
   }
   return `${text.slice(0, headlineMax - 1)}…`
 }
+
+/** Whether a text contains a name, and not just as part of a longer word. */
+export function mentions(text: string, name: string): boolean {
+  const parts = name === '' ? ['', ''] : text.split(name)
+  return parts.some((after, index) => index > 0 && !/\w/.test(`${parts[index - 1]?.slice(-1)}${after.slice(0, 1)}`))
+}
