@@ -45,6 +45,7 @@ const ours = {
   mcp: async () => (await import('./mcp/mcp.ts')).mcp,
   completion: async () => (await import('./own/completion.ts')).completion,
   browse: async () => (await import('./own/records/browse.ts')).browse,
+  stats: async () => (await import('./own/records/stats.ts')).stats,
   copy: async () => (await import('./own/records/copy.ts')).copy,
   lag: async () => (await import('./own/lag/lag.ts')).lag,
   doctor: async () => (await import('./own/doctor.ts')).doctor,

@@ -5,6 +5,7 @@ import { Inspector } from '../features/inspector/inspector.tsx'
 import { RowStepper, type StepRow } from '../features/messages/grid/list-frame.ts'
 import { savedView } from '../features/messages/reading/saved-views.ts'
 import { MessagesView } from '../features/messages/messages-view.tsx'
+import type { SidePane } from '../features/messages/use-messages.ts'
 import { StorageView } from '../features/storage/storage-view.tsx'
 import { ConfigView } from '../features/topics/config-view.tsx'
 import { ConsumersView } from '../features/topics/consumers-view.tsx'
@@ -132,17 +133,20 @@ function Messages({ route, isRecreated }: MessagesProps) {
     return saved?.isInspecting === true ? saved.selected : null
   })
   const stepper = useRef<StepRow>(null)
-  const withInspector = (list: ReactNode, highlight: RegExp | null) => (
+  const withInspector = (list: ReactNode, { highlight, panel, onStats }: SidePane) => (
     <InspectorSplit
       list={list}
       inspector={
-        record && (
+        record === null ? (
+          panel
+        ) : (
           <Inspector
             connection={connection}
             topic={topic}
             record={record}
             highlight={highlight}
             onStep={step => stepper.current?.(step)}
+            onStats={onStats}
             onClose={() => setRecord(null)}
           />
         )

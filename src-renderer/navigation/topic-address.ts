@@ -27,6 +27,8 @@ export interface MessagesShown {
   readonly typed?: string
   /** The submitted search, which scans the topic from the start position. */
   readonly search?: string
+  /** The filters that were chosen among the top values of fields, as JSON. */
+  readonly where?: string
   /** The record in the inspector, as `partition:offset`. */
   readonly selected?: string
 }
@@ -88,7 +90,7 @@ function parseViewState(view: TopicView, parts: readonly string[]): Omit<TopicCh
   return at === undefined ? {} : { at }
 }
 
-const shownTexts = ['isolation', 'markers', 'filter', 'typed', 'search', 'selected'] as const
+const shownTexts = ['isolation', 'markers', 'filter', 'typed', 'search', 'where', 'selected'] as const
 const shownNames = ['start', 'offset', 'from', 'until', 'partitions', ...shownTexts] as const
 
 function shownParts(shown: MessagesShown = {}): string[] {

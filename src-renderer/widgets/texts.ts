@@ -28,6 +28,7 @@ export const texts = {
     noMatch: (noun: string, text: string) => `No ${noun} matches “${text}”.`,
     columns: 'Columns',
     resetColumns: 'Reset columns',
+    menuOf: (column: string) => `Options for ${column}`,
     widthOf: (column: string) => `Width of ${column}`,
     select: (name: string) => `Select ${name}`,
     selectAll: (noun: string) => `Select every ${noun}`,

@@ -1,6 +1,6 @@
 // `npm run bench:window`: measures every limit of the window on a real cluster, with a real Chromium. `--vs-kafka` then measures
 // Apache Kafka too; `--on-kafka` measures only that. `--records N`, `--topics N`, `--groups N` and `--tail-minutes N` make it
-// smaller or longer. `--only charts,start,records,browse,export,values,tail,windows,wide,lists` selects parts. `--brief` takes a few
+// smaller or longer. `--only charts,start,records,stats,browse,export,values,tail,windows,wide,lists` selects parts. `--brief` takes a few
 // minutes: it leaves out exports, large values, the live view, JavaScript filters and groups, and on Apache Kafka all but the scan.
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
@@ -15,6 +15,7 @@ import { newFigures } from './window/measured.mjs'
 import { measureRecords, topic } from './window/records.mjs'
 import { measureFirstPage } from './window/first-page.mjs'
 import { measureBrowse, measureWide, measureWindows } from './window/growth.mjs'
+import { measureStats } from './window/stats.mjs'
 import { measureTail } from './window/tail.mjs'
 import { measureCompacted, measureLargeValue } from './window/values.mjs'
 
@@ -36,6 +37,9 @@ const parts = {
   charts: browser => measureCharts(browser, figures),
   async records(browser, cluster) {
     await measureRecords(browser, cluster, figures, await filled(cluster), options.isBrief)
+  },
+  async stats(browser, cluster) {
+    await measureStats(browser, cluster, figures, await filled(cluster))
   },
   start: browser => measureFirstPage(browser, figures, load),
   async browse(_browser, cluster) {
@@ -119,7 +123,7 @@ async function fill(cluster) {
 function readOptions(args) {
   const value = (name, otherwise) => (args.includes(name) ? args[args.indexOf(name) + 1] : otherwise)
   const isBrief = args.includes('--brief')
-  const usual = `charts,start,records,browse,${isBrief ? '' : 'export,values,tail,'}windows,wide,lists`
+  const usual = `charts,start,records,stats,browse,${isBrief ? '' : 'export,values,tail,'}windows,wide,lists`
   return {
     isBrief,
     onKafka: args.includes('--on-kafka'),

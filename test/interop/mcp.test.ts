@@ -72,6 +72,11 @@ describe.each(versions)('an agent that speaks the protocol of %s', (version, mod
     expect(JSON.parse(whole.records[0]?.value ?? '')).toEqual({ total: 2, text: 'x'.repeat(5_000) })
   })
 
+  it('gets the statistics of a field', async () => {
+    const stats = await call('field_stats', { topic, field: 'value.total', filter: 'value.total === 2' })
+    expect(stats).toMatchObject({ state: 'done', estimates: [], numbers: { sum: '2' }, top: [{ value: '2', count: 1 }] })
+  })
+
   it('gets an error for an invalid filter', async () => {
     expect(await call('read_records', { topic, filter: 'valu.total > 1' })).toEqual({
       error: expect.stringMatching(/every record.*valu is not defined/) as string,

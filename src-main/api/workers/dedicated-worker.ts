@@ -122,16 +122,19 @@ async function* withWorker<Item>(
 }
 
 /** The user's JavaScript may never return, or may leave something running. */
-const runsExpression = (input: unknown): boolean => filterKindOf(input) === 'javascript'
+const runsExpression = (input: unknown): boolean => filterKindsOf(input).includes('javascript')
 
-const filterKindOf = (input: unknown): string | undefined =>
-  (input as { readonly filter?: { readonly kind: string } | null }).filter?.kind
+function filterKindsOf(input: unknown): string[] {
+  const { filter } = input as Partial<Pick<ParsedOf<'records.stats'>, 'filter'>>
+  if (filter === undefined || filter === null) return []
+  return filter.kind === 'all' ? filter.filters.map(({ kind }) => kind) : [filter.kind]
+}
 
 /**
  * A user's filter may never return, so it times out quickly. Everything else is our own code, which only appears stuck on a busy machine.
  */
 export const limitsFor = (input: unknown): WatchLimits =>
-  ['javascript', 'regex'].includes(filterKindOf(input) ?? '') ? fixedLimits : loadScaledLimits
+  filterKindsOf(input).some(kind => kind === 'javascript' || kind === 'regex') ? fixedLimits : loadScaledLimits
 
 /** Limits the number of concurrent runs. The returned function acquires a slot, and returns a function that releases it. */
 export function limitConcurrency(max: number, refusal: string): () => () => void {

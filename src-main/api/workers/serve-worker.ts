@@ -6,6 +6,7 @@ import { toFailure, badInput } from '../../base/failures.ts'
 import type { Failure } from '../../contract/failure.ts'
 import type { Port, ToMain, ToWindow } from '../../contract/messages.ts'
 import type { ScanItem } from '../../contract/views/search.ts'
+import type { FieldStats } from '../../contract/views/stats.ts'
 import { holdsBytes } from '../../contract/wire-format.ts'
 import { type CustomDecoder, customDecoders } from '../../formats/decoders/custom/custom-decoder.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
@@ -14,6 +15,7 @@ import { readIntactRecord } from '../../records/reading/one-record.ts'
 import { recordFilter } from '../../records/search/record-filter.ts'
 import { scan } from '../../records/search/scan-loop.ts'
 import { tail } from '../../records/search/tail.ts'
+import { computeStats } from '../../records/stats/compute-stats.ts'
 import { traceTopics } from '../../records/trace/trace-topics.ts'
 import { noGuard, type DecodeGuard } from './decode-guard.ts'
 import { maskingCalls } from './masking-calls.ts'
@@ -145,6 +147,15 @@ const searchCalls = (context: WorkerContext) => {
       sources.run(request.connection, scanClientId, ({ client, schemas }) => {
         const decoding = createRequestDecoding(context, request, schemas)
         return emitted(signal, (emit, runSignal) => scan({ client, request, decoding, signal: runSignal, emit }), newestProgress)
+      }),
+    'records.stats': (request, { signal }) =>
+      sources.run(request.connection, scanClientId, ({ client, schemas }) => {
+        const source = { client, request, decoding: createRequestDecoding(context, request, schemas) }
+        return emitted<FieldStats>(
+          signal,
+          async (emit, runSignal) => emit(await computeStats({ ...source, signal: runSignal, onProgress: emit })),
+          newest,
+        )
       }),
     async 'records.testFilter'(request, { signal }) {
       const { client, schemas } = await sources.open(request.connection)

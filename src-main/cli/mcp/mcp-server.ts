@@ -16,12 +16,14 @@ import { CommandFailure } from '../shell/failure.ts'
 import { GroupDiagnoses, formatVerdict, fetchLags, totalLagOf } from '../own/lag/group-diagnoses.ts'
 import type { CommandDecoders } from '../own/records/command-decoding.ts'
 import { readRecords } from './mcp-records.ts'
+import { fieldStats } from './mcp-stats.ts'
 import { topicMatcher } from '../shell/topic-pattern.ts'
 
 export interface McpOptions {
   connect(choice: Partial<ConnectionChoice>): Promise<KafkaClient>
   running(connect: () => Promise<KafkaClient>): ReturnType<ToolContext['running']>
   readonly allowsWrites: boolean
+  readonly usesRunningApp: boolean
   readonly registry: ToolContext['registry']
   readonly decoders: CommandDecoders
   /** The version of Brokerbench. */
@@ -53,7 +55,7 @@ export async function serveTools(options: McpOptions): Promise<void> {
 }
 
 /** Connects to the cluster at the first request, and again after a failure. */
-function toolContext({ connect, running, registry, decoders, signal }: McpOptions): ToolContext {
+function toolContext({ connect, running, usesRunningApp, registry, decoders, signal }: McpOptions): ToolContext {
   const clients = new Map<boolean, Promise<KafkaClient>>()
   const clientFor = (writes: boolean): Promise<KafkaClient> => {
     const known = clients.get(writes) ?? connect({ writes })
@@ -62,7 +64,15 @@ function toolContext({ connect, running, registry, decoders, signal }: McpOption
     return known
   }
   const client = () => clientFor(false)
-  return { client, writableClient: () => clientFor(true), running: () => running(client), registry, decoders, signal }
+  return {
+    client,
+    writableClient: () => clientFor(true),
+    running: () => running(client),
+    usesRunningApp,
+    registry,
+    decoders,
+    signal,
+  }
 }
 
 function registerTool(server: McpServer, tool: Tool, context: ToolContext): void {
@@ -239,6 +249,7 @@ const readingTools: readonly Tool[] = [
   listTopics,
   describeTopic,
   readRecords,
+  fieldStats,
   listGroupsTool,
   groupLag,
   listFindings,

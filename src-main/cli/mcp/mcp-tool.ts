@@ -12,6 +12,8 @@ export interface ToolContext {
   writableClient(): Promise<KafkaClient>
   /** Rejects unless the cluster is a local one that belongs to this user. */
   running(): Promise<RunningCluster>
+  /** Whether the command line names no cluster, credentials or decoders of its own. */
+  readonly usesRunningApp?: boolean
   readonly registry: HttpAddress | undefined
   readonly decoders: CommandDecoders
   readonly signal: AbortSignal

@@ -1,5 +1,6 @@
 import { addressInUrl } from '../../connections/registry/client.ts'
 import { commandDecoders, schemaOptions } from '../own/records/command-decoding.ts'
+import { usesRunningApp } from '../own/records/read-stats.ts'
 import { command } from '../shell/command.ts'
 import { flag, texts } from '../shell/options.ts'
 
@@ -23,6 +24,7 @@ export const mcp = command({
       connect: options => context.connect({ ...choice, ...options, followsAccepted: true }),
       running: async connect =>
         (await import('../connection/running-cluster.ts')).runningCluster({ given, io, connect }, { transport: 'mcp' }),
+      usesRunningApp: usesRunningApp(given),
       allowsWrites: given['allow-writes'],
       registry: given.registry === undefined ? undefined : { ...addressInUrl(given.registry), route: tunnel },
       decoders,

@@ -1,5 +1,6 @@
 import { z } from 'zod'
 import type { Histogram, ScanItem, TailItem, TraceItem } from '../views/search.ts'
+import type { FieldStats } from '../views/stats.ts'
 import { call, offset, onConnection, onTopic, partition, stream, timestampMs, topicName } from './common.ts'
 import { decoder, fields, start } from './records.ts'
 
@@ -16,7 +17,15 @@ const reading = {
 
 const text = z.string().min(1).max(10_000)
 
-export const filter = z.discriminatedUnion('kind', [
+const timeZone = z.string().min(1).max(64).optional()
+
+/**
+ * `key`, `value` or a path into one, such as `value.lines[*].sku`; `headers.NAME`, or `headers` for their names; `partition`, `offset`,
+ * `timestamp`, `size`, `leaderEpoch`, `producerId` or `compression`.
+ */
+const recordField = z.string().min(1).max(1_000)
+
+const singleFilter = z.discriminatedUnion('kind', [
   z.object({
     kind: z.literal('text'),
     text,
@@ -25,6 +34,10 @@ export const filter = z.discriminatedUnion('kind', [
     caseSensitive: z.boolean().default(false),
     /** True if the text must match completely, not only a part. */
     isWhole: z.boolean().optional(),
+    /** Each word may occur anywhere in the record or its row, as in the UI's search field. See `contract/text/text-search.ts`. */
+    byWords: z.boolean().optional(),
+    /** For words that are dates or times. Default: UTC. */
+    timeZone,
   }),
   /** A JavaScript regular expression, with no flag other than `i`. */
   z.object({
@@ -44,13 +57,28 @@ export const filter = z.discriminatedUnion('kind', [
     operator: z.enum(['=', '!=', '<', '<=', '>', '>=', 'contains', 'exists']),
     operand: z.string().max(10_000).default(''),
     /** For times without a time zone, on both sides. Default: UTC. */
-    timeZone: z.string().min(1).max(64).optional(),
+    timeZone,
   }),
   /**
    * A JavaScript expression with `key, value, headers, offset, partition, timestamp`. It runs in isolation, with a time limit.
    * Integers above 2^53 are BigInts, which compare and calculate exactly with numbers and digits.
    */
   z.object({ kind: z.literal('javascript'), expression: z.string().min(1).max(20_000) }),
+  /** The key has exactly the bytes of this text, or is binary and displayed as this text, like a number or a UUID. */
+  z.object({ kind: z.literal('key'), text: z.string().max(10_000) }),
+  /** The records that `records.stats` counts for one of its top values, or as missing if `equals` is null. */
+  z.object({
+    kind: z.literal('field'),
+    field: recordField,
+    equals: z
+      .object({ type: z.enum(['string', 'number', 'boolean', 'null', 'object', 'array']), value: z.string().max(1_000) })
+      .nullable(),
+  }),
+])
+
+export const filter = z.discriminatedUnion('kind', [
+  ...singleFilter.options,
+  z.object({ kind: z.literal('all'), filters: z.array(singleFilter).min(1).max(32) }),
 ])
 
 /** Reads all records of a range, until the range is finished, `hitsMax` are found, or it is cancelled. */
@@ -71,6 +99,17 @@ const scanRecords = onTopic.extend({
     .nullable()
     .default(null),
   hitsMax: z.number().int().min(1).max(100_000).default(1_000),
+})
+
+const fieldStats = scanRecords.omit({ fields: true, batchFacts: true, ranges: true, hitsMax: true }).extend({
+  field: recordField,
+  filter: filter.nullable().default(null),
+  /** The exclusive end offset of every partition. */
+  untilOffset: offset.nullable().default(null),
+  /** Only this many of the newest matching records. */
+  newest: z.number().int().min(1).nullable().default(null),
+  /** How many of the most frequent values to return. */
+  top: z.number().int().min(1).max(1_000).default(20),
 })
 
 const testFilter = z.object({
@@ -122,6 +161,8 @@ const followTrace = onConnection.extend({
 export const searchCalls = {
   /** Reads all records of a range and returns those that match. Ends after the range, or with its signal. */
   'records.scan': stream<ScanItem>()(scanRecords, { writes: false }),
+  /** Scans a range and summarizes one field. Reports the statistics so far several times a second; the last item is the result. */
+  'records.stats': stream<FieldStats>()(fieldStats, { writes: false, transports: ['ui', 'cli', 'mcp'] }),
   /** Tests a filter with one record. Throws BAD_INPUT for an invalid filter. */
   'records.testFilter': call<boolean>()(testFilter, { writes: false }),
   /** New records as they arrive. */

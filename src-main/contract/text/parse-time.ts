@@ -41,6 +41,13 @@ export function parseTime(text: string, options: TimeParseOptions): ParsedTime {
   return { ...found, timestampMs: Math.round(found.timestampMs) }
 }
 
+/** Parses the exclusive end of a range. A date without a time includes that day, so the range ends at the following midnight. */
+export function parseEndTime(text: string, options: TimeParseOptions): ParsedTime {
+  const parsed = parseTime(text, options)
+  const date = parseCalendarDate(stripRedundantParts(text), options.dateOrder ?? null)
+  return 'problem' in parsed || !('asUtc' in date) ? parsed : resolveLocalTime(date.asUtc + dayMs, options.timeZone)
+}
+
 /** Removes redundant parts: extra spaces, the weekday, and the name of a time zone after its offset. */
 const stripRedundantParts = (text: string): string =>
   text

@@ -56,7 +56,21 @@ export function decimalOrder(left: string, right: string): number | undefined {
   return difference < 0n ? -1 : difference > 0n ? 1 : 0
 }
 
-function decimalOf(text: string): { readonly digits: bigint; readonly scale: number } | undefined {
+/** The number `digits / 10^scale`. */
+export interface Decimal {
+  readonly digits: bigint
+  readonly scale: number
+}
+
+/** Without an exponent or trailing zeros. */
+export function formatDecimal({ digits, scale }: Decimal): string {
+  const text = String(digits < 0n ? -digits : digits).padStart(scale + 1, '0')
+  const fraction = text.slice(text.length - scale).replace(/0+$/, '')
+  return `${digits < 0n ? '-' : ''}${text.slice(0, text.length - scale)}${fraction === '' ? '' : '.'}${fraction}`
+}
+
+/** Returns undefined if the text is not a number, or has an extreme exponent. */
+export function decimalOf(text: string): Decimal | undefined {
   const match = number.exec(text)
   if (match === null) return undefined
   const [, sign, whole, fraction = '', exponent = '0'] = match

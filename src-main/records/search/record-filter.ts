@@ -6,25 +6,35 @@ import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.
 import { badInput } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { parseTime } from '../../contract/text/parse-time.ts'
+import {
+  formatHeader,
+  hasTwoForms,
+  matchesPreview,
+  parseSearchTerms,
+  type SearchScope,
+  type SearchTerm,
+  withoutEscapes,
+} from '../../contract/text/text-search.ts'
+import { isTimeZone } from '../../contract/text/time-zone.ts'
 import { DecodeError } from '../../formats/decoders/decoder.ts'
 import type { Decoding, Part } from '../../formats/decoders/decoding.ts'
 import { createPlainTextTest, oneLine } from '../../formats/decoders/text.ts'
 import { createFieldPicker } from '../../formats/json/json-bytes.ts'
 import { matchesOperand, valuesAt, type PathOperator, findExactValues, buildPathTree } from '../../formats/json/json-path.ts'
-import type { LogRecord } from '../../formats/log-record.ts'
+import { type LogHeader, type LogRecord, sizeOf } from '../../formats/log-record.ts'
 import { recordsOfBatch } from '../reading/batch-records.ts'
 import { comparesExactly, comparesShown, losesDigits, needsText } from './exact-compare.ts'
 import { compileExpression } from './javascript-filter.ts'
+import { createFieldReader, fromFieldValue } from './record-field.ts'
 import { hexOf } from '../../base/hex.ts'
 
-export type Filter =
-  | ParsedOf<'records.scan'>['filter']
-  /** The key has exactly the bytes of this text, or is binary and displayed as this text, like a number or a UUID. */
-  | { readonly kind: 'key'; readonly text: string }
-  | { readonly kind: 'all'; readonly filters: readonly Filter[] }
+export type Filter = ParsedOf<'records.scan'>['filter']
+
+/** A filter that doesn't combine others. */
+export type SingleFilter = Exclude<Filter, { kind: 'all' }>
 
 /** Returns the filter for a key given as hex digits. Throws BAD_INPUT. */
-export function parseHexKey(hex: string): Filter {
+export function parseHexKey(hex: string): SingleFilter {
   const digits = hex.replace(/^0x|\s/g, '')
   if (!/^(?:[\da-f]{2})*$/i.test(digits)) throw badInput('the key must be pairs of hex digits, such as 00 2a')
   return { kind: 'exactKey', key: Buffer.from(digits, 'hex').toString('base64') }
@@ -43,6 +53,8 @@ export interface Needle {
   readonly caseSensitive: boolean
   /** The parts whose decoded text may match although their bytes do not. */
   readonly decodedParts: readonly Part[]
+  /** A record at such a position may match without the bytes. */
+  readonly unless?: SearchTerm['matchesPosition']
 }
 
 /** Throws BAD_INPUT for an invalid filter. */
@@ -68,6 +80,8 @@ export function recordFilter(filter: Filter, decoding: Decoding): RecordFilter {
       }
     case 'path':
       return pathFilter(filter, decoding)
+    case 'field':
+      return fieldFilter(filter, decoding)
     case 'javascript':
       return { needle: undefined, matches: compileExpression(filter.expression, decoding) }
   }
@@ -103,25 +117,43 @@ const exactKeyFilter = (key: Buffer): RecordFilter => ({
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
 
+function fieldFilter({ field, equals }: Extract<Filter, { kind: 'field' }>, decoding: Decoding): RecordFilter {
+  const read = createFieldReader(field, decoding)
+  const wanted = equals === null ? undefined : fromFieldValue(equals)
+  return {
+    needle: undefined,
+    matches(partition, record) {
+      const values = read(partition, record)
+      return wanted === undefined ? values.length === 0 : values.includes(wanted)
+    },
+  }
+}
+
 function textFilter(filter: Extract<Filter, { kind: 'text' }>, decoding: Decoding): RecordFilter {
-  const folded = textFolding(filter)
-  const requested = folded(filter.text)
-  const test = (text: string) => (filter.isWhole === true ? folded(text) === requested : folded(text).includes(requested))
-  const shown = { test, dependsOnLayout: filter.isWhole === true || layout.test(filter.text) }
-  return { needle: textNeedle(filter), matches: inShownText(filter.in, decoding, shown) }
+  if (filter.timeZone !== undefined && !isTimeZone(filter.timeZone)) throw badInput(`unknown time zone ${filter.timeZone}`)
+  const terms = parseSearchTerms(filter).map(term => termFilter(term, filter, decoding))
+  const needles = terms.flatMap(({ needle }) => needle ?? []).sort((a, b) => b.bytes.length - a.bytes.length)
+  return { needle: needles[0], matches: (partition, record) => terms.every(term => term.matches(partition, record)) }
 }
 
-/** Returns a function that normalizes Unicode forms and, unless the filter is case sensitive, letter case. */
-function textFolding({ text, caseSensitive }: Extract<Filter, { kind: 'text' }>): (text: string) => string {
-  // An accent may be a separate code point, as in macOS file names.
-  const composed = hasTwoForms(text) ? (given: string) => given.normalize('NFC') : (given: string) => given
-  if (caseSensitive) return composed
-  // The lowercase form of Σ depends on whether it ends a word.
-  if (/[σς]/i.test(text)) return given => composed(given).toLowerCase().replaceAll('ς', 'σ')
-  return given => composed(given).toLowerCase()
+function termFilter(term: SearchTerm, filter: Extract<Filter, { kind: 'text' }>, decoding: Decoding): RecordFilter {
+  const { matchesText, matchesPosition, matchesTraits } = term
+  const dependsOnLayout = filter.isWhole === true || layout.test(term.text)
+  const inPayload = inShownText(filter.in, decoding, { test: matchesText, dependsOnLayout })
+  // A row shows a header as `name=value`, which its bytes don't contain.
+  const spansHeader = filter.byWords === true && partsOf[filter.in].includes('header') && /[=∅]/.test(term.text)
+  const inHeader = ({ name, value }: LogHeader, record: LogRecord) =>
+    matchesText(formatHeader(name, value === null ? undefined : decoding.preview('header', value, record).text))
+  const needle = textNeedle({ ...filter, text: spansHeader ? term.text.replaceAll(/[=∅]/g, ' ') : term.text })
+  return {
+    needle: needle === undefined || matchesTraits !== undefined ? undefined : { ...needle, unless: matchesPosition },
+    matches: (partition, record) =>
+      matchesPosition?.(record.offset, record.timestampMs) === true ||
+      matchesTraits?.({ ...record, sizeBytes: sizeOf(record) }) === true ||
+      (spansHeader && record.headers.some(header => inHeader(header, record))) ||
+      inPayload(partition, record),
+  }
 }
-
-const hasTwoForms = (text: string): boolean => text.normalize('NFC') !== text.normalize('NFD')
 
 /** White space, and the characters around which JSON may have white space. */
 const layout = /[\s{}[\],:"]/
@@ -246,8 +278,6 @@ interface TextTest {
   readonly dependsOnLayout: boolean
 }
 
-type SearchScope = 'key' | 'value' | 'headers' | 'any'
-
 const utf8Decoder = new TextDecoder('utf-8')
 
 /** The returned predicate throws DecodeError if nothing matched and some part couldn't be decoded. */
@@ -286,24 +316,12 @@ function isShown(
   if (bytes === null || bytes.length === 0) return false
   if (test(utf8Decoder.decode(bytes))) return true
   if (!dependsOnLayout && !decoding.isBinary(part, bytes, record) && createPlainTextTest(bytes)(0, bytes.length)) return false
-  if (test(decoding.preview(part, bytes, record).text)) return true
+  if (matchesPreview(test, decoding.preview(part, bytes, record).text)) return true
   const text = decoding.text(part, bytes, record)
   if (test(text)) return true
   // A column shows a JSON string on one line, without quotes and escapes.
   const unescaped = text.includes('\\') ? withoutEscapes(text) : text
   return (unescaped !== text && test(unescaped)) || (dependsOnLayout && test(oneLine(unescaped)))
-}
-
-const escape = /\\(?:u[\da-fA-F]{4}|.)/g
-
-function withoutEscapes(text: string): string {
-  return text.replaceAll(escape, written => {
-    try {
-      return String(JSON.parse(`"${written}"`))
-    } catch {
-      return written
-    }
-  })
 }
 
 /** Loads the schemas that the records of a chunk refer to. Does nothing without a registry. */

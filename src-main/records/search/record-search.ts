@@ -94,11 +94,12 @@ export class RecordSearch {
 
   #selection({ to }: FetchedChunk): NonNullable<BatchReadOptions['select']> {
     const { fromMs, untilMs } = timeBoundsOf(this.#options.range)
+    const isExempt = this.#options.filter?.needle?.unless
     return cursor => {
       const mayMatch = this.#check?.(cursor)
       return (offset, timestampMs) => {
         if (offset >= to || timestampMs < fromMs || timestampMs >= untilMs) return false
-        if (mayMatch === undefined || mayMatch()) return true
+        if (mayMatch === undefined || mayMatch() || isExempt?.(offset, timestampMs) === true) return true
         this.scanned += 1
         return false
       }

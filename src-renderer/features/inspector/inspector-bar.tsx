@@ -2,10 +2,12 @@ import { Binary, ChevronDown, ChevronUp, Search, WrapText, X } from 'lucide-reac
 import type { RecordDetail } from '../../../src-main/contract/views/records.ts'
 import { type DecoderChoices, decoderTitle } from '../../common/decoders/decoder-choice.ts'
 import { DecoderMenu } from '../../common/decoders/decoder-menu.tsx'
+import type { ShowStats } from '../../common/records/stats-target.ts'
 import type { CodeEditor } from '../../editor/monaco.ts'
 import { IconButton } from '../../widgets/button.tsx'
 import { Grow } from '../../widgets/layout.tsx'
 import { SubTabs } from '../../widgets/tabs.tsx'
+import { FieldStatsMenu } from './field-stats.tsx'
 import { texts } from './texts.ts'
 import styles from './inspector.module.css'
 
@@ -64,12 +66,14 @@ interface TextToolsProps {
   readonly showHex: boolean
   readonly onShowHex: (showHex: boolean) => void
   readonly editor: CodeEditor | undefined
+  readonly onStats: ShowStats | undefined
 }
 
 /** The toolbar below the text: the decoder and why it was chosen, find, word wrap and the hex view. */
 export function TextTools(props: TextToolsProps) {
-  const { tab, detail, choices, editor, wordWrap, showHex } = props
+  const { tab, detail, choices, editor, wordWrap, showHex, onStats } = props
   const part = tab === 'headers' || detail?.damage !== undefined ? null : (detail?.[tab] ?? null)
+  const reason = part !== null && tab !== 'headers' && choices[tab] === 'auto' ? words.detected(part.reason) : part?.reason
   const find = () => {
     editor?.focus()
     void editor?.getAction('actions.find')?.run()
@@ -85,9 +89,10 @@ export function TextTools(props: TextToolsProps) {
           suited={part.alternatives}
         />
       )}
-      <span className="faint cut" title={part?.reason}>
-        {part?.reason}
+      <span className="faint cut" title={reason}>
+        {reason}
       </span>
+      {onStats !== undefined && tab !== 'headers' && <FieldStatsMenu part={tab} editor={editor} onStats={onStats} />}
       <IconButton label={words.find} disabledReason={editor === undefined ? words.noText : undefined} onClick={find}>
         <Search aria-hidden />
       </IconButton>

@@ -9,6 +9,7 @@ import { isBoolean, useRemembered } from '../../preferences/use-remembered.ts'
 import { useScreenKeys } from '../../widgets/keys.ts'
 import { FailureState, Skeleton, EmptyState } from '../../widgets/states.tsx'
 import type { RecordId } from '../../common/records/compare-pair.ts'
+import { headerField, type ShowStats, statsEntries } from '../../common/records/stats-target.ts'
 import { InspectorBar, TextTools, type InspectorTab } from './inspector-bar.tsx'
 import { LocationView } from './location-view.tsx'
 import { clientFacts, batchFactList, recordFacts, type Fact } from './record-facts.ts'
@@ -31,6 +32,8 @@ export interface InspectorProps {
   readonly highlight?: RegExp | null
   /** Shows the record in the row above (-1) or below (1). */
   readonly onStep?: (step: -1 | 1) => void
+  /** Opens the statistics of a field, if the page has them. */
+  readonly onStats?: ShowStats
   readonly onClose: () => void
 }
 
@@ -41,6 +44,7 @@ export function Inspector({
   record: { partition, offset },
   highlight = null,
   onStep,
+  onStats,
   onClose,
 }: InspectorProps) {
   const record = useMemo(() => ({ connection, topic, partition, offset }), [connection, topic, partition, offset])
@@ -71,7 +75,7 @@ export function Inspector({
           {state.failure !== undefined && <FailureState failure={state.failure} onRetry={() => void state.reload()} />}
           {detail === undefined && state.failure === undefined && <Skeleton lines={6} />}
           {detail !== undefined && (
-            <Content connection={connection} detail={detail} tab={tab} choices={choices} options={options} />
+            <Content connection={connection} detail={detail} tab={tab} choices={choices} options={options} onStats={onStats} />
           )}
         </div>
         {tab !== 'batch' && tab !== 'location' && (
@@ -85,6 +89,7 @@ export function Inspector({
             onChoices={setChoices}
             onWordWrap={setWordWrap}
             onShowHex={setShowHex}
+            onStats={onStats}
           />
         )}
         {detail !== undefined && <FactsPane detail={detail} connection={connection} />}
@@ -109,14 +114,15 @@ interface ContentProps {
   readonly tab: InspectorTab
   readonly choices: ReturnType<typeof useDecoderChoices>[0]
   readonly options: TextOptions
+  readonly onStats: ShowStats | undefined
 }
 
 /** Takes the partition and offset from `detail`, which may still be the previous record. */
-function Content({ connection, detail, tab, choices, options }: ContentProps) {
+function Content({ connection, detail, tab, choices, options, onStats }: ContentProps) {
   const { topic, partition, offset } = detail
   const record: RecordId = useMemo(() => ({ connection, topic, partition, offset }), [connection, topic, partition, offset])
   const timeZone = useTimeZone()
-  if (tab === 'headers') return <HeadersView record={record} headers={detail.headers} options={options} />
+  if (tab === 'headers') return <HeadersView record={record} headers={detail.headers} options={options} onStats={onStats} />
   if (tab === 'location') return <LocationView key={`${partition} ${offset}`} record={record} />
   if (tab === 'batch')
     return (
@@ -217,10 +223,11 @@ interface HeadersViewProps {
   readonly record: RecordId
   readonly headers: RecordDetail['headers']
   readonly options: TextOptions
+  readonly onStats: ShowStats | undefined
 }
 
 /** Lists the headers in their order, with the chosen one in full beside or below them. */
-function HeadersView({ record, headers, options }: HeadersViewProps) {
+function HeadersView({ record, headers, options, onStats }: HeadersViewProps) {
   const [chosen, setChosen] = useState(0)
   const lines = useMemo(() => headers.map(({ name, value }, index) => ({ index, name, value })), [headers])
   if (headers.length === 0) return <EmptyState title={words.none}>{words.noneHint}</EmptyState>
@@ -239,6 +246,7 @@ function HeadersView({ record, headers, options }: HeadersViewProps) {
           selectedKey={String(shown.index)}
           onSelect={line => setChosen(line.index)}
           rowMenu={line => [
+            ...(onStats === undefined ? [] : statsEntries(headerField(line.name), onStats)),
             { label: words.copyName, run: () => void copyText(line.name, words.copiedName) },
             {
               label: words.copyValue,

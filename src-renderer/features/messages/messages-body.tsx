@@ -2,13 +2,16 @@ import { useEffect, useMemo, useState } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useComparePair } from '../../common/records/compare-pair.ts'
 import { useConnection, useReadOnlyReason } from '../../common/cluster/connections.ts'
+import { type ShowStats, statsEntries } from '../../common/records/stats-target.ts'
 import { openPage } from '../../navigation/tabs.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
+import type { MenuEntry } from '../../widgets/menu.tsx'
 import { EmptyState, FailureState, Skeleton } from '../../widgets/states.tsx'
 import { MessageGrid } from './grid/message-grid.tsx'
 import { MessagesFoot } from './grid/messages-foot.tsx'
 import { type MessageColumns, useMessageColumns } from './grid/use-message-columns.ts'
+import { type RowOrder, useRowOrder } from './grid/use-row-order.ts'
 import { type SelectedRows, useRowSelection } from './grid/use-row-selection.ts'
 import { NoteLine, zonedNote } from './grid/note-line.tsx'
 import { openingRow } from './grid/scroll-position.ts'
@@ -18,6 +21,8 @@ import { rangeText } from './scan/scan-range.ts'
 import { progressOf } from './scan/scan-state.ts'
 import type { ScanResult } from './scan/use-search.ts'
 import { noSearch } from './scan/search.ts'
+import { FieldFilterBar } from './stats/field-filter-bar.tsx'
+import { fieldOfColumn } from './stats/stats-fields.ts'
 import type { ColumnsInView } from './toolbar/view-menu.tsx'
 import { CopyDialog } from './transfer/copy-dialog.tsx'
 import type { CopyOrigin } from './transfer/copy-form.ts'
@@ -28,12 +33,13 @@ interface MessagesBodyProps {
   readonly messages: Messages
   /** Passes the columns up to the toolbar's menu. They are computed here because they depend on the list's width. */
   readonly onColumns: (columns: ColumnsInView) => void
+  readonly onStats: ShowStats
   readonly onCopyLink: () => void
 }
 
 /** The list of messages, from a session, a search or the live view. */
-export function MessagesBody({ messages, onColumns, onCopyLink }: MessagesBodyProps) {
-  const { context, loaded, formats, fields, highlight, session, isReading, live } = messages
+export function MessagesBody({ messages: unsorted, onColumns, onStats, onCopyLink }: MessagesBodyProps) {
+  const { context, loaded, formats, fields, highlight, session, isReading, live } = unsorted
   const columns = useMessageColumns({
     topic: context.topic,
     rows: loaded,
@@ -44,16 +50,21 @@ export function MessagesBody({ messages, onColumns, onCopyLink }: MessagesBodyPr
     isLive: live !== null,
   })
   const { all, choice } = columns
+  const order = useRowOrder(unsorted, choice.shown)
+  const messages = { ...unsorted, rows: order.rows }
   const selection = useRowSelection(messages)
   const [copied, setCopied] = useState<CopyOrigin['selected']>()
   useEffect(() => onColumns({ all, choice }), [all, choice, onColumns])
   return (
     <>
+      <FieldFilterBar searching={messages.searching} />
       <NoteLine messages={messages} />
       <Rows
         messages={messages}
         columns={columns}
         selection={selection}
+        order={order}
+        onStats={onStats}
         onCopyTo={row => setCopied(selection.keys === null ? [row] : selection.records)}
       />
       {copied !== undefined && (
@@ -64,7 +75,13 @@ export function MessagesBody({ messages, onColumns, onCopyLink }: MessagesBodyPr
           onClose={() => setCopied(undefined)}
         />
       )}
-      <MessagesFoot messages={messages} columns={columns} selection={selection} onCopyLink={onCopyLink} />
+      <MessagesFoot
+        messages={messages}
+        columns={columns}
+        selection={selection}
+        isSorted={order.isByColumn}
+        onCopyLink={onCopyLink}
+      />
     </>
   )
 }
@@ -73,24 +90,24 @@ interface RowsProps {
   readonly messages: Messages
   readonly columns: MessageColumns
   readonly selection: SelectedRows
+  readonly order: RowOrder
+  readonly onStats: ShowStats
   readonly onCopyTo: (row: RecordRow) => void
 }
 
-function Rows({ messages, columns, selection, onCopyTo }: RowsProps) {
+function Rows({ messages, columns, selection, order, onStats, onCopyTo }: RowsProps) {
   const { context, rows, session, isReading, live, filter, following } = messages
   const { connection, topic } = context
   const readOnlyReason = useReadOnlyReason(connection)
   const markedKeys = useMarked(connection, topic)
   const isFiltered = filter.trim() !== ''
-  // With a filter, few rows are visible, so loading at the edges would read the whole topic.
-  const loadsMore = isReading && !isFiltered
+  const { isByColumn, isNewestFirst } = order
+  // With a filter or another order, the edges of the list aren't those of the loaded range, so loading there would never end.
+  const loadsMore = isReading && !isFiltered && !isByColumn
   const source = isReading ? session.id : (messages.scan?.id ?? 'live')
   const [lastSelected, setLastSelected] = useState({ source, row: null as string | null })
   const reopenAt = lastSelected.source === source ? lastSelected.row : null
   const isNewest = loadsMore && context.start.kind === 'newest'
-  // The newest record comes first when reading starts at the newest, and last otherwise. `isTurned` reverses that.
-  const [isTurned, setTurned] = useState(false)
-  const isNewestFirst = (isReading ? context.start.kind === 'newest' : (messages.scan?.isNewestFirst ?? true)) !== isTurned
   const toNewest = () => {
     // If the newest record is not loaded, start there instead of reading everything in between.
     if (!session.window.atEnd) messages.startAt('newest')
@@ -98,28 +115,21 @@ function Rows({ messages, columns, selection, onCopyTo }: RowsProps) {
   }
   return (
     <MessageGrid
-      key={`${source} ${isFiltered} ${isNewestFirst}`}
+      key={`${source} ${isFiltered} ${isNewestFirst} ${isByColumn && JSON.stringify(order.sorting)}`}
       rows={rows}
-      firstIndex={firstIndexOf(messages, isFiltered)}
+      firstIndex={firstIndexOf(messages, isFiltered || isByColumn)}
       choice={columns.choice}
       selectedKey={selection.cursor}
       selectedKeys={selection.keys}
       onClear={selection.clear}
       markedKeys={markedKeys}
-      isByTime={live === null}
+      sorting={order.sorting}
       isNewestFirst={isNewestFirst}
-      onTurn={() => setTurned(!isTurned)}
-      opensAt={openingRow({
-        rows,
-        isReading,
-        isLive: live !== null,
-        isFiltered,
-        session: session.session,
-        reopenAt,
-        isNewestFirst: messages.scan?.isNewestFirst === true,
-      })}
-      follows={following.isFollowing || (live !== null && !live.isPaused && !isFiltered)}
-      newCount={following.newCount}
+      onSort={order.toggle}
+      headerMenu={column => headerMenu(column, order, onStats)}
+      opensAt={isByColumn ? 'start' : openingRowOf(messages, isFiltered, reopenAt)}
+      follows={!isByColumn && (following.isFollowing || (live !== null && !live.isPaused && !isFiltered))}
+      newCount={isByColumn ? 0 : following.newCount}
       onNewest={isNewest ? toNewest : null}
       isBusy={isReading && session.isLoading}
       empty={<NoRows {...messages} />}
@@ -148,6 +158,26 @@ function Rows({ messages, columns, selection, onCopyTo }: RowsProps) {
       }
     />
   )
+}
+
+const openingRowOf = ({ rows, isReading, live, session, scan }: Messages, isFiltered: boolean, reopenAt: string | null) =>
+  openingRow({
+    rows,
+    isReading,
+    isLive: live !== null,
+    isFiltered,
+    session: session.session,
+    reopenAt,
+    isNewestFirst: scan?.isNewestFirst === true,
+  })
+
+function headerMenu(column: string, { sortBy }: RowOrder, onStats: ShowStats): MenuEntry[] {
+  const field = fieldOfColumn(column)
+  return [
+    ...(field === undefined ? [] : [...statsEntries(field, onStats), { kind: 'separator' } as const]),
+    { label: texts.grid.sortAscending, run: () => sortBy({ column, descending: false }) },
+    { label: texts.grid.sortDescending, run: () => sortBy({ column, descending: true }) },
+  ]
 }
 
 /** If rows are added at the start, the last one keeps its index. */
@@ -184,8 +214,7 @@ function NoRows(props: Messages) {
 function NoHits({ scan: { state, request } }: { readonly scan: ScanResult }) {
   const zone = useTimeZone()
   if (progressOf(state) !== 1) return <EmptyState title={words.searching} />
-  const hasSpaces = request.filter.kind === 'text' && /\s/.test(request.filter.text)
-  return <EmptyState title={words.notFound}>{words.notFoundHint(rangeText(request, zone), hasSpaces)}</EmptyState>
+  return <EmptyState title={words.notFound}>{words.notFoundHint(rangeText(request, zone))}</EmptyState>
 }
 
 function NoneMatches({ loaded, searching: { search, setSearch, submit } }: Messages) {

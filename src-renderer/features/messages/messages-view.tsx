@@ -1,14 +1,18 @@
-import { useState } from 'react'
-import { Play } from 'lucide-react'
+import { useEffect, useRef, useState } from 'react'
+import { ChartBar, Play } from 'lucide-react'
 import { useIsActiveTab } from '../../bridge/active.ts'
+import type { ShowStats, StatsTarget } from '../../common/records/stats-target.ts'
 import { copyLink } from '../../navigation/copy-link.ts'
-import { Button } from '../../widgets/button.tsx'
+import { Button, IconButton } from '../../widgets/button.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { WithHistogram } from './histogram/histogram.tsx'
 import { MessagesBody } from './messages-body.tsx'
 import { rowKey } from './reading/row-window.ts'
 import { SearchField } from './scan/search-field.tsx'
 import { isLinkable } from './scan/search.ts'
+import { StatsPanel } from './stats/stats-panel.tsx'
+import { texts as statsTexts } from './stats/texts.ts'
+import { useStats } from './stats/use-stats.ts'
 import { PositionMenu } from './toolbar/position-menu.tsx'
 import { chosenSpan } from './toolbar/start-choice.ts'
 import { type ColumnsInView, ViewMenu } from './toolbar/view-menu.tsx'
@@ -23,6 +27,7 @@ export function MessagesView(props: MessagesViewProps) {
   const { context, reading, live, isReading, session } = messages
   const [columns, setColumns] = useState<ColumnsInView | null>(null)
   const isShown = useIsActiveTab()
+  const stats = useStatsPanel(props, messages)
   const list = (
     <WithHistogram
       context={context}
@@ -32,24 +37,71 @@ export function MessagesView(props: MessagesViewProps) {
       chosen={chosenSpan(reading.choice, context)}
       onChoose={(timestampMs, untilMs) => reading.choose({ ...reading.choice, kind: 'between', timestampMs, untilMs })}
     >
-      <MessagesBody messages={messages} onColumns={setColumns} onCopyLink={() => copyViewLink(props, messages)} />
+      <MessagesBody
+        messages={messages}
+        onColumns={setColumns}
+        onStats={stats.show}
+        onCopyLink={() => copyViewLink(props, messages)}
+      />
     </WithHistogram>
   )
   return (
     <div className={styles.view}>
-      <Toolbar messages={messages} columns={columns} />
-      {props.withInspector(list, messages.highlight)}
+      <Toolbar messages={messages} columns={columns} stats={stats} />
+      {props.withInspector(list, { highlight: messages.highlight, panel: stats.panel, onStats: stats.show })}
     </div>
   )
 }
 
-function Toolbar({ messages, columns }: { readonly messages: Messages; readonly columns: ColumnsInView | null }) {
+/** Holds the panel's scan here, so that it continues while the inspector covers the panel. */
+function useStatsPanel({ onInspect, isInspecting }: MessagesViewProps, messages: Messages) {
+  const [target, setTarget] = useState<StatsTarget | null>(null)
+  const [timesOpened, setTimesOpened] = useState(0)
+  const run = useStats(messages, target?.field ?? null)
+  const element = useRef<HTMLElement>(null)
+  const button = useRef<HTMLButtonElement>(null)
+  useEffect(() => {
+    // A menu that is closing returns the focus to its own button first.
+    const timer = setTimeout(() => timesOpened > 0 && element.current?.focus())
+    return () => clearTimeout(timer)
+  }, [timesOpened])
+  const show: ShowStats = next => {
+    onInspect(null)
+    setTarget(next)
+    setTimesOpened(timesOpened + 1)
+  }
+  const close = () => {
+    setTarget(null)
+    button.current?.focus()
+  }
+  const isShown = target !== null && !isInspecting
+  return {
+    show,
+    isShown,
+    button,
+    toggle: () => (isShown ? close() : show(target ?? { field: 'key', view: 'top' })),
+    panel: target && (
+      <StatsPanel ref={element} messages={messages} target={target} run={run} onTarget={setTarget} onClose={close} />
+    ),
+  }
+}
+
+interface ToolbarProps {
+  readonly messages: Messages
+  readonly columns: ColumnsInView | null
+  readonly stats: ReturnType<typeof useStatsPanel>
+}
+
+function Toolbar({ messages, columns, stats: { button, isShown, toggle } }: ToolbarProps) {
   const { reading, context, searching, selected, loaded, rows, formats, live, startAt } = messages
   return (
     <div className={toolbar.bar} role="group" aria-label={texts.toolbar.name}>
       <PositionMenu choice={reading.choice} onChoose={reading.choose} />
       <SearchField context={context} searching={searching} selected={selected} loaded={loaded} rows={rows} />
       <ViewMenu reading={reading} formats={formats} columns={columns} />
+      <IconButton ref={button} label={statsTexts.name} tone="plain" isPressed={isShown} onClick={toggle}>
+        <ChartBar aria-hidden />
+      </IconButton>
       <Button isPressed={live !== null} onClick={() => startAt(live === null ? 'live' : 'newest')}>
         <Play aria-hidden /> {texts.toolbar.live}
       </Button>

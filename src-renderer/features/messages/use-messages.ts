@@ -1,32 +1,41 @@
 import { useCallback, useEffect, useMemo, useRef, useState, type ReactNode } from 'react'
 import type { RecordRow } from '../../../src-main/contract/views/records.ts'
 import { useLatestValue } from '../../bridge/use-latest-value.ts'
+import type { ShowStats } from '../../common/records/stats-target.ts'
 import type { MessagesShown } from '../../navigation/topic-address.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { isStringList, useRemembered } from '../../preferences/use-remembered.ts'
 import { useDebounced } from '../../widgets/use-debounced.ts'
-import { textPattern } from './grid/highlight.tsx'
 import { formatsOf, type RowFormats } from './grid/row-formats.ts'
-import { rowsMatching } from './grid/shown-rows.ts'
 import { useBatchFacts } from './grid/use-message-columns.ts'
-import { useFullRecordMatches } from './grid/use-whole-matches.ts'
+import { useMatchingRows } from './grid/use-matching-rows.ts'
 import { useLive } from './live/use-live.ts'
-import { positionOfRow } from './reading/row-window.ts'
+import { positionOfRow, rowKey } from './reading/row-window.ts'
 import { autoSaveView, savedView, type SavedView, type ViewOwner } from './reading/saved-views.ts'
 import { viewToUrlState, viewFromUrlState, viewFromScan } from './reading/url-state.ts'
 import { useFollowing, useSession } from './reading/use-session.ts'
 import { useReading } from './reading/use-reading.ts'
+import { combineFilters } from './scan/field-filters.ts'
+import { draftToFilter, highlightOf, type ScanFilter } from './scan/filter-draft.ts'
 import { scanKey, useScanRuns } from './scan/scan-runs.ts'
-import { filterByScopeAndCase, narrowingText } from './scan/search.ts'
+import { narrowingText } from './scan/search.ts'
 import { useSearch } from './scan/use-search.ts'
 import type { StartChoice, StartKind } from './toolbar/start-choice.ts'
+
+export interface SidePane {
+  /** The matches that the inspector highlights. */
+  readonly highlight: RegExp | null
+  /** The statistics panel, which takes the inspector's place while no record is open. */
+  readonly panel: ReactNode
+  readonly onStats: ShowStats
+}
 
 export interface MessagesViewProps extends ViewOwner {
   /** Called with the record that the inspector should show. */
   readonly onInspect: (record: { readonly partition: number; readonly offset: number } | null) => void
   readonly isInspecting: boolean
-  /** Lays out the inspector beside the list. The inspector highlights the matches of `highlight`. */
-  readonly withInspector: (list: ReactNode, highlight: RegExp | null) => ReactNode
+  /** Lays out the inspector beside the list. */
+  readonly withInspector: (list: ReactNode, side: SidePane) => ReactNode
   /** The view state from the URL. See `openingView` for when it takes precedence over the saved view. */
   readonly shown: MessagesShown | undefined
   readonly onShown: (shown: MessagesShown | undefined) => void
@@ -35,7 +44,6 @@ export interface MessagesViewProps extends ViewOwner {
 export type Messages = ReturnType<typeof useMessages>
 
 const noFields: string[] = []
-const noRows: readonly RecordRow[] = []
 
 /** The state of the Messages view: the user's settings and the rows that are loaded for them. */
 export function useMessages(props: MessagesViewProps) {
@@ -44,19 +52,20 @@ export function useMessages(props: MessagesViewProps) {
   const { reading, context, searching, session, isReading, live, loaded, filter, scan } = source
   const { draft } = searching.search
   const timeZone = useTimeZone()
-  // The live view changes too fast for its truncated rows to be scanned.
-  const { isInWhole, isSearching } = useFullRecordMatches(context, live === null ? loaded : noRows, filter)
-  const rows = useMemo(
-    () => (filter === '' ? loaded : filterByScopeAndCase(rowsMatching(loaded, filter, timeZone, isInWhole), draft)),
-    [loaded, filter, timeZone, isInWhole, draft],
-  )
+  const typedFilter = useMemo(() => {
+    const typed = filter === '' ? null : draftToFilter(draft, timeZone)
+    return typed?.kind === 'text' ? typed : null
+  }, [filter, draft, timeZone])
+  const { rows, isSearching } = useMatchingRows(context, loaded, typedFilter, live !== null)
   const following = useFollowing(session, isReading && context.start.kind === 'newest' && filter.trim() === '')
   const formats = useFormats(loaded)
   const scanHighlight = scan?.highlight ?? null
-  const highlight = useMemo(() => wordsPattern(filter) ?? scanHighlight, [scanHighlight, filter])
+  const highlight = useMemo(() => (typedFilter === null ? scanHighlight : highlightOf(typedFilter)), [scanHighlight, typedFilter])
   const { selected, select } = useSelection(props, opening, source)
+  const isListed = () => selected !== null && rows.some(row => rowKey(row) === rowKey(selected))
+  useInspectorReset(props, combineFilters([scan?.request.filter ?? null, typedFilter]), isListed)
   const { choice, partitions, isolation, showControl } = reading
-  const chosen = { choice, partitions, isolation, showControl, search: searching.search }
+  const chosen = { choice, partitions, isolation, showControl, search: searching.search, fieldFilters: searching.fieldFilters }
   const shown = viewToUrlState(chosen, props.at)
   useUrlSync(shown, props.onShown)
   const onTopRow = useSavedView(props, topRow => {
@@ -68,7 +77,7 @@ export function useMessages(props: MessagesViewProps) {
       position: isScrolled ? positionOfRow(session.window, topRow, session.session) : null,
     }
   })
-  return { ...source, rows, isSearching, following, formats, highlight, selected, select, shown, onTopRow }
+  return { ...source, rows, typedFilter, isSearching, following, formats, highlight, selected, select, shown, onTopRow }
 }
 
 /** The loaded rows come from one of three sources: a search, the live view, or else a session that reads pages. */
@@ -78,7 +87,7 @@ function useSource({ connection, topic }: MessagesViewProps, opening: SavedView)
   const { context, choice, showControl, round } = reading
   const startAt = (kind: StartKind) => reading.choose({ ...choice, kind })
   const isLive = choice.kind === 'live'
-  const searching = useSearch({ opening: opening.search, context, fields, isLive, onLeaveLive: () => startAt('newest') })
+  const searching = useSearch({ opening, context, fields, isLive, onLeaveLive: () => startAt('newest') })
   const { scan, search } = searching
   const batchFacts = useBatchFacts(topic)
   const tail = useLive(isLive ? context : null, fields, batchFacts)
@@ -134,10 +143,14 @@ function useUrlSync(shown: MessagesShown | undefined, onShown: MessagesViewProps
   }, [text, latest])
 }
 
-/** Rows are narrowed word by word, so each word is marked. */
-function wordsPattern(text: string): RegExp | null {
-  const words = text.split(/\s+/).flatMap(word => textPattern(word)?.source ?? [])
-  return words.length === 0 ? null : new RegExp(words.join('|'), 'gi')
+/** Closes the inspector when a new search leaves its record out of the list. Otherwise it would seem to belong to another match. */
+function useInspectorReset({ onInspect }: MessagesViewProps, filter: ScanFilter | null, isListed: () => boolean): void {
+  const search = JSON.stringify(filter)
+  const previous = useRef(search)
+  useEffect(() => {
+    if (search !== previous.current && filter !== null && !isListed()) onInspect(null)
+    previous.current = search
+  })
 }
 
 /** Returns a stable object while the formats are unchanged. */

@@ -1,4 +1,7 @@
 import { memo, type PointerEvent, type ReactNode } from 'react'
+import { ChevronDown } from 'lucide-react'
+import { Menu, type MenuEntry } from '../menu.tsx'
+import { moveFocus } from '../move-focus.ts'
 import { classes } from '../classes.ts'
 import type { Column, ColumnLayout } from './column.ts'
 import type { Sorting } from './sort-and-filter.ts'
@@ -16,21 +19,29 @@ export interface TableHeadProps<Row> {
   readonly sorting: Sorting | null
   /** Absent if the list cannot be sorted. */
   readonly onSort?: (column: string) => void
+  /** Gives each column a menu. Its button appears on hover, and the arrow keys move between these buttons. */
+  readonly menuOf?: (column: string) => readonly MenuEntry[]
   readonly onResize: (column: string, widthPx: number) => void
   /** A cell before the first column. `template` must have a track for it. */
   readonly lead?: ReactNode | undefined
 }
 
 /** The header row. Clicking a title sorts; dragging a column's edge, or pressing the arrow keys on it, resizes the column. */
-function Head<Row>({ columns, template, sorting, onSort, onResize, lead }: TableHeadProps<Row>) {
+function Head<Row>({ columns, template, sorting, onSort, menuOf, onResize, lead }: TableHeadProps<Row>) {
   return (
-    <div role="row" aria-rowindex={1} className={styles.head} style={{ gridTemplateColumns: template }}>
+    <div
+      role="row"
+      aria-rowindex={1}
+      className={styles.head}
+      style={{ gridTemplateColumns: template }}
+      onKeyDown={event => moveFocus(event, 'horizontal', '[aria-haspopup]')}
+    >
       {lead !== undefined && (
         <div role="columnheader" className={styles.markCell}>
           {lead}
         </div>
       )}
-      {columns.map(column => {
+      {columns.map((column, index) => {
         const order = sorting?.column === column.id ? (sorting.descending ? 'descending' : 'ascending') : 'none'
         return (
           <div
@@ -45,6 +56,18 @@ function Head<Row>({ columns, template, sorting, onSort, onResize, lead }: Table
               {column.note !== undefined && <span className={styles.note}>{column.note}</span>}
               {order !== 'none' && <span aria-hidden>{order === 'descending' ? '↓' : '↑'}</span>}
             </button>
+            {menuOf !== undefined && (
+              <Menu entries={menuOf(column.id)} align="end">
+                <button
+                  type="button"
+                  className={styles.headMenu}
+                  tabIndex={index === 0 ? 0 : -1}
+                  aria-label={texts.table.menuOf(column.title)}
+                >
+                  <ChevronDown size={13} aria-hidden />
+                </button>
+              </Menu>
+            )}
             <Resizer title={column.title} onResize={widthPx => onResize(column.id, widthPx)} />
           </div>
         )

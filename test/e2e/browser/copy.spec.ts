@@ -124,7 +124,7 @@ test('selected rows are copied', async ({ page, serve }) => {
   await expect(dialog.getByLabel('The 4 selected records')).toBeChecked()
   await dialog.getByLabel('To topic').fill('picked-to')
   await dialog.getByRole('button', { name: 'Copy 4 records' }).click()
-  await dialog.getByRole('button', { name: 'Open the target' }).click()
+  await dialog.getByRole('button', { name: 'Open target topic' }).click()
   await expect(recordRows(page).filter({ hasText: /k\d/ })).toHaveText(values([6, 4, 1, 0]))
 })
 
@@ -142,7 +142,7 @@ test('copies all matches of a search, or the selected ones', async ({ page, serv
   await expect(dialog.getByRole('status')).toContainText('3 records will go to sought-to')
   await dialog.getByRole('radio', { name: /odd/ }).check()
   await dialog.getByRole('button', { name: 'Copy 5 records' }).click()
-  await dialog.getByRole('button', { name: 'Open the target' }).click()
+  await dialog.getByRole('button', { name: 'Open target topic' }).click()
   await expect(rows).toHaveText(values([9, 7, 5, 3, 1]))
 })
 
@@ -154,7 +154,7 @@ test('records that are refused beyond the preview can be left out', async ({ pag
   await askToCopy(page, 'one-refused-to')
   await expect(dialog.getByRole('status')).toContainText('Up to 60,003 records')
   await dialog.getByRole('button', { name: 'Copy', exact: true }).click()
-  await dialog.getByRole('button', { name: 'Leave them out' }).click({ timeout: 60_000 })
+  await dialog.getByRole('button', { name: 'Skip them' }).click({ timeout: 60_000 })
   await expect(dialog).toContainText(/1 record.* left out/)
   const admin = createTestKafka(serve.bootstrap).admin()
   await admin.connect()

@@ -141,7 +141,7 @@ test('reports a full disk during an export, and leaves no incomplete file', asyn
   await expect(dialog.getByRole('alert')).toContainText('the disk is full')
   await expect(dialog.getByRole('alert')).toContainText('Free some space')
   expect(readdirSync(folder).filter(name => name.startsWith('full'))).toEqual([])
-  await dialog.getByRole('button', { name: 'Change and try again' }).click()
+  await dialog.getByRole('button', { name: 'Edit and retry' }).click()
   await page.keyboard.press('Escape')
   await expect(messagesTable(page)).toBeVisible()
 })

@@ -49,7 +49,7 @@ async function inspect(offset: number): Promise<void> {
     .filter({ has: page.locator('[data-column=offset]', { hasText: new RegExp(`^${offset}$`) }) })
     .first()
     .click()
-  await expect(inspector(page).getByRole('group', { name: 'Facts' })).toContainText(`parts-0 @ ${offset}`)
+  await expect(inspector(page).getByRole('group', { name: 'Record details' })).toContainText(`parts-0 @ ${offset}`)
 }
 
 const shownText = () => inspector(page).locator('.view-lines')
@@ -75,17 +75,17 @@ test('copies the value as it was written, and the record as JSON with all digits
 })
 
 test('decodes the value differently on request, and shows the bytes if that fails', { tag: '@quick' }, async () => {
-  await inspector(page).getByRole('combobox', { name: 'Decoder of the value' }).click()
+  await inspector(page).getByRole('combobox', { name: 'Decoder for the value' }).click()
   await page.getByRole('option', { name: 'MessagePack' }).click()
-  await expect(inspector(page).getByText(/MessagePack cannot read this/)).toBeVisible()
+  await expect(inspector(page).getByText(/MessagePack cannot decode this/)).toBeVisible()
   await expect(inspector(page).getByRole('grid', { name: 'Bytes of the value' })).toContainText('7b226964')
-  await inspector(page).getByRole('combobox', { name: 'Decoder of the value' }).click()
+  await inspector(page).getByRole('combobox', { name: 'Decoder for the value' }).click()
   await page.getByRole('option', { name: /^Automatic/ }).click()
   await expect(shownText()).toContainText('"ledger"')
 })
 
 test('accepts a chain of decoders, and names the step that fails', async () => {
-  const decoder = inspector(page).getByRole('combobox', { name: 'Decoder of the value' })
+  const decoder = inspector(page).getByRole('combobox', { name: 'Decoder for the value' })
   await decoder.click()
   await typeToFind(page, 'skip-1>text')
   await page.keyboard.press('Enter')
@@ -118,7 +118,7 @@ test('highlights the bytes of a field chosen in the text, and the field of chose
 test('shows in which file a record is, and how a broker finds it', { tag: '@quick' }, async () => {
   await inspect(0)
   await inspector(page).getByRole('tab', { name: 'Disk' }).click()
-  const copies = inspector(page).getByRole('grid', { name: 'Copies of the record' })
+  const copies = inspector(page).getByRole('grid', { name: 'Replicas of the record' })
   await expect(copies.getByRole('row').filter({ hasText: 'leader' })).toBeVisible()
   await expect(inspector(page).getByRole('figure', { name: 'Segment' })).toContainText('parts-0/00000000000000000000.log')
   await expect(copies.getByRole('row').filter({ hasText: 'follower' })).toHaveCount(2)

@@ -132,7 +132,7 @@ test('shows missing keys, tombstones, timestamps that run backwards and hostile 
   await open('odd-things')
   await expect(row('without a key')).toContainText('∅')
   await expect(row('gone')).toContainText('tombstone')
-  await expect(row('late').getByRole('img', { name: 'runs backwards' })).toBeVisible()
+  await expect(row('late').getByRole('img', { name: 'out of order' })).toBeVisible()
   await expect(row('late')).toContainText(`${hostile}=${hostile}`)
   await expect(row('A-1')).toContainText(hostile)
   await expect(messagesTable(page).locator('b')).toHaveCount(0)
@@ -169,7 +169,7 @@ test('copies every digit and every byte', async () => {
   await open('odd-things')
   expect(await copied('Copy value', 'A-1')).toBe('{"id":"A-1","ledger":9007199254740993,"lines":[{"sku":"s1"}]}')
   expect(await copied('Copy as JSON', 'A-1')).toContain('"ledger":9007199254740993')
-  expect(await copied('kcat command that sends it again', 'other', 'Copy code')).toContain(
+  expect(await copied('kcat command to resend it', 'other', 'Copy code')).toContain(
     String.raw`printf '\157\164\150\145\162\001\377\376\000\237' | kcat -P -b ${server.bootstrap}`,
   )
   expect(await copied('Python', 'A-1', 'Copy code')).toContain('TopicPartition("odd-things", 0, 0)')
@@ -217,7 +217,7 @@ test('selects a record when it opens the messages around it, and shows earlier o
   await open('odd-things')
   await workbench(page).startAt('Oldest')
   await row('without a key').click({ button: 'right' })
-  await page.getByRole('menuitem', { name: 'Around this record' }).click()
+  await page.getByRole('menuitem', { name: 'Show surrounding records' }).click()
   await expect(positionButton(page)).toHaveText(/^Around \d:\d/)
   await expect(row('without a key')).toHaveAttribute('aria-selected', 'true')
   await expect(row('A-1')).toBeVisible()
@@ -226,7 +226,7 @@ test('selects a record when it opens the messages around it, and shows earlier o
 test('follows a key through all topics from the menu of a record', async () => {
   await open('ledger')
   await row('kept-1').click({ button: 'right' })
-  await page.getByRole('menuitem', { name: 'Trace in all topics' }).press('ArrowRight')
+  await page.getByRole('menuitem', { name: 'Search all topics' }).press('ArrowRight')
   await page.getByRole('menuitem', { name: 'key: kept-1' }).press('Enter')
   await expect(page.getByText('1 record in 1 topic')).toBeVisible()
   await expect(page.getByText('No group reads ledger: here it stops.')).toBeVisible()

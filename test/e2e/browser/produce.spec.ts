@@ -52,7 +52,7 @@ test('opens the record that it sent', { tag: '@quick' }, async () => {
   await expect(messagesTable(page)).toBeVisible()
   await recordRows(page).filter({ hasText: 'A-1' }).first().click()
   await expect(inspector(page).locator('.view-lines')).toContainText('9007199254740993')
-  const facts = inspector(page).getByRole('group', { name: 'Facts' })
+  const facts = inspector(page).getByRole('group', { name: 'Record details' })
   await expect(facts).toContainText('-2 @ 0')
   await expect(facts.getByTitle('1795183380012 ms since 1970')).toBeVisible()
   await inspector(page).getByRole('tab', { name: 'Headers 1' }).click()

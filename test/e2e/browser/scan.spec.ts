@@ -293,7 +293,7 @@ test('reports a path that cannot be written', async ({ page }) => {
   await exportRaw(page, 'sales', '/proc/nowhere/x.raw.jsonl')
   const dialog = page.getByRole('dialog', { name: 'Export sales' })
   await expect(dialog.getByRole('alert')).toContainText('cannot be written')
-  await dialog.getByRole('button', { name: 'Change and try again' }).click()
+  await dialog.getByRole('button', { name: 'Edit and retry' }).click()
   await expect(dialog.getByRole('textbox', { name: 'File' })).toHaveValue('/proc/nowhere/x.raw.jsonl')
 })
 
@@ -332,7 +332,7 @@ test('searches again when the position or an option changes, and filters matches
   await workbench(page).search('open')
   await expect(found(page, '3')).toBeVisible()
   await fillIn(page, 'Text to find', 'open K-407')
-  await expect(searchField(page).getByRole('status')).toHaveText('1 of 3 hits')
+  await expect(searchField(page).getByRole('status')).toHaveText('1 of 3 matches')
   await expect(messagesTable(page).locator('mark').first()).toHaveText('K-407')
   await workbench(page).search('OPEN')
   await expect(found(page, '3')).toBeVisible()

@@ -1,7 +1,7 @@
 import { parseSizeBytes } from '../../../contract/text/amounts.ts'
 import { parseTime } from '../../../contract/text/parse-time.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
-import { type Filter, parseHexKey } from '../../../records/search/record-filter.ts'
+import { type Filter, parseHexKey, type SingleFilter } from '../../../records/search/record-filter.ts'
 import type { RecordSelection } from '../../../records/search/record-selection.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { UsageFailure } from '../../shell/failure.ts'
@@ -79,7 +79,7 @@ function parsePartition(input: string): number {
 
 function parseFilter(given: Given): Filter | null {
   if (given.key !== undefined && given['key-hex'] !== undefined) throw new UsageFailure('give --key or --key-hex, not both')
-  const filters: Filter[] = []
+  const filters: SingleFilter[] = []
   if (given.key !== undefined) filters.push({ kind: 'key', text: given.key })
   if (given['key-hex'] !== undefined) filters.push(parseHexKey(given['key-hex']))
   if (given.text !== undefined) filters.push({ kind: 'text', text: given.text, in: 'any', caseSensitive: false })

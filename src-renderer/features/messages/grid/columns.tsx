@@ -1,5 +1,6 @@
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { formatBytes, formatCount } from '../../../../src-main/contract/text/numbers.ts'
+import { formatHeader } from '../../../../src-main/contract/text/text-search.ts'
 import { PartitionBadge } from '../../../widgets/marks.tsx'
 import type { Column } from '../../../widgets/table/column.ts'
 import { recordTime, type RecordTime } from '../../../widgets/time.ts'
@@ -7,7 +8,7 @@ import { firstFieldText, type FirstField } from './first-fields.ts'
 import type { PartFormat, RowFormats } from './row-formats.ts'
 import { texts } from '../texts.ts'
 import { Marked } from './highlight.tsx'
-import { previewText, transactionText, ValueCell } from './value-cell.tsx'
+import { previewText, ValueCell } from './value-cell.tsx'
 
 const words = texts.grid
 
@@ -180,33 +181,9 @@ const producerText = ({ batch }: RecordRow) =>
   batch === null || batch.producerId < 0 ? null : `${batch.producerId}/${batch.producerEpoch}`
 const sequenceOf = ({ batch }: RecordRow) => (batch === null || batch.sequence < 0 ? null : batch.sequence)
 
-/** The text of all cells of a row, for filtering the loaded rows. Numbers are included without separators too. */
-export function shownText(row: RecordRow, timeZone: string): string {
-  const { partition, offset, timestampMs, key, value, control, transaction, sizeBytes, batch } = row
-  const marks = [
-    key === null ? `${words.noKey} ∅` : '',
-    control === null ? (value === null ? words.tombstone : '') : words.marker(control),
-    transaction === null ? '' : transactionText(transaction),
-  ]
-  const facts = batch === null ? [] : [batch.leaderEpoch, producerText(row), sequenceOf(row), batch.compression]
-  return [
-    partition,
-    offset,
-    formatCount(offset),
-    recordTime(timestampMs, timeZone).text,
-    key?.text,
-    value?.text,
-    headersText(row),
-    ...row.fields,
-    formatBytes(sizeBytes),
-    ...marks,
-    ...facts,
-  ].join('\u0000')
-}
-
 function headersText(row: RecordRow): string | null {
   if (row.headerCount === 0) return null
-  const shown = row.headers.map(header => `${header.name}=${header.value?.text ?? '∅'}`).join(' ')
+  const shown = row.headers.map(header => formatHeader(header.name, header.value?.text)).join(' ')
   return row.headerCount > row.headers.length ? `${shown} +${row.headerCount - row.headers.length}` : shown
 }
 

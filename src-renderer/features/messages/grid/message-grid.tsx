@@ -15,6 +15,7 @@ import { useLatestValue } from '../../../bridge/use-latest-value.ts'
 import { loadMonaco } from '../../../editor/monaco.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { ContextMenu, type MenuEntry } from '../../../widgets/menu.tsx'
+import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
 import { TableHead } from '../../../widgets/table/table-head.tsx'
 import { keyTarget } from '../../../widgets/table/table-rows.tsx'
 import type { ColumnChoice } from '../../../widgets/table/use-column-layout.ts'
@@ -22,6 +23,7 @@ import { useRowHeight } from '../../../widgets/table/use-row-height.ts'
 import { ReportTimesInView, RowStepper } from './list-frame.ts'
 import { MessageRow, type MessageRowProps, type RowPart } from './message-row.tsx'
 import { rowKey } from '../reading/row-window.ts'
+import { useSameContent } from './use-message-columns.ts'
 import type { SelectHow } from './use-row-selection.ts'
 import { useScrollWindow, type ScrollView } from './use-scroll-window.ts'
 import { texts } from '../texts.ts'
@@ -41,11 +43,12 @@ export interface MessageGridProps {
   readonly selectedKeys: ReadonlySet<string> | null
   /** The rows marked for comparison. */
   readonly markedKeys: ReadonlySet<string>
-  /** False if the rows are in the order of their arrival. */
-  readonly isByTime: boolean
+  /** Null if the rows are in the order of their arrival. */
+  readonly sorting: Sorting | null
   /** The newest record is the first row on screen. */
   readonly isNewestFirst: boolean
-  readonly onTurn: () => void
+  readonly onSort: (column: string) => void
+  readonly headerMenu: (column: string) => readonly MenuEntry[]
   /** The initial scroll position: the start, the end, or a row index. */
   readonly opensAt: 'start' | 'end' | number
   /** Whether the list stays at the end when rows are added. */
@@ -81,14 +84,17 @@ export function MessageGrid(props: MessageGridProps) {
   const [frame, view] = useScrollWindow({ ...props, rowHeightPx, selectedAt, isReversed: isNewestFirst })
   const [menuAt, setMenuAt] = useState<{ row: RecordRow; part: RowPart | null } | null>(null)
   const actions = useLatestValue({
-    turn: props.onTurn,
+    sort: props.onSort,
+    headerMenu: props.headerMenu,
     select: props.onSelect,
     menu: (row: RecordRow, part: RowPart | null) => {
       props.onSelect(row, 'open')
       setMenuAt({ row, part })
     },
   })
-  const sort = useCallback((column: string) => void (column === 'time' && actions.current.turn()), [actions])
+  const sort = useCallback((column: string) => actions.current.sort(column), [actions])
+  const headerMenu = useCallback((column: string) => actions.current.headerMenu(column), [actions])
+  const sorting = useSameContent(props.sorting)
   const onKeyDown = useRowKeys(props, view, selectedAt)
   useTimesInView(props, view)
   return (
@@ -110,7 +116,8 @@ export function MessageGrid(props: MessageGridProps) {
           <TableHead
             {...choice}
             columns={choice.shown}
-            sorting={props.isByTime ? (isNewestFirst ? newestFirst : oldestFirst) : null}
+            sorting={sorting}
+            menuOf={headerMenu}
             onSort={sort}
             onResize={choice.resize}
           />
@@ -147,6 +154,8 @@ function useRowKeys(props: MessageGridProps, view: ScrollView, selectedAt: numbe
     select(selectedAt < 0 ? top : selectedAt + (isNewestFirst ? -step : step))
   })
   return (event: KeyboardEvent) => {
+    // The header and its menus handle their own keys.
+    if ((event.target as Element).closest('[aria-haspopup=menu], [role=menu]') !== null) return
     if (event.key === 'Escape' && props.selectedKeys !== null) {
       // The inspector stays open until the next Escape.
       event.preventDefault()
@@ -160,9 +169,10 @@ function useRowKeys(props: MessageGridProps, view: ScrollView, selectedAt: numbe
   }
 }
 
-function useTimesInView({ rows, isNewestFirst }: MessageGridProps, { firstVisible, rowsVisible }: ScrollView): void {
+function useTimesInView({ rows, isNewestFirst, sorting }: MessageGridProps, { firstVisible, rowsVisible }: ScrollView): void {
   const report = useContext(ReportTimesInView)
-  const times = rows.slice(firstVisible, firstVisible + rowsVisible).map(row => row.timestampMs)
+  const isByTime = sorting === null || sorting.column === 'time'
+  const times = isByTime ? rows.slice(firstVisible, firstVisible + rowsVisible).map(row => row.timestampMs) : []
   const fromMs = Math.min(...times)
   const toMs = Math.max(...times)
   useEffect(() => report(fromMs <= toMs ? { fromMs, toMs, isNewestFirst } : null), [report, fromMs, toMs, isNewestFirst])
@@ -214,9 +224,6 @@ const EndButton = ({ isAbove, newCount, onClick }: EndButtonProps) => (
 
 /** Preloads the editor, because a user who points at the list is likely to open a record soon. */
 const prepareInspector = (): void => void loadMonaco().catch(() => undefined)
-
-const oldestFirst = { column: 'time', descending: false }
-const newestFirst = { column: 'time', descending: true }
 
 interface Selection {
   /** The index of the selected row, or -1. */

@@ -24,11 +24,12 @@ interface MessagesFootProps {
   readonly messages: Messages
   readonly columns: MessageColumns
   readonly selection: SelectedRows
+  readonly isSorted: boolean
   readonly onCopyLink: () => void
 }
 
 /** The footer below the table: the progress of reading or searching, and the copy, export and link buttons. */
-export function MessagesFoot({ messages, columns, selection, onCopyLink }: MessagesFootProps) {
+export function MessagesFoot({ messages, columns, selection, isSorted, onCopyLink }: MessagesFootProps) {
   const { context, reading, scan, live, rows } = messages
   const toWholeTopic = () => {
     const kind = reading.choice.kind === 'oldest' ? 'oldest' : 'newest'
@@ -41,7 +42,7 @@ export function MessagesFoot({ messages, columns, selection, onCopyLink }: Messa
       </span>
       {scan !== null && <SearchProgress scan={scan} onWholeTopic={toWholeTopic} />}
       {live !== null && <LiveStatus live={live} />}
-      {messages.isReading && <LoadedRange {...messages} />}
+      {messages.isReading && <LoadedRange {...messages} isSorted={isSorted} />}
       <div className={styles.footActions}>
         <CopyRowsMenu
           choice={columns.choice}
@@ -57,20 +58,22 @@ export function MessagesFoot({ messages, columns, selection, onCopyLink }: Messa
   )
 }
 
-/** Shows how many rows are loaded and which range they cover. While a filter is active, buttons load more rows instead of scrolling. */
-function LoadedRange({ context, session, rows, loaded, filter }: Messages) {
+/** Shows how many rows are loaded and which range they cover. While they are filtered or sorted, buttons load more rows instead of scrolling. */
+function LoadedRange({ context, session, rows, loaded, filter, isSorted }: Messages & { readonly isSorted: boolean }) {
   const { atStart, atEnd } = session.window
   const zone = useTimeZone()
   const topic = useTopicSummary(context.connection, context.topic)
   if (session.session === null) return session.isLoading && <span>{words.loading}</span>
-  const isNarrowed = filter.trim() !== ''
+  const isFiltered = filter.trim() !== ''
+  // A search covers nothing before its start.
+  const offersEarlier = isFiltered ? context.start.kind === 'newest' : isSorted
   const count = `${words.loaded(rows.length, loaded.length)} ${words.of(recordsText(countOf(context, session, loaded.length, topic)))}`
   const reach = reachText(atStart ? startText(session, zone) : null, atEnd && hasNewest(session))
   const text = [count, reach, session.isLoading ? words.loading : formatDuration(session.tookMs)].filter(Boolean).join(' · ')
   return (
     <>
-      {isNarrowed && !atStart && <Button onClick={() => void session.more('backward')}>{words.loadEarlier}</Button>}
-      {isNarrowed && !atEnd && <Button onClick={() => void session.more('forward')}>{words.loadLater}</Button>}
+      {offersEarlier && !atStart && <Button onClick={() => void session.more('backward')}>{words.loadEarlier}</Button>}
+      {(isFiltered || isSorted) && !atEnd && <Button onClick={() => void session.more('forward')}>{words.loadLater}</Button>}
       <span className="cut" title={[text, orderText(session.session, false), words.keptHint(rowsHeldMax)].join('\n')}>
         <span role="status">{count}</span>
         {text.slice(count.length)}

@@ -118,7 +118,7 @@ function fitToRows({ rows, fields, formats }: Pick<ColumnsInput, 'rows' | 'field
 }
 
 /** Returns a stable object while the content is unchanged, so that new rows do not re-render all cells. */
-function useSameContent<T>(value: T): T {
+export function useSameContent<T>(value: T): T {
   const text = JSON.stringify(value)
   return useMemo(() => JSON.parse(text) as T, [text])
 }

@@ -9,7 +9,7 @@ const words = texts.grid
 
 export const previewText = (preview: Preview): string => (preview.truncated ? `${preview.text}…` : preview.text)
 
-export const transactionText = (transaction: NonNullable<RecordRow['transaction']>): string =>
+const transactionText = (transaction: NonNullable<RecordRow['transaction']>): string =>
   transaction === 'aborted' ? words.aborted : words.openTransaction
 
 interface ValueCellProps {

@@ -2,7 +2,7 @@ import { formatCount } from '../../../../src-main/contract/text/numbers.ts'
 
 export const texts = {
   name: 'Records over time',
-  hint: 'Arrow keys move, Shift with arrow keys selects a range, Enter shows it',
+  hint: 'Use the arrow keys to move, Shift to select a range, and Enter to show it',
   noRange: 'no range',
   unavailable: (reason: string) => `No histogram: ${reason}`,
   notCounted: 'not counted yet',
@@ -10,5 +10,5 @@ export const texts = {
   partlySearched: (hits: number) => `${formatCount(hits)} found so far`,
   notSearched: 'not searched',
   missing: (parts: readonly string[]) => `Not counted: ${parts.join(', ')}`,
-  outdated: 'These counts are outdated: the cluster did not answer',
+  outdated: 'These counts are outdated: the cluster did not respond',
 }

@@ -13,11 +13,11 @@ export const texts = {
     sinceOffset: 'Since an offset',
     at: 'State',
     ats: { now: 'State now', time: 'State at time', offset: 'State at offset' },
-    atTime: 'Time of the state',
+    atTime: 'Point in time',
     since: 'Compare',
     sinces: { none: 'Compare with…', time: 'Changes since time', offset: 'Changes since offset' },
     sinceTime: 'Time to compare with',
-    readAgain: 'Read again',
+    readAgain: 'Refresh',
     export: 'Export',
   },
 
@@ -34,7 +34,7 @@ export const texts = {
       `${formatCount(written)} of ${plural(keys, 'key')} ${written === 1 ? 'was' : 'were'} written.`,
     moreWritten: (written: number) => `${formatCount(written)} more ${written === 1 ? 'was' : 'were'} written.`,
     earlierValues: {
-      compaction: 'Earlier values may be compacted away.',
+      compaction: 'Compaction may have removed earlier values.',
       retention: 'Earlier values may have been deleted.',
     },
     partial: 'Only keys that match the filter are counted.',
@@ -42,8 +42,8 @@ export const texts = {
   },
 
   axis: {
-    earlier: 'Earlier moment',
-    now: 'Moment of the state',
+    earlier: 'Earlier time',
+    now: 'Time shown',
     compare: 'Drag to compare',
     thenAt: (time: string) => `Then: ${time}`,
     present: 'Now',
@@ -74,11 +74,11 @@ export const texts = {
     },
     /** Replaces `added` if older records were removed. */
     written: 'Written',
-    writtenHint: 'Keys of which no earlier value is left: they are new, or their earlier values were removed',
+    writtenHint: 'Keys with no earlier value: they are new, or their earlier values were removed',
     hints: {
-      added: 'Keys without a value at the earlier moment',
-      changed: 'Keys with another value than at the earlier moment',
-      removed: 'Keys that were deleted since the earlier moment',
+      added: 'Keys that had no value at the earlier time',
+      changed: 'Keys whose value has changed since the earlier time',
+      removed: 'Keys that were deleted since the earlier time',
       present: 'Keys with a value',
       deleted: 'Keys whose newest record is a tombstone',
     },
@@ -93,27 +93,27 @@ export const texts = {
     done: (records: number, took: string) => `${plural(records, 'record')} read in ${took}`,
     asOf: (time: string) => `as of ${time}`,
     sorting: 'sorting…',
-    deleted: 'older ones were deleted',
-    deletedHint: 'Keys that were only written in deleted records are missing.',
+    deleted: 'older records were deleted',
+    deletedHint: 'Keys that occur only in deleted records are missing.',
     cancel: 'Cancel',
   },
 
   columns: {
     state: 'State',
     change: 'What changed',
-    sameFields: 'same fields, written in another way',
+    sameFields: 'same fields, different formatting',
     key: 'Key',
     value: 'Value',
     before: 'Before',
     now: 'Now',
     partition: 'Partition',
     versions: 'Versions',
-    versionsHint: 'How many records with this key the topic still has',
+    versionsHint: 'Number of records with this key still in the topic',
     time: 'Last change',
     timeHint: 'Time of the newest record',
-    sortHint: 'Values cannot be sorted: they are only read for the rows on screen',
+    sortHint: 'Values cannot be sorted: they are loaded only for visible rows',
     gone: 'no longer in the topic',
-    goneHint: 'This record was removed after the keys were read. Read them again.',
+    goneHint: 'This record was removed after the keys were read. Refresh the list.',
     noKey: 'no key',
     noKeyHint: 'Records with a null key. The newest of them in this partition is shown.',
     emptyKey: 'empty key',
@@ -125,35 +125,35 @@ export const texts = {
 
   notes: {
     full: (keys: number, records: number) =>
-      `This topic has more than ${formatCount(keys)} keys. Only the first ${formatCount(keys)} are listed and counted; ${plural(records, 'record')} with other keys are left out.`,
+      `This topic has more than ${formatCount(keys)} keys. Only the first ${formatCount(keys)} are listed and counted; ${plural(records, 'record')} with other keys are omitted.`,
     onlyFound: (text: string) => `Read only keys with “${text}”`,
-    typeFirst: 'Type a part of the wanted keys into the filter above to read only those.',
+    typeFirst: 'Type part of a key into the filter above to read only matching keys.',
     undecodable: (records: number, problem: string) => `The filter failed on ${plural(records, 'record')}: ${problem}`,
     damaged: (batches: number, first: string) =>
       `${plural(batches, 'damaged batch', 'damaged batches')} could not be read, so newer values may be missing. The first: ${first}`,
     removed: {
       compaction:
-        'Compaction has removed older values of keys that were written again. At an earlier moment, such keys are missing or look older than they were.',
-      retention: 'Older records were deleted. At an earlier moment, the keys that they had are missing.',
+        'Compaction has removed older values of keys that were written again. At earlier times, these keys may be missing or show an older value.',
+      retention: 'Older records were deleted. Their keys are missing at earlier times.',
     },
   },
 
   empty: {
     topic: (topic: string) => `${topic} has no records`,
-    topicHint: 'Nothing was written yet, or retention has removed it.',
-    atMoment: 'No records at this moment',
-    atMomentHint: 'The topic had no record yet, or retention has removed those from before.',
+    topicHint: 'No records have been produced yet, or retention has removed them all.',
+    atMoment: 'No records at this time',
+    atMomentHint: 'The topic was still empty, or retention has removed its earlier records.',
     noKeys: 'These records have no keys',
     noKeysHint: (records: number) =>
-      `All ${plural(records, 'record')} were written with a null key, so there is no newest value per key. Messages shows them.`,
-    messages: 'Show the messages',
-    noMatch: 'No key matches',
+      `All ${plural(records, 'record')} have a null key, so there is no latest value per key. You can see them in Messages.`,
+    messages: 'Open Messages',
+    noMatch: 'No matching keys',
     noMatchHint: 'Change the filter, or choose other keys to show.',
-    noChange: 'Nothing has changed between these moments',
+    noChange: 'Nothing changed between these times',
     reading: 'Reading the topic…',
     cancelled: 'Reading was cancelled',
   },
 
   export: (keys: number | null) =>
-    `The newest record of ${keys === null ? 'each key' : plural(keys, 'key')}, as in the list, in the order of the topic.`,
+    `The newest record of ${keys === null ? 'each key' : plural(keys, 'key')}, as listed, in topic order.`,
 } as const

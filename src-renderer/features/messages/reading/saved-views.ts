@@ -1,6 +1,7 @@
 import { routeId } from '../../../navigation/route.ts'
 import type { TopicStart } from '../../../navigation/topic-address.ts'
 import { tabsMax, useTabs } from '../../../navigation/tabs.ts'
+import type { FieldFilter } from '../scan/field-filters.ts'
 import { isFilterDraft } from '../scan/filter-draft.ts'
 import type { Search } from '../scan/search.ts'
 import type { ReadContext } from './read-context.ts'
@@ -14,6 +15,7 @@ export interface SavedView {
   readonly isolation: ReadContext['isolation']
   readonly showControl: boolean
   readonly search: Search
+  readonly fieldFilters?: readonly FieldFilter[]
   readonly selected: { readonly partition: number; readonly offset: number } | null
   readonly isInspecting: boolean
   /** The scroll position. Null for the start or the newest record. */

@@ -1,12 +1,13 @@
 import type { MessagesShown, TopicStart } from '../../../navigation/topic-address.ts'
 import { omitUndefined } from '../../../navigation/timeline-route.ts'
+import { fieldFiltersFromUrl, fieldFiltersToUrl, splitFilter } from '../scan/field-filters.ts'
 import { filterToDraft } from '../scan/filter-draft.ts'
 import type { ScanRequest } from '../scan/scan-runs.ts'
 import { searchFor, searchToUrlState, searchFromUrlState } from '../scan/search.ts'
 import { offsetText, parseOffset, initialChoice, isStartKind, rangeOf, type StartChoice } from '../toolbar/start-choice.ts'
 import type { SavedView } from './saved-views.ts'
 
-type Shown = Pick<SavedView, 'choice' | 'partitions' | 'isolation' | 'showControl' | 'search'>
+type Shown = Pick<SavedView, 'choice' | 'partitions' | 'isolation' | 'showControl' | 'search' | 'fieldFilters'>
 
 /** Returns the view state for the URL: only what differs from a topic that was just opened at `at`. */
 export function viewToUrlState(view: Shown, at: TopicStart | undefined): MessagesShown | undefined {
@@ -22,6 +23,7 @@ export function viewToUrlState(view: Shown, at: TopicStart | undefined): Message
     isolation: view.isolation === 'read-uncommitted' ? view.isolation : undefined,
     markers: view.showControl ? 'shown' : undefined,
     ...searchToUrlState(view.search),
+    where: fieldFiltersToUrl(view.fieldFilters ?? []),
   })
   return Object.keys(shown).length === 0 ? undefined : shown
 }
@@ -39,6 +41,7 @@ export function viewFromUrlState(shown: MessagesShown | undefined, at: TopicStar
     isolation: isolation === 'read-uncommitted' ? isolation : 'read-committed',
     showControl: markers === 'shown',
     search: searchFromUrlState(shown ?? {}),
+    fieldFilters: fieldFiltersFromUrl(shown?.where),
     selected: record === null ? null : { partition: Number(record[1]), offset: Number(record[2]) },
     isInspecting: record !== null,
     position: null,
@@ -53,5 +56,6 @@ export function viewFromScan({ start, untilMs, partitions, isolation, filter }: 
     choice = { ...choice, kind: untilMs === null ? 'time' : 'between', timestampMs: start.timestampMs, untilMs }
   else if (start.kind === 'offset' || start.kind === 'offsets') choice = { ...choice, kind: 'offset', offset: start }
   else choice = { ...choice, kind: start.kind }
-  return { ...view, choice, partitions, isolation, search: searchFor(filterToDraft(filter)) }
+  const fieldFilters = splitFilter(filter).filter(part => part.kind === 'field')
+  return { ...view, choice, partitions, isolation, search: searchFor(filterToDraft(filter)), fieldFilters }
 }

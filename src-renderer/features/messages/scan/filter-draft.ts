@@ -1,11 +1,12 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import { formatFieldValue } from '../../../../src-main/contract/text/stats-text.ts'
+import { type SearchScope, splitWords } from '../../../../src-main/contract/text/text-search.ts'
 import { texts } from './texts.ts'
 
 const words = texts.filterText
 
 /** The filter as the main process expects it. */
 export type ScanFilter = InputOf<'records.scan'>['filter']
-type SearchScope = 'any' | 'key' | 'value' | 'headers'
 type PathOperator = Extract<ScanFilter, { kind: 'path' }>['operator']
 
 export const filterKinds = ['text', 'regex', 'key', 'header', 'path', 'javascript'] as const
@@ -50,19 +51,23 @@ export const emptyDraft: FilterDraft = {
 /** Null if there is nothing to search for. Times are in `timeZone`. */
 export function draftToFilter(draft: FilterDraft, timeZone?: string): ScanFilter | null {
   const { kind, text, place, caseSensitive } = draft
+  const zone = timeZone === undefined ? {} : { timeZone }
+  const byWords = (scope: SearchScope): ScanFilter | null =>
+    text.trim() === '' ? null : { kind: 'text', text, in: scope, caseSensitive, byWords: true, ...zone }
   switch (kind) {
     case 'text':
-      return text === '' ? null : { kind: 'text', text, in: place, caseSensitive }
+      return byWords(place)
     case 'regex':
       return text === '' ? null : { kind: 'regex', pattern: text, in: place, caseSensitive }
     case 'key':
-      return text === '' ? null : { kind: 'text', text, in: 'key', caseSensitive, ...wholeIf(draft.isWhole) }
+      return draft.isWhole === true && text !== ''
+        ? { kind: 'text', text, in: 'key', caseSensitive, isWhole: true }
+        : byWords('key')
     case 'header': {
       const name = draft.headerName.trim()
       return name === '' ? null : { kind: 'header', name, value: draft.headerValue === '' ? null : draft.headerValue }
     }
     case 'path': {
-      const zone = timeZone === undefined ? {} : { timeZone }
       const { path, operator, operand } = comparisonOf(draft)
       return path === '' ? null : { kind: 'path', path, operator, operand, ...zone }
     }
@@ -119,6 +124,13 @@ export function filterToDraft(filter: ScanFilter): FilterDraft {
     // The bytes may not be text, so the form cannot show them.
     case 'exactKey':
       return { ...emptyDraft, kind: 'key' }
+    case 'key':
+      return { ...emptyDraft, kind: 'key', text: filter.text, caseSensitive: true, isWhole: true }
+    // Field filters are shown below the search field.
+    case 'field':
+      return emptyDraft
+    case 'all':
+      return filter.filters.map(filterToDraft).find(draft => draft !== emptyDraft) ?? emptyDraft
   }
 }
 
@@ -143,6 +155,12 @@ export function filterText(filter: ScanFilter): string {
       return filter.expression.replaceAll(/\s+/g, ' ')
     case 'exactKey':
       return words.exactKey
+    case 'key':
+      return words.text(filter.text, words.asWholeKey, false)
+    case 'field':
+      return filter.equals === null ? words.missing(filter.field) : `${filter.field} = ${formatFieldValue(filter.equals)}`
+    case 'all':
+      return filter.filters.map(filterText).join(' and ')
   }
 }
 
@@ -162,8 +180,10 @@ export function draftProblem(draft: FilterDraft): string | undefined {
 /** The matches to highlight, or null if the filter does not match text. The pattern is global. */
 export function highlightOf(filter: ScanFilter): RegExp | null {
   switch (filter.kind) {
-    case 'text':
-      return new RegExp(escapeRegExp(filter.text), filter.caseSensitive === true ? 'gu' : 'giu')
+    case 'text': {
+      const terms = filter.byWords === true ? splitWords(filter.text) : [filter.text]
+      return new RegExp(terms.map(escapeRegExp).join('|'), filter.caseSensitive === true ? 'gu' : 'giu')
+    }
     case 'regex':
       return tryCompile(filter.pattern, filter.caseSensitive === true ? 'gu' : 'giu')
     case 'header':
@@ -172,7 +192,11 @@ export function highlightOf(filter: ScanFilter): RegExp | null {
       return filter.operator === 'contains' && filter.operand !== undefined && filter.operand !== ''
         ? new RegExp(escapeRegExp(filter.operand), 'gu')
         : null
+    case 'all':
+      return filter.filters.map(highlightOf).find(pattern => pattern !== null) ?? null
     case 'javascript':
+    case 'key':
+    case 'field':
     case 'exactKey':
       return null
   }

@@ -1,5 +1,6 @@
 import { appendStep, isIdentifier, formatPath } from '../../../../src-main/contract/text/field-path.ts'
-import { tokenize, forEachToken, parseString } from '../../../../src-main/contract/text/json-scanner.ts'
+import { stepsAt } from '../../../../src-main/contract/text/json-position.ts'
+import { tokenize } from '../../../../src-main/contract/text/json-scanner.ts'
 import { isObject } from '../../../../src-main/contract/is-object.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
@@ -78,18 +79,4 @@ export function columnPaths(row: RecordRow): string[] {
 }
 
 /** Returns the path of the field at a position in JSON text, which may be truncated. Undefined outside of any field. */
-export function pathAt(text: string, position: number): string | undefined {
-  if (!/^\s*[{[]/.test(text)) return undefined
-  // One step for each open bracket; null while an object waits for the next name.
-  const steps: (string | number | null)[] = []
-  forEachToken(text, (token, at) => {
-    if (at > position) return false
-    const step = steps.at(-1)
-    if (token === '{' || token === '[') steps.push(token === '{' ? null : 0)
-    else if (token === '}' || token === ']') steps.pop()
-    else if (token === ',') steps.splice(-1, 1, typeof step === 'number' ? step + 1 : null)
-    else if (step === null) steps.splice(-1, 1, parseString(token) ?? '')
-    return true
-  })
-  return formatPath(steps.filter(step => step !== null).filter(step => step !== '')) || undefined
-}
+export const pathAt = (text: string, position: number): string | undefined => formatPath(stepsAt(text, position)) || undefined

@@ -16,7 +16,7 @@ import { useSavedMenu } from './saved-menu.tsx'
 import { cancelScan, scanKey } from './scan-runs.ts'
 import { countMatches, progressOf, totals } from './scan-state.ts'
 import { canSearch, isText, narrowingText, type Search, searchFor, withOptions, withTyped } from './search.ts'
-import { hitsChoices, useSearchOptions, type ScanResult, type Searching } from './use-search.ts'
+import { hitsChoices, useSearchOptions, type Searching } from './use-search.ts'
 import { texts } from './texts.ts'
 import styles from './scan.module.css'
 
@@ -82,9 +82,9 @@ export function SearchField(props: SearchFieldProps) {
           <TestMark context={context} draft={draft} row={selected} />
         )}
         <Count {...props} />
-        <Action scan={scan} draft={draft} />
+        <Action {...searching} />
         <KindChoice draft={draft} onChange={next => choose(withOptions(search, next))} more={more} />
-        {(scan !== null || draftToFilter(draft) !== null) && (
+        {(searching.submittedFilter !== null || draftToFilter(draft) !== null) && (
           <IconButton label={words.clear} className={classes(styles.inside, styles.clear)} onClick={clear}>
             <X aria-hidden />
           </IconButton>
@@ -115,14 +115,14 @@ function useHitsEntries({ search, setSearch, scan }: Searching): MenuEntry[] {
   ]
 }
 
-function Action({ scan, draft }: { readonly scan: ScanResult | null; readonly draft: FilterDraft }) {
+function Action({ scan, search: { draft }, submittedFilter }: Searching) {
   if (scan?.isRunning === true)
     return (
       <Button key="stop" className={styles.action} onClick={() => cancelScan(scan.key)}>
         {words.stop}
       </Button>
     )
-  if (scan !== null || !canSearch(draft)) return null
+  if (submittedFilter !== null || !canSearch(draft)) return null
   return (
     <Button key="start" className={styles.action} title={words.startHint} submits>
       {words.start} <CornerDownLeft aria-hidden />

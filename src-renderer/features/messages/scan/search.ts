@@ -1,4 +1,3 @@
-import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import { filterToDraft, draftProblem, emptyDraft, draftToFilter, isFilterDraft, isSameFilter } from './filter-draft.ts'
 import type { FilterDraft } from './filter-draft.ts'
 
@@ -43,19 +42,6 @@ export function activeSearch({ draft, submitted, isWithinHits }: Search): Filter
 /** Returns the text that filters the table's rows, whether they are search hits or ordinary messages. */
 export function narrowingText({ draft, submitted }: Search): string {
   return !isText(draft) || (submitted !== null && isSameFilter(draft, submitted)) ? '' : draft.text
-}
-
-/** Of rows that contain the words, keeps those that have them in the chosen scope and case. A truncated part counts as a match. */
-export function filterByScopeAndCase(rows: readonly RecordRow[], draft: FilterDraft): readonly RecordRow[] {
-  const place = draft.kind === 'key' ? 'key' : draft.place
-  if (place === 'any' && !draft.caseSensitive) return rows
-  const cased = (text: string) => (draft.caseSensitive ? text : text.toLowerCase())
-  const words = cased(draft.text).split(/\s+/).filter(Boolean)
-  return rows.filter(row => {
-    const headers = row.headers.flatMap(({ name, value }) => [{ text: name, truncated: false }, value])
-    const parts = { key: [row.key], value: [row.value], headers, any: [row.key, row.value, ...headers] }[place]
-    return words.every(word => parts.some(part => part !== null && (part.truncated || cased(part.text).includes(word))))
-  })
 }
 
 /** A link must not make the UI run untrusted code or regular expressions. */

@@ -5,6 +5,7 @@ import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { useRemembered } from '../../../preferences/use-remembered.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import { filterToDraft, draftToFilter, highlightOf, type FilterDraft, type ScanFilter } from './filter-draft.ts'
+import { combineFilters, type FieldFilter } from './field-filters.ts'
 import { withRecentFilter } from './saved-filters.ts'
 import { useSavedFilters } from './saved-menu.tsx'
 import { cancelScan, clearScan, scanKey, startScan, useScanRuns, type ScanRequest, type ScanRun } from './scan-runs.ts'
@@ -31,11 +32,15 @@ export interface Searching {
   readonly setSearch: (search: Search) => void
   /** Starts a search from the current position, even if it repeats the previous one. */
   readonly submit: (draft: FilterDraft) => void
+  /** The filter of the submitted search, while the field still contains it. */
+  readonly submittedFilter: ScanFilter | null
+  readonly fieldFilters: readonly FieldFilter[]
+  readonly setFieldFilters: (filters: readonly FieldFilter[]) => void
   readonly scan: ScanResult | null
 }
 
 export interface SearchInput {
-  readonly opening: Search
+  readonly opening: { readonly search: Search; readonly fieldFilters?: readonly FieldFilter[] }
   readonly context: ReadContext
   /** The payload columns, which the hits need too. */
   readonly fields: readonly string[]
@@ -51,6 +56,7 @@ export const requestScan = (connection: string, topic: string, filter: ScanFilte
   useRequested.setState({ key: scanKey(connection, topic), draft: filterToDraft(filter) })
 
 export const hitsChoices = [1_000, 10_000, 100_000] as const
+const noFilters: readonly FieldFilter[] = []
 const defaultOptions = { hitsMax: 1_000 }
 const isOptions = (value: unknown): value is typeof defaultOptions =>
   hitsChoices.some(count => count === (value as Partial<typeof defaultOptions> | null)?.hitsMax)
@@ -59,7 +65,8 @@ export const useSearchOptions = () => useRemembered('scan.options', defaultOptio
 /** Holds the search field's state. The scan is derived from the field and the read context, so a change to either restarts it. */
 export function useSearch({ opening, context, fields, isLive, onLeaveLive }: SearchInput): Searching {
   const key = scanKey(context.connection, context.topic)
-  const [search, setSearch] = useState(opening)
+  const [search, setSearch] = useState(opening.search)
+  const [chosenFilters, setChosenFilters] = useState(opening.fieldFilters ?? noFilters)
   const [saved, keep] = useSavedFilters()
   const [{ hitsMax }] = useSearchOptions()
   const zone = useTimeZone()
@@ -77,11 +84,18 @@ export function useSearch({ opening, context, fields, isLive, onLeaveLive }: Sea
     submit(requested)
   })
   const searched = isLive ? null : activeSearch(search)
+  const submittedFilter = useMemo(() => searched && draftToFilter(searched, zone), [searched, zone])
+  const fieldFilters = isLive ? noFilters : chosenFilters
+  const setFieldFilters = (filters: readonly FieldFilter[]) => {
+    setChosenFilters(filters)
+    if (isLive && filters.length > 0) onLeaveLive()
+  }
   const request = useMemo(() => {
-    const filter = searched === null ? null : draftToFilter(searched, zone)
+    const filter = combineFilters([submittedFilter, ...fieldFilters])
     return filter === null ? null : { ...context, filter, hitsMax, fields }
-  }, [searched, zone, context, hitsMax, fields])
-  return { search, setSearch, submit, scan: useScan(key, request, search.submitted !== null) }
+  }, [submittedFilter, fieldFilters, context, hitsMax, fields])
+  const scan = useScan(key, request, search.submitted !== null)
+  return { search, setSearch, submit, submittedFilter, fieldFilters, setFieldFilters, scan }
 }
 
 /**

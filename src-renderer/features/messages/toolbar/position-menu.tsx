@@ -92,6 +92,7 @@ function Times({ choice, onChoose }: PositionProps) {
             label={words[end]}
             text={times[end]}
             explains={times[end] !== ''}
+            isEnd={end === 'until'}
             onText={text => {
               setProblem(null)
               setTyped({ ...typed, [end]: text })

@@ -1,6 +1,6 @@
 import { dayMs, hourMs, minuteMs } from '../../../../src-main/contract/time-units.ts'
 import type { TopicStart } from '../../../navigation/topic-address.ts'
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
+import { parseEndTime, parseTime } from '../../../../src-main/contract/text/parse-time.ts'
 import { formatTime } from '../../../widgets/time.ts'
 import { dayOf } from './calendar-days.ts'
 import type { RecordStart } from '../reading/read-context.ts'
@@ -37,9 +37,8 @@ export function choiceOfTimes(
   timeZone: string,
   nowMs: number,
 ): Times | { readonly problem: string } {
-  const [from, until] = [typed.from, typed.until].map(text =>
-    text.trim() === '' ? undefined : parseTime(text, { timeZone, nowMs }),
-  )
+  const from = typed.from.trim() === '' ? undefined : parseTime(typed.from, { timeZone, nowMs })
+  const until = typed.until.trim() === '' ? undefined : parseEndTime(typed.until, { timeZone, nowMs })
   if (from === undefined && until === undefined) return { problem: words.noTime }
   if ((from !== undefined && 'problem' in from) || (until !== undefined && 'problem' in until)) return { problem: words.badTime }
   const timestampMs = from?.timestampMs ?? 0
@@ -49,18 +48,31 @@ export function choiceOfTimes(
     : { problem: words.untilBeforeFrom }
 }
 
-/** The text on the button of the position. Times of today have no date, and a range over several days has no seconds. */
+/** The text on the button of the position. */
 export function positionText({ kind, offset, timestampMs, untilMs, record }: StartChoice, zone: string, nowMs: number): string {
-  const time = (ms: number, besideMs: number) =>
-    formatTime(ms, zone, dayOf(ms, zone) === dayOf(besideMs, zone) ? 'time' : 'full').slice(0, -'.000'.length)
   if (kind === 'record' && record !== null) return words.around(record.partition, record.offset)
   if (kind === 'offset') return offset.kind === 'offset' ? words.fromOffset(offset.offset) : words.fromOffsets(offsetText(offset))
-  if (kind === 'time' && timestampMs !== null) return words.fromTime(time(timestampMs, nowMs))
+  if (kind === 'time' && timestampMs !== null) return words.fromTime(formatMoment(timestampMs, zone, nowMs))
   if (kind !== 'between' || timestampMs === null || untilMs === null) return words.starts[kind]
-  if (timestampMs === 0) return words.untilTime(time(untilMs, nowMs))
-  if (dayOf(timestampMs, zone) === dayOf(untilMs, zone)) return words.range(time(timestampMs, nowMs), time(untilMs, untilMs))
+  return timestampMs === 0 ? words.untilTime(formatMoment(untilMs, zone, nowMs)) : formatRange(timestampMs, untilMs, zone, nowMs)
+}
+
+/** Omits the date if it is that of `besideMs`. */
+function formatMoment(ms: number, zone: string, besideMs: number, hasMilliseconds = false): string {
+  const text = formatTime(ms, zone, dayOf(ms, zone) === dayOf(besideMs, zone) ? 'time' : 'full')
+  return hasMilliseconds ? text : text.slice(0, -'.000'.length)
+}
+
+/** As short as the range allows: dates for whole days, minutes across days, and milliseconds only for a range of a few seconds. */
+export function formatRange(fromMs: number, untilMs: number, zone: string, nowMs: number): string {
+  const firstDay = dayOf(fromMs, zone)
+  const lastDay = dayOf(untilMs - 1, zone)
+  if ([fromMs, untilMs].every(ms => formatTime(ms, zone, 'time') === '00:00:00.000'))
+    return firstDay === lastDay ? firstDay : words.range(firstDay, lastDay)
   const minute = (ms: number) => formatTime(ms, zone).slice(0, -':00.000'.length)
-  return words.range(minute(timestampMs), minute(untilMs))
+  if (firstDay !== lastDay) return words.range(minute(fromMs), minute(untilMs))
+  const isFine = untilMs - fromMs < 10_000 && (fromMs % 1_000 !== 0 || untilMs % 1_000 !== 0)
+  return words.range(formatMoment(fromMs, zone, nowMs, isFine), formatMoment(untilMs, zone, untilMs, isFine))
 }
 
 /** The time range to highlight in the histogram, or null. */

@@ -1,7 +1,7 @@
 import { useState, type KeyboardEvent } from 'react'
 import { CalendarDays, ChevronLeft, ChevronRight } from 'lucide-react'
 import { Popover } from 'radix-ui'
-import { parseTime } from '../../../../src-main/contract/text/parse-time.ts'
+import { parseEndTime, parseTime } from '../../../../src-main/contract/text/parse-time.ts'
 import { useTimeZone } from '../../../preferences/use-appearance.ts'
 import { IconButton, Button } from '../../../widgets/button.tsx'
 import { TextField } from '../../../widgets/fields.tsx'
@@ -47,6 +47,8 @@ interface TimeInputProps {
   readonly text: string
   /** Whether to show the parsed time. */
   readonly explains: boolean
+  /** For the end of a range, where a date without a time includes that day. */
+  readonly isEnd?: boolean
   readonly onText: (text: string) => void
   /** Enter, or a choice in the calendar. */
   readonly onApply: (text: string) => void
@@ -54,7 +56,7 @@ interface TimeInputProps {
 }
 
 /** A time input with a calendar popup. */
-export function TimeInput({ label, text, explains, onText, onApply, onEscape }: TimeInputProps) {
+export function TimeInput({ label, text, explains, isEnd = false, onText, onApply, onEscape }: TimeInputProps) {
   const zone = useTimeZone()
   const [isOpen, setOpen] = useState(false)
   const typed = parseTime(text, { timeZone: zone, nowMs: useNow(60_000) })
@@ -95,14 +97,22 @@ export function TimeInput({ label, text, explains, onText, onApply, onEscape }: 
           </Popover.Content>
         </Popover.Portal>
       </Popover.Root>
-      {explains && <ParsedTimePreview text={text} zone={zone} />}
+      {explains && <ParsedTimePreview text={text} zone={zone} isEnd={isEnd} />}
     </>
   )
 }
 
-function ParsedTimePreview({ text: typedText, zone }: { readonly text: string; readonly zone: string }) {
+function ParsedTimePreview({
+  text: typedText,
+  zone,
+  isEnd,
+}: {
+  readonly text: string
+  readonly zone: string
+  readonly isEnd: boolean
+}) {
   const nowMs = useNow(1_000)
-  const typed = parseTime(typedText, { timeZone: zone, nowMs })
+  const typed = (isEnd ? parseEndTime : parseTime)(typedText, { timeZone: zone, nowMs })
   if ('problem' in typed)
     return (
       <span className={classes(styles.understood, 'bad')} role="alert" title={typed.problem}>

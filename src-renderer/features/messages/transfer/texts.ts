@@ -39,8 +39,8 @@ export const texts = {
     noFile: 'Choose a file first.',
     reading: 'Reading the file…',
     noRecords: 'The file has no records.',
-    keepPartition: 'Keep the partitions of the file; otherwise partition by key',
-    keepTimestamp: 'Keep the timestamps of the file; otherwise use the time of the import',
+    keepPartition: 'Keep the file’s partitions instead of partitioning by key',
+    keepTimestamp: 'Keep the file’s timestamps instead of using the current time',
     encoding: 'Encoding',
     encodingHints: {
       littleEndian: 'little endian',
@@ -54,7 +54,7 @@ export const texts = {
       korean: 'Korean',
     },
     separator: 'Separator',
-    separators: { commas: 'Commas', semicolons: 'Semicolons', tabs: 'Tabs', bars: 'Vertical bars' },
+    separators: { commas: 'Commas', semicolons: 'Semicolons', tabs: 'Tabs', bars: 'Pipes' },
     dates: 'Dates',
     dateOrders: { auto: 'Detect', dayFirst: 'Day first', monthFirst: 'Month first' },
     hasNames: 'The first row contains the column names',
@@ -66,7 +66,7 @@ export const texts = {
     noneHint: 'every record is a tombstone',
     skipTotal: (line: number) => `Skip line ${line}, which looks like a total`,
     removeApostrophe: (line: number) => `Remove the leading apostrophes that spreadsheets add, as on line ${line}`,
-    preview: 'Records to be written',
+    preview: 'Records to import',
     firstRecords: 'First records',
     problem: (problem: string) => `${problem} Correct this line to import the file.`,
     unclear: (question: string) => `${question} Check the preview below, and change the settings above if it is wrong.`,
@@ -83,7 +83,7 @@ export const texts = {
     byKey: 'by key',
     now: 'now',
     noKey: 'none',
-    emptyText: 'empty text',
+    emptyText: 'empty string',
   },
 
   copy: {
@@ -101,29 +101,29 @@ export const texts = {
     },
     connection: 'To connection',
     topic: 'To topic',
-    topicHint: 'an existing or a new one',
+    topicHint: 'existing or new',
     rate: 'Records per second',
     noRate: 'no limit',
     options: {
-      keepPartition: 'Keep the partitions; otherwise partition by key',
-      keepTimestamp: 'Keep the times',
-      withSchemas: 'Take the schemas along',
-      skipsRefused: 'Leave out records that the target refuses',
+      keepPartition: 'Keep partitions instead of partitioning by key',
+      keepTimestamp: 'Keep timestamps',
+      withSchemas: 'Copy schemas too',
+      skipsRefused: 'Skip records that the target rejects',
     },
-    noConnection: 'All connections are read-only. Allow changes in one of them to copy records there.',
-    noTopic: 'Name the topic to copy to.',
-    badTopic: 'The name of a topic has up to 249 letters, digits, dots, underscores and hyphens.',
+    noConnection: 'All connections are read-only. Allow changes on a connection to copy records to it.',
+    noTopic: 'Enter the target topic.',
+    badTopic: 'A topic name can contain up to 249 letters, digits, dots, underscores and hyphens.',
     badOffsets: 'Partition and offsets must be whole numbers.',
     lastBeforeFirst: 'The last offset is before the first.',
     badRate: 'The rate must be a whole number from 1 to 100,000,000.',
     reading: 'Reading the records…',
-    noRecords: 'There is no record to copy. Records of aborted transactions are never copied.',
+    noRecords: 'There are no records to copy. Records of aborted transactions are never copied.',
     summary({ records, isWhole, offsetsTotal, target }: CopyPreview, topic: string) {
       const count = isWhole ? plural(records, 'record') : `Up to ${plural(offsetsTotal, 'record')}`
       const where = target.exists
         ? topic
         : `the new topic ${topic}, which gets the ${plural(target.partitionCount, 'partition')} and the retention of this one`
-      const how = target.keepsPartitions ? 'Each keeps its partition.' : 'The key decides the partition.'
+      const how = target.keepsPartitions ? 'Each record keeps its partition.' : 'Records are partitioned by key.'
       return `${count} will go to ${where}. ${how}${isWhole ? '' : ` The first ${formatCount(records)} were checked.`}`
     },
     from: 'From',
@@ -131,8 +131,8 @@ export const texts = {
       `${isNew ? 'Create topic and copy' : 'Copy'}${records === undefined || records === 0 ? '' : ` ${plural(records, 'record')}`}`,
     runTitle: (from: string, to: string, connection: string | undefined) =>
       `Copy ${from} to ${to}${connection === undefined ? '' : ` of ${connection}`}`,
-    skipRefused: 'Leave them out',
-    open: 'Open the target',
+    skipRefused: 'Skip them',
+    open: 'Open target topic',
   },
 
   transferState: {
@@ -145,7 +145,7 @@ export const texts = {
     checking: 'Checking the whole file. Nothing has been written yet.',
     checkingCopy: 'Checking the first records and the target…',
     running: { export: 'Writing…', import: 'Sending…', copy: 'Copying…' },
-    done: { export: 'The file is complete.', import: 'All records were acknowledged.', copy: 'The copy has ended.' },
+    done: { export: 'Export complete.', import: 'All records were acknowledged.', copy: 'Copy finished.' },
     cancelled: {
       export: 'Cancelled. No file was written.',
       import: 'Cancelled. Records that were already sent stay in the topic.',
@@ -164,7 +164,7 @@ export const texts = {
     copyPath: 'Copy path',
     copiedPath: 'Copied the path',
     rest: (kind: string) =>
-      `You can ${kind} the rest. Brokerbench first checks which records have arrived, so none is written twice or left out.`,
+      `You can ${kind} the rest. Brokerbench first checks which records have arrived, so none are duplicated or skipped.`,
     exported: (records: number, topic: string) => `Exported ${plural(records, 'record')} from ${topic}`,
     imported: (records: number, topic: string) => `Imported ${plural(records, 'record')} into ${topic}`,
     copied: (records: number, topic: string) => `Copied ${plural(records, 'record')} to ${topic}`,
@@ -177,7 +177,7 @@ export const texts = {
     background: 'Continue in the background',
     close: 'Done',
     startOver: 'Start over',
-    change: 'Change and try again',
+    change: 'Edit and retry',
     discard: 'Discard',
     continue: { import: 'Import the rest', copy: 'Copy the rest' },
   },

@@ -15,6 +15,9 @@ import { browseRecords } from '../../../../src-main/cli/own/records/browse-recor
 import { commandDecoders } from '../../../../src-main/cli/own/records/command-decoding.ts'
 import { readRecords } from '../../../../src-main/cli/mcp/mcp-records.ts'
 import { forEachToken } from '../../../../src-main/contract/text/json-scanner.ts'
+import { createRowTest } from '../../../../src-main/contract/text/text-search.ts'
+import { formatBytes } from '../../../../src-main/contract/text/numbers.ts'
+import { recordRow } from '../../../../src-main/records/messages/record-row.ts'
 import type { Filter } from '../../../../src-main/records/search/record-filter.ts'
 import { scan } from '../../../../src-main/records/search/scan-loop.ts'
 import { exportRecords } from '../../../../src-main/transfer/export/export.ts'
@@ -279,6 +282,83 @@ describe('a search finds any text that a row or the inspector shows', () => {
   it('a key as it is printed, and only the whole key', async () => {
     serve({ key: Uint8Array.of(0, 0, 0, 0, 0, 0, 0x12, 0x67) })
     expect([await readViaMcp({ key: '4711' }), await readViaMcp({ key: '471' })]).toEqual([[wantedOffset], []])
+  })
+})
+
+describe('Enter finds every row that typing finds', () => {
+  const timestampMs = Date.UTC(2026, 10, 20, 14, 3, 7, 120)
+  const plain = { part: 'value', decoding: automatic } as Reader
+  const formats = readers.flatMap(reader => reader.samples.map(sample => ({ reader, record: recordOf(reader, sample) })))
+  const json = fc.record({ word: fc.string({ unit: 'grapheme' }), indent: fc.nat(2), isEscaped: fc.boolean() }).map(given => {
+    const text = JSON.stringify({ city: 'Lyon', note: `say "${given.word}"\n/` }, null, given.indent)
+    const headers = [{ key: 'carrier', value: given.indent === 0 ? null : utf8('dhl') }]
+    return { reader: plain, record: { key: utf8('K-1'), value: utf8(given.isEscaped ? withEscapes(text, true) : text), headers } }
+  })
+
+  async function search({ decoding }: Reader, written: Partial<RecordToWrite>, filter: Extract<Filter, { kind: 'text' }>) {
+    serve({ ...written, timestampMs })
+    const row = rowOf(decoding, written)
+    return { typed: createRowTest(filter)(row), entered: (await scanned(filter, decoding, 'oldest')).includes(wantedOffset) }
+  }
+
+  function rowOf(decoding: Decoding, { key = null, value = null, headers = [] }: Partial<RecordToWrite>) {
+    const parts = { key, value, headers: headers.map(header => ({ name: header.key, value: header.value })) }
+    const traits = { timestampType: 'create', transaction: null, control: null } as const
+    return recordRow(0, { offset: wantedOffset, timestampMs, ...parts, ...traits }, decoding)
+  }
+
+  const byWords = { kind: 'text', in: 'any', caseSensitive: false, byWords: true, timeZone: 'Europe/Berlin' } as const
+
+  it('in every format, for any pieces of what a row shows', async () => {
+    let typedCount = 0
+    const options = fc.record({
+      in: fc.constantFrom('any', 'any', 'any', 'value', 'key', 'headers'),
+      caseSensitive: fc.boolean(),
+    })
+    const seeds = fc.array(fc.nat(100_000), { minLength: 1, maxLength: 2 })
+    const property = fc.asyncProperty(
+      fc.oneof(fc.constantFrom(...formats), json),
+      seeds,
+      options,
+      async (given, pieces, chosen) => {
+        const { key, value, headers, sizeBytes } = rowOf(given.reader.decoding, given.record)
+        const cells = [key?.text, value?.text, ...headers.map(it => `${it.name}=${it.value?.text ?? '∅'}`)].filter(
+          Boolean,
+        ) as string[]
+        const labels = ['tombstone', 'no key', '∅', '15:03', '2026-11-20', String(wantedOffset), formatBytes(sizeBytes)]
+        const words = pieces.map(seed =>
+          seed % 5 === 0 || cells.length === 0 ? labels[seed % labels.length] : pieceOf(cells, seed),
+        )
+        const text = words.join(' ')
+        const { typed, entered } = await search(given.reader, given.record, { ...byWords, ...chosen, text })
+        if (typed) typedCount += 1
+        expect(entered || !typed, text).toBe(true)
+      },
+    )
+    const numRuns = isFullRun ? 3_000 : 200
+    await fc.assert(property, { numRuns })
+    expect(typedCount).toBeGreaterThan(numRuns / 3)
+  })
+
+  it('by the same rule, which also excludes records', async () => {
+    const order = { value: utf8('{"city":"Lyon","note":"ring twice"}'), headers: [{ key: 'carrier', value: utf8('dhl') }] }
+    const found = [
+      'city Lyon',
+      'twice ring',
+      '"ring twice"',
+      'carrier=dhl',
+      'no key',
+      '15:03:07.1',
+      '2026-11-20 lyon',
+      '2',
+      '45 B',
+    ]
+    const notFound = ['city Turin', '"twice ring"', '"Lyo"', 'carrier=ups', 'tombstone', 'key', '14:03', '2026', 'aborted']
+    for (const text of [...found, ...notFound]) {
+      const isFound = found.includes(text)
+      expect(await search(plain, order, { ...byWords, text }), text).toEqual({ typed: isFound, entered: isFound })
+    }
+    expect(await search(plain, {}, { ...byWords, text: 'tombstone' })).toEqual({ typed: true, entered: true })
   })
 })
 

@@ -73,10 +73,10 @@ describe('the summary of a record', () => {
 
   it('shows position and time, and the checksum only if it is wrong', () => {
     expect(valueOf({}, 'Record')).toBe(`${detail.topic}-3 @ 88,418`)
-    expect(valueOf({}, 'Written')).toBe('2026-11-20 15:03:00.012')
+    expect(valueOf({}, 'Timestamp')).toBe('2026-11-20 15:03:00.012')
     expect(valueOf({}, 'Size')).toMatch(/ B, lz4 3\.1×$/)
     expect(valueOf({}, 'CRC')).toBeUndefined()
-    expect(valueOf({ batch: { ...batch, crcValid: false } }, 'CRC')).toBe('wrong')
+    expect(valueOf({ batch: { ...batch, crcValid: false } }, 'CRC')).toBe('invalid')
   })
 
   it('leaves the producer and the timestamp type to the Batch tab', () => {

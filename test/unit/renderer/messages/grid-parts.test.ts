@@ -23,8 +23,23 @@ import {
   rowsInView,
 } from '../../../../src-renderer/features/messages/grid/scroll-position.ts'
 import { columnPaths, pathAt } from '../../../../src-renderer/features/messages/scan/sample-fields.ts'
-import { isAllToday, rowsMatching } from '../../../../src-renderer/features/messages/grid/shown-rows.ts'
+import { isAllToday } from '../../../../src-renderer/features/messages/grid/shown-rows.ts'
+import { createRowTest } from '../../../../src-main/contract/text/text-search.ts'
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import { sortMessages } from '../../../../src-renderer/features/messages/grid/sort-messages.ts'
 import { preview, row } from './row-fixtures.ts'
+
+const rowsMatching = (rows: readonly RecordRow[], text: string, timeZone: string) =>
+  rows.filter(createRowTest({ text, byWords: true, timeZone }))
+
+it('sorts a field with numbers by value, then text, and rows without it last', () => {
+  const sorted = ['-5', '1.25', '1.5', '10', '9007199254740992', '9007199254740993', 'a2', 'a10', null]
+  const rows = [8, 5, 2, 7, 4, 0, 6, 3, 1].map(index => row(0, index, { fields: [sorted[index] ?? null] }))
+  const column = { id: 'field', title: '', widthPx: 0, value: (one: RecordRow) => one.fields[0] ?? null }
+  const offsets = (descending: boolean) => sortMessages(rows, column, { column: 'field', descending }).map(one => one.offset)
+  expect(offsets(false)).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 8])
+  expect(offsets(true)).toEqual([5, 4, 3, 2, 1, 0, 7, 6, 8])
+})
 
 describe('the expected scroll position', () => {
   const next = { rows: 400, firstIndex: 0, rowHeightPx: 20, opensAt: 'end', follows: false } as const
@@ -102,15 +117,15 @@ describe('filtering and highlighting', () => {
   const rows = [
     row(0, 1, { value: preview('<b>Zoë</b> open') }),
     row(1, 2, { key: null, value: null }),
-    row(2, 3, { fields: ['129.90'] }),
+    row(2, 3, { value: preview('{"total":129.90}') }),
   ]
   it('finds every word anywhere in the row, in any case', () => {
     expect(rowsMatching(rows, 'OPEN zoë', 'UTC')).toEqual([rows[0]])
     expect(rowsMatching(rows, '129', 'UTC')).toEqual([rows[2]])
     expect(rowsMatching(rows, 'open 129', 'UTC')).toEqual([])
-    expect(rowsMatching(rows, '  ', 'UTC')).toBe(rows)
+    expect(rowsMatching(rows, '"zoë open"', 'UTC')).toEqual([])
   })
-  it('finds all that a row shows: time, partition, offset, headers, fields and labels', () => {
+  it('finds all that a row shows: time, offset, headers, size and labels', () => {
     const timestampMs = Date.UTC(2026, 10, 20, 14, 3, 0, 12)
     const header = { name: 'carrier', value: preview('dhl') }
     const shown = row(7, 1_234_567, { timestampMs, headers: [header], headerCount: 1, sizeBytes: 1_500, transaction: 'aborted' })
@@ -214,7 +229,7 @@ describe('texts', () => {
     const json = row(0, 1, { value: preview('{}', { decoder: 'json', reason: 'starts with {' }) })
     expect(formatOf([json, json, row(0, 2)], 'value')).toEqual({
       title: 'JSON, Text',
-      reason: 'Read as JSON, Text: starts with {',
+      reason: 'Decoded as JSON, Text: starts with {',
     })
     expect(formatOf([row(0, 1, { value: null })], 'value')).toBeNull()
   })

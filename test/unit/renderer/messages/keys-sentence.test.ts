@@ -6,7 +6,7 @@ const none = { present: 125, deleted: 0, added: 0, changed: 0, removed: 0 }
 
 it.each([
   [{ added: 95 }, null, '95 of 220 keys changed. 95 are new.'],
-  [{ added: 95 }, 'compaction', '95 of 220 keys were written. Earlier values may be compacted away.'],
+  [{ added: 95 }, 'compaction', '95 of 220 keys were written. Compaction may have removed earlier values.'],
   [{ added: 1 }, 'retention', '1 of 126 keys was written. Earlier values may have been deleted.'],
   [{ added: 95, changed: 3, removed: 1 }, 'compaction', '4 of 224 keys changed. 1 is deleted. 95 more were written.'],
   [{ changed: 3 }, 'compaction', '3 of 128 keys changed.'],

@@ -10,7 +10,6 @@ import {
   startedScan,
 } from '../../../../src-renderer/features/messages/scan/scan-state.ts'
 import {
-  filterByScopeAndCase,
   narrowingText,
   noSearch,
   type Search,
@@ -23,7 +22,6 @@ import {
 } from '../../../../src-renderer/features/messages/scan/search.ts'
 import { parsePartitions, partitionList } from '../../../../src-renderer/features/messages/toolbar/partition-list.ts'
 import { choiceOfTimes, initialChoice, positionText } from '../../../../src-renderer/features/messages/toolbar/start-choice.ts'
-import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
 const draft = (fields: Partial<FilterDraft>): FilterDraft => ({ ...emptyDraft, ...fields })
 const head = searchFor(draft({ text: 'head' }))
@@ -48,18 +46,6 @@ describe('the search field', () => {
     expect(activeSearch(withOptions(head, cased))).toBe(cased)
     expect(activeSearch(withOptions(noSearch, cased))).toBeNull()
     expect(activeSearch(withOptions(head, draft({ kind: 'regex', text: '(' })))).toBeNull()
-  })
-  it('filters by scope and case, and keeps rows whose part is truncated', () => {
-    const row = (key: string, value: string, truncated = false) =>
-      ({ key: { text: key, truncated: false }, value: { text: value, truncated }, headers: [] }) as unknown as RecordRow
-    const rows = [row('Ab', 'x'), row('x', 'ab'), row('x', 'x', true)]
-    const kept = (fields: Partial<FilterDraft>) =>
-      filterByScopeAndCase(rows, draft({ text: 'ab', ...fields })).map(it => rows.indexOf(it))
-    expect([kept({ kind: 'key' }), kept({ place: 'value' }), kept({ kind: 'key', caseSensitive: true })]).toEqual([
-      [0],
-      [1, 2],
-      [],
-    ])
   })
 })
 
@@ -88,6 +74,7 @@ describe('a link', () => {
     'start/offset/offset/0:2 1:0/isolation/read-uncommitted/markers/shown',
     'record/3/1200/partitions/3/search/head',
     'time/1000/start/newest/search/head',
+    'search/head/where/[{"field":"key","type":"string","value":"A"},{"field":"value.city"}]',
   ])('%s survives a round trip', path => {
     const { view, at } = opened(path)
     const parts = topicAddress.write({
@@ -105,12 +92,19 @@ describe('a link', () => {
 
 describe('the position', () => {
   const nowMs = Date.UTC(2026, 10, 20, 12)
+  it('includes all 25 hours of the day on which daylight saving time ends', () => {
+    const range = { timestampMs: Date.UTC(2026, 9, 24, 22), untilMs: Date.UTC(2026, 9, 25, 23) }
+    expect(choiceOfTimes({ from: '2026-10-25', until: '2026-10-25' }, 'Europe/Berlin', nowMs)).toMatchObject(range)
+  })
   it.each([
     ['2026-11-20 04:43:20', '', 'From 04:43:20'],
     ['-15m', '', 'From 11:45:00'],
     ['2026-11-19 04:00', '2026-11-19 05:00', '2026-11-19 04:00:00 to 05:00:00'],
     ['2026-11-19 04:00', '2026-11-20 05:00', '2026-11-19 04:00 to 2026-11-20 05:00'],
     ['', '2026-11-20 05:00', 'Until 05:00:00'],
+    ['2026-11-19', '2026-11-19', '2026-11-19'],
+    ['2026-11-01', '19 Nov 2026', '2026-11-01 to 2026-11-19'],
+    ['2026-11-20 12:00:00.120', '2026-11-20 12:00:00.480', '12:00:00.120 to 12:00:00.480'],
     ['-15m', '-20m', 'The end is before the start'],
     ['-15m', 'soon', 'Correct the time above'],
     [' ', '', 'Enter a start, an end or both'],
@@ -125,7 +119,7 @@ it.each([
   ['', 'all'],
   ['0-999', 'all'],
   ['5-1000', 'The last partition of this topic is 999.'],
-  ['7-2', '“7-2” is no partition. Enter numbers and ranges, such as 0, 3, 10-20.'],
+  ['7-2', '“7-2” is not a partition or a range. Enter numbers and ranges, such as 0, 3, 10-20.'],
 ])('of 1,000 partitions, %j chooses %j', (text, expected) => {
   const typed = parsePartitions(text, 1_000)
   expect('problem' in typed ? typed.problem : typed.partitions === null ? 'all' : partitionList(typed.partitions)).toBe(expected)

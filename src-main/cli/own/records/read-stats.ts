@@ -1,0 +1,40 @@
+import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import { searchCalls } from '../../../contract/calls/search.ts'
+import type { InputOf } from '../../../contract/contract.ts'
+import type { FieldStats } from '../../../contract/views/stats.ts'
+import type { Decoding } from '../../../formats/decoders/decoding.ts'
+import { computeStats } from '../../../records/stats/compute-stats.ts'
+import type { RunningCluster } from '../../connection/running-cluster.ts'
+import { CommandFailure } from '../../shell/failure.ts'
+
+type StatsInput = InputOf<'records.stats'>
+
+export interface StatsRequest extends Omit<StatsInput, 'connection' | 'keyDecoder' | 'valueDecoder'> {
+  readonly keyDecoder: string | undefined
+  readonly valueDecoder: string | undefined
+}
+
+type StatsSource = { readonly app: RunningCluster } | { readonly client: KafkaClient; readonly decoding: Decoding }
+
+/**
+ * Whether a command line leaves everything to the running app, which knows the schemas of the local cluster. With an address,
+ * credentials or decoders of its own, a command must read the topic itself.
+ */
+export function usesRunningApp(given: Readonly<Record<string, unknown>>): boolean {
+  const hasOwnSettings = ['bootstrap-server', 'command-config', 'registry', 'glue-region'].some(name => given[name] !== undefined)
+  const decoders = [given['key-decoder'], given['value-decoder'], given['decoder']].flat()
+  const hasDecoderFile = decoders.some(
+    choice => typeof choice === 'string' && /(?:^|>)(?!custom:)[^>]+\.[cm]?[jt]s$/i.test(choice),
+  )
+  return !hasOwnSettings && !hasDecoderFile && (given['connection'] ?? 'local') === 'local'
+}
+
+/** Runs `records.stats` to its end: in the running app, or else in this process, which needs no app. */
+export async function readStats(request: StatsRequest, source: StatsSource, signal: AbortSignal): Promise<FieldStats> {
+  if ('app' in source) return await source.app.run('records.stats', { ...request, connection: 'local' } as StatsInput, { signal })
+  const input = { ...request, connection: 'local', keyDecoder: undefined, valueDecoder: undefined }
+  const { data, error } = searchCalls['records.stats'].input.safeParse(input)
+  if (data === undefined)
+    throw new CommandFailure(error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '))
+  return await computeStats({ ...source, request: data, signal })
+}

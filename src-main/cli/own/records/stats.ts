@@ -1,0 +1,77 @@
+import { formatCount } from '../../../contract/text/numbers.ts'
+import {
+  describeCoverage,
+  formatFieldValue,
+  formatShare,
+  listCounts,
+  listNotes,
+  listNumberFigures,
+} from '../../../contract/text/stats-text.ts'
+import type { FieldStats } from '../../../contract/views/stats.ts'
+import { runningCluster } from '../../connection/running-cluster.ts'
+import { widthOf, withoutControls } from '../../shell/columns.ts'
+import { command, type CommandContext } from '../../shell/command.ts'
+import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
+import { integer, text } from '../../shell/options.ts'
+import { commandDecoders, schemaOptions } from './command-decoding.ts'
+import { readStats, usesRunningApp } from './read-stats.ts'
+import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
+
+const options = {
+  field: text('FIELD', 'value.city, value.lines[*].sku, key, headers.NAME, partition or size'),
+  top: integer('COUNT', 'how many of the most frequent values to print, up to 1000; default 20'),
+  ...selectionOptions,
+  ...schemaOptions,
+  data: text('DIR', "the data directory of a running cluster, instead of an address; default: the app's directory"),
+}
+
+export const stats = command({
+  summary: 'Counts the values of a field, and for numbers prints the sum, minimum, maximum, mean and percentiles.',
+  options,
+  example: 'orders --field value.city --from -1h',
+  async run(context) {
+    const { given, io } = context
+    const { field, top } = given
+    const topic = parseTopic(context)
+    if (field === undefined) throw new UsageFailure('name a field, such as --field value.city')
+    const decoders = { keyDecoder: given['key-decoder'], valueDecoder: given['value-decoder'] }
+    const request = { topic, field, top, ...parseSelection(given), ...decoders }
+    const result = await readStats(request, await openSource(context, topic), io.signal)
+    const lines = given.json ? [JSON.stringify(result)] : formatStats(result)
+    await io.write(lines.map(line => `${withoutControls(line)}\n`).join(''))
+    if (result.state === 'incomplete') throw new CommandFailure(`the statistics are incomplete: ${result.problem}`)
+  },
+})
+
+async function openSource(context: CommandContext<typeof options>, topic: string) {
+  const { given, io } = context
+  if (usesRunningApp(given)) return { app: await runningCluster(context, { data: given.data }) }
+  if (given.data !== undefined) throw new UsageFailure('--data cannot be combined with an address, a registry or a decoder file')
+  const decoding = selectDecoding(given, commandDecoders(given, io, await context.route()), topic)
+  const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
+  return { client: await context.connect({ topics: [topic], ...(isNamed ? {} : { saved: 'local' }) }), decoding }
+}
+
+function formatStats(result: FieldStats): string[] {
+  const { numbers, top, values, types } = result
+  const figures = [...listCounts(result), ...(numbers === null ? [] : listNumberFigures(numbers, result))]
+  const nameWidth = widthOf(figures.map(({ name }) => name))
+  const counts = top.map(({ count, maxError }) => `${maxError > 0 ? '≥' : ''}${formatCount(count)}`)
+  const countWidth = widthOf(counts, 'COUNT'.length)
+  // The value comes last, so that no payload can shift or imitate a column.
+  const formatRow = (count: string, share: string, value: string) =>
+    `${count.padStart(countWidth)}  ${share.padStart(6)}  ${value}`
+  const rows = top.map((one, index) =>
+    formatRow(counts[index] ?? '', formatShare(one.count, values), formatFieldValue(one, types)),
+  )
+  const notes = listNotes(result)
+  return [
+    `${result.field}: ${describeCoverage(result)}${result.state === 'incomplete' ? ' (incomplete)' : ''}`,
+    '',
+    ...figures.map(
+      figure => `${figure.name.padEnd(nameWidth)}  ${figure.text}${figure.isEstimate === true ? ' (estimate)' : ''}`,
+    ),
+    ...(rows.length === 0 ? [] : ['', formatRow('COUNT', 'SHARE', 'VALUE'), ...rows]),
+    ...(notes.length === 0 ? [] : ['', ...notes]),
+  ]
+}

@@ -1,0 +1,67 @@
+export type ValueType = 'string' | 'number' | 'boolean' | 'null' | 'object' | 'array'
+
+/** One value of a field. A whole key, value or header is a string. */
+export interface FieldValue {
+  readonly type: ValueType
+  /** A string without quotes, or else JSON. Numbers keep every digit. A long value ends after 200 characters with `… #` and a hash. */
+  readonly value: string
+}
+
+export interface TopValue extends FieldValue {
+  readonly count: number
+  /** The true count is between `count` and `count + maxError`. */
+  readonly maxError: number
+}
+
+/** Decimal numbers as text, so that they keep every digit. */
+export interface NumberStats {
+  readonly count: number
+  readonly sum: string
+  readonly min: string
+  readonly max: string
+  /** Rounded to six more decimals than the sum has. */
+  readonly mean: string
+  /** By the nearest-rank method, so each is a value that occurs. */
+  readonly percentiles: Readonly<Record<'p25' | 'p50' | 'p75' | 'p90' | 'p95' | 'p99', string>>
+}
+
+export interface TimeBucket {
+  readonly fromMs: number
+  /** The number of records that have the field. */
+  readonly count: number
+  /** Null if the bucket has no numbers. */
+  readonly sum: string | null
+  readonly mean: string | null
+}
+
+/** The statistics of all records read so far. Each item of the stream replaces the previous one. */
+export interface FieldStats {
+  readonly field: string
+  /** `incomplete` means that reading ended early; see `problem`. */
+  readonly state: 'running' | 'done' | 'incomplete'
+  readonly problem: string | null
+  /** From 0 to 1. */
+  readonly progress: number
+  readonly recordsRead: number
+  /** The records that passed the filter. All figures below are about these. */
+  readonly recordsMatched: number
+  /** The records without the field, including tombstones. A JSON null is a value. */
+  readonly missing: number
+  /** The records in which the field could not be looked up, because they cannot be decoded or are not JSON. */
+  readonly undecodable: number
+  /** The number of values. A path with a wildcard can select several in one record. */
+  readonly values: number
+  readonly types: Readonly<Partial<Record<ValueType, number>>>
+  readonly distinct: number
+  /** The most frequent values first. */
+  readonly top: readonly TopValue[]
+  /** Null if there are no numbers. Numeric strings count only if the field has no JSON numbers. */
+  readonly numbers: NumberStats | null
+  /** Consecutive buckets by record timestamp, oldest first. */
+  readonly overTime: { readonly bucketMs: number; readonly buckets: readonly TimeBucket[] }
+  /** The figures that are estimates. All others are exact. */
+  readonly estimates: readonly ('distinct' | 'top' | 'percentiles')[]
+  /** What the figures leave out. */
+  readonly notes: readonly string[]
+  readonly tookMs: number
+}

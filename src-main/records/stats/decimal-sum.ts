@@ -1,0 +1,65 @@
+import { type Decimal, decimalOf, formatDecimal } from '../search/exact-compare.ts'
+import type { CanonicalValue } from '../search/record-field.ts'
+
+const powersOfTen = [1, 10, 100, 1_000, 10_000, 100_000, 1_000_000]
+/** Adding a term below `termMax` to a sum below `partialMax` stays below 2^53, and is therefore exact. */
+const termMax = 1e15
+const partialMax = 8e15
+const meanExtraDecimals = 6
+
+/** Adds decimal numbers without rounding, so that 0.1 + 0.2 is 0.3. */
+export class DecimalSum {
+  count = 0
+  #total: Decimal = { digits: 0n, scale: 0 }
+  /** Most numbers are summed here first, as integers by their number of decimals, because BigInts are much slower. */
+  readonly #partials = new Float64Array(powersOfTen.length)
+
+  add(value: CanonicalValue): void {
+    this.count += 1
+    if (typeof value !== 'number' || !this.#addShort(value)) this.#addDecimal(decimalOf(String(value)) as Decimal)
+  }
+
+  merge(other: DecimalSum): void {
+    this.count += other.count
+    this.#addDecimal(other.#flush())
+  }
+
+  sum(): string {
+    return formatDecimal(this.#flush())
+  }
+
+  /** Rounds half away from zero. There must be at least one number. */
+  mean(): string {
+    const { digits, scale } = decimalOf(this.sum()) ?? this.#total
+    const doubled = (digits * 2n * 10n ** BigInt(meanExtraDecimals)) / BigInt(this.count)
+    return formatDecimal({ digits: (doubled + (digits < 0n ? -1n : 1n)) / 2n, scale: scale + meanExtraDecimals })
+  }
+
+  #addShort(value: number): boolean {
+    for (let scale = 0; scale < powersOfTen.length; scale += 1) {
+      const power = powersOfTen[scale] as number
+      const term = Math.round(value * power)
+      if (Math.abs(term) >= termMax) return false
+      if (term / power !== value) continue
+      const partial = (this.#partials[scale] as number) + term
+      this.#partials[scale] = partial
+      if (Math.abs(partial) >= partialMax) this.#flush()
+      return true
+    }
+    return false
+  }
+
+  #flush(): Decimal {
+    for (const [scale, partial] of this.#partials.entries())
+      if (partial !== 0) this.#addDecimal({ digits: BigInt(partial), scale })
+    this.#partials.fill(0)
+    return this.#total
+  }
+
+  #addDecimal(term: Decimal): void {
+    const scale = Math.max(term.scale, this.#total.scale)
+    const rescale = (decimal: Decimal) =>
+      decimal.scale === scale ? decimal.digits : decimal.digits * 10n ** BigInt(scale - decimal.scale)
+    this.#total = { digits: rescale(term) + rescale(this.#total), scale }
+  }
+}

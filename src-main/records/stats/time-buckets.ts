@@ -1,0 +1,70 @@
+import type { FieldStats } from '../../contract/views/stats.ts'
+import { DecimalSum } from './decimal-sum.ts'
+
+const bucketsMax = 60
+/** From 1 ms to a day, and then doubling. Each length is a multiple of the previous one, so that buckets merge without loss. */
+const growthFactors = [5, 2, 5, 2, 5, 2, 5, 3, 2, 2, 5, 3, 2, 2, 3, 2, 2, 2]
+
+export interface Bucket {
+  count: number
+  sum: DecimalSum
+}
+
+/** Groups records by timestamp. The range isn't known in advance, so the buckets get longer as it grows. */
+export class TimeBuckets {
+  #buckets = new Map<number, Bucket>()
+  #bucketMs = 1
+  #level = 0
+  #fromMs = Number.POSITIVE_INFINITY
+  #toMs = Number.NEGATIVE_INFINITY
+
+  at(timestampMs: number): Bucket {
+    const known = this.#buckets.get(this.#indexOf(timestampMs))
+    if (known !== undefined) return known
+    this.#fromMs = Math.min(this.#fromMs, timestampMs)
+    this.#toMs = Math.max(this.#toMs, timestampMs)
+    while (this.#length() > bucketsMax) this.#lengthen()
+    return getOrCreate(this.#buckets, this.#indexOf(timestampMs))
+  }
+
+  clearSums(): void {
+    for (const bucket of this.#buckets.values()) bucket.sum = new DecimalSum()
+  }
+
+  summarize(): FieldStats['overTime'] {
+    const buckets = Array.from({ length: this.#buckets.size === 0 ? 0 : this.#length() }, (_, position) => {
+      const index = this.#indexOf(this.#fromMs) + position
+      const { count = 0, sum } = this.#buckets.get(index) ?? {}
+      const numbers = sum === undefined || sum.count === 0 ? { sum: null, mean: null } : { sum: sum.sum(), mean: sum.mean() }
+      return { fromMs: index * this.#bucketMs, count, ...numbers }
+    })
+    return { bucketMs: this.#bucketMs, buckets }
+  }
+
+  #indexOf(timestampMs: number): number {
+    return Math.floor(timestampMs / this.#bucketMs)
+  }
+
+  #length(): number {
+    return this.#indexOf(this.#toMs) - this.#indexOf(this.#fromMs) + 1
+  }
+
+  #lengthen(): void {
+    const factor = growthFactors[this.#level] ?? 2
+    const merged = new Map<number, Bucket>()
+    for (const [index, { count, sum }] of this.#buckets) {
+      const bucket = getOrCreate(merged, Math.floor(index / factor))
+      bucket.count += count
+      bucket.sum.merge(sum)
+    }
+    this.#buckets = merged
+    this.#bucketMs *= factor
+    this.#level += 1
+  }
+}
+
+function getOrCreate(buckets: Map<number, Bucket>, index: number): Bucket {
+  const bucket = buckets.get(index) ?? { count: 0, sum: new DecimalSum() }
+  buckets.set(index, bucket)
+  return bucket
+}

@@ -1,0 +1,121 @@
+import type { TopValue } from '../../contract/views/stats.ts'
+import { type CanonicalValue, toFieldValue } from '../search/record-field.ts'
+
+interface Counter {
+  readonly value: CanonicalValue
+  count: number
+  /** How often the value may have occurred before this counter was created. */
+  readonly maxError: number
+}
+
+/**
+ * Counts values in bounded memory, exactly up to `capacity` distinct ones. Beyond that it evicts the rarer half of its counters whenever
+ * it is full (Space-Saving, in batches), so frequent values stay, and it estimates the number of distinct values.
+ */
+export class ValueCounts {
+  readonly #capacity: number
+  #counters = new Map<CanonicalValue, Counter>()
+  /** No value without a counter has occurred more often than this. */
+  #evictedMax = 0
+  #distinct: HyperLogLog | undefined
+
+  constructor(capacity = 100_000) {
+    this.#capacity = capacity
+  }
+
+  get isExact(): boolean {
+    return this.#distinct === undefined
+  }
+
+  add(given: CanonicalValue): void {
+    const counter = this.#counters.get(given)
+    if (counter !== undefined) {
+      counter.count += 1
+      return
+    }
+    if (this.#counters.size === this.#capacity) this.#evict()
+    // V8 implements a substring as a view, which would keep the text of the whole record in memory. This makes a copy.
+    const value = typeof given === 'string' ? ` ${given}`.slice(1) : given
+    this.#counters.set(value, { value, count: 1, maxError: this.#evictedMax })
+    this.#distinct?.add(value)
+  }
+
+  distinct(): number {
+    return this.#distinct === undefined ? this.#counters.size : Math.max(this.#capacity + 1, this.#distinct.estimate())
+  }
+
+  /** The most frequent values. Ties are ordered by value, so that the result doesn't depend on the order of reading. */
+  top(count: number): TopValue[] {
+    let best: Counter[] = []
+    let worst: Counter | undefined
+    for (const counter of this.#counters.values()) {
+      if (worst !== undefined && byFrequency(counter, worst) > 0) continue
+      if (best.push(counter) < count * 2) continue
+      best = best.sort(byFrequency).slice(0, count)
+      worst = best.at(-1)
+    }
+    return best
+      .sort(byFrequency)
+      .slice(0, count)
+      .map(counter => ({ ...toFieldValue(counter.value), count: counter.count, maxError: counter.maxError }))
+  }
+
+  #evict(): void {
+    const counters = [...this.#counters.values()]
+    if (this.#distinct === undefined) {
+      this.#distinct = new HyperLogLog()
+      for (const { value } of counters) this.#distinct.add(value)
+    }
+    const upperBounds = new Float64Array(counters.map(({ count, maxError }) => count + maxError)).sort()
+    this.#evictedMax = upperBounds[upperBounds.length >> 1] as number
+    const kept = counters.filter(({ count, maxError }) => count + maxError > this.#evictedMax)
+    this.#counters = new Map(kept.map(counter => [counter.value, counter]))
+  }
+}
+
+function byFrequency(a: Counter, b: Counter): number {
+  if (a.count !== b.count) return b.count - a.count
+  if (typeof a.value !== typeof b.value) return typeof a.value === 'number' ? -1 : 1
+  return a.value < b.value ? -1 : 1
+}
+
+const registerBits = 16
+
+/** Estimates the number of distinct values in 64 KiB, with a standard error of about 0.5% (Flajolet et al., 2007). */
+class HyperLogLog {
+  readonly #registers = new Uint8Array(2 ** registerBits)
+
+  add(value: CanonicalValue): void {
+    const text = String(value)
+    // Two independent 32-bit hashes choose the register and the rank, so that collisions don't matter with billions of values.
+    let first = 0x811c_9dc5
+    let second = 0x9e37_79b9
+    for (let at = 0; at < text.length; at += 1) {
+      first = Math.imul(first ^ text.charCodeAt(at), 0x0100_0193)
+      second = Math.imul(second ^ text.charCodeAt(at), 0x5bd1_e995)
+      second ^= second >>> 15
+    }
+    const register = mixBits(first) >>> (32 - registerBits)
+    this.#registers[register] = Math.max(this.#registers[register] as number, Math.clz32(mixBits(second)) + 1)
+  }
+
+  estimate(): number {
+    const size = this.#registers.length
+    let sum = 0
+    let empty = 0
+    for (const rank of this.#registers) {
+      sum += 2 ** -rank
+      if (rank === 0) empty += 1
+    }
+    const estimate = (0.7213 * size * size) / sum
+    // The estimate is biased while many registers are empty. Their share is then the better measure (linear counting).
+    return Math.round(estimate < 4 * size && empty > 0 ? size * Math.log(size / empty) : estimate)
+  }
+}
+
+/** The finalizer of MurmurHash3. */
+function mixBits(hash: number): number {
+  let mixed = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b)
+  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2_ae35)
+  return mixed ^ (mixed >>> 16)
+}

@@ -1,0 +1,39 @@
+import { useMemo, useState } from 'react'
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import type { Column } from '../../../widgets/table/column.ts'
+import type { Sorting } from '../../../widgets/table/sort-and-filter.ts'
+import type { Messages } from '../use-messages.ts'
+import { sortMessages } from './sort-messages.ts'
+
+export type RowOrder = ReturnType<typeof useRowOrder>
+
+/** Rows are loaded in the order of time, which the grid draws in either direction. Any other column sorts only the loaded rows. */
+export function useRowOrder({ rows: loaded, context, isReading, scan, live }: Messages, columns: readonly Column<RecordRow>[]) {
+  const [chosen, setChosen] = useState<Sorting | null>(null)
+  // By default, the newest record comes first if reading starts at the newest. `isReversed` flips that.
+  const [isReversed, setReversed] = useState(false)
+  const startsAtNewest = isReading ? context.start.kind === 'newest' : (scan?.isNewestFirst ?? true)
+  const column = columns.find(({ id }) => id === chosen?.column)
+  const byColumn = column === undefined ? null : chosen
+  const byTime = { column: 'time', descending: startsAtNewest !== isReversed }
+  const rows = useMemo(() => (column && chosen ? sortMessages(loaded, column, chosen) : loaded), [loaded, column, chosen])
+  const sortBy = (next: Sorting) => {
+    setChosen(next.column === 'time' ? null : next)
+    if (next.column === 'time') setReversed(next.descending !== startsAtNewest)
+  }
+  /** Clicks on a title sort ascending, then descending, and then return to the order of time. */
+  const toggle = (id: string) => {
+    if (id === 'time') sortBy(byColumn === null ? { ...byTime, descending: !byTime.descending } : byTime)
+    else if (byColumn?.column !== id) sortBy({ column: id, descending: false })
+    else sortBy(byColumn.descending ? byTime : { column: id, descending: true })
+  }
+  return {
+    rows,
+    // Live rows are in the order of their arrival.
+    sorting: byColumn ?? (live === null ? byTime : null),
+    isByColumn: byColumn !== null,
+    isNewestFirst: byColumn === null && byTime.descending,
+    sortBy,
+    toggle,
+  }
+}

@@ -1,0 +1,33 @@
+import { formatPath } from '../../../../src-main/contract/text/field-path.ts'
+import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
+import { headerField, payloadField } from '../../../common/records/stats-target.ts'
+import { pathsOf, sampleOf } from '../scan/sample-fields.ts'
+
+const fieldsOfColumns = new Map([
+  ['time', 'timestamp'],
+  ['producer', 'producerId'],
+  ...['partition', 'offset', 'key', 'value', 'headers', 'size', 'leaderEpoch', 'compression'].map(id => [id, id] as const),
+])
+
+/** Returns the field behind a column of the message list, if it has statistics. */
+export function fieldOfColumn(id: string): string | undefined {
+  const [, kind, name = ''] = /^(first|field) (.*)$/s.exec(id) ?? []
+  if (kind === undefined) return fieldsOfColumns.get(id)
+  if (kind === 'first') return formatPath(['value', name])
+  if (name.startsWith('header:')) return headerField(name.slice('header:'.length))
+  return name.startsWith('key:') ? payloadField('key', name.slice('key:'.length)) : payloadField('value', name)
+}
+
+const sampleRows = 50
+
+/** The fields that the panel suggests: those of every record, and those that occur in the newest loaded rows. */
+export function suggestFields(rows: readonly RecordRow[]): string[] {
+  const sample = rows.slice(-sampleRows).toReversed()
+  const pathsIn = (part: 'key' | 'value') =>
+    sample.flatMap(row => {
+      const paths = row[part] === null ? [] : pathsOf(sampleOf(row[part].text, row[part].truncated))
+      return paths.map(path => payloadField(part, path.replaceAll('[0]', '[*]')))
+    })
+  const headers = sample.flatMap(row => row.headers.map(({ name }) => headerField(name)))
+  return [...new Set(['key', 'partition', 'size', ...pathsIn('value'), ...pathsIn('key'), ...headers, 'headers', 'value'])]
+}

@@ -1,0 +1,149 @@
+import { Copy, RotateCw, X } from 'lucide-react'
+import type { Ref } from 'react'
+import {
+  describeCoverage,
+  formatFieldValue,
+  listCounts,
+  listNotes,
+  listNumberFigures,
+} from '../../../../src-main/contract/text/stats-text.ts'
+import type { FieldStats, TopValue } from '../../../../src-main/contract/views/stats.ts'
+import { type ShowStats, type StatsTarget, statsViews } from '../../../common/records/stats-target.ts'
+import { useTimeZone } from '../../../preferences/use-appearance.ts'
+import { Button, IconButton } from '../../../widgets/button.tsx'
+import { copyText } from '../../../widgets/clipboard.ts'
+import { useScreenKeys } from '../../../widgets/keys.ts'
+import { Facts, Figure } from '../../../widgets/layout.tsx'
+import { ProgressBar } from '../../../widgets/progress-bar.tsx'
+import { SearchSelect } from '../../../widgets/search-select.tsx'
+import { Banner, EmptyState, FailureState, Skeleton } from '../../../widgets/states.tsx'
+import { csvCell } from '../../../widgets/table/copy-rows.ts'
+import { SubTabs } from '../../../widgets/tabs.tsx'
+import { filterText } from '../scan/filter-draft.ts'
+import { rangeText } from '../scan/scan-range.ts'
+import type { Messages } from '../use-messages.ts'
+import { OverTime } from './over-time.tsx'
+import { suggestFields } from './stats-fields.ts'
+import { TopValues } from './top-values.tsx'
+import type { StatsRun } from './use-stats.ts'
+import { texts } from './texts.ts'
+import styles from './stats.module.css'
+
+interface StatsPanelProps {
+  readonly messages: Messages
+  readonly target: StatsTarget
+  readonly run: StatsRun
+  readonly onTarget: ShowStats
+  readonly onClose: () => void
+  readonly ref: Ref<HTMLElement>
+}
+
+const tabs = (['top', 'summary'] as const).map(value => ({ value, label: statsViews[value] }))
+
+/** The top values and statistics of one field, for the range and search of the message list. */
+export function StatsPanel(props: StatsPanelProps) {
+  const { messages, target, run, onTarget, onClose, ref } = props
+  useScreenKeys([{ key: 'Escape', label: texts.close, run: onClose }])
+  return (
+    <section ref={ref} aria-label={texts.name} aria-busy={run.isRunning} className={styles.panel} tabIndex={-1}>
+      <div className={styles.head}>
+        <SearchSelect
+          label={texts.field(target.field)}
+          className={styles.field}
+          value={target.field}
+          shown={target.field}
+          options={() => suggestFields(messages.loaded).map(field => ({ value: field, label: field }))}
+          typedOption={field => ({ value: field, label: field })}
+          onChange={field => onTarget({ ...target, field })}
+          placeholder={texts.findField}
+          nothing={texts.noField}
+          isWide
+        />
+        <SubTabs label={texts.views} tabs={tabs} value={target.view} onChange={view => onTarget({ ...target, view })} />
+        <IconButton label={texts.close} onClick={onClose}>
+          <X aria-hidden />
+        </IconButton>
+      </div>
+      <Content {...props} />
+      <Foot {...props} />
+    </section>
+  )
+}
+
+function Content({ messages, target, run: { stats, failure, isStopped, restart } }: StatsPanelProps) {
+  const { reading, context, searching } = messages
+  if (stats === undefined) {
+    if (failure !== undefined) return <FailureState failure={failure} onRetry={restart} />
+    return isStopped ? <EmptyState title={texts.stoppedEarly} /> : <Skeleton lines={8} />
+  }
+  const problem = failure?.message ?? stats.problem
+  // The first and last bar may reach beyond the range, whose other records they don't count.
+  const narrowRange = (fromMs: number, untilMs: number) =>
+    reading.choose({
+      ...reading.choice,
+      kind: 'between',
+      timestampMs: Math.max(fromMs, context.start.kind === 'time' ? context.start.timestampMs : 0),
+      untilMs: Math.min(untilMs, context.untilMs ?? untilMs),
+    })
+  return (
+    <>
+      {problem !== null && <Banner tone="bad">{texts.incomplete(problem)}</Banner>}
+      {isStopped && <Banner tone="warn">{texts.stopped}</Banner>}
+      <div className={styles.content} role="tabpanel" aria-label={statsViews[target.view]} tabIndex={0}>
+        <div className={styles.overview}>
+          <div className={styles.counts}>
+            {listCounts(stats).map(({ name, text, isEstimate }) => (
+              <Figure key={name} label={name} value={isEstimate === true ? `≈ ${text}` : text} />
+            ))}
+          </div>
+          {target.view === 'summary' && <OverTime stats={stats} onChoose={narrowRange} />}
+          {listNotes(stats).map(note => (
+            <p key={note} className="muted">
+              {note}
+            </p>
+          ))}
+        </div>
+        {stats.recordsMatched === 0 && stats.state === 'done' && <p className="muted">{texts.noRecords}</p>}
+        {stats.recordsMatched > 0 &&
+          (target.view === 'top' ? <TopValues stats={stats} searching={searching} /> : <Numbers stats={stats} />)}
+      </div>
+    </>
+  )
+}
+
+function Numbers({ stats }: { readonly stats: FieldStats }) {
+  if (stats.numbers === null) return <p className="muted">{texts.noNumbers}</p>
+  const figures = listNumberFigures(stats.numbers, stats)
+  return <Facts facts={figures.map(({ name, text, isEstimate }) => [name, isEstimate === true ? `≈ ${text}` : text])} />
+}
+
+function Foot({ messages, run }: StatsPanelProps) {
+  const { stats, isRunning, filter } = run
+  const scope = texts.scope(rangeText(messages.context, useTimeZone()), filter && filterText(filter))
+  const coverage = stats && describeCoverage(stats)
+  return (
+    <div className={styles.foot}>
+      {isRunning && <ProgressBar name={texts.progress} share={stats?.progress ?? null} className={styles.progress} />}
+      <span className="cut grow" title={[coverage, scope].filter(Boolean).join('\n')}>
+        {coverage ?? (isRunning && texts.starting)}
+      </span>
+      {isRunning && <Button onClick={run.stop}>{texts.stop}</Button>}
+      {!isRunning && (
+        <IconButton label={texts.refresh} onClick={run.restart}>
+          <RotateCw aria-hidden />
+        </IconButton>
+      )}
+      {stats !== undefined && stats.top.length > 0 && (
+        <IconButton label={texts.copy} onClick={() => void copyText(formatCsv(stats), texts.copied(stats.top.length))}>
+          <Copy aria-hidden />
+        </IconButton>
+      )}
+    </div>
+  )
+}
+
+function formatCsv({ field, top, types }: FieldStats): string {
+  const countOf = ({ count, maxError }: TopValue) => (maxError > 0 ? `at least ${count}` : count)
+  const rows = [[field, 'count'], ...top.map(one => [formatFieldValue(one, types), countOf(one)])]
+  return rows.map(cells => cells.map(csvCell).join(',')).join('\r\n')
+}

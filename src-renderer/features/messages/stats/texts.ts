@@ -1,0 +1,36 @@
+import { formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
+
+/** The texts of the statistics panel. The names of the figures are shared with the CLI, in `contract/text/stats-text.ts`. */
+export const texts = {
+  name: 'Field statistics',
+  close: 'Close the statistics',
+  views: 'Views of the statistics',
+  field: (name: string) => `Field: ${name}`,
+  findField: 'Find a field, or type a path',
+  noField: 'No such field in the loaded rows',
+  stop: 'Stop',
+  refresh: 'Refresh',
+  copy: 'Copy the top values as CSV',
+  copied: (count: number) => `Copied ${plural(count, 'value')} as CSV`,
+  progress: 'Progress of the statistics',
+  starting: 'Starting…',
+  stopped: 'Stopped. The figures cover only the records read so far.',
+  stoppedEarly: 'Stopped before any records were read',
+  incomplete: (reason: string) => `Incomplete: ${reason}`,
+  scope: (range: string, filter: string | null) => `Range: ${range}${filter === null ? '' : `. Search: ${filter}`}`,
+  noRecords: 'No matching records',
+  missing: 'missing',
+  others: (distinct: number, isEstimate: boolean) => `${isEstimate ? 'about ' : ''}${plural(distinct, 'other value')}`,
+  barHint: (value: string, isApplied: boolean) =>
+    `${value}\n${isApplied ? 'Click to remove this filter' : 'Click to show these records'}`,
+  noNumbers: 'This field has no numbers, so there is no sum or mean.',
+  overTime: 'Over time',
+  measure: 'Figure over time',
+  measures: { count: 'Count', sum: 'Sum', mean: 'Mean' },
+  bucketCount: (records: number) => plural(records, 'record'),
+  peak: (measure: string, figure: string) => `Highest ${measure.toLowerCase()}: ${figure}`,
+  count: (count: number, isLowerBound: boolean) => `${isLowerBound ? '≥ ' : ''}${formatCount(count)}`,
+  filters: 'Field filters',
+  filteredTo: 'Only records with',
+  removeFilter: (filter: string) => `Remove the filter ${filter}`,
+} as const

@@ -1,0 +1,198 @@
+import * as fc from 'fast-check'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { errorCode } from '../../../../broker-core/kafka/model/kafka-errors.ts'
+import { fetch } from '../../../../broker-core/kafka/protocol/messages/01-fetch.ts'
+import { contract, type InputOf } from '../../../../src-main/contract/contract.ts'
+import { newDecoding } from '../../../../src-main/formats/decoders/decoding.ts'
+import type { LogRecord } from '../../../../src-main/formats/log-record.ts'
+import { createFieldReader } from '../../../../src-main/records/search/record-field.ts'
+import { recordFilter } from '../../../../src-main/records/search/record-filter.ts'
+import { computeStats } from '../../../../src-main/records/stats/compute-stats.ts'
+import { FieldSummary } from '../../../../src-main/records/stats/field-summary.ts'
+import { NumberSummary } from '../../../../src-main/records/stats/number-summary.ts'
+import { ValueCounts } from '../../../../src-main/records/stats/value-counts.ts'
+import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { ScriptedLog } from '../../client/scripted-log.ts'
+
+const decoding = newDecoding({ topic: 't', key: 'auto', value: 'auto' })
+const baseMs = Date.UTC(2026, 10, 20)
+
+const recordOf = (value: string | null, more: Partial<LogRecord> = {}): LogRecord => ({
+  offset: 0,
+  timestampMs: baseMs,
+  timestampType: 'create',
+  key: null,
+  value: value === null ? null : Buffer.from(value),
+  headers: [],
+  transaction: null,
+  control: null,
+  ...more,
+})
+
+function summarize(field: string, records: readonly LogRecord[]) {
+  const summary = new FieldSummary(createFieldReader(field, decoding))
+  for (const record of records) summary.add(3, record)
+  return summary.summarize(1_000, true)
+}
+
+const summarizeTokens = (...tokens: string[]) =>
+  summarize(
+    'value.n',
+    tokens.map(token => recordOf(`{"n":${token}}`)),
+  )
+
+describe('the statistics of a field', () => {
+  it('equal a naive count, and each top value filters to its records', () => {
+    const cents = fc.integer({ min: -500, max: 500 }).map(number => number / 100)
+    const value = fc.oneof(cents, fc.constantFrom(1, '1', 'é"', '=1+1', '<b>', '', true, null, [1], { a: 1 }, undefined))
+    const entry = fc.record({ value, indent: fc.nat(1), afterMs: fc.nat(10_000_000) })
+    const property = fc.property(fc.array(entry, { size: 'medium' }), fc.boolean(), (entries, isNested) => {
+      const field = isNested ? 'value.a.n' : 'value.n'
+      const records = entries.map(({ value: n, indent, afterMs }) =>
+        recordOf(JSON.stringify(isNested ? { a: { n } } : { n }, null, indent), { timestampMs: baseMs + afterMs }),
+      )
+      const stats = summarize(field, records)
+      const present = entries.filter(it => it.value !== undefined)
+      const counts = new Map<string, number>()
+      for (const it of present) counts.set(JSON.stringify(it.value), (counts.get(JSON.stringify(it.value)) ?? 0) + 1)
+      expect(new Map(stats.top.map(it => [it.type === 'string' ? JSON.stringify(it.value) : it.value, it.count]))).toEqual(counts)
+      expect(stats).toMatchObject({ distinct: counts.size, missing: entries.length - present.length, estimates: [] })
+      for (const { count, type, value: text } of stats.top.slice(0, 5)) {
+        const { matches } = recordFilter({ kind: 'field', field, equals: { type, value: text } }, decoding)
+        expect(records.filter(record => matches(0, record))).toHaveLength(count)
+      }
+      const { bucketMs, buckets } = stats.overTime
+      const countFrom = (fromMs: number) =>
+        present.filter(it => Math.floor((baseMs + it.afterMs - fromMs) / bucketMs) === 0).length
+      expect(buckets.map(it => it.count)).toEqual(buckets.map(it => countFrom(it.fromMs)))
+      expect(buckets.reduce((sum, it) => sum + it.count, 0)).toBe(present.length)
+      const numbers = entries.flatMap(it => (typeof it.value === 'number' ? [it.value] : [])).sort((a, b) => a - b)
+      if (numbers.length === 0) return
+      const sum = numbers.reduce((all, number) => all + Math.round(number * 100), 0) / 100
+      const at = (percent: number) => String(numbers[Math.ceil((numbers.length * percent) / 100) - 1])
+      const percentiles = { p25: at(25), p50: at(50), p99: at(99) }
+      expect(stats.numbers).toMatchObject({ sum: String(sum), min: String(numbers[0]), max: at(100), percentiles })
+      expect(Number(stats.numbers?.mean)).toBeCloseTo(sum / numbers.length, 5)
+      expect(buckets.reduce((all, it) => all + Number(it.sum), 0)).toBeCloseTo(sum, 6)
+    })
+    fc.assert(property, { numRuns: 60 })
+  })
+
+  it.each([
+    [['0.1', '0.2'], { sum: '0.3', mean: '0.15' }],
+    [['9007199254740993', '9007199254740992', '0.5'], { sum: '18014398509481985.5', max: '9007199254740993' }],
+    [Array<string>(11).fill('999999999999999'), { sum: '10999999999999989' }],
+    [['1e21', '1E-9', '-2', '1e999'], { sum: '999999999999999999998.000000001', count: 3 }],
+    [['"19.99"', '"0.01"', '"007"'], { sum: '20', count: 2 }],
+    [['"19.99"', '5', '"1"'], { sum: '5', count: 1 }],
+    [['-1', '-1', '0'], { mean: '-0.666667' }],
+  ])('keep every digit of %j', (tokens, numbers) => {
+    expect(summarizeTokens(...tokens).numbers).toMatchObject(numbers)
+  })
+
+  it('tell apart what differs only at the end, and join different spellings', () => {
+    const long = (end: string) => `"${'x'.repeat(5_000)}${end}"`
+    const stats = summarizeTokens(
+      '9007199254740993',
+      '9007199254740992',
+      long('a'),
+      long('b'),
+      '1.50',
+      '15e-1',
+      '"é"',
+      '"\\u00e9"',
+    )
+    expect(stats.top.map(it => it.count)).toEqual([2, 2, 1, 1, 1, 1])
+    expect(stats.estimates).toEqual(['percentiles'])
+    expect(Math.max(...stats.top.map(it => it.value.length))).toBeLessThan(250)
+  })
+
+  it('count undecodable records apart from missing values', () => {
+    const records = ['{"n":1}', '{"n":', 'text', '{}', null].map(value => recordOf(value))
+    const notes = [expect.stringMatching(/^2 records could not be decoded, first in partition 3, offset 0/)]
+    expect(summarize('value.n', records)).toMatchObject({ values: 1, undecodable: 2, missing: 2, notes })
+  })
+
+  it.each([
+    ['key', ['K']],
+    ['partition', ['3']],
+    ['size', ['40']],
+    ['headers', ['a.b']],
+    ['headers.a.b', ['7']],
+    ['value.lines[*].sku', ['x', 'y']],
+  ])('cover %s', (field, values) => {
+    const more = { key: Buffer.from('K'), headers: [{ name: 'a.b', value: Buffer.from('7') }] }
+    expect(summarize(field, [recordOf('{"lines":[{"sku":"x"},{"sku":"y"}]}', more)]).top.map(it => it.value)).toEqual(values)
+  })
+})
+
+describe('beyond their memory', () => {
+  it('counts keep the frequent values within their stated error, and estimate the distinct ones', () => {
+    const counts = new ValueCounts(500)
+    for (let index = 0; index < 50_000; index += 1) {
+      counts.add(`"id-${index}"`)
+      if (index % 10 === 0) counts.add('"hot"')
+      if (index >= 40_000 && index % 20 === 0) counts.add('"late"')
+    }
+    const [hot, late] = counts.top(2)
+    expect([counts.isExact, hot, late?.value]).toEqual([
+      false,
+      { type: 'string', value: 'hot', count: 5_000, maxError: 0 },
+      'late',
+    ])
+    expect([late?.count, (late?.maxError ?? 0) > 0]).toEqual([500, true])
+    expect(counts.top(1_000).length).toBeLessThanOrEqual(500)
+    expect(Math.abs(counts.distinct() / 50_002 - 1)).toBeLessThan(0.02)
+  })
+
+  it('percentiles come from a uniform sample, and the sum stays exact', () => {
+    const summary = new NumberSummary(5_000)
+    for (let number = 1; number <= 100_000; number += 1) summary.add(number)
+    const { numbers, hasExactPercentiles } = summary.summarize(true)
+    expect([hasExactPercentiles, numbers?.sum]).toEqual([false, '5000050000'])
+    expect(Math.abs(Number(numbers?.percentiles.p50) - 50_000)).toBeLessThan(2_000)
+  })
+})
+
+describe('a scan for statistics', () => {
+  /** Each response has one batch. From the offset `deniedFrom` on, the user may no longer read the topic. */
+  async function run(input: Partial<InputOf<'records.stats'>>, deniedFrom = Infinity) {
+    const cluster = await scriptedCluster(1)
+    cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1 })
+    const log = new ScriptedLog()
+    for (const n of [1, 3, 5]) log.append([`{"n":${n}}`, `{"n":${n + 1}}`])
+    log.serve(cluster)
+    cluster.answer(fetch, body => {
+      const response = log.fetchAnswer()(body)
+      const offset = body.topics[0]?.partitions[0]?.fetchOffset ?? 0
+      const denied = { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'), records: null }
+      const batch = log.batches[offset >> 1] ?? new Uint8Array()
+      const change = offset >= deniedFrom ? denied : { records: { chunks: [batch], sizeBytes: batch.length } }
+      const responses = response.responses.map(topic => ({
+        ...topic,
+        partitions: topic.partitions.map(it => ({ ...it, ...change })),
+      }))
+      return { ...response, responses }
+    })
+    const client = cluster.client()
+    onTestFinished(() => client.close())
+    const request = contract['records.stats'].input.parse({ connection: 'c', topic: 't', field: 'value.n', ...input })
+    return await computeStats({ client, request, decoding, signal: new AbortController().signal })
+  }
+
+  it('covers the range and the filter', async () => {
+    const filter = { kind: 'path', path: 'n', operator: '!=', operand: '3' } as const
+    const stats = await run({ start: { kind: 'offset', offset: 1 }, untilOffset: 5, filter })
+    expect(stats).toMatchObject({ state: 'done', progress: 1, recordsRead: 4, recordsMatched: 3, numbers: { sum: '11' } })
+  })
+
+  it('is incomplete if reading fails midway, and fails if nothing can be read', async () => {
+    expect(await run({}, 2)).toMatchObject({ state: 'incomplete', recordsRead: 2, problem: expect.any(String) })
+    await expect(run({}, 0)).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' })
+  })
+
+  it('rejects an unknown field, and a filter that always fails', async () => {
+    await expect(run({ field: 'city' })).rejects.toThrow(/^unknown field city: use value\.PATH/)
+    await expect(run({ filter: { kind: 'javascript', expression: 'value.a.b' } })).rejects.toThrow(/failed on every record/)
+  })
+})
