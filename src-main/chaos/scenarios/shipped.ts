@@ -4,162 +4,364 @@ properties:
   broker.heartbeat.interval.ms: 500
   broker.session.timeout.ms: 3000`
 
-const application = 'The application reads orders in the group billing, and writes a record with the same key to payments.'
-const twoInSync = 'configs: { min.insync.replicas: 2 }'
+const oneBroker = `brokers: 1
+topics:
+  orders:
+  payments:`
 
-/** By name. Scripts rely on the names. */
-export const shippedScenarios: ReadonlyMap<string, string> = new Map([
-  [
-    'rolling-restart',
-    `title: Rolling restart
+const application = 'The application consumes orders in the group billing, and produces a record with the same key to payments.'
+const twoInSync = 'configs: { min.insync.replicas: 2 }'
+const noEarlyCommit = '{ never: committed-early, from: orders, to: payments, group: billing }'
+
+const crashAfterCommit = `title: A crash right after a commit
+guarantee: at-least-once
 about: >
-  One broker after the other hands its partitions over, stops, and starts again.
+  The application is killed at the moment when the broker has stored its offsets, and then restarted.
   ${application}
+catches:
+  - committing before processing
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 2s }
+faults:
+  - { at: 1s, application: kill, when: after-commit }
+length: 2s
+patience: 8s
+expect:
+  - { keys: orders, reach: payments }
+correct: >
+  It commits an offset only after the output of every earlier record has been acknowledged.
+`
+
+// The stall outlasts the default auto-commit interval of 5 s. With one input partition, finished and unfinished records alternate.
+const stalledOutput = `title: One output partition stalls
+guarantee: at-least-once
+about: >
+  For several seconds, one of the two leaders of payments rejects records with a retriable error. The other one keeps accepting them.
+  ${application}
+catches:
+  - committing before processing
+  - auto-commit with a worker pool
+  - a commit that overtakes unfinished work
+  - no flush before the commit
+brokers: 2
+topics:
+  orders: { partitions: 1 }
+  payments: { partitions: 2, replicas: 1 }
+feed:
+  - { topic: orders, rate: 40, for: 8s }
+faults:
+  - { at: 1s, broker: 1, topic: payments, api: Produce, error: NOT_LEADER_OR_FOLLOWER, for: 6500ms }
+length: 8s
+patience: 10s
+expect:
+  - ${noEarlyCommit}
+  - { keys: orders, reach: payments }
+correct: >
+  It waits for its producer before it commits. With a worker pool, it turns auto-commit off, and commits each partition only up to
+  its first unfinished record.
+`
+
+const deliveryError = `title: A record cannot be delivered
+guarantee: at-least-once
+about: >
+  One Produce request fails with an error that producers do not retry. If the application exits, it is restarted.
+  ${application}
+catches:
+  - ignoring delivery errors
+restart: true
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 3s }
+faults:
+  - { at: 1s, topic: payments, api: Produce, error: UNKNOWN_SERVER_ERROR, count: 1, for: 1s }
+length: 3s
+patience: 10s
+expect:
+  - { keys: orders, reach: payments }
+correct: >
+  It checks the result of every send, because flush() does not report failures. After an error it processes the record again, or
+  exits without committing.
+`
+
+const keyOrder = `title: Records of one key overtake each other
+guarantee: at-least-once
+about: >
+  The input has only a few keys, and some Produce requests fail with a retriable error while later records are waiting.
+  ${application} Its value includes the id of the input.
+catches:
+  - a worker pool that ignores keys
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 4s, keys: 3 }
+faults:
+  - { at: 1s, topic: payments, api: Produce, delay: 100ms, for: 2s }
+  - { at: 1s, topic: payments, api: Produce, error: NOT_LEADER_OR_FOLLOWER, count: 5, for: 2s }
+length: 4s
+patience: 8s
+expect:
+  - { never: reordered, from: orders, to: payments }
+correct: >
+  It gives all records of a key to the same worker, and sets enable.idempotence=true, so that retries keep their order.
+`
+
+const poisonRecord = `title: A poison record
+guarantee: at-least-once
+about: >
+  Among the JSON records of orders is one without a key that cannot be parsed.
+  ${application}
+catches:
+  - a poison record that is never skipped
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 4s }
+  - { topic: orders, at: 1s, poison: '{"id": ' }
+length: 4s
+patience: 8s
+expect:
+  - { keys: orders, reach: payments, times: at-least-once }
+  - { group: billing, under: 10, within: 16s }
+correct: >
+  It catches the error, sets the record aside with its partition and offset, for example in a dead-letter topic, and continues.
+  A restart does not help, because the same record is delivered again.
+`
+
+const rollingRestart = `title: Rolling restart
+guarantee: at-least-once
+about: >
+  Each broker in turn hands over its partitions, stops and restarts.
+  ${application}
+catches:
+  - committing before processing
+  - a health check that needs every broker
 brokers: 3
 topics:
   orders:
   payments: { ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 15s }
+  - { topic: orders, rate: 40, for: 9s }
 faults:
-  - { at: 2s, broker: 1, stop: true, for: 2s }
-  - { at: 7s, broker: 2, stop: true, for: 2s }
-  - { at: 12s, broker: 3, stop: true, for: 2s }
-length: 16s
-patience: 8s
+  - { at: 1s, broker: 1, stop: true, for: 1s }
+  - { at: 4s, broker: 2, stop: true, for: 1s }
+  - { at: 7s, broker: 3, stop: true, for: 1s }
+length: 9s
+patience: 15s
 expect:
   - { never: lost, topic: payments }
+  - ${noEarlyCommit}
   - { keys: orders, reach: payments, times: at-least-once }
   - { group: billing, under: 10, within: 30s }
-careful: >
-  It does not need every broker to be up, not in its health check either. It connects again soon to one that was away, lets its
-  producer try for long enough (delivery.timeout.ms, by default minutes), and looks at the result of every record.
-  It commits an offset only when all that it wrote for the records before is acknowledged.
-`,
-  ],
-  [
-    'leader-dies-in-commit',
-    `title: A leader dies while a transaction commits
+correct: >
+  It keeps working while a broker is down, and lets its producer retry for long enough (delivery.timeout.ms). It commits an offset
+  only after the output of every earlier record has been acknowledged.
+`
+
+const slowFollower = `title: A slow follower, until acks=all fails
+guarantee: at-least-once
 about: >
-  A commit does not get through, and meanwhile the leader of payments is killed.
-  ${application} It uses transactions.
-${quickBrokers}
-topics:
-  orders: { replicas: [2, 3] }
-  payments: { replicas: [1, 2, 3], ${twoInSync} }
-feed:
-  - { topic: orders, rate: 40, for: 12s }
-faults:
-  - { at: 2s, api: EndTxn, lose: request, for: 5s }
-  - { at: 5s, broker: 1, kill: true, for: 4s }
-length: 13s
-patience: 10s
-expect:
-  - { never: lost, topic: payments }
-  - { keys: orders, reach: payments, times: once }
-careful: >
-  It commits its offsets in the transaction (sendOffsetsToTransaction), and never beside it. A commit that times out may still
-  succeed, so it repeats the commit. After an abort it goes back to its committed offsets.
-`,
-  ],
-  [
-    'lost-response',
-    `title: Duplicates after a lost response
-about: >
-  The broker stores records, but the connection breaks before it can say so.
+  The only follower of payments falls out of sync, so the leader rejects records with acks=all.
   ${application}
-brokers: 1
-topics:
-  orders:
-  payments:
-feed:
-  - { topic: orders, rate: 40, for: 12s }
-faults:
-  - { at: 2s, topic: payments, api: Produce, lose: response, count: 1 }
-  - { at: 5s, topic: payments, api: Produce, lose: response, count: 1 }
-  - { at: 8s, topic: payments, api: Produce, lose: response, count: 1 }
-length: 14s
-patience: 10s
-expect:
-  - { never: duplicated, topic: payments }
-  - { keys: orders, reach: payments, times: once }
-careful: >
-  It sets enable.idempotence=true, so that the broker recognises a batch that comes again. It leaves retries to its producer:
-  a record that the application sends again itself is a new record.
-`,
-  ],
-  [
-    'slow-follower',
-    `title: A slow follower, until acks=all fails
-about: >
-  The only follower of payments falls out of sync, so its leader refuses records with acks=all.
-  ${application}
+catches:
+  - a producer that gives up on a retriable error
 ${quickBrokers}
   replica.lag.time.max.ms: 2000
 topics:
   orders: { replicas: [3] }
   payments: { replicas: [1, 2], ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 13s }
+  - { topic: orders, rate: 40, for: 8s }
 faults:
-  - { at: 2s, broker: 2, follower: slow, topic: payments, delay: 8s, for: 8s }
-length: 14s
-patience: 8s
+  - { at: 1s, broker: 2, follower: slow, topic: payments, delay: 6s, for: 6s }
+length: 8s
+patience: 10s
 expect:
   - { never: lost, topic: payments }
   - { never: dropped, topic: payments }
   - { keys: orders, reach: payments, times: at-least-once }
   - { writable: payments, within: 30s }
-careful: >
-  It keeps acks=all, and takes NOT_ENOUGH_REPLICAS as a reason to wait: its producer tries again, with idempotence, until the
-  follower is back. Meanwhile it commits no offsets, and reads no more than it can hold.
-`,
-  ],
-  [
-    'poison-record',
-    `title: A poison record
+correct: >
+  It uses acks=all, and its producer retries NOT_ENOUGH_REPLICAS until the follower is back. Meanwhile it commits no offsets, and
+  consumes no more than it can buffer.
+`
+
+const networkSplit = `title: A network partition
+guarantee: at-least-once
 about: >
-  Among the JSON records of orders is one without a key that cannot be parsed.
+  The leader of payments is cut off from the other brokers, which elect a new one. Clients still reach the old leader.
   ${application}
-brokers: 1
-topics:
-  orders:
-  payments:
-feed:
-  - { topic: orders, rate: 40, for: 12s }
-  - { topic: orders, at: 5s, poison: '{"id": ' }
-length: 13s
-patience: 8s
-expect:
-  - { keys: orders, reach: payments, times: at-least-once }
-  - { group: billing, under: 10, within: 16s }
-careful: >
-  It catches the error of the one record, puts the record aside with its partition and offset, for example in a topic of dead
-  letters, and goes on. A restart does not help, since the same record comes again.
-`,
-  ],
-  [
-    'network-split',
-    `title: A network split
-about: >
-  The leader of payments is cut from the other brokers, which choose a new one. Clients still reach the old one.
-  ${application}
+catches:
+  - producing with acks=1
 ${quickBrokers}
 topics:
   orders: { replicas: [2, 3] }
   payments: { replicas: [1, 2, 3], ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 16s }
+  - { topic: orders, rate: 40, for: 12s }
 faults:
-  - { at: 2s, broker: 1, cut: all, for: 12s }
-length: 17s
+  - { at: 1s, broker: 1, cut: all, for: 10s }
+length: 12s
 patience: 10s
 expect:
   - { never: lost, topic: payments }
   - { keys: orders, reach: payments, times: at-least-once }
-careful: >
-  It writes with acks=all and idempotence. With acks=1, the old leader acknowledges records that nobody else has, and removes
-  them when the split is over.
-`,
-  ],
-])
+correct: >
+  It produces with acks=all. With acks=1, the old leader acknowledges records that no other broker has, and truncates them when it
+  rejoins the cluster.
+`
+
+const lostResponse = `title: Duplicates after a lost response
+guarantee: exactly-once
+about: >
+  The broker stores records, but the connection closes before it can acknowledge them.
+  ${application}
+catches:
+  - retries without idempotence
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 4s }
+faults:
+  - { at: 1s, topic: payments, api: Produce, lose: response, count: 1, for: 1s }
+  - { at: 2500ms, topic: payments, api: Produce, lose: response, count: 1, for: 1s }
+length: 4s
+patience: 10s
+expect:
+  - { never: duplicated, topic: payments }
+  - { keys: orders, reach: payments, times: once }
+correct: >
+  It sets enable.idempotence=true, so that the broker recognizes a retried batch. It leaves retries to its producer: a record that
+  the application sends again is a new record.
+`
+
+const rebalance = `title: Scaling out and redeploying
+guarantee: exactly-once
+about: >
+  A second instance joins the group. Then both are stopped with SIGTERM and restarted. Nothing crashes, so nothing needs to be repeated.
+  ${application}
+catches:
+  - no commit when partitions are revoked
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 3s }
+faults:
+  - { at: 1s, application: start }
+  - { at: 2s, application: stop }
+length: 3s
+patience: 10s
+expect:
+  - { keys: orders, reach: payments, times: once }
+correct: >
+  It finishes its work and commits before it gives up a partition (onPartitionsRevoked), and closes its consumer on SIGTERM.
+`
+
+const abortedInput = `title: Aborted transactions in the input
+guarantee: exactly-once
+about: >
+  Some records of orders belong to transactions that were aborted.
+  ${application}
+catches:
+  - consuming with isolation.level=read_uncommitted
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 3s }
+  - { topic: orders, rate: 10, for: 2s, aborted: true }
+length: 3s
+patience: 8s
+expect:
+  - { never: read-aborted, from: orders, to: payments }
+  - { keys: orders, reach: payments, times: once }
+correct: >
+  It sets isolation.level=read_committed, which is not the default of the Java consumer.
+`
+
+// The open transaction comes last, because the recovery time is measured from the last fault.
+const crashInTransaction = `title: Crashes around the end of a transaction
+guarantee: exactly-once
+about: >
+  The application is killed right after a transaction has committed, and again just before one does.
+  ${application} It uses transactions.
+catches:
+  - committing offsets outside the transaction
+  - a random transactional.id, whose open transaction blocks the group until it times out
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 3s }
+faults:
+  - { at: 1s, application: kill, when: after-transaction-end }
+  - { at: 2s, application: kill, when: before-transaction-end }
+length: 3s
+patience: 15s
+expect:
+  - { keys: orders, reach: payments, times: once }
+  - { group: billing, under: 10, within: 40s }
+correct: >
+  It commits its offsets in the transaction (sendOffsetsToTransaction). It keeps its transactional.id across restarts, so that the
+  new instance aborts the open transaction, or else it sets a short transaction.timeout.ms.
+`
+
+const zombie = `title: A zombie wakes up
+guarantee: exactly-once
+about: >
+  The application freezes with records that it has just fetched. It resumes after a replacement has processed them.
+  ${application} It uses transactions.
+catches:
+  - a random transactional.id, if the offsets are sent without the consumer's group metadata
+${oneBroker}
+feed:
+  - { topic: orders, rate: 40, for: 3s }
+faults:
+  - { at: 1s, application: freeze, when: after-fetch }
+length: 3s
+patience: 15s
+expect:
+  - { keys: orders, reach: payments, times: once }
+correct: >
+  It passes the consumer's group metadata to sendOffsetsToTransaction, so that the coordinator rejects the zombie. With a client that
+  cannot, it uses one fixed transactional.id for each input partition. A fenced producer does not initialize itself again.
+`
+
+const leaderDiesInCommit = `title: A leader dies while a transaction commits
+guarantee: exactly-once
+about: >
+  The requests that end a transaction are lost for several seconds, and meanwhile the leader of payments is killed.
+  ${application} It uses transactions.
+catches:
+  - committing offsets before the transaction, or by auto-commit
+${quickBrokers}
+topics:
+  orders: { replicas: [2, 3] }
+  payments: { replicas: [1, 2, 3], ${twoInSync} }
+feed:
+  - { topic: orders, rate: 40, for: 9s }
+faults:
+  - { at: 1s, api: EndTxn, lose: request, for: 6s }
+  - { at: 4s, broker: 1, kill: true, for: 4s }
+length: 9s
+patience: 20s
+expect:
+  - { never: lost, topic: payments }
+  - ${noEarlyCommit}
+  - { keys: orders, reach: payments, times: once }
+correct: >
+  It commits its offsets only in the transaction (sendOffsetsToTransaction). A commit that times out may still succeed, so it retries
+  the commit. After an abort it seeks back to its committed offsets.
+`
+
+/** By name, in the order of `scenario all`. Scripts rely on the names. */
+export const shippedScenarios: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    'rolling-restart': rollingRestart,
+    'crash-after-commit': crashAfterCommit,
+    'stalled-output': stalledOutput,
+    'delivery-error': deliveryError,
+    'key-order': keyOrder,
+    'poison-record': poisonRecord,
+    'slow-follower': slowFollower,
+    'network-split': networkSplit,
+    'lost-response': lostResponse,
+    rebalance,
+    'aborted-input': abortedInput,
+    'crash-in-transaction': crashInTransaction,
+    zombie,
+    'leader-dies-in-commit': leaderDiesInCommit,
+  }).map(([name, text]) => [name, `format: 2\n${text}`]),
+)

@@ -39,7 +39,7 @@ it.each([
 it('the plan tells what is created and written', () => {
   const topics = new Map([['orders', { replicas: [[1]], configs: new Map() }]])
   expect(planOf(shipped('poison-record'), { ...empty, topics }).join(' ')).toContain(
-    'It creates payments. It produces at least 481 records, with poison, to orders, which already exists',
+    'It creates payments. It produces at least 161 records, with poison, to orders, which already exists',
   )
 })
 
