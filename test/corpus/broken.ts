@@ -195,4 +195,86 @@ export const brokenApplications: readonly BrokenApplication[] = [
       await session.startWith('connect', workerProperties(session, 0)).prints(/Timeout expired while trying to create topic/)
     },
   },
+  {
+    name: 'transaction-timeout-too-long',
+    report: 'https://github.com/j3-signalroom/apache_flink-kickstarter/issues/787',
+    cause: "transaction.timeout.ms is above the broker's transaction.max.timeout.ms.",
+    explainedBy: /INVALID_TRANSACTION_TIMEOUT/,
+    needsJvm: true,
+    run: startInTurn(0, ['java', 'long-transaction-timeout', /transaction timeout is larger/]),
+  },
+  {
+    name: 'space-in-topic-name',
+    report: 'https://github.com/dpkp/kafka-python/issues/2095',
+    cause: 'The topic name starts with a space.',
+    explainedBy: /INVALID_TOPIC_EXCEPTION/,
+    run: startInTurn(0, ['librdkafka', 'space_in_topic_name', /TOPIC_EXCEPTION|Invalid topic/]),
+  },
+  {
+    name: 'slow-jobs',
+    report: 'https://github.com/joowani/kq/issues/15',
+    cause: 'A job takes longer than max.poll.interval.ms, so the consumer leaves its group and its commit fails.',
+    explainedBy: /^late-poll/,
+    symptoms: ['rebalances-repeat', 'group-behind', 'group-stopped', 'never-commits'],
+    run: startInTurn(1, ['kafkaPython', 'slow_jobs', /CommitFailed/]),
+  },
+  {
+    name: 'different-partitioners',
+    report: 'https://github.com/tulios/kafkajs/issues/1154',
+    cause: 'kafkajs hashes keys with murmur2 and librdkafka with CRC-32, so one key lands in two partitions.',
+    explainedBy: /^key-in-two-partitions/,
+    run: startInTurn(0, ['kafkajs', 'producesWithKeys', produced], ['librdkafka', 'default_partitioner', produced]),
+  },
+  {
+    name: 'stopped-beyond-retention',
+    report: 'https://github.com/confluentinc/confluent-kafka-dotnet/issues/2009',
+    cause: 'The consumer was stopped for longer than the retention time, and resets to the latest offset.',
+    explainedBy: /^(position-lost|deleted-unread)/,
+    symptoms: ['group-stopped', 'unread-near-retention'],
+    orderConfigs: { 'retention.ms': '10000', 'segment.ms': '3000' },
+    run: startInTurn(1, ['librdkafka', 'resets_to_latest', /(^consumed[^]*){11}/m]),
+  },
+  {
+    name: 'missing-snappy-codec',
+    report: 'https://github.com/tulios/kafkajs/issues/1475',
+    cause: 'The records are compressed with Snappy, for which kafkajs has no codec.',
+    explainedBy: /snappy/i,
+    symptoms: ['group-stopped'],
+    run: startInTurn(0, ['librdkafka', 'compresses_with_snappy', /^/], ['kafkajs', 'parsesOrders', /Snappy compression/]),
+  },
+  {
+    name: 'record-too-large',
+    report: 'https://github.com/IBM/sarama/issues/1186',
+    cause: 'The size limit was raised in the producer, but not in the broker. Both sizes are scaled down.',
+    explainedBy: /^record-too-large|MESSAGE_TOO_LARGE/,
+    async run(session) {
+      await session.broker.createTopic('files', { 'max.message.bytes': '10000' })
+      await startInTurn(0, ['go', 'large-records', /too large/])(session)
+    },
+  },
+  {
+    name: 'missing-topic',
+    report: 'https://github.com/twmb/franz-go/issues/139',
+    cause: 'The topic does not exist, and franz-go does not request its creation by default.',
+    explainedBy: /^unknown-topic|UNKNOWN_TOPIC_OR_PARTITION/,
+    run: startInTurn(0, ['go', 'missing-topic', /UNKNOWN_TOPIC_OR_PARTITION/]),
+  },
+  {
+    name: 'one-group-for-two-topics',
+    report: 'https://github.com/tulios/kafkajs/issues/699',
+    cause: 'Two kafkajs consumers share a group but subscribe to different topics, so most partitions are not consumed.',
+    explainedBy: /^(mixed-subscriptions|unread-subscription)/,
+    symptoms: ['partition-unassigned', 'member-stuck', 'group-behind'],
+    async run(session) {
+      await session.broker.createTopic('payments')
+      await startInTurn(1, ['kafkajs', 'parsesOrders', consumed], ['kafkajs', 'consumesPayments', /has joined/])(session)
+    },
+  },
+  {
+    name: 'no-common-assignor',
+    report: 'https://github.com/tulios/kafkajs/issues/463',
+    cause: "Another library joins the group of a kafkajs consumer, and does not have kafkajs's assignor.",
+    explainedBy: /^no-common-assignor|INCONSISTENT_GROUP_PROTOCOL/,
+    run: startInTurn(1, ['kafkajs', 'parsesOrders', consumed], ['librdkafka', 'subscribes', /Inconsistent group protocol/]),
+  },
 ]
