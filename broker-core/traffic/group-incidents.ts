@@ -15,7 +15,7 @@ import { type Counts, readCounts, newTallies, type Scope, type Tallies } from '.
 const countNames = [
   /** The member left, and gave an exceeded poll interval as the reason. */
   'latePolls',
-  /** The member left without a reason after a whole poll interval without commits, and later rejoined on the same connection. */
+  /** The member left without a reason after a whole poll interval without commits, and its client later rejoined. */
   'absences',
   /** The member stayed connected, but was silent for longer than its session timeout and was removed from the group. */
   'silences',
@@ -77,6 +77,8 @@ export class GroupIncidentTracker {
     observe(consumerGroupHeartbeat, { answered: (...seen) => this.#onConsumerHeartbeat(...seen) }),
   ]
   readonly #memberships = new WeakMap<Connection, Membership>()
+  /** The last membership that each client left, for an application that restarts before it rejoins. */
+  readonly #departures = new WeakMap<Client, Membership>()
   readonly #pauses: PauseDetector
 
   constructor(pauses: PauseDetector) {
@@ -134,6 +136,7 @@ export class GroupIncidentTracker {
     const wasPaused = this.#pauses.resumedMs > (membership?.committedMs || membership?.joinedMs || atMs)
     if (isLate && !wasPaused) this.#count(exchange, 'latePolls', atMs).limitMs = membership?.pollIntervalMs ?? 0
     if (membership === undefined || membership.end !== null) return
+    this.#departures.set(exchange.client, membership)
     const { committedMs, joinedMs, pollIntervalMs } = membership
     const wasIdle = atMs - committedMs >= Math.max(resubscribeMs, pollIntervalMs - commitIntervalMs)
     membership.end = {
@@ -143,8 +146,8 @@ export class GroupIncidentTracker {
   }
 
   #rejoined(exchange: Exchange<GroupApi>, nowMs: number): void {
-    const membership = this.#membershipOf(exchange)
-    if (!membership?.end?.isSuspect) return
+    const membership = this.#membershipOf(exchange) ?? this.#departures.get(exchange.client)
+    if (!membership?.end?.isSuspect || membership.groupId !== exchange.request.groupId) return
     const { atMs } = membership.end
     if (exchange.startedMs - atMs >= resubscribeMs) this.#count(exchange, 'absences', nowMs).limitMs = membership.pollIntervalMs
     membership.end = { atMs, isSuspect: false }

@@ -118,12 +118,12 @@ export const latePoll: Check = context =>
       of: incidents.groupId,
       role: 'cause',
       harm: Harm.fromCounter([incidents], 'latePolls'),
-      harmless: 'It may also unsubscribe and subscribe again on purpose.',
+      harmless: 'It may also have left and rejoined on purpose.',
       groups: [incidents.groupId],
       sentence: `${clientName(client)} ${isReported ? '' : 'probably '}polls too late and drops out of ${incidents.groupId}.`,
       evidence: isReported
         ? `It left ${formatTimes(count.total)} because it had not polled for ${limit}. Uncommitted records are processed again.`
-        : `It left ${formatTimes(count.total)} while it stayed connected, rejoined, and fetched the same records again. Its maximum poll interval is ${limit}.`,
+        : `It left ${formatTimes(count.total)} after a whole poll interval without commits, rejoined, and fetched the same records again. Its maximum poll interval is ${limit}.`,
       cure: 'Process fewer records per poll, or allow more time between polls. A member that hangs is then noticed later.',
       ...timesOf(count),
       settings: settings.pollInterval(limitMs ? raiseLimit(limitMs) : 600_000),

@@ -16,6 +16,7 @@ import { rowsOfClient, rowsOfGroup, rowsOfTransactionalId } from './client-conte
 /** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */
 const recurringMs = 5_000
 const stillRecurringMs = 15_000
+const streamsTimeoutsMin = 3
 
 /** A more specific cause than the error table can give. `sentence` gets the name, or the number, of the affected clients. */
 interface SpecificCause extends Pick<ClientDraft, 'id' | 'settings'> {
@@ -60,7 +61,7 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
   const count = sumOf(errors, it => it.count)
   const topics = distinct(errors.map(it => it.topic))
   const groups = distinct(errors.map(it => it.groupId))
-  const target = [...topics, ...groups].length === 0 ? '' : ` for ${formatList([...topics, ...groups])}`
+  const target = [...topics, ...groups].length === 0 ? '' : ` for ${formatList([...topics, ...groups].map(quoteIfOdd))}`
   const failed = `${formatList(distinct(errors.map(it => it.api)))}${target} failed ${formatTimes(count.total)}`
   const persistedMs = errors.reduce((longest, it) => Math.max(longest, it.persistedMs), 0)
   return clientDraft(clients, {
@@ -83,6 +84,9 @@ function describeErrors(context: ClientContext, key: string, errors: readonly Cl
     ...timesOf(count),
   })
 }
+
+/** A stray space is often the very reason for the error. */
+const quoteIfOdd = (name: string): string => (/^[\w.-]+$/.test(name) ? name : JSON.stringify(name))
 
 const tooLarge: Refinement = (error, { clientOf }) => {
   const { batch, topic } = error
@@ -111,7 +115,7 @@ const unknownTopic: Refinement = ({ api, client, topic }, { activity, topics }) 
   if (api !== 'Metadata') return /^(Describe|Delete|Create)|Alter/.test(api) ? 'harmless' : undefined
   const used = [...rowsOfClient(activity.produced, client), ...rowsOfClient(activity.consumed, client)]
   if (topic === null || topics.has(topic) || used.some(it => it.topic === topic)) return 'harmless'
-  return { id: 'unknown-topic', sentence: who => `${topic}, requested by ${who}, does not exist.` }
+  return { id: 'unknown-topic', sentence: who => `Topic ${topic} does not exist, but is requested by ${who}.`, cause: '' }
 }
 
 const oldVersion: Refinement = (error, { clientOf }) => {
@@ -168,7 +172,7 @@ const notMember: Refinement = ({ api, client, count, groupId, isMember }, { acti
 }
 
 /** The coordinator fences a producer only if another one takes its transactional id, or if its transaction times out. */
-const fenced: Refinement = ({ error, transactionalId, count }, { activity }) => {
+const fenced: Refinement = ({ error, transactionalId, count, identity }, { activity }) => {
   // A producer that is only idempotent bumps its epoch and retries.
   if (transactionalId === null) return error === 'INVALID_PRODUCER_EPOCH' ? 'harmless' : undefined
   const rows = rowsOfTransactionalId(activity.transactionalIds, transactionalId)
@@ -183,6 +187,8 @@ const fenced: Refinement = ({ error, transactionalId, count }, { activity }) => 
       settings: settings.uniqueTransactionalId,
       others: successors,
     }
+  // A long rebalance outlasts the 10 s transactions of Kafka Streams, which then recovers by design.
+  if (identity.clientId.includes('-StreamThread-') && count.seconds < streamsTimeoutsMin) return 'harmless'
   const timeoutMs = rows.find(it => it.timeoutMs !== null)?.timeoutMs ?? 0
   const isOldEnough = rows.some(row => row.claims.some(claim => count.lastMs - claim.atMs >= timeoutMs))
   if (timeoutMs <= 0 || !isOldEnough || rows.every(it => it.fencings.length === 0)) return undefined

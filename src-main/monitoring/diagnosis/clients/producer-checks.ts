@@ -79,7 +79,7 @@ export const noIdempotence: Check = ({ activity, clientOf }) => {
         sentence: `${name} produces to ${nameOrCount(topicsOf(rows), 'topic')} without idempotence.`,
         evidence: `It produced ${plural(records.total, 'record')} without a producer id. A retry can store records twice or out of order.`,
         cure: idempotenceFix,
-        settings: name.startsWith('connector-producer-') ? settings.connectIdempotence : settings.idempotence,
+        settings: /^connector-(dlq-)?producer-/.test(name) ? settings.connectIdempotence : settings.idempotence,
         topics: topicsOf(rows),
         sinceMs: records.firstMs,
       })

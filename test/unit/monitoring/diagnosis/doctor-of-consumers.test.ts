@@ -160,6 +160,17 @@ table('late polls', [
     'because it had not polled for 20 s',
   ],
   ['without a reason', s => away(s, {}), 'late-poll', 'max.poll.interval.ms=40000'],
+  [
+    'followed by a restart',
+    s => {
+      const member = s.start().join().resume(0).fetch(0, batch(10)).fetch(10)
+      sideBySide(s, 20, member)
+      member.leave().close()
+      s.pass(2_000)
+      s.start().join().fetch(0, batch(10))
+    },
+    'late-poll',
+  ],
   ['another reason', s => away(s, { reason: 'the consumer unsubscribed from all topics' })],
   ['subscribing anew at once', s => away(s, { awayMs: 10 })],
   ['a break after a commit', s => away(s, { isCommitted: true, resumeAt: 5 })],
@@ -426,12 +437,7 @@ table('connections', [
   ['only its coordinator', s => visits(s, it => it.connection.ask(findCoordinator, 2, {})()), 'only-metadata'],
   ['a tool that lists a topic', s => visits(s, () => undefined)],
   ['a producer with nothing to write', s => lookUps(s, s.start(), 'orders', 20, 300_000)],
-  [
-    'a topic that is missing',
-    s => lookUps(s, s.start(), 'ordres', 6, 1_000),
-    'unknown-topic',
-    'ordres, requested by app, does not exist',
-  ],
+  ['a topic that is missing', s => lookUps(s, s.start(), 'ordres', 6, 1_000), 'unknown-topic', 'Topic ordres does not exist'],
   ['a topic that comes a moment later', s => lookUps(s, s.start(), 'ordres', 20, 100)],
   ['all topics all the time', s => lookUps(s, s.start().fetch(0), null, 60, 100), 'metadata-storm', '"now":10'],
   ['a refresh every second', s => lookUps(s, s.start().fetch(0), null, 60, 1_000)],
