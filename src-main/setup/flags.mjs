@@ -63,7 +63,7 @@ export const ownCommands = {
       input: { value: 'TOPIC', help: 'the topic that the application consumes, instead of orders' },
       output: { value: 'TOPIC', help: 'the topic that the application produces to, instead of payments' },
       group: { value: 'GROUP', help: 'the consumer group of the application, instead of billing' },
-      guarantee: { value: 'NAME', help: 'at-least-once (default) or exactly-once' },
+      guarantee: { value: 'GUARANTEE', help: 'at-least-once (default) or exactly-once' },
       records: { value: 'FILE', help: 'take the input records from this bundle or JSON Lines file' },
       schema: { value: 'SUBJECT', help: 'generate the input values from this registered schema, or encode --records with it' },
       registry: { value: 'URL', help: 'the schema registry to copy --schema from (default: the application registers it)' },
@@ -75,7 +75,7 @@ export const ownCommands = {
       report: { value: 'FILE', help: 'also write the report to this file, as Markdown' },
       json: { help: 'print the report as JSON' },
       restart: { help: 'restart the application when it crashes' },
-      wait: { value: 'TIME', help: 'how long the application may take to connect (default: 1m)' },
+      wait: { value: 'TIME', help: 'how long the application may take to start (default: 1m)' },
     },
   },
   export: {

@@ -9,6 +9,9 @@ import { projectFolder } from './serve-process.ts'
 /** kafkajs without idempotence. Its arguments are acks and the key; its values are `payload-1` and so on. */
 export const payingProgram = [process.execPath, join(projectFolder, 'test', 'interop', 'kafkajs-payer.mjs')]
 
+/** Copies values under new keys. Its arguments are the input, the output, the group, and optionally `commit-first`. */
+export const relayProgram = [process.execPath, join(projectFolder, 'test', 'interop', 'kafkajs-relay.mjs')]
+
 /** Starts the built `brokerbench scenario --json` in a folder of its own. A scenario of several lines is saved there as `mine.yaml`. */
 export function startScenario(
   { onTestFinished }: Pick<TestContext, 'onTestFinished'>,

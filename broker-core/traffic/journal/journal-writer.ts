@@ -36,6 +36,8 @@ type WriterEnv = Pick<Env, 'clock' | 'timers' | 'compression'>
 interface Recorder {
   readonly env: WriterEnv
   readonly journal: Journal
+  /** The offsets that this broker has stored during the run, by group, topic and partition. */
+  readonly committed: Map<string, number>
   /** Undefined for unknown topics, and for the internal ones of Kafka and the schema registry. */
   topic(name: string, topicId: string): number | undefined
   add(entry: Partial<JournalEntry>): number
@@ -44,6 +46,8 @@ interface Recorder {
 interface Observation<Response> {
   /** The stem of the request's protocol events, if it can be held. */
   readonly event?: 'produce' | 'commit' | 'fetch' | 'transaction-end' | undefined
+  /** A commit that only repeats the stored offsets is held like any other, but is not the event that a fault waits for. */
+  readonly isRepetition?: boolean
   /** Returns whether the request took effect. */
   answered(response: Response): boolean
 }
@@ -102,7 +106,7 @@ const observeProduce: Observer<typeof produce> = ({ topicData, acks, transaction
 }
 
 function observeCommit(request: RequestOf<typeof offsetCommit | typeof txnOffsetCommit>, recorder: Recorder) {
-  const { journal, env } = recorder
+  const { journal, env, committed } = recorder
   const common = {
     kind: entryKinds.commit,
     group: journal.intern(request.groupId),
@@ -113,18 +117,21 @@ function observeCommit(request: RequestOf<typeof offsetCommit | typeof txnOffset
     const topic = recorder.topic(name, topicId)
     if (topic === undefined) return []
     return partitions.map(({ partitionIndex: partition, committedOffset: offset }) => {
-      return { name, topicId, partition, row: recorder.add({ ...common, topic, partition, offset }) }
+      const key = `${common.group} ${topic} ${partition}`
+      return { name, topicId, partition, key, offset, row: recorder.add({ ...common, topic, partition, offset }) }
     })
   })
   const answered = ({ topics }: ResponseOf<typeof offsetCommit>) => {
     const codes = commits.map(commit => {
       const result = topics.find(it => isSameTopic(commit, it))?.partitions.find(it => it.partitionIndex === commit.partition)
       if (result !== undefined) journal.answer(commit.row, result.errorCode, env.clock.nowMs())
+      if (result?.errorCode === 0) committed.set(commit.key, commit.offset)
       return result?.errorCode
     })
     return codes.includes(0)
   }
-  return { event: commits.length > 0 ? ('commit' as const) : undefined, answered }
+  const isRepetition = commits.every(it => it.offset <= (committed.get(it.key) ?? 0))
+  return { event: commits.length > 0 ? ('commit' as const) : undefined, isRepetition, answered }
 }
 
 const observeEndTxn: Observer<typeof endTxn> = ({ committed, producerId, producerEpoch }, { add, journal, env }) => {
@@ -202,6 +209,7 @@ export class JournalWriter {
   readonly #hold: RequestHold
   readonly #brokerId: number
   readonly #env: WriterEnv
+  readonly #committed = new Map<string, number>()
 
   constructor(memory: ArrayBufferLike, brokerId: number, env: WriterEnv) {
     this.#journal = new Journal(memory)
@@ -219,24 +227,27 @@ export class JournalWriter {
     const decoded = isApplication || header.apiKey === produce.key ? tryDecodeRequest(frame) : undefined
     if (decoded?.kind !== 'request') return serve()
     const topics: number[] = []
-    const { event, answered } = observe(decoded.body as never, this.#recorder(isApplication, names, topics))
+    const { event, isRepetition, answered } = observe(decoded.body as never, this.#recorder(isApplication, names, topics))
     const canHold = isApplication && event !== undefined
+    const holdAt = (moment: 'before' | 'after', next: () => PendingReply): PendingReply => {
+      if (isRepetition !== true) this.#hold.trigger(`${moment}-${event}`, topics)
+      return this.#afterHold(next)
+    }
     const respond = (reply: ReplyChunks): PendingReply => {
       // A commit counts even if its client has gone, but a record is acknowledged or delivered only to a client that is there.
       if (from.isClosed() && (event === 'produce' || event === 'fetch')) return reply
       const body = reply && decodeResponse(decoded.api, header.apiVersion, joinBytes(reply).subarray(4)).body
       const tookEffect = body === undefined || answered(body as never)
-      return canHold && tookEffect ? this.#holdAt(`after-${event}`, topics, () => reply) : reply
+      return canHold && tookEffect ? holdAt('after', () => reply) : reply
     }
     const proceed = (): PendingReply => {
       const response = serve()
       return response instanceof Promise ? response.then(respond) : respond(response)
     }
-    return canHold && event !== 'fetch' ? this.#holdAt(`before-${event}`, topics, proceed) : proceed()
+    return canHold && event !== 'fetch' ? holdAt('before', proceed) : proceed()
   }
 
-  #holdAt(event: string, topics: readonly number[], proceed: () => PendingReply): PendingReply {
-    this.#hold.trigger(event, topics)
+  #afterHold(proceed: () => PendingReply): PendingReply {
     const held = this.#hold.wait(this.#env.timers)
     if (held === undefined) return proceed()
     return held.then(mayProceed => (mayProceed ? proceed() : Promise.reject(new ClosedByFault())))
@@ -249,6 +260,7 @@ export class JournalWriter {
     return {
       env: this.#env,
       journal,
+      committed: this.#committed,
       topic(name, topicId) {
         const topic = resolveTopicName(name, topicId, names)
         if (topic === undefined || topic.startsWith('_')) return undefined

@@ -74,8 +74,13 @@ export async function playApplicationFault(fault: ApplicationFault, stage: Fault
   }
   await expireSessions(stage.client)
   await stage.waitForDuration()
+  const restartedMs = Date.now()
   application.start(1)
-  return undefined
+  // The fault lasts until the application is back, so that deadlines do not include its startup time.
+  const isBack = await stage.waitFor(({ assignments, fetched, produced }) =>
+    [...assignments, ...fetched, ...produced].some(it => it.isApplication === 1 && it.atMs > restartedMs),
+  )
+  return isBack ? undefined : 'The application did not resume its work after the restart. --wait gives it more time to start.'
 }
 
 async function freeze(stage: FaultStage): Promise<string | undefined> {

@@ -160,6 +160,7 @@ function offered(shop: Shop): ShippedScenarioView[] {
 export function localScenarios(parts: ScenarioParts): LocalScenarios {
   const view = watched<ScenarioRunView | null>(null)
   let present: { readonly run: ScenarioRun; readonly shown: Promise<void> } | undefined
+  parts.host?.onReplaced(({ summary }) => present?.run.stop(summary))
   const close = async () => {
     present?.run.stop('it was stopped')
     await present?.shown

@@ -23,6 +23,8 @@ const examples: Readonly<Record<string, string>> = {
   P: '1234',
   'name=value': 'a=b',
   TIME: '5s',
+  FIELD: 'value.id',
+  GUARANTEE: 'exactly-once',
   'A=B': 'a=b',
   'name=level': 'group.version=1',
 }
@@ -36,7 +38,7 @@ const parsers: readonly [string, Flags, (args: readonly string[]) => unknown][] 
   ['serve', ownCommands.serve.flags, parseServeOptions],
   ['open', ownCommands.open.flags, args => parseServeOptions(args, ownCommands.open)],
   ['proxy', ownCommands.proxy.flags, args => parseProxyOptions(['--command-config', 'file', ...args])],
-  ['scenario', ownCommands.scenario.flags, args => parseScenarioOptions(['file', ...args, '--', 'app'])],
+  ['scenario', ownCommands.scenario.flags, args => parseScenarioOptions(['file', '--schema', 'subject', ...args, '--', 'app'])],
   ['export', flagsOfExport, args => parseExportOptions(['--for', 'kafka', 'folder', ...args])],
   ['broker', ownCommands.broker.flags, args => parseBrokerOptions(['--config', 'file', ...args])],
   ['format', ownCommands.format.flags, args => parseFormatOptions(['--config', 'file', ...args])],
