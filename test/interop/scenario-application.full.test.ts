@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { relayProgram, startScenario } from '../helpers/scenario-command.ts'
 
-const scenario = (fault: string) => `format: 2
+const scenario = (fault: string, length = '500ms') => `format: 2
 brokers: 1
 link: value.id
 topics: { orders: , payments: }
 feed: [{ topic: orders, rate: 40, for: 500ms }]
 faults: [{ at: 200ms, ${fault} }]
-length: 500ms
+length: ${length}
 patience: 2s
 expect: [{ keys: orders, reach: payments }]
 `
@@ -32,7 +32,7 @@ it.concurrent.for([
   ['SIGINT', 2],
   ['SIGKILL', null],
 ] as const)('%s while the application is frozen leaves no process', async ([signal, status], context) => {
-  const run = startScenario(context, scenario('application: freeze, for: 5m'), ['--', ...forking])
+  const run = startScenario(context, scenario('application: freeze, for: 5m', '6m'), ['--', ...forking])
   await context.expect.poll(run.stderr).toContain('is frozen')
   run.child.kill(signal)
   context.expect(await run.status).toBe(status)

@@ -167,7 +167,9 @@ async function readJsonLines(path: string): Promise<FileContents> {
   }
   const records = await takeFirst(read())
   const unclear = file.unclear()
-  if (unclear !== null) throw new Error(`${unclear} Write each record as {"key": …, "value": …}.`)
+  // Lines that do not look like exported records at all are values.
+  if (unclear !== null && file.reading.fields?.value !== 'whole')
+    throw new Error(`${unclear}. Write each record as {"key": …, "value": …}`)
   return { records, schemas: [], isText: true }
 }
 
