@@ -26,7 +26,7 @@ test('leads from the map to a topic, whose records name their author and the gro
 
   await box('Topics', topic).press('Enter')
   await recordRows(page).filter({ hasText: 'first' }).click()
-  await expect(inspector(page)).toContainText(`By${writer}, in a batch of 3Committed by${group}`)
+  await expect(inspector(page)).toContainText(`Producer${writer}, in a batch of 3Committed by${group}`)
   await recordRows(page).filter({ hasText: 'second' }).click()
   await expect(inspector(page)).toContainText(`in a batch of 3Not committed by${group}`)
   await page.getByRole('tab', { name: 'Groups' }).click()
