@@ -179,7 +179,7 @@ function rejectImmutableChanges({ kind }: ConnectionView, patch: Partial<Connect
   if (kind === 'local' && patch.readOnly === true) throw refused('the local cluster cannot be made read-only')
   if (kind === 'local' && (patch.bootstrap !== undefined || patch.security !== undefined))
     throw refused('the address of the local cluster cannot be changed here')
-  if (kind !== 'foreign' && patch.route) throw refused('only a connection to another cluster can have a route')
+  if (kind !== 'foreign' && patch.route) throw refused('only a connection to another cluster can have a tunnel')
   if (kind === 'directory' && patch.readOnly === false) throw refused('a log directory is always read-only')
 }
 

@@ -318,7 +318,7 @@ function advertisedProblem(
   if (failure !== undefined && (unreachable.length === 0 || isOtherCluster(failure))) return failure
   const names = unreachable.map(({ nodeId, host, port }) => `broker ${nodeId} at ${host}:${port}`).join(', ')
   if (tunnel !== undefined && failure instanceof NetworkError)
-    return new Error(`the route does not reach ${names}: ${failure.detail}`)
+    return new Error(`the tunnel does not reach ${names}: ${failure.detail}`)
   return new Error(`this computer cannot reach ${names}: advertised.listeners may name an address of another network`)
 }
 

@@ -33,7 +33,7 @@ export function installDeb(updater: DebCommands, install: () => void, version: s
     updater.runCommandWithSudoIfNeeded = run
   }
   if (packageState() !== `installed ${version.replaceAll('-', '~')}`)
-    throw new Error('The system did not install the package; Help › Show Logs says why')
+    throw new Error('The package could not be installed; see Help › Show Logs')
 }
 
 const queryDpkg = (): string =>

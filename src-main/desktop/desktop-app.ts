@@ -150,7 +150,7 @@ function logStartup({ version }: PackageInfo, log: AppLog): void {
     applicationName: 'Brokerbench',
     applicationVersion: version,
     version: `Electron ${process.versions['electron']}`,
-    copyright: 'The Brokerbench authors. Licence: Apache-2.0. Help › Licences shows those of its parts.',
+    copyright: 'The Brokerbench authors. Licence: Apache-2.0. See Help › Licences for third-party licences.',
   })
 }
 

@@ -15,7 +15,7 @@ export function licenceText(root: string): string {
     return files.map(file => `## ${name}\n\n${read('node_modules', name, file)}`)
   })
   return [
-    'Brokerbench and its parts. Those of Electron and Chromium are in LICENSES.chromium.html, in the folder of the program.',
+    'Licences of Brokerbench and its dependencies. Those of Electron and Chromium are in LICENSES.chromium.html in the application folder.',
     `## Brokerbench\n\n${read('LICENSE')}`,
     ...['main', 'renderer'].map(bundle => read('out', bundle, 'licenses.md')),
     ...packageLicences,

@@ -19,8 +19,8 @@ export function newestVersion(releasePage: string): Promise<string> {
     session: session.fromPartition('new-version'),
   })
   return new Promise<string>((resolve, reject) => {
-    const none = new Error('The release page names no version')
-    setTimeout(() => reject(new Error('The release page does not answer')), timeoutMs).unref()
+    const none = new Error('The release page lists no version')
+    setTimeout(() => reject(new Error('The release page is not responding')), timeoutMs).unref()
     request.on('redirect', (_status, _method, address) => {
       const version = parseReleaseVersion(address)
       if (version === undefined) reject(none)
@@ -110,7 +110,7 @@ async function installBundle(): Promise<ExitStep> {
  * ports.
  */
 function installOnLinux(updater: BaseUpdater): void {
-  let failure = new Error('The system did not install it')
+  let failure = new Error('The update could not be installed')
   const keep = (error: Error) => (failure = error)
   updater.on('error', keep)
   const isInstalled = updater.install(true, false)

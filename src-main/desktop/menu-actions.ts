@@ -86,12 +86,12 @@ function menuActions(parts: MenuParts): MenuActions {
       window.show(page === 'settings' || page === 'connections' ? `#/${page}` : connectionHash(connection, page))
     },
     showConnection: id => window.show(connectionHash(id)),
-    startCluster: () => tryTo('The cluster did not start', () => host?.start()),
-    stopCluster: () => tryTo('The cluster did not stop', () => host?.stop()),
+    startCluster: () => tryTo('Could not start the cluster', () => host?.start()),
+    stopCluster: () => tryTo('Could not stop the cluster', () => host?.stop()),
     openWindow: window.openAnother,
-    openFolder: () => tryTo('The folder was not opened', () => openFolder(parts.dataDirectory)),
-    showLicences: () => tryTo('The licences were not opened', showLicences),
-    showAbout: () => tryTo('The licences were not opened', () => showAbout(parts)),
+    openFolder: () => tryTo('Could not open the folder', () => openFolder(parts.dataDirectory)),
+    showLicences: () => tryTo('Could not open the licences', showLicences),
+    showAbout: () => tryTo('Could not open the licences', () => showAbout(parts)),
     ...helpActions(parts),
     copyAddress: () => host !== undefined && void clipboard.writeText(host.bootstrap),
     chooseOnClose: onClose => change({ onClose }),
@@ -110,7 +110,7 @@ function menuActions(parts: MenuParts): MenuActions {
 async function openFolder(data: string): Promise<void> {
   const { filePaths } = await dialog.showOpenDialog({
     title: 'Open a log directory',
-    message: 'Choose the data directory of a Kafka broker. It is only read.',
+    message: 'Choose a Kafka broker’s log directory. It is opened read-only.',
     properties: ['openDirectory', 'showHiddenFiles'],
   })
   const [folder] = filePaths
@@ -141,7 +141,7 @@ function helpActions({
       const path = await installCommand(ownProgram(), process.platform)
       running.notices.add('info', 'The command is installed', `Start a new terminal, then try: brokerbench --help (${path})`)
     } catch (error) {
-      running.notices.add('error', 'The command was not installed', messageOf(error))
+      running.notices.add('error', 'Could not install the command', messageOf(error))
     }
   }
   return {

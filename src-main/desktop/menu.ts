@@ -135,7 +135,7 @@ const editItems = ({ press }: MenuActions): Items => [
 ]
 
 const viewItems = ({ press, show }: MenuActions): Items => [
-  { label: 'Go to Anything', accelerator: 'CmdOrCtrl+K', click: () => press('k', true) },
+  { label: 'Command Palette', accelerator: 'CmdOrCtrl+K', click: () => press('k', true) },
   separator,
   { label: 'Overview', accelerator: 'CmdOrCtrl+1', click: () => show('overview') },
   { label: 'Topics', accelerator: 'CmdOrCtrl+2', click: () => show('topics') },
@@ -161,13 +161,13 @@ const clusterItems = ({ cluster }: MenuState, actions: MenuActions): Items => [
 ]
 
 const helpItems = ({ platform, looksForVersions: checksForUpdates, update }: MenuState, actions: MenuActions): Items => [
-  { label: 'Keys of This Screen', accelerator: 'F1', click: () => actions.press('?', false) },
+  { label: 'Keyboard Shortcuts', accelerator: 'F1', click: () => actions.press('?', false) },
   separator,
   { label: 'Show Logs', click: actions.showLogs },
   ...(actions.reportIssue === undefined ? [] : [{ label: 'Report an Issue', click: actions.reportIssue }]),
   ...(actions.installCommand === undefined
     ? []
-    : [{ label: 'Install the Command “brokerbench”', click: actions.installCommand }]),
+    : [{ label: 'Install the “brokerbench” Command', click: actions.installCommand }]),
   { label: 'Licences', click: actions.showLicences },
   ...(checksForUpdates === undefined
     ? []

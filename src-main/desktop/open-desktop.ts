@@ -48,7 +48,7 @@ function keychainSecrets(path: string, onProblem: (problem: string) => void): Se
       try {
         return safeStorage.decryptString(Buffer.from(text, 'base64'))
       } catch {
-        onProblem('a password could not be opened with the keychain of this system: enter it again')
+        onProblem('a password could not be read from the system keychain: enter it again')
         return undefined
       }
     },
@@ -72,7 +72,7 @@ const startUtilityWorker: StartWorker = entryPath => {
   const env = { ...process.env, BROKERBENCH_COMPILED_FOLDER: String(getEnvironmentData('compiledFolder')) }
   const child = utilityProcess.fork(entryPath, [], { serviceName: 'Brokerbench records', stdio: 'ignore', env })
   const gone = new Promise<string>(resolve => {
-    child.once('exit', code => resolve(`it ended by itself (status ${code})`))
+    child.once('exit', code => resolve(`it exited unexpectedly (status ${code})`))
   })
   return {
     post: message => child.postMessage(message),

@@ -129,7 +129,7 @@ const restartQuestion = (version: string, address: string | undefined) => ({
   type: 'question' as const,
   title: 'Brokerbench',
   message: `Version ${version} is ready to install`,
-  detail: `${address === undefined ? '' : `Clients of ${address} lose their connection for a moment. `}Topics, records and connections are kept.`,
+  detail: `${address === undefined ? '' : `Clients of ${address} will be disconnected briefly. `}Topics, records and connections are kept.`,
   buttons: ['Install and Restart', 'Later'],
   cancelId: 1,
 })
@@ -197,10 +197,8 @@ function createCloseGuard({ memory, runningAt, isEnding, platform }: ClosingOpti
 const question = (address: string, platform: string) => ({
   type: 'question' as const,
   message: 'The cluster stops when the window closes',
-  detail: `Clients of ${address} lose their connection. Topics and records are kept for the next start.\n\nIt can also go on without a window: ${
-    platform === 'darwin' ? 'the Dock' : 'the icon in the notification area, or another start,'
-  } brings the window back.`,
+  detail: `Clients of ${address} will be disconnected. Topics and records are kept for the next start.\n\nThe cluster can also keep running in the background. Use ${platform === 'darwin' ? 'the Dock' : 'the tray icon or the launcher'} to reopen the window.`,
   buttons: ['Stop the Cluster', 'Keep It Running', 'Cancel'],
   cancelId: 2,
-  checkboxLabel: 'Do the same from now on',
+  checkboxLabel: 'Remember my choice',
 })

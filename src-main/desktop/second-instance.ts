@@ -31,6 +31,6 @@ export async function handleSecondInstance(
   try {
     window.show(connectionHash(await connections.idOf(open), pageOfTarget(parseOpenTarget(open))))
   } catch (error) {
-    running.notices.add('error', `${open} was not opened`, messageOf(error))
+    running.notices.add('error', `Could not open ${open}`, messageOf(error))
   }
 }

@@ -80,7 +80,7 @@ export function newUpdates(parts: UpdateParts): Updates {
     change(version, 'installing')
     await installer.install(version).then(parts.quit, (error: unknown) => {
       change(version, 'available')
-      notices.add('error', `Version ${version} was not installed`, reasonOf(error))
+      notices.add('error', `Could not install version ${version}`, reasonOf(error))
     })
   }
   return {
@@ -94,7 +94,7 @@ export function newUpdates(parts: UpdateParts): Updates {
     check: () =>
       checkNow().then(
         () => void (update ?? notices.add('info', 'Brokerbench is up to date', `You have version ${parts.version}.`)),
-        (error: unknown) => notices.add('error', 'The check for updates failed', reasonOf(error)),
+        (error: unknown) => notices.add('error', 'Could not check for updates', reasonOf(error)),
       ),
     async download() {
       if (update?.step !== 'available' || installer === undefined) return
@@ -104,7 +104,7 @@ export function newUpdates(parts: UpdateParts): Updates {
         change(await installer.download(), 'downloaded')
       } catch (error) {
         change(version, 'available')
-        return notices.add('error', `Version ${version} was not downloaded`, reasonOf(error))
+        return notices.add('error', `Could not download version ${version}`, reasonOf(error))
       }
       if (await parts.wantsRestart(update.version)) await install()
     },
@@ -116,11 +116,11 @@ const reasons: readonly (readonly [RegExp, string])[] = [
   [/ERR_CERT_DATE_INVALID/, 'The certificate of the release page has expired, or the clock of this computer is wrong'],
   [/ERR_CERT_/, 'This computer does not trust the certificate of the release page'],
   [/net::ERR_/, 'The release page cannot be reached'],
-  [/checksum mismatch/, 'The file is damaged: its checksum differs from that of the release'],
-  [/not signed by|code signature/i, 'Its signature is not valid, or is not that of this program'],
+  [/checksum mismatch/, 'The download is damaged: its checksum does not match the release'],
+  [/not signed by|code signature/i, 'Its signature is invalid, or belongs to another application'],
   [/Cannot find channel|status 404/, 'The release has no update for this system'],
-  [/EACCES|EROFS|EPERM/, 'The program cannot write where it is installed'],
-  [/^Command \w+ exited/, 'The system did not install the package; Help › Show Logs says why'],
+  [/EACCES|EROFS|EPERM/, 'The installation folder is not writable'],
+  [/^Command \w+ exited/, 'The package could not be installed; see Help › Show Logs'],
 ]
 
 /** Summarizes an error, because the updater's messages contain stack traces and whole responses. The log has the full text. */

@@ -102,13 +102,13 @@ export function FaultBand() {
   const page = scenario === undefined ? 'faults' : 'scenarios'
   const isPageOpen = useTabs(({ tabs, activeId }) => tabs.find(tab => tab.id === activeId)?.route.kind === page)
   if (connection === null || (on.length === 0 && scenario === undefined)) return null
-  const count = on.length === 1 ? 'A fault is on:' : `${on.length} faults are on:`
+  const count = on.length === 1 ? 'Active fault:' : `${on.length} active faults:`
   const sentences = on.map(({ sentence }) => sentence).join(' ') || scenario?.title
   return (
-    <section className={styles.faultBand} aria-label="Faults that are on">
+    <section className={styles.faultBand} aria-label="Active faults">
       <Zap size={14} className="warn" aria-hidden />
       <span className="cut" role="status" title={sentences}>
-        <strong>{on.length === 0 ? 'A scenario runs:' : count}</strong> {sentences}
+        <strong>{on.length === 0 ? 'Running scenario:' : count}</strong> {sentences}
       </span>
       {on.length > 0 && <span className="muted">{timeLeft(Math.max(...on.map(({ leftMs }) => leftMs)))}</span>}
       <span className="grow" />

@@ -33,7 +33,7 @@ export function useGeneration(input: unknown): number {
 
 let port: MainPort | undefined
 const client = bridgeClient(message => {
-  if (port === undefined) throw new FailureError({ code: 'DISCONNECTED', message: 'the workbench process is not reachable' })
+  if (port === undefined) throw new FailureError({ code: 'DISCONNECTED', message: 'cannot reach the Brokerbench process' })
   port.send(message)
 })
 
@@ -54,7 +54,7 @@ export async function connectBridge(): Promise<void> {
 
 function onDisconnect(): void {
   port = undefined
-  useLink.setState({ isUp: false, problem: 'the workbench process has gone; trying to reach it again' })
+  useLink.setState({ isUp: false, problem: 'lost the connection to the Brokerbench process; reconnecting' })
   client.disconnected()
   if (!isDesktop()) setTimeout(() => void connectBridge(), reconnectAfterMs)
 }

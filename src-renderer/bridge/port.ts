@@ -46,7 +46,7 @@ export async function browserPort(listener: PortListener): Promise<MainPort> {
   const response = await fetch(location.pathname, { method: 'HEAD' }).catch(() => undefined)
   throw response?.ok === true
     ? new TokenMissing('this browser does not have the token')
-    : new Error('nothing answers at this address')
+    : new Error('no response from this address')
 }
 
 /** Resolves to undefined if the server is unreachable or rejects the token. */

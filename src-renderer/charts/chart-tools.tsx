@@ -12,10 +12,10 @@ import styles from './charts.module.css'
 const words = {
   range: 'Chart range',
   back: 'Back to now',
-  backHint: 'Back to now, as with a double click on the chart',
-  picture: 'Copy as a picture',
-  copied: 'Copied the chart as a picture',
-  notCopied: 'The chart was not copied',
+  backHint: 'Return to the present (or double-click the chart)',
+  picture: 'Copy as image',
+  copied: 'Chart copied as an image',
+  notCopied: 'Could not copy the chart',
 } as const
 
 /** Chooses the period of all charts, and resets the zoom. */
@@ -113,7 +113,7 @@ async function chartPicture(box: HTMLElement, { title, lines }: PictureText): Pr
     y += (sizes[at]?.height ?? 0) + gapPx
   }
   return await new Promise((resolve, reject) =>
-    canvas.toBlob(blob => (blob === null ? reject(new Error('the picture is too large')) : resolve(blob)), 'image/png'),
+    canvas.toBlob(blob => (blob === null ? reject(new Error('the image is too large')) : resolve(blob)), 'image/png'),
   )
 }
 

@@ -57,9 +57,9 @@ export function flowSeries({
 }: Flow): readonly [rates: readonly ChartSeries[], lag: readonly ChartSeries[]] {
   return [
     [
-      { id: 'written', name: 'Written', colour: 'var(--written)', points: written, isArea: true },
-      { id: 'read', name: 'Read', colour: 'var(--read)', points: read },
+      { id: 'written', name: 'Produced', colour: 'var(--written)', points: written, isArea: true },
+      { id: 'read', name: 'Consumed', colour: 'var(--read)', points: read },
     ],
-    [{ id: 'behind', name: 'Behind', colour: 'var(--behind)', points: behind, isArea: true }],
+    [{ id: 'behind', name: 'Lag', colour: 'var(--behind)', points: behind, isArea: true }],
   ]
 }

@@ -3,16 +3,16 @@ import { formatBytes } from '../../src-main/contract/text/numbers.ts'
 /** Texts that several features share: titles of pages, and descriptions of property values. */
 export const texts = {
   linkCopied: 'Link copied',
-  linkCopiedInDesktop: 'Link copied. To open it, paste it into “Go to or do…”.',
+  linkCopiedInDesktop: 'Link copied. To open it, paste it into the command palette.',
   replaced: {
-    title: (name: string) => `${name} now leads to a different cluster.`,
+    title: (name: string) => `${name} now points to a different cluster.`,
     ids: (expected: string | null, found: string | null) => `Expected ID: ${expected ?? 'none'}. Found: ${found ?? 'none'}.`,
-    cause: 'The cluster was recreated, or the address or tunnel points somewhere else. Nothing is read from it or written to it.',
+    cause: 'The cluster was recreated, or the address or tunnel points elsewhere. All requests to it are blocked.',
     accept: 'Accept new cluster…',
     question: (name: string) => `Use the new cluster for ${name}?`,
     action: 'Accept new cluster',
     what: (addresses: string, id: string | null) =>
-      `Pages, commands and the proxy of this connection will use the cluster ${id ?? 'without an ID'} at ${addresses}. Copies and imports that began on the previous cluster cannot be continued.`,
+      `This connection’s pages, commands and proxy will use the cluster ${id ?? 'without an ID'} at ${addresses}. Copies and imports that were started on the previous cluster cannot be resumed.`,
     writable: 'Changes are allowed on this connection.',
   },
   file: {
@@ -28,11 +28,11 @@ export const texts = {
   tooLargeHint: 'Export to a file instead.',
   noGroupId: '(empty group ID)',
 
-  readOnlyDirectory: 'This is a directory without running brokers, so it is read-only.',
+  readOnlyDirectory: 'Log directories are read-only.',
   readOnly: (name: string) => `“${name}” is read-only. Choose “Allow changes” at the top first.`,
 
   cluster: {
-    states: { stopped: 'stopped', stopping: 'stopping', starting: 'starting', failed: 'did not start' },
+    states: { stopped: 'stopped', stopping: 'stopping', starting: 'starting', failed: 'failed to start' },
   },
 
   amounts: {
@@ -47,7 +47,7 @@ export const texts = {
     hidden: 'hidden',
     noLimit: 'no limit',
     forever: 'forever',
-    codecDefault: 'default of the codec',
+    codecDefault: 'codec default',
     sameAs: (name: string) => `same as ${name}`,
   },
 
@@ -64,7 +64,7 @@ export const texts = {
   typed: {
     duration: 'Enter a duration such as 7 days or 12 h.',
     size: 'Enter a size such as 500 MB or 1 GiB.',
-    ratio: 'Enter a share such as 50% or 0.5.',
+    ratio: 'Enter a ratio such as 50% or 0.5.',
   },
 
   rules: {

@@ -43,20 +43,20 @@ export const texts = {
     transaction: count => plural(count, 'transaction'),
     retention: count => plural(count, 'retention run'),
     compaction: count => plural(count, 'compaction run'),
-    access: count => plural(count, 'event about access', 'events about access'),
+    access: count => plural(count, 'access event', 'access events'),
   } satisfies Record<ShownKind, (count: number) => string>,
 
   events: (count: number) => plural(count, 'event'),
   withOthers: (text: string, others: number) => `${text}, and ${formatCount(others)} more`,
   lag: 'Lag',
   lagOf: (records: number) => `lag ${formatCount(records)}`,
-  goesOn: 'still going on',
+  goesOn: 'ongoing',
 
   recent: {
     name: 'Events of the last hour',
     title: 'Last hour',
     nothing: 'No events',
-    summary: (count: number, latest: readonly string[]) => `${plural(count, 'event')}, the latest: ${latest.join('; ')}`,
+    summary: (count: number, latest: readonly string[]) => `${plural(count, 'event')}, most recently: ${latest.join('; ')}`,
     link: 'Timeline',
   },
 }

@@ -11,14 +11,14 @@ export const texts = {
   cancel: 'Cancel',
   close: 'Close',
   open: 'Open',
-  partlyMissing: (parts: string) => `Some of it could not be read: ${parts}`,
+  partlyMissing: (parts: string) => `Some data could not be loaded: ${parts}`,
   asOf: (duration: string, reason: string) => `As of ${duration} ago: ${reason}`,
   typeToConfirm: (text: string) => `Type “${text}” to confirm`,
 
   clipboard: {
     copied: 'Copied',
-    notCopied: 'Not copied',
-    notAllowed: 'The system did not allow it.',
+    notCopied: 'Could not copy',
+    notAllowed: 'Clipboard access was denied.',
   },
 
   table: {
@@ -59,7 +59,7 @@ export const texts = {
     notCompacted: (brokerId: number, partition: string, error: string) =>
       `Broker ${brokerId}: compaction of ${partition} failed (${error}). It will not be compacted until the broker restarts.`,
     moreNotCompacted: (brokerId: number, partitions: string) => `Broker ${brokerId}: and ${partitions}.`,
-    checking: (done: string, all: string, percent: number) => `checking ${done} of ${all} after an unclean stop, ${percent}%`,
+    checking: (done: string, all: string, percent: number) => `checking ${done} of ${all} after an unclean shutdown, ${percent}%`,
   },
 
   recordTime: {

@@ -5,14 +5,34 @@ export const layoutFaults = (page: Page): Promise<string[]> =>
   page.evaluate(`(() => { ${inPage.join('\n')}; return allFaults() })()`)
 
 /** These run in the page, so they can use nothing but each other. */
-const inPage = [allFaults, nameOf, clipped, controlsIn, textsIn, overlaps, cutControls, cutTexts, isToldOnHover, wrappedBars]
+const inPage = [
+  allFaults,
+  nameOf,
+  clipped,
+  controlsIn,
+  textsIn,
+  overlaps,
+  cutControls,
+  cutTexts,
+  isToldOnHover,
+  wrappedBars,
+  wrappedHeadlines,
+]
 
 async function allFaults(): Promise<string[]> {
   // Tables and pictures measure their room in one frame, and use it in the next.
   for (let frame = 0; frame < 2; frame += 1) await new Promise(requestAnimationFrame)
   const root = document.querySelector('[role=dialog]') ?? document.body
   const [controls, texts] = [controlsIn(root), textsIn(root)]
-  return [...new Set([...overlaps(controls, texts), ...cutControls(controls), ...cutTexts(texts), ...wrappedBars(root)])]
+  return [
+    ...new Set([
+      ...overlaps(controls, texts),
+      ...cutControls(controls),
+      ...cutTexts(texts),
+      ...wrappedBars(root),
+      ...wrappedHeadlines(root),
+    ]),
+  ]
 }
 
 /** A control or a piece of text, and the box that it would take if nothing clipped it. */
@@ -121,6 +141,14 @@ function isToldOnHover(element: Element, text: string): boolean {
   const title = element.closest('[title]')?.getAttribute('title') ?? ''
   element.dispatchEvent(new MouseEvent('mouseout', { bubbles: true }))
   return title.includes(text.slice(0, 200))
+}
+
+/** In a wide window, the headline of a page is one line. */
+function wrappedHeadlines(root: Element): string[] {
+  if (innerWidth < 1_440) return []
+  return [...root.querySelectorAll('[class*="_headline_"][data-small=false]')]
+    .filter(headline => headline.clientHeight > 1.5 * Number.parseFloat(getComputedStyle(headline).lineHeight))
+    .map(headline => `wrap: the headline ${nameOf(headline)}`)
 }
 
 /** Rows of tools with more than one line. In a narrow page, the tabs of a title bar have a line of their own by design. */

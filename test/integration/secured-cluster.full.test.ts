@@ -284,7 +284,7 @@ it('reads ACLs and users of another cluster with its credentials, and changes th
   const rules = async () => (await bench.call('access.read', { connection })).rules
   await expect.poll(rules).toContainEqual(rule)
   const wrong = [{ ...rule, operation: 'ANY' }] as never
-  await expect(bench.call('access.changeRules', { connection, remove: wrong })).rejects.toThrow(/is no operation/)
+  await expect(bench.call('access.changeRules', { connection, remove: wrong })).rejects.toThrow(/is not a valid operation/)
   await bench.call('access.changeRules', { connection, remove: add })
   await expect.poll(rules).not.toContainEqual(rule)
   const { application: user } = securedListenerOf(bench.host.shape) ?? {}

@@ -14,6 +14,7 @@ import { initProducerId } from '../../kafka/protocol/messages/22-init-producer-i
 import { endTxn } from '../../kafka/protocol/messages/26-end-txn.ts'
 import { saslAuthenticate } from '../../kafka/protocol/messages/36-sasl-authenticate.ts'
 import { consumerGroupHeartbeat } from '../../kafka/protocol/messages/68-consumer-group-heartbeat.ts'
+import { shareGroupHeartbeat } from '../../kafka/protocol/messages/76-share-group-heartbeat.ts'
 import { batchHeaderBytes, batchMagic, batchRecordCount, currentMagic } from '../../kafka/records/batch-header.ts'
 import { type TopicNames, resolveTopicName } from '../exchange.ts'
 import { truncateText } from '../activity-table.ts'
@@ -43,7 +44,8 @@ function idleKind(api: Api, request: unknown, response: unknown): Summary['routi
   if (api === heartbeat) return 'heartbeat'
   if (api === fetch)
     return (response as ResponseOf<typeof fetch>).responses.some(it => it.partitions.some(hasRecords)) ? null : 'empty-fetch'
-  if (api !== consumerGroupHeartbeat) return null
+  if (api !== consumerGroupHeartbeat && api !== shareGroupHeartbeat) return null
+  // A share group's heartbeat has the same fields, except for `topicPartitions`.
   const { memberEpoch, subscribedTopicNames, topicPartitions } = request as RequestOf<typeof consumerGroupHeartbeat>
   const { assignment } = response as ResponseOf<typeof consumerGroupHeartbeat>
   return memberEpoch > 0 && (subscribedTopicNames ?? topicPartitions ?? assignment) === null ? 'heartbeat' : null

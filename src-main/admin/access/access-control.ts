@@ -163,6 +163,7 @@ const toAclBinding = (view: AccessRuleView): AclBinding => ({
 /** Also rejects ANY, because a removal with it would match more than one ACL. */
 function codeOf(names: readonly string[], name: string, what: string): number {
   const code = names.indexOf(name)
-  if (!isStorable(names, code)) throw badInput(`${JSON.stringify(name)} is no ${what}; there are ${names.slice(2).join(', ')}`)
+  if (!isStorable(names, code))
+    throw badInput(`${JSON.stringify(name)} is not a valid ${what}; expected one of ${names.slice(2).join(', ')}`)
   return code
 }

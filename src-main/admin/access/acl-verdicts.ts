@@ -32,7 +32,7 @@ const evaluationsMax = 3_000_000
 /** Evaluates ACLs with the brokers' own authorizer code (SEC-11, SEC-12). Throws BAD_INPUT if the request is too large. */
 export function evaluateAcls({ acls, principals, resources }: EvaluationRequest): readonly UserVerdicts[] {
   if (principals.length * Math.max(resources.length, acls.length) > evaluationsMax)
-    throw badInput(`${principals.length} users are too many to evaluate at once. Search for the user that you need.`)
+    throw badInput(`Too many users to evaluate at once (${principals.length}). Search for the one that you need.`)
   const numbered = acls.map(numberedAcl)
   return principals.map(principal =>
     verdictsOf(principal, new AclIndex(numbered.filter(acl => isForUser(acl, principal))), resources),

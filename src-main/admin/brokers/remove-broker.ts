@@ -103,7 +103,7 @@ export async function retireBroker(sources: RetireSources, request: RetireReques
   if (broker.view.isVoter)
     throw refused(
       `broker ${brokerId} is a controller of the cluster and cannot be retired`,
-      'Only brokers that were added later can be retired. You can stop or empty this one.',
+      'Only brokers that were added later can be retired. You can stop this one or wipe its disk.',
     )
   let last: RetireProgress = { brokerId, phase: 'planning', doneBytes: null, totalBytes: null, partitionsLeft: 0 }
   const report = (progress: RetireProgress) => sources.report((last = progress))
@@ -121,7 +121,7 @@ export async function retireBroker(sources: RetireSources, request: RetireReques
     if (left.length === 0) break
     if (wasRunning) await broker.start()
     if (round === roundsMax)
-      throw refused(`${partitionLabels(left)} was placed on broker ${brokerId} in the meantime`, 'Try again.')
+      throw refused(`${partitionLabels(left)} was assigned to broker ${brokerId} in the meantime`, 'Try again.')
   }
   at('unregistering')
   const outcome = await unregisterBroker(client, brokerId)

@@ -169,7 +169,7 @@ export async function deleteOffsets(
   signal: AbortSignal,
 ): Promise<DeletedOffsets> {
   const { isShare } = await fetchGroupState(client, group, signal)
-  if (isShare && partitions !== null) throw refused('a share group forgets the offsets of a whole topic only')
+  if (isShare && partitions !== null) throw refused('a share group’s offsets can only be deleted for a whole topic')
   const committed = await fetchGroupOffsets(client, group, isShare, signal)
   const matching = committed.filter(
     it => it.topic === topic && it.offset >= 0 && (partitions === null || partitions.includes(it.partition)),

@@ -80,7 +80,7 @@ export async function createTopic(
   }
   const [created] = await createTopics(client, [topicToCreate], { validateOnly, signal })
   if (created === undefined)
-    throw brokerFailure('UNKNOWN_SERVER_ERROR', 'the cluster did not say whether the topic was created', { topic })
+    throw brokerFailure('UNKNOWN_SERVER_ERROR', 'the cluster did not confirm that the topic was created', { topic })
   if (created.error !== 'NONE') throw brokerFailure(created.error, created.message, { api: 'CreateTopics', topic })
   const replicas = validateOnly ? null : await layoutOf(client, topic, signal)
   return {

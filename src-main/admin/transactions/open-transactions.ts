@@ -248,7 +248,7 @@ export async function abortHanging(
 ): Promise<null> {
   const producers = await describeProducers(client, { topic, partition }, { signal })
   const found = producers.find(it => it.transactionStartOffset === startOffset)
-  if (found === undefined) throw notFound(`no transaction that begins at offset ${startOffset} is open in ${topic}-${partition}`)
+  if (found === undefined) throw notFound(`no open transaction starts at offset ${startOffset} in ${topic}-${partition}`)
   await abortHangingTransaction(client, { topic, partition }, found, { signal })
   return null
 }
@@ -276,7 +276,7 @@ export async function fetchTransactionList(client: KafkaClient, sources: ListSou
     missing.push(`The last stable offsets could not be read: ${reasonOf(error)}`)
     return { held: [], leftOut: 0 }
   })
-  if (leftOut > 0) missing.push(`Open transactions hold back ${leftOut} more partitions, which were not looked into`)
+  if (leftOut > 0) missing.push(`Open transactions are blocking ${leftOut} more partitions, which were not examined`)
   return { asOfMs: nowMs(), transactions, held, missing }
 }
 

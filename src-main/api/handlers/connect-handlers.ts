@@ -36,7 +36,7 @@ export function connectHandlers(workbench: Workbench): HandlersOf<'connect'> {
   const clientOf = (connection: string) => {
     const found = clients.find(connection)
     if (found !== null) return found.client
-    throw refused('this connection has no Kafka Connect cluster', 'Enter its address in the settings of the connection.')
+    throw refused('this connection has no Kafka Connect cluster', 'Enter its address in the connection settings.')
   }
   const send = (connection: string, what: string, change: ConnectorChange, signal: AbortSignal) =>
     orConnectFailure(what, () => sendChange(clientOf(connection), change, signal))

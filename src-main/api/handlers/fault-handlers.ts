@@ -17,7 +17,7 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
   const getFaults = async (connection: string): Promise<Faults> => {
     const faults = await findFaults(connection)
     if (faults === undefined)
-      throw refused('This cluster cannot have faults.', 'Start its proxy, or add them to the local cluster.')
+      throw refused('Faults are not available for this cluster.', 'Start its proxy, or add them to the local cluster.')
     return faults
   }
   return {

@@ -172,7 +172,7 @@ function securityHandlers({ requireHost: host, host: known, runExclusively, work
         return secured()
       }),
     'local.closePlain': ({ isClosed }) =>
-      runExclusively('the plain listener is being changed', async () => {
+      runExclusively('the plaintext listener is being changed', async () => {
         if (secured().isPlainClosed !== isClosed) await host().secure({ isPlainClosed: isClosed })
         return secured()
       }),

@@ -52,7 +52,7 @@ const tracesMax = 4
 
 /** Each trace searches all topics in its own worker process. */
 function traceHandlers(clusters: Clusters, workers: DedicatedWorkers): Pick<Handlers, 'trace.follow'> {
-  const enter = limitConcurrency(tracesMax, `${tracesMax} traces are already being followed`)
+  const enter = limitConcurrency(tracesMax, `${tracesMax} searches across topics are already running`)
   return {
     async *'trace.follow'(request, { signal }) {
       const leave = enter()

@@ -58,7 +58,7 @@ export function createDedicatedWorkers(sources: DedicatedWorkerOptions): Dedicat
           yield valueOf(await port.call(name, input, runSignal))
         })
       for await (const result of retryAfterCrash(crashing, run)) return result
-      throw new Error(`${name} ended without an answer`)
+      throw new Error(`${name} exited without a response`)
     },
     prepare: () => workers.prepare(),
   }

@@ -109,7 +109,7 @@ export function copyCalls(context: WorkerContext) {
         yield await previewCopy(await copying(signal))
       })
       for await (const preview of previews) return preview
-      throw new Error('the preview ended without an answer')
+      throw new Error('the preview ended without a response')
     },
     async *'transfer.copy'(request, { signal }) {
       const stop = new AbortController()

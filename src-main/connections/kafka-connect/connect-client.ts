@@ -103,7 +103,7 @@ const workerMessageCharsMax = 1_000
 function failureOf({ kind, response, message }: HttpError, what: string, hide: (text: string) => string): Failure {
   const errorParts = { message: `cannot ${what}: ${message}` }
   if (response?.status === 401 || response?.status === 403)
-    return { ...errorParts, code: 'REFUSED', hint: 'Check the sign-in for Kafka Connect in the settings of the connection.' }
+    return { ...errorParts, code: 'REFUSED', hint: 'Check the Kafka Connect credentials in the connection settings.' }
   if (kind === 'outage') return { ...errorParts, code: 'UNREACHABLE', retriable: true }
   const hint =
     response?.message === undefined ? {} : { hint: trimWorkerMessage(hide(response.message)).slice(0, workerMessageCharsMax) }

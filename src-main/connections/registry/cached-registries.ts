@@ -37,7 +37,7 @@ export function cachedRegistries(
     find,
     get(connection) {
       const found = find(connection)
-      if (found === null) throw refused('this connection has no schema registry', 'Name one in the settings of the connection.')
+      if (found === null) throw refused('this connection has no schema registry', 'Add one in the connection settings.')
       return found
     },
   }

@@ -4,7 +4,7 @@ import { type RequestOptions, httpClient } from '../http/http-client.ts'
 import { HttpError, redirectError, authenticationError, type ErrorResponse, type HttpResponse } from '../http/http-error.ts'
 import { FailureError, type Failure } from '../../contract/failure.ts'
 
-const credentialsHint = 'Check how the registry is signed in to in the settings of the connection.'
+const credentialsHint = 'Check the registry’s credentials in the connection settings.'
 
 /**
  * Runs a registry request, and converts an HttpError to a failure for the UI. `what` completes "cannot …", for example `list the

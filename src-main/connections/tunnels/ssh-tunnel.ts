@@ -66,7 +66,7 @@ async function privateKey({ keyFile, host }: SshHost, passphrase: string | null,
   if (!(key instanceof Error) && key.isPrivateKey()) return key
   if (!(key instanceof Error)) throw new TunnelError(`${keyFile} is a public key: choose the file without .pub`)
   if (!/passphrase/i.test(key.message))
-    throw new TunnelError(`${keyFile} is no private key that can be used here: add it to your SSH agent`)
+    throw new TunnelError(`${keyFile} is not a supported private key: add it to your SSH agent`)
   // Back off, because deriving a key from a passphrase is expensive and the result won't change.
   throw new TunnelError(`the passphrase of the key ${keyFile} is ${passphrase === null ? 'missing' : 'wrong'}`, {
     pauseMs: 60_000,

@@ -23,7 +23,7 @@ export function openDayFiles(folder: string, reportProblem: (problem: string) =>
   const begun = new Set<string>()
   let isBroken = false
   const report = (error: unknown) => {
-    if (!isBroken) reportProblem(`the timeline is only kept until the app ends: ${(error as Error).message}`)
+    if (!isBroken) reportProblem(`the timeline will not be kept after the app quits: ${(error as Error).message}`)
     isBroken = true
   }
   return {

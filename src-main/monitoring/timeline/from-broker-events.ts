@@ -18,12 +18,12 @@ export function fromRefusal({ event, fields, atMs, brokerId }: HostEvent): Repor
 }
 
 const lacksPermission = ({ client, clientId, operation, resource, resourceType, user }: HostEvent['fields']) => ({
-  text: `${user} was refused ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
+  text: `${user} was denied ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
   reason: `the ACLs do not allow it (${clientId ? `client ${clientId} ` : ''}at ${client})`,
 })
 
 const authenticationFailed = ({ client, clientId, listener, reason, user }: HostEvent['fields']) => ({
-  text: `${user || (clientId ? `Client ${clientId}` : 'A client')} could not sign in`,
+  text: `${user || (clientId ? `Client ${clientId}` : 'A client')} failed to authenticate`,
   reason: `${refusalReason(String(listener), String(reason))} (at ${client}, on listener ${listener})`,
 })
 
@@ -121,9 +121,9 @@ function trackController(): (event: HostEvent) => ReportedEvent[] {
     controllerId = brokerId
     if (before === undefined || before === brokerId)
       return [similar(newEvent('cluster', `Broker ${brokerId} became the controller`, { atMs, brokerId }), 'new controllers')]
-    const reason = running.has(before) ? `broker ${before} did not answer in time` : `broker ${before} went down`
+    const reason = running.has(before) ? `broker ${before} did not respond in time` : `broker ${before} went down`
     const text = `The controller moved from broker ${before} to ${brokerId}`
-    return [similar(newEvent('cluster', text, { atMs, brokerId, reason }), 'moves of the controller')]
+    return [similar(newEvent('cluster', text, { atMs, brokerId, reason }), 'controller changes')]
   }
 }
 
@@ -185,7 +185,7 @@ function topicAndPartition(name: HostEvent['fields'][string]): Partition {
 function recovered({ fields, atMs, brokerId }: HostEvent, at: Partition): ReportedEvent {
   const tookMs = Number(fields['tookMs'])
   const text = `${fields['partition']}: broker ${brokerId} checked ${bytesText(Number(fields['bytes']))} of records`
-  const about = { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason: 'it had not been stopped cleanly', ...at }
+  const about = { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason: 'it was not shut down cleanly', ...at }
   const many = similar(newEvent('disk', text, about), `partitions checked by broker ${brokerId}`)
   return { ...many, similar: { ...many.similar, always: true } }
 }
@@ -196,7 +196,7 @@ function compacted({ fields, atMs, brokerId }: HostEvent, at: Partition): Report
   const tookMs = Number(fields['tookMs'] ?? 0)
   const dirty = Math.round(Number(fields['dirtyRatio'] ?? 0) * 100)
   const text = `${fields['partition']} was compacted: ${bytesText(before)} → ${bytesText(after)}`
-  const reason = `${dirty}% of it was not compacted yet`
+  const reason = `its dirty ratio was ${dirty}%`
   const event = newEvent('compaction', text, { atMs: atMs - tookMs, untilMs: atMs, brokerId, reason, ...at })
   return { event, similar: { key: `compaction ${at.topic}`, text: n => `${at.topic} was compacted ${timesText(n)}` } }
 }
@@ -208,7 +208,7 @@ function segmentsDeleted({ fields, atMs, brokerId }: HostEvent, at: Partition): 
   const reasons: Readonly<Record<string, string>> = {
     time: `records were older than retention.ms (${durationText(limit)})`,
     size: `the partition was larger than retention.bytes (${bytesText(limit)})`,
-    'deleted-records': 'the records had been deleted before',
+    'deleted-records': 'the records had already been deleted',
   }
   const offset = Number(fields['upToOffset']).toLocaleString('en-US')
   const text = `${fields['partition']}: ${countOf(segments, 'segment')} deleted (${bytesText(bytes)}), now starts at offset ${offset}`
@@ -252,11 +252,11 @@ const spanOf = (transactionalId: string): string => `transaction ${transactional
 /** Reports a long-running transaction, which blocks read_committed consumers. */
 function fromLastingTransaction({ fields }: HostEvent): ReportedEvent {
   const transactionalId = String(fields['transactionalId'])
-  const event = newEvent('transaction', `Transaction of ${transactionalId} holds back readers`, {
+  const event = newEvent('transaction', `Transaction of ${transactionalId} is blocking consumers`, {
     atMs: Number(fields['startMs']),
     isOpen: true,
     level: 'warning',
-    reason: 'consumers with isolation.level=read_committed wait for its end',
+    reason: 'consumers with isolation.level=read_committed are waiting for it to end',
     transactionalId,
     ...aboutTopics(fields),
   })

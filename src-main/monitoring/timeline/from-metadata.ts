@@ -138,7 +138,7 @@ export class MetadataReader {
     const settings = shown.length === 0 ? '' : ` (${[...shown, ...others].join(', ')})`
     const text = isNew
       ? `Topic ${name} was created with ${countOf(count, 'partition')}${settings}`
-      : `Topic ${name} has ${countOf(count, 'partition')} instead of ${before}`
+      : `Topic ${name} grew from ${before} to ${countOf(count, 'partition')}`
     const many = isNew
       ? (n: number) => `${countOf(n, 'topic')} created`
       : (n: number) => `${countOf(n, 'topic')} with more partitions`
@@ -223,7 +223,7 @@ export class MetadataReader {
     if (fenced !== 0) broker.fenced = fenced > 0
     if (fenced < 0 && wasFenced) return [{ finished: fencedSpan(brokerId), atMs }]
     if (fenced <= 0 || wasFenced || broker.shuttingDown) return []
-    const text = `Broker ${brokerId} was cut off from the cluster`
+    const text = `Broker ${brokerId} was fenced`
     const about = { atMs, brokerId, level: 'warning', reason: 'it sent no heartbeats', isOpen: true } as const
     return [{ event: newEvent('broker', text, about), similar: { key: '', text: () => '' }, span: fencedSpan(brokerId) }]
   }
@@ -250,5 +250,5 @@ const settings: ReadonlySet<MetadataRecord['type']> = new Set([
 function otherSetting(record: MetadataRecord, atMs: number): ReportedEvent[] {
   if (!settings.has(record.type)) return []
   const event: NewEvent = newEvent('configuration', summarizeRecord(record, new Map()), { atMs })
-  return [{ event, similar: { key: record.type, text: n => `${countOf(n, 'change')} of quotas, passwords or access rights` } }]
+  return [{ event, similar: { key: record.type, text: n => `${countOf(n, 'change')} to quotas, passwords or ACLs` } }]
 }

@@ -104,7 +104,7 @@ function uncleanElection(change: ChangedPartition): ReportedEvent {
   const { before, after } = change
   const to = after.leader
   const isLast = before.lastLeader === to
-  const about = { level: isLast ? 'warning' : 'error', brokerId: to, reason: 'no replica in sync was running' } as const
+  const about = { level: isLast ? 'warning' : 'error', brokerId: to, reason: 'no in-sync replica was running' } as const
   const text = isLast
     ? `its last leader ${to} leads again, and may lack records that were not on its disk yet`
     : `leader ${before.leader < 0 ? 'none' : before.leader} → ${to}, which was not in sync: records may be lost`
@@ -116,7 +116,7 @@ function uncleanElection(change: ChangedPartition): ReportedEvent {
 function absenceText(change: ChangedPartition, brokerId: number): string {
   const absence = change.absenceOf(brokerId)
   if (absence === undefined) return `broker ${brokerId} can no longer lead`
-  return absence === 'gone' ? `broker ${brokerId} was gone` : `broker ${brokerId} was shutting down`
+  return absence === 'gone' ? `broker ${brokerId} was down` : `broker ${brokerId} was shutting down`
 }
 
 function reasonForElection(change: ChangedPartition): string | null {
@@ -130,7 +130,7 @@ const inSyncCount = ({ after }: ChangedPartition): string => `${after.isr.length
 
 function outOfSync(change: ChangedPartition, brokerId: number): ReportedEvent {
   const absence = change.absenceOf(brokerId)
-  const reason = absence === undefined ? 'it fell behind the leader' : absence === 'gone' ? 'it was gone' : 'it was shutting down'
+  const reason = absence === undefined ? 'it fell behind the leader' : absence === 'gone' ? 'it was down' : 'it was shutting down'
   const text = `broker ${brokerId} fell out of sync (${inSyncCount(change)})`
   const about = { level: absence === undefined ? 'warning' : 'info', brokerId, reason } as const
   return report(change, 'in-sync', text, about, count => `Broker ${brokerId} fell out of sync for ${partitions(count)}`)
@@ -148,7 +148,7 @@ function moves(change: ChangedPartition): ReportedEvent[] {
     if (before.adding.length > 0) return []
     const text = `copying to broker ${list(after.adding)}`
     return [
-      report(change, 'replicas', text, { reason: 'a reassignment began' }, n => `Copying ${partitions(n)} to other brokers`),
+      report(change, 'replicas', text, { reason: 'a reassignment started' }, n => `Copying ${partitions(n)} to other brokers`),
     ]
   }
   const was = before.replicas.filter(id => !before.adding.includes(id))

@@ -56,10 +56,10 @@ export function fromReset({ group, atMs, sinceMs, isRequested, topics, partition
     group,
     reason: isRequested
       ? 'its offsets were reset in Brokerbench'
-      : 'somebody reset its offsets, or a consumer committed earlier ones',
+      : 'its offsets were reset externally, or a consumer committed earlier ones',
     topics: topics.slice(0, resetTopicsMax),
   })
-  return { event, similar: { key: `reset ${group}`, text: count => `The offsets of group ${group} were set ${count} times` } }
+  return { event, similar: { key: `reset ${group}`, text: count => `The offsets of group ${group} were changed ${count} times` } }
 }
 
 interface EndedRebalance {

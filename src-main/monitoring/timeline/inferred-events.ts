@@ -24,13 +24,13 @@ export function controllerElectedAgain(
 ): ReportedEvent[] {
   const elections = now.leaderEpoch - was.leaderEpoch
   if (elections < 1 || now.leaderId !== was.leaderId) return []
-  const reason = `the epoch of the controller rose from ${was.leaderEpoch} to ${now.leaderEpoch}`
-  const event = newEvent('cluster', `Broker ${now.leaderId} was elected as the controller again`, {
+  const reason = `the controller epoch increased from ${was.leaderEpoch} to ${now.leaderEpoch}`
+  const event = newEvent('cluster', `Broker ${now.leaderId} was re-elected as the controller`, {
     ...times,
     brokerId: now.leaderId,
     reason,
   })
-  return [{ event, similar: { key: 'controller again', text: n => `The controller was elected again ${countOf(n, 'time')}` } }]
+  return [{ event, similar: { key: 'controller again', text: n => `The controller was re-elected ${countOf(n, 'time')}` } }]
 }
 
 /** A transactional id as its coordinator described it at some time. */
@@ -55,7 +55,7 @@ export function inferTransactionActivity(before: SeenTransaction, after: SeenTra
   if (state !== 'Empty') return []
   const reason =
     after.producerId === before.producerId
-      ? `the producer epoch rose from ${before.producerEpoch} to ${after.producerEpoch}`
+      ? `the producer epoch increased from ${before.producerEpoch} to ${after.producerEpoch}`
       : `the producer id changed from ${before.producerId} to ${after.producerId}`
   const about = { atMs: after.seenMs, sinceMs: before.seenMs, transactionalId, reason }
   const many = (count: number) => `New producers of ${transactionalId}, seen ${countOf(count, 'time')}`
@@ -102,7 +102,7 @@ function otherLeader(
   now: PartitionMetadata,
   times: { readonly sinceMs: number; readonly atMs: number },
 ): ReportedEvent {
-  const reason = `its leader epoch rose from ${was.leaderEpoch} to ${now.leaderEpoch}`
+  const reason = `its leader epoch increased from ${was.leaderEpoch} to ${now.leaderEpoch}`
   const about = { ...times, topic, partition: now.partition, brokerId: now.leaderId, reason }
   const text = 'led by another broker, or by none, in between'
   return {

@@ -149,7 +149,7 @@ const textOfMany =
       case 'controller-changed':
         return `The controller moved ${count} times`
       default:
-        return `${count} changes of brokers`
+        return `${count} broker changes`
     }
   }
 

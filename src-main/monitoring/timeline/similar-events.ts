@@ -117,30 +117,30 @@ function groupsOf(reports: readonly ReportedEvent[], similarOf: (report: Reporte
 }
 
 const namesOfKinds: Readonly<Record<TimelineKind, string>> = {
-  cluster: 'change of the cluster',
-  broker: 'change of a broker',
+  cluster: 'cluster change',
+  broker: 'broker change',
   election: 'election',
-  'in-sync': 'change of in-sync replicas',
-  replicas: 'move of replicas',
-  topic: 'change of a topic',
-  configuration: 'change of a setting',
+  'in-sync': 'in-sync replica change',
+  replicas: 'replica move',
+  topic: 'topic change',
+  configuration: 'setting change',
   rebalance: 'rebalance',
-  transaction: 'event of a transaction',
-  retention: 'deletion by retention',
+  transaction: 'transaction event',
+  retention: 'retention deletion',
   compaction: 'compaction',
-  disk: 'event of a disk',
+  disk: 'disk event',
 }
 
 const manyOfKinds: Readonly<Partial<Record<TimelineKind, string>>> = {
-  cluster: 'changes of the cluster',
-  broker: 'changes of brokers',
-  'in-sync': 'changes of in-sync replicas',
-  replicas: 'moves of replicas',
-  topic: 'changes of topics',
-  configuration: 'changes of settings',
-  transaction: 'events of transactions',
-  retention: 'deletions by retention',
-  disk: 'events of disks',
+  cluster: 'cluster changes',
+  broker: 'broker changes',
+  'in-sync': 'in-sync replica changes',
+  replicas: 'replica moves',
+  topic: 'topic changes',
+  configuration: 'setting changes',
+  transaction: 'transaction events',
+  retention: 'retention deletions',
+  disk: 'disk events',
 }
 
 /** The key includes the level, so that problems don't get lost among routine events. */

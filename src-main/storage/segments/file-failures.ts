@@ -1,10 +1,10 @@
 import { notFound, refused } from '../../base/failures.ts'
 
 const reasons: Readonly<Record<string, string>> = {
-  EACCES: 'this user may not read it',
-  EPERM: 'this user may not read it',
+  EACCES: 'permission denied',
+  EPERM: 'permission denied',
   EISDIR: 'it is a folder',
-  ELOOP: 'its symbolic link leads nowhere',
+  ELOOP: 'it is a broken symbolic link',
   EIO: 'the disk reported an error',
   EMFILE: 'too many files are open',
 }

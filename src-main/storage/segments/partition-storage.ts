@@ -47,7 +47,7 @@ export async function findLocalReplica(
 
 export const noFilesReason = (files: ReplicaFiles | undefined): string =>
   files === undefined
-    ? 'The log files are on the brokers’ machines, where Brokerbench cannot look into them.'
+    ? 'The log files are on the brokers’ hosts, which Brokerbench cannot access.'
     : 'No broker has written files for this partition yet.'
 
 export interface PartitionSources {

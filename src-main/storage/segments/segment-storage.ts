@@ -99,7 +99,7 @@ function startProblem(segment: SegmentFile): string | undefined {
   // Compaction may have removed the first records.
   const isInside = first.firstOffset > segment.baseOffset && first.firstOffset < (segment.nextOffset ?? Number.POSITIVE_INFINITY)
   if (first.header === undefined || isInside) return undefined
-  return `begins with offset ${first.firstOffset}, which does not belong into a segment with this name`
+  return `begins with offset ${first.firstOffset}, which does not belong in a segment with this name`
 }
 
 /** Our own metadata log has no indexes. */
@@ -109,7 +109,7 @@ function sizeProblem(segment: SegmentFile, kind: string, entryBytes: number): st
   const size = fileSizeOf(segment.path.replace(/\.log$/, kind))
   if (size % entryBytes !== 0) return `is damaged: ${size % entryBytes} bytes are left after its last whole entry`
   if (size > 0 || segment.nextOffset === undefined || kind === '.index' || !hasIndexes(segment)) return undefined
-  return 'is missing or empty; brokers write it again when they start'
+  return 'is missing or empty; brokers rebuild it at startup'
 }
 
 function offsetProblem(segment: SegmentFile, size: number, entries: readonly OffsetEntry[]): string | undefined {

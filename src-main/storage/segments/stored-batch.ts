@@ -75,7 +75,7 @@ export function visitRecords(
 ): string | null {
   const { sizeBytes, isCut } = storedBatchSize(path, position)
   if (isCut) return 'the file ends before the batch does'
-  if (sizeBytes > openedBytesMax) return `the batch has ${sizeBytes} bytes; those over ${openedBytesMax} are not opened here`
+  if (sizeBytes > openedBytesMax) return `the batch has ${sizeBytes} bytes; batches over ${openedBytesMax} cannot be opened here`
   try {
     const batch = bytesAt(path, position, sizeBytes)
     const cursor = openRecords(batch, 0, nodeCompression, openedBytesMax)

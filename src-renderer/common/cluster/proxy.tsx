@@ -28,6 +28,7 @@ export function ProxyButton({ connection, isOn }: { readonly connection: string;
 /** Replaces a page that can observe the clients of an external cluster only through the proxy. */
 export const NeedsProxy = ({ connection }: { readonly connection: string }) => (
   <EmptyState title="This page needs the proxy" actions={<ProxyButton connection={connection} isOn={false} />}>
-    Start it and give your application its address: programs on this computer then have the rights of this connection.
+    Start the proxy and point your application at its address. Any program on this computer can then use this connection’s
+    permissions.
   </EmptyState>
 )

@@ -74,7 +74,7 @@ function DecoderList(props: DecoderMenuProps & { readonly onClose: () => void })
     <Command shouldFilter={false} label={props.label}>
       <Command.Input value={typed} onValueChange={setTyped} placeholder={texts.decoders.search} />
       <Command.List>
-        <Command.Empty>Neither a decoder nor steps such as base64&gt;gunzip&gt;json.</Command.Empty>
+        <Command.Empty>Not a decoder name or a chain such as base64&gt;gunzip&gt;json.</Command.Empty>
         {typed.trim() === '' &&
           item({ choice: 'auto', label: 'Automatic', hint: automatic === undefined ? '' : automatic.title })}
         {typed.trim() === '' && automatic !== undefined && <p className={styles.reason}>{automatic.reason}</p>}
@@ -85,7 +85,7 @@ function DecoderList(props: DecoderMenuProps & { readonly onClose: () => void })
         ))}
         {folder?.folder === null && typed === '' && (
           <p className={styles.reason}>
-            In the settings, you can add a folder of schemas (.avsc, .proto, .json) and your own decoders in JavaScript.
+            You can add a schema folder (.avsc, .proto, .json) and custom JavaScript decoders in Settings.
           </p>
         )}
       </Command.List>

@@ -10,14 +10,14 @@ import { type Band, selectVisibleBands, elapsedText, type FaultChartData, positi
 import styles from './fault-chart.module.css'
 
 const words = {
-  rates: 'Records written and read',
-  lag: 'Records that groups are behind',
+  rates: 'Records produced and consumed',
+  lag: 'Consumer lag',
   bands: 'Faults over time',
   perSecond: 'records/s',
   records: 'records',
-  notKnown: 'not known',
+  notKnown: 'unknown',
   states: { planned: 'Planned: ', on: '', ended: 'Ended: ' },
-  more: (count: number) => `${plural(count, 'more fault')} without a line here`,
+  more: (count: number) => `${plural(count, 'more fault')} not shown`,
 } as const
 
 interface Axis {

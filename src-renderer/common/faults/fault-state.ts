@@ -54,9 +54,9 @@ const toastOnFailure = (title: string, call: Promise<unknown>): void =>
   void call.catch((error: unknown) => toast({ level: 'error', title, detail: failureOf(error).message }))
 
 export const endFault = (connection: string, id: number): void =>
-  toastOnFailure('The fault was not ended', bridge.call('faults.remove', { connection, id }))
+  toastOnFailure('Could not end the fault', bridge.call('faults.remove', { connection, id }))
 
 export const endFaults = (connection: string): void =>
-  toastOnFailure('No fault was ended', bridge.call('faults.clear', { connection }))
+  toastOnFailure('Could not end the faults', bridge.call('faults.clear', { connection }))
 
-export const stopScenario = (): void => toastOnFailure('The scenario was not stopped', bridge.call('scenarios.stop', undefined))
+export const stopScenario = (): void => toastOnFailure('Could not stop the scenario', bridge.call('scenarios.stop', undefined))

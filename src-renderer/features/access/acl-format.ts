@@ -124,7 +124,7 @@ export function formatKafkaUser(principal: string, acls: readonly AccessRuleView
   const name = certificate ?? principal.replace(/^User:/, '')
   const isAllowed = /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/.test(name) && name.length <= 253
   return [
-    ...(isAllowed ? [] : ['# Kubernetes does not allow this name: only small letters, digits, dots and hyphens.']),
+    ...(isAllowed ? [] : ['# This is not a valid Kubernetes name: use only lowercase letters, digits, dots and hyphens.']),
     ...commentUnsupportedAcls(acls.filter(({ resourceType }) => !(resourceType in strimziTypes))),
     '# Strimzi before 0.49 needs kafka.strimzi.io/v1beta2 instead.',
     'apiVersion: kafka.strimzi.io/v1',

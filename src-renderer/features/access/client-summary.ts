@@ -28,15 +28,15 @@ export function summarizeClient(client: ClientView, injected: InjectedFaultView 
   const { connections, lastSignInMs, refusal } = client
   if (refusal === null) return summarizeAcceptedClient(client, injected)
   const when = nowMs - refusal.lastMs < 2_000 ? 'just now' : formatAgo(refusal.lastMs, nowMs)
-  const refused = `Refused ${refusal.count === 1 ? 'once,' : `${plural(refusal.count, 'time')}, most recently`} ${when}: ${refusal.reason}.`
+  const refused = `Rejected ${refusal.count === 1 ? 'once,' : `${plural(refusal.count, 'time')}, most recently`} ${when}: ${refusal.reason}.`
   const isOver = endedWithFault(injected, refusal)
   const isBack = connections > 0 && (refusal.step === 'permission' ? isOver : (lastSignInMs ?? 0) > refusal.lastMs)
-  if (isBack) return { text: `${refusal.step === 'permission' ? 'Is connected' : 'Is back'}. ${refused}`, tone: 'good' }
+  if (isBack) return { text: `${refusal.step === 'permission' ? 'Connected' : 'Reconnected'}. ${refused}`, tone: 'good' }
   // An anonymous client cannot be recognized when it reconnects.
-  if (isOver && client.user === '') return { text: `Ended with the fault. ${refused}`, tone: undefined }
-  if (isOver) return { text: `Has not come back. ${refused}`, tone: 'warn' }
+  if (isOver && client.user === '') return { text: `Exited during the fault. ${refused}`, tone: undefined }
+  if (isOver) return { text: `Has not reconnected. ${refused}`, tone: 'warn' }
   const isTrying = refusal.count > 1 && nowMs - refusal.lastMs < retryTimeoutMs
-  const then = isTrying ? ' It keeps trying.' : nowMs - refusal.lastMs < retryTimeoutMs ? '' : ' It has stopped trying.'
+  const then = isTrying ? ' Still retrying.' : nowMs - refusal.lastMs < retryTimeoutMs ? '' : ' No longer retrying.'
   return { text: `${refused}${then}`, tone: 'bad' }
 }
 
@@ -46,16 +46,17 @@ function summarizeAcceptedClient(
 ): ClientSummary {
   const isNew = injected !== null && (lastSignInMs ?? 0) >= injected.sinceMs
   const wasCutOff = injected !== null && !isNew && disconnects(injected.mishap, user)
-  if (wasCutOff && injected.untilMs === null) return { text: 'Lost its connections, and has not signed in again.', tone: 'warn' }
-  if (wasCutOff) return { text: 'Has not come back.', tone: 'warn' }
+  if (wasCutOff && injected.untilMs === null)
+    return { text: 'Lost its connections and has not authenticated again.', tone: 'warn' }
+  if (wasCutOff) return { text: 'Has not reconnected.', tone: 'warn' }
   const isBack = injected !== null && backAtMs !== null && backAtMs >= (injected.untilMs ?? Number.POSITIVE_INFINITY)
   if (isBack && disconnects(injected.mishap, user))
-    return { text: `Was cut off for ${formatDuration(backAtMs - injected.sinceMs)}, and came back.`, tone: 'good' }
+    return { text: `Reconnected after ${formatDuration(backAtMs - injected.sinceMs)}.`, tone: 'good' }
   const unchecked = injected?.untilMs === null && isNew ? uncheckedBy[injected.mishap.kind] : undefined
-  if (unchecked !== undefined) return { text: `Signed in anyway: it does not check ${unchecked}.`, tone: 'warn' }
+  if (unchecked !== undefined) return { text: `Connected anyway, because it does not verify ${unchecked}.`, tone: 'warn' }
   return connections > 0
-    ? { text: 'Is connected, and was refused nothing.', tone: 'good' }
-    : { text: 'Has disconnected.', tone: undefined }
+    ? { text: 'Connected, with no requests denied.', tone: 'good' }
+    : { text: 'Disconnected.', tone: undefined }
 }
 
 const uncheckedBy: Readonly<Partial<Record<SecurityFaultView['kind'], string>>> = {

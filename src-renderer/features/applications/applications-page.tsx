@@ -83,7 +83,7 @@ const buildColumns = ({ connection, findingsByApp, nowMs }: UsageTableProps): re
     spare: 1,
     value: ({ by }) => (by.isGroup ? texts.group : texts.clientId),
   },
-  { id: 'does', title: texts.columns.does, widthPx: 66, value: use => use.does },
+  { id: 'does', title: texts.columns.does, widthPx: 84, value: use => texts.roles[use.does] },
   {
     id: 'topic',
     title: texts.columns.topic,
@@ -217,7 +217,7 @@ function Summary({
     map.hasForgotten && texts.forgotten,
     map.lacksGroups ? texts.lacksGroups : mayBeLimited && texts.limited,
   ]
-  const [noun, verb, none] = watchedSinceMs === null ? ['group', 'read', texts.noGroups] : ['application', 'use', texts.none]
+  const [noun, verb, none] = watchedSinceMs === null ? ['group', 'consume', texts.noGroups] : ['application', 'use', texts.none]
   const marked = applications.find(({ id }) => findingsByApp.has(id))
   return (
     <PageHead

@@ -14,15 +14,15 @@ export const texts = {
   remove: (name: string) => `Remove ${name}`,
   removeTitle: (name: string) => `Remove ${name}?`,
   removeWhat: (addresses: string) =>
-    `The settings and secrets for ${addresses} will be deleted here, and its tabs closed. The cluster itself does not change.`,
+    `The settings and secrets for ${addresses} will be deleted, and the connection’s tabs will be closed. The cluster itself is not affected.`,
   localStays: 'The local cluster cannot be removed.',
   columns: {
     name: 'Cluster',
     health: 'Health',
-    rate: 'Written',
+    rate: 'Produced',
     brokers: 'Brokers',
     topics: 'Topics',
-    kind: 'Kind',
+    kind: 'Type',
     address: 'Address',
     security: 'Security',
     registry: 'Registry',
@@ -36,36 +36,36 @@ export const texts = {
   writable: 'read and write',
 
   health: {
-    asking: 'Asking…',
+    asking: 'Checking…',
     directory: 'Files without a broker',
-    rateHint: 'Records, now and over the last 15 minutes. Rates and lag are measured once a cluster has been opened.',
+    rateHint: 'Records per second over the last 15 minutes. Rates and lag are measured once you have opened a cluster.',
     unreachable: (name: string) => `${name} cannot be reached.`,
-    refuses: (name: string) => `The sign-in to ${name} fails.`,
-    needsLook: (name: string) => `${name} needs a look:`,
+    refuses: (name: string) => `Authentication to ${name} failed.`,
+    needsLook: (name: string) => `${name} needs attention:`,
     others: (count: number) =>
       count === 0
         ? ''
-        : ` ${plural(count, 'other cluster').replace(' ', '\u00a0')} ${count === 1 ? 'needs' : 'need'} a look too.`,
-    askingAll: 'Asking the clusters…',
+        : ` ${plural(count, 'other cluster').replace(' ', '\u00a0')} also ${count === 1 ? 'needs' : 'need'} attention.`,
+    askingAll: 'Checking clusters…',
     noneRuns: 'No cluster is running.',
-    oneAnswers: (name: string) => `${name} answers.`,
-    allAnswer: (count: number) => `${formatCount(count)} clusters answer.`,
-    waiting: (count: number) => `${formatCount(count)} ${count === 1 ? 'has' : 'have'} not answered yet.`,
-    allInSync: 'Every replica is in sync.',
+    oneAnswers: (name: string) => `${name} is reachable.`,
+    allAnswer: (count: number) => `${formatCount(count)} clusters are reachable.`,
+    waiting: (count: number) => `${formatCount(count)} ${count === 1 ? 'has' : 'have'} not responded yet.`,
+    allInSync: 'All replicas are in sync.',
   },
 
   failing: {
-    label: (name: string) => `Test of ${name}`,
+    label: (name: string) => `Connection test for ${name}`,
     testing: (name: string) => `Testing ${name} step by step…`,
     failsAt: (name: string, step: string) => `${name} fails at ${step}`,
     edit: 'Edit…',
     again: 'Test again',
-    copy: 'Copy for a ticket',
+    copy: 'Copy details',
   },
 
   protocols: { plaintext: 'PLAINTEXT', tls: 'TLS', 'sasl-plaintext': 'SASL', 'sasl-tls': 'SASL over TLS' },
   protocolHints: {
-    plaintext: 'no encryption, no sign-in',
+    plaintext: 'no encryption, no authentication',
     tls: 'SSL in Kafka’s properties',
     'sasl-plaintext': 'SASL_PLAINTEXT',
     'sasl-tls': 'SASL_SSL',
@@ -112,7 +112,7 @@ export const texts = {
       outcome: 'Outcome',
       message: 'Message',
       error: 'Kafka error',
-      took: 'Took',
+      took: 'Duration',
     },
   },
 

@@ -18,7 +18,7 @@ function describeMemberProblem({ state, standing }: MemberState, nowMs: number):
   if (state === 'silent') return 'Silent.'
   if (state !== 'stuck') return ''
   const sinceMs = standing.reduce((latest, it) => Math.max(latest, it.sinceMs), 0)
-  return `No commit in ${plural(standing.length, 'partition')} for ${seconds(nowMs - sinceMs)}.`
+  return `No commits on ${plural(standing.length, 'partition')} for ${seconds(nowMs - sinceMs)}.`
 }
 
 /** Describes when the coordinator last heard from a member. Only local brokers report this. */
@@ -26,8 +26,10 @@ function describeLastHeartbeat({ state, heardMs, sessionEndsMs }: MemberState, n
   if (heardMs === null) return ''
   const isAbsent = state === 'gone' || state === 'silent'
   const end =
-    isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs ? `; its session ends in ${seconds(sessionEndsMs - nowMs)}` : ''
-  return `Last heard ${seconds(nowMs - heardMs)} ago${end}.`
+    isAbsent && sessionEndsMs !== null && sessionEndsMs > nowMs
+      ? `; its session expires in ${seconds(sessionEndsMs - nowMs)}`
+      : ''
+  return `Last heartbeat ${seconds(nowMs - heardMs)} ago${end}.`
 }
 
 const words = texts.members

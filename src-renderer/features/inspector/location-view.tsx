@@ -17,7 +17,19 @@ const words = texts.location
 const columns: readonly Column<RecordCopy>[] = [
   { id: 'broker', title: words.broker, widthPx: 64, align: 'end', mono: true, value: copy => copy.brokerId },
   { id: 'role', title: words.role, widthPx: 80, value: copy => (copy.isLeader ? words.leader : words.follower) },
-  { id: 'directory', title: words.directory, widthPx: 140, grows: true, mono: true, value: copy => copy.directory },
+  {
+    id: 'directory',
+    title: words.directory,
+    widthPx: 140,
+    grows: true,
+    mono: true,
+    value: copy => copy.directory,
+    render: copy => (
+      <div className="cut cut-start" title={copy.directory}>
+        <bdi>{copy.directory}</bdi>
+      </div>
+    ),
+  },
   { id: 'segment', title: words.segment, widthPx: 280, mono: true, spare: 2, value: copy => copy.file?.segment ?? copy.missing },
   {
     id: 'position',

@@ -4,25 +4,25 @@ import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
 export const texts = {
   page: 'Metadata',
   none: 'The metadata log is not on this computer',
-  noneHint: 'It is shown for the local cluster, and for a log directory that you open with: brokerbench open DIRECTORY',
+  noneHint: 'Metadata is available for the local cluster, and for log directories opened with: brokerbench open DIRECTORY',
 
   state: {
     title: 'State',
     holds: (brokers: number, topics: number) => `${plural(brokers, 'broker')} and ${plural(topics, 'topic')}`,
-    now: (holds: string) => `The metadata has ${holds}.`,
+    now: (holds: string) => `The cluster has ${holds}.`,
     after: (offset: number, holds: string) =>
-      offset < 0 ? 'At first it was empty.' : `After offset ${formatCount(offset)}, it had ${holds}.`,
+      offset < 0 ? 'The log starts empty.' : `After offset ${formatCount(offset)}, it had ${holds}.`,
     lastChange: (time: string, summary: string) => `Last change, at ${time}: ${summary}`,
     backToNow: 'Back to now',
-    slider: 'Offset of the metadata log',
-    earlier: 'One change earlier',
-    later: 'One change later',
+    slider: 'Metadata log offset',
+    earlier: 'Previous change',
+    later: 'Next change',
     find: 'Find a topic, broker or setting',
     more: (count: number, isFiltered: boolean) =>
       `${formatCount(count)} more: ${isFiltered ? 'type more of the name' : 'search for them by name'}`,
     foundOf: (found: number, count: number) => `${formatCount(found)} of ${formatCount(count)}`,
-    nothingFound: (text: string) => `Nothing is named like “${text}”`,
-    history: (name: string) => `Show the records about ${name}`,
+    nothingFound: (text: string) => `Nothing matches “${text}”`,
+    history: (name: string) => `Show records for ${name}`,
     sections: {
       brokers: 'Brokers',
       topics: 'Topics',
@@ -38,13 +38,13 @@ export const texts = {
   },
 
   records: {
-    title: 'Records that built it',
-    about: (subject: string) => `about ${subject}`,
+    title: 'Metadata records',
+    about: (subject: string) => `for ${subject}`,
     all: 'Show all',
     earlier: 'Earlier records',
     none: 'No records',
     travel: (offset: number) => `Show the state right after offset ${formatCount(offset)}`,
-    like: (count: number) => `and ${formatCount(count)} more like it`,
+    like: (count: number) => `and ${formatCount(count)} similar`,
     epoch: (epoch: number) => `epoch ${epoch}`,
   },
 } as const

@@ -9,18 +9,18 @@ export const texts = {
   clusterIdCopied: 'Cluster ID copied',
 
   flow: {
-    label: 'Records written and read',
-    lagLabel: 'Records that groups have not read',
-    overview: 'The part that the charts show',
-    openHint: 'Click for what happened to the groups then',
-    idle: 'Charts appear here once records are written.',
+    label: 'Records produced and consumed',
+    lagLabel: 'Consumer lag',
+    overview: 'Visible range',
+    openHint: 'Click to see what happened to the groups at this time',
+    idle: 'Charts appear here once records are produced.',
     onlyLag: 'The lag of all groups. Rates are kept for 15 minutes only.',
     noGroups: 'no groups to show',
-    notKnown: 'not known',
-    written: 'Written',
-    read: 'Read',
-    readHint: 'Measured by committed offsets. A topic that several groups read counts once, with their mean.',
-    behind: 'Behind',
+    notKnown: 'unknown',
+    written: 'Produced',
+    read: 'Consumed',
+    readHint: 'Based on committed offsets. If several groups consume a topic, their average is used.',
+    behind: 'Lag',
     perSecond: 'records/s',
     records: 'records',
     inGroups: (count: number) => (count === 0 ? 'records' : `records, in ${plural(count, 'group')}`),
@@ -42,12 +42,12 @@ export const texts = {
     staysOnDisk: (topics: number, records: string) =>
       topics === 0
         ? 'There are no topics yet, so nothing is lost.'
-        : `${plural(topics, 'topic')} with ${records} stay on disk and will be there again after the next start.`,
+        : `${plural(topics, 'topic')} with ${records} will be kept on disk.`,
     disconnects: (consumers: number) =>
       consumers === 0
-        ? 'Programs that use the cluster lose their connection until then.'
-        : `${plural(consumers, 'consumer')} and every producer will be disconnected until then.`,
-    shopPauses: 'The sample shop pauses as well.',
+        ? 'Clients will be disconnected until you restart the cluster.'
+        : `${plural(consumers, 'consumer')} and all producers will be disconnected until you restart the cluster.`,
+    shopPauses: 'The sample shop will pause too.',
     isStopped: (directory: string) => `The cluster is stopped. Its data is safe in ${directory}.`,
     starting: (done: number, all: number) => `Starting: ${done} of ${brokers(all)} ready`,
     stopping: (done: number, all: number) => `Stopping: ${done} of ${brokers(all)} stopped`,
@@ -56,7 +56,7 @@ export const texts = {
     notAllStarted: 'Some brokers did not start',
     notAllStopped: 'Some brokers did not stop',
     brokerFailed: (brokerId: number, reason: string) => `Broker ${brokerId} failed: ${reason}`,
-    recovery: (brokerId: number) => `Recovery of broker ${brokerId}`,
+    recovery: (brokerId: number) => `Broker ${brokerId} is recovering`,
     recovering: (partition: string) => `Checking ${partition}`,
     editConnection: 'Edit and test this connection',
   },
@@ -93,11 +93,11 @@ export const texts = {
   },
 
   connect: {
-    title: 'Code for a client',
+    title: 'Client code',
     codeFor: 'Code for',
     copyAddress: 'Copy address',
     copySecured: 'Copy the secured address',
-    secured: 'Secured with TLS and sign-in: show the settings for clients',
+    secured: 'Secured with TLS and SASL: show client settings',
     addressCopied: 'Address copied',
     language: 'Client language',
     snippet: (title: string) => `${title} snippet`,
@@ -142,15 +142,15 @@ export const texts = {
   /** A log directory that was opened without its broker. */
   directory: {
     title: 'Files without a broker',
-    what: 'You see the files of a broker, not a running one. Nothing here changes them.',
+    what: 'You are viewing a broker’s log files, read-only.',
     partitions: 'Partitions',
     ofTopics: 'of these topics',
     size: 'Size',
     ofFiles: 'in log files',
     pages: {
-      'log-directories': 'what takes up the space, and what is damaged',
+      'log-directories': 'disk usage and damaged files',
       timeline: 'what happened in the cluster',
-      metadata: 'the brokers, topics and settings that the cluster had',
+      metadata: 'the cluster’s brokers, topics and settings',
     },
   },
 
@@ -163,7 +163,7 @@ export const texts = {
     rebalanced: (count: number) => `${plural(count, 'partition')} moved to the preferred leader`,
     rebalancedPartly: (count: number, failed: number) =>
       `${plural(count, 'partition')} moved to the preferred leader, ${formatCount(failed)} did not`,
-    notRebalanced: 'Leaders were not rebalanced',
+    notRebalanced: 'Could not rebalance leaders',
   },
 
   quorum: {
@@ -173,10 +173,10 @@ export const texts = {
     noLeader: 'none',
     epoch: 'Epoch',
     highWatermark: 'High watermark',
-    none: 'This cluster reports no metadata quorum. It may run on ZooKeeper, or not allow you to see it.',
+    none: 'This cluster reports no metadata quorum. It may use ZooKeeper, or you may lack permission.',
     columns: { node: 'Node', role: 'Role', end: 'Log end', lag: 'Lag', caughtUp: 'Caught up' },
     lagHint: 'Records behind the leader',
-    caughtUpHint: 'When it last had everything the leader had',
+    caughtUpHint: 'When it was last caught up with the leader',
   },
 
   features: {

@@ -10,7 +10,7 @@ export const formatCompatibility = (level: string): string =>
 const listed = (values: readonly string[], max: number): string =>
   `${values.slice(0, max).join(', ')}${values.length > max ? ', …' : ''}`
 const are = (values: readonly string[]): string => `${listed(values, 3)} ${values.length === 1 ? 'is' : 'are'}`
-const newest = (records: number): string => `the newest ${plural(records, 'record')}`
+const newest = (records: number): string => `the latest ${plural(records, 'record')}`
 
 /** UI text for the schema registry pages. */
 export const texts = {
@@ -34,19 +34,19 @@ export const texts = {
 
   list: {
     title: 'Schemas',
-    address: 'The address of the registry: schema.registry.url',
+    address: 'The registry’s address (schema.registry.url)',
     table: { name: 'Subjects', rowNoun: 'subject' },
     columns: { subject: 'Subject', type: 'Type', versions: 'Versions', id: 'Latest ID', level: 'Compatibility', topic: 'Topic' },
-    topicHint: 'Found by the name of the subject. One that is named after a record alone may be used by any topic.',
+    topicHint: 'Derived from the subject name. A subject that is named only after a record type can be used by any topic.',
     deleted: 'deleted',
     showDeleted: 'Deleted subjects',
-    refresh: 'Read again',
-    unread: 'not read',
-    ownLevel: 'own',
-    typeFilter: 'Type of schemas',
+    refresh: 'Refresh',
+    unread: 'not loaded',
+    ownLevel: 'override',
+    typeFilter: 'Schema type',
     anyType: 'All types',
-    noneOfType: 'No subject has this type',
-    reading: (done: number, all: number) => `Reading ${formatCount(done)} of ${formatCount(all)}…`,
+    noneOfType: 'No subjects of this type',
+    reading: (done: number, all: number) => `Loading ${formatCount(done)} of ${formatCount(all)}…`,
     open: 'Open',
     copyName: 'Copy name',
     nameCopied: 'Name copied',
@@ -59,8 +59,8 @@ export const texts = {
   noRegistry: {
     title: 'This connection has no schema registry',
     detail: 'Add a registry (Confluent, Karapace, Redpanda or Apicurio) in the connection settings.',
-    served: 'Add a registry in the connection settings, or start the cluster with “--registry-port 8081” to have one beside it.',
-    off: 'The registry of this cluster is switched off, or its ports are in use. Choose a port in the settings; it starts with the app.',
+    served: 'Add a registry in the connection settings, or start the cluster with “--registry-port 8081”.',
+    off: 'This cluster’s registry is turned off, or its ports are in use. Choose a port in Settings and restart the app.',
     settings: 'Open settings',
     directory: 'This is a log directory without running brokers. Schemas come from the schema folder in the settings.',
     connections: 'Open connections',
@@ -71,8 +71,8 @@ export const texts = {
     notThere: 'No schema yet',
     example: 'This is an example. Change it, or paste your own schema.',
     inferred: (values: number, topic: string) =>
-      `The draft was made from ${values === 1 ? 'the only record' : newest(values)} of ${topic}.`,
-    type: 'Type of the schema',
+      `This draft was inferred from ${values === 1 ? 'the only record' : newest(values)} of ${topic}.`,
+    type: 'Schema type',
     version: (version: number) => `Version ${version}`,
     versionOf: (subject: string, version: number) => `${subject} v${version}`,
     latest: 'latest',
@@ -80,8 +80,8 @@ export const texts = {
     id: (id: number) => `ID ${id}`,
     text: 'Schema',
     forTopic: 'for',
-    loading: 'The schema is being read.',
-    viewsLabel: 'Views of the subject',
+    loading: 'Loading the schema…',
+    viewsLabel: 'Subject views',
     views: { fields: 'Fields', change: 'Change', compare: 'Compare', source: 'Source', references: 'References' },
     more: 'More actions',
     copy: 'Copy schema as stored',
@@ -94,11 +94,11 @@ export const texts = {
 
   sentences: {
     isLatest: (version: number) => `Version ${version} is the latest.`,
-    isEarlier: (version: number, latest: number) => `Version ${version} is not the latest, which is ${latest}.`,
+    isEarlier: (version: number, latest: number) => `This is version ${version}. The latest is ${latest}.`,
     deleted: (version: number) => `Version ${version} is deleted.`,
-    deletedRest: 'Records that have it can still be read.',
-    used: (topic: string, ago: string) => `It was last written to ${topic} ${ago === 'now' ? 'just now' : ago}.`,
-    otherUsed: (topic: string, version: number) => `The newest record of ${topic} has version ${version}.`,
+    deletedRest: 'Records that use it can still be read.',
+    used: (topic: string, ago: string) => `It was last used in ${topic} ${ago === 'now' ? 'just now' : ago}.`,
+    otherUsed: (topic: string, version: number) => `The latest record in ${topic} uses version ${version}.`,
     copy: (version: number, base: number) => `Version ${version} starts as a copy of ${base}.`,
     copyRest: 'Change it to see what would break.',
     checking: (version: number) => `Checking version ${version}…`,
@@ -109,12 +109,14 @@ export const texts = {
     someOf: (misfits: number, checked: number) =>
       checked === 1 ? 'the only record' : `${misfits === checked ? 'any' : formatCount(misfits)} of ${newest(checked)}`,
     butUnread: (records: string) => `But it cannot read ${records}.`,
-    refused: (version: number) => `The registry would refuse version ${version}.`,
+    refused: (version: number) => `The registry would reject version ${version}.`,
     cannotRead: (version: number, records: string) => `Version ${version} cannot read ${records}.`,
-    cannotReadVersion: (version: number, earlier: number) => `Version ${version} cannot read all that version ${earlier} allows.`,
-    unreadByEarlier: (version: number, earlier: number) => `Version ${earlier} cannot read all that version ${version} allows.`,
+    cannotReadVersion: (version: number, earlier: number) =>
+      `Version ${version} cannot read all data written with version ${earlier}.`,
+    unreadByEarlier: (version: number, earlier: number) =>
+      `Version ${earlier} cannot read all data written with version ${version}.`,
     blame: (fields: readonly string[]) =>
-      fields.length === 1 ? 'One field is to blame.' : `${fields.length} fields are to blame.`,
+      fields.length === 1 ? '1 field is incompatible.' : `${fields.length} fields are incompatible.`,
   },
 
   changes: {
@@ -126,36 +128,36 @@ export const texts = {
     added: 'new',
     removed: 'removed',
     renamed: (name: string) => `was ${name}`,
-    type: 'another type',
-    valuesGone: (values: readonly string[]) => `${are(values)} gone`,
+    type: 'type changed',
+    valuesGone: (values: readonly string[]) => `${are(values)} removed`,
     valuesAdded: (values: readonly string[]) => `${are(values)} new`,
     fallback: (before: string | null, after: string | null) =>
-      before === null ? 'has a default now' : after === null ? 'no default any more' : 'another default',
-    doc: 'another description',
-    fine: (difference: string) => `${difference}, which is fine`,
+      before === null ? 'default added' : after === null ? 'default removed' : 'default changed',
+    doc: 'description changed',
+    fine: (difference: string) => `${difference} (compatible)`,
     withoutDefault: (difference: string) => `${difference}, without a default`,
     one: (field: string, how: 'added' | 'removed' | 'changed') => `${field} ${how}`,
     several: (count: number) => `${plural(count, 'field')} changed`,
   },
 
   repair: {
-    title: 'What would fit',
-    apply: 'Change the draft like this',
+    title: 'Suggested fix',
+    apply: 'Apply to the draft',
     steps: {
       keep: ({ field }: RepairStep) => `keep ${field}`,
       keepValues: ({ field, values }: RepairStep) => `keep ${listed(values, 3)} in ${field}`,
-      restore: ({ field }: RepairStep) => `leave ${field} as it was`,
+      restore: ({ field }: RepairStep) => `leave ${field} unchanged`,
       optional: ({ field }: RepairStep) => `make ${field} optional`,
-      drop: ({ field }: RepairStep) => `do without ${field}`,
+      drop: ({ field }: RepairStep) => `remove ${field}`,
     },
   },
 
   addField: {
     title: 'Add field',
     name: 'Name',
-    hint: 'The field is optional, because the records that exist do not have it.',
-    type: 'Type of the field',
-    types: { text: 'Text', integer: 'Whole number', number: 'Floating-point number', boolean: 'True or false' },
+    hint: 'The field is optional, because existing records do not have it.',
+    type: 'Field type',
+    types: { text: 'String', integer: 'Integer', number: 'Floating-point number', boolean: 'Boolean' },
     cancel: 'Cancel',
   },
 
@@ -169,12 +171,12 @@ export const texts = {
   },
 
   level: {
-    ofAll: 'Compatibility of all subjects without a level of their own',
+    ofAll: 'Default compatibility for all subjects',
     ofSubject: 'Compatibility of this subject',
     same: (level: string) => (level === '' ? 'Same as all subjects' : `${level} (all subjects)`),
     changed: 'Compatibility changed',
-    notChanged: 'Compatibility was not changed',
-    allSubjects: 'for all subjects without a level of their own',
+    notChanged: 'Could not change the compatibility',
+    allSubjects: 'for all subjects without an override',
     hints: {
       NONE: 'any change',
       BACKWARD: 'new consumers read old records',
@@ -194,11 +196,11 @@ export const texts = {
     discard: 'Discard draft',
     problems: 'Problems',
     register: 'Register',
-    registering: 'The schema is being registered.',
+    registering: 'Registering the schema…',
     registered: (version: number | null) => (version === null ? 'Schema registered' : `Registered as version ${version}`),
     registeredDetail: (subject: string, id: number) => `${subject}, ID ${id}`,
-    unchanged: 'Nothing has been changed.',
-    notJudged: 'The registry has not judged this schema yet.',
+    unchanged: 'No changes yet.',
+    notJudged: 'The registry has not checked this schema yet.',
     refused: { incompatible: 'The schema is not compatible.', invalid: 'This is not a valid schema.' },
     first: {
       AVRO: '{"type":"record","name":"Order","namespace":"shop","fields":[{"name":"id","type":"string"},{"name":"note","type":["null","string"],"default":null}]}',
@@ -210,23 +212,23 @@ export const texts = {
   fit: {
     title: 'Real records',
     count: 'Number of records',
-    newest: (count: string) => `Newest ${count}`,
+    newest: (count: string) => `Latest ${count}`,
     topic: (shown: string) => `Topic: ${shown}`,
     chooseTopic: 'Choose a topic…',
     searchTopic: 'Search topics…',
     noTopic: 'No such topic.',
-    invalid: 'They are tried as soon as the draft is a valid schema.',
+    invalid: 'Records are checked as soon as the draft is a valid schema.',
     causes: 'Causes',
-    examples: 'Records that do not fit',
-    noneChosen: 'The name of the subject does not tell its topic: choose one.',
+    examples: 'Incompatible records',
+    noneChosen: 'The topic cannot be derived from the subject name. Choose one.',
     reading: 'Reading records…',
     noRecords: 'The topic has no records',
-    noneOfSubject: (records: number) => `None of ${newest(records)} has a schema of this subject`,
+    noneOfSubject: (records: number) => `None of ${newest(records)} uses a schema from this subject`,
     result(misfits: number, checked: number) {
-      if (checked === 1) return misfits === 0 ? 'The only record fits' : 'The only record does not fit'
-      if (misfits === 0) return `All of ${newest(checked)} fit`
-      if (misfits === checked) return `None of ${newest(checked)} fits`
-      return `${formatCount(misfits)} of ${newest(checked)} ${misfits === 1 ? 'does' : 'do'} not fit`
+      if (checked === 1) return misfits === 0 ? 'The only record is compatible' : 'The only record is incompatible'
+      if (misfits === 0) return `All of ${newest(checked)} are compatible`
+      if (misfits === checked) return `None of ${newest(checked)} is compatible`
+      return `${formatCount(misfits)} of ${newest(checked)} ${misfits === 1 ? 'is' : 'are'} incompatible`
     },
     unchecked: (records: number, reason: string) => `${plural(records, 'record')} not checked: ${reason}`,
     record: (partition: Parameters<typeof partitionName>[0], offset: number) =>
@@ -256,27 +258,27 @@ export const texts = {
     subjectTitle: 'Delete subject',
     versionTitle: 'Delete version',
     action: 'Delete',
-    actionForGood: 'Delete for good',
+    actionForGood: 'Delete permanently',
     done: 'Deleted',
-    doneForGood: 'Deleted for good',
-    what: 'is hidden from producers. Its schemas still answer to their IDs, so that old records can be read.',
-    whatForGood: 'is removed. Records that were written with it can no longer be read. This cannot be undone.',
-    forGood: 'For good: records with this schema become unreadable',
+    doneForGood: 'Permanently deleted',
+    what: 'will be hidden from producers. Its schemas can still be fetched by ID, so old records remain readable.',
+    whatForGood: 'will be removed. Records that were written with it can no longer be read. This cannot be undone.',
+    forGood: 'Delete permanently: records with this schema become unreadable',
     looking: 'Looking for recent records with this schema…',
     unused: (topic: string | undefined, topics: number) =>
       topic === undefined
-        ? `None of the newest records of ${plural(topics, 'topic')} has this schema.`
-        : `None of the newest records of ${topic} has this schema.`,
+        ? `None of the latest records in ${plural(topics, 'topic')} uses this schema.`
+        : `None of the latest records in ${topic} uses this schema.`,
     used: (topic: string, records: number, parts: string, version: number, ago: string) =>
-      `${topic}: ${formatCount(records)} of its newest ${parts} have version ${version}, the last ${ago}`,
-    referred: (names: string) => `Other schemas refer to it, so the registry will refuse: ${names}`,
+      `${topic}: ${formatCount(records)} of its latest ${parts} use version ${version}, most recently ${ago}`,
+    referred: (names: string) => `The registry will reject this, because other schemas refer to it: ${names}`,
   },
 
   newSchema: {
     title: 'New schema',
     open: 'New schema',
     subject: 'Subject',
-    hint: 'Serializers use TOPIC-value and TOPIC-key unless they are told otherwise.',
+    hint: 'Serializers use TOPIC-value and TOPIC-key by default.',
     next: 'Write schema',
     cancel: 'Cancel',
   },

@@ -4,8 +4,8 @@ import { formatCount, plural } from '../../../src-main/contract/text/numbers.ts'
 export const batchTexts = {
   bytes: {
     fields: 'Fields',
-    pointAtOne: 'Point at a field or at its bytes to see what it means.',
-    place: (at: number, length: number) => `${plural(length, 'byte')} from byte ${at} on`,
+    pointAtOne: 'Hover over a field or its bytes to see what it means.',
+    place: (at: number, length: number) => `${plural(length, 'byte')} starting at byte ${at}`,
     header: 'Batch header',
     record: 'Record',
     text: (length: number) => plural(length, 'byte'),
@@ -16,7 +16,7 @@ export const batchTexts = {
     crcRight: (crc: string) => `CRC-32C ${crc} is valid`,
     crcWrong: (stored: string, computed: string) => `Invalid CRC-32C: the header says ${stored}, but the bytes give ${computed}`,
     damaged:
-      'These bytes are not a batch. When a broker finds them at its start, it truncates the log here, or copies it again from another replica.',
+      'These bytes are not a valid batch. At startup, a broker truncates the log here, or replicates it again from another broker.',
     records: 'Records',
     record: 'record',
     ratio: (codec: string, ratio: string) => `${codec} ${ratio}×`,
@@ -32,7 +32,7 @@ export const batchTexts = {
       'delete-horizon': 'delete horizon',
     },
     problem: (reason: string) => `The records cannot be read: ${reason}.`,
-    noRecords: 'Compaction removed all records of this batch. It stays for the sequence numbers of its producer.',
+    noRecords: 'Compaction removed all records from this batch. It is kept to preserve its producer’s sequence numbers.',
     more: (from: number, to: number, count: number) =>
       `Records ${formatCount(from)} to ${formatCount(to)} of ${formatCount(count)}`,
     previous: 'Previous records',
@@ -47,7 +47,7 @@ export const batchTexts = {
       at: 'At byte',
     },
     bytesHint: 'Bytes',
-    atHint: 'In the batch; of a compressed batch, in the records after decompression',
+    atHint: 'Position in the batch, after decompression if the batch is compressed',
     isNull: 'null',
     recordTitle: (offset: number) => `Record ${formatCount(offset)}`,
     cut: (shown: number, all: number) => `The first ${formatCount(shown)} of ${formatCount(all)} bytes`,

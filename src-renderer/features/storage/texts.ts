@@ -9,7 +9,7 @@ export const texts = {
     partitionShown: (partition: number) => `Partition ${partition}`,
     choice: (shown: string) => `Partition: ${shown}`,
     noPartition: 'No such partition.',
-    shown: 'What is shown',
+    shown: 'View',
     tabs: { map: 'Map', seek: 'Seek', files: 'Files', retention: 'Retention' },
     broker: 'Broker',
     leader: (broker: number) => `Broker ${broker} · leader`,
@@ -19,7 +19,7 @@ export const texts = {
     nextDeletion: (inMs: number) => `The next deletion is in ${formatDuration(inMs)}.`,
     removed: (count: number, bytes: number) => `${formatBytes(bytes)} in ${plural(count, 'deleted file')} still on disk`,
     noFiles: 'No log files on this computer',
-    noFilesHint: 'To look into a copy of a broker’s log directory, run: brokerbench open DIRECTORY',
+    noFilesHint: 'To inspect a copy of a broker’s log directory, run: brokerbench open DIRECTORY',
   },
 
   strip: {
@@ -30,7 +30,7 @@ export const texts = {
 
   topic: {
     title: 'Partitions',
-    map: 'Partitions of the topic, true to scale',
+    map: 'Partitions of the topic, to scale',
     heading: 'Partition',
     partition: (partition: number) => `Partition ${partition}`,
     replica: (broker: number, isLeader: boolean, content: string) => `Broker ${broker}${isLeader ? ' (leader)' : ''}: ${content}`,
@@ -41,9 +41,10 @@ export const texts = {
       `${plural(partitions, 'partition')} · ${plural(segments, 'segment')} · ${size}`,
     reading: 'reading…',
     holds: (segments: number, bytes: number) => `The topic has ${formatBytes(bytes)} in ${plural(segments, 'segment')}.`,
-    copies: (replicas: number) => (replicas === 1 ? 'There is no second replica.' : `Each partition is on ${replicas} brokers.`),
+    copies: (replicas: number) =>
+      replicas === 1 ? 'Partitions are not replicated.' : `Each partition is on ${replicas} brokers.`,
     readingFiles: 'Reading the files…',
-    someRead: 'Not all partitions are read yet.',
+    someRead: 'Still reading partitions.',
     intro:
       'Each strip is the log of one partition, made of segment files; new records are added at its right end. The thin strips below are its other replicas. Click a partition, or zoom into it with Ctrl and the wheel.',
     differences: 'Replicas that differ',
@@ -69,17 +70,18 @@ export const texts = {
     // Basis: DISK-10, DISK-15, FETCH-11, PROD-07
     rowHints: {
       segments: 'The log of a partition is split into files. Each is named after its first offset.',
-      offsets: 'Each tick is an index entry: it says at which byte an offset is, so that a broker need not read the whole file',
-      times: 'Each tick is an index entry: it says which offset belongs to a time',
+      offsets:
+        'Each tick is an index entry that maps an offset to a byte position, so that a broker does not have to scan the whole file',
+      times: 'Each tick is an index entry that maps a timestamp to an offset',
       batches: 'Producers send records in batches, and brokers store them unchanged',
       records: 'The records of one batch, after its header',
       fields: 'The fields of the header or of a record',
-      bytes: 'The bytes in hexadecimal digits, with their characters below',
+      bytes: 'The bytes in hex, with their characters below',
     },
     segment: (offset: number) => `Segment ${formatCount(offset)}`,
     batch: (from: number, to: number) => `Batch with offsets ${formatCount(from)} to ${formatCount(to)}`,
     bytesAt: (bytes: number, position: number) =>
-      `${formatCount(bytes)} bytes, from byte ${formatCount(position)} of the segment on`,
+      `${formatCount(bytes)} bytes, starting at byte ${formatCount(position)} of the segment`,
     header: 'header',
     marker: (kind: string, offset: number) => `Transaction marker at offset ${formatCount(offset)}: ${kind}`,
     offsetEntry: (entry: number) => `Offset index, entry ${formatCount(entry)}`,
@@ -97,9 +99,9 @@ export const texts = {
     recordIndex: (index: number) => `Record ${formatCount(index + 1)} of the batch`,
     recordBytes: (bytes: number, key: number | null, value: number | null) =>
       `${formatCount(bytes)} bytes: key ${key === null ? 'null' : formatCount(key)}, value ${value === null ? 'null' : formatCount(value)}`,
-    together: (count: string, name: string) => `${count} ${name} together`,
+    together: (count: string, name: string) => `${count} ${name}`,
     clickToSeparate: 'Click to zoom in',
-    clickForBatch: 'Click to open the batch that it leads to',
+    clickForBatch: 'Click to open the batch that it points to',
     moreBatches: (count: number) => `About ${formatCountShort(count)} more batches: zoom in to see them`,
     tooMany: (count: number) => `About ${formatCountShort(count)} batches: zoom in with the wheel or a double click to see them`,
     zoomForRecords: 'Zoom in with the wheel or a double click to see records',
@@ -114,14 +116,14 @@ export const texts = {
     stateHints: {
       active: 'New records are written here',
       sealed: 'Full: no longer written to',
-      compacted: 'The log cleaner has been through all of it',
-      deletable: 'The next retention check deletes it',
+      compacted: 'Fully processed by the log cleaner',
+      deletable: 'The next retention check will delete it',
     },
   },
 
   segment: {
     title: (offset: number) => `Segment ${formatCount(offset)}`,
-    found: 'the index entry leads to the batch itself',
+    found: 'the index entry points directly to the batch',
     scanned: (bytes: number, count: number) => `${formatCount(bytes)} bytes skipped, ${plural(count, 'batch header')} read`,
     kinds: {
       data: 'data',
@@ -138,9 +140,9 @@ export const texts = {
     },
     // Basis: TXN-30, TXN-31, TXN-33, DISK-03
     kindHints: {
-      data: 'Records that consumers read at once',
-      transactional: 'Consumers that read committed records wait for the marker of this transaction',
-      aborted: 'Consumers that read committed records skip these',
+      data: 'Records that consumers can read immediately',
+      transactional: 'Consumers with read_committed wait for this transaction’s marker',
+      aborted: 'Consumers with read_committed skip these records',
       control: 'Commits or aborts the records that its producer wrote before it',
       damaged: 'The checksum or the header is wrong',
     },
@@ -149,20 +151,20 @@ export const texts = {
   // Basis: DISK-10, DISK-11, DISK-13, DISK-15, FETCH-03, LO-05
   seek: {
     title: 'How does a broker find a record?',
-    by: 'Look for',
+    by: 'Search by',
     kinds: { offset: 'Offset', time: 'Time' },
     offset: 'Offset',
     time: 'Time',
-    offsetExample: 'Such as 48116',
-    timeExample: 'Such as 14:03 or -15m',
+    offsetExample: 'For example, 48116',
+    timeExample: 'For example, 14:03 or -15m',
     explain: 'Explain',
-    badOffset: 'Enter a whole number from 0 on.',
+    badOffset: 'Enter a whole number, 0 or greater.',
     intro: 'Enter an offset or a time above to see the segment, the index entry, the bytes that it reads, and the record.',
     example: (offset: number) => `Find offset ${formatCount(offset)}`,
     foundAfter: (offset: number, bytes: number) =>
-      `Offset ${formatCount(offset)} is found ${bytes === 0 ? 'at once' : `after ${formatBytes(bytes)}`}.`,
-    withoutIndex: (bytes: number) => `Without an index it would take ${formatBytes(bytes)}.`,
-    fromStart: 'Reading starts with its segment.',
+      `Offset ${formatCount(offset)} is found ${bytes === 0 ? 'immediately' : `after scanning ${formatBytes(bytes)}`}.`,
+    withoutIndex: (bytes: number) => `Without an index, the broker would scan ${formatBytes(bytes)}.`,
+    fromStart: 'The scan starts at the beginning of the segment.',
     notFound: 'No record was found.',
     onMap: 'Show on the map',
     more: (count: number) => `${formatCount(count)} more`,
@@ -176,34 +178,34 @@ export const texts = {
     batch: 'Batch',
     record: 'Record',
     segmentByOffset: (offset: number, count: number) =>
-      `${formatCount(offset)}: of ${plural(count, 'segment')}, the last one that begins at or before the offset`,
+      `${formatCount(offset)}: the last of ${plural(count, 'segment')} that starts at or before the offset`,
     segmentByTime: (offset: number, count: number) =>
-      `${formatCount(offset)}: of ${plural(count, 'segment')}, the first one with a record that is not older`,
+      `${formatCount(offset)}: the first of ${plural(count, 'segment')} with a record at or after that time`,
     further: (count: number) => `; ${plural(count, 'segment')} before it had no such record left`,
     found: (entry: number, count: number, comparisons: number) =>
       `entry ${formatCount(entry)} of ${formatCount(count)}, found in ${plural(comparisons, 'comparison')}`,
     toOffset: (time: string, offset: number) => `the last one before that time: ${time} → offset ${formatCount(offset)}`,
     toByte: (offset: number, position: number) => `offset ${formatCount(offset)} → byte ${formatCount(position)}`,
-    damagedIndex: 'its entries are wrong: reading starts with the segment',
-    damagedEntries: 'the entries after it are wrong',
-    noEntries: 'no entries yet, because the segment is small: reading starts with the segment',
-    noneBefore: (count: number) => `none of ${entries(count)} is before it: reading starts with the segment`,
+    damagedIndex: 'its entries are invalid: scanning from the start of the segment',
+    damagedEntries: 'the entries after it are invalid',
+    noEntries: 'no entries yet, because the segment is small: scanning from its start',
+    noneBefore: (count: number) => `none of ${entries(count)} precedes it: scanning from the start of the segment`,
     scanned: (bytes: number, count: number) =>
       bytes === 0
-        ? 'nothing to skip: reading starts with the right batch'
+        ? 'nothing to skip: the scan starts at the right batch'
         : `${formatCount(bytes)} bytes skipped, ${plural(count, 'batch header')} read`,
     batchAt: (from: number, to: number, position: number) =>
       `${from === to ? `offset ${formatCount(from)}` : `offsets ${formatCount(from)} to ${formatCount(to)}`}, at byte ${formatCount(position)}`,
     recordAt: (offset: number, time: string, skipped: number) =>
       `offset ${formatCount(offset)}, ${time}${skipped === 0 ? '' : `, after ${plural(skipped, 'record')} in the batch`}`,
     gap: (wanted: number) => ` (${formatCount(wanted)} does not exist: compaction or retention removed it, or it was never used)`,
-    nothing: 'no such record: everything in this partition is older, or lies before it',
+    nothing: 'no such record: it is beyond the end of this partition',
     damaged: (reason: string) => `cannot be read: ${reason}`,
   },
 
   beside: {
-    title: (segment: number) => `Files beside segment ${formatCount(segment)}`,
-    views: 'Kinds of files',
+    title: (segment: number) => `Files of segment ${formatCount(segment)}`,
+    views: 'File types',
     tabs: {
       offsets: 'Offset index',
       times: 'Time index',
@@ -214,7 +216,7 @@ export const texts = {
     },
     entry: 'Entry',
     offset: 'Offset',
-    position: 'Leads to byte',
+    position: 'Position',
     offsetHint: 'See how a broker finds this offset',
     batchHint: 'Open the batch at this byte',
     time: 'Largest time so far',
@@ -241,7 +243,7 @@ export const texts = {
       offsets: 'No entries in this segment. A broker writes one for about every 4 KiB of records; small segments need none.',
       times: 'No entries in this segment. A broker writes them together with those of the offset index.',
       aborted: 'No transaction was aborted in this segment.',
-      producers: 'No producer snapshot lies at the beginning of this segment.',
+      producers: 'There is no producer snapshot for the start of this segment.',
       noProducers: 'No idempotent producer was known at the beginning of this segment.',
       epochs: 'No leader epochs are stored.',
       files: 'No files.',

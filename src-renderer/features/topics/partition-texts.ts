@@ -27,7 +27,7 @@ export function summarizeIsr(row: PartitionView): string {
   const exceptions = words
     .map(word => ({ word, ids: missing.filter(it => it.word === word).map(it => it.brokerId) }))
     .filter(({ ids }) => ids.length > 0)
-    .map(({ word, ids }) => `${brokersText(ids)} (${word === 'out of sync' ? 'behind' : word})`)
+    .map(({ word, ids }) => `${brokersText(ids)} (${word === 'out of sync' ? 'lagging' : word})`)
   return `${row.inSync.length === 0 ? 'none:' : 'all but'} ${exceptions.join(' and ')}`
 }
 

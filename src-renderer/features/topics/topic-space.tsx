@@ -24,11 +24,10 @@ export function summarizeTopicSpace(topics: readonly Sized[]) {
     return { main, rest: '', parts: [] }
   }
   const parts = shares.filter(it => it.share >= shareMin)
-  if (known.length === 1)
-    return { main: `${largest.name} takes ${formatBytes(bytes)}.`, rest: 'Replicas are not counted.', parts }
-  const all = known.length === topics.length ? 'In all' : `${formatCount(known.length)} known sizes`
+  if (known.length === 1) return { main: `${largest.name} uses ${formatBytes(bytes)}.`, rest: 'Replicas are not counted.', parts }
+  const all = known.length === topics.length ? 'Total' : `${formatCount(known.length)} known sizes`
   return {
-    main: `${largest.name} takes ${largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)}% of the space.`,
+    main: `${largest.name} uses ${largest.share < shareMin ? 'less than 1' : Math.floor(largest.share * 100)}% of the space.`,
     rest: `${all}: ${formatBytes(bytes)} without replicas.`,
     parts,
   }

@@ -10,7 +10,7 @@ const framesPerSecond = 58
 const megabytesMax = 300
 const wheelTurns = 60
 const frameMs = 16
-const topicMap = 'Partitions of the topic, true to scale'
+const topicMap = 'Partitions of the topic, to scale'
 const partitionMap = 'Map of the partition'
 
 export async function measurePicture(browser, folder, figures) {

@@ -20,8 +20,8 @@ test('leads from the map to a topic, whose records name their author and the gro
   await goTo(page, 'Clients')
   await page.getByRole('searchbox', { name: 'Find an application or topic' }).fill('mapped-')
   const box = (side: string, name: string) => page.getByRole('region', { name: side }).getByRole('button', { name })
-  await expect(box('Writers', `about ${writer}`)).toHaveAttribute('title', /does not wait for the replicas/)
-  await expect(box('Readers', group)).toHaveAccessibleDescription(new RegExp(`${group} reads ${topic}, .*2 behind`))
+  await expect(box('Producers', `about ${writer}`)).toHaveAttribute('title', /does not wait for the replicas/)
+  await expect(box('Consumers', group)).toHaveAccessibleDescription(new RegExp(`${group} reads ${topic}, .*lag 2`))
   await expectAccessible(page)
 
   await box('Topics', topic).press('Enter')
@@ -30,5 +30,5 @@ test('leads from the map to a topic, whose records name their author and the gro
   await recordRows(page).filter({ hasText: 'second' }).click()
   await expect(inspector(page)).toContainText(`in a batch of 3Not committed by${group}`)
   await page.getByRole('tab', { name: 'Groups' }).click()
-  await expect(page.getByText(/^Written by/)).toContainText(writer)
+  await expect(page.getByText(/^Produced by/)).toContainText(writer)
 })

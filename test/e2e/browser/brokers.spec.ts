@@ -50,7 +50,7 @@ const row = (page: Page, brokerId: number) => brokerRows(page).nth(brokerId - 1)
 async function kill(page: Page, brokerId: number): Promise<void> {
   await page.getByRole('button', { name: `Kill broker ${brokerId}` }).click()
   const question = page.getByRole('dialog', { name: `Kill broker ${brokerId}?` })
-  await expect(question).toContainText('Its data stays on disk')
+  await expect(question).toContainText('Its data is kept')
   await question.getByRole('button', { name: `Kill broker ${brokerId}` }).click()
 }
 
@@ -66,7 +66,7 @@ test('shows a killed broker as killed while the others keep running', { tag: '@q
 
 test('shows on the timeline that the broker stopped, and leads to it', async ({ page }) => {
   const lastHour = page.getByRole('group', { name: 'Events of the last hour' })
-  await expect(lastHour).toContainText(/[1-9]\d* events, the latest: /)
+  await expect(lastHour).toContainText(/[1-9]\d* events, most recently: /)
   await lastHour.getByRole('button', { name: 'Timeline' }).click()
   // On a busy machine, other events have followed.
   const filter = page.getByRole('searchbox', { name: 'Filter by text' })
@@ -92,7 +92,7 @@ test('reads topics that have other replicas while a broker is down', async ({ pa
 
 test('names the partition without a leader, and shows the messages of the others', async ({ page }) => {
   await open(page, 'split', 'messages')
-  await expect(panel(page).getByText(/Some of it could not be read:.*partition 0/)).toBeVisible()
+  await expect(panel(page).getByText(/Some data could not be loaded:.*partition 0/)).toBeVisible()
   await expect(recordRows(page).filter({ hasText: 'split-' })).toHaveCount(3)
   await page.evaluate(() => (location.hash = '#/local/topics'))
   const listed = panel(page).getByRole('grid', { name: 'Topics' }).getByRole('row').filter({ hasText: 'split' })
@@ -157,9 +157,9 @@ test('DISK-31: shows how much of its log a killed broker has checked while it st
   await page.reload()
   await kill(page, 2)
   await page.getByRole('button', { name: 'Start broker 2' }).click()
-  const checking = page.getByText(/^Broker 2: checking \d.* of 18 MB after an unclean stop, \d+%$/)
+  const checking = page.getByText(/^Broker 2: checking \d.* of 18 MB after an unclean shutdown, \d+%$/)
   await expect(checking).toBeVisible()
-  const bar = page.getByRole('progressbar', { name: 'Recovery of broker 2' })
+  const bar = page.getByRole('progressbar', { name: 'Broker 2 is recovering' })
   expect(await bar.evaluate((it: HTMLProgressElement) => it.position)).toBeLessThan(1)
   await expect(row(page, 2)).toContainText(/starting \d+%/)
   await expect(row(page, 1)).toContainText('running')
@@ -174,7 +174,7 @@ test('stops the whole cluster, and starts it again', async ({ page }) => {
   await page.getByRole('button', { name: 'More actions for the cluster' }).click()
   await page.getByRole('menuitem', { name: 'Stop the cluster' }).click()
   const question = page.getByRole('dialog', { name: 'Stop the cluster?' })
-  await expect(question).toContainText(/\d topics with [\d,]+ records stay on disk/)
+  await expect(question).toContainText(/\d topics with [\d,]+ records will be kept on disk/)
   await question.getByRole('button', { name: 'Stop the cluster' }).click()
   await expect(page.getByText(/^The cluster is stopped\. Its data is safe/)).toBeVisible()
   await expect(brokerRows(page).filter({ hasText: 'stopped' })).toHaveCount(3)
@@ -196,7 +196,7 @@ test('adds a broker, and retires it again', async ({ page }) => {
   await page.getByRole('button', { name: 'More actions for broker 4' }).click()
   await page.getByRole('menuitem', { name: /^Retire/ }).click()
   const dialog = page.getByRole('dialog', { name: 'Retire broker 4' })
-  await expect(dialog).toContainText('it is stopped and removed from the cluster')
+  await expect(dialog).toContainText('it will be stopped and removed from the cluster')
   await dialog.getByLabel('Throttle in MB/s').fill('fast')
   await expect(dialog.getByRole('alert')).toBeVisible()
   await dialog.getByLabel('Throttle in MB/s').fill('50')

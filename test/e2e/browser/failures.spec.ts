@@ -114,7 +114,7 @@ test('says that the topic of an open tab was deleted, and keeps its messages on 
   await deleteTopic(admin, doomed)
   const gone = panel()
     .getByRole('status')
-    .filter({ hasText: `There is no topic “${doomed}” in this cluster` })
+    .filter({ hasText: `Topic “${doomed}” does not exist in this cluster` })
   await expect(gone).toBeVisible()
   await expect(row('seen')).toBeVisible()
   await workbench(page).startAt('Refresh')

@@ -6,7 +6,7 @@ import { createTopics, createTestKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { goTo, openWorkbench, typeToFind } from '../workbench.ts'
 
-const band = (page: Page) => page.getByRole('region', { name: 'Faults that are on' })
+const band = (page: Page) => page.getByRole('region', { name: 'Active faults' })
 
 test.beforeEach(async ({ page, serve }) => {
   await forgetSettings(serve)
@@ -64,7 +64,7 @@ test('shows faults added elsewhere, reports invalid input inline, and ends all f
   workbench.close()
   await band(page).getByRole('button', { name: 'Show faults' }).click()
   await page.getByRole('button', { name: 'End: Requests of faulty-b' }).click()
-  await expect(band(page)).toContainText('2 faults are on')
+  await expect(band(page)).toContainText('2 active faults')
   await expectAccessible(page)
 
   await page.getByRole('button', { name: /^Network partition/ }).click()

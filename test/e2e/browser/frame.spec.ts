@@ -21,7 +21,7 @@ test('opens a link once another tab has the token, which is in no link, cookie o
   await context.grantPermissions(['clipboard-read', 'clipboard-write'])
   const link = `${new URL(serve.workbench).origin}/#/local/overview/broker/2`
   await page.goto(link)
-  await expect(page.getByText('Open the address that brokerbench printed')).toBeVisible()
+  await expect(page.getByText('open the URL that Brokerbench printed')).toBeVisible()
   await openWorkbench(await context.newPage(), serve.workbench)
   await page.bringToFront()
   await expect(page.getByRole('listitem').filter({ hasText: 'Broker 2' }).first()).toHaveAttribute('data-active', 'true')
@@ -81,7 +81,7 @@ test('begins the actions of other pages from the palette', async ({ page }) => {
     await fromElsewhere('pause', 'Pause the sample shop')
     await expect(page.getByRole('button', { name: 'Resume consumers' })).toBeVisible()
     await fromElsewhere('secure', 'Secure this cluster')
-    await expect(page.getByRole('tab', { name: 'Sign-ins' })).toBeVisible()
+    await expect(page.getByRole('tab', { name: 'Authentication' })).toBeVisible()
     for (const [text, best, dialog] of [
       ['learn', 'Learn what', /^Learn/],
       ['security fault', 'Add a security fault', /^Add a fault/],

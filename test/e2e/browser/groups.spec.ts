@@ -84,7 +84,7 @@ test('lists groups with finding, lag and trend, and shows a group id with markup
 
 test('updates the lag while records are written, and reads out its values with the keys', async ({ page }) => {
   await openGroup(page, 'shippers')
-  const behind = page.getByRole('group', { name: 'Records behind' })
+  const behind = page.getByRole('group', { name: 'Lag', exact: true })
   await expect(behind).toContainText(/\d/)
   const before = Number((await behind.locator('div').nth(1).innerText()).replaceAll(',', ''))
   const chart = page.getByRole('region', { name: 'Lag' }).getByRole('group', { name: 'Lag by partition, in records' })
@@ -125,7 +125,7 @@ test('explains the period that was dragged over in a chart, and resets the zoom'
   const samples = await shiftedSamples(page)
   await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Lag', { exact: true }).click()
-  const chart = page.getByRole('group', { name: 'Lag of the chosen groups' })
+  const chart = page.getByRole('group', { name: 'Lag of the selected groups' })
   await expect(chart.locator('[data-line="shippers"] path').first()).toHaveAttribute('d', /L/)
   await expectAccessible(page, shown)
   const box = await chart.boundingBox()
@@ -136,7 +136,7 @@ test('explains the period that was dragged over in a chart, and resets the zoom'
   await page.mouse.move(box.x + box.width * 0.94, box.y + 120, { steps: 3 })
   await page.mouse.up()
   const story = page.getByRole('region', { name: 'What happened' })
-  await expect(story).toContainText('records behind')
+  await expect(story).toContainText(/lag of /i)
   await expect(page.getByRole('slider')).toHaveCount(2)
   // The edges of the overview move the period with the keys too, and keep the focus.
   const period = story.getByText(/^\d\d:\d\d:\d\d – /)
@@ -176,7 +176,7 @@ test('filters the timeline by a group and by kinds, and names the choice on the 
   await page.getByRole('button', { name: 'Problems only' }).click()
   await expect(filter.getByRole('button')).toHaveText('shippers, Problems only')
   await expect(page.getByText('No event matches the filter')).toBeVisible()
-  await page.getByRole('button', { name: 'All kinds' }).click()
+  await page.getByRole('button', { name: 'All types' }).click()
   await page.getByRole('menuitemcheckbox', { name: 'Cluster' }).click()
   await expect(filter.getByRole('button')).toContainText('Brokers')
 })
@@ -289,7 +289,7 @@ test('says on every page that a killed member is gone', async ({ page }) => {
   try {
     await openGroup(page, 'crashing')
     await expect(page.getByRole('heading', { name: 'The group is keeping up.' })).toBeVisible()
-    await expect(cards).toContainText('Last heard')
+    await expect(cards).toContainText('Last heartbeat')
   } finally {
     member.kill('SIGKILL')
   }

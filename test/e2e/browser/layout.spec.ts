@@ -93,13 +93,15 @@ test('finds controls that overlap, text that is cut, and a bar that wraps', asyn
     <p style="${cut}: 60px" title="A name with a tooltip">A name with a tooltip</p>
     <p style="${cut}: 20px" title="Schemas">Schemas</p>
     <p><input aria-label="Search" placeholder="Search this topic" style="width: 40px"></p>
-    <div role="toolbar" style="display: flex; flex-wrap: wrap; width: 60px"><button>View</button><button>Live</button></div>`)
+    <div role="toolbar" style="display: flex; flex-wrap: wrap; width: 60px"><button>View</button><button>Live</button></div>
+    <h2 class="_headline_" data-small="false" style="width: 90px; line-height: 30px">billing is stuck</h2>`)
   expect(await layoutFaults(page)).toEqual([
     'overlap: “Scan” and “Stop”',
     'cut: the control “Search”',
     'cut: no way to read “A name without a tooltip”',
     'cut: too little is left of “Schemas”',
     'wrap: “Live” begins another line',
+    'wrap: the headline “billing is stuck”',
   ])
 })
 
@@ -165,7 +167,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [['local', 'transactions'], /payments/],
       [['local', 'connect'], 'Kafka Connect'],
       [['local', 'access'], 'admin'],
-      ...[/^Users/, /^ACLs/, /^Quotas/, /^Client/, /^Sign-ins/].map(
+      ...[/^Users/, /^ACLs/, /^Quotas/, /^Client/, /^Authentication/].map(
         (tab): State => [['local', 'access'], 'Quotas', showTab(tab)],
       ),
       [['connections'], cluster],

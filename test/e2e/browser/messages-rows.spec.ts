@@ -229,7 +229,7 @@ test('follows a key through all topics from the menu of a record', async () => {
   await page.getByRole('menuitem', { name: 'Search all topics' }).press('ArrowRight')
   await page.getByRole('menuitem', { name: 'key: kept-1' }).press('Enter')
   await expect(page.getByText('1 record in 1 topic')).toBeVisible()
-  await expect(page.getByText('No group reads ledger: here it stops.')).toBeVisible()
+  await expect(page.getByText('No group consumes ledger, so the trail ends here.')).toBeVisible()
 })
 
 test('is accessible', async () => {

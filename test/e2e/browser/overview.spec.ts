@@ -158,7 +158,7 @@ test('counts the first records of a new topic as written', async ({ page }) => {
     }),
   )
   await page.reload()
-  await expect(page.getByRole('contentinfo')).toContainText('0 records/s written')
+  await expect(page.getByRole('contentinfo')).toContainText('0 records/s produced')
   await writeToNewTopic('orders')
   await expect.poll(() => Math.max(...rates)).toBeGreaterThan(0)
 })

@@ -199,7 +199,7 @@ test('starts as an exact copy in the code editor, shows the partition, and fixes
   await page.keyboard.press('Control+a')
   await page.keyboard.insertText('{"total": "447,90"}')
   await expect(lines).toContainText(/usually.a.number/)
-  await form.getByRole('button', { name: 'Make it a number' }).click()
+  await form.getByRole('button', { name: 'Convert to a number' }).click()
   await expect(lines).toHaveText(/^\{"total":.447\.90\}$/)
 })
 

@@ -23,7 +23,7 @@ test('says that the quorum is lost, on every page, until a voter is back', async
   await expect(headline).toHaveText(/^All good/)
   for (const [brokerId, promise] of [
     [3, /take over|leads no partitions/],
-    [2, /there is no controller/],
+    [2, /there will be no controller/],
   ] as const) {
     const name = `Kill broker ${brokerId}`
     await page.getByRole('button', { name }).click()

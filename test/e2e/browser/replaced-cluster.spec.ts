@@ -18,7 +18,7 @@ test('stops at a replaced cluster, and moves pages and proxy to it after one con
     await expect(page.getByText('changes are allowed')).toBeVisible()
 
     remote.leadTo('production')
-    const banner = page.getByRole('status').filter({ hasText: 'staging now leads to a different cluster.' })
+    const banner = page.getByRole('status').filter({ hasText: 'staging now points to a different cluster.' })
     await expect(banner).toContainText(`Expected ID: ${clusterIds.staging}. Found: ${clusterIds.production}.`)
     await banner.getByRole('button', { name: 'Accept new cluster…' }).click()
     await page.getByRole('dialog').getByRole('button', { name: 'Accept new cluster' }).click()

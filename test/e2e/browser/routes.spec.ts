@@ -25,7 +25,7 @@ test('offers address mappings for a cluster behind Docker, and opens its topics 
     await dialog.getByRole('button', { name: 'Add connection' }).click()
     await expect(dialog.getByText(`127.0.0.1:1 → ${broker.bootstrap}`)).toBeVisible()
     await expectAccessible(page)
-    await dialog.getByRole('button', { name: 'Use them and open the topics' }).click()
+    await dialog.getByRole('button', { name: 'Apply mappings and open topics' }).click()
     await expect(page).toHaveURL(/topics/)
 
     await page.evaluate(() => location.assign('#/connections'))

@@ -38,7 +38,7 @@ test('names the record that keeps coming back, and opens it by keyboard', { tag:
   const [last] = await worker.take(1)
   await openGroup(page, serve, 'printers')
   await expect(panel(page).getByRole('heading', { name: 'One record keeps being redelivered' })).toBeVisible()
-  await expect(count(page, 'With a worker')).toContainText('2 records')
+  await expect(count(page, 'Acquired')).toContainText('2 records')
   await expect(count(page, 'Acknowledged')).toContainText('8 records')
   await expect(table(page).getByRole('row').nth(1)).toContainText(/labels-to-print-0 @ 3P-3printer-1[\d.]+ of 60 s5 of 5/)
   await expectAccessible(page)
@@ -69,8 +69,8 @@ test('changes a config, and resets the start offset once the members have left',
   await value.press('Enter')
   await expect(panel(page).getByRole('row', { name: 'share.delivery.count.limit' })).toContainText('3this group')
 
-  await panel(page).getByRole('button', { name: 'Move start…' }).click()
-  const dialog = page.getByRole('dialog', { name: 'Move the start of stampers' })
+  await panel(page).getByRole('button', { name: 'Reset start offsets…' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Reset the start offsets of stampers' })
   await dialog.getByRole('button', { name: 'Apply to 1 partition' }).click()
   await expect(dialog.getByRole('table', { name: 'Offsets after the reset' })).toContainText('changed')
   expect(await queue.worker('stamper').take(10)).toHaveLength(10)
@@ -85,7 +85,7 @@ test('reads only the keys in view of 4,000 records in 100 partitions', async ({ 
     socket.on('framesent', ({ payload }) => (keysRead += Number(payload.includes('records.detail')))),
   )
   await openGroup(page, serve, 'packers')
-  await expect(count(page, 'With a worker')).toContainText('4,000 records')
+  await expect(count(page, 'Acquired')).toContainText('4,000 records')
   await expect(
     table(page)
       .getByText(/^P-\d+$/)

@@ -28,7 +28,7 @@ it.each([
 })
 
 it.each(['installed 1.0.0', 'unpacked 2.0.0', ''])('an update has failed when apt-get succeeds and dpkg then says %j', state => {
-  expect(update(1, state).run).toThrow('did not install')
+  expect(update(1, state).run).toThrow('could not be installed')
 })
 
 it('a cancelled password dialog is not followed by another', () => {

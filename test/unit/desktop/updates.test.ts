@@ -72,13 +72,13 @@ it('stays silent when a daily check fails, and does not count it', async () => {
   await updates.checkIfDue()
   expect([done, remembered.lookedForVersionAtMs]).toEqual([[], 0])
   await updates.check()
-  expect(done).toEqual([expect.stringContaining('The check for updates failed: The certificate of the release page has expired')])
+  expect(done).toEqual([expect.stringContaining('Could not check for updates: The certificate of the release page has expired')])
 })
 
 it.each([
-  ['download', 'sha512 checksum mismatch, expected a, got b', 'was not downloaded: The file is damaged'],
-  ['download', 'Odd\n    at stack', 'was not downloaded: Odd. Help'],
-  ['install', 'Command pkexec exited with code 126', 'was not installed: The system did not install the package'],
+  ['download', 'sha512 checksum mismatch, expected a, got b', ': The download is damaged'],
+  ['download', 'Odd\n    at stack', ': Odd. Help'],
+  ['install', 'Command pkexec exited with code 126', ': The package could not be installed'],
 ])('keeps running if the %s fails with %j', async (name, message, said) => {
   const { updates, done } = program({}, { [name]: () => Promise.reject(new Error(message)) })
   await updates.check()

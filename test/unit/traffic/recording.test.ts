@@ -18,6 +18,7 @@ import { alterConfigs } from '../../../broker-core/kafka/protocol/messages/33-al
 import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { createDelegationToken } from '../../../broker-core/kafka/protocol/messages/38-create-delegation-token.ts'
 import { renewDelegationToken } from '../../../broker-core/kafka/protocol/messages/39-renew-delegation-token.ts'
+import { shareGroupHeartbeat } from '../../../broker-core/kafka/protocol/messages/76-share-group-heartbeat.ts'
 import { incrementalAlterConfigs } from '../../../broker-core/kafka/protocol/messages/44-incremental-alter-configs.ts'
 import { alterUserScramCredentials } from '../../../broker-core/kafka/protocol/messages/51-alter-user-scram-credentials.ts'
 import { envelope } from '../../../broker-core/kafka/protocol/messages/58-envelope.ts'
@@ -187,7 +188,9 @@ describe('recording', () => {
     void client.ask(joinGroup, 5, {}, { errorCode: errorCode('MEMBER_ID_REQUIRED') })
     void wrongLeader()
     void wrongLeader()
-    const routine = ['heartbeat', null, 'empty-fetch', null, 'expected-error', 'expected-error', null]
+    void client.ask(shareGroupHeartbeat, 1, { memberEpoch: 1 })
+    void client.ask(shareGroupHeartbeat, 1, { memberEpoch: 0 })
+    const routine = ['heartbeat', null, 'empty-fetch', null, 'expected-error', 'expected-error', null, 'heartbeat', null]
     expect(shown().map(it => it.routine)).toEqual(routine)
   })
 

@@ -64,10 +64,10 @@ export function explainLag({ group, range, records, ...observed }: LagObservatio
     undefined,
   )
   const longestWait = longest === undefined ? '' : `, for up to ${formatDuration(durationOf(longest))}`
-  const unwatched = inside.some(it => it.value === null) ? ' In the gaps of the line, nothing is known.' : ''
+  const unwatched = inside.some(it => it.value === null) ? ' No data is available for the gaps in the chart.' : ''
   return {
-    title: peak === undefined ? `${group} was not behind` : `${group} was up to ${plural(peak.value ?? 0, 'record')} behind`,
-    about: `${stalledPartitions.size === 0 ? 'No partition was seen to stop.' : `${plural(stalledPartitions.size, 'partition')} waited${longestWait}.`}${unwatched}`,
+    title: peak === undefined ? `${group} had no lag` : `The lag of ${group} peaked at ${plural(peak.value ?? 0, 'record')}`,
+    about: `${stalledPartitions.size === 0 ? 'No stalled partitions were detected.' : `${plural(stalledPartitions.size, 'partition')} stalled${longestWait}.`}${unwatched}`,
     steps: [...buildStallSteps(stalls), ...buildEventSteps(events), ...buildPeakSteps(inside, peak, events)].sort(
       (a, b) => a.atMs - b.atMs,
     ),
@@ -85,7 +85,7 @@ function buildStallSteps(stalls: readonly Stall[]): ExplanationStep[] {
     if (stall === undefined) return []
     const others = stalls.filter(it => it !== stall && Math.abs(it.fromMs - stall.fromMs) < 3_000).length
     const more = others === 0 ? '' : `, and ${plural(others, 'more partition')}`
-    const title = `Stood at ${partitionName(stall)} @ ${formatCount(stall.offset)}`
+    const title = `Stuck at ${partitionName(stall)} @ ${formatCount(stall.offset)}`
     return [{ atMs: stall.fromMs, title, note: `for ${formatDuration(durationOf(stall))}${more}`, tone: 'warn' as const }]
   })
 }
@@ -103,7 +103,7 @@ function buildEventSteps(events: readonly TimelineEvent[]): ExplanationStep[] {
   }))
   if (steps.length <= eventsMax) return steps
   const last = steps.at(-1) as ExplanationStep
-  const left = { ...last, note: `${formatCount(steps.length - eventsMax)} more events are in the timeline` }
+  const left = { ...last, note: `${formatCount(steps.length - eventsMax)} more events in the timeline` }
   return [...steps.slice(0, eventsMax - 1), left]
 }
 
@@ -117,13 +117,13 @@ function buildPeakSteps(
   const end = points.find(({ atMs, value }) => atMs > peak.atMs && value !== null && value <= most * caughtUpShare)
   const top: ExplanationStep = {
     atMs: peak.atMs,
-    title: `${plural(most, 'record')} behind`,
-    note: 'the most in this time',
+    title: `Lag of ${plural(most, 'record')}`,
+    note: 'the peak in this period',
     tone: 'bad',
   }
   // Records that an offset reset skipped were never consumed, so the group did not catch up.
   if (end === undefined || events.some(it => isReset(it.kind) && it.atMs > peak.atMs && it.atMs <= end.atMs)) return [top]
-  const left = end.value === 0 ? 'all records were read' : `${plural(end.value ?? 0, 'record')} left`
+  const left = end.value === 0 ? 'all records were consumed' : `${plural(end.value ?? 0, 'record')} left`
   return [
     top,
     { atMs: end.atMs, title: 'Caught up', note: `${left}, ${formatDuration(end.atMs - peak.atMs)} after the peak`, tone: 'good' },

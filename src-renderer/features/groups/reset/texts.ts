@@ -14,9 +14,9 @@ export const texts = {
 
   reset: {
     title: (group: string) => `Reset offsets of ${group}`,
-    shareTitle: (group: string) => `Move the start of ${group}`,
+    shareTitle: (group: string) => `Reset the start offsets of ${group}`,
     shareNote:
-      'The group forgets its records in flight: all from the new start on are delivered, also those that it has accepted. Undo brings back only the start.',
+      'In-flight state is discarded. Every record from the new start offset onwards is delivered, even if it was already accepted. Undo restores only the start offsets.',
     what: 'Reset',
     scope: 'Scope',
     scopes: { all: 'All committed offsets', topics: 'Selected topics', partitions: 'Selected partitions' },
@@ -43,7 +43,7 @@ export const texts = {
     lines: 'Offsets, one per line: topic,partition,offset',
     linesHint: 'As exported from the Offsets tab of a group, or by kafka-consumer-groups',
     chooseFile: 'Choose a file…',
-    file: 'File with offsets',
+    file: 'Offsets file',
     fileTooLarge: (name: string) => `${name} is larger than 16 MB`,
 
     toEarliest: 'the oldest record that still exists',

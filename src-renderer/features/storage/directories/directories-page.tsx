@@ -207,8 +207,8 @@ function Directory({
         <span className="grow" />
         <b>{formatBytes(sumOf(entries, 'sizeBytes'))}</b>
       </span>
-      <span className="mono faint cut" title={path}>
-        {path}
+      <span className="mono faint cut cut-start" title={path}>
+        <bdi>{path}</bdi>
       </span>
       {disk !== null && (
         <>

@@ -4,9 +4,8 @@ import { formatBytes, formatCount, plural } from '../../../../src-main/contract/
 // Basis: DISK-31, DISK-32, DISK-38, KIP-631, KIP-858, MetaPropertiesEnsemble
 const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {
   unreadable: 'cannot be read. Check the permissions of this folder.',
-  'no-meta-properties':
-    'has no meta.properties, which says to which broker and cluster it belongs. A broker would not start with it.',
-  'other-cluster': 'belongs to another cluster than the first directory. A broker refuses to start with both.',
+  'no-meta-properties': 'has no meta.properties, which identifies its broker and cluster. A broker would not start with it.',
+  'other-cluster': 'belongs to a different cluster than the first directory. A broker would not start with both.',
   unclean:
     'is in use, or its broker was not stopped cleanly. After a crash, the broker checks the newest segments when it starts.',
 }
@@ -15,7 +14,7 @@ const directoryProblems: Readonly<Record<DirectoryProblem, string>> = {
 const entryProblems: Readonly<Record<EntryProblem, string>> = {
   unreadable: 'cannot be read. Check its permissions.',
   'no-segments': 'has no segment files, so it contains no records.',
-  'not-batches': 'The newest segment does not begin with a batch of records: it is damaged, or not a file of a broker.',
+  'not-batches': 'The latest segment does not start with a record batch. It is damaged, or not a Kafka log file.',
   'damaged-index': 'An index file ends in the middle of an entry. Delete it while the broker is stopped, and it is rebuilt.',
   'missing-index': 'The offset index of a segment is missing. A broker rebuilds it when it starts.',
   'damaged-checkpoint':
@@ -27,11 +26,11 @@ const entryProblems: Readonly<Record<EntryProblem, string>> = {
 const kinds: Readonly<Record<EntryKind, string>> = {
   partition: 'partition',
   moving: 'copy of a replica that is being moved to this directory',
-  deleted: 'deleted replica, whose files are removed soon; to read its records, open this folder alone',
+  deleted: 'deleted replica, whose files will be removed soon; to read its records, open just this folder',
   stray: 'replica that the cluster did not assign to this broker; Kafka keeps it until you delete it',
-  quorum: 'metadata log of the controllers',
-  broker: 'file of the broker itself',
-  unknown: 'not a file of a broker',
+  quorum: 'KRaft metadata log',
+  broker: 'broker file',
+  unknown: 'not a Kafka file',
 }
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`
@@ -40,15 +39,14 @@ const percent = (share: number): string => `${Math.round(share * 100)} %`
 export const texts = {
   page: 'Log directories',
   none: 'No log directories on this computer',
-  noneHint:
-    'To see what takes up the space of a broker, copy or mount its log directory (log.dirs), and run: brokerbench open DIRECTORY',
+  noneHint: 'To see a broker’s disk usage, copy or mount its log directory (log.dirs), and run: brokerbench open DIRECTORY',
   reading: (read: number, all: number) => `Reading: ${formatCount(read)} of ${formatCount(all)} entries`,
   facts: (topics: number, partitions: number, bytes: number) =>
     `${plural(topics, 'topic')} · ${plural(partitions, 'replica')} · ${formatBytes(bytes)}`,
 
   // Basis: RET-06, LogManager
   answers: {
-    largest: (topic: string, share: number) => `${topic} takes ${percent(share)} of the log directories.`,
+    largest: (topic: string, share: number) => `${topic} uses ${percent(share)} of the log directories.`,
     noTopics: 'There are no topics here.',
     room: (freeBytes: number) => `The fullest disk has ${formatBytes(freeBytes)} free.`,
     tight: (usedShare: number, freeBytes: number) => `A disk is ${percent(usedShare)} full, with ${formatBytes(freeBytes)} left.`,
@@ -74,8 +72,8 @@ export const texts = {
   },
 
   map: {
-    hint: 'Each area is as large as its files. A click or Enter opens a partition, arrow keys move.',
-    removable: 'can go',
+    hint: 'Each area is proportional to its size on disk. Use the arrow keys to move, and click or press Enter to open a partition.',
+    removable: 'reclaimable',
     name: 'Space by topic and partition',
     partition: (topic: string, partition: number) => `${topic}, partition ${partition}`,
     replica: (where: string, bytes: number) => `${where}: ${formatBytes(bytes)}`,
@@ -90,11 +88,11 @@ export const texts = {
     title: 'Contents',
     topic: 'Topic',
     size: 'Size',
-    sizeHint: 'All files of all replicas, indexes included',
+    sizeHint: 'All files of all replicas, including indexes',
     share: 'Share',
     partitions: 'Partitions',
     skew: 'Largest partition',
-    skewHint: 'Its number, and how many times the average size it has',
+    skewHint: 'Its number, and its size relative to the average',
     skewText: (partition: number, factor: number) => `${partition} · ${factor.toFixed(1)}×`,
     replicas: 'Replicas',
     replicasHint: 'Copies of its partitions in these directories',
@@ -102,7 +100,7 @@ export const texts = {
     leftovers: 'To be removed',
     leftoversHint: 'Files that retention or compaction has replaced. Brokers remove them soon.',
     name: 'Name',
-    kind: 'What it is',
+    kind: 'Type',
     directory: 'Directory',
     problem: 'Problem',
     rowNouns: { topics: 'topic', others: 'file', problems: 'problem' },

@@ -10,13 +10,13 @@ export const texts = {
   topic: {
     theseSettings: 'these settings',
     amount: (records: number, hasGaps: boolean) => `${hasGaps ? 'up to ' : ''}${plural(records, 'record')}`,
-    wouldGo: (tried: string, amount: string) => `With ${tried}, ${amount} would go at once.`,
-    goes: (amount: string) => `The next check deletes ${amount}.`,
+    wouldGo: (tried: string, amount: string) => `With ${tried}, ${amount} would be deleted immediately.`,
+    goes: (amount: string) => `The next check will delete ${amount}.`,
     noneWith: (tried: string) => `With ${tried}, nothing would be deleted yet.`,
-    wholeSegments: 'Only whole segments go.',
+    wholeSegments: 'Only whole segments are deleted.',
     nothingDue: 'Nothing is due for deletion.',
     keptFor: (limit: string) => `Records are kept for ${limit}.`,
-    noAge: 'Their age deletes no records.',
+    noAge: 'Records do not expire.',
     onlyCompacted: 'Only compaction removes records here.',
     nobodyLoses: 'No group loses unread records.',
     unread: (group: string, records: number) => `${group} has not read ${formatCount(records)} of them.`,
@@ -26,22 +26,22 @@ export const texts = {
     offsets: (count: number) => plural(count, 'offset'),
     active: 'being written',
     shown: (first: number, last: number, count: number) =>
-      `Partitions ${first} to ${last} of ${formatCount(count)}. The sentence above counts all.`,
+      `Partitions ${first} to ${last} of ${formatCount(count)}. The summary above covers all of them.`,
   },
 
   lanes: {
     now: 'Current',
-    tried: 'Tried',
+    tried: 'What if',
     title: 'When its segments are deleted',
     present: 'now',
     deleted: 'the next check deletes',
     rolls: 'active segment rolls',
-    label: (name: string) => `Segments by the time of their deletion: ${name}`,
+    label: (name: string) => `Segments by deletion time: ${name}`,
     piece: (offset: number, count: number, bytes: number, when: string) =>
-      `${count === 1 ? `Segment ${formatCount(offset)}` : `${formatCount(count)} segments from ${formatCount(offset)} on`}, ${formatBytes(bytes)}: ${when}`,
+      `${count === 1 ? `Segment ${formatCount(offset)}` : `${formatCount(count)} segments from offset ${formatCount(offset)}`}, ${formatBytes(bytes)}: ${when}`,
     soon: 'deleted by the next check',
     in: (duration: string, isEstimate: boolean) => `deleted in ${isEstimate ? 'about ' : ''}${duration}`,
-    kept: 'stays',
+    kept: 'kept',
   },
 
   // Basis: PROD-12, RET-01, RET-02, RET-03, RET-04, RET-05, RET-07
@@ -64,7 +64,7 @@ export const texts = {
       age: (limit: string) => `older than ${limit}`,
       size: (limit: string) => `more than ${limit} in the partition`,
       policy: (policy: string) => `cleanup.policy is ${policy}`,
-      'log-start': 'its records were deleted already',
+      'log-start': 'its records have already been deleted',
       'no-limit': 'neither retention.ms nor retention.bytes is set',
       replication: 'not all replicas have its records yet',
       empty: 'there are no records',
@@ -79,30 +79,30 @@ export const texts = {
   whatIf: {
     title: 'What if',
     hint: 'Change a setting to see the result on these files. Nothing changes until you apply it.',
-    clear: 'Back to current',
+    clear: 'Reset to current',
     review: (count: number) => `Review ${plural(count, 'change')}…`,
   },
 
   comparison: {
-    title: 'What goes if they run now',
+    title: 'Effect of running them now',
     rows: {
       records: 'Records deleted',
       bytes: 'Size',
       unread: 'Unread by groups',
       replaced: 'Records compacted away',
       saved: 'Space saved',
-      kept: 'Keys that stay',
-      gone: 'Keys that go',
+      kept: 'Keys kept',
+      gone: 'Keys removed',
     },
     // Basis: RET-01, CLEAN-03, CLEAN-04
     hints: {
       records: 'By the next retention check, counted by offsets',
-      bytes: 'Of the segments that the next retention check deletes',
+      bytes: 'Size of the segments that the next retention check will delete',
       unread: 'Deleted records that a consumer group has not read yet',
-      replaced: 'By a compaction pass now, whether one is due or not',
-      saved: 'By a compaction pass now, whether one is due or not',
-      kept: 'Different keys in the compacted part, after a pass',
-      gone: 'Keys of which no record is left, because their tombstones are old enough',
+      replaced: 'If compaction ran now, even if it is not due',
+      saved: 'If compaction ran now, even if it is not due',
+      kept: 'Distinct keys in the compacted part after a pass',
+      gone: 'Keys that disappear because their tombstones have expired',
     },
     reading: 'reading…',
     between: (least: string, most: string) => (least === most ? `about ${least}` : `${least} – ${most}`),
@@ -119,8 +119,8 @@ export const texts = {
 
   /** For logs that take a long time to read. */
   counting: {
-    name: 'Counting the records that go',
-    estimated: (read: string, all: string) => `Estimated from the first ${read} of ${all}, as if the rest were like them.`,
+    name: 'Counting the records to be removed',
+    estimated: (read: string, all: string) => `Extrapolated from the first ${read} of ${all}.`,
     running: (share: number, left: string) => `${percent(share)} read${left === '' ? '' : ` · ${left} left`}`,
     start: (duration: string) => `Count exactly${duration === '' ? '' : ` (about ${duration})`}`,
     startHint: 'Reads the whole partition from this disk. Nothing is changed.',
@@ -132,40 +132,42 @@ export const texts = {
     title: 'Dirty ratio',
     ratio: (ratio: number, least: number) => `${percent(ratio)} is dirty; a pass starts above ${percent(least)}.`,
     limit: 'a pass starts when the dirty part reaches this line',
-    parts: { clean: 'compacted', dirty: 'dirty', waiting: 'not to be compacted yet' },
+    parts: { clean: 'compacted', dirty: 'dirty', waiting: 'not yet eligible' },
     // Basis: CLEAN-01
     partHints: {
-      clean: 'An earlier pass has compacted this',
-      dirty: 'The next pass compacts this',
+      clean: 'Compacted by an earlier pass',
+      dirty: 'Will be compacted by the next pass',
       waiting: 'The active segment, and what min.compaction.lag.ms or an open transaction holds back',
     },
     nothingDirty: 'Everything is compacted, except for the active segment.',
-    neverCompacted: 'Nothing to compact yet: the active segment is left alone, and no other has new records.',
+    neverCompacted: 'Nothing to compact yet: only the active segment has new records.',
     nothingYet: 'Nothing can be compacted now.',
     young: (segments: number, duration: string) =>
       `min.compaction.lag.ms protects ${plural(segments, 'segment')}, the first for another ${duration}.`,
-    open: (segments: number) => `An open transaction, or a replica that is behind, holds back ${plural(segments, 'segment')}.`,
-    due: (every: string | null) => `The next run of the cleaner compacts it${every === null ? '' : `, within ${every}`}.`,
+    open: (segments: number) => `An open transaction or a lagging replica is holding back ${plural(segments, 'segment')}.`,
+    due: (every: string | null) => `The log cleaner will compact it on its next run${every === null ? '' : `, within ${every}`}.`,
     later: (bytes: string | null, latest: string | null) => {
       if (bytes === null)
-        return latest === null ? 'At this limit, none starts by itself.' : `It comes at the latest in ${latest}.`
-      return `It comes after ${bytes} more in sealed segments${latest === null ? '' : `, at the latest in ${latest}`}.`
+        return latest === null
+          ? 'At this ratio, compaction never starts automatically.'
+          : `Compaction will start within ${latest}.`
+      return `Compaction will start after ${bytes} more in sealed segments${latest === null ? '' : `, or within ${latest}`}.`
     },
   },
 
   removed: {
     title: 'What the next pass removes',
-    first: (count: number) => `The first ${plural(count, 'record')} that go`,
+    first: (count: number) => `The first ${plural(count, 'record')} to be removed`,
     noKey: 'no key',
     replacedBy: (offset: number) => `newer at ${formatCount(offset)}`,
     why: { replaced: 'replaced', tombstones: 'old tombstone', aborted: 'aborted', withoutKey: 'has no key' },
     tombstones: (count: number, duration: string | null) =>
-      `${plural(count, 'tombstone')} of deleted keys ${count === 1 ? 'stays' : 'stay'} for now${duration === null ? '' : `; a pass in ${duration} can remove ${count === 1 ? 'it' : 'the first'}`}.`,
+      `${plural(count, 'tombstone')} for deleted keys ${count === 1 ? 'is' : 'are'} kept for now${duration === null ? '' : `; a pass in ${duration} can remove ${count === 1 ? 'it' : 'the first'}`}.`,
     // Basis: CLEAN-03, CLEAN-04, CLEAN-05
     reasons: {
       replaced: (count: number) => `${formatCount(count)} with a newer record of the same key`,
       tombstones: (count: number) => plural(count, 'old tombstone'),
-      aborted: (count: number) => `${formatCount(count)} of aborted transactions`,
+      aborted: (count: number) => `${formatCount(count)} from aborted transactions`,
       withoutKey: (count: number) => `${formatCount(count)} without a key`,
     },
   },
@@ -176,9 +178,9 @@ export const texts = {
     compaction: 'Compact now',
     // Basis: PROD-12, RET-01, CLEAN-02
     hints: {
-      roll: 'Seals the active segment of every replica and begins a new one',
+      roll: 'Seals the active segment on every replica and starts a new one',
       retention: 'Deletes what the next check would delete, on every replica',
-      compaction: 'Starts a pass on every replica, whatever the dirty ratio',
+      compaction: 'Starts a pass on every replica, regardless of the dirty ratio',
     },
     onlyLocal: 'Only the local cluster can roll, clean up or compact on request.',
     emptySegment: 'The active segment is empty',
@@ -192,9 +194,9 @@ export const texts = {
       `This deletes the oldest ${plural(segments, 'segment')} with ${plural(records, 'record')} (${bytes}) from all replicas. It cannot be undone.`,
     compactionLoss:
       'This removes every record that has a newer one with the same key, and old tombstones, from the sealed segments of all replicas. It cannot be undone.',
-    notCounted: 'How many records go is not counted yet.',
+    notCounted: 'The records to be removed have not been counted yet.',
     compactionCounts: (removed: number, all: number, keys: number) =>
-      `Of ${plural(all, 'record')}, ${formatCount(removed)} go. ${plural(keys, 'key')} stay.`,
+      `${formatCount(removed)} of ${plural(all, 'record')} will be removed, leaving ${plural(keys, 'key')}.`,
   },
 
   outcome: {

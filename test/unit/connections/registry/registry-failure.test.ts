@@ -17,7 +17,7 @@ it('points to the credentials immediately, and marks only outages as retriable',
   expect(await failureOf(401, { error_code: 401, message: 'Unauthorized' })).toMatchObject({
     code: 'REFUSED',
     message: expect.stringContaining('it requires a user name and password, or a token') as string,
-    hint: expect.stringContaining('settings of the connection') as string,
+    hint: expect.stringContaining('connection settings') as string,
   })
   expect(await failureOf(503, { error_code: 50301, message: 'starting' })).toMatchObject({ code: 'UNREACHABLE', retriable: true })
   expect(await failureOf(404, { error_code: 40401, message: 'Subject not found' })).toEqual({

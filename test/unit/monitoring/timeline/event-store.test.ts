@@ -161,7 +161,7 @@ describe('a folder that cannot be written', () => {
       nowMs += 60_000
     }
     expect(problems).toHaveLength(1)
-    expect(problems[0]).toMatch(/the timeline is only kept until the app ends/)
+    expect(problems[0]).toMatch(/the timeline will not be kept after the app quits/)
     expect(await textsIn(store)).toEqual(['event 1', 'event 2'])
     rmSync(folder)
     store.flush()

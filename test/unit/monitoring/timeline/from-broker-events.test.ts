@@ -55,7 +55,7 @@ const cases: readonly (readonly [name: string, events: readonly HostEvent[], rig
       'end of cluster off',
       'end of down 1',
       'Broker 1 became the controller',
-      'The controller moved from broker 1 to 2 | broker 1 did not answer in time',
+      'The controller moved from broker 1 to 2 | broker 1 did not respond in time',
       'The controller moved from broker 2 to 3 | broker 2 went down',
     ],
   ],
@@ -81,7 +81,7 @@ const cases: readonly (readonly [name: string, events: readonly HostEvent[], rig
     [compacted(10), compacted(10, 2), compacted(9, 3), compacted(20)],
     ['latest-0 was', 'latest-0 was'],
   ],
-  ['a compaction', [compacted(10)], ['latest-0 was compacted: 9 kB → 500 B | 62% of it was not compacted yet']],
+  ['a compaction', [compacted(10)], ['latest-0 was compacted: 9 kB → 500 B | its dirty ratio was 62%']],
   [
     'a rebalance',
     [event('coordinator.rebalanced', { group: 'billing', reason: 'app-2 left', tookMs: 300, membersBefore: 2, membersAfter: 1 })],

@@ -100,8 +100,8 @@ const cases: readonly (readonly [name: string, records: readonly MetadataRecord[
     'a broker that sends no heartbeats, and comes back',
     [registration(2, { fenced: 1 }), change({ isr: [1, 3] }), registration(2, { fenced: -1 }), change({ isr: [1, 3, 2] })],
     [
-      'Broker 2 was cut off from the cluster | it sent no heartbeats',
-      'orders-0: broker 2 fell out of sync (2 of 3 in sync) | it was gone',
+      'Broker 2 was fenced | it sent no heartbeats',
+      'orders-0: broker 2 fell out of sync (2 of 3 in sync) | it was down',
       'end of fenced 2',
       'orders-0: broker 2 is in sync again (3 of 3 in sync) | it caught up with the leader',
     ],
@@ -127,9 +127,9 @@ const cases: readonly (readonly [name: string, records: readonly MetadataRecord[
     [
       'orders-0: broker 2 fell out of sync (1 of 3 in sync) | it fell behind the leader',
       'orders-0: broker 3 fell out of sync (1 of 3 in sync) | it fell behind the leader',
-      'Broker 1 was cut off from the cluster | it sent no heartbeats',
-      'orders-0: no leader | broker 1 was gone, and no other replica is in sync',
-      'orders-0: leader none → 2, which was not in sync: records may be lost | no replica in sync was running',
+      'Broker 1 was fenced | it sent no heartbeats',
+      'orders-0: no leader | broker 1 was down, and no other replica is in sync',
+      'orders-0: leader none → 2, which was not in sync: records may be lost | no in-sync replica was running',
     ],
   ],
   [
@@ -139,7 +139,7 @@ const cases: readonly (readonly [name: string, records: readonly MetadataRecord[
       change({ replicas: [4, 2, 3], isr: [2, 3, 4], leader: 4, addingReplicas: [], removingReplicas: [] }),
     ],
     [
-      'orders-0: copying to broker 4 | a reassignment began',
+      'orders-0: copying to broker 4 | a reassignment started',
       'orders-0: leader 1 → 4 | the partition moved away from broker 1',
       'orders-0: replicas 2, 3, 1 → 4, 2, 3 | a reassignment ended',
     ],
@@ -151,7 +151,7 @@ const cases: readonly (readonly [name: string, records: readonly MetadataRecord[
       change({ replicas: [1, 2, 3], addingReplicas: [], removingReplicas: [] }),
     ],
     [
-      'orders-0: copying to broker 4 | a reassignment began',
+      'orders-0: copying to broker 4 | a reassignment started',
       'orders-0: replicas stay on broker 1, 2, 3 | the reassignment was cancelled',
     ],
   ],
@@ -166,7 +166,7 @@ const cases: readonly (readonly [name: string, records: readonly MetadataRecord[
     ],
     [
       'Topic orders: retention.ms changed from 3600000 (1 h) to 7200000 (2 h)',
-      'Topic orders: retention.ms back to its default (was 7200000 (2 h))',
+      'Topic orders: retention.ms reset to its default (was 7200000 (2 h))',
       'Broker 1: ssl.key.password changed',
       'Group billing: consumer.session.timeout.ms set to 500',
     ],
@@ -175,12 +175,12 @@ const cases: readonly (readonly [name: string, records: readonly MetadataRecord[
     'the return of the last leader after all replicas were killed',
     [registration(1, { fenced: 1 }), change({ leader: -1 }), change({ leader: 1, isr: [1], leaderRecoveryState: 1 })],
     [
-      'Broker 1 was cut off from the cluster | it sent no heartbeats',
-      'orders-0: no leader | broker 1 was gone, and no other replica is in sync',
-      'orders-0: its last leader 1 leads again, and may lack records that were not on its disk yet | no replica in sync was running',
+      'Broker 1 was fenced | it sent no heartbeats',
+      'orders-0: no leader | broker 1 was down, and no other replica is in sync',
+      'orders-0: its last leader 1 leads again, and may lack records that were not on its disk yet | no in-sync replica was running',
     ],
   ],
-  ['more partitions', [partition(1, [2]), partition(2, [3])], ['Topic orders has 3 partitions instead of 1']],
+  ['more partitions', [partition(1, [2]), partition(2, [3])], ['Topic orders grew from 1 to 3 partitions']],
   ['a deleted topic', [{ type: 'RemoveTopicRecord', topicId }], ['Topic orders was deleted']],
   ['a new broker', [broker(5), broker(5)], ['Broker 5 joined the cluster']],
 ]

@@ -12,7 +12,7 @@ it.each([
     'access.refused',
     { ...client, user: 'app', operation: 'Read', resourceType: 'Topic', resource: 'payments' },
     {
-      text: 'app was refused Read on the topic payments',
+      text: 'app was denied Read on the topic payments',
       reason: 'the ACLs do not allow it (client report-1 at 127.0.0.1)',
       topic: 'payments',
     },
@@ -21,7 +21,7 @@ it.each([
     'sign-in.refused',
     { ...client, listener: 'SECURE', reason: 'the password is wrong' },
     {
-      text: 'Client report-1 could not sign in',
+      text: 'Client report-1 failed to authenticate',
       reason: 'the password is wrong (at 127.0.0.1, on listener SECURE)',
       topic: null,
     },

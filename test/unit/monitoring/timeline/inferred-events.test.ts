@@ -29,7 +29,7 @@ describe('events inferred between two samples of a remote cluster', () => {
         sinceMs: 1_000,
         atMs: 2_000,
         text: 'orders-0: led by another broker, or by none, in between',
-        reason: 'its leader epoch rose from 5 to 7',
+        reason: 'its leader epoch increased from 5 to 7',
       }),
     ])
   })
@@ -45,7 +45,7 @@ describe('events inferred between two samples of a remote cluster', () => {
     const texts = [4, 5].map(leaderEpoch =>
       controllerElectedAgain({ leaderId: 3, leaderEpoch: 4 }, { leaderId: 3, leaderEpoch }, times).map(it => it.event.text),
     )
-    expect(texts).toEqual([[], ['Broker 3 was elected as the controller again']])
+    expect(texts).toEqual([[], ['Broker 3 was re-elected as the controller']])
     expect(controllerElectedAgain({ leaderId: 3, leaderEpoch: 4 }, { leaderId: 1, leaderEpoch: 6 }, times)).toEqual([])
   })
 })

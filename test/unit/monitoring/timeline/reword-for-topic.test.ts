@@ -11,7 +11,7 @@ it.each([
   ['Broker 2 leads 12 more partitions', 'Broker 2 leads more partitions of orders'],
   ['Broker 2 fell out of sync for 39 partitions', 'Broker 2 fell out of sync for partitions of orders'],
   ['Copying 7 partitions to other brokers', 'Copying partitions of orders to other brokers'],
-  ['61 changes of topics', 'orders: changes of topics'],
+  ['61 topic changes', 'orders: topic changes'],
 ])('rewords an event for a single topic: %s', (text, expected) => {
   const event = eventAt(1, { text, topics: ['orders', 'bills'], count: 39 })
   expect(rewordForTopic(event, 'orders')).toMatchObject({ text: expected, topic: 'orders', topics: [], count: 1 })

@@ -90,5 +90,5 @@ it.each<[string, AccessRuleView[], string[], string[]]>([
 it('rejects a request that would keep the main process busy', () => {
   const principals = Array.from({ length: 2_000 }, (_, at) => `User:${at}`)
   const resources = principals.map(name => ({ type: 'GROUP', name }))
-  expect(() => evaluateAcls({ acls: [], principals, resources })).toThrow('2000 users are too many')
+  expect(() => evaluateAcls({ acls: [], principals, resources })).toThrow('Too many users')
 })

@@ -68,7 +68,7 @@ describe('formatting ACLs', () => {
       metadata: { name: 'shop' },
       spec: { authentication: { type: 'tls' } },
     })
-    expect(formatKafkaUser('User:Billing', [read])).toMatch(/^# Kubernetes does not allow this name/)
+    expect(formatKafkaUser('User:Billing', [read])).toMatch(/^# This is not a valid Kubernetes name/)
   })
 })
 

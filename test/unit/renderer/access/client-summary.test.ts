@@ -17,19 +17,19 @@ const before = {
 }
 
 it.each<[Partial<ClientView>, InjectedFaultView | null, number, RegExp]>([
-  [{ connections: 1 }, null, 20_000, /^Is connected/],
+  [{ connections: 1 }, null, 20_000, /^Connected/],
   [{}, running, 20_000, /^Lost its connections/],
-  [{ connections: 1 }, ofAnother, 20_000, /^Is connected/],
-  [{ connections: 1, lastSignInMs: 11_000 }, running, 20_000, /does not check the host name/],
-  [{ connections: 1, lastSignInMs: 50_000, backAtMs: 35_000 }, ended, 60_000, /^Was cut off for 25 s, and came back/],
-  [{ connections: 1, lastSignInMs: 11_000, backAtMs: 11_000 }, ended, 60_000, /^Is connected/],
-  [{ connections: 1, lastSignInMs: 35_000 }, ended, 60_000, /^Is connected/],
-  [{ user: '', refusal }, ended, 60_000, /^Ended with the fault/],
-  [{ refusal }, running, 20_000, /^Refused 4 times, most recently just now: wrong password. It keeps trying/],
-  [{ refusal }, running, 60_000, /stopped trying/],
-  [{ refusal }, ended, 60_000, /^Has not come back/],
-  [{ refusal, connections: 1, lastSignInMs: 21_000 }, ended, 60_000, /^Is back/],
-  [{ refusal: { ...refusal, step: 'permission', lastMs: 59_000 }, connections: 1 }, ended, 60_000, /keeps trying/],
+  [{ connections: 1 }, ofAnother, 20_000, /^Connected/],
+  [{ connections: 1, lastSignInMs: 11_000 }, running, 20_000, /does not verify the host name/],
+  [{ connections: 1, lastSignInMs: 50_000, backAtMs: 35_000 }, ended, 60_000, /^Reconnected after 25 s/],
+  [{ connections: 1, lastSignInMs: 11_000, backAtMs: 11_000 }, ended, 60_000, /^Connected/],
+  [{ connections: 1, lastSignInMs: 35_000 }, ended, 60_000, /^Connected/],
+  [{ user: '', refusal }, ended, 60_000, /^Exited during the fault/],
+  [{ refusal }, running, 20_000, /^Rejected 4 times, most recently just now: wrong password. Still retrying/],
+  [{ refusal }, running, 60_000, /No longer retrying/],
+  [{ refusal }, ended, 60_000, /^Has not reconnected/],
+  [{ refusal, connections: 1, lastSignInMs: 21_000 }, ended, 60_000, /^Reconnected/],
+  [{ refusal: { ...refusal, step: 'permission', lastMs: 59_000 }, connections: 1 }, ended, 60_000, /Still retrying/],
 ])('%j', (client, fault, nowMs, text) => {
   expect(summarizeClient({ ...before, ...client }, fault, nowMs).text).toMatch(text)
 })

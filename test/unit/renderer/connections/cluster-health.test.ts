@@ -30,12 +30,12 @@ const failing = (name: string, more: Partial<Failure> = {}) =>
 const oneDown = { brief: { tone: 'warn', text: '2 of 3 brokers' } } as const
 
 it.each([
-  [[responding('A'), responding('B')], '2 clusters answer. Every replica is in sync.'],
-  [[responding('A'), buildClusterRow(view('B'), undefined)], 'A answers. 1 has not answered yet.'],
-  [[responding('A', { brief: { tone: 'good', text: '', seesNothing: true } })], 'A answers.'],
-  [[responding('A', oneDown)], 'A needs a look: 2 of 3 brokers.'],
-  [[responding('A', oneDown), failing('B')], 'B cannot be reached. 1\u00a0other cluster needs a look too.'],
-  [[failing('B', { kafkaError: 'SASL_AUTHENTICATION_FAILED' })], 'The sign-in to B fails.'],
+  [[responding('A'), responding('B')], '2 clusters are reachable. All replicas are in sync.'],
+  [[responding('A'), buildClusterRow(view('B'), undefined)], 'A is reachable. 1 has not responded yet.'],
+  [[responding('A', { brief: { tone: 'good', text: '', seesNothing: true } })], 'A is reachable.'],
+  [[responding('A', oneDown)], 'A needs attention: 2 of 3 brokers.'],
+  [[responding('A', oneDown), failing('B')], 'B cannot be reached. 1\u00a0other cluster also needs attention.'],
+  [[failing('B', { kafkaError: 'SASL_AUTHENTICATION_FAILED' })], 'Authentication to B failed.'],
 ])('reports the most severe state across all clusters: %#', (rows, text) => {
   const sentence = summarizeHealth(rows)
   expect(`${sentence?.main} ${sentence?.rest}`.trim()).toBe(text)

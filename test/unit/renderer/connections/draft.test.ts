@@ -213,7 +213,7 @@ describe('the steps of a connection test', () => {
 
   it('distinguish unreachable advertised addresses from an unresponsive cluster', () => {
     const walk = listTestSteps([step('dns', 'ok'), step('tcp', 'ok'), step('tls', 'skipped'), step('advertised', 'failed')])
-    expect(summarizeTest(walk)).toMatch(/addresses it gives to clients/)
+    expect(summarizeTest(walk)).toMatch(/advertised addresses/)
     expect(walk.find(one => one.step === 'tls')?.state).toBe('skipped')
   })
 })

@@ -24,13 +24,13 @@ it('explains a peak in order: who left, how long partitions stalled, and at whic
     events: [left],
     stalls: [stall(3, 2 * second, 63 * second), stall(4, second, 64 * second)],
   })
-  expect(story.title).toBe('g was up to 7,560 records behind')
-  expect(story.about).toBe('2 partitions waited, for up to 1 min 3 s.')
+  expect(story.title).toBe('The lag of g peaked at 7,560 records')
+  expect(story.about).toBe('2 partitions stalled, for up to 1 min 3 s.')
   expect(story.longest?.offset).toBe(48_124)
   expect(story.steps.map(({ title }) => title)).toEqual([
-    'Stood at orders-4 @ 48,124',
+    'Stuck at orders-4 @ 48,124',
     'b left',
-    '7,560 records behind',
+    'Lag of 7,560 records',
     'Caught up',
   ])
 })
@@ -46,8 +46,8 @@ it('stays within its period, although stalls and events overlap it', () => {
 it('reports nothing for a quiet period', () => {
   const story = explainLag({ group: 'g', range: { fromMs: 0, toMs: second }, records: lags, events: [], stalls: [] })
   expect(story).toEqual({
-    title: 'g was not behind',
-    about: 'No partition was seen to stop.',
+    title: 'g had no lag',
+    about: 'No stalled partitions were detected.',
     steps: [],
     longest: undefined,
   })
@@ -57,8 +57,8 @@ it('points out gaps in the data, and does not mistake an offset reset for catchi
   const reset = { ...left, kind: 'configuration', atMs: 90 * second, text: 'Group g was reset' } as const
   const records = lags.with(1, { atMs: 20 * second, value: null })
   const story = explainLag({ group: 'g', range: { fromMs: 0, toMs: 120 * second }, records, events: [reset], stalls: [] })
-  expect(story.about).toContain('In the gaps of the line, nothing is known.')
-  expect(story.steps.map(({ title }) => title)).toEqual(['7,560 records behind', 'Group g was reset'])
+  expect(story.about).toContain('No data is available for the gaps in the chart.')
+  expect(story.steps.map(({ title }) => title)).toEqual(['Lag of 7,560 records', 'Group g was reset'])
 })
 
 it('merges the stored history with the more detailed live samples', () => {

@@ -37,9 +37,9 @@ describe('connector state', () => {
   it.each([
     [connector('a', 'RUNNING', 'RUNNING', 'FAILED'), 'Task 1 failed', 'a has failed. Task 1 stopped.'],
     [connector('a', 'FAILED'), 'Failed', 'a has failed.'],
-    [connector('a', 'RUNNING'), 'No tasks', 'a has no tasks. It moves no records.'],
-    [connector('a', 'RUNNING', 'UNASSIGNED'), 'Task 0 on no worker', 'a waits for a worker.'],
-    [connector('a', 'PAUSED', 'PAUSED'), 'Paused', 'Nothing has failed. 1 connector is running, 1 is paused.'],
+    [connector('a', 'RUNNING'), 'No tasks', 'a has no tasks. It is not moving any records.'],
+    [connector('a', 'RUNNING', 'UNASSIGNED'), 'Task 0 unassigned', 'a is waiting for a worker.'],
+    [connector('a', 'PAUSED', 'PAUSED'), 'Paused', 'No failures. 1 connector is running, 1 is paused.'],
   ])('is the most severe state of the connector and its tasks: %#', (one, text, sentence) => {
     expect(summarizeConnectorState(one).text).toBe(text)
     expect(headlineOf([connector('fine', 'RUNNING', 'RUNNING'), one])).toBe(sentence)

@@ -153,10 +153,10 @@ describe('a warning about a value', () => {
   it.each([
     [
       '{"lines":[{"price":2},{"price":"2,50"}]}',
-      expect.stringMatching(/^lines.price is a text here. It is usually a number. In the newest 12 records/),
+      expect.stringMatching(/^lines.price is a string here. It is usually a number. In the latest 12 records/),
     ],
     ['{"id":true,"lines":null,"new":1}', undefined],
-    ['{"id":1,}', expect.stringMatching(/^This begins like JSON.* Not JSON: /)],
+    ['{"id":1,}', expect.stringMatching(/^This looks like JSON.* Not JSON: /)],
     ['[INFO] started', undefined],
   ])('%s', (text, warning) => {
     const found = valueWarning(part(text), usual)
@@ -169,12 +169,12 @@ describe('a warning about a value', () => {
     const withName = (name: string) => ({ ...emptyProduceForm, headers: [{ id: 1, name, value: emptyProduceForm.value }] })
     expect(recordSentence(withName(Buffer.from([0xe9]).toString()), undefined, usual).main).toContain('not valid UTF-8')
     expect(recordSentence(withName('é'), undefined, usual).tone).toBe('good')
-    expect(recordSentence(odd, undefined, usual).main).toBe('This begins like JSON.')
+    expect(recordSentence(odd, undefined, usual).main).toBe('This looks like JSON, but is not valid.')
     const forms = [emptyProduceForm, { ...emptyProduceForm, key: part('A-1') }, { ...emptyProduceForm, partition: '2' }]
     expect(forms.map(form => recordSentence(form, undefined, usual).rest)).toEqual([
-      'It goes to any partition.',
-      'Its key decides the partition.',
-      'It goes to partition 2.',
+      'It can go to any partition.',
+      'Its key determines the partition.',
+      'It will go to partition 2.',
     ])
   })
 })

@@ -23,7 +23,7 @@ it('points at the mismatched value, and its fix changes nothing else', () => {
   expect(mismatchOf(`${before}"2.50"}]}`, 'lines.price', 'number')).toEqual({
     at: before.length,
     remark: 'usually a number: 2.50',
-    fix: { label: 'Make it a number', text: `${before}2.50}]}` },
+    fix: { label: 'Convert to a number', text: `${before}2.50}]}` },
   })
 })
 

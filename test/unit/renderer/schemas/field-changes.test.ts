@@ -16,8 +16,8 @@ it('describes how each field differs, but not the children of a new field', () =
   const after = avro(id, method('CARD', 'COIN'), { name: 'sum', type: 'long', default: 0 }, { name: 'to', type: record('B', id) })
   expect(lines('AVRO', before, after)).toEqual([
     'id: ',
-    'method: CASH is gone, COIN is new',
-    'sum: another type, has a default now',
+    'method: CASH is removed, COIN is new',
+    'sum: type changed, default added',
     'to: new',
     'to.id: ',
     'note: removed',

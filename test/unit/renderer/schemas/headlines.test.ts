@@ -13,11 +13,15 @@ const fit = (misfits: number) => ({ checked: 1_000, misfits })
 
 it.each<[DraftContext['verdict'], DraftContext['fit'], string]>([
   [compatible, undefined, 'Version 4 can be registered.'],
-  [compatible, fit(12), 'Version 4 can be registered. But it cannot read 12 of the newest 1,000 records.'],
-  [refused('new', 'a', 'b', 'a'), fit(1_000), 'Version 4 cannot read any of the newest 1,000 records. 2 fields are to blame.'],
-  [refused('new', ''), fit(0), 'Version 4 cannot read all that version 3 allows.'],
-  [refused('earlier', 'a'), fit(5), 'Version 3 cannot read all that version 4 allows. One field is to blame.'],
-  [{ ...compatible, state: 'incompatible' }, fit(0), 'The registry would refuse version 4.'],
+  [compatible, fit(12), 'Version 4 can be registered. But it cannot read 12 of the latest 1,000 records.'],
+  [
+    refused('new', 'a', 'b', 'a'),
+    fit(1_000),
+    'Version 4 cannot read any of the latest 1,000 records. 2 fields are incompatible.',
+  ],
+  [refused('new', ''), fit(0), 'Version 4 cannot read all data written with version 3.'],
+  [refused('earlier', 'a'), fit(5), 'Version 3 cannot read all data written with version 4. 1 field is incompatible.'],
+  [{ ...compatible, state: 'incompatible' }, fit(0), 'The registry would reject version 4.'],
   ['failed', undefined, 'Version 4 could not be checked.'],
 ])('claims no more about a draft than is known (%#)', (verdict, found, expected) => {
   const { main, rest } = describeDraft({ version: 4, copyOf: undefined, verdict, fit: found })

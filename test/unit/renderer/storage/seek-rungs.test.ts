@@ -34,8 +34,8 @@ it('draws the neighbors of what a lookup found, and counts the others', () => {
 
 it('mentions what the index saves only if it saves something', () => {
   expect(describeSeek(found)).toMatchObject({
-    main: 'Offset 905 is found after 2.5 kB.',
-    rest: 'Without an index it would take 52.5 kB.',
+    main: 'Offset 905 is found after scanning 2.5 kB.',
+    rest: 'Without an index, the broker would scan 52.5 kB.',
   })
-  expect(describeSeek({ ...found, scannedBytes: 52_500 }).rest).toBe('Reading starts with its segment.')
+  expect(describeSeek({ ...found, scannedBytes: 52_500 }).rest).toBe('The scan starts at the beginning of the segment.')
 })

@@ -29,7 +29,7 @@ const stepsOf = (seek: SeekExplanation, to: SeekTarget = { offset: 88_418 }) =>
 describe('the steps of a lookup', () => {
   it('include their figures', () => {
     expect(stepsOf(found)).toEqual([
-      'Segment: 88,000: of 5 segments, the last one that begins at or before the offset',
+      'Segment: 88,000: the last of 5 segments that starts at or before the offset',
       'Offset index: entry 46 of 4,095, found in 12 comparisons: offset 88,377 → byte 44,376',
       'Scan: 3,744 bytes skipped, 3 batch headers read',
       'Batch: offsets 88,400 to 88,431, at byte 48,120',
@@ -55,9 +55,9 @@ describe('the steps of a lookup', () => {
 
   it('say which part of an index is corrupt', () => {
     const offsetIndex = { count: 9, comparisons: 4, entry: 2, offset: 88_300, position: 700, isDamaged: true }
-    expect(stepsOf({ ...found, offsetIndex })[1]).toMatch(/→ byte 700; the entries after it are wrong$/)
+    expect(stepsOf({ ...found, offsetIndex })[1]).toMatch(/→ byte 700; the entries after it are invalid$/)
     expect(stepsOf({ ...found, offsetIndex: { ...offsetIndex, entry: 0 } })[1]).toBe(
-      'Offset index: its entries are wrong: reading starts with the segment',
+      'Offset index: its entries are invalid: scanning from the start of the segment',
     )
   })
 })

@@ -76,11 +76,11 @@ describe('records lost by a configuration change', () => {
       isLoss: true,
     })
     expect(describeDeletionEffect({ now: some, tried: most }).text).toBe(
-      'The next check would delete 19,097 records (5.2 MB), 11,418 more than with the present settings. ' +
-        'Not all of them were read: billing would lose 16,097 records.',
+      'The next check would delete 19,097 records (5.2 MB), 11,418 more than with the current settings. ' +
+        'Not all of them have been consumed: billing would lose 16,097 records.',
     )
     expect(describeDeletionEffect({ now: none, tried: { ...none, laterRecords: 12 } })).toEqual({
-      text: '12 records would follow later, when the rest of their segments is old enough.',
+      text: '12 records would follow later, once their whole segments have expired.',
       isLoss: true,
     })
     expect(describeDeletionEffect({ now: most, tried: some }).isLoss).toBe(false)

@@ -25,14 +25,14 @@ const followers = (...lags: (number | null)[]) => lags.map((lagRecords, at) => (
 describe('partition cells', () => {
   it('name the leader, and the preferred one if it differs', () => {
     expect(texts.formatLeader(partition())).toBe('1')
-    expect(texts.formatLeader(partition({ leader: 3, leaderIsPreferred: false }))).toBe('3, standing in for 1')
+    expect(texts.formatLeader(partition({ leader: 3, leaderIsPreferred: false }))).toBe('3 (preferred: 1)')
     expect(texts.formatLeader(partition({ leader: -1, leaderIsPreferred: false }))).toBe('none')
   })
 
   it('name missing replicas once per reason, and list all for copying', () => {
     expect(texts.summarizeIsr(partition())).toBe('all 3')
     const row = partition({ replicas: [1, 2, 3, 4, 5], inSync: [3, 2], offline: [1, 5] })
-    expect(texts.summarizeIsr(row)).toBe('all but brokers 1, 5 (offline) and broker 4 (behind)')
+    expect(texts.summarizeIsr(row)).toBe('all but brokers 1, 5 (offline) and broker 4 (lagging)')
     expect(texts.formatIsrList(row)).toBe('3, 2 · 1 offline · 4 out of sync · 5 offline')
   })
 
@@ -41,7 +41,7 @@ describe('partition cells', () => {
     expect([texts.summarizeIsr(row), texts.hasReplicaProblem(row)]).toEqual(['all but broker 4 (being added)', false])
     const worse = partition({ replicas: [1, 2, 3, 4], inSync: [1, 2], adding: [4] })
     expect([texts.summarizeIsr(worse), texts.hasReplicaProblem(worse)]).toEqual([
-      'all but broker 3 (behind) and broker 4 (being added)',
+      'all but broker 3 (lagging) and broker 4 (being added)',
       true,
     ])
     const gone = partition({ replicas: [1, 2, 3, 4], inSync: [1, 2, 3], adding: [4], offline: [4] })

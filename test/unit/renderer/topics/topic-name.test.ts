@@ -20,7 +20,7 @@ describe('names of new topics', () => {
   })
 
   it('cause a warning if they have both dots and underscores', () => {
-    expect(checkTopicName('a.b_c', []).warning).toContain('only one of them')
+    expect(checkTopicName('a.b_c', []).warning).toContain('avoid using both')
     expect(checkTopicName('a.b', [])).toEqual({})
   })
 })

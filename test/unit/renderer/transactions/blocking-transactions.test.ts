@@ -56,8 +56,8 @@ it('lists each transaction once with everything that it blocks, hanging ones fir
 
 it.each([
   ['open', row('Ongoing'), {}, /aborts it in 40 s/],
-  ['ending', row('PrepareCommit'), {}, /Its end is decided/],
-  ['hanging', row('Ongoing'), { ...unknown, isHanging: true }, /nothing will ever end it.*transactional\.id=old/],
+  ['ending', row('PrepareCommit'), {}, /It is committing or aborting/],
+  ['hanging', row('Ongoing'), { ...unknown, isHanging: true }, /it will never end.*transactional\.id=old/],
   ['unclear', row('Ongoing'), unknown, /abort it in 14 min/],
 ])('explains how it ends: %s', (kind, transaction, more, expected) => {
   const [holder] = findBlockingTransactions({ asOfMs: nowMs, transactions: [transaction], held: [held('orders', 0, 2, more)] })

@@ -28,12 +28,12 @@ it('rises from the start of the transaction while the record timestamps are unkn
 })
 
 it.each([
-  [{ waitingGroups: ['billing'] }, 'refunds holds up billing. 440 records wait.'],
-  [{}, 'refunds holds up payments-0. 440 records wait.'],
-  [{ held: [] }, 'refunds holds up the offsets of groups.'],
+  [{ waitingGroups: ['billing'] }, 'refunds is blocking billing. 440 records are waiting.'],
+  [{}, 'refunds is blocking payments-0. 440 records are waiting.'],
+  [{ held: [] }, 'refunds is blocking offset commits.'],
   [
     { kind: 'hanging', transactionalId: null, idOfProducer: null },
-    'Hanging transaction of producer 7 holds up payments-0. 440 records wait.',
+    'Hanging transaction of producer 7 is blocking payments-0. 440 records are waiting.',
   ],
 ])('says which transaction blocks whom: %#', (more, expected) => {
   const held = [{ topic: 'payments', partition: 0 }]

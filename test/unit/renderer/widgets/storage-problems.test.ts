@@ -36,7 +36,7 @@ describe('storage problems', () => {
 
   it('DISK-31: include the progress of a recovery', () => {
     expect(recoveryText({ doneBytes: 1_200_000_000, totalBytes: 3_400_000_000, partition: 'p-0' })).toBe(
-      'checking 1.2 GB of 3.4 GB after an unclean stop, 35%',
+      'checking 1.2 GB of 3.4 GB after an unclean shutdown, 35%',
     )
   })
 })

@@ -108,7 +108,7 @@ const cases: readonly Damage[] = [
     damage: partition => {
       for (const name of readdirSync(partition)) if (name.endsWith('index')) rmSync(join(partition, name))
     },
-    problem: /\.timeindex is missing or empty; brokers write it again when they start$/,
+    problem: /\.timeindex is missing or empty; brokers rebuild it at startup$/,
   },
   {
     name: 'an index that was cut off',
@@ -155,7 +155,7 @@ const cases: readonly Damage[] = [
   {
     name: 'a segment whose name does not fit its content',
     damage: partition => renameSync(join(partition, fileName(last, '.log')), join(partition, fileName(900, '.log'))),
-    problem: new RegExp(`^0{17}900\\.log begins with offset ${last}, which does not belong into a segment with this name$`),
+    problem: new RegExp(`^0{17}900\\.log begins with offset ${last}, which does not belong in a segment with this name$`),
     lost: offsetsIn(batchesOf(last)),
   },
   {
@@ -165,7 +165,7 @@ const cases: readonly Damage[] = [
       rmSync(path)
       symlinkSync(path, path)
     },
-    problem: /\.log cannot be read: its symbolic link leads nowhere$/,
+    problem: /\.log cannot be read: it is a broken symbolic link$/,
     lost: offsetsIn(batchesOf(second)),
   },
   {
@@ -332,7 +332,7 @@ describe('other directories', () => {
       const { crc, records } = await directory.call('storage.batch', { ...order, position: positions[3] ?? 0 })
       expect([crc.stored === crc.computed, records[0]?.offset]).toEqual([true, last + 3])
       expect(await seek(directory, { offset: last + 3 })).toBe(last + 3)
-      expect(await seek(directory, { offset: last + 1 })).toMatch(/^the batch has 1500000000 bytes; those over/)
+      expect(await seek(directory, { offset: last + 1 })).toMatch(/^the batch has 1500000000 bytes; batches over/)
     })
   })
 

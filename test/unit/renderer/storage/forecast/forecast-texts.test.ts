@@ -75,12 +75,16 @@ describe('the dirty ratio', () => {
     const missing = bytesUntilDue(outlook)
     expect(missing).toBe(200)
     expect((100 + 200) / (400 + 200)).toBe(outlook.dirtyRatioMin)
-    expect(passText(outlook, 15_000)).toBe('25% is dirty; a pass starts above 50%. It comes after 200 B more in sealed segments.')
-    expect(passText({ ...outlook, dueMs: nowMs + hour }, null)).toContain('at the latest in 1 h.')
-    expect(passText({ ...outlook, isDue: true }, 15_000)).toContain('The next run of the cleaner compacts it, within 15 s.')
+    expect(passText(outlook, 15_000)).toBe(
+      '25% is dirty; a pass starts above 50%. Compaction will start after 200 B more in sealed segments.',
+    )
+    expect(passText({ ...outlook, dueMs: nowMs + hour }, null)).toContain('or within 1 h.')
+    expect(passText({ ...outlook, isDue: true }, 15_000)).toContain(
+      'The log cleaner will compact it on its next run, within 15 s.',
+    )
     expect(passText({ ...outlook, dirtyBytes: 0 }, null)).toBe('Everything is compacted, except for the active segment.')
     expect(passText({ ...outlook, dirtyRatioMin: 1 }, null)).toBe(
-      '25% is dirty; a pass starts above 100%. At this limit, none starts by itself.',
+      '25% is dirty; a pass starts above 100%. At this ratio, compaction never starts automatically.',
     )
   })
 
@@ -89,8 +93,8 @@ describe('the dirty ratio', () => {
     const open = segment(1, { compaction: 'open' })
     expect(passText({ ...outlook, dirtyBytes: 0 }, null, [young, open, open])).toBe(
       'Nothing can be compacted now. min.compaction.lag.ms protects 1 segment, the first for another 1 h. ' +
-        'An open transaction, or a replica that is behind, holds back 2 segments.',
+        'An open transaction or a lagging replica is holding back 2 segments.',
     )
-    expect(passText({ ...outlook, isDue: true }, null, [open])).toMatch(/compacts it\. An open transaction/)
+    expect(passText({ ...outlook, isDue: true }, null, [open])).toMatch(/compact it on its next run\. An open transaction/)
   })
 })

@@ -19,18 +19,18 @@ it.each([
   ],
   [
     { triedNames: tried, deletion: { ...nothing, laterRecords: 5 } },
-    'With 20 minutes, nothing would be deleted yet. Only whole segments go.',
+    'With 20 minutes, nothing would be deleted yet. Only whole segments are deleted.',
   ],
   [
     { hasGaps: true, deletion: { ...nothing, records: 9 } },
-    'The next check deletes up to 9 records. No group loses unread records.',
+    'The next check will delete up to 9 records. No group loses unread records.',
   ],
   [
     {
       triedNames: [...tried, 'segment.ms'],
       deletion: { ...nothing, records: 9, groups: [{ group: 'billing', unreadRecords: 4 }] },
     },
-    'With these settings, 9 records would go at once. billing has not read 4 of them.',
+    'With these settings, 9 records would be deleted immediately. billing has not read 4 of them.',
   ],
 ])('says what retention deletes in a topic: %#', (facts, expected) => {
   const { main, rest } = describeRetention({ settings, triedNames: [], deletion: nothing, hasGaps: false, ...facts })
