@@ -5,8 +5,8 @@ import { adviceFor } from './error-table.ts'
 
 /** A retriable error, or the redelivery of a record, is harm once it has lasted this long. kafkajs gives up after about 10 s. */
 const persistentMs = 30_000
-/** spring-kafka delivers a record 10 times by default, however long each attempt takes. */
-const defaultDeliveriesMax = 10
+/** spring-kafka delivers a record 10 times by default, however long each attempt takes. Prefetching can add a delivery or two. */
+const defaultDeliveriesMax = 12
 
 /** The brokers' counters whose every occurrence is harm: records duplicated, wrongly delivered or skipped, and members evicted. */
 type HarmCounter = 'duplicates' | 'aborted' | 'jumps' | 'latePolls' | 'silences'

@@ -3,6 +3,7 @@ import type { ClientActivity } from '../../../../broker-core/traffic/client-acti
 import type { ObservedClient } from '../../../../broker-core/traffic/clients.ts'
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
 import { type Count, mergeCounts } from '../../../../broker-core/traffic/tally.ts'
+import { plural } from '../../../contract/text/numbers.ts'
 import type { Basis, Draft, DraftContent } from '../finding.ts'
 import { clientName, identifyLibrary } from '../libraries.ts'
 import type { Settings } from '../library-settings.ts'
@@ -62,6 +63,9 @@ interface Application<Row> {
 /** The default client ids of Java, kafka-python and aiokafka end like this. */
 const producerNumber = /(?<=^(|kafka-python-|aiokafka-)producer-)\d+$/
 const namedMax = 5
+/** Further applications share one finding, which bounds the work and the length of a report. */
+const applicationsMax = 100
+const othersKey = 'others'
 
 export function groupByApplication<Row extends { readonly client: string }>(
   rows: readonly Row[],
@@ -70,10 +74,14 @@ export function groupByApplication<Row extends { readonly client: string }>(
   const idOf = ({ clientId }: ObservedClient): string => clientId.replace(producerNumber, '*')
   const keyOf = (client: ObservedClient): string =>
     JSON.stringify([idOf(client), client.host, client.user, client.software?.name])
-  return [...groupedBy(rows, row => keyOf(clientOf(row)))].map(([key, theirs]) => {
+  const all = [...groupedBy(rows, row => keyOf(clientOf(row)))]
+  const others = all.splice(applicationsMax).flatMap(([, theirs]) => theirs)
+  if (others.length > 0) all.push([othersKey, others])
+  return all.map(([key, theirs]) => {
     const clients = [...new Set(theirs.map(clientOf))]
     const first = clients[0] as ObservedClient
-    return { key, name: clients.length === 1 ? clientName(first) : idOf(first), clients, rows: theirs }
+    const sharedName = key === othersKey ? `Each of ${plural(clients.length, 'other client')}` : idOf(first)
+    return { key, name: clients.length === 1 ? clientName(first) : sharedName, clients, rows: theirs }
   })
 }
 
@@ -98,7 +106,7 @@ export function clientDraft(clients: readonly ObservedClient[], draft: ClientDra
 
 /** Creates a draft whose key stays the same while the application's producers come and go. */
 export function applicationDraft({ clients, key }: Application<unknown>, draft: ClientDraft): Draft {
-  const newest = clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedMax)
+  const newest = key === othersKey ? clients : clients.toSorted((one, other) => other.lastMs - one.lastMs).slice(0, namedMax)
   return clientDraft(newest, { ...draft, sharedCause: key })
 }
 

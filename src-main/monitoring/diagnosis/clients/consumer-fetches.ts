@@ -1,11 +1,13 @@
 import type { ConsumedTopic } from '../../../../broker-core/traffic/consumed-topics.ts'
+import type { ObservedMember } from '../../../../broker-core/traffic/members.ts'
 import type { Position } from '../../../../broker-core/traffic/positions.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
+import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary, isTool } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { distinct, formatSeconds } from '../wording.ts'
-import { type Check, type ClientContext, clientDraft, offsetsOf, rowsOfTopic, timesOf } from './client-context.ts'
+import { type Check, type ClientContext, clientDraft, offsetsOf, rowsOfGroup, rowsOfTopic, timesOf } from './client-context.ts'
 
 /** Fewer redeliveries are ordinary retries or restarts. */
 const repeatsMin = 3
@@ -118,6 +120,10 @@ export const poisonRecord: Check = context =>
     if (first === undefined) return []
     const { groupId, harm, partition, repeat } = first
     const client = context.clientOf(consumed)
+    const joined = rowsOfGroup(context.activity.members, groupId).filter(
+      it => it.firstMs >= repeat.sinceMs - commitDelayMs && it.end === null && it.disconnectedMs === null && it.assigned !== null,
+    )
+    if (joined.length >= Math.max(repeatsMin, repeat.times)) return describeGrowingGroup(context, consumed, joined)
     const others = stuck.length > 1 ? ` It is also stuck on ${plural(stuck.length - 1, 'other partition')}.` : ''
     return clientDraft([client], {
       id: 'poison-record',
@@ -135,6 +141,25 @@ export const poisonRecord: Check = context =>
       occurrences: repeat.times,
     })
   })
+
+/** Every new member causes a rebalance, after which uncommitted records are delivered again. No record is to blame for that. */
+function describeGrowingGroup({ clientOf }: ClientContext, { topic }: ConsumedTopic, joined: readonly ObservedMember[]): Draft {
+  const { groupId, firstMs } = joined[0] as ObservedMember
+  return clientDraft([...new Set(joined.map(clientOf))], {
+    id: 'rebalances-repeat',
+    sharedCause: groupId,
+    role: 'cause',
+    level: 'risk',
+    harmless: 'This is harmless while the application is scaling up.',
+    sentence: `${groupId} keeps rebalancing, because new members keep joining.`,
+    evidence: `${plural(joined.length, 'member')} joined without leaving, and each rebalance redelivered the uncommitted records.`,
+    cure: 'Create one consumer and reuse it, or close each consumer when it is done.',
+    groups: [groupId],
+    topics: [topic],
+    sinceMs: firstMs,
+    occurrences: joined.length,
+  })
+}
 
 /** A deliberate replay also returns to an offset, but not to the one at which the group's commits have stopped. */
 function findLoop(context: ClientContext, consumed: ConsumedTopic, { deliveries, offset, partition, repeat }: Position) {

@@ -290,9 +290,9 @@ const levelsOf = (s: Stage) => doctorFindings(s.traffic.activity('all'), topics)
 
 it.each([
   ['ten quick attempts', 10, 300, 'risk'],
-  ['ten slow attempts', 10, 9_000, 'risk'],
+  ['ten slow attempts and a prefetch', 11, 9_000, 'risk'],
   ['many quick attempts', 90, 300, 'risk'],
-  ['many attempts for 30 s', 12, 3_000, 'problem'],
+  ['many attempts for 30 s', 14, 3_000, 'problem'],
 ])('the level of a redelivery with %s', (_, times, pauseMs, level) => {
   const s = staged()
   const consumer = s.start().resume(5)
