@@ -29,7 +29,7 @@ export const texts = {
   },
 
   tools: {
-    palette: 'Search or run a command…',
+    palette: 'Find anything…',
     tree: 'Sidebar',
     lightTheme: 'Light theme',
     darkTheme: 'Dark theme',

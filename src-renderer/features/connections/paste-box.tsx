@@ -65,7 +65,7 @@ export function PasteBox({ isOpen, hasFocus, onOpen, onPaste }: PasteBoxProps) {
     <div className={styles.paste}>
       <TextArea
         label={words.label}
-        rows={4}
+        rows={5}
         maxLength={charactersMax}
         placeholder={placeholder}
         value={text}

@@ -55,7 +55,7 @@ test('leads in three steps from the sample shop to the code for a client', { tag
 })
 
 test('says how the cluster is, and shows the brokers, the quorum and the features', async ({ page }) => {
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText(/^All good\. 3 brokers are running/)
+  await expect(page.getByRole('tabpanel').getByRole('heading', { level: 1 })).toHaveText(/^All good\. 3 brokers are running/)
   await expect(brokerRows(page).filter({ hasText: 'running' })).toHaveCount(3)
   await expect(brokerRows(page).filter({ hasText: 'Controller' })).toHaveCount(1)
   await page.getByRole('button', { name: 'Show as a list' }).click()

@@ -19,7 +19,7 @@ test.afterAll(async () => {
 test('says that the quorum is lost, on every page, until a voter is back', async ({ page }) => {
   await openWorkbench(page, serve.workbench)
   await workbench(page).openOverview()
-  const headline = page.getByRole('heading', { level: 1 })
+  const headline = page.getByRole('tabpanel').getByRole('heading', { level: 1 })
   await expect(headline).toHaveText(/^All good/)
   for (const [brokerId, promise] of [
     [3, /take over|leads no partitions/],

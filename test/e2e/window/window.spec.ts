@@ -50,7 +50,7 @@ test('creates a topic, produces, seeks by time and shows the record in Electron'
 test('copies the link to a page, and opens a link that is pasted into the palette', async () => {
   const { page } = desktop
   const choose = async (text: string, option: RegExp) => {
-    await page.getByRole('button', { name: 'Search or run a command' }).click()
+    await page.getByRole('button', { name: 'Find anything' }).click()
     await page.getByRole('dialog', { name: 'Command palette' }).getByRole('combobox').fill(text)
     await page.getByRole('option', { name: option }).click()
   }
