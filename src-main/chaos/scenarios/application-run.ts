@@ -108,7 +108,9 @@ export class ApplicationRun {
     if (phase === 'preparing') this.#earlyExit = how
     if (phase === 'preparing' || phase === 'ended') return false
     const isDown = hasCrashed && wasLast
-    const restarts = isDown && (this.#options.restarts || this.#options.scenario.restarts) && this.#restarts < restartsMax
+    // Kafka Streams exits with status 0 after a fatal error, so a scenario that provokes one restarts after any exit.
+    const wantsRestart = this.#options.scenario.restarts ? wasLast : isDown && this.#options.restarts
+    const restarts = wantsRestart && this.#restarts < restartsMax
     const sentence = `${wasLast ? 'The application' : 'One instance'} ${isDown ? 'crashed' : 'exited'} ${how} at ${clockText(elapsedMs)}.`
     this.#say(restarts ? `${sentence} Restarting it.` : sentence)
     if (restarts) {

@@ -48,6 +48,7 @@ async function atLeastOnce() {
     const sent = producer.send({ topic: 'payments', acks, messages: toPayments(messages) })
     if (bug === 'ignored-delivery-errors' || bug === 'no-retries') await sent.catch(() => undefined)
     else if (bug !== 'no-flush') await sent
+    if (bug === 'commit-before-processing') return
     if (bug === 'no-commit-on-revoke' && Date.now() - committedAtMs.get(partition) < 2_000) return
     committedAtMs.set(partition, Date.now())
     await commit(partition, offset)
