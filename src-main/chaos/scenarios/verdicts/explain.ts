@@ -116,6 +116,10 @@ function narrateTrace({ input, produced, deliveries, commit, failedCommits, atte
   const ending = [
     ...(deliveries.length === 0 ? ['Never delivered'] : []),
     ...(hasOutput ? [] : [attempts.some(it => it.code === 0) ? 'No committed output is in the log' : 'Output never written']),
+    // The logs are read after the journal, so they may have newer outputs.
+    ...(attempts.length === 0 ? input.outputs.slice(0, 1) : []).map(
+      it => `Output written later, to ${describePosition(it.log, it.record.offset)}`,
+    ),
     ...(commit === undefined ? ['Offset not committed'] : []),
   ]
   return [...narrate(steps, hasOutput ? lastMs : nextFaultMs, evidence), ...ending]
