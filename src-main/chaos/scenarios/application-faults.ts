@@ -25,7 +25,7 @@ export interface ApplicationControl {
 }
 
 /** What an application fault needs from the timeline. */
-export interface FaultStage {
+interface FaultStage {
   readonly application: ApplicationControl
   readonly client: KafkaClient
   /** Lets the requests that the brokers are holding proceed, or discards them. */

@@ -17,7 +17,7 @@ export interface InputSource {
 }
 
 /** What a feed needs to know about the timeline. */
-export interface FeedClock {
+interface FeedClock {
   readonly positionMs: number
   /** While the timeline waits for the application, every feed that has begun keeps producing. */
   readonly isWaiting: boolean

@@ -5,7 +5,7 @@ import type { ExpectationView, ScenarioRunView } from '../../contract/views/scen
 
 type Run = Omit<ScenarioRunView, 'outcome' | 'headline' | 'report'>
 
-export const resultNames = { met: 'passed', missed: 'failed', unknown: 'inconclusive', waiting: 'pending' } as const
+const resultNames = { met: 'passed', missed: 'failed', unknown: 'inconclusive', waiting: 'pending' } as const
 
 function describePhase({ phase, faults }: Run, isWaiting: boolean): readonly [string, string?] | undefined {
   if (phase === 'preparing') return ['Preparing the scenario…']

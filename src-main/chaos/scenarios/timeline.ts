@@ -16,7 +16,7 @@ import { slowCommitMs } from './verdicts/judge-recovery.ts'
 import type { Disruption } from './verdicts/verdict.ts'
 import { findWork } from './verdicts/work.ts'
 
-export interface TimelineParts {
+interface TimelineParts {
   readonly scenario: Scenario
   readonly tools: LabTools
   readonly client: KafkaClient
