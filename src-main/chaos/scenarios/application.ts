@@ -131,7 +131,7 @@ export class Application implements ApplicationControl {
 
   async #onExit(instance: Instance, number: number, status: number | null, signal: string | null): Promise<void> {
     // A script may have left the application running in the background.
-    while (status === 0 && instance.state !== 'ending' && this.#signal(instance, 0)) await pause(10 * pollIntervalMs)
+    if (status === 0) while (instance.state !== 'ending' && this.#signal(instance, 0)) await pause(10 * pollIntervalMs)
     if (instance.state === 'ending') return
     this.#discard(instance)
     const how = signal === null ? `with status ${status}` : `by ${signal}`
