@@ -35,7 +35,7 @@ test('groups records by cause, replays them, and asks before replaying them agai
   await openWorkbench(page, serve.workbench)
   await open(page, 'invoices-dlt/messages')
   await panel(page).getByRole('tab', { name: 'Dead letters' }).click()
-  await expect(panel(page).getByText('20 records of invoices failed, with 2 causes.')).toBeVisible()
+  await expect(panel(page).getByText('20 records from invoices failed, with 2 causes.')).toBeVisible()
   const letter = page.getByRole('region', { name: 'Dead-letter record', exact: true })
   await expect(letter).toContainText('invoices-0 @ 19 no longer exists')
   await expect(letter.getByText('at shop.Billing.charge').first()).toBeVisible()
