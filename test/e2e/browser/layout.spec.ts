@@ -150,7 +150,7 @@ test('lays out the other pages and dialogs, and a secured cluster with a killed 
       [['local', 'log-directories'], topic],
       [['local', 'metadata'], topic],
       [['local', 'faults'], 'No active faults.', openDialog('Lost response')],
-      [['local', 'snapshots'], 'No state is saved yet'],
+      [['local', 'snapshots'], 'No snapshots yet'],
       [['local', 'slices'], 'Take a slice', openDialog('Take a slice…')],
       [['local', 'scenarios'], /scenario/i],
       [['local', 'findings'], /doctor/],
