@@ -36,6 +36,7 @@ export default defineConfig({
       project('protocol', { timeoutMs: 60_000 }),
       project('compliance', { timeoutMs: 60_000 }),
       project('simulation', { exclude: ['test/simulation/planted/**'], timeoutMs: 300_000 }),
+      project('corpus', { timeoutMs: 120_000 }),
       project('planted', { folder: 'simulation/planted', timeoutMs: 300_000 }),
       project('integration', { timeoutMs: 120_000, serial: true }),
       project('interop', {

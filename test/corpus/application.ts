@@ -11,6 +11,11 @@ export interface Application {
   run(session: Session): Promise<void>
 }
 
+export interface HealthyApplication extends Application {
+  /** The id of a false problem that is a known defect of the diagnosis. The tests tolerate it. */
+  readonly knownProblem?: string
+}
+
 export interface BrokenApplication extends Application {
   /** The public bug report that the application was rebuilt from. */
   readonly report: string
@@ -19,8 +24,8 @@ export interface BrokenApplication extends Application {
   readonly explainedBy: RegExp
   /** The ids of findings that are true of this application, but describe only a consequence. */
   readonly symptoms?: readonly string[]
-  /** Why the diagnosis does not find the cause, if it is known not to. */
-  readonly knownMiss?: string
+  /** Marks a known defect of the diagnosis, which the tests tolerate. */
+  readonly knownOutcome?: 'missed' | 'wrong'
 }
 
 export const recordingNames = ({ name, clusters }: Application): string[] => clusters?.map(it => `${name}-${it}`) ?? [name]

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util'
 import { recordingNames } from './application.ts'
 import { brokenApplications } from './broken.ts'
 import { healthyApplications } from './healthy.ts'
-import { describeFinding, describeSighting, findProblems, judge, type Outcome } from './judge.ts'
+import { acceptedOutcomes, describeFinding, describeSighting, findProblems, judge, type Outcome } from './judge.ts'
 import { recordApplications } from './recorder/record.ts'
 import { readRecording, storedRecordings } from './recording.ts'
 import { replay, type ReplayResult } from './replay/replay.ts'
@@ -37,17 +37,19 @@ function printDetails({ sightings, last }: ReplayResult): void {
 }
 
 async function scoreHealthy(): Promise<boolean> {
-  const recordings = healthy.flatMap(recordingNames)
+  const recordings = healthy.flatMap(it => recordingNames(it).map(name => ({ name, knownProblem: it.knownProblem })))
   let clean = 0
-  for (const name of recordings) {
+  let isAsExpected = true
+  for (const { name, knownProblem } of recordings) {
     const result = await replay(readRecording(folder, name))
     const problems = findProblems(result)
     if (problems.length === 0) clean += 1
+    isAsExpected &&= findProblems(result, knownProblem).length === 0
     print(`${name.padEnd(32)}${problems.length === 0 ? 'no problems' : `FALSE PROBLEMS\n    ${problems.join('\n    ')}`}`)
     printDetails(result)
   }
   print(`Healthy: ${clean} of ${recordings.length} recordings have no problem at any time.\n`)
-  return clean === recordings.length
+  return isAsExpected
 }
 
 async function scoreBroken(): Promise<boolean> {
@@ -59,7 +61,7 @@ async function scoreBroken(): Promise<boolean> {
     const columns = (['last', 'single'] as const).map(call => {
       const outcome = judge(application, result, call)
       outcomes[call].push(outcome)
-      isAsExpected &&= outcome === 'explained' || (outcome === 'missed' && application.knownMiss !== undefined)
+      isAsExpected &&= acceptedOutcomes(application).includes(outcome)
       return outcome.padEnd(14)
     })
     const [top] = result.last

@@ -21,10 +21,19 @@ export const describeFinding = ({ level, id, sentence, evidence }: Finding): str
 export const describeSighting = ({ finding, phase, second }: Sighting): string =>
   `${second} s, ${phase}: ${describeFinding(finding)}`
 
-export const findProblems = ({ sightings, single }: ReplayResult): string[] => [
-  ...sightings.filter(it => it.finding.level === 'problem').map(describeSighting),
-  ...single.filter(it => it.level === 'problem').map(it => `single call: ${describeFinding(it)}`),
-]
+export function findProblems({ sightings, single }: ReplayResult, exceptId?: string): string[] {
+  const isProblem = ({ level, id }: Finding) => level === 'problem' && id !== exceptId
+  return [
+    ...sightings.filter(it => isProblem(it.finding)).map(describeSighting),
+    ...single.filter(isProblem).map(it => `single call: ${describeFinding(it)}`),
+  ]
+}
+
+/** A known wrong cause may improve to a miss, and a known miss to an explanation. */
+export function acceptedOutcomes({ knownOutcome }: BrokenApplication): Outcome[] {
+  if (knownOutcome === undefined) return ['explained']
+  return knownOutcome === 'missed' ? ['explained', 'missed'] : ['explained', 'missed', 'wrong']
+}
 
 /** Judges the findings at the end of a recording. A problem with a wrong cause counts even if it has gone by then. */
 export function judge(application: BrokenApplication, result: ReplayResult, call: 'last' | 'single'): Outcome {

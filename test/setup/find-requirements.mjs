@@ -7,9 +7,11 @@ import {
   findDisplay,
   findElectronForTests,
   findFranzGo,
+  findGoApplications,
   findKcat,
   findLibrdkafka,
   findMicrosocks,
+  findPythonClients,
   findSshd,
 } from './requirements.mjs'
 
@@ -18,10 +20,12 @@ const finders = {
   display: findDisplay,
   electron: findElectronForTests,
   'franz-go': findFranzGo,
+  'go-applications': findGoApplications,
   kafka: findKafka,
   kcat: findKcat,
   librdkafka: findLibrdkafka,
   microsocks: findMicrosocks,
+  'python-clients': findPythonClients,
   sshd: findSshd,
 }
 const thisFile = fileURLToPath(import.meta.url)

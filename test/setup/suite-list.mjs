@@ -46,6 +46,7 @@ const unit = vitest('unit')
 /** The linter also reports the compiler's errors, so the types of each file are worked out only once. */
 const lint = script('lint', 'node_modules/oxlint/bin/oxlint --type-aware --type-check --deny-warnings --quiet')
 const shortQuickSuites = [
+  vitest('corpus'),
   vitest('protocol'),
   vitest('tidy'),
   vitest('compliance'),
@@ -65,6 +66,7 @@ const jvmSuites = [
   vitest('java', ['kafka', 'kcat'], { KAFKA_JVM_OPTS: '-XX:TieredStopAtLevel=1' }),
   vitest('matrix', ['kafka', 'librdkafka']),
   script('java-programs', 'test/interop/java/run.mjs --programs-only', ['kafka']),
+  script('corpus-live', 'test/corpus/run.mjs --live', ['kafka', 'go-applications', 'python-clients']),
 ]
 
 /** Any change to the brokers gives every seed another course, so the search for planted bugs is as random as the suites that choose new seeds. */

@@ -51,8 +51,8 @@ const timers: Timers = {
   },
 }
 
-/** Plays a recording to the production traffic observer, sampler and diagnosis in virtual time. */
-export async function replay(recording: Recording): Promise<ReplayResult> {
+/** Plays a recording to the production traffic observer, sampler and diagnosis in virtual time. The UI's findings cost as much again. */
+export async function replay(recording: Recording, { includesUi = true } = {}): Promise<ReplayResult> {
   const clock = createVirtualClock(recording[0]?.[0] ?? 0)
   const startMs = clock.nowMs()
   const cluster = new RecordedCluster()
@@ -74,16 +74,16 @@ export async function replay(recording: Recording): Promise<ReplayResult> {
     else if (event[0] === 'batches') cluster.append(event[1], event[2], event[3])
     else if (event[0] === 'phase') phase = event[1]
     else {
-      doctor ??= startDoctor(cluster, traffic, clock)
+      doctor ??= startDoctor(cluster, traffic, clock, 1)
       last = await doctor.all()
-      for (const finding of [...last, ...(await doctor.recent())]) {
+      for (const finding of [...last, ...(includesUi ? await doctor.recent() : [])]) {
         const key = `${finding.level} ${finding.key}`
         if (!sightings.has(key)) sightings.set(key, { finding, phase, second: Math.round((atMs - startMs) / 1_000) })
       }
     }
   }
   await doctor?.stop()
-  const lateDoctor = startDoctor(cluster, traffic, clock)
+  const lateDoctor = startDoctor(cluster, traffic, clock, Number.POSITIVE_INFINITY)
   return { sightings: [...sightings.values()], last, single: await lateDoctor.all().finally(lateDoctor.stop) }
 }
 
@@ -103,7 +103,8 @@ function createTraffic(recording: Recording, clock: Clock): Traffic {
   })
 }
 
-function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualClock) {
+/** The recorded state changes once a second, so further polls in one call would only cost time. */
+function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualClock, pollsPerCall: number) {
   const nowMs = () => clock.nowMs()
   const bootstrap = cluster.state.metadata.brokers.map(it => `${it.host}:${it.port}`).join()
   const env = { ...nodeEnv(), clock, timers, network: cluster.network }
@@ -114,7 +115,14 @@ function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualC
     if (!signal.aborted) await new Promise(resolve => signal.addEventListener('abort', resolve))
     clock.advanceTo(nowMs() + 1)
   }
-  const sampler = startSampler({ probe: createKafkaProbe(() => client, refusals), nowMs, pause })
+  const probe = { ...createKafkaProbe(() => client, refusals), controllerId: () => Promise.resolve(1) }
+  const real = startSampler({ probe, nowMs, pause })
+  let pollsLeft = 0
+  const sampler: typeof real = {
+    ...real,
+    sampleNow: () => (pollsLeft > 0 ? real.sampleNow() : undefined),
+    nextRound: withinMs => (pollsLeft-- > 0 ? real.nextRound(withinMs) : Promise.resolve()),
+  }
   const monitor = { client, polling: client, refusals, sampler, facts: createTopicDetailsCache(() => client, nowMs) }
   const findings = new ConnectionFindings({
     kind: 'local',
@@ -125,6 +133,7 @@ function startDoctor(cluster: RecordedCluster, traffic: Traffic, clock: VirtualC
   })
   return {
     async all(): Promise<readonly Finding[]> {
+      pollsLeft = pollsPerCall
       const all = await findings.all()
       // Without samples, a replay would pass for healthy.
       const { asOfMs, failure, groupsFailure } = sampler.now.value

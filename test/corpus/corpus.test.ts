@@ -1,0 +1,28 @@
+import { describe, expect, it } from 'vitest'
+import { isQuick } from '../setup/depth.ts'
+import { recordingNames } from './application.ts'
+import { brokenApplications } from './broken.ts'
+import { healthyApplications } from './healthy.ts'
+import { acceptedOutcomes, describeSighting, findProblems, judge } from './judge.ts'
+import { readRecording, storedRecordings } from './recording.ts'
+import { replay } from './replay/replay.ts'
+
+const replayStored = (name: string) => replay(readRecording(storedRecordings, name), { includesUi: !isQuick })
+
+describe('a healthy application never has a problem', () => {
+  const recordings = healthyApplications.flatMap(it => recordingNames(it).map(name => ({ name, knownProblem: it.knownProblem })))
+
+  it.each(recordings)('$name', async ({ name, knownProblem }) => {
+    expect(findProblems(await replayStored(name), knownProblem)).toEqual([])
+  })
+})
+
+describe('the top finding states the cause of a broken application', () => {
+  it.each(brokenApplications)('$name', async application => {
+    const result = await replayStored(application.name)
+
+    const details = [application.cause, ...result.sightings.map(describeSighting)].join('\n')
+    expect(acceptedOutcomes(application), details).toContain(judge(application, result, 'last'))
+    expect(acceptedOutcomes(application), `With a single call. ${details}`).toContain(judge(application, result, 'single'))
+  })
+})
