@@ -46,7 +46,7 @@ const timers: Timers = {
   after: () => () => undefined,
   soon(callback) {
     let isCancelled = false
-    void Promise.resolve().then(() => isCancelled || callback())
+    queueMicrotask(() => isCancelled || callback())
     return () => (isCancelled = true)
   },
 }

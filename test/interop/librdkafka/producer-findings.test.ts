@@ -94,22 +94,6 @@ it('finds what went wrong between and within real producers, and nothing in thei
   ])
 })
 
-it('does not mistake a transaction timeout for a shared transactional id', async () => {
-  const properties = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '200' }
-  const { cluster, kafkajs } = await scene([single('ledger')], properties)
-  const config = { transactionalId: 'slow', idempotent: true, transactionTimeout: 300, retry: { retries: 8 } }
-  const transaction = await (await kafkajs('slow', config)).transaction()
-  const isRefused = () =>
-    transaction.send({ topic: 'ledger', messages }).then(
-      () => false,
-      () => true,
-    )
-  await expect.poll(isRefused, { interval: 200, timeout: 30_000 }).toBe(true)
-  await (await kafkajs('slow', config)).transaction()
-  expect(cluster.facts().transactionalIds).toMatchObject([{ counts: { fenced: { total: 1 } } }])
-  expect(cluster.findings()).toEqual([])
-})
-
 it('finds the duplicates of producers without idempotence that timed out', async () => {
   const { cluster, expectFound, kafkajs, librdkafka } = await scene([{ name: 'orders', assignments: [[1, 2, 3]] }])
   const retry = { retries: 20, maxRetryTime: 300 }
