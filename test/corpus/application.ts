@@ -11,11 +11,6 @@ export interface Application {
   run(session: Session): Promise<void>
 }
 
-export interface HealthyApplication extends Application {
-  /** The id of a false problem that is a known defect of the diagnosis. The tests tolerate it. */
-  readonly knownProblem?: string
-}
-
 export interface BrokenApplication extends Application {
   /** The public bug report that the application was rebuilt from. */
   readonly report: string

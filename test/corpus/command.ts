@@ -37,19 +37,17 @@ function printDetails({ sightings, last }: ReplayResult): void {
 }
 
 async function scoreHealthy(): Promise<boolean> {
-  const recordings = healthy.flatMap(it => recordingNames(it).map(name => ({ name, knownProblem: it.knownProblem })))
+  const recordings = healthy.flatMap(recordingNames)
   let clean = 0
-  let isAsExpected = true
-  for (const { name, knownProblem } of recordings) {
+  for (const name of recordings) {
     const result = await replay(readRecording(folder, name))
     const problems = findProblems(result)
     if (problems.length === 0) clean += 1
-    isAsExpected &&= findProblems(result, knownProblem).length === 0
     print(`${name.padEnd(32)}${problems.length === 0 ? 'no problems' : `FALSE PROBLEMS\n    ${problems.join('\n    ')}`}`)
     printDetails(result)
   }
   print(`Healthy: ${clean} of ${recordings.length} recordings have no problem at any time.\n`)
-  return isAsExpected
+  return clean === recordings.length
 }
 
 async function scoreBroken(): Promise<boolean> {

@@ -10,10 +10,8 @@ import { replay } from './replay/replay.ts'
 const replayStored = (name: string) => replay(readRecording(storedRecordings, name), { includesUi: !isQuick })
 
 describe('a healthy application never has a problem', () => {
-  const recordings = healthyApplications.flatMap(it => recordingNames(it).map(name => ({ name, knownProblem: it.knownProblem })))
-
-  it.each(recordings)('$name', async ({ name, knownProblem }) => {
-    expect(findProblems(await replayStored(name), knownProblem)).toEqual([])
+  it.each(healthyApplications.flatMap(recordingNames))('%s', async name => {
+    expect(findProblems(await replayStored(name))).toEqual([])
   })
 })
 

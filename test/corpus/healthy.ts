@@ -1,7 +1,7 @@
 import { appendFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePortRun } from '../helpers/free-ports.ts'
-import type { Application, HealthyApplication } from './application.ts'
+import type { Application } from './application.ts'
 import type { Instance, Session } from './recorder/session.ts'
 
 /** How to take an application through its life. A phase that its library lacks is left out. */
@@ -185,10 +185,9 @@ async function runMirrorMaker(session: Session): Promise<void> {
   })
 }
 
-export const healthyApplications: readonly HealthyApplication[] = [
+export const healthyApplications: readonly Application[] = [
   streams('streams', 'at_least_once'),
-  // A transaction times out while the group waits for the closed instance. Streams recovers by itself.
-  { ...streams('streams-exactly-once', 'exactly_once_v2'), knownProblem: 'transaction-timeout' },
+  streams('streams-exactly-once', 'exactly_once_v2'),
   { name: 'connect', needsJvm: true, run: runConnect },
   { ...ownProgram('spring-kafka', session => session.start('spring')), needsJvm: true },
   { name: 'mirror-maker', needsJvm: true, clusters: ['source', 'target'], run: runMirrorMaker },

@@ -21,8 +21,8 @@ export const describeFinding = ({ level, id, sentence, evidence }: Finding): str
 export const describeSighting = ({ finding, phase, second }: Sighting): string =>
   `${second} s, ${phase}: ${describeFinding(finding)}`
 
-export function findProblems({ sightings, single }: ReplayResult, exceptId?: string): string[] {
-  const isProblem = ({ level, id }: Finding) => level === 'problem' && id !== exceptId
+export function findProblems({ sightings, single }: ReplayResult): string[] {
+  const isProblem = ({ level }: Finding) => level === 'problem'
   return [
     ...sightings.filter(it => isProblem(it.finding)).map(describeSighting),
     ...single.filter(isProblem).map(it => `single call: ${describeFinding(it)}`),
