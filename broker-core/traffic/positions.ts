@@ -46,7 +46,7 @@ export interface Repeat {
 }
 
 /** The most recent forward offset reset after OFFSET_OUT_OF_RANGE. */
-export interface Jump {
+interface Jump {
   readonly from: number
   readonly to: number
   /** True if the consumer reached `from` by consuming, not by seeking. */

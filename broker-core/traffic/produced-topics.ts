@@ -43,7 +43,7 @@ export interface ProducedTopic {
   readonly oldestBatch: OldBatch | null
 }
 
-export interface OldBatch {
+interface OldBatch {
   readonly partition: number
   /** -1 with acks=0. */
   readonly offset: number

@@ -2,7 +2,7 @@ import { FailureError } from '../failure.ts'
 import type { PublicFinding } from '../views/findings.ts'
 
 /** Programs rely on these ids, so none is ever renamed or removed. */
-export const findingIds = [
+const findingIds = [
   'aborted-records-read',
   'acknowledged-too-late',
   'assign-and-subscribe',
@@ -85,7 +85,7 @@ export const findingIds = [
 export type FindingId = (typeof findingIds)[number]
 
 /** Matches findings by id, by client id, or by both. In `client`, `*` is a wildcard. */
-export interface IgnoreRule {
+interface IgnoreRule {
   readonly id?: string | undefined
   readonly client?: string | undefined
 }

@@ -5,9 +5,9 @@ import { errorMessage, type KafkaErrorName } from '../../../broker-core/kafka/mo
  * `retriable`: clients recover by themselves, so it is a problem only if it persists.
  * `fatal`: the same request fails again, so one occurrence is a problem.
  */
-export type ErrorClass = 'routine' | 'retriable' | 'fatal'
+type ErrorClass = 'routine' | 'retriable' | 'fatal'
 
-export interface ErrorAdvice {
+interface ErrorAdvice {
   readonly errorClass: ErrorClass
   /** What usually causes the error. */
   readonly cause: string

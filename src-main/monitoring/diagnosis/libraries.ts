@@ -13,7 +13,7 @@ export type Library =
   | 'aiokafka'
   | 'brokerbench/client'
 
-export interface KnownLibrary {
+interface KnownLibrary {
   readonly library: Library
   /** True if the client did not report its name, but behaves like this library. */
   readonly isGuess: boolean

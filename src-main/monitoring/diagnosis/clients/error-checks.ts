@@ -10,8 +10,18 @@ import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary, libraryText } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
 import { asSentence, distinct, formatList, formatSeconds, formatTimes, joinSentences, nameOrCount } from '../wording.ts'
-import { type Check, type ClientContext, type ClientDraft, clientDraft, raiseLimit, sumOf, timesOf } from './client-context.ts'
-import { rowsOfClient, rowsOfGroup, rowsOfTransactionalId } from './client-context.ts'
+import {
+  type Check,
+  type ClientContext,
+  type ClientDraft,
+  clientDraft,
+  raiseLimit,
+  rowsOfClient,
+  rowsOfGroup,
+  rowsOfTransactionalId,
+  sumOf,
+  timesOf,
+} from './client-context.ts'
 
 /** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */
 const recurringMs = 5_000

@@ -63,7 +63,7 @@ export function maxPollIntervalOf({ activity }: MemberContext): number | null {
 const shortestMs = (partitions: readonly PartitionState[]): number =>
   partitions.reduce((least, it) => Math.min(least, it.stalledMs), Infinity)
 
-export interface StuckMember {
+interface StuckMember {
   readonly consumer: MemberContext
   readonly stalled: readonly PartitionState[]
 }
