@@ -7,7 +7,7 @@ const textMax = 200
 export const truncateText = (text: string): string =>
   text.length <= textMax ? text : `${[...text.slice(0, textMax - 1)].join('')}…`
 
-interface Row {
+export interface Row {
   lastMs: number
 }
 

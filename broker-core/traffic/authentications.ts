@@ -31,7 +31,7 @@ export interface ClientRefusal {
  * Connections from one address that were closed during the TLS handshake without an alert, counted per second. Healthy clients do this
  * too when another broker responds first, so a single broker cannot tell whether the client rejected its certificate.
  */
-interface AbandonedHandshakes extends Pick<ClientRefusal, 'listener' | 'count' | 'firstMs' | 'lastMs'> {
+export interface AbandonedHandshakes extends Pick<ClientRefusal, 'listener' | 'count' | 'firstMs' | 'lastMs'> {
   readonly host: string
 }
 

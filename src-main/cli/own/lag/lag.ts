@@ -14,7 +14,7 @@ const defaultIntervalMs = 2_000
 const concurrentDiagnosesMax = 8
 const clearScreen = '\u001b[H\u001b[2J'
 
-const lag = command({
+export const lag = command({
   summary: 'Shows the lag of consumer groups by topic, and explains its cause.',
   options: {
     group: texts('GROUP', 'only this group; may be given several times'),
