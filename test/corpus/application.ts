@@ -19,8 +19,8 @@ export interface BrokenApplication extends Application {
   readonly explainedBy: RegExp
   /** The ids of findings that are true of this application, but describe only a consequence. */
   readonly symptoms?: readonly string[]
-  /** Marks a known defect of the diagnosis, which the tests tolerate. */
-  readonly knownOutcome?: 'missed' | 'wrong'
+  /** Set if the diagnosis is known not to find the cause. It must still not report a wrong one. */
+  readonly knownMiss?: string
 }
 
 export const recordingNames = ({ name, clusters }: Application): string[] => clusters?.map(it => `${name}-${it}`) ?? [name]

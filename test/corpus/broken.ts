@@ -138,8 +138,7 @@ export const brokenApplications: readonly BrokenApplication[] = [
   },
   {
     name: 'producer-per-record',
-    // There is no finding at this rate.
-    knownOutcome: 'missed',
+    knownMiss: 'There is no finding at this rate.',
     report: 'https://github.com/SOHU-Co/kafka-node/issues/583',
     cause: 'The application creates a producer for each record, twice a second, and never closes it.',
     explainedBy: /^producer-per-record/,
@@ -165,8 +164,7 @@ export const brokenApplications: readonly BrokenApplication[] = [
   },
   {
     name: 'leaked-readers',
-    // The redelivery after each rebalance is reported as a possible poison record.
-    knownOutcome: 'wrong',
+    knownMiss: 'Only the repeated rebalances are reported.',
     report: 'https://github.com/segmentio/kafka-go/pull/1083',
     cause:
       'The application creates new readers without closing the old ones, which keep their partitions and never process them.',
@@ -176,8 +174,7 @@ export const brokenApplications: readonly BrokenApplication[] = [
   },
   {
     name: 'consume-without-loop',
-    // The other member takes over, and the eviction is not reported.
-    knownOutcome: 'missed',
+    knownMiss: 'The other member takes over, and the eviction is not reported.',
     report: 'https://github.com/IBM/sarama/issues/1498',
     cause: "The application calls sarama's Consume only once, so it stops heartbeating and never rejoins after a rebalance.",
     explainedBy: /^(member-silent|blocked-heartbeat|rebalance-held-up)/,
@@ -218,8 +215,6 @@ export const brokenApplications: readonly BrokenApplication[] = [
   },
   {
     name: 'slow-jobs',
-    // The redelivery after each restart is reported as a possible poison record.
-    knownOutcome: 'wrong',
     report: 'https://github.com/joowani/kq/issues/15',
     cause: 'A job takes longer than max.poll.interval.ms, so the consumer leaves its group and its commit fails.',
     explainedBy: /^late-poll/,

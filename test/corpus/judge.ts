@@ -29,11 +29,8 @@ export function findProblems({ sightings, single }: ReplayResult): string[] {
   ]
 }
 
-/** A known wrong cause may improve to a miss, and a known miss to an explanation. */
-export function acceptedOutcomes({ knownOutcome }: BrokenApplication): Outcome[] {
-  if (knownOutcome === undefined) return ['explained']
-  return knownOutcome === 'missed' ? ['explained', 'missed'] : ['explained', 'missed', 'wrong']
-}
+export const acceptedOutcomes = ({ knownMiss }: BrokenApplication): Outcome[] =>
+  knownMiss === undefined ? ['explained'] : ['explained', 'missed']
 
 /** Judges the findings at the end of a recording. A problem with a wrong cause counts even if it has gone by then. */
 export function judge(application: BrokenApplication, result: ReplayResult, call: 'last' | 'single'): Outcome {
