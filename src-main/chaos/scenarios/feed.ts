@@ -33,7 +33,7 @@ const rateMin = 0.5
 export class Feeder {
   readonly #tools: LabTools
   readonly #source: InputSource | undefined
-  readonly #producer: Producer<Uint8Array | string, Uint8Array | string>
+  readonly #producer: Producer
   #count = 0
   #transactionalIds = 0
 
