@@ -25,7 +25,7 @@ const columns: readonly Column<RecordCopy>[] = [
     mono: true,
     value: copy => copy.directory,
     render: copy => (
-      <div className="cut cut-start" title={copy.directory}>
+      <div className="cut cut-start" title={copy.directory ?? undefined}>
         <bdi>{copy.directory}</bdi>
       </div>
     ),
