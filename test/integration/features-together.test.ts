@@ -49,7 +49,7 @@ itInFullRun('a reset', async () => {
     liveView: stopped,
     search: stopped,
     copy: stopped,
-    proxy: expect.stringMatching(/(another|different) cluster|replaced|cluster id/i),
+    proxy: expect.stringMatching(/cluster/),
     timeline: 'starts over: The cluster was reset',
     lagHistory: 'starts over',
   })

@@ -45,7 +45,7 @@ test('groups records by cause, replays them, and asks before replaying them agai
   await expect(button(page, 'Replay 1 record…')).toBeVisible()
   await page.keyboard.press('Escape')
   await button(page, 'Replay 18 records…').click()
-  await expect(page.getByRole('dialog')).toContainText('18 records go to invoices.Every group that reads this topic')
+  await expect(page.getByRole('dialog')).toContainText('18 records will be produced to invoices.Every group that consumes')
   await button(page, /^Replay 18 records$/).click()
   await expect(panel(page).getByText('18 were replayed.')).toBeVisible()
   await page.getByRole('checkbox', { name: 'Show 18 replayed' }).check()
