@@ -128,14 +128,23 @@ async function exactlyOnce() {
 }
 
 const processBatch = await { 'at-least-once': atLeastOnce, 'worker-pool': workerPool, 'exactly-once': exactlyOnce }[design]()
-process.once('SIGTERM', () => consumer.disconnect().finally(() => process.exit(0)))
+let currentBatch
+let isStopping = false
+process.once('SIGTERM', async () => {
+  // kafkajs silently drops commits once it is disconnecting, so the current batch must finish first.
+  isStopping = true
+  await Promise.allSettled([currentBatch])
+  await consumer.disconnect().finally(() => process.exit(0))
+})
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.connect()
 await consumer.subscribe({ topic: 'orders', fromBeginning: true })
 await consumer.run({
   autoCommit: bug === 'auto-commit-with-pool',
   async eachBatch({ batch }) {
-    await processBatch(batch)
+    if (isStopping) return
+    currentBatch = processBatch(batch)
+    await currentBatch
     // Lets orders accumulate, as real work would.
     await sleep(30)
   },
