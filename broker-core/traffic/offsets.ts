@@ -32,7 +32,7 @@ export interface OffsetActivity {
   readonly partitions: readonly CommittedOffset[]
 }
 
-export interface CommittedOffset {
+interface CommittedOffset {
   readonly partition: number
   /** Negative if there is none. */
   readonly offset: number

@@ -142,7 +142,7 @@ export const texts = {
     produce: 'Produce',
     wholeExport: 'Exports the whole topic. To export a range or search results, use the menu above the messages.',
     partitions: (count: number) => plural(count, 'partition'),
-    replication: (factor: number) => `${plural(factor, 'replica')}`,
+    replication: (factor: number) => plural(factor, 'replica'),
     newPerSecond: (records: number) => `${formatCount(Math.round(records))} new/s`,
     internal: 'internal',
     gone: (topic: string) =>

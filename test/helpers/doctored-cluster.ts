@@ -32,6 +32,7 @@ export async function startDoctoredCluster(
   const faults = new FaultList({
     ...steadyEnv(),
     memory: sizeBytes => new ArrayBuffer(sizeBytes),
+    activity: () => Promise.resolve(facts()),
     admit: () => undefined,
     begin: (_, all) => requests.set(all),
     end: (_, all) => requests.set(all),
@@ -46,7 +47,7 @@ export async function startDoctoredCluster(
   await createTopics(client, topics).finally(() => client.close())
   await cluster.caughtUp()
   const shapes = new Map(topics.map(it => [it.name, { partitions: it.partitions ?? 1, replicas: it.replicationFactor ?? 3 }]))
-  const facts = () =>
+  const facts = (): ClientActivity =>
     mergeActivity(
       [1, 2, 3].flatMap(id => cluster.broker(id)?.traffic.activity('all') ?? []),
       nodeClock.nowMs(),

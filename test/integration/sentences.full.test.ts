@@ -167,9 +167,11 @@ it('warns before retention deletes unread records', async ({ expect }) => {
     await expect
       .poll(() => saidOfGroup(later, brief.name), calmly)
       .toMatch(
-        /^Unread records of brief-0 may soon be deleted\. The oldest is 5\d min.* old, and the topic keeps records for 1 h\. /,
+        /^brief-0 may soon delete records that brief has not consumed\. The oldest is 5\d min.* old, and the topic keeps records for 1 h\. /,
       )
-    await expect.poll(() => saidOfTopic(later, brief.name), calmly).toMatch(/^Unread records of brief-0 may soon be deleted/)
+    await expect
+      .poll(() => saidOfTopic(later, brief.name), calmly)
+      .toMatch(/^brief-0 may soon delete records that brief has not consumed/)
   } finally {
     await later.close()
   }

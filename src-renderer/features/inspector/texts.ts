@@ -103,8 +103,7 @@ export const texts = {
 
   parties: {
     by: 'Producer',
-    author: (name: string, batchSize: number) =>
-      batchSize === 1 ? `${name}` : `${name}, in a batch of ${formatCount(batchSize)}`,
+    author: (name: string, batchSize: number) => (batchSize === 1 ? name : `${name}, in a batch of ${formatCount(batchSize)}`),
     committedBy: 'Committed by',
     committedHint: 'The committed offset is past this record. The group has consumed or skipped it.',
     notCommittedBy: 'Not committed by',

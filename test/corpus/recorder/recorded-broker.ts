@@ -39,9 +39,9 @@ export async function startRecordedBroker() {
   const shop = createClient({ bootstrap, clientId: 'shop' }, nodeEnv())
   const producer = new KafkaProducer({}, shop)
   const poller = new StatePoller(observer)
-  let isPolling = true
+  const stopping = new AbortController()
   const polling = (async () => {
-    while (isPolling) {
+    while (!stopping.signal.aborted) {
       await sleep(1_000 - (Date.now() % 1_000))
       for (const event of await poller.poll()) add(event)
     }
@@ -63,12 +63,12 @@ export async function startRecordedBroker() {
       return (await listOffsets(observer, queries)).reduce((sum, it) => sum + Math.max(0, it.offset), 0)
     },
     async finish(): Promise<Recording> {
-      isPolling = false
+      stopping.abort()
       await polling
       return recording
     },
     async close(): Promise<void> {
-      isPolling = false
+      stopping.abort()
       await Promise.allSettled([polling])
       await Promise.all([observer.close(), shop.close()])
       await cluster.close()

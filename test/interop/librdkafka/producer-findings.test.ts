@@ -102,8 +102,8 @@ it('finds the duplicates of producers without idempotence that timed out', async
   librdkafka('rd', 'once', 'orders', { 'enable.idempotence': false, 'request.timeout.ms': 300 })
   librdkafka('rd-twin', 'once', 'orders', { 'request.timeout.ms': 300 })
   const sent = Promise.all(producers.map(producer => producer.send({ topic: 'orders', messages, timeout: 300 })))
-  const timedOut = () => cluster.facts().clients.filter(({ errors }) => errors.some(it => it.error === 'REQUEST_TIMED_OUT'))
-  await expect.poll(timedOut, { timeout: 20_000 }).toHaveLength(4)
+  const timedOut = () => new Set(cluster.facts().errors.flatMap(it => (it.error === 'REQUEST_TIMED_OUT' ? [it.client] : []))).size
+  await expect.poll(timedOut, { timeout: 20_000 }).toBe(4)
   await cluster.faults.clear()
   await sent
   await expectFound(['duplicates-written js', 'duplicates-written rd'])

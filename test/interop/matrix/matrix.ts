@@ -104,5 +104,5 @@ export async function runTrial({ scenario, command }: Trial, signal: AbortSignal
   if (stdout === '') return { outcome: 'no report', details: stderr }
   const { outcome, expectations } = JSON.parse(stdout) as Report
   const lines = expectations.filter(it => it.state !== 'met').map(it => `${it.state}: ${it.title}: ${it.evidence}`)
-  return { outcome, details: [...lines, stderr].join('\n') }
+  return { outcome: outcome ?? 'unfinished', details: [...lines, stderr].join('\n') }
 }

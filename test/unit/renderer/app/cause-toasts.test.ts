@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { toFinding } from '../../../../src-main/monitoring/diagnosis/finding.ts'
 import { isResolved } from '../../../../src-renderer/app/toast-list.tsx'
 import { toast, useToasts } from '../../../../src-renderer/widgets/toasts.ts'
 import { found } from '../../monitoring/diagnosis/cluster/situations.ts'
@@ -11,7 +12,7 @@ it('shows one toast for a cause that several brokers report', () => {
 })
 
 it('treats a cause as resolved if the diagnosis does not report it after the grace period', () => {
-  const findings = [{ ...found('permission-refused', 'problem', { kind: 'access' }), clients: ['shop'] }]
+  const findings = [toFinding({ ...found('permission-refused', 'problem', { kind: 'access' }), clients: ['shop'] })]
   const over = (clientId: string, asOfMs: number) =>
     isResolved({ finding: 'permission-refused', clientId }, 0, { asOfMs, findings })
   expect([over('shop', 9_000), over('report', 9_000), over('report', 500)]).toEqual([false, true, false])
