@@ -210,7 +210,8 @@ async function walkTopicOffsets(
   const end = plan.rows[0]?.to ?? 0
   await call('groups.applyReset', { connection, group, moves: [{ topic, partition: 0, from: null, to: end + 80 }] })
   const { summary, partitions } = await call('groups.detail', { connection, group })
-  expect(summary).toMatchObject({ totalLag: 0, pastEnd: { topic, partition: 0, records: 80, partitionCount: 1 } })
+  // The other two partitions have no commit, so the total lag is unknown.
+  expect(summary).toMatchObject({ totalLag: null, pastEnd: { topic, partition: 0, records: 80, partitionCount: 1 } })
   expect(partitions.map(it => it.lag)).toEqual([-80])
   const deleted = await call('groups.deleteOffsets', { connection, group, topic })
   expect(deleted).toEqual({ topic, partitions: [{ partition: 0, offset: end + 80 }] })

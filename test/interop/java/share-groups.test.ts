@@ -56,7 +56,7 @@ it.skipIf(missing !== undefined).each([
     .toMatch(/ has not accepted labels-0 @ \d+ for \d+ s\. The partition has a lag of 1 record\. The brokers do not report/)
   const listed = async () => (await call('groups.list', { connection })).groups
   await expect.poll(listed, calmly).toMatchObject([{ group, type: 'share', topics: [topic], totalLag: 1 }])
-  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/^labels-0 @ \d+ has not been accepted/)
+  await expect.poll(() => saidOfTopic(bench, topic), calmly).toMatch(/ has not accepted labels-0 @ \d+ for /)
 
   await member.close()
   await write(20)
