@@ -22,7 +22,7 @@ it('a scenario finds the duplicate of kafkajs after a lost response, and reports
   const report = readFileSync(join(run.folder, 'report.md'), 'utf8')
   expect(report).toContain('1 record is a copy')
   expect(report).toContain('enable.idempotence=true')
-  expect(report).toContain('no-idempotence')
+  expect(report).toContain('(problem: duplicates-written)')
   expect(report).not.toMatch(/payload|kafkajs-payer/)
   expect(run.leftOver()).toEqual([])
 })
