@@ -46,6 +46,8 @@ export class PlayedConsumer {
   readonly connection: PlayedConnection
   readonly #groupId: string
   #memberId = ''
+  /** The partition that it fetches and commits. */
+  partition = 0
   settings = { isolationLevel: 0, maxWaitMs: 500, minBytes: 1 }
 
   constructor(played: PlayedTraffic, clientId: string, software?: string, groupId = 'billing') {
@@ -92,9 +94,9 @@ export class PlayedConsumer {
 
   commit(committedOffset: number, error?: KafkaErrorName): this {
     const named = { name: topic, topicId: zeroUuid }
-    const partitions = [{ partitionIndex: 0, committedOffset, committedLeaderEpoch: -1, committedMetadata: null }]
+    const partitions = [{ partitionIndex: this.partition, committedOffset, committedLeaderEpoch: -1, committedMetadata: null }]
     const answer = this.connection.ask(offsetCommit, 5, { ...this.#member, topics: [{ ...named, partitions }] })
-    answer({ topics: [{ ...named, partitions: [{ partitionIndex: 0, errorCode: codeOf(error) }] }] })
+    answer({ topics: [{ ...named, partitions: [{ partitionIndex: this.partition, errorCode: codeOf(error) }] }] })
     return this
   }
 
@@ -106,11 +108,13 @@ export class PlayedConsumer {
   /** Sends a Fetch, and returns a function that sends the response. */
   ask(fetchOffset: number): (chunks: Uint8Array[], error?: KafkaErrorName) => void {
     const named = { topic, topicId: zeroUuid }
-    const partitions = [{ ...asked, fetchOffset }]
+    const partitions = [{ ...asked, partition: this.partition, fetchOffset }]
     const answer = this.connection.ask(fetch, 11, { ...this.settings, topics: [{ ...named, partitions }] })
     return (chunks, error) => {
       const records = { chunks, sizeBytes: chunks.reduce((sum, chunk) => sum + chunk.length, 0) }
-      answer({ responses: [{ ...named, partitions: [{ ...given, errorCode: codeOf(error), records }] }] })
+      answer({
+        responses: [{ ...named, partitions: [{ ...given, partitionIndex: this.partition, errorCode: codeOf(error), records }] }],
+      })
     }
   }
 

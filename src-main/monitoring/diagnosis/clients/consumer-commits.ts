@@ -57,12 +57,14 @@ function findShortCommits({ activity }: ClientContext, row: OffsetActivity, cons
     return position === undefined || position.deliveredEnd <= 0 ? [] : [{ ...committed, position }]
   })
   if (compared.some(it => it.offset >= it.position.deliveredEnd)) return []
+  // A consumer that closes may leave one prefetched record behind by chance, but hardly in every partition.
+  const isShortEverywhere = compared.length > 1 && compared.every(it => it.offset === it.position.deliveredEnd - 1)
   return compared.filter(({ offset, sinceMs, resumedAt, position }) => {
     const isShort = offset === position.deliveredEnd - 1
     const followsDelivery = sinceMs >= (position.deliveredMs ?? 0) && !resumedAt.includes(offset)
     // A consumer that hangs in the last record stops fetching, and one that fails on it fetches it again.
     const isIdle = position.isConnected && activity.asOfMs - position.requestedMs < fetchingWithinMs
-    const isSettled = isIdle ? activity.asOfMs - sinceMs >= settledMs : !position.isConnected && compared.length > 1
+    const isSettled = isIdle ? activity.asOfMs - sinceMs >= settledMs : !position.isConnected && isShortEverywhere
     return isShort && followsDelivery && isSettled && position.repeat === null
   })
 }

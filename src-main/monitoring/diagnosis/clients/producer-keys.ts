@@ -107,13 +107,17 @@ function disagreement(topic: string, one: KeyedProducer, other: KeyedProducer, a
 /** Kafka Streams, Kafka Connect and MirrorMaker choose some partitions themselves. */
 const frameworkProducer = /-StreamThread-|^connector-producer-|->/
 
+/** After a leader change, two brokers have sampled the same key in the same partition. */
+const partitionsOf = (keys: readonly { readonly partition: number }[]): number[] =>
+  [...new Set(keys.map(key => key.partition))].sort((a, b) => a - b)
+
 export const keySpread: Check = ({ activity, clientOf }) =>
   activity.produced.flatMap(row => {
     const client = clientOf(row)
     if (row.sample.keys.length < 2 || activity.grownTopics.includes(row.topic) || frameworkProducer.test(client.clientId))
       return []
     const byKey = groupedBy(row.sample.keys, ({ hashes }) => `${hashes.murmur2} ${hashes.CRC32}`)
-    const spread = [...byKey.values()].find(same => same.length > 1 && same[0]?.text !== '')
+    const spread = [...byKey.values()].find(same => partitionsOf(same).length > 1 && same[0]?.text !== '')
     if (spread === undefined) return []
     return clientDraft([client], {
       id: 'key-spread',
@@ -121,7 +125,7 @@ export const keySpread: Check = ({ activity, clientOf }) =>
       level: 'risk',
       harmless: 'This is fine if the order of records with one key does not matter.',
       sentence: `${clientName(client)} sends one key to several partitions of ${row.topic}.`,
-      evidence: `The key "${spread[0]?.text}" went to partitions ${formatList(spread.map(it => it.partition).sort((a, b) => a - b))}. Order, joins and compaction only work within a partition.`,
+      evidence: `The key "${spread[0]?.text}" went to partitions ${formatList(partitionsOf(spread))}. Order, joins and compaction only work within a partition.`,
       cure: 'Use a partitioner that hashes the key, and do not set the partition yourself.',
       settings: settings.murmur2,
       topics: [row.topic],

@@ -365,7 +365,19 @@ function consume(s: Stage, seconds: number, distance: number | null): PlayedCons
   return member
 }
 
+/** Receives five records of each partition, commits these offsets, and closes. */
+function closeAt(s: Stage, ...offsets: number[]): void {
+  const member = s.start().join()
+  for (const [partition, offset] of offsets.entries()) {
+    member.partition = partition
+    member.fetch(0, batch(5)).commit(offset)
+  }
+  member.leave().close()
+}
+
 table('committed offsets', [
+  ['that end one short in every partition', s => closeAt(s, 4, 4), 'commit-off-by-one', 'offset + 1'],
+  ['that end one short in one partition by chance', s => closeAt(s, 4, 2)],
   ['of the next record', s => consume(s, 40, 1)],
   ['of the last record', s => consume(s, 10, 0), 'commit-off-by-one', 'offset + 1'],
   ['that go backwards', s => consume(s, 10, 1).commit(4), 'commits-go-backwards', 'once'],

@@ -297,6 +297,12 @@ it('a transaction that outlasts its timeout is a problem', () => {
   expect(at.findings()).toMatchObject([{ id: 'transaction-timeout', level: 'problem' }])
 })
 
+it('a key that stays in its partition through a leader change is not spread', () => {
+  const at = scene(2)
+  for (const broker of at.brokers) at.send(broker.connect('app', java), { keys: ['a'] })()
+  expect(at.ids()).toEqual([])
+})
+
 it.each<[string, readonly Write[], string[]]>([
   ['one key in two partitions', [{ keys: ['a'] }, { keys: ['a'], partition: 1 }], ['key-spread']],
   ['timestamps in seconds', [{ createdMs: 1_800_000_000 }], ['timestamps-expired']],
