@@ -132,7 +132,7 @@ test('a fault changes a password until it is ended in the band, and the page say
   await expect(produce(settings)).rejects.toThrow(/invalid credentials/)
   await showSignIns()
   await expect(band).toContainText('Active fault: The password of app has changed.')
-  await expect(page.getByRole('row', { name: /^shop/ })).toContainText(/Refused .*wrong password/)
+  await expect(page.getByRole('row', { name: /^shop/ })).toContainText(/Rejected .*wrong password/)
   await expectAccessible(page)
   await press('End the fault')
   await expect(band).toBeHidden()

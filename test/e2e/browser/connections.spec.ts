@@ -119,9 +119,9 @@ test('tests and adds a foreign cluster, opens it read-only, and removes it', { t
 
   await expect(brokerRows(page).filter({ hasText: other.bootstrap })).toHaveCount(1)
   await expect(page.getByText('read-only', { exact: true })).toBeVisible()
-  const shop = page.getByRole('button', { name: 'Start the sample shop' })
-  await expect(shop).toBeDisabled()
-  await expect(shop).toHaveAttribute('title', /^“neighbour” is read-only/)
+  await expect(page.getByRole('region', { name: 'Client code' })).toBeVisible()
+  // Another cluster may be shared, so the sample shop is not offered there.
+  await expect(page.getByRole('region', { name: 'Sample shop' })).toHaveCount(0)
   await expect(page.getByRole('button', { name: 'Kill broker 1' })).toHaveCount(0)
   await expectAccessible(page)
 

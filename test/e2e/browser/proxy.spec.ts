@@ -40,11 +40,11 @@ test('starts the proxy of a connection, shows its client, follows read-only, and
   await expect(page.getByText('Only clients of the proxy are shown')).toBeVisible()
 
   await goTo(page, 'Faults')
-  await expect(page.getByText(`They touch only the clients of the proxy at ${bootstrap}`)).toBeVisible()
+  await expect(page.getByText(`Faults affect only the clients of the proxy at ${bootstrap}`)).toBeVisible()
   await workbench.call('faults.add', { connection, fault: { api: 'Produce', error: 'TOPIC_AUTHORIZATION_FAILED' } })
   expect(await send()).toMatch(/authoriz/i)
   await expect(page.getByRole('list', { name: 'Faults over time' })).toContainText('TOPIC_AUTHORIZATION_FAILED')
-  await expect(page.getByText('The cluster itself is not touched.')).toBeVisible()
+  await expect(page.getByText('The cluster itself is not affected.')).toBeVisible()
   await expect(page.getByText(/left · \d+ hit/)).toBeVisible()
   await page.getByRole('button', { name: 'End all faults' }).first().click()
   await expect.poll(send).toBe('written')

@@ -31,9 +31,10 @@ test('says that the quorum is lost, on every page, until a voter is back', async
     await page.getByRole('dialog').getByRole('button', { name }).click()
     await expect(brokerRows(page).nth(brokerId - 1)).toContainText('killed')
   }
-  await expect(headline).toHaveText('No controller: 2 of 3 voters are down. No leader can change until one is back.')
+  await expect(headline).toHaveText('No controller: 2 of 3 voters are down.')
+  await expect(page.getByRole('tabpanel').getByText('No leader can change until one is back.')).toBeVisible()
   await expect(brokerRows(page).first()).not.toContainText(/controller/i)
-  await expect(page.getByRole('contentinfo')).not.toContainText('written')
+  await expect(page.getByRole('contentinfo')).not.toContainText('produced')
 
   await page.evaluate(() => (location.hash = '#/local/topics'))
   await expect(page.getByRole('main').getByText('No controller: 2 of 3 voters are down.').filter({ visible: true })).toHaveCount(

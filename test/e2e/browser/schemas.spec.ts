@@ -99,7 +99,7 @@ test('says why a change is refused and which records it breaks, and registers on
   await expect(panel().getByRole('list', { name: 'Incompatible records' })).toContainText('{"id":"A-1"')
   await expect(panel().getByRole('button', { name: 'Register' })).toBeDisabled()
   await press('Show as table')
-  await expect(panel().getByRole('row', { name: 'status' })).toContainText('PAID is gone')
+  await expect(panel().getByRole('row', { name: 'status' })).toContainText('PAID is removed')
   await expectAccessible(page)
   await expectContrast(page, 'dark')
   await expect(panel().getByText('Keep PAID in status and make region optional.')).toBeVisible()
