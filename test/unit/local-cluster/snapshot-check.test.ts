@@ -41,8 +41,8 @@ it("truncates a segment that has grown to its saved size, without changing the c
 it.each<[string, (files: ReturnType<typeof newSnapshot>) => void, string]>([
   ['a missing segment', ({ segment }) => fs.rmSync(segment), 'is missing'],
   ['an added segment', ({ segment }) => fs.writeFileSync(segment.replace('0.log', '3.log'), saved), 'was added'],
-  ['a rewritten segment', ({ segment }) => fs.writeFileSync(segment, batchAt(0, ['x'.repeat(200_000)])), 'bytes in place of'],
-  ['a longer checkpoint', ({ checkpoint }) => fs.appendFileSync(checkpoint, '1 3\n'), 'bytes in place of'],
+  ['a rewritten segment', ({ segment }) => fs.writeFileSync(segment, batchAt(0, ['x'.repeat(200_000)])), 'bytes instead of'],
+  ['a longer checkpoint', ({ checkpoint }) => fs.appendFileSync(checkpoint, '1 3\n'), 'bytes instead of'],
 ])('reports %s, even if the snapshot is opened as a log directory', (_name, change, reason) => {
   const files = newSnapshot()
   expect(findDamageOfDirectory(files.brokers)).toBeUndefined()

@@ -33,7 +33,9 @@ const partitionsByGroup = new Map([
 ])
 const sample = {
   groups: [...partitionsByGroup.keys()].map(group),
-  lagTracker: (name: string) => ({ now: { partitions: partitionsByGroup.get(name) ?? [] } as unknown as GroupLag }),
+  lagTracker: (name: string) => ({
+    now: { partitions: partitionsByGroup.get(name) ?? [], uncommitted: [] } as unknown as GroupLag,
+  }),
 }
 
 it('a topic lists the groups that consume it, highest lag first', () => {
