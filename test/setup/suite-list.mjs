@@ -39,6 +39,7 @@ const interop = vitest('interop', ['kcat'])
 const shortSplitSuites = [
   vitest('package'),
   vitest('simulation'),
+  vitest('corpus'),
   { name: 'window', needs: ['electron', 'display'], run: runWindowTests },
 ]
 const unit = vitest('unit')
@@ -46,7 +47,6 @@ const unit = vitest('unit')
 /** The linter also reports the compiler's errors, so the types of each file are worked out only once. */
 const lint = script('lint', 'node_modules/oxlint/bin/oxlint --type-aware --type-check --deny-warnings --quiet')
 const shortQuickSuites = [
-  vitest('corpus'),
   vitest('protocol'),
   vitest('tidy'),
   vitest('compliance'),
