@@ -212,7 +212,7 @@ async function walkTopicOffsets(
   const { summary, partitions } = await call('groups.detail', { connection, group })
   // The other two partitions have no commit, so the total lag is unknown.
   expect(summary).toMatchObject({ totalLag: null, pastEnd: { topic, partition: 0, records: 80, partitionCount: 1 } })
-  expect(partitions.map(it => it.lag)).toEqual([-80])
+  expect(partitions.map(it => it.lag)).toEqual([-80, null, null])
   const deleted = await call('groups.deleteOffsets', { connection, group, topic })
   expect(deleted).toEqual({ topic, partitions: [{ partition: 0, offset: end + 80 }] })
   await expect(call('groups.deleteOffsets', { connection, group, topic })).rejects.toThrow(
