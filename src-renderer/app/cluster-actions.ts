@@ -13,8 +13,8 @@ import { callAction, onlyIf, navigateAction, pageAction, type Action, type Targe
 export interface ClusterContext extends Target {
   /** Undefined for every cluster but the local one. */
   readonly local: LocalClusterView | undefined
-  /** Whether the local cluster has TLS and authentication enabled. */
-  readonly isSecured: boolean
+  /** Whether the local cluster has TLS and authentication enabled. Undefined until that has loaded. */
+  readonly isSecured: boolean | undefined
   readonly hasConnect: boolean
   readonly hasRegistry: boolean
   readonly shop: Pick<SampleShopView, 'state' | 'isReading' | 'topics'> | undefined
@@ -121,6 +121,7 @@ function shopActions({ connection, shop }: ClusterContext): Action[] {
 /** Until the cluster is secured, the actions that need security open the page that offers to secure it. */
 function securityActions({ connection, isSecured }: ClusterContext): Action[] {
   const access = { kind: 'access', connection } as const
+  if (isSecured === undefined) return []
   if (!isSecured)
     return [
       pageAction(words.secure, access, 'secure-cluster'),

@@ -195,14 +195,15 @@ function usePaletteGroups(isTyping: boolean): readonly ActionGroup[] {
 function useClusterContext(connection: string | null): ClusterContext | undefined {
   const view = useConnection(connection ?? '')
   const local = useLocalOf(connection ?? '')
-  const security = useCall('local.security', view?.kind === 'local' ? {} : null).data
+  const security = useCall('local.security', view?.kind === 'local' ? {} : null)
+  const isSecured = security.data === undefined && security.failure === undefined ? undefined : Boolean(security.data)
   const isWritable = view?.readOnly === false
   const shop = useLatest('sampleShop.watch', isWritable ? { connection: view.id } : null).data
   const snapshots = useLatest('snapshots.watch', view?.kind === 'local' ? undefined : null).data ?? []
   if (view === undefined) return undefined
   const hasConnect = Boolean(view.connect)
   const hasRegistry = Boolean(view.registry)
-  return { connection: view.id, isWritable, local, isSecured: Boolean(security), hasConnect, hasRegistry, shop, snapshots }
+  return { connection: view.id, isWritable, local, isSecured, hasConnect, hasRegistry, shop, snapshots }
 }
 
 /** Lists favourites first and internal topics last. A topic's note is its hint, which makes the note searchable. */

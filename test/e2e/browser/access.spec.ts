@@ -147,7 +147,7 @@ test('with the plain listener closed, a token and a quota are added with a previ
   await press('Close the plaintext listener…')
   await expect(dialog).toContainText(/1 application is using it.*legacy at 127.0.0.1/)
   await legacy.disconnect()
-  await expect(dialog).toContainText('No application is connected')
+  await expect(dialog).toContainText('No applications are using it.')
   await press('Close listener')
   await expect(page.getByRole('button', { name: 'Open the plaintext listener' })).toBeFocused()
   await page.getByRole('tab', { name: 'Client settings' }).press('ArrowLeft')
