@@ -19,8 +19,8 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   })
   const found = async () =>
     ((await workbench.call('findings.all', { connection })) as Finding[])
-      .filter(it => it.level === 'problem')
-      .map(it => `${it.id} ${it.clients.join()}`)
+      .filter(it => it.level === 'problem' || it.id === 'in-flight-limit')
+      .map(it => `${it.level} ${it.id} ${it.clients.join()}`)
   await workbench.call('topics.create', { connection, topic: 'jobs', partitions: 1 })
   const producer = new Producer({ 'bootstrap.servers': serve.bootstrap })
   const write = (count: number) =>
@@ -37,7 +37,7 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   await holder.commit()
   await write(5)
   await producer.close()
-  await expect.poll(found, calmly).toEqual(['in-flight-limit holder'])
+  await expect.poll(found, calmly).toEqual(['risk in-flight-limit holder'])
   expect(await workbench.call('applications.map', { connection })).toMatchObject({
     applications: expect.arrayContaining([
       expect.objectContaining({ name: 'narrow', clients: [expect.stringContaining('holder')] }),
@@ -57,6 +57,6 @@ it('finds a blocked partition and a late member on real brokers, and lists the m
   await expect.poll(firstState, calmly).toBe('available')
   first?.acknowledge('accept')
   await slow.commit()
-  await expect.poll(found, calmly).toEqual(['acknowledged-too-late slow'])
+  await expect.poll(found, calmly).toEqual(['problem acknowledged-too-late slow'])
   await hasty.close()
 }, 120_000)

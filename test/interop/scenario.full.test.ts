@@ -53,7 +53,10 @@ it('reports an error with file and line, and starts nothing', async context => {
 it('the report has the finding about a hot key, but not the key', async context => {
   const run = startScenario(context, scenario('api: Produce, delay: 1ms'), ['--', ...payingProgram, '-1', 'customer-4711'])
   await run.status
-  expect(run.report().findings?.map(({ sentence }) => sentence)).toContain('Most records of payments have the key ….')
+  expect(run.report().findings?.find(({ id }) => id === 'hot-key')).toMatchObject({
+    sentence: 'Most records of payments have the same key.',
+    evidence: expect.stringContaining('In a sample, the key … has about'),
+  })
   expect(JSON.stringify(run.report())).not.toContain('customer-4711')
 })
 

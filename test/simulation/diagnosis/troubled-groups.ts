@@ -200,7 +200,7 @@ export const troubled: readonly Situation[] = [
     async play(stage) {
       await atWork(stage, { properties: { 'isolation.level': 'read_committed' } })
       const producer = await stage.transaction([1])
-      await stage.alarm('risk held-by-transaction', /^An open transaction is blocking jobs-0\. billing last wrote/, 15)
+      await stage.alarm('risk held-by-transaction', /^An open transaction is blocking jobs-0\. billing last produced/, 15)
       await stage.pass(50)
       await producer.commitTransaction()
       await stage.calm(6)
