@@ -11,21 +11,56 @@ const isField = (text: string): boolean =>
 /** `key`, `value` or `header`, then a field path: `key.id`, `value.items[*].note`, `value.contacts.*.phone` or `header.user-id`. */
 const field = z.string().max(1_000).refine(isField, 'must look like key, value.customer.email or header.user-id')
 
-/** Strict, because a misspelt property must not change what is hidden. */
-export const maskRule = z.strictObject({
+const fieldOfTopic = {
   /** Null means every topic. */
   topic: topicName.nullable().default(null),
   field,
+  /** If false, a rule whose field occurs in no record is treated as a typo and rejected. */
+  isOptional: z.boolean().default(false),
+}
+
+/** Strict, because a misspelt property must not change what is hidden. */
+export const maskRule = z.strictObject({
+  topic: fieldOfTopic.topic,
+  field,
   /** Null chooses by the name of the field. */
   as: z.enum(pseudonymKinds).nullable().default(null),
-  /** If false, a rule whose field occurs in no sampled record is treated as a typo and rejected. */
-  isOptional: z.boolean().default(false),
+  isOptional: fieldOfTopic.isOptional,
+  /** Fields with the same domain are joined: equal values get equal pseudonyms, also in different runs. */
+  domain: z.string().min(1).max(200).optional(),
 })
+
+export const keepRule = z.strictObject(fieldOfTopic)
 
 const rulesMax = 1_000
 
 /** The masking option of slices and copies. Omit it to mask nothing. */
-export const masking = z.strictObject({ rules: z.array(maskRule).min(1, 'needs at least one rule').max(rulesMax).readonly() })
+export const masking = z
+  .strictObject({
+    /** Masks every key, value field and header value. */
+    anonymize: z.boolean().optional(),
+    /** Masks every field that looks private. */
+    proposed: z.boolean().optional(),
+    /** Exceptions from all of the others. The innermost rule for a field counts. */
+    keep: z.array(keepRule).max(rulesMax).readonly().optional(),
+    rules: z.array(maskRule).max(rulesMax).readonly().default([]),
+  })
+  .refine(it => it.anonymize === true || it.proposed === true || it.rules.length > 0, {
+    message: 'needs at least one rule',
+    path: ['rules'],
+  })
+
+const name = z.string().max(50_000)
+
+/** What a masked copy decided before it started writing. A resumed run must decide the same. */
+export const maskingState = z.object({
+  /** The domains of joined fields. */
+  joins: z.array(z.tuple([name, name])).max(100_000),
+  /** The JSON objects whose names are data. */
+  maps: z.array(name).max(100_000),
+})
 
 export type MaskRule = z.output<typeof maskRule>
+export type KeepRule = z.output<typeof keepRule>
 export type Masking = z.output<typeof masking>
+export type MaskingState = z.output<typeof maskingState>

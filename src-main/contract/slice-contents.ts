@@ -36,6 +36,25 @@ const slicedGroup = z.object({
   positions: z.array(z.object({ topic: topicName, partition, offset: count, metadata: z.string().max(32_767) })),
 })
 
+const leftOut = z.array(z.object({ reason: name, records: count }))
+const fields = z.array(z.string().max(50_000))
+
+/** What masking did to the records of one topic, counted while they were written. It names fields, but has no values. */
+const maskReport = z.object({
+  topic: topicName,
+  records: count,
+  /** Fields in which every value was replaced. */
+  masked: fields,
+  /** Kept fields in which some values were replaced, such as copies of a masked value. */
+  partlyMasked: fields,
+  /** Fields with at least one original value. */
+  kept: fields,
+  dropped: leftOut,
+  /** Kept fields. The reason completes "looks private because …". */
+  looksPrivate: z.array(z.object({ field: fields.element, reason: name })),
+  warnings: z.array(name),
+})
+
 /**
  * Everything in a slice except its records. Bundles store it, so changes must stay backward compatible (docs/reference/file-formats.md).
  */
@@ -50,9 +69,12 @@ export const sliceContents = z.object({
   /** The paths of the fields that hold pseudonyms, such as `value.customer.email`. */
   masked: z.array(name),
   /** Records of the chosen span that are not in the slice. The reason completes "left out because …". */
-  leftOut: z.array(z.object({ reason: name, records: count })),
+  leftOut,
+  /** One report for each topic. Missing if the slice is not masked, or is from an earlier release. */
+  masking: z.array(maskReport).optional(),
 })
 
+export type MaskReport = z.output<typeof maskReport>
 export type SliceContents = z.output<typeof sliceContents>
 export type SlicedTopic = z.output<typeof slicedTopic>
 export type SlicedSchema = z.output<typeof slicedSchema>

@@ -42,11 +42,11 @@ function compare(small, large) {
   row(`peak memory at ${megabytes / 4} MB, MB`, ofSmall.peakMegabytes, 0)
   row(`peak memory at ${megabytes} MB, MB`, ofLarge.peakMegabytes, 0, 'target: does not grow')
   row('the bundle, of its records compressed with zstd', ofLarge.sizeBytes / large.zstdBytes, 3, 'target at most 1.1')
-  const masked = slice(
-    'large',
-    ['key', 'value.customer.name', 'value.customer.email'].flatMap(field => ['--mask', field]),
-  )
-  row('with key, name and email masked, records/s', large.records / masked.seconds, 0, 'target 100000')
+  const maskingRate = options => small.records / slice('small', options).seconds
+  const twoFields = ['value.customer.name', 'value.customer.email'].flatMap(field => ['--mask', field])
+  row('with name and email masked, records/s', maskingRate(twoFields), 0, 'target 100000')
+  row('… and the key, records/s', maskingRate([...twoFields, '--mask', 'key']), 0)
+  row('with all 20 value fields anonymized, records/s', maskingRate(['--anonymize', '--keep', 'key']), 0, 'target 25000 for 15')
 }
 
 /** The time includes the start of the command. */

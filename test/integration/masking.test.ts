@@ -220,13 +220,11 @@ describe('masked data', () => {
   itInFullRun('is refused, with nothing written, if a rule matches nothing', async () => {
     const refused = (rules: { field: string; topic?: string }[]) =>
       allOf(take({ masking: { rules }, topics: ['json'], target: { kind: 'local', names: { json: 'typo' } } }))
-    await expect(refused([{ field: 'key' }, { field: 'value.emial' }])).rejects.toThrow(
-      'no sampled record has the field value.emial',
-    )
+    await expect(refused([{ field: 'key' }, { field: 'value.emial' }])).rejects.toThrow('no record has the field value.emial')
     await expect(refused([{ field: 'key' }, { field: 'value.email', topic: 'jsno' }])).rejects.toThrow(
       'jsno, which does not exist',
     )
-    await expect(refused([{ field: 'value.email', topic: 'avro' }])).rejects.toThrow('no rule for masking is about json')
+    await expect(refused([{ field: 'value.email', topic: 'avro' }])).rejects.toThrow('no masking rule applies to json')
     expect(await command(['copy', 'json', '--to-topic', 'typo', '--create', '--mask', 'value.emial'])).toMatchObject({
       status: 1,
     })

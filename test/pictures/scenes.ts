@@ -158,7 +158,7 @@ async function startSlice(page: Page): Promise<void> {
   await click('Take a slice…')(page)
   await click('Add topic')(page)
   await page.getByRole('option', { name: 'orders', exact: true }).click()
-  await page.getByRole('combobox', { name: 'Reading speed' }).click()
+  await page.getByRole('combobox', { name: 'Rate limit' }).click()
   await page.getByRole('option', { name: '100 kB/s' }).click()
-  await click(/^Copy$/)(page)
+  await click('Take slice')(page)
 }

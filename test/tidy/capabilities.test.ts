@@ -17,7 +17,7 @@ const quickTestsByPage: Readonly<Record<string, readonly string[]>> = {
   'kafka-commands': ['interop/kafka-commands.test.ts', 'interop/mcp.test.ts'],
   labs: ['integration/labs/experiments.test.ts'],
   lag: ['e2e/browser/groups.spec.ts'],
-  masking: ['integration/masking.test.ts'],
+  masking: ['integration/masking.test.ts', 'integration/anonymize.test.ts'],
   messages: ['e2e/browser/messages.spec.ts', 'e2e/browser/scan.spec.ts'],
   'moving-data': ['integration/snapshots.test.ts', 'integration/open-bundle.test.ts', 'integration/moving-data.test.ts'],
   'moving-to-kafka': ['integration/export-for-kafka.test.ts'],

@@ -91,7 +91,7 @@ export function copyCalls(context: WorkerContext) {
   /** Runs `work` with dedicated clients for both connections. */
   const withBothClients = <Item>(
     request: ParsedOf<'transfer.copy'>,
-    work: (copying: (signal: AbortSignal) => Promise<CopyContext>) => AsyncIterable<Item>,
+    work: (copying: (signal: AbortSignal, isPreview?: boolean) => Promise<CopyContext>) => AsyncIterable<Item>,
   ) => {
     const sideOf = ({ client }: OpenSource, connection: string) => ({ client, registry: sources.get(connection).registry })
     return sources.run(request.connection, scanClientId, source =>
@@ -99,14 +99,16 @@ export function copyCalls(context: WorkerContext) {
         const decoding = createRequestDecoding(context, request, source.schemas)
         const sides = { source: sideOf(source, request.connection), target: sideOf(target, request.to.connection) }
         const secret = () => loadSourceSecret(context, request.connection)
-        return work(signal => withMasking({ ...sides, request, decoding, signal }, source.schemas, secret))
+        return work((signal, isPreview = false) =>
+          withMasking({ ...sides, request, decoding, signal }, source.schemas, { secret, isPreview }),
+        )
       }),
     )
   }
   return {
     async 'transfer.previewCopy'(request, { signal }) {
       const previews = withBothClients({ ...request, ratePerSecond: null }, async function* (copying) {
-        yield await previewCopy(await copying(signal))
+        yield await previewCopy(await copying(signal, true))
       })
       for await (const preview of previews) return preview
       throw new Error('the preview ended without a response')
@@ -158,10 +160,10 @@ export const sliceCalls = (context: WorkerContext) => {
         const shown = (topic: string) => createRequestDecoding(context, autoDecoders(topic), opened.schemas)
         const take = async (emit: (progress: SliceProgress) => void, runSignal: AbortSignal) => {
           const source = sourceOf(request.connection, opened)
-          const maskFor: TakeOptions['maskFor'] = async topics => {
+          const maskFor: TakeOptions['maskFor'] = async scan => {
             if (masking === null) return undefined
             const maskRequest = { masking, secret: loadSourceSecret(context, request.connection) }
-            return await createSliceMask(await openMaskSource(source, runSignal, opened.schemas), maskRequest, topics)
+            return await createSliceMask(await openMaskSource(source, runSignal, opened.schemas), maskRequest, scan)
           }
           const options = { signal: runSignal, onProgress: emit, decodingOf: shown, maskFor }
           emit(await writeSlice({ ...request, ...toSliceSelection(request) }, source, files, options))

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { masking } from '../masking.ts'
+import { masking, maskingState } from '../masking.ts'
 import type { CopyPreview, CopyProgress } from '../views/copy.ts'
 import { call, offset, onTopic, partition, stream, timestampMs } from './common.ts'
 import { decoder, start } from './records.ts'
@@ -32,6 +32,8 @@ export const copyPosition = z.object({
   leftOut: z.array(z.object({ reason: z.string().max(1_000), records: count })).max(1_000),
   /** Offsets whose records were deleted before they were read. */
   expired: count,
+  /** Set if the copy is masked. */
+  masking: maskingState.optional(),
 })
 
 const copyChoice = onTopic.extend({

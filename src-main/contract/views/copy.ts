@@ -1,5 +1,6 @@
 import type { z } from 'zod'
 import type { copyPosition } from '../calls/copy.ts'
+import type { MaskReport } from '../slice-contents.ts'
 import type { ImportRow, TransferProgress } from './transfer.ts'
 import type { FailureReason } from '../failure.ts'
 
@@ -10,6 +11,8 @@ export interface CopyProgress extends Omit<TransferProgress, 'path' | 'line' | '
   readonly leftOut: CopyPosition['leftOut']
   /** Offsets whose records were deleted before they were read. */
   readonly expired: number
+  /** Set in the last item of a masked copy. It covers the records of this run. */
+  readonly masking?: MaskReport | undefined
   /** Set in the last item of an unfinished copy. Pass it as `continueFrom` to resume. */
   readonly rest?: CopyPosition
 }
@@ -29,6 +32,8 @@ export interface CopyPreview {
   readonly refused: number
   /** What will be different in the target, as sentences. */
   readonly warnings: readonly string[]
+  /** What masking would do to the records that were read. */
+  readonly masking?: MaskReport | undefined
   /** What happens to each schema, as sentences. */
   readonly schemas: readonly string[]
   /** The first records. `line` is the offset in the source, and `partition` that of the target. */

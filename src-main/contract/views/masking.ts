@@ -18,6 +18,8 @@ export interface SampledField {
   readonly as: PseudonymKind
   /** Completes "looks private because …". Null if it does not. */
   readonly privateBecause: string | null
+  /** Completes "looks safe to keep because …". Null if it does not. */
+  readonly safeBecause: string | null
 }
 
 export interface MaskProposal {
@@ -33,7 +35,7 @@ export interface PreviewedField {
   readonly field: string
   /** Cut to 200 characters. */
   readonly before: string
-  /** Null if no rule is about it. */
+  /** Null if it is kept. */
   readonly after: string | null
 }
 
@@ -54,4 +56,6 @@ export interface MaskPreview {
   readonly unmatched: readonly string[]
   /** Whole sentences, such as that masked keys will not hash to their partitions. */
   readonly warnings: readonly string[]
+  /** Fields that would be kept. The reason completes "looks private because …". */
+  readonly looksPrivate: readonly { readonly field: string; readonly reason: string }[]
 }

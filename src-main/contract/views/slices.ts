@@ -21,7 +21,7 @@ interface PreviewedTopic {
 }
 
 /** The contents of a slice, without the text of its schemas. */
-export interface SliceSummary extends Pick<SliceContents, 'takenAtMs' | 'source' | 'masked' | 'leftOut'> {
+export interface SliceSummary extends Pick<SliceContents, 'takenAtMs' | 'source' | 'masked' | 'leftOut' | 'masking'> {
   readonly topics: readonly { readonly name: string; readonly partitions: number; readonly records: number }[]
   readonly groups: readonly Pick<SlicedGroup, 'name' | 'kind'>[]
   readonly schemas: number
@@ -37,7 +37,7 @@ export interface BundleView extends SliceSummary {
 
 /** Sent several times a second. The last item has `report`. */
 export interface SliceProgress {
-  /** `describing` fetches schemas, configs and committed offsets. `placing` is the import into the local cluster, if that is the target. */
+  /** `planning` includes the first pass of masking. `describing` fetches schemas, configs and committed offsets. `placing` is the import into the local cluster, if that is the target. */
   readonly phase: 'planning' | 'reading' | 'describing' | 'placing' | 'done'
   /** The records that are in the slice so far. */
   readonly records: number

@@ -1,3 +1,4 @@
+import type { ResolvedJsonSchema } from './schemas/resolve-json-schema.ts'
 import type { DecoderName } from '../../contract/decoders.ts'
 import type { ProtobufMessage } from '../../contract/views/records.ts'
 import type { SubjectVersion } from '../../contract/views/registry.ts'
@@ -60,7 +61,8 @@ export interface Decoder {
 
 /** The type of a value, and where it begins after its framing. */
 export type Layout = { readonly start: number } & (
-  | { readonly format: 'json' | 'bytes' }
+  | { readonly format: 'bytes' }
+  | { readonly format: 'json'; readonly schema: () => ResolvedJsonSchema | undefined }
   | { readonly format: 'avro'; readonly type: AvroType }
   | { readonly format: 'protobuf'; readonly type: MessageType }
 )

@@ -197,7 +197,7 @@ const isObject = new Uint8Array(depthMax)
  * Skips any value, however nested. The kinds of the open brackets are kept in a stack of fixed size. Not re-entrant, and never
  * called that way.
  */
-function afterValue(bytes: Uint8Array, from: number): number {
+export function afterValue(bytes: Uint8Array, from: number): number {
   let at = from
   let depth = 0
   for (;;) {

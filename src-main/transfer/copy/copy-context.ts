@@ -3,6 +3,8 @@ import type { ParsedOf } from '../../contract/contract.ts'
 import type { Decoding } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
+import type { OffsetRange } from '../../contract/views/search.ts'
+import type { Masker } from '../masking/masker.ts'
 import type { RecordSelection } from '../../records/search/record-selection.ts'
 
 type ContractRequest = Omit<ParsedOf<'transfer.copy'>, 'connection' | 'to' | 'keyDecoder' | 'valueDecoder' | 'run'>
@@ -26,6 +28,12 @@ export interface SourceRecord {
   readonly record: LogRecord
 }
 
+/** The offsets to copy. They are fixed at the start, so a topic can be copied onto itself. */
+export interface CopyRanges {
+  readonly sourceId: string | null
+  readonly ranges: readonly OffsetRange[]
+}
+
 /** The inputs of a copy or its preview. */
 export interface CopyContext {
   readonly source: CopySide
@@ -38,8 +46,10 @@ export interface CopyContext {
    * to write or a reason that completes "left out because …". May be called more than once for a record.
    */
   readonly change?: ((records: readonly SourceRecord[]) => Promise<readonly (LogRecord | string)[]>) | undefined
-  /** Notes for the user about what `change` does. */
-  readonly changeNotes?: readonly string[]
+  /** Set if `change` masks the records. */
+  readonly masker?: Masker
+  /** The offsets to copy, if they have been resolved already. */
+  readonly ranges?: CopyRanges & { readonly notes: readonly string[] }
   /** Stops the copy in a state from which it can resume. */
   readonly signal: AbortSignal
 }

@@ -90,6 +90,8 @@ class RunningCopy {
     const check = await checkCopy(this.#context, false)
     const ready = await this.#prepare(check)
     this.#ready = ready
+    const { masker } = this.#context
+    for (const topic of masker?.topics.values() ?? []) topic.resetReport()
     const filterNotes = await readRounds(this.#context, check.from, async round => {
       this.#isWriting = true
       await this.#write(ready, round)
@@ -98,7 +100,8 @@ class RunningCopy {
     })
     await ready.writer.close()
     const { warnings, schemas } = check
-    this.#report({ done: true, notes: [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.sentences()])] })
+    const notes = [...new Set([...warnings, ...filterNotes, ...schemas.notes(), ...schemas.sentences()])]
+    this.#report({ done: true, notes, ...(masker && { masking: masker.summarize().reports[0] }) })
   }
 
   /** Returns undefined if the copy failed before it started writing. */
@@ -143,6 +146,7 @@ class RunningCopy {
     const targetId = target.id === zeroUuid ? null : target.id
     const sourceClusterId = context.source.client.cluster().clusterId
     this.#position = { ...(earlier ?? first), sourceClusterId, targetId, sending: [], written: writer.position(), targetEnds }
+    if (context.masker !== undefined) this.#position = { ...this.#position, masking: context.masker.state() }
     return { check, target, writer, partitionOf: newPartitioner(rules), targetEnds }
   }
 

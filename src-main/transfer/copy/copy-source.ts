@@ -12,14 +12,8 @@ import {
   type RecordSelection,
   resolveSelection,
 } from '../../records/search/record-selection.ts'
-import type { CopyContext, SourceRecord } from './copy-context.ts'
+import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { findOpenTransactions, lookUpOffsets } from '../../records/reading/offset-lookups.ts'
-
-/** The offsets to copy. They are fixed at the start, so a topic can be copied onto itself. */
-export interface CopyRanges {
-  readonly sourceId: string | null
-  readonly ranges: readonly OffsetRange[]
-}
 
 /** A copy reads committed records only. */
 const toSelection = ({ request }: CopyContext): RecordSelection => ({ ...request, isolation: 'read-committed' })

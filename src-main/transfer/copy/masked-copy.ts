@@ -1,32 +1,45 @@
+import { refused } from '../../base/failures.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
-import type { TopicMasker } from '../masking/masker.ts'
-import { type ChosenTopic, openMasker } from '../masking/open-masker.ts'
-import { resolveCopyRanges } from './copy-source.ts'
+import { openMasker, type TopicScan } from '../masking/open-masker.ts'
+import type { TopicMasker } from '../masking/topic-masker.ts'
+import { readRounds, resolveCopyRanges } from './copy-source.ts'
 import type { CopyContext } from './copy-context.ts'
 
-/** Returns the ranges to be copied, so that masking samples records from them. */
-export async function topicToSample(context: CopyContext): Promise<ChosenTopic> {
-  const { ranges } = await resolveCopyRanges(context)
-  return {
-    name: context.request.topic,
-    ranges: ranges.map(it => ({ partition: it.partition, from: it.fromOffset, to: it.toOffset })),
-  }
-}
+/** A preview surveys only about this many records. */
+const previewedRecordsMax = 5_000
 
-/** Adds the masking of the request, if any, to a copy. Rejects rules that match nothing. */
-export async function withMasking(context: CopyContext, schemas: SchemaSources, secret: () => string): Promise<CopyContext> {
+/** Adds the masking of the request, if any, to a copy. Reads the selected records once, and rejects rules that match nothing. */
+export async function withMasking(
+  context: CopyContext,
+  schemas: SchemaSources,
+  { secret, isPreview = false }: { readonly secret: () => string; readonly isPreview?: boolean },
+): Promise<CopyContext> {
   const { request, source, signal } = context
-  const { masking, topic: name } = request
+  const { masking, topic, continueFrom } = request
+  if (continueFrom !== undefined && (masking === undefined) !== (continueFrom.masking === undefined))
+    throw refused(
+      'this copy cannot be resumed, because it was begun with other pseudonyms',
+      'Delete its records, and begin it again.',
+    )
   if (masking === undefined) return context
-  const sampled = { client: source.client, schemas, signal }
-  const masker = await openMasker(sampled, { masking, secret: secret() }, [await topicToSample(context)])
-  const own = masker.of(name) as TopicMasker
-  const { masked, warnings } = masker.ofSample
+  const options = { masking, secret: secret(), earlier: continueFrom?.masking }
+  // The copy must not go beyond the records that were surveyed.
+  const ranges = continueFrom === undefined ? await resolveCopyRanges(context) : { ...continueFrom, notes: [] }
+  let surveyed = 0
+  const scan: TopicScan = async (_, see) => {
+    await readRounds(context, ranges, async ({ records }) => {
+      await see(records.flatMap(({ partition, record }) => (record.damage === undefined ? [{ ...record, partition }] : [])))
+      return !isPreview || (surveyed += records.length) < previewedRecordsMax
+    })
+  }
+  const masker = await openMasker({ client: source.client, schemas, signal }, options, [topic], scan)
+  const own = masker.topics.get(topic) as TopicMasker
   return {
     ...context,
-    changeNotes: [...(masked.length === 0 ? [] : [`Masked: ${masked.join(', ')}.`]), ...warnings.map(it => `In a sample, ${it}`)],
+    ranges,
+    masker,
     async change(records) {
-      await own.parts.prepare(records.map(it => it.record))
+      await own.survey.parts.decoding.prepare(records.map(it => it.record))
       return records.map(({ partition, record }) => {
         const parts = own.mask(record, partition)
         return typeof parts === 'string' ? parts : { ...record, ...parts }

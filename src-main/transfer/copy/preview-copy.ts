@@ -6,9 +6,9 @@ import { formatDuration, plural } from '../../contract/text/numbers.ts'
 import type { CopyPosition, CopyPreview } from '../../contract/views/copy.ts'
 import { CopiedSchemas } from './copied-schemas.ts'
 import { sumLeftOut } from './copy-position.ts'
-import { resolveCopyRanges, type CopyRanges, readRounds } from './copy-source.ts'
+import { resolveCopyRanges, readRounds } from './copy-source.ts'
 import { codecOf, type CopyTarget, findTarget, hasPolicy, limitOf, usesLogAppendTime } from './copy-target.ts'
-import type { CopyContext, SourceRecord } from './copy-context.ts'
+import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { type CheckedRecords, checkRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
 
@@ -37,7 +37,9 @@ export interface CopyCheck {
 export async function checkCopy(context: CopyContext, readsAll: boolean): Promise<CopyCheck> {
   const { request, source, signal } = context
   const { notes, ...from } =
-    request.continueFrom === undefined ? await resolveCopyRanges(context) : { ...request.continueFrom, notes: [] }
+    request.continueFrom === undefined
+      ? (context.ranges ?? (await resolveCopyRanges(context)))
+      : { ...request.continueFrom, notes: [] }
   const target = await findTarget(context)
   const { partitions } = await source.client.topic(request.topic, { signal })
   const chosen = request.ranges?.map(it => it.partition) ?? request.partitions ?? partitions.map(it => it.partition)
@@ -71,7 +73,7 @@ export async function checkCopy(context: CopyContext, readsAll: boolean): Promis
   const differences = [...partitionWarnings(context, found, partitions.length), ...settingWarnings(context, found)]
   return {
     ...found,
-    warnings: [...(context.changeNotes ?? []), ...differences, ...notes, ...schemas.notes()],
+    warnings: [...differences, ...notes, ...schemas.notes()],
     filterNotes,
   }
 }
@@ -152,6 +154,7 @@ export async function previewCopy(context: CopyContext, readsAll = false): Promi
     problem: failure === undefined ? null : [`${failure.message}.`, failure.hint].filter(Boolean).join(' '),
     ...(failure?.reason && { problemReason: failure.reason }),
     refused: counts.refused,
+    ...(context.masker && { masking: context.masker.summarize().reports[0] }),
     warnings: [...warnings, ...check.filterNotes, ...leftOut.map(leftOutText)],
     schemas: failure === undefined ? schemas.sentences() : [],
     rows: counts.first.map(one => rowOf(context, check, one)),

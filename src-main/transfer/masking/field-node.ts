@@ -1,49 +1,52 @@
 import { everyMember, tryParsePath } from '../../contract/text/field-path.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
-import { remembering } from './remembering.ts'
-import type { LeafType } from './pseudonyms/pseudonyms.ts'
+import { FieldStats, isFieldName } from './field-stats.ts'
+import { signOfName } from './private-fields.ts'
+import { detach, type Domain, type LeafType } from './pseudonyms/pseudonyms.ts'
 
-/** Why a record cannot be masked. The message completes "left out because its value …", and never quotes the record. */
+/** Why a record cannot be masked. The message completes "dropped because its value …", and never quotes the record. */
 export class Unmaskable extends Error {
   override readonly name = 'Unmaskable'
 }
 
-/** A field of a key, value or header. The masker of each format reports the values it finds there, and writes back the results. */
-export interface FieldNode {
-  /** Whether a rule applies to this field, or to one that contains it. */
-  readonly isMasked: boolean
-  /** Whether a rule is about a field inside of it. */
-  readonly leadsOn: boolean
-  /** Undefined if nothing in it matters, so that it can be skipped. `isEntry`: its name is data, as in a map. */
-  member(name: string, isEntry?: boolean): FieldNode | undefined
-  element(): FieldNode
-  /** The inside of Connect's envelope, whose fields rules name with or without `payload`. */
-  payload(): FieldNode
-  /** The pseudonym, or undefined to keep the value. Throws Unmaskable. */
-  leaf(text: string, type: LeafType): string | undefined
-  /** Whether a boolean or a symbol is replaced by `first`: with so few values, any other pseudonym could be guessed. Throws Unmaskable. */
-  choice(text: string, first: string): boolean
-  /** The pseudonym for the name of an entry, or undefined to keep it. */
-  entryName(text: string, type: LeafType): string | undefined
+/** What a JSON Schema demands of a value. */
+export interface Constraint {
+  accepts(text: string): boolean
+  /** Generates a value from pseudorandom bytes. It may not be acceptable. */
+  generate(random: Buffer): string | undefined
 }
 
-export type Replace = (text: string, type: LeafType, kind: PseudonymKind) => string
+/** One pass over records. The walker of each format reports every value to it, and writes back what it returns. */
+export interface FieldVisitor {
+  /** Returns the replacement, or undefined to keep the value. May throw Unmaskable. */
+  leaf(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): string | undefined
+  /** Whether a boolean or a symbol is replaced by `first`: with so few values, any other pseudonym could be guessed. */
+  choice(node: FieldNode, text: string, first: string): boolean
+  /** Called for bytes that stay unchanged because they cannot be decoded, or because they name a schema. */
+  opaque(node: FieldNode, bytes: Uint8Array, isSchemaId?: boolean): void
+  /** Called for a Protobuf field that is removed because its schema doesn't describe it. */
+  removed?(): void
+}
 
 export interface FieldRule {
   readonly field: string
-  readonly kind: PseudonymKind
+  readonly isKept: boolean
+  readonly kind?: PseudonymKind | null
+  readonly domain?: string | undefined
+  /** Whether the rule applies to all topics. Its field then has the same domain in each. */
+  readonly isShared?: boolean
   /** Called when a record or its schema has the field. */
   readonly onMatch: () => void
 }
 
-/** A rule, with the steps of its field that are still to go. */
-interface Underway {
+/** A rule, with the part of its path that remains to be matched. */
+interface PendingRule {
   readonly rule: FieldRule
   readonly rest: string
 }
 
-/** Masking too much does less harm than too little: `firstName` also means `first_name`, and `items.note` means `items[].note`. */
-const plain = (name: string): string =>
+/** `firstName` also matches `first_name`, and `items.note` matches `items[].note`. */
+export const normalizeName = (name: string): string =>
   name
     .normalize()
     .toLowerCase()
@@ -55,91 +58,182 @@ const plain = (name: string): string =>
  */
 function dottedNames(field: string): readonly string[] {
   const steps = tryParsePath(field)
-  if (typeof steps === 'number') return [plain(field)]
+  if (typeof steps === 'number') return [normalizeName(field)]
   const names = steps.map(step => (step === everyMember ? '*' : step)).filter(step => typeof step === 'string')
-  return [...new Set([plain(field), plain(names.join('.'))])]
+  return [...new Set([normalizeName(field), normalizeName(names.join('.'))])]
 }
 
-/** The root node of a record, whose members are `key`, `value` and `header`. */
-export const createRuleTree = (rules: readonly FieldRule[], replace: Replace): FieldNode =>
-  createRuleNode(
-    rules.flatMap(rule => dottedNames(rule.field).map(rest => ({ rule, rest }))),
-    undefined,
-    replace,
-  )
-
-function createRuleNode(underway: readonly Underway[], kind: PseudonymKind | undefined, replace: Replace): FieldNode {
-  const refuse = (): never => {
-    throw new Unmaskable('has a single value where a rule expects fields')
-  }
-  const memberOf = (name: string, others: readonly Underway[] = []): FieldNode | undefined => {
-    const stepped = underway.flatMap(it => afterStep(it, plain(name)))
-    const arrived = stepped.filter(it => it.rest === '')
-    for (const { rule } of arrived) rule.onMatch()
-    const going = [...stepped.filter(it => it.rest !== ''), ...others]
-    if (going.length === 0 && arrived.length === 0) return covered()
-    return createRuleNode(going, arrived.at(-1)?.rule.kind ?? kind, replace)
-  }
-  let inner: FieldNode | undefined
-  let payload: FieldNode | undefined
-  const covered = () => (kind === undefined ? undefined : (inner ??= createRuleNode([], kind, replace)))
-  const node: FieldNode = {
-    isMasked: kind !== undefined,
-    leadsOn: underway.length > 0,
-    member: underway.length === 0 ? () => node : remembering(memberOf, { entriesMax: 500, charsMax: 200 }),
-    element: () => node,
-    payload: () => (payload ??= memberOf('payload', underway) ?? node),
-    leaf: (text, type) => (text === '' ? undefined : kind === undefined ? refuse() : replace(text, type, kind)),
-    choice: () => kind !== undefined || refuse(),
-    entryName: (text, type) => (kind === undefined ? undefined : replace(text, type, 'id')),
-  }
-  return node
-}
-
-/** A name may have dots, and then takes several steps. `*` stands for any name. */
-function afterStep({ rule, rest }: Underway, name: string): Underway[] {
-  if (rest === '*' || name === rest || name.startsWith(`${rest}.`)) return [{ rule, rest: '' }]
+/** A name may have dots, and then takes several steps. `*` matches any name. */
+function advance({ rule, rest }: PendingRule, name: string): PendingRule[] {
+  if (rest === '*' || name === rest || (!rule.isKept && name.startsWith(`${rest}.`))) return [{ rule, rest: '' }]
   if (rest.startsWith(`${name}.`)) return [{ rule, rest: rest.slice(name.length + 1) }]
   return rest.startsWith('*.') ? [{ rule, rest: rest.slice(2) }] : []
 }
 
-/** A field of a record as it was read. `after` is undefined if it was kept. */
-export interface SeenField {
-  readonly field: string
-  readonly type: LeafType | 'choice'
-  readonly before: string
-  readonly after: string | undefined
-}
+/** What is masked where no rule applies. */
+export type Default = 'everything' | 'private fields' | 'nothing'
 
-/** Masks like `ruled`, and reports every field, including those that no rule reaches. */
-export function observeNode(field: string, ruled: FieldNode | undefined, see: (field: SeenField) => void): FieldNode {
-  return {
-    isMasked: ruled?.isMasked === true,
-    leadsOn: ruled?.leadsOn === true,
-    member: (name, isEntry) => observeNode(`${field}${field === '' ? '' : '.'}${isEntry ? '*' : name}`, ruled?.member(name), see),
-    element: () => observeNode(`${field}[]`, ruled, see),
-    payload: () => observeNode(field, ruled?.payload(), see),
-    leaf(before, type) {
-      const after = ruled?.leaf(before, type)
-      see({ field, type, before, after })
-      return after
-    },
-    choice(before, first) {
-      const isReplaced = ruled?.choice(before, first) === true
-      see({ field, type: 'choice', before, after: isReplaced ? first : undefined })
-      return isReplaced
-    },
-    entryName(before, type) {
-      const after = ruled?.entryName(before, type)
-      see({ field, type, before, after })
-      return after
-    },
+/** Beyond these limits, further names are treated as map keys. */
+const nodesMax = 100_000
+/** The fields of schemas are added only up to this many nodes, because reused types multiply. */
+export const declaredNodesMax = 10_000
+const membersMax = 5_000
+const nameCharsMax = 200
+
+/** The fields of one topic. It grows as records are walked. */
+export class FieldTree {
+  readonly topic: string
+  readonly masks: Default
+  readonly root: FieldNode
+  visitor!: FieldVisitor
+  /** While true, names in JSON are only counted. `settleMaps` then decides which of them are map keys. */
+  isSurveying = true
+  nodeCount = 0
+
+  constructor(topic: string, rules: readonly FieldRule[], masks: Default) {
+    this.topic = topic
+    this.masks = masks
+    const pending = rules.flatMap(rule => dottedNames(rule.field).map(rest => ({ rule, rest })))
+    this.root = new FieldNode(this, '', pending, undefined)
+  }
+
+  /** Runs `walk` with a visitor. Walks may be nested. */
+  visit<T>(visitor: FieldVisitor, walk: (root: FieldNode) => T): T {
+    const outer = this.visitor
+    this.visitor = visitor
+    try {
+      return walk(this.root)
+    } finally {
+      this.visitor = outer
+    }
   }
 }
 
-/** Call it for bytes that cannot be read. Throws Unmaskable if a rule may be about them. */
-export function passUnread(node: FieldNode, why: string): void {
-  if (node.isMasked || node.leadsOn) throw new Unmaskable(why)
+/** A position in the keys, values or headers of a topic. */
+export class FieldNode {
+  readonly tree: FieldTree
+  /** As a rule names it: `value.items[].note`, or `value.visits.*` for the values of a map. */
+  readonly path: string
+  /** The innermost rule for this field or one that contains it. */
+  readonly rule: FieldRule | undefined
+  /** Whether a rule masks a field inside of this one. */
+  readonly leadsOn: boolean
+  readonly members = new Map<string, FieldNode>()
+  readonly stats = new FieldStats()
+  isMasked: boolean
+  /** Set for a JSON object whose names are data, except for those in `members`. */
+  isMap = false
+  /** Set for the keys of a map, which have the path of the map itself. */
+  isEntryKey = false
+  /** Assigned when the first value is masked. */
+  domain: Domain | undefined
+  /** The children that have no name of their own: array elements, map keys and values, and the payload of Connect's envelope. */
+  readonly inner: Partial<Record<'element' | 'entryKey' | 'entry' | 'payload', FieldNode>> = {}
+  readonly #pending: readonly PendingRule[]
+
+  constructor(tree: FieldTree, path: string, pending: readonly PendingRule[], rule: FieldRule | undefined) {
+    this.tree = tree
+    this.path = path
+    this.rule = rule
+    this.#pending = pending
+    this.leadsOn = pending.some(it => !it.rule.isKept)
+    const isProposed = () => tree.masks === 'private fields' && signOfName(path) !== undefined
+    this.isMasked = rule === undefined ? tree.masks === 'everything' || isProposed() : !rule.isKept
+    tree.nodeCount += 1
+  }
+
+  /** Whether bytes that cannot be decoded here may hold something that has to be masked. */
+  get mayHoldMasked(): boolean {
+    return this.isMasked || this.leadsOn || (this.tree.masks === 'private fields' && this.rule === undefined)
+  }
+
+  /** The field with a name that a schema declares, or that is known not to be data. */
+  member(name: string): FieldNode {
+    const known = this.members.get(name)
+    if (known !== undefined) return known
+    if (this.#isFull(name) && !this.isNamedByRule(name)) return this.#anyEntry()
+    const own = detach(name)
+    const node = this.#child(own, this.path === '' ? own : `${this.path}.${own}`)
+    this.members.set(own, node)
+    return node
+  }
+
+  /** The field with this name in a JSON object without a schema. Undefined if the name is a map key. */
+  jsonMember(name: string): FieldNode | undefined {
+    const known = this.members.get(name)
+    if (known !== undefined || this.isNamedByRule(name)) return known ?? this.member(name)
+    const verdict = this.isMap || this.#isFull(name) ? 'no' : isFieldName(name)
+    return verdict === 'yes' || (verdict === 'maybe' && this.tree.isSurveying) ? this.member(name) : undefined
+  }
+
+  /** The value of a map's entry. Its key is a leaf of `entryKey()`. */
+  entry(key: string): FieldNode {
+    return this.isNamedByRule(key) ? this.member(key) : this.#anyEntry()
+  }
+
+  entryKey(): FieldNode {
+    return (this.inner.entryKey ??= Object.assign(new FieldNode(this.tree, this.path, [], this.rule), { isEntryKey: true }))
+  }
+
+  element(): FieldNode {
+    return (this.inner.element ??= new FieldNode(this.tree, `${this.path}[]`, this.#pending, this.rule))
+  }
+
+  /** Rules name the fields of Connect's envelope with or without `payload`. */
+  payload(): FieldNode {
+    return (this.inner.payload ??= this.#child('payload', this.path, this.#pending))
+  }
+
+  leaf(text: string, type: LeafType, constraint?: Constraint): string | undefined {
+    if (text === '') return undefined
+    this.#assertScalarAllowed()
+    return this.tree.visitor.leaf(this, text, type, constraint)
+  }
+
+  choice(text: string, first: string): boolean {
+    this.#assertScalarAllowed()
+    return this.tree.visitor.choice(this, text, first)
+  }
+
+  isNamedByRule(name: string): boolean {
+    if (this.#pending.length === 0) return false
+    const normal = normalizeName(name)
+    return this.#pending.some(it => !it.rest.startsWith('*') && advance(it, normal).length > 0)
+  }
+
+  /** Whether a rule such as `value.visits.*` masks all members, which declares this to be a map. */
+  isDeclaredMap(): boolean {
+    return this.isMasked && this.#pending.some(({ rule, rest }) => rest === '*' && !rule.isKept)
+  }
+
+  /** This node and all nodes inside of it. */
+  *descendants(): Generator<FieldNode> {
+    yield this
+    for (const child of [...this.members.values(), ...Object.values(this.inner)]) yield* child.descendants()
+  }
+
+  #assertScalarAllowed(): void {
+    if (this.leadsOn && !this.isMasked) throw new Unmaskable('has a single value where a rule expects fields')
+  }
+
+  /** Far more names than any one object has are a sure sign of a map. */
+  #isFull(name: string): boolean {
+    const limit = this.stats.objects === 0 ? membersMax : Math.min(membersMax, 500 + 4 * this.stats.membersMax)
+    return this.members.size >= limit || this.tree.nodeCount >= nodesMax || name.length > nameCharsMax
+  }
+
+  #anyEntry(): FieldNode {
+    return (this.inner.entry ??= this.#child('*', `${this.path}.*`))
+  }
+
+  #child(name: string, path: string, others: readonly PendingRule[] = []): FieldNode {
+    const advanced = this.#pending.flatMap(it => advance(it, normalizeName(name)))
+    const matched = advanced.filter(it => it.rest === '').map(it => it.rule)
+    for (const rule of matched) rule.onMatch()
+    const pending = [...advanced.filter(it => it.rest !== ''), ...others]
+    // A field that is both masked and kept is masked.
+    return new FieldNode(this.tree, path, pending, matched.findLast(it => !it.isKept) ?? matched.at(-1) ?? this.rule)
+  }
 }
 
 const depthMax = 200

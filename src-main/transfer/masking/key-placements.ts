@@ -1,11 +1,10 @@
 import { crc32, murmur2 } from '../../../broker-core/kafka/base/bytes/hashes.ts'
-import type { PseudonymKind } from '../../contract/views/masking.ts'
 import { uuidPattern } from './pseudonyms/same-shape.ts'
 import type { LeafType, Placement, Placements } from './pseudonyms/pseudonyms.ts'
 
 /**
- * A pseudonym must not depend on where its value is found, or joins would break. So every value of a kind that keys are masked with is treated as
- * if it were a key of each such topic: it gets a pseudonym that would go to the same partitions.
+ * A pseudonym must not depend on where its value is found, or joins would break. So every value in the domain of a key is treated as
+ * if it were a key of each such topic: it gets a pseudonym that hashes to the same partitions.
  */
 
 /** Of Java's clients, and of librdkafka. */
@@ -23,7 +22,8 @@ export interface KeyForm {
 }
 
 export interface KeyedTopic {
-  readonly kinds: readonly PseudonymKind[]
+  /** The names of the domains of its keys. */
+  readonly domains: readonly string[]
   /** Undefined if its keys differ in more than one masked field. */
   readonly form: KeyForm | undefined
   readonly hashes: readonly KeyHash[]
@@ -51,12 +51,12 @@ interface Constraint {
 const oddsMax = 10_000
 
 export function placementsOf(topics: readonly KeyedTopic[]): Placements {
-  const kinds = new Set(topics.flatMap(topic => topic.kinds))
+  const domains = new Set(topics.flatMap(topic => topic.domains))
   return new Map(
-    [...kinds].map(kind => {
-      const constraints = constraintsOf(topics.filter(topic => topic.kinds.includes(kind)))
+    [...domains].map(domain => {
+      const constraints = constraintsOf(topics.filter(topic => topic.domains.includes(domain)))
       return [
-        kind,
+        domain,
         (text, type) =>
           placementOf(
             text,

@@ -4,9 +4,10 @@ import { AvroCursor, type AvroReader, type AvroStep, type AvroVisitor } from '..
 import { encodeDecimal } from '../../formats/decoders/avro/avro-decimal.ts'
 import type { AvroField, AvroFixed, AvroType } from '../../formats/decoders/avro/avro-type.ts'
 import { maskBytes, maskText } from './mask-json.ts'
-import { checkDepth, Unmaskable, type FieldNode } from './field-node.ts'
+import { checkDepth, declaredNodesMax, Unmaskable, type FieldNode } from './field-node.ts'
 import { maskFloat, Splices, varintBytes, zigzagBytes, type Piece } from './splices.ts'
-import { timeUnits, type TimeUnit } from './pseudonyms/dates.ts'
+import { smallInteger } from './json-schemas.ts'
+import { connectTimeUnits, type TimeUnit } from './pseudonyms/dates.ts'
 
 /** Replaces values in the Avro data that begins at `start`. Throws Unmaskable and DecodeError. */
 export function maskAvro(type: AvroType, bytes: Buffer, start: number, node: FieldNode): Buffer {
@@ -16,26 +17,28 @@ export function maskAvro(type: AvroType, bytes: Buffer, start: number, node: Fie
   return masker.splices.result() ?? bytes
 }
 
-/** Tells the rules which fields the schema has, also where the records have null or an empty list. */
-export function declareAvro(type: AvroType, node: FieldNode | undefined): void {
-  if (node?.leadsOn !== true) return
-  if (type.kind === 'record') for (const field of type.fields) declareAvro(field.type, nodeOfField(field, node))
-  else if (type.kind === 'union') for (const branch of type.branches) declareAvro(branch, node)
-  else if (type.kind === 'array') declareAvro(type.items, node)
-  else if (type.kind === 'map') declareAvro(type.values, node.member('*'))
+/** Adds the fields of a schema to the tree, including those that are null or empty in every record. */
+export function declareAvro(type: AvroType, node: FieldNode, open: ReadonlySet<AvroType> = new Set()): void {
+  // A type may contain itself, and is then followed only as far as a rule goes.
+  if ((open.has(type) && !node.leadsOn) || node.tree.nodeCount > declaredNodesMax) return
+  if (type.kind === 'record')
+    for (const field of type.fields) declareAvro(field.type, nodeOfField(field, node), new Set(open).add(type))
+  else if (type.kind === 'union') for (const branch of type.branches) declareAvro(branch, node, open)
+  else if (type.kind === 'array') declareAvro(type.items, node.element(), open)
+  else if (type.kind === 'map') declareAvro(type.values, node.entry('*'), open)
+  else if (type.kind !== 'null') node.stats.isDeclared = true
 }
 
 /** A rule also finds a field that was renamed. */
-const nodeOfField = ({ name, aliases }: AvroField, node: FieldNode): FieldNode | undefined =>
-  node.member(name) ?? aliases.reduce<FieldNode | undefined>((found, alias) => found ?? node.member(alias), undefined)
+const nodeOfField = ({ name, aliases }: AvroField, node: FieldNode): FieldNode =>
+  node.member(aliases.length === 0 || node.isNamedByRule(name) ? name : (aliases.find(it => node.isNamedByRule(it)) ?? name))
 
 const zero = Uint8Array.of(0)
 
 class AvroMasker implements AvroVisitor {
   readonly cursor: AvroCursor
   readonly splices: Splices
-  /** Undefined inside of a value that no rule applies to. */
-  #node: FieldNode | undefined
+  #node: FieldNode
   #depth = 0
 
   constructor(bytes: Buffer, start: number, node: FieldNode) {
@@ -47,7 +50,7 @@ class AvroMasker implements AvroVisitor {
   value(type: AvroType, read: AvroReader, step: AvroStep, keyFrom: number): string {
     checkDepth(this.#depth)
     const parent = this.#node
-    const node = parent && this.#child(parent, step, keyFrom)
+    const node = this.#child(parent, step, keyFrom)
     if (type.kind === 'record' || type.kind === 'union' || type.kind === 'array' || type.kind === 'map') {
       this.#node = node
       this.#depth += 1
@@ -64,55 +67,54 @@ class AvroMasker implements AvroVisitor {
 
   /** A negative count is followed by the block's size in bytes, which pseudonyms would invalidate. */
   block(from: number, count: number): void {
-    if (this.#node !== undefined && (this.cursor.bytes[from]! & 1) === 1)
-      this.splices.put(from, this.cursor.at, varintBytes(count * 2))
+    if ((this.cursor.bytes[from]! & 1) === 1) this.splices.put(from, this.cursor.at, varintBytes(count * 2))
   }
 
-  #child(parent: FieldNode, step: AvroStep, keyFrom: number): FieldNode | undefined {
+  #child(parent: FieldNode, step: AvroStep, keyFrom: number): FieldNode {
     if (step === undefined) return parent
     if (typeof step !== 'string') return typeof step === 'number' ? parent.element() : nodeOfField(step, parent)
-    const masked = parent.entryName(step, 'text')
+    const masked = parent.entryKey().leaf(step, 'text')
     if (masked !== undefined) this.splices.put(keyFrom, this.cursor.at, ...sized(masked))
-    return parent.member(step, true)
+    return parent.entry(step)
   }
 
   /** Returns the bytes that replace it. */
-  #scalar(type: AvroType, node: FieldNode | undefined, depth: number): readonly Piece[] | undefined {
+  #scalar(type: AvroType, node: FieldNode, depth: number): readonly Piece[] | undefined {
     const { cursor } = this
     const { bytes } = cursor
     switch (type.kind) {
       case 'boolean': {
         const isSet = bytes[cursor.skip(1)] !== 0
-        return node?.choice(String(isSet), 'false') ? [zero] : undefined
+        return node.choice(String(isSet), 'false') ? [zero] : undefined
       }
       case 'enum': {
         const symbol = type.symbols[cursor.index(type.symbols.length, 'symbol')] as string
-        return node?.choice(symbol, type.symbols[0] as string) ? [zero] : undefined
+        return node.choice(symbol, type.symbols[0] as string) ? [zero] : undefined
       }
       case 'int':
       case 'long': {
         const number = cursor.long()
-        return listed(node && maskInteger(String(number), type, node))
+        return listed(maskInteger(String(number), type, node))
       }
       case 'float':
       case 'double': {
         const from = cursor.skip(type.kind === 'float' ? 4 : 8)
-        return listed(node && maskFloat(bytes.subarray(from, cursor.at), node))
+        return listed(maskFloat(bytes.subarray(from, cursor.at), node))
       }
       case 'string': {
         const from = cursor.sized()
-        const masked = node && maskText(bytes.toString('utf8', from, cursor.at), node, depth)
+        const masked = maskText(bytes.toString('utf8', from, cursor.at), node, depth)
         return masked === undefined ? undefined : sized(masked)
       }
       case 'bytes': {
         const from = cursor.sized()
         const read = bytes.subarray(from, cursor.at)
-        const masked = node && (isDecimal(type, read) ? maskDecimal(read, type, node) : maskBytes(read, node, depth))
+        const masked = isDecimal(type, read) ? maskDecimal(read, type, node) : maskBytes(read, node, depth)
         return masked === undefined ? undefined : sized(masked)
       }
       case 'fixed': {
         const from = cursor.skip(type.sizeBytes)
-        return listed(node && maskFixed(bytes.subarray(from, cursor.at), type, node))
+        return listed(maskFixed(bytes.subarray(from, cursor.at), type, node))
       }
       default:
         return undefined
@@ -124,14 +126,12 @@ const sized = (piece: Piece): readonly Piece[] => [varintBytes(Buffer.byteLength
 const listed = (bytes: Uint8Array | undefined) => (bytes === undefined ? undefined : [bytes])
 
 function maskInteger(text: string, type: AvroType & { kind: 'int' | 'long' }, node: FieldNode): Uint8Array | undefined {
-  const logical = type.logical === undefined ? '' : String(type.attributes['logicalType'])
-  const unit = logical === 'date' ? 'days' : (logical.slice(logical.lastIndexOf('-') + 1) as TimeUnit)
-  const isTimeOfDay = logical.startsWith('time-')
-  const masked = node.leaf(text, logical === '' || isTimeOfDay ? 'number' : unit)
-  if (masked === undefined) return undefined
-  return zigzagBytes(
-    isTimeOfDay ? BigInt(masked) % timeUnits[unit] : BigInt.asIntN(type.kind === 'int' ? 32 : 64, BigInt(masked)),
-  )
+  const logical = type.logical === undefined ? undefined : String(type.attributes['logicalType'])
+  const unit = logical === 'date' ? 'days' : (logical?.replace(/^.*timestamp-/, '') as TimeUnit | undefined)
+  const isSmall = type.attributes['connect.type'] !== undefined
+  const leafType = unit ?? connectTimeUnits.get(type.attributes['connect.name']) ?? 'number'
+  const masked = node.leaf(text, leafType, isSmall ? smallInteger : undefined)
+  return masked === undefined ? undefined : zigzagBytes(BigInt.asIntN(type.kind === 'int' ? 32 : 64, BigInt(masked)))
 }
 
 type BytesType = AvroType & { kind: 'bytes' | 'fixed' }

@@ -12,15 +12,18 @@ import {
   quote,
   backslash,
 } from '../../formats/json/json-bytes.ts'
-import { checkDepth, Unmaskable, type FieldNode } from './field-node.ts'
+import { encodeDecimal, formatAvroDecimal } from '../../formats/decoders/avro/avro-decimal.ts'
+import { checkDepth, Unmaskable, type Constraint, type FieldNode } from './field-node.ts'
+import { parseConnectSchema, type JsonType } from './json-schemas.ts'
 import { Splices } from './splices.ts'
 
 /** Replaces values in the JSON that begins at `start`. Everything else keeps its bytes. Throws Unmaskable. */
-export function maskJson(bytes: Buffer, start: number, node: FieldNode, depth = 0): Buffer {
+export function maskJson(bytes: Buffer, start: number, node: FieldNode, depth = 0, type?: JsonType): Buffer {
   if (!isUtf8(start === 0 ? bytes : bytes.subarray(start))) throw invalid()
   const masker = new JsonMasker(bytes, start)
-  if (depth === 0 && isEnvelope(bytes, start)) masker.object(node, depth, true)
-  else masker.value(node, depth)
+  const envelope = type === undefined ? findEnvelope(bytes, start) : undefined
+  if (envelope === undefined) masker.value(node, depth, type)
+  else masker.envelope(node, depth, envelope.payloadType)
   masker.json.end()
   return masker.splices.result() ?? bytes
 }
@@ -33,12 +36,21 @@ export function beginsLikeJson(bytes: Buffer): boolean {
 
 export const isJsonAfterBom = (text: string): boolean => isJson(text.replace(/^\uFEFF/, ''))
 
-/** The pseudonym of a text in any format, or undefined to keep it. JSON inside of it is masked field by field. Throws Unmaskable. */
-export function maskText(text: string, node: FieldNode, depth: number): string | undefined {
-  if (!/^\s*[[{]/.test(text) || !isJsonAfterBom(text)) return node.leaf(text, 'text')
-  const bytes = Buffer.from(text)
+/** Base64 of `{"`, `[{` or `["`. */
+const base64JsonPattern = /^(?:ey[IJ]|W3[st]|Wy[IJ])[A-Za-z\d+/]+={0,2}$/
+
+/**
+ * Returns the pseudonym of a text, or undefined to keep it. JSON inside of it, also in Base64, is masked field by field. Throws
+ * Unmaskable.
+ */
+export function maskText(text: string, node: FieldNode, depth: number, constraint?: Constraint): string | undefined {
+  const first = text.charCodeAt(0)
+  const isBase64 = (first === 0x65 || first === 0x57) && base64JsonPattern.test(text)
+  const mayBeJson = isBase64 || first === openBrace || first === openBracket || (first <= 0x20 && /^\s*[[{]/.test(text))
+  const bytes = mayBeJson ? Buffer.from(text, isBase64 ? 'base64' : 'utf8') : undefined
+  if (bytes === undefined || !isUtf8(bytes) || !isJsonAfterBom(bytes.toString())) return node.leaf(text, 'text', constraint)
   const masked = maskJson(bytes, 0, node, depth + 1)
-  return masked === bytes ? undefined : masked.toString()
+  return masked === bytes ? undefined : masked.toString(isBase64 ? 'base64' : 'utf8')
 }
 
 // oxlint-disable-next-line no-control-regex -- the pattern is meant to match control characters
@@ -57,26 +69,31 @@ export function maskBytes(bytes: Buffer, node: FieldNode, depth: number): Buffer
   return masked === undefined ? undefined : Buffer.from(masked, text === undefined ? 'hex' : 'utf8')
 }
 
-/** JSON does not tell maps from objects. In a masked object, all other names than these are taken for data, and masked too. */
-const fieldNamePattern = /^(?!.*\d{3})[@$]?[A-Za-z_][\w.$-]*$/
-
 const envelopeNames = ['"schema"', '"payload"'].map(name => Buffer.from(name))
+const connectSchemas = new Map<string, JsonType | undefined>()
+const connectSchemasMax = 100
 
-/** Kafka Connect's `{"schema":…,"payload":…}`. Its schema describes fields, and has to stay as it is. */
-function isEnvelope(bytes: Buffer, start: number): boolean {
+/** Detects Kafka Connect's `{"schema":…,"payload":…}`. Its schema describes the fields, and has to stay as it is. */
+function findEnvelope(bytes: Buffer, start: number): { readonly payloadType: JsonType | undefined } | undefined {
   const json = new JsonCursor(bytes, start)
-  if (json.peek() !== openBrace || !json.enter(closeBrace)) return false
-  if (!envelopeNames.some(name => name.every((byte, at) => bytes[json.at + at] === byte))) return false
-  const found: string[] = []
+  if (json.peek() !== openBrace || !json.enter(closeBrace)) return undefined
+  if (!envelopeNames.some(name => name.every((byte, at) => bytes[json.at + at] === byte))) return undefined
+  const names: string[] = []
+  let schema = ''
   do {
-    const name = json.string()
+    names.push(json.string())
     json.expect()
     const from = json.at
     json.pass(1)
-    if (name !== 'schema' || /^\s*(?:null|\{\s*"type"\s*:)/.test(bytes.toString('latin1', from, from + 100))) found.push(name)
-    else return false
+    if (names.at(-1) === 'schema') schema = bytes.toString('utf8', from, json.at).trim()
   } while (json.hasMore(closeBrace))
-  return found.sort().join() === 'payload,schema'
+  if (names.sort().join() !== 'payload,schema') return undefined
+  if (!connectSchemas.has(schema)) {
+    if (connectSchemas.size === connectSchemasMax) connectSchemas.clear()
+    connectSchemas.set(schema, parseConnectSchema(JSON.parse(schema)))
+  }
+  const payloadType = connectSchemas.get(schema)
+  return payloadType === undefined && schema !== 'null' ? undefined : { payloadType }
 }
 
 class JsonMasker {
@@ -88,54 +105,83 @@ class JsonMasker {
     this.splices = new Splices(bytes)
   }
 
-  value(node: FieldNode, depth: number): void {
+  value(node: FieldNode, depth: number, type: JsonType | undefined): void {
     checkDepth(depth)
     const { json } = this
     const first = json.peek()
     const from = json.at
-    if (first === openBrace) return this.object(node, depth, false)
-    if (first === openBracket) return this.#array(node.element(), depth)
-    const masked = first === quote ? quoted(maskText(json.string(), node, depth)) : maskWord(json.literal(), node)
+    if (first === openBrace) return this.#object(node, depth, type)
+    if (first === openBracket) return this.#array(node.element(), depth, type)
+    const masked = first === quote ? maskString(json.string(), node, depth, type) : maskLiteral(json.literal(), node, type)
     if (masked !== undefined) this.splices.put(from, json.at, masked)
   }
 
-  object(node: FieldNode, depth: number, isWrapper: boolean): void {
+  envelope(node: FieldNode, depth: number, payloadType: JsonType | undefined): void {
     const { json } = this
     json.peek()
     for (let hasMore = json.enter(closeBrace); hasMore; hasMore = json.hasMore(closeBrace)) {
-      const member = isWrapper ? (json.string() === 'payload' ? node.payload() : undefined) : this.#member(node)
+      const name = json.string()
       json.expect()
-      if (member === undefined) json.pass(depth + 1)
-      else this.value(member, depth + 1)
+      if (name === 'payload') this.value(node.payload(), depth + 1, payloadType)
+      else json.pass(depth + 1)
     }
   }
 
-  #array(element: FieldNode, depth: number): void {
+  #object(node: FieldNode, depth: number, type: JsonType | undefined): void {
     const { json } = this
-    for (let hasMore = json.enter(closeBracket); hasMore; hasMore = json.hasMore(closeBracket)) this.value(element, depth + 1)
+    const { isSurveying } = node.tree
+    let members = 0
+    for (let hasMore = json.enter(closeBrace); hasMore; hasMore = json.hasMore(closeBrace)) {
+      const from = json.at
+      const name = json.string()
+      const declared = type?.field(name)
+      const field = declared ? node.member(name) : type?.entries ? undefined : node.jsonMember(name)
+      const maskedKey = field === undefined ? node.entryKey().leaf(name, 'text') : undefined
+      if (maskedKey !== undefined) this.splices.put(from, json.at, quoteText(maskedKey))
+      json.expect()
+      if (isSurveying && declared === undefined) {
+        field?.stats.addMember(json.peek())
+        node.stats.membersMax = Math.max(node.stats.membersMax, ++members)
+      }
+      this.value(field ?? node.entry(name), depth + 1, declared ?? type?.entries)
+    }
+    if (members > 0) node.stats.objects += 1
   }
 
-  #member(node: FieldNode): FieldNode | undefined {
-    const from = this.json.at
-    const name = this.json.string()
-    // Outside of a masked object, this only decides how fields are listed.
-    const isEntry = node.isMasked ? !fieldNamePattern.test(name) : !node.leadsOn && /.@|\d{3}/.test(name)
-    const masked = isEntry ? quoted(node.entryName(name, 'text')) : undefined
-    if (masked !== undefined) this.splices.put(from, this.json.at, masked)
-    return node.member(name, isEntry)
+  #array(element: FieldNode, depth: number, type: JsonType | undefined): void {
+    const { json } = this
+    for (let index = 0, hasMore = json.enter(closeBracket); hasMore; hasMore = json.hasMore(closeBracket))
+      this.value(element, depth + 1, type?.item(index++))
   }
 }
 
-function quoted(text: string | undefined): string | undefined {
-  if (text === undefined) return undefined
-  return /^[\w .@-]*$/.test(text) ? `"${text}"` : JSON.stringify(text)
+const quoteText = (text: string): string => (/^[\w .@-]*$/.test(text) ? `"${text}"` : JSON.stringify(text))
+
+function maskString(text: string, node: FieldNode, depth: number, type: JsonType | undefined): string | undefined {
+  if (type?.symbols?.includes(JSON.stringify(text))) return maskSymbol(text, node, type.symbols)
+  const masked =
+    type?.bytes === undefined
+      ? maskText(text, node, depth, type?.constraintFor?.(text, true))
+      : maskBase64(Buffer.from(text, 'base64'), node, depth, type.bytes.scale)?.toString('base64')
+  return masked === undefined ? undefined : quoteText(masked)
 }
 
-function maskWord(word: string, node: FieldNode): string | undefined {
+function maskBase64(bytes: Buffer, node: FieldNode, depth: number, scale: number | undefined): Buffer | undefined {
+  const decimal = scale === undefined || scale < 0 || scale > 1_000 ? undefined : formatAvroDecimal(bytes, scale, Infinity)
+  if (decimal === undefined) return maskBytes(bytes, node, depth)
+  const masked = node.leaf(decimal, 'number')
+  return masked === undefined ? undefined : encodeDecimal(BigInt(masked.replace('.', '')))
+}
+
+function maskLiteral(word: string, node: FieldNode, type: JsonType | undefined): string | undefined {
   if (word === 'null') return undefined
+  if (type?.symbols?.includes(word)) return maskSymbol(word, node, type.symbols)
   if (word === 'true' || word === 'false') return node.choice(word, 'false') ? 'false' : undefined
-  return node.leaf(word, 'number')
+  return node.leaf(word, type?.unit ?? 'number', type?.constraintFor?.(word, false))
 }
+
+const maskSymbol = (text: string, node: FieldNode, [first = '']: readonly string[]): string | undefined =>
+  node.choice(text, String(JSON.parse(first))) ? first : undefined
 
 const invalid = () => new Unmaskable('is not valid JSON')
 

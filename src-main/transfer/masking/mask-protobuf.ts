@@ -4,7 +4,7 @@ import type { EnumType, FieldType, MessageType } from '../../formats/decoders/pr
 import { ProtobufBytes, type ProtobufTag, encodingOf } from '../../formats/decoders/protobuf/protobuf-bytes.ts'
 import { readScalarJson } from '../../formats/decoders/protobuf/protobuf-scalars.ts'
 import { maskBytes, maskText } from './mask-json.ts'
-import { checkDepth, passUnread, type FieldNode } from './field-node.ts'
+import { checkDepth, declaredNodesMax, type FieldNode } from './field-node.ts'
 import { maskFloat, Splices, varintBytes, zigzagBytes, type Piece } from './splices.ts'
 import type { LeafType } from './pseudonyms/pseudonyms.ts'
 
@@ -14,13 +14,14 @@ export function maskProtobuf(type: MessageType, bytes: Buffer, start: number, no
   return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, start), masked])
 }
 
-/** Tells the rules which fields the schema has, since a message leaves out those that are empty. */
-export function declareProtobuf(type: MessageType, node: FieldNode | undefined): void {
-  if (node?.leadsOn !== true || isWrapper(type)) return
+/** Adds the fields of a schema to the tree, since a message omits those that are empty. */
+export function declareProtobuf(type: MessageType, node: FieldNode, open: ReadonlySet<MessageType> = new Set()): void {
+  if ((open.has(type) && !node.leadsOn) || node.tree.nodeCount > declaredNodesMax) return
   for (const field of type.fields) {
     const own = node.member(field.name)
-    const inner = field.keyType === undefined ? own : own?.member('*')
-    if (isMessage(field.type)) declareProtobuf(field.type, inner)
+    const inner = field.keyType === undefined ? (field.isRepeated ? own.element() : own) : own.entry('*')
+    if (isMessage(field.type) && !isWrapper(field.type)) declareProtobuf(field.type, inner, new Set(open).add(type))
+    else inner.stats.isDeclared = true
   }
 }
 
@@ -29,17 +30,20 @@ const isMessage = (type: FieldType['type']): type is MessageType => typeof type 
 /** Messages whose fields are no steps of a rule, because people see only what is in them. */
 const isWrapper = ({ fullName }: MessageType): boolean => /^google\.protobuf\.(?:Struct|Timestamp|\w*Value)$/.test(fullName)
 
-const unknownField = 'has a Protobuf field that its schema does not describe, and that may be private'
+/** Stands for a field that is left out. */
+const removed = Symbol('removed')
+type Replacement = Piece | typeof removed | undefined
 
 /** Calls `replace` after each tag. It may read the value and return a replacement. Undefined if nothing was replaced. */
-function rewritten(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Piece | undefined): Buffer | undefined {
+function rewritten(bytes: Buffer, replace: (tag: ProtobufTag, reader: ProtobufBytes) => Replacement): Buffer | undefined {
   const reader = new ProtobufBytes(bytes)
   const splices = new Splices(bytes)
-  reader.forEachField(bytes.length, tag => {
+  reader.forEachField(bytes.length, (tag, tagFrom) => {
     const from = reader.at
     const masked = replace(tag, reader)
     if (masked === undefined) return
-    if (tag.wireType === 2) splices.put(from, reader.at, varintBytes(Buffer.byteLength(masked)), masked)
+    if (masked === removed) splices.put(tagFrom, reader.at)
+    else if (tag.wireType === 2) splices.put(from, reader.at, varintBytes(Buffer.byteLength(masked)), masked)
     else splices.put(from, reader.at, masked, ...(tag.wireType === 3 ? [varintBytes(tag.number * 8 + 4)] : []))
   })
   return splices.result()
@@ -50,7 +54,14 @@ function taken(reader: ProtobufBytes, tag: ProtobufTag): Buffer {
   return reader.bytes.subarray(from, to) as Buffer
 }
 
-const unknown = (node: FieldNode): undefined => void passUnread(node, unknownField)
+/** Readers with this schema skip a field that it doesn't describe, so the field can be removed wherever it may be private. */
+function unknown(node: FieldNode, reader: ProtobufBytes, tag: ProtobufTag): Replacement {
+  const bytes = taken(reader, tag)
+  const { visitor } = node.tree
+  if (!node.mayHoldMasked) return void visitor.opaque(node, bytes)
+  visitor.removed?.()
+  return removed
+}
 
 function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
   checkDepth(depth)
@@ -59,19 +70,19 @@ function maskMessage(type: MessageType, bytes: Buffer, node: FieldNode, depth: n
   const isTimestamp = type.fullName === 'google.protobuf.Timestamp'
   return rewritten(bytes, (tag, reader) => {
     const field = type.numbered(tag.number)
-    if (field === undefined) return unknown(node)
-    // Like the time of day, the fraction of a second stays.
+    if (field === undefined) return unknown(node, reader, tag)
+    // The fraction of a second stays, like the timestamp of the record.
     const isKept = isTransparent && (field.name === 'null_value' || field.name === 'nanos') && tag.wireType === 0
-    const own = isKept ? undefined : isTransparent ? node : node.member(field.name)
-    if (own === undefined) return undefined
+    if (isKept) return undefined
+    const own = isTransparent ? node : node.member(field.name)
     if (isTimestamp && tag.wireType === 0) return maskInteger('int64', reader, text => own.leaf(text, 'seconds'))
-    return maskField(field, tag, reader, field.isRepeated ? own.element() : own, depth)
+    return maskField(field, tag, reader, field.isRepeated && field.keyType === undefined ? own.element() : own, depth)
   })
 }
 
-function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number) {
+function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number): Replacement {
   const encoding = encodingOf(field, tag.wireType)
-  if (encoding === 'mismatch') return unknown(node)
+  if (encoding === 'mismatch') return unknown(node, reader, tag)
   if (encoding === 'entry') return maskEntry(field, taken(reader, tag), node, depth)
   if (encoding === 'single') return maskValue(field, tag, reader, node, depth)
   const bytes = taken(reader, tag)
@@ -80,14 +91,15 @@ function maskField(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, no
   while (!packed.isAtEnd()) {
     const from = packed.at
     const masked = maskValue(field, { number: tag.number, wireType: field.wireType }, packed, node, depth)
+    if (masked === removed) return removed
     if (masked !== undefined) splices.put(from, packed.at, masked)
   }
   return splices.result()
 }
 
-function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number) {
+function maskValue(field: FieldType, tag: ProtobufTag, reader: ProtobufBytes, node: FieldNode, depth: number): Replacement {
   const { type } = field
-  if (tag.wireType !== field.wireType || (typeof type === 'object' && type.kind === 'missing')) return unknown(node)
+  if (tag.wireType !== field.wireType || (typeof type === 'object' && type.kind === 'missing')) return unknown(node, reader, tag)
   if (typeof type === 'object')
     return type.kind === 'enum' ? maskEnum(type, reader, node) : maskMessage(type, taken(reader, tag), node, depth + 1)
   if (type === 'bool') return node.choice(String(reader.unsigned() !== 0), 'false') ? varintBytes(0) : undefined
@@ -134,11 +146,11 @@ function lastText(bytes: Buffer, number: number, type: ScalarType): string {
 /** An entry of a map is a message with its key as field 1, and its value as field 2. */
 function maskEntry(field: FieldType, bytes: Buffer, node: FieldNode, depth: number): Buffer | undefined {
   const keyType = field.keyType as ScalarType
-  const own = node.member(lastText(bytes, 1, keyType), true)
-  const rename = (type: LeafType) => (name: string) => node.entryName(name, type)
+  const own = node.entry(lastText(bytes, 1, keyType))
+  const rename = (type: LeafType) => (name: string) => node.entryKey().leaf(name, type)
   return rewritten(bytes, (tag, reader) => {
-    if (tag.number > 2) return unknown(node)
-    if (tag.number === 2) return own === undefined ? undefined : maskValue(field, tag, reader, own, depth)
+    if (tag.number > 2) return unknown(node, reader, tag)
+    if (tag.number === 2) return maskValue(field, tag, reader, own, depth)
     if (keyType === 'string') return rename('text')(textOf(reader))
     return keyType === 'bool' ? undefined : maskInteger(keyType, reader, rename('number'))
   })
@@ -149,8 +161,8 @@ function maskAny(any: MessageType, bytes: Buffer, node: FieldNode, depth: number
   const url = lastText(bytes, 1, 'string')
   const type = any.types.message(url.slice(url.lastIndexOf('/') + 1))
   return rewritten(bytes, (tag, reader) => {
-    if (tag.number === 1) return undefined
-    if (tag.number !== 2 || tag.wireType !== 2 || type === undefined) return unknown(node)
+    if (tag.number === 1) return type === undefined ? unknown(node, reader, tag) : undefined
+    if (tag.number !== 2 || tag.wireType !== 2 || type === undefined) return unknown(node, reader, tag)
     return maskMessage(type, taken(reader, tag), node, depth + 1)
   })
 }

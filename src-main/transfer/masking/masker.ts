@@ -1,179 +1,152 @@
-import type { Masking, MaskRule } from '../../contract/masking.ts'
-import { plural } from '../../contract/text/numbers.ts'
-import type { LeftOutRecords, PseudonymKind } from '../../contract/views/masking.ts'
-import type { SchemaSources } from '../../formats/decoders/decoding.ts'
-import { keyHashes, placementsOf, type KeyedTopic, formName, hashesOf, type KeyForm } from './key-placements.ts'
-import { createRuleTree, Unmaskable, type FieldRule, type FieldNode } from './field-node.ts'
-import { kindOfField } from './private-fields.ts'
-import { createPseudonyms, kindOfValue, type LeafType } from './pseudonyms/pseudonyms.ts'
-import { orUnmaskable, reasonCounts, topicParts, type RecordParts, type SampledTopic, type TopicParts } from './topic-parts.ts'
+import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
+import type { MaskReport } from '../../contract/slice-contents.ts'
+import { listFields } from '../../contract/text/mask-report.ts'
+import type { LeftOutRecords } from '../../contract/views/masking.ts'
+import { Domains } from './domains.ts'
+import { Unmaskable, type FieldNode, type FieldVisitor } from './field-node.ts'
+import { formName, hashesOf, placementsOf, type KeyedTopic, type KeyForm } from './key-placements.ts'
 import { timeUnits } from './pseudonyms/dates.ts'
+import { domainOfValue, Pseudonyms } from './pseudonyms/pseudonyms.ts'
+import { appliesTo, type TopicSurvey } from './survey.ts'
+import { TopicMasker } from './topic-masker.ts'
+import { orUnmaskable, withoutWindow, type RecordParts } from './topic-parts.ts'
 
-interface MaskedLeaf {
-  readonly text: string
-  readonly type: LeafType
-  readonly kind: PseudonymKind
-}
-
-/** Learns from the sample how the keys of a topic are written and hashed. Undefined if no rule is about them. */
-function keyedTopic(topic: SampledTopic, parts: TopicParts, rules: readonly FieldRule[]): KeyedTopic | undefined {
-  const ruled = rules.filter(({ field }) => field.startsWith('key')).map(({ kind }) => kind)
-  if (ruled.length === 0) return undefined
-  const keys = topic.sample.flatMap(({ key, ...record }) => (key === null ? [] : [{ ...record, key }]))
-  const read = keys.map(record => {
-    const leaves = leavesOf(rules, root => parts.part('key', record, root))
-    const others = leavesOf(rules, root => [parts.part('value', record, root), parts.headers(record, root)])
-    const copies = others.filter(other => leaves.some(({ text }) => text === other.text))
-    const [only] = leaves
-    const form = only && leaves.length === 1 && !(only.type in timeUnits) ? formOf(record, only.type, parts, rules) : undefined
-    return { leaves, copies, form, name: form && formName(form) }
-  })
-  const isUsual = (has: (one: (typeof read)[number]) => boolean) => read.filter(has).length > read.length / 2
-  // A field that usually repeats the key gets the key's pseudonym, whatever kind its rule names.
-  const copied = [...new Set(read.flatMap(({ copies }) => copies.map(({ kind }) => kind)))].filter(kind =>
-    isUsual(({ copies }) => copies.some(it => it.kind === kind)),
-  )
-  return {
-    kinds: [...new Set([...ruled, ...read.flatMap(({ leaves }) => leaves.map(({ kind }) => kind)), ...copied])],
-    form: read.find(({ name }) => name !== undefined && isUsual(it => it.name === name))?.form,
-    hashes: hashesOf(keys, topic.partitionCount),
-    partitionCount: topic.partitionCount,
-  }
-}
-
-function leavesOf(
-  rules: readonly FieldRule[],
-  walk: (root: ReturnType<typeof createRuleTree>) => unknown,
-): readonly MaskedLeaf[] {
-  const leaves: MaskedLeaf[] = []
-  const root = createRuleTree(rules, (text, type, kind) => {
-    leaves.push({ text, type, kind: kindOfValue(text, type, kind) })
-    return text
-  })
-  return orUnmaskable(() => walk(root)) instanceof Unmaskable ? [] : leaves
-}
-
-function formOf(record: RecordParts, type: LeafType, parts: TopicParts, rules: readonly FieldRule[]): KeyForm {
-  let wanted = ''
-  const root = createRuleTree(rules, () => wanted)
-  return {
-    type,
-    keyOf(text) {
-      wanted = text
-      // The schema of the sampled key may have been forgotten since. Keys then stray, and are counted.
-      const key = orUnmaskable(() => parts.part('key', record, root))
-      return key instanceof Uint8Array ? key : new Uint8Array()
-    },
-  }
-}
-
-export interface TopicMasker {
-  readonly parts: TopicParts
-  /** The root node of a record. */
-  readonly root: FieldNode
-  /** Or the reason why the record is left out, which is counted. Await `parts.prepare` first. */
-  mask(record: RecordParts, partition: number): RecordParts | string
-}
-
-interface MaskSummary {
-  /** The fields of the rules that were found, each with its topic if the rule names one. */
-  readonly masked: string[]
-  readonly leftOut: LeftOutRecords[]
-  /** Whole sentences. */
-  readonly warnings: string[]
-}
-
-export interface Masker {
-  /** Undefined if no rule is about the topic. */
-  of(topic: string): TopicMasker | undefined
-  /** Rules whose field is in no sampled record of their topics, nor in the schema of one. */
-  readonly unmatched: readonly MaskRule[]
-  /** What masking the sample would say. */
-  readonly ofSample: MaskSummary
-  /** Of all records so far, without the sample. */
-  summary(): MaskSummary
-}
-
-export interface MaskerParts {
+export interface MaskerOptions {
   readonly masking: Masking
   readonly secret: string
-  readonly schemas: SchemaSources
-  readonly topics: readonly SampledTopic[]
-  /** Not masked now, but pseudonyms must fit their keys too, so that they are the same in another run. */
-  readonly keyedElsewhere?: readonly SampledTopic[]
+  /** The topics to mask, whose records have all been surveyed. */
+  readonly surveys: readonly TopicSurvey[]
+  /** Other topics that rules name. Pseudonyms must fit their keys too, so that they are the same in another run. */
+  readonly keyedElsewhere?: readonly TopicSurvey[]
+  /** What an interrupted run had decided. */
+  readonly earlier?: MaskingState | undefined
 }
 
-export const ruleName = ({ topic, field }: MaskRule): string => (topic === null ? field : `${topic}:${field}`)
+export interface MaskSummary {
+  /** The fields whose values were all replaced, each with its topic unless a rule masked it in every topic. */
+  readonly masked: string[]
+  readonly leftOut: LeftOutRecords[]
+  readonly reports: MaskReport[]
+}
 
-const isAbout = (rule: MaskRule, { name }: SampledTopic): boolean => rule.topic === null || rule.topic === name
+export const ruleName = ({ topic, field }: Pick<MaskRule, 'topic' | 'field'>): string =>
+  topic === null ? field : `${topic}:${field}`
 
-export function newMasker({ masking: { rules }, secret, schemas, topics, keyedElsewhere = [] }: MaskerParts): Masker {
-  const matched = new Set<MaskRule>()
-  const planned = topics.map(topic => plan(topic, rules, schemas, rule => matched.add(rule)))
-  const others = keyedElsewhere.map(topic => plan(topic, rules, schemas, () => undefined))
-  const inOrder = [...planned, ...others].sort((left, right) => (left.topic.name < right.topic.name ? -1 : 1))
-  const pseudonyms = createPseudonyms(secret, placementsOf(inOrder.flatMap(({ keyed }) => keyed ?? [])))
-  let tally = newTally()
-  const maskers = new Map<string, TopicMasker>()
-  for (const one of planned.filter(it => it.rules.length > 0)) {
-    const masker = topicMasker(one, createRuleTree(one.rules, pseudonyms), () => tally)
-    maskers.set(one.topic.name, masker)
-    for (const record of one.topic.sample) {
-      one.parts.declare(record, masker.root)
-      masker.mask(record, record.partition)
+/** Masks the topics of one slice or copy, with the same pseudonyms in all of them. */
+export class Masker {
+  readonly topics: ReadonlyMap<string, TopicMasker>
+  readonly #masking: Masking
+  readonly #domains: Domains
+
+  constructor({ masking, secret, surveys, keyedElsewhere = [], earlier }: MaskerOptions) {
+    const all = [...surveys, ...keyedElsewhere].sort((left, right) => (left.name < right.name ? -1 : 1))
+    for (const survey of all) survey.finish(new Set(earlier?.maps))
+    const domains = new Domains(all, earlier && new Map(earlier.joins))
+    const keyed = new Map(all.map(survey => [survey, describeKeys(survey, domains)]))
+    const pseudonyms = new Pseudonyms(secret, placementsOf([...keyed.values()]))
+    this.topics = new Map(surveys.map(it => [it.name, new TopicMasker(it, domains, pseudonyms, keyed.get(it)?.hashes ?? [])]))
+    this.#masking = masking
+    this.#domains = domains
+  }
+
+  /** The rules whose field is in no surveyed record of their topics, nor in a schema of one. */
+  findUnmatched(): (MaskRule | KeepRule)[] {
+    const surveys = [...this.topics.values()].map(it => it.survey)
+    return [...this.#masking.rules, ...(this.#masking.keep ?? [])].filter(
+      rule => surveys.some(it => appliesTo(rule, it.name) && it.records > 0) && !surveys.some(it => it.matchedRules.has(rule)),
+    )
+  }
+
+  /** What a resumed run needs in order to produce the same pseudonyms. It has names of fields, but no values. */
+  state(): MaskingState {
+    const nodes = [...this.topics.values()].flatMap(it => [...it.survey.tree.root.descendants()])
+    return { joins: [...this.#domains.joins], maps: nodes.filter(it => it.isMap).map(it => it.path) }
+  }
+
+  /** Describes the records that were masked so far. */
+  summarize(): MaskSummary {
+    const reports = [...this.topics.values()].map(masker => {
+      const report = masker.report()
+      return { ...report, warnings: [...this.#warn(masker.survey, report), ...report.warnings] }
+    })
+    const leftOut = new Map<string, number>()
+    for (const { reason, records } of reports.flatMap(it => it.dropped)) leftOut.set(reason, (leftOut.get(reason) ?? 0) + records)
+    return {
+      masked: this.#listMasked(reports),
+      leftOut: Array.from(leftOut, ([reason, records]) => ({ reason, records })),
+      reports,
     }
   }
-  const bare = topics.filter(({ name }) => !maskers.has(name)).map(({ name }) => `No rule is about ${name}, so it is not masked.`)
-  const summary = (): MaskSummary => ({
-    masked: [...new Set(rules.filter(rule => matched.has(rule)).map(ruleName))],
-    leftOut: tally.leftOut.all(),
-    warnings: [...bare, ...Array.from(tally.strays, straysInWords)],
+
+  #listMasked(reports: readonly MaskReport[]): string[] {
+    const found = reports.flatMap(({ topic, masked }) => {
+      const nodes = [...(this.topics.get(topic)?.survey.tree.root.descendants() ?? [])]
+      const paths = new Set(masked)
+      return nodes.filter(it => it.isMasked && paths.has(it.path)).map(it => ({ topic, field: it.rule?.field ?? it.path }))
+    })
+    const names = new Set(found.map(({ topic, field }) => `${topic}:${field}`))
+    const everywhere = this.#masking.rules
+      .filter(({ topic, field }) => topic === null && reports.every(it => it.records === 0 || names.has(`${it.topic}:${field}`)))
+      .map(it => it.field)
+      .filter(field => found.some(it => it.field === field))
+    return [...new Set([...everywhere, ...found.filter(it => !everywhere.includes(it.field)).map(ruleName)])]
+  }
+
+  #warn({ name, tree }: TopicSurvey, report: MaskReport): string[] {
+    const fields = [...tree.root.descendants()].filter(it => it.isMasked && it.stats.values >= 20)
+    const list = (has: (stats: FieldNode['stats']) => boolean) =>
+      listFields([...new Set(fields.filter(it => has(it.stats)).map(it => it.path))], 5)
+    const counters = list(it => it.smallSteps > it.values * 0.8)
+    const small = list(it => it.distinct.count <= Math.min(100, it.values / 3))
+    const nameOf = (node: FieldNode) => `${node.tree.topic}:${node.path}`
+    const doubtful = this.#domains.doubtful.filter(([a, b]) => a.tree === tree && this.#domains.of(a) !== this.#domains.of(b))
+    const isUnmasked = report.records > 0 && report.masked.length + report.partlyMasked.length === 0
+    return [
+      ...(isUnmasked ? [`Nothing in ${name} was masked.`] : []),
+      ...(counters === ''
+        ? []
+        : [`Counters in ${name} can be guessed from the offsets, also in fields joined with them: ${counters}.`]),
+      ...(small === '' ? [] : [`Fields in ${name} with few distinct values can be guessed from their frequency: ${small}.`]),
+      ...doubtful
+        .slice(0, 3)
+        .map(
+          pair =>
+            `${pair.map(nameOf).join(' and ')} have equal values but different pseudonyms. If they are joined, give them the same domain in a rules file.`,
+        ),
+    ]
+  }
+}
+
+/** A visitor that replaces the masked values of a key, and leaves all else. */
+const replacing = (replace: FieldVisitor['leaf']): FieldVisitor => ({
+  leaf: (node, text, type) => (node.isMasked ? replace(node, text, type) : undefined),
+  choice: () => false,
+  opaque: () => undefined,
+})
+
+/** Learns from the surveyed keys how they are written and hashed. */
+function describeKeys({ keys, tree, parts, partitionCount }: TopicSurvey, domains: Domains): KeyedTopic {
+  const walkKey = (record: RecordParts, replace: FieldVisitor['leaf']) =>
+    orUnmaskable(() => tree.visit(replacing(replace), root => parts.key(record, root)))
+  const described = keys.map(record => {
+    const leaves: { readonly domain: string; readonly type: KeyForm['type'] }[] = []
+    walkKey(record, (node, text, type) => void leaves.push({ domain: domainOfValue(text, type, domains.of(node)).name, type }))
+    const [only] = leaves
+    if (only === undefined || leaves.length > 1 || only.type in timeUnits) return { leaves }
+    const keyOf = (text: string) => {
+      const key = walkKey(record, () => text)
+      // The schema of this key may have been evicted since. Keys then hash elsewhere, and are counted.
+      return key instanceof Unmaskable || key === null ? new Uint8Array() : withoutWindow(key)
+    }
+    const form = { type: only.type, keyOf }
+    return { leaves, form, name: formName(form) }
   })
-  const ofSample = summary()
-  tally = newTally()
-  const unmatched = rules.filter(rule => !matched.has(rule) && topics.some(it => isAbout(rule, it) && it.sample.length > 0))
-  return { of: topic => maskers.get(topic), unmatched, ofSample, summary }
-}
-
-interface Plan {
-  readonly topic: SampledTopic
-  readonly parts: TopicParts
-  readonly rules: readonly FieldRule[]
-  readonly keyed: KeyedTopic | undefined
-}
-
-function plan(topic: SampledTopic, all: Masking['rules'], schemas: SchemaSources, onMatch: (rule: MaskRule) => void): Plan {
-  const parts = topicParts(topic, schemas)
-  const rules = all
-    .filter(rule => isAbout(rule, topic))
-    .map(rule => ({ field: rule.field, kind: rule.as ?? kindOfField(rule.field), onMatch: () => onMatch(rule) }))
-  return { topic, parts, rules, keyed: keyedTopic(topic, parts, rules) }
-}
-
-/** `strays` counts, for each topic, the keys that hashed to their partition and no longer do. */
-const newTally = () => ({ leftOut: reasonCounts(), strays: new Map<string, number>() })
-
-const straysInWords = ([topic, keys]: readonly [string, number]): string =>
-  `${plural(keys, 'masked key')} of ${topic} would hash to another partition than before.`
-
-function topicMasker({ topic, parts, keyed }: Plan, root: FieldNode, tally: () => ReturnType<typeof newTally>): TopicMasker {
-  const hashes = (keyed?.hashes ?? []).map(hash => keyHashes[hash])
-  const isStray = (before: Uint8Array, after: Uint8Array, partition: number) =>
-    hashes.some(hash => hash(after) % topic.partitionCount !== partition && hash(before) % topic.partitionCount === partition)
+  const isUsual = (name: string | undefined) => described.filter(it => it.name === name).length > described.length / 2
+  const hashed = keys.map(({ key, partition }) => ({ key: withoutWindow(key as Uint8Array), partition }))
   return {
-    parts,
-    root,
-    mask(record, partition) {
-      const masked = orUnmaskable(() => ({
-        key: parts.part('key', record, root),
-        value: parts.part('value', record, root),
-        headers: parts.headers(record, root),
-      }))
-      const { leftOut, strays } = tally()
-      if (masked instanceof Unmaskable) return leftOut.add(masked)
-      if (record.key !== null && masked.key !== null && isStray(record.key, masked.key, partition))
-        strays.set(topic.name, (strays.get(topic.name) ?? 0) + 1)
-      return masked
-    },
+    domains: [...new Set(described.flatMap(({ leaves }) => leaves.map(it => it.domain)))],
+    form: described.find(({ name }) => name !== undefined && isUsual(name))?.form,
+    hashes: hashesOf(hashed, partitionCount),
+    partitionCount,
   }
 }

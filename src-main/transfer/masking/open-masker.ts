@@ -1,13 +1,14 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
 import { FailureError } from '../../contract/failure.ts'
-import type { Masking } from '../../contract/masking.ts'
-import { newDecoding, type SchemaSources } from '../../formats/decoders/decoding.ts'
+import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
+import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
-import { newMasker, ruleName, type Masker } from './masker.ts'
-import { automaticDecoding, type SampledRecord, type SampledTopic } from './topic-parts.ts'
 import { kafkaSource } from '../../records/reading/kafka-source.ts'
 import { sampleNewestByPartition } from '../../records/reading/newest-records.ts'
+import { Masker, ruleName } from './masker.ts'
+import { appliesTo, copyRecord, SampleBudget, TopicSurvey } from './survey.ts'
+import type { PartitionRecord } from './topic-parts.ts'
 
 export interface MaskSource {
   readonly client: KafkaClient
@@ -20,6 +21,9 @@ export interface ChosenTopic {
   /** The records that will be masked, each up to and without `to`. They may have other fields than the newest ones. */
   readonly ranges?: readonly { readonly partition: number; readonly from: number; readonly to: number }[]
 }
+
+/** Passes records of a topic to `see`, one chunk at a time. */
+export type TopicScan = (topic: string, see: (records: readonly PartitionRecord[]) => Promise<void>) => Promise<void>
 
 const newestMax = 200
 const rangesMax = 4
@@ -35,78 +39,120 @@ const startsIn = (ranges: NonNullable<ChosenTopic['ranges']>) =>
       (to - from > startLimits.recordsMax ? [from, Math.floor((from + to) / 2)] : [from]).map(offset => ({ partition, offset })),
     )
 
-/** The newest records of a topic, newest first, and then some from its `ranges`. */
+/** Reads the newest records of a topic, newest first, and then some from its `ranges`. */
 export async function sampleTopic(
-  { client, schemas, signal }: MaskSource,
+  { client, signal }: MaskSource,
   { name, ranges = [] }: ChosenTopic,
-): Promise<SampledTopic> {
-  const { partitions } = await client.topic(name, { signal })
+): Promise<PartitionRecord[]> {
   const { taken, missing } = await sampleNewestByPartition(client, name, { count: newestMax, signal })
-  const sample: SampledRecord[] = taken.map(({ partition, record }) => copied(record, partition))
+  const sample = taken.map(({ partition, record }) => copyRecord({ ...record, partition }))
   const source = kafkaSource(client, name, 'read-uncommitted')
   for (const { partition, offset } of startsIn(ranges)) {
     const { records } = await source.read(partition, offset, { ...startLimits, signal })
     const known = new Set(sample.filter(it => it.partition === partition).map(it => it.offset))
     const isNew = (it: LogRecord) => it.control === null && it.damage === undefined && !known.has(it.offset)
-    sample.push(...records.filter(isNew).map(it => copied(it, partition)))
+    sample.push(...records.filter(isNew).map(it => copyRecord({ ...it, partition })))
   }
   if (sample.length === 0 && missing.length > 0)
     throw new FailureError({ code: 'UNREACHABLE', message: `cannot read ${missing[0]}` })
-  await newDecoding(automaticDecoding(name, schemas)).prepare(sample)
-  return { name, partitionCount: partitions.length, sample }
+  return sample
 }
 
-const copyOf = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes)
+export const scanNewest =
+  (source: MaskSource): TopicScan =>
+  async (name, see) =>
+    await see(await sampleTopic(source, { name }))
 
-/** Its views would keep whole responses in memory, for each topic. */
-const copied = ({ offset, key, value, headers }: LogRecord, partition: number): SampledRecord => ({
-  partition,
-  offset,
-  key: copyOf(key),
-  value: copyOf(value),
-  headers: headers.map(it => ({ name: it.name, value: copyOf(it.value) })),
-})
+export async function surveyTopic(
+  { client, schemas, signal }: MaskSource,
+  name: string,
+  { masking, scan, budget = new SampleBudget() }: { masking: Masking; scan: TopicScan; budget?: SampleBudget },
+): Promise<TopicSurvey> {
+  const { partitions } = await client.topic(name, { signal })
+  const survey = new TopicSurvey(name, partitions.length, { masking, schemas, budget })
+  await scan(name, async records => {
+    await survey.parts.decoding.prepare(records)
+    survey.add(records)
+  })
+  return survey
+}
 
 export interface MaskRequest {
   readonly masking: Masking
   readonly secret: string
+  /** What an interrupted run had decided. */
+  readonly earlier?: MaskingState | undefined
 }
 
-/** Takes the rules as they are, also those that match nothing. */
-export async function sampledMasker(source: MaskSource, request: MaskRequest, topics: readonly SampledTopic[]): Promise<Masker> {
-  const others = request.masking.rules.filter(({ topic }) => topic !== null && !topics.some(({ name }) => name === topic))
-  const keyedElsewhere: SampledTopic[] = []
-  for (const [name, rules] of groupedByTopic(others)) {
+/** Surveys the topics and creates their masker. It accepts rules that match nothing. */
+export async function createMasker(source: MaskSource, request: MaskRequest, topics: readonly string[], scan: TopicScan) {
+  const { masking } = request
+  const budget = new SampleBudget()
+  const surveys: TopicSurvey[] = []
+  const keyedElsewhere: TopicSurvey[] = []
+  const others = [...masking.rules, ...(masking.keep ?? [])].filter(({ topic }) => topic !== null && !topics.includes(topic))
+  for (const name of new Set(others.map(it => it.topic as string))) {
+    const rules = others.filter(it => it.topic === name)
     try {
-      if (rules.some(({ field }) => field.startsWith('key'))) keyedElsewhere.push(await sampleTopic(source, { name }))
+      if (rules.some(rule => 'as' in rule && rule.field.startsWith('key')))
+        keyedElsewhere.push(await surveyTopic(source, name, { masking, scan: scanNewest(source), budget }))
       else await source.client.topic(name, { signal: source.signal })
     } catch (error) {
       if (toFailure(error).code !== 'NOT_FOUND') throw error
       if (rules.some(({ isOptional }) => !isOptional))
-        throw badInput(`a rule for masking is about the topic ${name}, which does not exist`, 'Check its spelling.')
+        throw badInput(`a masking rule names the topic ${name}, which does not exist`, 'Check its spelling.')
     }
   }
-  return newMasker({ ...request, schemas: source.schemas, topics, keyedElsewhere })
+  for (const name of topics) surveys.push(await surveyTopic(source, name, { masking, scan, budget }))
+  return new Masker({ ...request, surveys, keyedElsewhere })
 }
 
-const groupedByTopic = (rules: Masking['rules']) =>
-  new Map(rules.map(({ topic }) => [topic as string, rules.filter(it => it.topic === topic)]))
+/** Reads all records once, and rejects whatever would make the result differ from what was asked, before anything is written. */
+export async function openMasker(given: MaskSource, request: MaskRequest, topics: readonly string[], scan: TopicScan) {
+  const { masking } = request
+  const masksByDefault = masking.anonymize === true || masking.proposed === true
+  if (!masksByDefault && !masking.rules.some(rule => topics.some(name => appliesTo(rule, name))))
+    throw badInput(`no masking rule applies to ${topics.join(', ')}`)
+  const registry = watchRegistry(given.schemas)
+  const source = { ...given, schemas: registry.schemas }
+  const masker = await createMasker(source, request, topics, scan)
+  const surveys = [...masker.topics.values()].map(it => it.survey)
+  const unread = surveys.flatMap(it => it.unread.all())
+  if (registry.problem() !== undefined && unread.some(it => it.reason.includes('registry')))
+    throw new FailureError({
+      code: 'UNREACHABLE',
+      message: `cannot fetch the schemas that masking needs: ${registry.problem()}`,
+      hint: 'Nothing was written. Try again when the schema registry responds.',
+    })
+  const hasMasked = surveys.some(({ tree }) => [...tree.root.descendants()].some(it => it.isMasked))
+  if (masking.proposed === true && masking.rules.length === 0 && !hasMasked && surveys.some(it => it.records > 0))
+    throw badInput('no field looks private, so nothing would be masked', 'Name the fields with --mask, or use --anonymize.')
+  let missed = masker.findUnmatched().filter(({ isOptional }) => !isOptional)
+  // A small selection may lack a field that the topic does have.
+  for (const name of topics.filter(topic => missed.some(rule => appliesTo(rule, topic)))) {
+    const { matchedRules } = await surveyTopic(source, name, { masking, scan: scanNewest(source) })
+    missed = missed.filter(rule => !matchedRules.has(rule))
+  }
+  if (missed.length > 0) throw typoFailure(missed, unread[0])
+  return masker
+}
 
-/** Refuses rules that would hide nothing. That has to be known now: at the end, the originals would have been written. */
-export async function openMasker(source: MaskSource, request: MaskRequest, chosen: readonly ChosenTopic[]): Promise<Masker> {
-  const topics: SampledTopic[] = []
-  const isRuled = (name: string) => request.masking.rules.some(({ topic }) => topic === null || topic === name)
-  for (const topic of chosen)
-    topics.push(isRuled(topic.name) ? await sampleTopic(source, topic) : { name: topic.name, partitionCount: 1, sample: [] })
-  const masker = await sampledMasker(source, request, topics)
-  const names = chosen.map(({ name }) => name)
-  if (names.every(name => masker.of(name) === undefined)) throw badInput(`no rule for masking is about ${names.join(', ')}`)
-  const missed = masker.unmatched.filter(({ isOptional }) => !isOptional).map(ruleName)
-  if (missed.length === 0) return masker
-  const [unread] = masker.ofSample.leftOut
-  throw badInput(
-    `no sampled record has the field ${missed.join(', ')}, so nothing would be masked there` +
+function typoFailure(missed: readonly (MaskRule | KeepRule)[], unread: { reason: string; records: number } | undefined): Error {
+  return badInput(
+    `no record has the field ${missed.map(ruleName).join(', ')}` +
       (unread === undefined ? '' : `; ${unread.records} could not be read, because ${unread.reason}`),
-    'Check its spelling. If only rare records have it, make the rule optional.',
+    'Check its spelling: brokerbench mask TOPIC lists the fields. If only rare records have it, make the rule optional.',
   )
+}
+
+/** Tells a registry that fails from one that doesn't have a schema. Only the latter is a reason to drop records. */
+function watchRegistry(sources: SchemaSources): { readonly schemas: SchemaSources; problem(): string | undefined } {
+  const { schemas } = sources
+  let problem: string | undefined
+  const get: NonNullable<typeof schemas>['get'] = key => {
+    const found = schemas?.get(key)
+    if (typeof found === 'object' && 'problem' in found && !found.isRegistered) problem = found.problem
+    return found
+  }
+  return { schemas: { ...sources, schemas: schemas && { ...schemas, get } }, problem: () => problem }
 }

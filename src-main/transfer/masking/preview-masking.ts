@@ -1,73 +1,68 @@
 import type { ParsedOf } from '../../contract/contract.ts'
-import type { MaskPreview, MaskProposal, PreviewedField, SampledField } from '../../contract/views/masking.ts'
-import { topicParts, type SampledTopic, orUnmaskable, reasonCounts, type RecordParts, type TopicParts } from './topic-parts.ts'
-import { sampledMasker, sampleTopic, type ChosenTopic, type MaskSource } from './open-masker.ts'
-import { Unmaskable, observeNode, type FieldNode, type SeenField } from './field-node.ts'
-import { judgeField } from './private-fields.ts'
+import type { MaskPreview, MaskProposal, SampledField } from '../../contract/views/masking.ts'
+import type { FieldNode } from './field-node.ts'
+import {
+  createMasker,
+  sampleTopic,
+  scanNewest,
+  surveyTopic,
+  type ChosenTopic,
+  type MaskSource,
+  type TopicScan,
+} from './open-masker.ts'
+import { isEnvelopeField, kindOfField, signOfName } from './private-fields.ts'
+import { appliesTo, type TopicSurvey } from './survey.ts'
+import type { TopicMasker } from './topic-masker.ts'
 
 /** Further fields of a record or a topic are not listed. */
 const fieldsMax = 2_000
-const shownChars = 200
-const judgedChars = 2_000
-const judgedValuesMax = 500
-const examplesMax = 3
 
-/** The fields of all parts that can be read, and why the others cannot. */
-function fieldsOf(record: RecordParts, parts: TopicParts, ruled: FieldNode | undefined) {
-  const fields: SeenField[] = []
-  const root = observeNode('', ruled, field => void (fields.length < fieldsMax && fields.push(field)))
-  const walks = [
-    () => parts.part('key', record, root),
-    () => parts.part('value', record, root),
-    ...record.headers.map(header => () => parts.headers({ ...record, headers: [header] }, root)),
-  ]
-  return { fields, unread: walks.map(orUnmaskable<unknown>).find(result => result instanceof Unmaskable) }
-}
-
-const previewedFields = (record: RecordParts, parts: TopicParts, ruled: FieldNode | undefined): readonly PreviewedField[] =>
-  fieldsOf(record, parts, ruled).fields.map(({ field, before, after }) => ({
-    field,
-    before: before.slice(0, shownChars),
-    after: after?.slice(0, shownChars) ?? null,
-  }))
-
-export function proposeFields(sample: readonly RecordParts[], parts: TopicParts): MaskProposal {
-  const found = new Map<string, { readonly values: string[]; readonly records: Set<RecordParts>; isChoice: boolean }>()
-  const unread = reasonCounts()
-  for (const record of sample) {
-    const seen = fieldsOf(record, parts, undefined)
-    if (seen.unread !== undefined) unread.add(seen.unread)
-    for (const { field, before, type } of seen.fields) {
-      if (!found.has(field) && found.size < fieldsMax) found.set(field, { values: [], records: new Set(), isChoice: true })
-      const known = found.get(field)
-      if (known === undefined) continue
-      if (known.values.length < judgedValuesMax && before !== '') known.values.push(before.slice(0, judgedChars))
-      known.records.add(record)
-      known.isChoice &&= type === 'choice'
+/** Lists the fields of a survey that ran with `proposed`, including those that only its schemas have. */
+export function listFields(survey: TopicSurvey): MaskProposal {
+  survey.finish()
+  const nodes = [...survey.tree.root.descendants()].filter(({ stats }) => stats.isDeclared || stats.values + stats.choices > 0)
+  const reasons = new Map(nodes.map(node => [node, explainPrivate(node)]))
+  // A key often repeats a field, and would give it away.
+  for (const [node, counts] of survey.equalCounts)
+    for (const [other, count] of counts) {
+      if (count < 0.9 * Math.min(node.stats.records, other.stats.records)) continue
+      if (reasons.get(other) === null && reasons.get(node)) reasons.set(other, `it repeats ${node.path}`)
+      else if (reasons.get(node) === null && reasons.get(other)) reasons.set(node, `it repeats ${other.path}`)
     }
+  const fields = new Map<string, SampledField>()
+  for (const node of nodes.slice(0, fieldsMax)) {
+    const { path: field, stats } = node
+    const privateBecause = reasons.get(node) ?? null
+    const as = (signOfName(field) ?? stats.contentSign())?.kind ?? kindOfField(field)
+    const safeBecause = privateBecause === null ? explainSafe(node) : null
+    if (!fields.get(field)?.privateBecause)
+      fields.set(field, { field, examples: stats.examples, records: stats.records, as, privateBecause, safeBecause })
   }
-  const fields = Array.from(found, ([field, { values, records, isChoice }]): SampledField => {
-    const examples = [...new Set(values)].slice(0, examplesMax).map(it => it.slice(0, shownChars))
-    const { as, privateBecause } = judgeField(field, values)
-    return { field, examples, records: records.size, as, privateBecause: isChoice ? null : privateBecause }
-  })
-  const withKeys = fields.map(field => withRepeated(field, fields))
-  return { records: sample.length, fields: withKeys.sort((left, right) => partOf(left) - partOf(right)), unread: unread.all() }
+  const sorted = [...fields.values()].sort((left, right) => partOf(left) - partOf(right))
+  return { records: survey.records, fields: sorted, unread: survey.unread.all() }
 }
 
 const partOf = ({ field }: SampledField): number => ['key', 'value', 'header'].findIndex(part => field.startsWith(part))
 
-/** A key often repeats a field, and would give it away. */
-function withRepeated(field: SampledField, all: readonly SampledField[]): SampledField {
-  if (field.privateBecause !== null || field.examples.length === 0) return field
-  const examples = field.examples.join('\n')
-  const same = all.find(it => it.privateBecause !== null && it.examples.join('\n') === examples)
-  return same === undefined ? field : { ...field, as: same.as, privateBecause: `it repeats ${same.field}` }
+function explainPrivate({ path, stats }: FieldNode): string | null {
+  const named = signOfName(path)
+  const isFlag = stats.values === 0 && stats.choices > 0 && stats.examples.every(it => it === 'true' || it === 'false')
+  if (named !== undefined && !isFlag) return `its name suggests ${named.what}`
+  const held = stats.contentSign()
+  return held === undefined ? null : `it holds ${held.what}`
 }
 
-export async function proposeMasking(source: MaskSource, chosen: ChosenTopic): Promise<MaskProposal> {
-  const topic = await sampleTopic(source, chosen)
-  return proposeFields(topic.sample, topicParts(topic, source.schemas))
+function explainSafe({ path, stats, isEntryKey }: FieldNode): string | null {
+  if (isEnvelopeField(path)) return 'it is envelope metadata'
+  if (stats.values === 0 && stats.choices > 0) return 'it is a boolean or an enum'
+  const isSymbol = (text: string) => /^(?:[A-Z][A-Z_]+|[a-z][a-z_-]*)$/.test(text)
+  const repeats = stats.values >= 20 && stats.distinct.count <= Math.min(12, stats.values / 5)
+  return repeats && !isEntryKey && path.includes('.') && stats.examples.every(isSymbol) ? 'it looks like an enum' : null
+}
+
+export async function proposeMasking(source: MaskSource, topic: ChosenTopic): Promise<MaskProposal> {
+  const scan: TopicScan = async (_, see) => await see(await sampleTopic(source, topic))
+  return listFields(await surveyTopic(source, topic.name, { masking: { rules: [], proposed: true }, scan }))
 }
 
 export type MaskPreviewRequest = Omit<ParsedOf<'masking.preview'>, 'connection'>
@@ -77,25 +72,27 @@ export async function previewMasking(
   request: MaskPreviewRequest,
   secret: () => string,
 ): Promise<MaskPreview> {
-  const { masking } = request
-  const topic = await sampleTopic(source, { name: request.topic })
-  const topics: SampledTopic[] = [topic]
-  for (const name of masking === null ? [] : new Set(request.otherTopics))
-    if (name !== topic.name) topics.push(await sampleTopic(source, { name }))
-  const masker = masking === null ? undefined : await sampledMasker(source, { masking, secret: secret() }, topics)
-  const own = masker?.of(topic.name)
-  const kept = topic.sample.filter(record => typeof own?.mask(record, record.partition) !== 'string')
-  const parts = own?.parts ?? topicParts(topic, source.schemas)
-  const { leftOut = [], warnings = [] } = masker?.summary() ?? {}
+  const { topic, masking } = request
+  const sample = await sampleTopic(source, { name: topic })
+  const scan: TopicScan = (name, see) => (name === topic ? see(sample) : scanNewest(source)(name, see))
+  const masker = await (masking === null
+    ? createMasker(source, { masking: { rules: [] }, secret: '' }, [topic], scan)
+    : createMasker(source, { masking, secret: secret() }, [...new Set([topic, ...request.otherTopics])], scan))
+  const own = masker.topics.get(topic) as TopicMasker
+  const records: MaskPreview['records'][number][] = []
+  for (const record of sample) {
+    const { partition, offset } = record
+    if (typeof own.mask(record, partition) !== 'string' && records.length < request.records)
+      records.push({ partition, offset, fields: own.lastFields().slice(0, fieldsMax) })
+  }
+  const report = masking === null ? undefined : masker.summarize().reports.find(it => it.topic === topic)
+  const unmatched = masker.findUnmatched().filter(rule => appliesTo(rule, topic))
   return {
-    sampled: topic.sample.length,
-    records: kept.slice(0, request.records).map(record => ({
-      partition: record.partition,
-      offset: record.offset,
-      fields: previewedFields(record, parts, own?.root),
-    })),
-    leftOut,
-    unmatched: [...new Set(masker?.unmatched.filter(it => it.topic === null || it.topic === topic.name).map(it => it.field))],
-    warnings,
+    sampled: sample.length,
+    records,
+    leftOut: report?.dropped ?? [],
+    unmatched: [...new Set(unmatched.map(it => it.field))],
+    warnings: report?.warnings ?? [],
+    looksPrivate: report?.looksPrivate ?? [],
   }
 }

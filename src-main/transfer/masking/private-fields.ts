@@ -1,79 +1,132 @@
+import { secretsInside } from '../../contract/connector-secrets.ts'
 import type { PseudonymKind } from '../../contract/views/masking.ts'
 import { ipv4Pattern } from './pseudonyms/pseudonyms.ts'
 
-interface Sign {
+/** A reason to believe that a field is private. */
+export interface Sign {
   readonly kind: PseudonymKind
   /** Completes "its name suggests …" or "it holds …". */
   readonly what: string
+  /** The share of a field's values that must show this sign. By default, one value is enough. */
+  readonly share?: number
+  /** Whether everything inside of a field with this name is private too, as in `birthDate.year`. */
+  readonly coversParts?: boolean
 }
 
 const people = 'customer|user|client|patient|member|employee|person|buyer|owner|recipient|sender|contact|holder|passenger|author'
 const words = (pattern: string) => new RegExp(`(?:^| )(?:${pattern})(?: \\d+)?$`)
+const whole = (kind: PseudonymKind, what: string): Sign => ({ kind, what, coversParts: true })
 
-/** Tried on the end of a field, in lower case and with spaces between its words. The first that fits counts. */
+/** Matched against the end of a path, in lower case and with spaces between its words. The first match counts. */
 const names: readonly (readonly [RegExp, Sign])[] = [
-  [words('e ?mails?(?: address(?:es)?)?|mail'), { kind: 'email', what: 'an email address' }],
-  [words('(?:tele)?phones?(?: number| no)?|mobile(?: number)?|tel|fax|msisdn'), { kind: 'phone', what: 'a phone number' }],
-  [words('ip(?: address| addr)?|mac address|remote addr|forwarded for'), { kind: 'id', what: 'the address of a device' }],
-  [
-    words('password|passwd|secret|token|api ?key|authorization|cookie|pin|cvv|cvc|session(?: id)?'),
-    { kind: 'id', what: 'a secret' },
-  ],
+  [words('e ?mails?(?: address(?:es)?)?|mail'), whole('email', 'an email address')],
+  [words('(?:tele)?phones?(?: number| no)?|mobile(?: number)?|tel|fax|msisdn'), whole('phone', 'a phone number')],
+  [words('ip(?: address| addr)?|mac address|remote addr|forwarded for'), whole('id', 'the address of a device')],
+  [words('password|passwd|secret|credentials?|token|api ?key|authorization|cookie|pin|cvv|cvc'), whole('id', 'a secret')],
+  [words('session(?: id)?'), { kind: 'id', what: 'a secret' }],
   [
     words('iban|ssn|pan|passport(?: number| no)?|(?:card|account|licen[cs]e|security) (?:number|no)|(?:tax|national) id'),
-    { kind: 'number', what: 'a personal number' },
+    whole('number', 'a personal number'),
   ],
-  [words('birth ?(?:date|day)|date of birth|dob|born(?: on| at)?'), { kind: 'date', what: 'a date of birth' }],
-  [words('user ?name|login'), { kind: 'id', what: 'a person' }],
+  [words('birth ?(?:date|day)|date of birth|dob|born(?: on| at)?'), whole('date', 'a date of birth')],
+  [words('user ?name|login'), whole('id', 'a person')],
   [
-    words(`(?:first|last|middle|given|family|full|maiden|nick|sur|display|${people}) ?name|^value name`),
-    { kind: 'name', what: 'a name' },
+    words(`(?:first|last|middle|given|family|full|maiden|nick|sur|display|${people}) ?name|^value (?:before |after )?name`),
+    whole('name', 'a name'),
   ],
-  [words('street(?: name)?|address(?: ?line)?|post(?:al)? ?code|zip(?: ?code)?'), { kind: 'address', what: 'an address' }],
-  [words('lat|lon|lng|latitude|longitude'), { kind: 'number', what: 'a position' }],
-  [words('salary|income'), { kind: 'number', what: 'an income' }],
+  [words('name (?:first|last|middle|given|family|full)'), whole('name', 'a name')],
+  [words('street(?: name)?|address(?: ?line)?|post(?:al)? ?code|zip(?: ?code)?'), whole('address', 'an address')],
+  [words('lat|lon|lng|latitude|longitude|coordinates'), whole('number', 'a location')],
+  [words('salary|income'), whole('number', 'an income')],
+  [words('gender|sex|religion|ethnicity|race|nationality|diagnosis|disability'), whole('id', 'a sensitive attribute')],
   [words(`(?:${people})(?: ?id| number| no| key)?`), { kind: 'id', what: 'a person' }],
   [words('notes?|comments?|remarks?|message|bio|feedback'), { kind: 'text', what: 'free text' }],
 ]
 
-function signOfName(field: string): Sign | undefined {
-  const spaced = field.replace(/([a-z])([A-Z\d])/g, '$1 $2').toLowerCase()
-  const plain = spaced.replace(/[^a-z\d]+/g, ' ').trim()
-  return names.find(([pattern]) => pattern.test(plain))?.[1]
+/** Converts `value.billingAddress.zip_code` to `value billing address zip code`. */
+const toWords = (field: string): string =>
+  field
+    .replace(/([a-z])([A-Z\d])/g, '$1 $2')
+    .toLowerCase()
+    .replace(/[^a-z\d]+/g, ' ')
+    .trim()
+
+/** Judges the name of a field, and then those of the fields that contain it. */
+export function signOfName(field: string): Sign | undefined {
+  // MongoDB's wrappers, such as `$numberLong`, only name a type.
+  const steps = field.split('.').filter(step => !step.startsWith('$'))
+  for (let length = steps.length; length > 0; length -= 1) {
+    const text = toWords(steps.slice(0, length).join('.'))
+    const sign = names.find(([pattern]) => pattern.test(text))?.[1]
+    if (sign !== undefined && (length === steps.length || sign.coversParts === true)) return sign
+  }
+  return undefined
 }
 
-/** For a rule that names no kind. */
-export const kindOfField = (field: string): PseudonymKind => signOfName(field)?.kind ?? 'id'
+const ownWords = (field: string): string => toWords(field.replace(/\.\$\w+$/, ''))
+const idName = words(`u?u?ids?|keys?|ref|reference|code|number|no|nr|sku|account|${people}`)
+const timeName = words('at|time|timestamp|ts(?: [mun]s)?|date')
+
+export const hasIdName = (field: string): boolean => idName.test(ownWords(field))
+
+/** Chooses the kind of pseudonym by the name of a field. */
+export const kindOfField = (field: string): PseudonymKind =>
+  signOfName(field)?.kind ?? (field.endsWith('$date') || timeName.test(ownWords(field)) ? 'date' : 'id')
+
+const ranges: readonly (readonly [RegExp, readonly [number, number]])[] = [
+  [/\.year$/i, [1_930, 2_029]],
+  [/\.month$/i, [1, 12]],
+  [/\.day(?:_?of_?month)?$/i, [1, 28]],
+  [/\.hours?$/i, [0, 23]],
+  [/\.(?:minute|second)$/i, [0, 59]],
+  [/\.lat(?:itude)?$/i, [-89, 89]],
+  [/\.(?:lon|lng|longitude)$/i, [-179, 179]],
+]
+
+/** The valid integers for a part of a date or a location. */
+export const rangeOfField = (field: string) => ranges.find(([pattern]) => pattern.test(field))?.[1]
 
 function hasLuhnDigit(text: string): boolean {
   const digits = Array.from(text.replace(/\D/g, ''), Number).reverse()
   return digits.reduce((sum, digit, at) => sum + (at % 2 === 0 ? digit : ((digit * 2) % 10) + (digit > 4 ? 1 : 0)), 0) % 10 === 0
 }
 
-const like = (pattern: RegExp) => (text: string) => pattern.test(text)
-
-/** `share` is the part of the values that has to fit: one address is enough, while a tenth of all numbers have a check digit by chance. */
-const contents: readonly (readonly [(text: string) => boolean, number, Sign])[] = [
-  [like(/^[^\s@]+@[^\s@]+\.[a-z]{2,}$/i), 0, { kind: 'email', what: 'email addresses' }],
-  [like(/\w@[\w-]+\.[a-z]{2}/i), 0, { kind: 'text', what: 'text with email addresses' }],
-  [like(/^(?:\+\d|\(\d{3}\))[\d ()./-]{7,18}$/), 0.3, { kind: 'phone', what: 'phone numbers' }],
-  [text => /^[3-6](?:[ -]?\d){13,15}$/.test(text) && hasLuhnDigit(text), 0.8, { kind: 'number', what: 'numbers of cards' }],
-  [like(/^[A-Z]{2}\d\d(?: ?[A-Z\d]){11,30}$/), 0.8, { kind: 'number', what: 'numbers of bank accounts' }],
-  [like(/^\d{3}-\d\d-\d{4}$/), 0.8, { kind: 'number', what: 'social security numbers' }],
-  [like(ipv4Pattern), 0.3, { kind: 'id', what: 'IP addresses' }],
-  [like(/^(?:Bearer |Basic |eyJ[\w-]+\.)\S{8}/), 0, { kind: 'id', what: 'tokens' }],
-  [like(/^\d+\w? .*\b(?:street|st|road|rd|lane|avenue|ave|way|drive)\b/i), 0.3, { kind: 'address', what: 'addresses' }],
-  [text => text.split(' ', 6).length === 6, 0.3, { kind: 'text', what: 'free text' }],
+/** One value is enough for a distinctive pattern, while a tenth of all numbers have a valid check digit by chance. */
+const contents: readonly (readonly [RegExp, Sign, confirm?: (text: string) => boolean])[] = [
+  [
+    /:\/\/[^\s/@:]*:\S+@|(?:passw(?:or)?d|pwd)=|PRIVATE KEY/i,
+    { kind: 'text', what: 'passwords' },
+    text => secretsInside(text).length > 0,
+  ],
+  [/^[^\s@]+@[^\s@]+\.[a-z]{2,}$/i, { kind: 'email', what: 'email addresses' }],
+  [/\w(?:@|%40)[\w-]+\.[a-z]{2}/i, { kind: 'text', what: 'text with email addresses' }],
+  [/^(?:\+\d|\(\d{3}\))[\d ()./-]{7,18}$/, { kind: 'phone', what: 'phone numbers' }],
+  [/^[3-6](?:[ -]?\d){13,15}$/, { kind: 'number', what: 'card numbers', share: 0.5 }, hasLuhnDigit],
+  [/\b[A-Z]{2}\d\d(?: ?[A-Z\d]{4}) ?\d{4}(?: ?[A-Z\d]){3,22}\b/, { kind: 'number', what: 'bank account numbers' }],
+  [/^\d{3}-\d\d-\d{4}$/, { kind: 'number', what: 'social security numbers' }],
+  [ipv4Pattern, { kind: 'id', what: 'IP addresses', share: 0.3 }],
+  [/^(?:Bearer |Basic |eyJ[\w-]+\.)\S{8}/, { kind: 'id', what: 'tokens' }],
+  [/^\d+\w? .*\b(?:street|st|road|rd|lane|avenue|ave|way|drive)\b/i, { kind: 'address', what: 'addresses', share: 0.3 }],
+  [/^(?:\S+ ){5}/, { kind: 'text', what: 'free text', share: 0.3 }],
 ]
 
-export interface Verdict {
-  readonly as: PseudonymKind
-  readonly privateBecause: string | null
+/** Every pattern above needs one of these, which rules out most values with a single test. */
+const mayBePrivate = /[@ =%]|\d(?:\d{7}|-\d\d-|\.\d+\.)|^[+e(]/
+const judgedCharsMax = 2_000
+
+export function signOfValue(value: string): Sign | undefined {
+  if (value.length < 6 || !mayBePrivate.test(value)) return undefined
+  const text = value.slice(0, judgedCharsMax)
+  return contents.find(([pattern, , confirm]) => pattern.test(text) && confirm?.(text) !== false)?.[1]
 }
 
-export function judgeField(field: string, values: readonly string[]): Verdict {
-  const named = signOfName(field)
-  if (named !== undefined) return { as: named.kind, privateBecause: `its name suggests ${named.what}` }
-  const held = contents.find(([fits, share]) => values.filter(fits).length > values.length * share)?.[2]
-  return held === undefined ? { as: 'id', privateBecause: null } : { as: held.kind, privateBecause: `it holds ${held.what}` }
-}
+/** The metadata of Debezium, CloudEvents, Spring and Kafka Connect, which applications need in order to dispatch a record. */
+const envelopeFields = [
+  /^value\.(?:op|ts_[mun]s|source\.(?:version|connector|name|ts_[mun]s|snapshot|db|schema|table|collection))$/,
+  /^(?:value\.|header\.ce_)(?:specversion|type|datacontenttype|dataschema)$/,
+  /^header\.(?:content-?type|__(?:Key|Content)?TypeId__|spring_json_header_types(?:\..+)?)$/i,
+  /^header\.kafka_(?:dlt-)?(?:original-(?:topic|partition|offset|timestamp|timestamp-type|consumer-group)|exception(?:-cause)?-fqcn)$/,
+  /^header\.__connect\.errors\.(?:topic|partition|offset|connector\.name|task\.id|stage|class\.name|exception\.class\.name)$/,
+]
+
+export const isEnvelopeField = (field: string): boolean => envelopeFields.some(pattern => pattern.test(field))

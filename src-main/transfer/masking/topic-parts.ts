@@ -1,78 +1,206 @@
-import { extraDecoders, newDecoding, type Decoding, type SchemaSources } from '../../formats/decoders/decoding.ts'
-import type { LogHeader, LogRecord } from '../../formats/log-record.ts'
-import { Unmaskable, type FieldNode } from './field-node.ts'
+import { isUtf8 } from 'node:buffer'
 import { dashedUuid } from '../../base/hex.ts'
 import { hasGlueHeader } from '../../contract/decoders.ts'
 import { DecodeError, type Decoder, type Layout } from '../../formats/decoders/decoder.ts'
+import {
+  extraDecoders,
+  newDecoding,
+  type Decoding,
+  type DecodingChoice,
+  type SchemaSources,
+} from '../../formats/decoders/decoding.ts'
+import { headerFraming } from '../../formats/decoders/schemas/framings.ts'
+import { afterValue } from '../../formats/json/json-bytes.ts'
+import type { LogHeader, LogRecord } from '../../formats/log-record.ts'
+import { Unmaskable, type FieldNode } from './field-node.ts'
+import { jsonSchemaType } from './json-schemas.ts'
 import { declareAvro, maskAvro } from './mask-avro.ts'
 import { beginsLikeJson, isJsonAfterBom, maskBytes, maskJson, readableText } from './mask-json.ts'
 import { declareProtobuf, maskProtobuf } from './mask-protobuf.ts'
 
+export type RecordParts = Pick<LogRecord, 'key' | 'value' | 'headers'>
+
+export interface PartitionRecord extends RecordParts {
+  readonly partition: number
+  readonly offset: number
+}
+
+/** These name a schema, without which nobody could read the record. */
+const schemaHeaderPattern = /^(?:__(?:key|value)_schema_id|apicurio\.(?:key|value)\.(?:globalId|contentId|encoding|msgType))$/
+
+/** Decodes the keys, values and headers of one topic, and walks their fields with the visitor of a tree. */
+export class TopicParts {
+  readonly decoding: Pick<Decoding, 'needsSchemas' | 'prepare'>
+  readonly #choice: DecodingChoice
+  /** The schemas whose fields are in the tree, with the node at which each was found. */
+  readonly #declared = new WeakMap<object, FieldNode>()
+  /** Keys of this size are integers, even if they look like text by chance. */
+  #integerKeyBytes: number | undefined
+
+  constructor(topic: string, schemas: SchemaSources) {
+    this.#choice = { ...schemas, topic, key: 'auto', value: 'auto' }
+    this.decoding = newDecoding(this.#choice)
+  }
+
+  /** Detects keys that are integers as Kafka's serializers write them. */
+  learnKeys(records: readonly RecordParts[]): void {
+    const keys = records.flatMap(({ key }) => (key === null ? [] : [toBuffer(withoutWindow(key))]))
+    const isBare = (key: Buffer) =>
+      readableText(key) === undefined && extraDecoders(this.#choice, 'key', key, undefined).every(it => it.layout === undefined)
+    this.#integerKeyBytes ??= [4, 8].find(size => keys.filter(key => key.length === size && isBare(key)).length > keys.length / 2)
+  }
+
+  /** Throws Unmaskable, whose message completes "dropped because …". */
+  walk(record: RecordParts, root: FieldNode): RecordParts {
+    return { key: this.key(record, root), value: this.value(record, root), headers: this.headers(record, root) }
+  }
+
+  key(record: RecordParts, root: FieldNode): Uint8Array | null {
+    const { key } = record
+    if (key === null) return null
+    const node = root.member('key')
+    const inner = withoutWindow(key)
+    // The end of a key with a schema may look like a window by chance, so the whole key is tried first.
+    const isWindowed = inner !== key && !this.#fitsSchema(key, record)
+    const masked = walkPart('the key', isWindowed ? inner : key, node, bytes =>
+      bytes.length === this.#integerKeyBytes ? maskBinary(bytes, node) : this.#decode('key', bytes, record, node),
+    )
+    return isWindowed ? Buffer.concat([masked, key.subarray(inner.length)]) : masked
+  }
+
+  value(record: RecordParts, root: FieldNode): Uint8Array | null {
+    const node = root.member('value')
+    return record.value && walkPart('the value', record.value, node, bytes => this.#decode('value', bytes, record, node))
+  }
+
+  headers({ headers }: RecordParts, root: FieldNode): readonly LogHeader[] {
+    if (headers.length === 0) return headers
+    const all = root.member('header')
+    return headers.map(header => {
+      const { name, value } = header
+      const node = all.member(name)
+      if (value === null) return header
+      if (!schemaHeaderPattern.test(name)) return { name, value: walkPart('a header', value, node, it => maskHeader(it, node)) }
+      node.tree.visitor.opaque(node, value, true)
+      return header
+    })
+  }
+
+  #fitsSchema(key: Uint8Array, record: RecordParts): boolean {
+    try {
+      const decoder = extraDecoders(this.#choice, 'key', key, record).find(it => it.layout?.(key) !== undefined)
+      return decoder?.decode(key) !== undefined
+    } catch (error) {
+      if (error instanceof DecodeError) return false
+      throw error
+    }
+  }
+
+  #decode(part: 'key' | 'value', bytes: Buffer, record: RecordParts, node: FieldNode): Uint8Array {
+    for (const decoder of extraDecoders(this.#choice, part, bytes, record)) {
+      const layout = decoder.layout?.(bytes)
+      if (layout === undefined) continue
+      if ('type' in layout && this.#declared.get(layout.type) !== node) {
+        this.#declared.set(layout.type, node)
+        if (layout.format === 'avro') declareAvro(layout.type, node)
+        else declareProtobuf(layout.type, node)
+      }
+      return maskWithSchema(bytes, layout, node, decoder)
+    }
+    // Without its schema, Avro may look like text.
+    const isNamed = headerFraming(part, record.headers, this.#choice.topic, true) !== undefined
+    if (isNamed && !beginsLikeJson(bytes)) throw new Unmaskable(noSchema)
+    return maskWithoutSchema(bytes, node)
+  }
+}
+
+const toBuffer = (bytes: Uint8Array): Buffer =>
+  Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+
+/** The years 2001 to 2100, in milliseconds. The zeros of a schema id at the start of a key don't count. */
+const isTimestampAt = (key: Uint8Array, at: number): boolean =>
+  at > (key[0] === 0 ? 3 : 0) &&
+  key[at] === 0 &&
+  key[at + 1] === 0 &&
+  Math.abs(toBuffer(key).readUIntBE(at + 2, 6) - 2.55e12) < 1.55e12
+
 /**
- * Masks a key, a value or a header. `decoders` are those of its schemas, the likeliest first. A part of `integerBytes` is a number,
- * even if it looks like text by chance. Throws Unmaskable.
+ * Strips the suffix of a windowed key of Kafka Streams: the start of a time window, the end and start of a session, or the start and a
+ * sequence number in a changelog. Streams partitions by the rest. The window stays, like the timestamp of the record.
  */
-function maskPart(part: Uint8Array, decoders: readonly Decoder[], node: FieldNode, integerBytes?: number): Uint8Array {
+export function withoutWindow(key: Uint8Array): Uint8Array {
+  const { length } = key
+  if (isTimestampAt(key, length - 8)) return key.subarray(0, length - (isTimestampAt(key, length - 16) ? 16 : 8))
+  return isTimestampAt(key, length - 12) && key[length - 4] === 0 ? key.subarray(0, length - 12) : key
+}
+
+/** A part that cannot be decoded stays as it is, unless something in it may have to be masked. */
+function walkPart(name: string, part: Uint8Array, node: FieldNode, mask: (bytes: Buffer) => Uint8Array): Uint8Array {
   if (part.length === 0) return part
-  const bytes = Buffer.from(part.buffer, part.byteOffset, part.length)
-  if (part.length === integerBytes) return maskBinary(bytes, node)
   try {
-    const layout = layoutOf(bytes, decoders)
-    return layout === undefined ? withoutSchema(bytes, node) : withSchema(bytes, layout, node)
+    const bytes = toBuffer(part)
+    const masked = mask(bytes)
+    return masked === bytes ? part : masked
   } catch (error) {
-    // Its message may quote the record.
-    throw error instanceof DecodeError ? new Unmaskable('does not match its schema') : error
+    if (!(error instanceof Unmaskable || error instanceof DecodeError)) throw error
+    // The message of a DecodeError may quote the record.
+    const reason = error instanceof Unmaskable ? error : new Unmaskable('does not match its schema')
+    const failure = node.mayHoldMasked ? reason : orUnmaskable(() => node.tree.visitor.opaque(node, part))
+    if (failure instanceof Unmaskable) throw new Unmaskable(`${name} ${failure.message}`)
+    return part
   }
 }
 
-/** Tells the rules about all fields in the schema of a part. */
-function declarePart(part: Uint8Array, decoders: readonly Decoder[], node: FieldNode): void {
-  try {
-    const layout = layoutOf(part, decoders)
-    if (layout?.format === 'avro') declareAvro(layout.type, node)
-    if (layout?.format === 'protobuf') declareProtobuf(layout.type, node)
-  } catch (error) {
-    if (!(error instanceof DecodeError)) throw error
-  }
-}
-
-/** The size of these keys, if most are integers as Kafka's serializers write them. */
-function integerBytesOf(keys: readonly Uint8Array[], decodersOf: (key: Uint8Array) => readonly Decoder[]): number | undefined {
-  const isBare = (key: Uint8Array) =>
-    readableText(Buffer.from(key)) === undefined && decodersOf(key).every(decoder => decoder.layout === undefined)
-  return [4, 8].find(size => keys.filter(key => key.length === size && isBare(key)).length > keys.length / 2)
-}
-
-function layoutOf(bytes: Uint8Array, decoders: readonly Decoder[]): Layout | undefined {
-  for (const decoder of decoders) {
-    const layout = decoder.layout?.(bytes)
-    if (layout !== undefined) return layout
-  }
-  return undefined
-}
-
-function withSchema(bytes: Buffer, layout: Layout, node: FieldNode): Uint8Array {
+function maskWithSchema(bytes: Buffer, layout: Layout, node: FieldNode, decoder: Decoder): Uint8Array {
   if (layout.format === 'avro') return maskAvro(layout.type, bytes, layout.start, node)
   if (layout.format === 'protobuf') return maskProtobuf(layout.type, bytes, layout.start, node)
-  if (layout.format === 'json') return maskJson(bytes, layout.start, node)
-  const masked = maskBytes(bytes.subarray(layout.start), node, 0)
-  return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, layout.start), masked])
+  if (layout.format === 'bytes') {
+    const masked = maskBytes(bytes.subarray(layout.start), node, 0)
+    return masked === undefined ? bytes : Buffer.concat([bytes.subarray(0, layout.start), masked])
+  }
+  const schema = layout.schema()
+  const masked = maskJson(bytes, layout.start, node, 0, schema && jsonSchemaType(schema))
+  // Conditions that span several fields can only be checked on the result.
+  const isInvalid = (it: Uint8Array) => 'misfit' in (decoder.check?.(it) ?? {})
+  if (masked !== bytes && isInvalid(masked) && !isInvalid(bytes))
+    throw new Unmaskable('would violate its JSON schema when masked')
+  return masked
 }
 
-function withoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
+function maskWithoutSchema(bytes: Buffer, node: FieldNode): Uint8Array {
   const needsFields = node.leadsOn && !node.isMasked
   const isBracketed = beginsLikeJson(bytes)
   if (needsFields && isBracketed) return maskJson(bytes, 0, node)
+  if (isBracketed && isWholeJson(bytes)) return maskJson(bytes, 0, node)
   const text = readableText(bytes)
   if (text === undefined) return maskBinary(bytes, node)
   if (needsFields) throw new Unmaskable('is text without fields')
-  return isBracketed && isJsonAfterBom(text) ? maskJson(bytes, 0, node) : Buffer.from(node.leaf(text, 'text') ?? text)
+  // Proposals go by the names of fields, which cannot be found in broken JSON or in XML.
+  if (node.mayHoldMasked && !node.isMasked && /^\s*[{<]/.test(text)) throw new Unmaskable('is not valid JSON')
+  return maskBytes(bytes, node, 0) ?? bytes
+}
+
+const isWholeJson = (bytes: Buffer): boolean =>
+  afterValue(bytes, 0) === bytes.length ? isUtf8(bytes) : isJsonAfterBom(readableText(bytes) ?? '')
+
+/** Headers have no schema, so other binary data in them is replaced byte for byte. */
+function maskHeader(bytes: Buffer, node: FieldNode): Uint8Array {
+  const isBlob = !scalarSizes.includes(bytes.length) && readableText(bytes) === undefined
+  if (!isBlob) return maskWithoutSchema(bytes, node)
+  if (node.isMasked || node.leadsOn) return maskBytes(bytes, node, 0) ?? bytes
+  node.tree.visitor.opaque(node, bytes)
+  return bytes
 }
 
 /** Kafka's serializers write integers in four or eight bytes, and others write UUIDs in sixteen. */
+const scalarSizes = [4, 8, 16]
+const noSchema = 'is binary, and no registry gave its schema'
+
 function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
-  const isSingle = (bytes.length === 4 || bytes.length === 8 || bytes.length === 16) && (node.isMasked || !node.leadsOn)
-  if (!isSingle) throw new Unmaskable(whyUnread(bytes))
+  if (!scalarSizes.includes(bytes.length) || (node.leadsOn && !node.isMasked) || (node.path === 'value' && looksFramed(bytes))) {
+    if (hasGlueHeader(bytes)) throw new Unmaskable('has a schema of AWS Glue, which cannot be masked')
+    throw new Unmaskable(bytes[0] === 0 && bytes.length >= 5 ? noSchema : 'is binary, and has no known schema')
+  }
   if (bytes.length === 16) {
     const uuid = dashedUuid(bytes)
     return Buffer.from((node.leaf(uuid, 'hex') ?? uuid).replaceAll('-', ''), 'hex')
@@ -83,88 +211,10 @@ function maskBinary(bytes: Buffer, node: FieldNode): Uint8Array {
   return masked.subarray(8 - bytes.length)
 }
 
-function whyUnread(bytes: Buffer): string {
-  if (hasGlueHeader(bytes)) return 'has a schema of AWS Glue, which cannot be masked'
-  return bytes[0] === 0 && bytes.length >= 5 ? 'is binary, and no registry gave its schema' : 'is binary, and has no known schema'
-}
+/** A short Avro value can have the size of a UUID, which hardly ever starts with two zero bytes. */
+const looksFramed = (bytes: Buffer): boolean => bytes.length === 16 && bytes[0] === 0 && bytes[1] === 0
 
-export type RecordParts = Pick<LogRecord, 'key' | 'value' | 'headers'>
-
-export interface SampledRecord extends RecordParts {
-  readonly partition: number
-  readonly offset: number
-}
-
-export interface SampledTopic {
-  readonly name: string
-  readonly partitionCount: number
-  /** Their schemas have been loaded. */
-  readonly sample: readonly SampledRecord[]
-}
-
-/** Applies masking rules to the parts of one topic's records. */
-export interface TopicParts extends Pick<Decoding, 'needsSchemas' | 'prepare'> {
-  /** `root` is the root node of the record. Throws Unmaskable, whose message completes "left out because …". */
-  part(name: 'key' | 'value', record: RecordParts, root: FieldNode): Uint8Array | null
-  /** The same list if no rule is about headers. Throws like `part`. */
-  headers(record: RecordParts, root: FieldNode): readonly LogHeader[]
-  /** Tells the rules about all fields in the schemas of a record. */
-  declare(record: RecordParts, root: FieldNode): void
-}
-
-export const automaticDecoding = (topic: string, schemas: SchemaSources) =>
-  ({ ...schemas, topic, key: 'auto', value: 'auto' }) as const
-
-/** These name a schema, without which nobody could read the record. */
-const schemaHeaderPattern = /^(?:__(?:key|value)_schema_id|apicurio\.(?:key|value)\.\w+)$/
-
-export function topicParts({ name: topic, sample }: SampledTopic, schemas: SchemaSources): TopicParts {
-  const choice = automaticDecoding(topic, schemas)
-  const { needsSchemas, prepare } = newDecoding(choice)
-  const keys = sample.flatMap(({ key }) => (key === null ? [] : [key]))
-  const integerBytes = integerBytesOf(keys, key => extraDecoders(choice, 'key', key, undefined))
-  return {
-    needsSchemas,
-    prepare,
-    part(name, record, root) {
-      const bytes = record[name]
-      const node = root.member(name)
-      if (bytes === null || node === undefined) return bytes
-      try {
-        return maskPart(bytes, extraDecoders(choice, name, bytes, record), node, name === 'key' ? integerBytes : undefined)
-      } catch (error) {
-        throw about(`the ${name}`, error)
-      }
-    },
-    headers({ headers }, root) {
-      const all = root.member('header')
-      return all === undefined ? headers : headers.map(header => maskHeader(header, all))
-    },
-    declare(record, root) {
-      for (const name of ['key', 'value'] as const) {
-        const bytes = record[name]
-        const node = root.member(name)
-        if (bytes !== null && node !== undefined) declarePart(bytes, extraDecoders(choice, name, bytes, record), node)
-      }
-    },
-  }
-}
-
-function maskHeader(header: LogHeader, all: FieldNode): LogHeader {
-  const { name, value } = header
-  const node = all.member(name)
-  if (value === null || node === undefined || schemaHeaderPattern.test(name)) return header
-  try {
-    return { name, value: maskPart(value, [], node) }
-  } catch (error) {
-    throw about('a header', error)
-  }
-}
-
-const about = (part: string, error: unknown): unknown =>
-  error instanceof Unmaskable ? new Unmaskable(`${part} ${error.message}`) : error
-
-/** The result, or why there is none. */
+/** Returns the result, or the reason why there is none. */
 export function orUnmaskable<T>(work: () => T): T | Unmaskable {
   try {
     return work()
@@ -174,14 +224,16 @@ export function orUnmaskable<T>(work: () => T): T | Unmaskable {
   }
 }
 
-/** Counts records by the reason why they are left out. There are only a few dozen reasons. */
-export function reasonCounts() {
-  const counts = new Map<string, number>()
-  return {
-    add({ message }: Unmaskable): string {
-      counts.set(message, (counts.get(message) ?? 0) + 1)
-      return message
-    },
-    all: () => Array.from(counts, ([reason, records]) => ({ reason, records })),
+/** Counts records by the reason why they are dropped. There are only a few dozen reasons. */
+export class ReasonCounts {
+  readonly #counts = new Map<string, number>()
+
+  add({ message }: Unmaskable): string {
+    this.#counts.set(message, (this.#counts.get(message) ?? 0) + 1)
+    return message
+  }
+
+  all(): { reason: string; records: number }[] {
+    return Array.from(this.#counts, ([reason, records]) => ({ reason, records }))
   }
 }

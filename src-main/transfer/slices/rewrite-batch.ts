@@ -16,7 +16,7 @@ import { varintBytes, VarintReader, writeVarint } from '../../../broker-core/kaf
 import type { LogHeader } from '../../formats/log-record.ts'
 
 /** A record whose key, value and headers are views into the batch. */
-export interface BatchRecord {
+interface BatchRecord {
   readonly offset: number
   readonly timestampMs: number
   readonly key: Uint8Array | null
@@ -90,7 +90,7 @@ function withRecords(batch: Uint8Array, records: readonly Uint8Array[], header: 
 
 const noHeaders: readonly LogHeader[] = []
 
-const headersOf = (cursor: RecordCursor): readonly LogHeader[] =>
+export const headersOf = (cursor: RecordCursor): readonly LogHeader[] =>
   cursor.headerCount === 0 ? noHeaders : cursor.headers().map(({ key, value }) => ({ name: key, value }))
 
 function changedRecord(cursor: RecordCursor, offsetDelta: number, change: RecordChange): Uint8Array {

@@ -1,9 +1,12 @@
 import type { BatchCodecs } from '../../../broker-core/kafka/records/batch-writer.ts'
-import type { TopicMasker } from '../masking/masker.ts'
+import { batchBaseOffset } from '../../../broker-core/kafka/records/batch-header.ts'
+import { openRecords } from '../../../broker-core/kafka/records/record-reader.ts'
+import type { TopicMasker } from '../masking/topic-masker.ts'
+import type { PartitionRecord } from '../masking/topic-parts.ts'
 import { openMasker, type MaskSource, type MaskRequest } from '../masking/open-masker.ts'
-import type { PlannedTopic } from './plan-slice.ts'
-import { rewriteBatch, type BatchRecord } from './rewrite-batch.ts'
-import type { SliceMask } from './take-slice.ts'
+import { countRecords } from './read-topic.ts'
+import { headersOf, rewriteBatch } from './rewrite-batch.ts'
+import type { SliceMask, SliceScan } from './take-slice.ts'
 import type { SchemaSources } from '../../formats/decoders/decoding.ts'
 import type { Schemas } from '../../formats/decoders/schemas/schemas.ts'
 import { HttpError } from '../../connections/http/http-error.ts'
@@ -12,24 +15,22 @@ import type { SliceSource, SliceContext } from './slice-source.ts'
 import { buildSchema } from './source-schemas.ts'
 import { hasSchemasTopic, readStoredRegistry } from './stored-schemas.ts'
 
-/** Rejects rules that match nothing before any record is written. */
-export async function createSliceMask(
-  source: MaskSource,
-  request: MaskRequest,
-  topics: readonly PlannedTopic[],
-): Promise<SliceMask> {
-  const masker = await openMasker(source, request, topics)
+/** Reads the slice once to survey it. Rejects rules that match nothing before any record is written. */
+export async function createSliceMask(source: MaskSource, request: MaskRequest, { topics, read }: SliceScan): Promise<SliceMask> {
+  const codecs = source.client.env
+  const masker = await openMasker(source, request, topics, (topic, see) =>
+    read(topic, async ({ partition, batches }) => await see(batches.flatMap(batch => readRecords(batch, partition, codecs)))),
+  )
   return {
-    async batch(topic, partition, batch) {
-      const own = masker.of(topic)
-      return own === undefined ? batch : await maskedBatch(batch, partition, own, source.client.env)
-    },
-    summary: masker.summary,
+    batch: (topic, partition, batch) => maskBatch(batch, partition, masker.topics.get(topic) as TopicMasker, codecs),
+    summarize: () => masker.summarize(),
+    masksEverything: request.masking.anonymize === true,
   }
 }
 
-async function maskedBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
-  if (masker.parts.needsSchemas) await masker.parts.prepare(recordsOfBatch(batch, codecs))
+async function maskBatch(batch: Uint8Array, partition: number, masker: TopicMasker, codecs: BatchCodecs): Promise<Uint8Array> {
+  const { decoding } = masker.survey.parts
+  if (decoding.needsSchemas) await decoding.prepare(readRecords(batch, partition, codecs))
   return rewriteBatch(
     batch,
     record => {
@@ -42,13 +43,19 @@ async function maskedBatch(batch: Uint8Array, partition: number, masker: TopicMa
   )
 }
 
-function recordsOfBatch(batch: Uint8Array, codecs: BatchCodecs): readonly BatchRecord[] {
-  const records: BatchRecord[] = []
-  const collect = (record: BatchRecord) => {
-    records.push(record)
-    return 'same' as const
-  }
-  rewriteBatch(batch, collect, codecs)
+function readRecords(batch: Uint8Array, partition: number, codecs: BatchCodecs): PartitionRecord[] {
+  const records: PartitionRecord[] = []
+  if (countRecords(batch) === 0) return records
+  const cursor = openRecords(batch, 0, codecs.compression)
+  const baseOffset = batchBaseOffset(batch, 0)
+  while (cursor.next())
+    records.push({
+      partition,
+      offset: baseOffset + cursor.offsetDelta,
+      key: cursor.key(),
+      value: cursor.value(),
+      headers: headersOf(cursor),
+    })
   return records
 }
 

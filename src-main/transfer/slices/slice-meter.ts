@@ -40,10 +40,15 @@ export class SliceMeter {
     this.#report({})
   }
 
+  /** Masking reads all records once before it writes any. */
+  beginSurvey(offsetsTotal: number): void {
+    this.#reading = { sinceMs: this.#env.clock.monotonicMs(), offsets: 0, offsetsTotal }
+  }
+
   /** `takesAll` is true if there is no filter, so that the number of offsets estimates the number of records. */
   beginReading(offsetsTotal: number, takesAll: boolean): void {
     this.#reading = { sinceMs: this.#env.clock.monotonicMs(), offsets: 0, offsetsTotal }
-    this.#report({ phase: 'reading', fraction: 0, recordsTotal: takesAll ? offsetsTotal : null })
+    this.#report({ phase: 'reading', fraction: 0, bytes: 0, recordsTotal: takesAll ? offsetsTotal : null })
   }
 
   beginDescribing(): void {
@@ -119,11 +124,21 @@ async function decodeForDisplay({ key, value, headers: given }: RecordView, deco
   return { key: textOf('key', key), value: textOf('value', value) }
 }
 
-export const summarizeSlice = ({ takenAtMs, source, masked, leftOut, topics, groups, schemas }: SliceContents): SliceSummary => ({
+export const summarizeSlice = ({
   takenAtMs,
   source,
   masked,
   leftOut,
+  masking,
+  topics,
+  groups,
+  schemas,
+}: SliceContents): SliceSummary => ({
+  takenAtMs,
+  source,
+  masked,
+  leftOut,
+  ...(masking && { masking }),
   topics: topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.length,

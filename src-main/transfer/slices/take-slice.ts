@@ -4,11 +4,13 @@ import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { badInput, cancelled, reasonOf, toFailure, refused, plainReason } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { FailureError } from '../../contract/failure.ts'
-import type { SliceContents, SlicedTopic } from '../../contract/slice-contents.ts'
+import type { SliceContents, SlicedGroup, SlicedTopic } from '../../contract/slice-contents.ts'
 import type { SliceWriter } from './bundle/slice.ts'
-import { countRecords, readTopic, type TakenBatches } from './read-topic.ts'
+import { countRecords, readTopic, type TakenBatches, type TopicReadOptions } from './read-topic.ts'
 import { resolveTopics, offsetsIn, planTopics, type PlannedTopic, selectionIn, type SliceSelection } from './plan-slice.ts'
 import { readGroups } from './slice-groups.ts'
+import { SecretFinder, withoutConnectConfigs } from './slice-secrets.ts'
+import type { MaskSummary } from '../masking/masker.ts'
 import { SliceMeter, type MeterOptions, noProgress, summarizeSlice } from './slice-meter.ts'
 import { createSchemaCollector, type SchemaCollector } from './slice-schemas.ts'
 import { createNotes, type SliceSource, type SliceContext } from './slice-source.ts'
@@ -30,13 +32,20 @@ export interface SliceMask {
   /** Called for each batch that has records. Must preserve its offsets, as `rewriteBatch` does. */
   batch(topic: string, partition: number, batch: Uint8Array): Promise<Uint8Array>
   /** Called after the last batch. */
-  summary(): Pick<SliceContents, 'masked' | 'leftOut'> & { readonly warnings?: readonly string[] }
+  summarize(): MaskSummary
+  readonly masksEverything: boolean
+}
+
+/** Lets masking read the selected records before any are written. */
+export interface SliceScan {
+  readonly topics: readonly string[]
+  read(topic: string, see: (taken: TakenBatches) => Promise<void>): Promise<void>
 }
 
 export interface TakeOptions extends MeterOptions {
   readonly signal: AbortSignal
-  /** Called with the slice's topics before the first record is read. May throw to reject the slice. */
-  readonly maskFor?: (topics: readonly PlannedTopic[]) => Promise<SliceMask | undefined>
+  /** Called before the first record is written. May throw to reject the slice. */
+  readonly maskFor?: (scan: SliceScan) => Promise<SliceMask | undefined>
   /** The slice fails if the source doesn't respond for this long. Default: 30 s. */
   readonly timeoutMs?: number
 }
@@ -77,64 +86,106 @@ async function readSlice(
   const takenAtMs = clock.nowMs()
   const { start, untilMs, untilOffset, newest, filter = null } = request
   const isPartial = start.kind !== 'oldest' || (untilMs ?? untilOffset ?? newest ?? filter) !== null
-  const names = await resolveTopics(context, request.topics)
+  const resolved = await resolveTopics(context, request.topics)
+  const names = request.topics === null ? await withoutConnectConfigs(context, resolved) : resolved
   // Read committed offsets before end offsets, so that none is beyond the end of its partition.
   const groups = await readGroups(context, names, request.groups)
   const settings = await readTopicSettings(context, names)
   const planned = await planTopics(context, names, request)
-  const mask = await options.maskFor?.(planned)
+  const reader = { context, request, meter, timeoutMs: options.timeoutMs ?? 30_000 }
+  const mask = await options.maskFor?.(createScan(reader, planned))
+  const secrets = mask === undefined ? new SecretFinder(context.client.env.compression) : undefined
   const schemas = await createSchemaCollector(context, request.topics === null)
   meter.beginReading(offsetsIn(planned.flatMap(it => it.ranges)), filter === null)
-  const keep = createBatchSink({ context, writer, mask, schemas, meter, request })
+  const keep = createBatchSink({ ...reader, writer, mask, schemas, secrets })
   const topics: SlicedTopic[] = []
   let damaged = 0
   for (const topic of planned) {
-    // A slice keeps aborted records too, because consumers with read_uncommitted see them at the source.
-    const selection = { ...selectionIn(topic.name, request), isolation: 'read-uncommitted' } as const
-    const search =
-      filter === null ? undefined : createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) })
-    const read = await readTopic(context, topic, { search, keep, timeoutMs: options.timeoutMs ?? 30_000 })
-    const failure = search?.failure() ?? null
-    if (failure !== null) throw badInput(failure)
-    for (const note of search?.notes() ?? []) context.note(`In ${topic.name}, ${note}.`)
+    const read = await readSelected(reader, topic, keep)
     topics.push({ name: topic.name, settings: settings.get(topic.name) ?? {}, partitions: read.partitions })
     damaged += read.damaged
     if (isPartial && read.partitions.every(it => it.records === 0)) context.note(`No record of ${topic.name} was taken.`)
   }
   meter.beginDescribing()
-  const { masked = [], leftOut = [], warnings = [] } = mask?.summary() ?? {}
-  for (const warning of warnings) context.note(warning)
+  const { masked = [], leftOut = [], reports } = mask?.summarize() ?? {}
   const lost = damaged === 0 ? [] : [{ reason: 'they are damaged at the source', records: damaged }]
+  const usedSchemas = await schemas.fetch()
+  for (const sentence of secrets?.describe(usedSchemas) ?? []) context.note(sentence)
   return {
     takenAtMs,
     source: context.name,
     topics,
-    schemas: await schemas.fetch(),
-    groups,
+    schemas: usedSchemas,
+    groups: mask?.masksEverything === true ? groups.map(withoutMetadata) : groups,
     masked,
     leftOut: [...lost, ...leftOut],
+    ...(reports && { masking: reports }),
   }
 }
 
-interface SinkOptions {
+/** Applications may store anything with a committed offset. */
+const withoutMetadata = (group: SlicedGroup): SlicedGroup => ({
+  ...group,
+  positions: group.positions.map(position => ({ ...position, metadata: '' })),
+})
+
+interface SliceReader {
   readonly context: SliceContext
-  readonly writer: SliceWriter
-  readonly mask: SliceMask | undefined
-  readonly schemas: SchemaCollector
-  readonly meter: SliceMeter
   readonly request: SliceRequest
+  readonly meter: SliceMeter
+  readonly timeoutMs: number
 }
 
-const createBatchSink =
-  ({ context, writer, mask, schemas, meter, request }: SinkOptions) =>
-  async (taken: TakenBatches): Promise<number> => {
-    const { topic, partition } = taken
+async function readSelected(
+  { context, request, meter, timeoutMs }: SliceReader,
+  topic: PlannedTopic,
+  keep: TopicReadOptions['keep'],
+) {
+  // A slice keeps aborted records too, because consumers with read_uncommitted see them at the source.
+  const selection = { ...selectionIn(topic.name, request), isolation: 'read-uncommitted' } as const
+  const search = request.filter ? createSearch(selection, { ...context, decoding: context.decodingOf?.(topic.name) }) : undefined
+  const throttled = async (taken: TakenBatches) => {
     // The next fetch is sent only after this returns, so waiting here throttles the source.
     const earlyMs = meter.aheadOfRateMs(request.bytesPerSecond, request.recordsPerSecond ?? null)
     if (earlyMs > 0) await pause(context.client.env.timers, earlyMs, context.signal)
     context.signal.throwIfAborted()
+    return await keep(taken)
+  }
+  const read = await readTopic(context, topic, { search, keep: throttled, timeoutMs })
+  const failure = search?.failure() ?? null
+  if (failure !== null) throw badInput(failure)
+  for (const note of search?.notes() ?? []) context.note(`In ${topic.name}, ${note}.`)
+  return read
+}
+
+function createScan(reader: SliceReader, planned: readonly PlannedTopic[]): SliceScan {
+  reader.meter.beginSurvey(offsetsIn(planned.flatMap(it => it.ranges)))
+  return {
+    topics: planned.map(it => it.name),
+    async read(name, see) {
+      await readSelected(reader, planned.find(it => it.name === name) as PlannedTopic, async taken => {
+        await see(taken)
+        await reader.meter.add({ ...taken, batches: [] }, 0, undefined)
+        return 0
+      })
+    },
+  }
+}
+
+interface SinkOptions extends SliceReader {
+  readonly writer: SliceWriter
+  readonly mask: SliceMask | undefined
+  readonly schemas: SchemaCollector
+  readonly secrets: SecretFinder | undefined
+}
+
+const createBatchSink =
+  ({ writer, mask, schemas, secrets, meter }: SinkOptions) =>
+  async (taken: TakenBatches): Promise<number> => {
+    const { topic, partition } = taken
     const batches = mask === undefined ? taken.batches : await maskedBatches(taken, mask)
     schemas.see(topic, batches)
+    secrets?.see(taken)
     if (batches.length > 0) await writer.write(topic, partition, batches)
     const records = batches.reduce((sum, batch) => sum + countRecords(batch), 0)
     await meter.add(taken, records, mask && batches)

@@ -28,8 +28,8 @@ export function OpenBundleDialog({ page, onClose }: { readonly page: string; rea
   const reason = useBusyReason() ?? (bundle === undefined ? words.missing : namesProblem(names))
   const importBundle = () => {
     if (reason !== undefined) return
-    const source = { name: fileName, note: texts.run.isOnlyRead }
-    startSlice({ page, source, file: null, names, masked: [] }, signal => bridge.stream('slices.open', { path, names }, signal))
+    const source = { name: fileName, note: texts.run.readOnly }
+    startSlice({ page, source, file: null, names }, signal => bridge.stream('slices.open', { path, names }, signal))
     onClose()
   }
   // Uploading another file with the same name yields the same path, so the preview must be reloaded.
@@ -76,7 +76,7 @@ export function SaveBundleDialog({ connection, name, onClose }: SaveBundleDialog
   const save = () => {
     if (reason !== undefined) return
     const request = { connection, snapshot: name, topics: null, groups: null, target: { kind: 'bundle', ...file, path } } as const
-    const description = { page: connection, source: { name, note: texts.run.isOnlyRead }, file: path, names: {}, masked: [] }
+    const description = { page: connection, source: { name, note: texts.run.readOnly }, file: path, names: {} }
     startSlice(description, signal => bridge.stream('slices.take', request, signal))
     onClose()
   }

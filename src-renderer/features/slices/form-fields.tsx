@@ -18,7 +18,7 @@ export const Line = ({ name, children }: { readonly name: string; readonly child
   </div>
 )
 
-export const Tag = ({ label, hint, children }: Omit<SearchOption, 'value'> & { readonly children?: ReactNode }) => (
+const Tag = ({ label, hint, children }: Omit<SearchOption, 'value'> & { readonly children?: ReactNode }) => (
   <span className={styles.tag}>
     <span className="cut" title={hint ?? label}>
       {label}
@@ -30,13 +30,12 @@ export const Tag = ({ label, hint, children }: Omit<SearchOption, 'value'> & { r
 interface TagsProps {
   readonly chosen: readonly string[]
   readonly options: readonly SearchOption[]
-  readonly typedOption?: (text: string) => SearchOption
   readonly add: string
   readonly onChange: (chosen: readonly string[]) => void
 }
 
 /** A multi-select that shows the selected options as removable tags. */
-export function Tags({ chosen, options, typedOption, add, onChange }: TagsProps) {
+export function Tags({ chosen, options, add, onChange }: TagsProps) {
   return (
     <>
       {chosen.map(value => {
@@ -45,7 +44,7 @@ export function Tags({ chosen, options, typedOption, add, onChange }: TagsProps)
           <Tag key={value} {...option}>
             <button
               type="button"
-              aria-label={words.takeOut(option.label)}
+              aria-label={words.remove(option.label)}
               onClick={() => onChange(chosen.filter(it => it !== value))}
             >
               <X size={12} aria-hidden />
@@ -53,7 +52,7 @@ export function Tags({ chosen, options, typedOption, add, onChange }: TagsProps)
           </Tag>
         )
       })}
-      {(typedOption !== undefined || options.some(it => !chosen.includes(it.value))) && (
+      {options.some(it => !chosen.includes(it.value)) && (
         <SearchSelect
           label={add}
           shown={`+ ${add}`}
@@ -62,7 +61,6 @@ export function Tags({ chosen, options, typedOption, add, onChange }: TagsProps)
           isWide
           className={styles.add}
           options={() => options.filter(it => !chosen.includes(it.value))}
-          typedOption={typedOption}
           onChange={value => onChange([...new Set([...chosen, value])])}
           placeholder={words.search}
           nothing={words.nothingFound}

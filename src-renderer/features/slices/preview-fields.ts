@@ -40,6 +40,3 @@ export function selectFields(fields: readonly PreviewedField[], count: number): 
   const shown = new Set([...fields.filter(it => it.after !== null), ...fields.filter(it => it.after === null)].slice(0, count))
   return fields.filter(it => shown.has(it))
 }
-
-/** Drops the `value.` prefix that most fields have, unless the rest would look like a key, value or header path. */
-export const shortField = (field: string): string => field.replace(/^value\.(?!(?:key|value|header)\b)/, '')

@@ -1,7 +1,7 @@
 import { ArrowRight, Lock } from 'lucide-react'
 import type { ReactNode } from 'react'
 import type { PreviewedField } from '../../../src-main/contract/views/masking.ts'
-import { shortField } from './preview-fields.ts'
+import { shortField } from '../../common/masking/anonymize.ts'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 

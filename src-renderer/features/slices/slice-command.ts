@@ -12,10 +12,8 @@ export function sliceCommand({ topics, span, groups, masking, bytesPerSecond, ta
     ...(topics ?? []).map((topic): Option => ['--topic', topic]),
     ...spanOptions(span ?? { kind: 'all' }),
     ...(groups ?? []).map((group): Option => ['--group', group]),
-    ...(masking?.rules ?? []).map(({ topic, field, as, isOptional }): Option => {
-      const where = topic && topics?.length !== 1 ? `${topic}:` : ''
-      return [isOptional ? '--mask-optional' : '--mask', `${where}${field}${as ? `=${as}` : ''}`]
-    }),
+    ...(masking?.anonymize === true ? [['--anonymize'] as const] : []),
+    ...(masking?.keep ?? []).map(({ topic, field }): Option => ['--keep', topics?.length === 1 ? field : `${topic}:${field}`]),
     ...optional('--rate', bytesPerSecond ? `${bytesPerSecond / 1_000}kB` : null),
     ...targetOptions(target),
   ]

@@ -5,7 +5,8 @@ import { PageLink } from '../../navigation/page-link.tsx'
 import type { Route } from '../../navigation/pages.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { formatTime } from '../../widgets/time.ts'
-import { shortField } from './preview-fields.ts'
+import { shortField } from '../../common/masking/anonymize.ts'
+import { MaskReportView } from '../../common/masking/kept-fields.tsx'
 import styles from './slices.module.css'
 import { texts } from './texts.ts'
 
@@ -25,10 +26,15 @@ export function Contents({ summary, file, notes = [], importedInto: connection }
   const zone = useTimeZone()
   const linked = (name: string, route: (connection: string) => Route) =>
     connection === undefined ? name : <PageLink route={route(connection)}>{name}</PageLink>
+  // The reports have the same order as the topics, which an import may have renamed.
+  const reports = new Map(summary.topics.map((it, at) => [it.name, summary.masking?.slice(at, at + 1) ?? []]))
   const topics = list(summary.topics, ({ name: topic, records, partitions }) => (
     <>
       {linked(topic, connection => ({ kind: 'topic', connection, topic, view: 'messages' }))}{' '}
       <span className="muted">{words.topic(records, partitions)}</span>
+      {reports.get(topic)?.map(report => (
+        <MaskReportView key={report.topic} report={report} />
+      ))}
     </>
   ))
   const facts: [string, ReactNode][] = [
@@ -40,7 +46,7 @@ export function Contents({ summary, file, notes = [], importedInto: connection }
       list(summary.groups, ({ name: group }) => linked(group, connection => ({ kind: 'group', connection, group }))),
     ],
     [words.schemas, summary.schemas > 0 && formatCount(summary.schemas)],
-    [words.masked, summary.masked.slice(0, 1_000).map(shortField).join(', ') || words.nothing],
+    [words.masked, summary.masking === undefined && (summary.masked.slice(0, 1_000).map(shortField).join(', ') || words.nothing)],
     [words.leftOut, list(summary.leftOut, it => <span className="warn">{words.because(it.records, it.reason)}</span>)],
     [words.notes, list(notes, note => note)],
   ]

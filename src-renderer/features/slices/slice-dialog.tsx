@@ -4,6 +4,7 @@ import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useTopics } from '../../bridge/use-topics.ts'
 import { connectionColour, useConnection, useConnections } from '../../common/cluster/connections.ts'
+import { addConnection } from '../../navigation/page-actions.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
 import { CopyableCode } from '../../widgets/code-block.tsx'
@@ -14,7 +15,7 @@ import { Select } from '../../widgets/select.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { useLast, useDebounced } from '../../widgets/use-debounced.ts'
 import { FileFields, Line, LocalNames, Tags } from './form-fields.tsx'
-import { PrivateFields } from './private-fields.tsx'
+import { MaskingSection } from './masking-section.tsx'
 import { sliceCommand } from './slice-command.ts'
 import {
   localNames,
@@ -45,7 +46,7 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
   const change = (changed: Partial<SliceForm>) => setForm(now => ({ ...now, ...changed }))
   const from = useConnection(form.connection)
   const local = useLocalConnection()
-  const source = { name: from?.name ?? '', note: texts.run.isOnlyRead, colour: from && connectionColour(from) }
+  const source = { name: from?.name ?? '', note: texts.run.readOnly, colour: from && connectionColour(from) }
   const { span, settledSpan, plan, known } = usePlan(form)
   const names = localNames(known?.takenNames.filter(it => form.topics.includes(it)) ?? [], form.names, source.name)
   const request = buildSliceRequest(form, span, names)
@@ -53,8 +54,7 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
   const reason = useBusyReason() ?? problem
   const file = form.target === 'bundle' ? form.file.path : null
   const submit = (sliceRequest: SliceRequest) => {
-    const masked = [...new Set(sliceRequest.masking?.rules.map(it => it.field))]
-    startSlice({ page, source, file, names, masked, form }, signal => bridge.stream('slices.take', sliceRequest, signal))
+    startSlice({ page, source, file, names, form }, signal => bridge.stream('slices.take', sliceRequest, signal))
     onClose()
   }
   return (
@@ -80,13 +80,20 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
         </>
       }
     >
-      <Source form={form} onChange={change} />
+      <Source
+        form={form}
+        onChange={change}
+        onAddConnection={() => {
+          onClose()
+          addConnection()
+        }}
+      />
       <SpanLine form={form} onChange={change} />
       {known !== undefined && <Groups form={form} onChange={change} plan={known} />}
       <Target form={form} onChange={change} names={names} hasLocal={local !== undefined} />
-      <PrivateFields
+      <MaskingSection
         form={form}
-        onForm={setForm}
+        onChange={change}
         span={settledSpan}
         source={source}
         targetOf={topic => targetSide({ file, names }, local, topic)}
@@ -134,7 +141,7 @@ interface PartProps {
   readonly onChange: (changed: Partial<SliceForm>) => void
 }
 
-function Source({ form, onChange }: PartProps) {
+function Source({ form, onChange, onAddConnection }: PartProps & { readonly onAddConnection: () => void }) {
   const connections = useConnections(state => state.connections)
   const list = useTopics(form.connection)
   const options = useMemo(
@@ -152,10 +159,9 @@ function Source({ form, onChange }: PartProps) {
           label={words.sourceLabel}
           value={form.connection}
           options={connections.map(({ id, name }) => ({ value: id, label: name }))}
-          onChange={connection =>
-            onChange({ connection, topics: [], groups: [], privateFields: new Map(), proposals: new Map() })
-          }
+          onChange={connection => onChange({ connection, topics: [], groups: [], keptFields: new Map() })}
         />
+        <Button onClick={onAddConnection}>{words.addConnection}</Button>
         <span className="muted">{words.rate}</span>
         <Select
           label={words.rate}
@@ -169,7 +175,7 @@ function Source({ form, onChange }: PartProps) {
         {list?.failure ? (
           <FailureText failure={list.failure} />
         ) : (
-          options.length === 0 && <span className="muted">{list === undefined ? words.asking : words.noTopics}</span>
+          options.length === 0 && <span className="muted">{list === undefined ? words.loadingTopics : words.noTopics}</span>
         )}
       </Line>
     </>

@@ -1,6 +1,7 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import { parseTime, type TimeParseOptions } from '../../../src-main/contract/text/parse-time.ts'
-import type { Masking, MaskRule } from '../../../src-main/contract/masking.ts'
+import { parseEndTime, parseTime, type TimeParseOptions } from '../../../src-main/contract/text/parse-time.ts'
+import type { Masking } from '../../../src-main/contract/masking.ts'
+import { anonymizeExcept } from '../../common/masking/anonymize.ts'
 import { texts } from './texts.ts'
 
 const words = texts.problems
@@ -23,10 +24,8 @@ export interface SliceForm {
   readonly typed: Readonly<Record<SpanField, string>>
   readonly groups: readonly string[]
   readonly isMasked: boolean
-  /** By topic. A topic is missing until its fields have been proposed. */
-  readonly privateFields: ReadonlyMap<string, readonly MaskRule[]>
-  /** By topic: every field proposed so far, and the span of the latest proposal. */
-  readonly proposals: ReadonlyMap<string, { readonly span: string; readonly fields: readonly string[] }>
+  /** By topic, the fields that stay unmasked. */
+  readonly keptFields: ReadonlyMap<string, readonly string[]>
   readonly bytesPerSecond: number | null
   readonly target: 'local' | 'bundle'
   /** The target topic names that the user has entered, by source topic. */
@@ -41,8 +40,7 @@ export const newForm = (connection: string, topics: readonly string[], target: S
   typed: { records: '10000', from: '', until: '', first: '', last: '', key: '' },
   groups: [],
   isMasked: true,
-  privateFields: new Map(),
-  proposals: new Map(),
+  keptFields: new Map(),
   bytesPerSecond: null,
   target,
   names: new Map(),
@@ -63,9 +61,9 @@ function parseWholeNumber(text: string, problem: string): number | null | Proble
   return /^(?:\d{1,15}|\d{1,3}(?:,\d{3}){1,4})$/.test(text.trim()) ? Number(text.replaceAll(',', '')) : { problem }
 }
 
-function parseTimeField(text: string, reading: TimeParseOptions): number | null | Problem {
+function parseTimeField(text: string, reading: TimeParseOptions, parse = parseTime): number | null | Problem {
   if (text.trim() === '') return null
-  const time = parseTime(text, reading)
+  const time = parse(text, reading)
   return 'problem' in time ? { problem: time.problem } : time.timestampMs
 }
 
@@ -88,11 +86,15 @@ export function parseSpan({ span: kind, typed }: SliceForm, reading: TimeParseOp
       return typeof records === 'number' && records > 0 ? { kind, records } : { problem: words.records }
     }
     case 'times':
-      return between(parseTimeField(typed.from, reading), parseTimeField(typed.until, reading), (fromMs, untilMs) => ({
-        kind,
-        fromMs,
-        untilMs,
-      }))
+      return between(
+        parseTimeField(typed.from, reading),
+        parseTimeField(typed.until, reading, parseEndTime),
+        (fromMs, untilMs) => ({
+          kind,
+          fromMs,
+          untilMs,
+        }),
+      )
     case 'offsets': {
       const offset = (text: string) => parseWholeNumber(text, words.offset)
       return between(offset(typed.first), offset(typed.last), (first, last) => ({ kind, first, last }))
@@ -100,27 +102,8 @@ export function parseSpan({ span: kind, typed }: SliceForm, reading: TimeParseOp
   }
 }
 
-const hasProposal = (form: SliceForm, topic: string, span: Span): boolean =>
-  form.proposals.get(topic)?.span === JSON.stringify(span)
-
-/** Adds newly proposed fields, since another span may reveal more. A field that the user has removed is not added again. */
-export function withProposal(form: SliceForm, topic: string, span: Span, rules: readonly MaskRule[]): SliceForm {
-  if (hasProposal(form, topic, span)) return form
-  const before = form.proposals.get(topic)?.fields ?? []
-  const chosen = form.privateFields.get(topic) ?? []
-  const added = rules.filter(({ field }) => !before.includes(field) && !chosen.some(it => it.field === field))
-  const proposal = { span: JSON.stringify(span), fields: [...before, ...added.map(it => it.field)] }
-  return {
-    ...form,
-    privateFields: new Map(form.privateFields).set(topic, [...chosen, ...added]),
-    proposals: new Map(form.proposals).set(topic, proposal),
-  }
-}
-
-export function maskingOf({ isMasked, topics, privateFields }: SliceForm): Masking | null {
-  const rules = topics.flatMap(topic => privateFields.get(topic) ?? [])
-  return isMasked && rules.length > 0 ? { rules } : null
-}
+export const maskingOf = ({ isMasked, topics, keptFields }: SliceForm): Masking | null =>
+  isMasked ? anonymizeExcept([...keptFields].filter(([topic]) => topics.includes(topic))) : null
 
 /** Names each topic that already exists locally: the name that the user entered, or a default such as `orders-from-production`. */
 export const localNames = (
@@ -135,13 +118,10 @@ export function namesProblem(names: Readonly<Record<string, string>>): string | 
   return topic === undefined ? undefined : words.localName(topic)
 }
 
-/** Builds the request. Returns a problem until private fields have been proposed, so that a quick click cannot copy them unmasked. */
 export function buildSliceRequest(form: SliceForm, span: Span | Problem, names: Record<string, string>): SliceRequest | Problem {
   const { connection, topics, bytesPerSecond, file } = form
   if (topics.length === 0) return { problem: words.noTopic }
   if ('problem' in span) return span
-  const unproposed = form.isMasked ? topics.find(topic => !hasProposal(form, topic, span)) : undefined
-  if (unproposed !== undefined) return { problem: words.unproposed(unproposed) }
   const path = file.path.trim()
   const problem = form.target === 'local' ? namesProblem(names) : path === '' ? texts.file.missing : undefined
   if (problem !== undefined) return { problem }

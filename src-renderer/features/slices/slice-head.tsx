@@ -5,9 +5,8 @@ import { Button } from '../../widgets/button.tsx'
 import { ProgressBar } from '../../widgets/progress-bar.tsx'
 import { FailureText } from '../../widgets/states.tsx'
 import { Contents } from './slice-contents.tsx'
-import { Tag } from './form-fields.tsx'
 import { RecordCards } from './record-cards.tsx'
-import { selectFields, compareFields, shortField } from './preview-fields.ts'
+import { selectFields, compareFields } from './preview-fields.ts'
 import type { SliceForm } from './slice-form.ts'
 import { closeSliceRun, estimateRemainingMs, summarizeRun, type SliceRun, targetSide, useLocalConnection } from './slice-run.ts'
 import styles from './slices.module.css'
@@ -55,7 +54,7 @@ export function SliceHead({ run, onChange }: { readonly run: SliceRun; readonly 
 }
 
 function SliceProgressView({ run }: { readonly run: SliceRun }) {
-  const { progress, masked } = run
+  const { progress, form } = run
   const recent = progress?.recent ?? null
   const target = targetSide(run, useLocalConnection(), recent?.topic ?? '')
   const waitMs = estimateRemainingMs(run)
@@ -75,16 +74,7 @@ function SliceProgressView({ run }: { readonly run: SliceRun }) {
           {step}&nbsp;
         </span>
       </RecordCards>
-      {masked.length > 0 && (
-        <div className={styles.tags}>
-          <span className="muted">{texts.masking.replaced}</span>
-          {masked.map(field => (
-            <Tag key={field} label={shortField(field)} />
-          ))}
-          <span className="grow" />
-          <span className="muted">{texts.masking.same}</span>
-        </div>
-      )}
+      {form?.isMasked === true && <p className="muted">{texts.masking.same}</p>}
     </div>
   )
 }

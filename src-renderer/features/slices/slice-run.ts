@@ -23,7 +23,6 @@ export interface SliceDescription {
   /** The target bundle, or null if the target is the local cluster. */
   readonly file: string | null
   readonly names: Readonly<Record<string, string>>
-  readonly masked: readonly string[]
   /** The submitted form, so that the user can change it and retry. */
   readonly form?: SliceForm
 }
@@ -84,7 +83,7 @@ function notifyIfHidden(run: SliceRun): void {
 
 const sumRecords = (all: readonly { readonly records: number }[]): number => all.reduce((total, it) => total + it.records, 0)
 
-export function summarizeRun({ phase, progress, source: { name: source }, file, masked, form }: SliceRun): {
+export function summarizeRun({ phase, progress, source: { name: source }, file, form }: SliceRun): {
   main: string
   rest: string
   tone: 'bad' | 'good'
@@ -93,13 +92,16 @@ export function summarizeRun({ phase, progress, source: { name: source }, file, 
   if (phase === 'running') {
     const records = form?.span === 'newest' ? words.newestOf : words.records
     const what = form?.topics.length === 1 ? `${records} of ${form.topics[0]}` : records
-    const rest = form === undefined ? '' : words.replaced(masked.length)
+    const rest = form === undefined ? '' : form.isMasked ? words.anonymizing : words.notMasked
     return { main: (file === null ? words.arriving : words.leaving)(what, source), rest, tone: 'good' }
   }
   const report = progress?.report
   if (!report) return { main: words.failed(source), rest: '', tone: 'bad' }
   const { topics, leftOut, bundle } = report
-  const rest = sumRecords(leftOut) > 0 ? words.wereLeftOut(sumRecords(leftOut)) : words.replaced(report.masked.length)
+  const risks = report.masking?.flatMap(it => it.looksPrivate).length ?? 0
+  const masked =
+    risks > 0 ? words.keptPrivate(risks) : report.masked.length === 0 ? words.notMasked : words.masked(report.masked.length)
+  const rest = sumRecords(leftOut) > 0 ? words.wereLeftOut(sumRecords(leftOut)) : masked
   return { main: (bundle === null ? words.arrived : words.written)(sumRecords(topics), source), rest, tone: 'good' }
 }
 

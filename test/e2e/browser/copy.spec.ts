@@ -41,6 +41,7 @@ test('a row and a topic are copied, and a stopped copy continues', async ({ page
   await openDialog()
   await dialog.getByLabel('To topic').fill('copied-to')
   await dialog.getByLabel('Records per second').fill('60')
+  await expect(dialog.getByRole('list', { name: /^Masking of/ })).toContainText('kept: nothing')
   await expect(dialog.getByRole('status')).toContainText('600 records will go to copied-to')
   await dialog.getByRole('button', { name: 'Copy 600 records' }).click()
   await expect(dialog.getByText(/^[1-9]\d* records/)).toBeVisible()
@@ -82,6 +83,7 @@ async function askToCopy(page: Page, to: string): Promise<void> {
   await page.getByRole('button', { name: 'Export and import' }).click()
   await page.getByRole('menuitem', { name: 'Copy to…' }).click()
   await page.getByRole('dialog').getByLabel('To topic').fill(to)
+  await page.getByRole('checkbox', { name: 'Anonymize' }).uncheck()
 }
 
 const values = (numbers: number[]) => numbers.map(number => new RegExp(`(even|odd)-${number}`))
@@ -123,6 +125,7 @@ test('selected rows are copied', async ({ page, serve }) => {
   await page.getByRole('menuitem', { name: 'Copy to…' }).click()
   await expect(dialog.getByLabel('The 4 selected records')).toBeChecked()
   await dialog.getByLabel('To topic').fill('picked-to')
+  await dialog.getByRole('checkbox', { name: 'Anonymize' }).uncheck()
   await dialog.getByRole('button', { name: 'Copy 4 records' }).click()
   await dialog.getByRole('button', { name: 'Open target topic' }).click()
   await expect(recordRows(page).filter({ hasText: /k\d/ })).toHaveText(values([6, 4, 1, 0]))

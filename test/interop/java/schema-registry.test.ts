@@ -6,8 +6,9 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { expect, it, onTestFinished } from 'vitest'
 import { openSchemaRegistry } from '../../../src-main/schema-registry/schema-registry.ts'
+import { startCanaryCluster } from '../../helpers/canary-cluster.ts'
 import { startCluster } from '../../helpers/in-process-cluster.ts'
-import { hasProgram } from './kafka-jars.mjs'
+import { fetchJars, hasProgram } from './kafka-jars.mjs'
 
 const run = promisify(execFile)
 const folder = fileURLToPath(new URL('schema-registry', import.meta.url))
@@ -26,6 +27,14 @@ async function jarsOfClient(): Promise<string> {
   const copy = ['-q', '-B', '-f', join(folder, 'pom.xml'), 'dependency:copy-dependencies', `-DoutputDirectory=${jars}`]
   await run('mvn', copy)
   return join(jars, '*')
+}
+
+async function installPythonClient(): Promise<string> {
+  const environment = join(cache, 'python-schema-registry')
+  const python = join(environment, 'bin', 'python')
+  await run('python3', ['-m', 'venv', environment])
+  await run(python, ['-m', 'pip', 'install', '-q', pythonClient])
+  return python
 }
 
 async function registryUrl(): Promise<string> {
@@ -51,12 +60,42 @@ it.skipIf(missing !== undefined)('serves Spring’s client: records of two versi
 })
 
 it('serves every serializer of confluent-kafka for Python, with ids in front of values and GUIDs in headers', async () => {
-  const environment = join(cache, 'python-schema-registry')
-  const python = join(environment, 'bin', 'python')
-  await run('python3', ['-m', 'venv', environment])
-  await run(python, ['-m', 'pip', 'install', '-q', pythonClient])
-  const { stdout } = await run(python, [join(folder, 'round_trip.py'), await registryUrl()])
+  const { stdout } = await run(await installPythonClient(), [join(folder, 'round_trip.py'), await registryUrl()])
   const kinds = ['avro', 'json', 'protobuf']
   const lines = ['prefix', 'header'].flatMap(place => kinds.map(kind => `${kind} ${place} True`))
   expect(stdout.trim().split('\n')).toEqual(lines)
+})
+
+const anonymizedRecords = 300
+
+/** Copies each topic to `TOPIC-masked`. */
+async function anonymize(topics: readonly string[]) {
+  const cluster = await startCanaryCluster(anonymizedRecords)
+  onTestFinished(() => cluster.close())
+  for (const topic of topics)
+    expect(await cluster.command(['copy', topic, '--to-topic', `${topic}-masked`, '--create', '--anonymize'])).toMatchObject({
+      status: 0,
+    })
+  return cluster
+}
+
+it('anonymizes records so that the deserializers of confluent-kafka read all of them', async () => {
+  const topics = ['avro-unions', 'protobuf', 'json-schema']
+  const cluster = await anonymize(topics)
+  const words = [join(folder, 'read_masked.py'), cluster.bootstrap, cluster.registryUrl, String(anonymizedRecords)]
+  const { stdout } = await run(await installPythonClient(), words)
+  expect(stdout.trim().split('\n')).toEqual(topics.map(topic => `${topic} ${anonymizedRecords}`))
+})
+
+it.skipIf(missing !== undefined)('anonymizes envelopes so that JsonConverter reads all of them, within their types', async () => {
+  const cluster = await anonymize(['connect-envelope'])
+  const jars = await fetchJars(join(folder, '..', 'connect', 'pom.xml'), 'kafka-connect')
+  const { stdout } = await run('java', [
+    '-cp',
+    jars,
+    join(folder, 'ReadEnvelopes.java'),
+    cluster.bootstrap,
+    String(anonymizedRecords),
+  ])
+  expect(stdout).toContain(`read ${anonymizedRecords}, overflowed 0`)
 })

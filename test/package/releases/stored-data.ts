@@ -27,6 +27,16 @@ async function unpack(project: UserProject, { folder }: Release, archive: string
   return data
 }
 
+/** Reduces a masked customer to what does not depend on the choice of pseudonyms. */
+function describeMasked(record: object): unknown {
+  const { key, value, headers, partition, offset } = record as Record<'key' | 'value', string> & Record<string, unknown>
+  const kept = JSON.stringify(JSON.parse(value), (name, it: unknown) => {
+    if (it === key) return 'the key'
+    return name === 'plan' || typeof it === 'object' ? it : typeof it
+  })
+  return { partition, offset, kept, headers: JSON.stringify(headers).replace(key, 'the key') }
+}
+
 /** Declares the tests of a release's data directory, snapshot, bundle and masking file. */
 export function storedDataOpens(project: UserProject, release: Release, node: () => string): void {
   const { name, folder, stored, snapshot, bundle, masked } = release
@@ -41,11 +51,14 @@ export function storedDataOpens(project: UserProject, release: Release, node: ()
   })
 
   if (bundle && masked)
-    it(`the bundle of ${name} opens whole, and its masking file gives the same pseudonyms`, async () => {
+    it(`the bundle of ${name} opens whole, and its masking file masks the same fields`, async () => {
       const { ready, stop } = await openBundle(installation(), folder)
       onTestFinished(stop)
       expect(await readBundle(installation(), ready)).toMatchObject(withoutUnlisted(bundle))
-      expect(await maskCustomers(installation(), ready, folder, masked.secret)).toEqual(masked.records)
+      // The pseudonyms of 717a54b6 could be reversed, so later releases choose others. Their fields and partitions must not change.
+      const records = await maskCustomers(installation(), ready, folder, masked.secret)
+      expect(records.map(describeMasked)).toEqual(masked.records.map(describeMasked))
+      expect(JSON.stringify(records)).not.toMatch(/C-1044|Lovelace|shop\.example|7946|1984-03-09|447\.9|Mill Lane|Ring twice/)
     })
 }
 

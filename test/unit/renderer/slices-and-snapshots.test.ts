@@ -9,20 +9,18 @@ import {
   buildSliceRequest,
   type SliceForm,
   parseSpan,
-  withProposal,
 } from '../../../src-renderer/features/slices/slice-form.ts'
 import { savedText, sinceText } from '../../../src-renderer/features/snapshots/snapshot-text.ts'
 
 const nowMs = Date.UTC(2026, 11, 26, 14, 5)
-const email = { topic: 'orders', field: 'value.email', as: 'email', isOptional: false } as const
-const proposed = withProposal(newForm('prod', ['orders'], 'local'), 'orders', { kind: 'newest', records: 10_000 }, [email])
+const initial = { ...newForm('prod', ['orders'], 'local'), keptFields: new Map([['orders', ['value.status']]]) }
 const typed = (span: SliceForm['span'], fields: Partial<SliceForm['typed']>) => ({
   span,
-  typed: { ...proposed.typed, ...fields },
+  typed: { ...initial.typed, ...fields },
 })
 
 function request(changed: Partial<SliceForm>, names: Record<string, string> = {}) {
-  const form = { ...proposed, ...changed }
+  const form = { ...initial, ...changed }
   return buildSliceRequest(form, parseSpan(form, { timeZone: 'UTC', nowMs }), names)
 }
 
@@ -39,8 +37,6 @@ function words(changed: Partial<SliceForm>, names: Record<string, string> = {}):
 describe('the form of a slice', () => {
   it.each<[Partial<SliceForm>, string]>([
     [{ topics: [] }, 'Add a topic'],
-    [{ topics: ['orders', 'payments'] }, 'The private fields of payments are not known yet'],
-    [typed('offsets', { last: '9' }), 'The private fields of orders are not known yet'],
     [typed('newest', { records: '0' }), 'above 0'],
     [typed('offsets', { first: '1,5' }), 'whole number'],
     [typed('offsets', { first: '9', last: '0' }), 'before the start'],
@@ -50,14 +46,8 @@ describe('the form of a slice', () => {
     expect(request(changed)).toEqual({ problem: expect.stringContaining(problem) })
   })
 
-  it('adds the fields proposed for another span, except those that the user removed', () => {
-    const street = { ...email, field: 'value.street' }
-    const without = { ...proposed, privateFields: new Map([['orders', []]]) }
-    expect(withProposal(without, 'orders', { kind: 'all' }, [email, street]).privateFields.get('orders')).toEqual([street])
-  })
-
   it('masks only while masking is enabled', () => {
-    expect(request({})).toMatchObject({ masking: { rules: [email] } })
+    expect(request({})).toMatchObject({ masking: { anonymize: true, keep: [{ topic: 'orders', field: 'value.status' }] } })
     expect(request({ isMasked: false, topics: ['orders', 'payments'] })).toMatchObject({ masking: null })
   })
 
@@ -75,10 +65,9 @@ describe('the command of a slice', () => {
   })
 
   it('has the offsets, rules, rate and names', () => {
-    const { proposals } = withProposal(proposed, 'orders', { kind: 'offsets', first: 0, last: 49_000 }, [])
-    const chosen = { ...typed('offsets', { first: '0', last: '49,000' }), proposals, bytesPerSecond: 1_000_000 }
+    const chosen = { ...typed('offsets', { first: '0', last: '49,000' }), bytesPerSecond: 1_000_000 }
     expect(words(chosen, { orders: 'mine' }).join(' ')).toBe(
-      '--topic orders --offsets 0..49000 --mask value.email=email --rate 1000kB --as orders=mine',
+      '--topic orders --offsets 0..49000 --anonymize --keep value.status --rate 1000kB --as orders=mine',
     )
   })
 })

@@ -1,9 +1,7 @@
 import type { z } from 'zod'
-import { masking, maskRule, type Masking, type MaskRule } from '../../../contract/masking.ts'
+import { keepRule, masking, maskRule, type Masking, type MaskRule } from '../../../contract/masking.ts'
 import { pseudonymKinds, type MaskProposal } from '../../../contract/views/masking.ts'
 import { maskingSecret, maskingSecretFile } from '../../../settings/masking-secret.ts'
-import type { ChosenTopic, MaskSource } from '../../../transfer/masking/open-masker.ts'
-import { proposeMasking } from '../../../transfer/masking/preview-masking.ts'
 import { defaultFolder } from '../../connection/default-folder.ts'
 import type { CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -16,34 +14,30 @@ export const maskOptions = {
     '[TOPIC:]FIELD[=KIND]',
     `replace a field, such as key or value.email, with pseudonyms; kinds: ${pseudonymKinds.join(', ')}`,
   ),
-  'mask-optional': texts('[TOPIC:]FIELD[=KIND]', 'like --mask, for a field that the sampled records may not have'),
+  'mask-optional': texts('[TOPIC:]FIELD[=KIND]', 'like --mask, for a field that the records may not have'),
   'mask-file': text('FILE', 'masking rules, as written by brokerbench mask --out'),
   'mask-proposed': flag('also mask every field that looks private; brokerbench mask shows which'),
+  anonymize: flag('mask every key, value field and header value, except those named with --keep'),
+  keep: texts('[TOPIC:]FIELD', 'leave this field unmasked, with everything inside it'),
 }
 
 type MaskContext = Pick<CommandContext<typeof maskOptions>, 'given' | 'io'>
 
-export const wantsMasking = ({ given }: MaskContext): boolean =>
-  given.mask.length + given['mask-optional'].length > 0 || given['mask-file'] !== undefined || given['mask-proposed']
-
-/** If two rules name the same field, the command line takes precedence over the file, and the file over a proposed rule. */
-export async function readMaskingOptions(
-  context: MaskContext,
-  source: MaskSource,
-  topics: readonly ChosenTopic[],
-): Promise<Masking> {
-  const { given, io } = context
-  const own = [
-    ...(given['mask-file'] === undefined ? [] : rulesInFile(given['mask-file'], io)),
-    ...given.mask.map(written => ruleOf(written, false)),
-    ...given['mask-optional'].map(written => ruleOf(written, true)),
+/** Returns undefined if nothing is to be masked. If two rules name the same field, the command line takes precedence over the file. */
+export function readMaskingOptions({ given, io }: MaskContext): Masking | undefined {
+  const file = given['mask-file'] === undefined ? undefined : readRulesFile(given['mask-file'], io)
+  const rules = [
+    ...(file?.rules ?? []),
+    ...given.mask.map(written => parseRule(maskRule, '--mask', written)),
+    ...given['mask-optional'].map(written => ({ ...parseRule(maskRule, '--mask-optional', written), isOptional: true })),
   ]
-  const proposed: MaskRule[] = []
-  for (const topic of given['mask-proposed'] ? topics : [])
-    proposed.push(...proposedRules(topic.name, await proposeMasking(source, topic)))
-  if (proposed.length + own.length === 0)
-    throw new CommandFailure('no field looks private, so nothing would be masked: name the fields with --mask')
-  return { rules: [...proposed, ...own] }
+  const keep = [...(file?.keep ?? []), ...given.keep.map(written => parseRule(keepRule, '--keep', written))]
+  const anonymize = given.anonymize || file?.anonymize === true
+  const proposed = given['mask-proposed'] || file?.proposed === true
+  if (anonymize || proposed || rules.length > 0)
+    return { ...(anonymize && { anonymize }), ...(proposed && { proposed }), ...(keep.length > 0 && { keep }), rules }
+  if (keep.length > 0) throw new UsageFailure('--keep needs --anonymize: without it, nothing is masked')
+  return undefined
 }
 
 export const readMaskingSecret = (io: CommandIo, dataDirectory = defaultFolder(io)): string =>
@@ -55,22 +49,44 @@ export const proposedRules = (topic: string, { fields, records }: MaskProposal):
     it.privateBecause === null ? [] : [{ topic, field: it.field, as: it.as, isOptional: it.records < records }],
   )
 
-function ruleOf(written: string, isOptional: boolean): MaskRule {
-  const [, topic, field, as] = /^(?:([\w.-]+):(?=key|value|header[.[]))?(.*?)(?:=([^=]*))?$/s.exec(written) ?? []
-  const { data, error } = maskRule.safeParse({ topic, field, as, isOptional })
-  if (data !== undefined) return data
-  throw new UsageFailure(`--mask ${written}: ${problemOf(error)}`)
+function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, written: string): Rule {
+  const [, topic, rest = ''] = /^(?:([\w.-]+):(?=key|value|header[.[]))?(.*)$/s.exec(written) ?? []
+  const [, field = rest, as] = option === '--keep' ? [] : (/^(.*)=([^=]*)$/s.exec(rest) ?? [])
+  const { data, error } = schema.safeParse({ topic, field, ...(as !== undefined && { as }) })
+  if (error === undefined) return data
+  throw new UsageFailure(`${option} ${written}: ${describeProblem(error)}`)
 }
 
-function rulesInFile(path: string, io: CommandIo): readonly MaskRule[] {
-  const { data, error } = masking.safeParse(readJsonObject(io, path))
-  if (data !== undefined) return data.rules
-  throw new CommandFailure(`${path}: ${problemOf(error)}`)
+/** Version 1 has only `rules` without domains, and no `version`. Earlier releases reject a file that has one. */
+const fileVersion = 2
+
+const needsVersion = ({ anonymize, proposed, keep, rules }: Masking): boolean =>
+  (anonymize ?? proposed ?? keep) !== undefined || rules.some(it => it.domain !== undefined)
+
+function readRulesFile(path: string, io: CommandIo): Masking {
+  const { version = 1, ...content } = readJsonObject(io, path) as { readonly version?: unknown }
+  if (version !== 1 && version !== fileVersion)
+    throw new CommandFailure(`${path}: this release reads the versions 1 and ${fileVersion}, but not ${JSON.stringify(version)}`)
+  const { data, error } = masking.safeParse(content)
+  if (data === undefined) throw new CommandFailure(`${path}: ${describeProblem(error)}`)
+  if (version === 1 && needsVersion(data))
+    throw new CommandFailure(`${path}: anonymize, proposed, keep and domain need "version": ${fileVersion}`)
+  return data
 }
 
-function problemOf({ issues: [issue] }: z.ZodError): string {
+/** Uses version 1 if possible, so that earlier releases can read the file. */
+export function formatRulesFile(content: Masking): string {
+  const format = (value: unknown) =>
+    Array.isArray(value) && value.length > 0
+      ? `[\n${value.map(it => `    ${JSON.stringify(it)}`).join(',\n')}\n  ]`
+      : JSON.stringify(value)
+  const members = Object.entries({ ...(needsVersion(content) && { version: fileVersion }), ...content })
+  return `{\n${members.map(([name, value]) => `  "${name}": ${format(value)}`).join(',\n')}\n}\n`
+}
+
+function describeProblem({ issues: [issue] }: z.ZodError): string {
   const { path = [], message = '' } = issue ?? {}
-  const rule = typeof path[1] === 'number' ? `rule ${path[1] + 1}: ` : ''
+  const rule = typeof path[1] === 'number' ? `${path[0] === 'keep' ? 'kept field' : 'rule'} ${path[1] + 1}: ` : ''
   const last = path.at(-1)
   if (last === 'as') return `${rule}the kind must be one of ${pseudonymKinds.join(', ')}`
   return `${rule}${typeof last === 'string' ? `${last}${last === 'field' ? '' : ':'} ` : ''}${message}`

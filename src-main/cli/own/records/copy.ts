@@ -7,16 +7,17 @@ import { z } from 'zod'
 import { topicName, timestampMs } from '../../../contract/calls/common.ts'
 import { FailureError, type FailureReason } from '../../../contract/failure.ts'
 import { describeMissingRecords } from '../../../contract/text/copy-text.ts'
+import { formatMasking } from '../../../contract/text/mask-report.ts'
 import { formatCount, formatDuration, plural } from '../../../contract/text/numbers.ts'
 import type { CopyPosition, CopyPreview, CopyProgress } from '../../../contract/views/copy.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { copyRecords } from '../../../transfer/copy/copy-records.ts'
 import type { CopyContext, CopyRequest } from '../../../transfer/copy/copy-context.ts'
-import { topicToSample, withMasking } from '../../../transfer/copy/masked-copy.ts'
+import { withMasking } from '../../../transfer/copy/masked-copy.ts'
 import { previewCopy } from '../../../transfer/copy/preview-copy.ts'
 import { damagedReason } from '../../../transfer/copy/check-records.ts'
 import { commandRegistry } from '../../connection/command-registry.ts'
-import { readMaskingOptions, maskOptions, readMaskingSecret, wantsMasking } from '../masking/mask-options.ts'
+import { readMaskingOptions, maskOptions, readMaskingSecret } from '../masking/mask-options.ts'
 import { withoutControls } from '../../shell/columns.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -71,7 +72,8 @@ export const copy = command({
     const continued = earlier === undefined ? request : { ...request, ...earlier.times, continueFrom: earlier.position }
     const copying = await createCopyContext(context, continued)
     if (given['dry-run']) return await printPreview(context, await previewCopy(copying, true), request)
-    return await runCopy(context, copying, { version: 1, choice, times: { start: continued.start, untilMs: continued.untilMs } })
+    const version = request.masking === undefined ? 1 : 2
+    return await runCopy(context, copying, { version, choice, times: { start: continued.start, untilMs: continued.untilMs } })
   },
 })
 
@@ -89,6 +91,7 @@ function parseCopyRequest(context: Context): CopyRequest {
     ...parseSelection(given),
     keepPartition: !given['by-key'],
     keepTimestamp: !given['new-times'],
+    masking: readMaskingOptions(context),
     withSchemas: !given['no-schemas'],
     createsTopic: given.create,
     skipsRefused: given['skip-refused'],
@@ -129,17 +132,21 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
     decoding,
     signal: io.signal,
   }
-  if (!wantsMasking(context)) return copying
-  const sampled = await openMaskSource(copying.source, io.signal)
-  const masking = await readMaskingOptions(context, sampled, [await topicToSample(copying)])
-  return await withMasking({ ...copying, request: { ...request, masking } }, sampled.schemas, () => readMaskingSecret(io))
+  if (request.masking === undefined) return copying
+  const { schemas } = await openMaskSource(copying.source, io.signal)
+  return await withMasking(copying, schemas, { secret: () => readMaskingSecret(io) }).catch((error: unknown) => {
+    if (!(error instanceof FailureError)) throw error
+    const { message, hint } = error.failure
+    throw new CommandFailure(withoutControls(message), undefined, hint === undefined ? [] : [hint])
+  })
 }
 
 async function printPreview({ given, io }: Context, preview: CopyPreview, { topic, to }: CopyRequest): Promise<number> {
-  const { records, target, warnings, schemas, rows, problem } = preview
+  const { records, target, warnings, schemas, rows, problem, masking } = preview
   const where = `${target.exists ? '' : 'the new topic '}${to.topic} (${plural(target.partitionCount, 'partition')})`
   const lines = [
     `Would copy ${plural(records, 'record')} from ${topic} to ${where}, ${target.keepsPartitions ? 'to the same partitions' : 'by key'}.`,
+    ...(masking === undefined ? [] : formatMasking(masking)),
     ...schemas,
     ...warnings.map(warning => `Note: ${warning}`),
     ...rows
@@ -210,17 +217,21 @@ function progressPrinter({ io }: Context) {
 
 /** Returns the exit code, which is 1 if records expired or were damaged. */
 async function printResult({ given, io }: Context, last: CopyProgress, { topic, to }: CopyRequest): Promise<number> {
-  const { records, leftOut, expired, tookMs } = last
+  const { records, leftOut, expired, tookMs, masking } = last
   const lines = [
     `Copied ${plural(records, 'record')} from ${topic} to ${to.topic} in ${formatDuration(tookMs)}.`,
+    ...(masking === undefined ? [] : formatMasking(masking)),
     ...describeMissingRecords(last),
   ]
-  await io.write(`${given.json ? JSON.stringify({ records, leftOut, expired }) : lines.join('\n')}\n`)
+  await io.write(
+    `${given.json ? JSON.stringify({ records, leftOut, expired, masking }) : lines.map(withoutControls).join('\n')}\n`,
+  )
   return expired > 0 || leftOut.some(it => it.reason === damagedReason) ? 1 : 0
 }
 
 const copyFile = z.object({
-  version: z.literal(1),
+  /** 2 if the copy is masked: an earlier release would resume it with other pseudonyms. */
+  version: z.literal([1, 2]),
   /** The options that select the records and their destination, as the user typed them. */
   choice: z.string(),
   /** The times as resolved in the first run, because a relative time such as `-15m` has moved since. */

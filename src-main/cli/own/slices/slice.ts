@@ -4,10 +4,11 @@ import { FailureError } from '../../../contract/failure.ts'
 import { formatBytes, formatCount, plural } from '../../../contract/text/numbers.ts'
 import type { SliceProgress, SliceReport } from '../../../contract/views/slices.ts'
 import { openMaskSource, createSliceMask } from '../../../transfer/slices/slice-mask.ts'
-import type { PlannedTopic } from '../../../transfer/slices/plan-slice.ts'
+import type { Masking } from '../../../contract/masking.ts'
+import { formatMasking } from '../../../contract/text/mask-report.ts'
 import type { SliceSource } from '../../../transfer/slices/slice-source.ts'
-import { type TakeOptions, writeSlice } from '../../../transfer/slices/take-slice.ts'
-import { readMaskingOptions, readMaskingSecret, wantsMasking } from '../masking/mask-options.ts'
+import { type SliceScan, type TakeOptions, writeSlice } from '../../../transfer/slices/take-slice.ts'
+import { readMaskingOptions, readMaskingSecret } from '../masking/mask-options.ts'
 import { withoutControls } from '../../shell/columns.ts'
 import { command } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
@@ -34,7 +35,7 @@ export const slice = command({
     })
     if (given.json) return await io.write(`${JSON.stringify(report)}\n`)
     await io.write(
-      formatReport(report)
+      formatReport(report, given.anonymize)
         .map(line => `${withoutControls(line)}\n`)
         .join(''),
     )
@@ -45,13 +46,14 @@ export const slice = command({
 async function runSlice(context: SliceCommand): Promise<SliceReport> {
   const { given, io } = context
   const request = parseSliceRequest(context)
+  const masking = readMaskingOptions(context)
   const write = (path: string) =>
     withSource(context, async source => {
       const decoders = commandDecoders(given, io, undefined, source.registry)
       const options: TakeOptions = {
         signal: io.signal,
         onProgress: progressPrinter(io),
-        maskFor: maskFor(context, source),
+        ...(masking && { maskFor: maskFor(context, source, masking) }),
         ...(request.filter && { decodingOf: topic => selectDecoding(given, decoders, topic) }),
       }
       return (await writeSlice(request, source, { path, overwrite: given.overwrite }, options)).report as SliceReport
@@ -61,11 +63,9 @@ async function runSlice(context: SliceCommand): Promise<SliceReport> {
   return await importIntoLocalCluster(context, { topics: request.topics ?? [], names }, write)
 }
 
-const maskFor = (context: SliceCommand, from: SliceSource) => async (topics: readonly PlannedTopic[]) => {
-  if (!wantsMasking(context)) return undefined
-  const source = await openMaskSource(from, context.io.signal)
-  const masking = await readMaskingOptions(context, source, topics)
-  return await createSliceMask(source, { masking, secret: readMaskingSecret(context.io, context.given.data) }, topics)
+const maskFor = (context: SliceCommand, from: SliceSource, masking: Masking) => async (scan: SliceScan) => {
+  const secret = readMaskingSecret(context.io, context.given.data)
+  return await createSliceMask(await openMaskSource(from, context.io.signal), { masking, secret }, scan)
 }
 
 const commandFailure = ({ failure: { code, message, hint, reason } }: FailureError): CommandFailure =>
@@ -88,15 +88,20 @@ function progressPrinter(io: CommandIo): (progress: SliceProgress) => void {
   }
 }
 
-function formatReport({ bundle, topics, groups, schemas, masked, leftOut }: SliceReport): string[] {
+function formatReport(
+  { bundle, topics, groups, schemas, masked, leftOut, masking = [] }: SliceReport,
+  isAnonymized: boolean,
+): string[] {
   return [
     bundle === null ? 'The slice is in the local cluster.' : `Wrote ${bundle.path} (${formatBytes(bundle.sizeBytes)}).`,
-    ...topics.map(
-      ({ name, records, partitions }) => `${name}: ${plural(records, 'record')} in ${plural(partitions, 'partition')}`,
-    ),
+    // The reports have the same order as the topics, which an import may have renamed.
+    ...topics.flatMap(({ name, records, partitions }, at) => [
+      `${name}: ${plural(records, 'record')} in ${plural(partitions, 'partition')}`,
+      ...(masking[at] === undefined ? [] : formatMasking(masking[at])),
+    ]),
     ...(groups.length === 0 ? [] : [`Positions of ${groups.map(it => it.name).join(', ')}`]),
     ...(schemas === 0 ? [] : [plural(schemas, 'schema')]),
-    ...(masked.length === 0 ? [] : [`Masked: ${masked.join(', ')}`]),
+    ...(masked.length === 0 || isAnonymized ? [] : [`Masked: ${masked.join(', ')}`]),
     ...leftOut.map(({ records, reason }) => `${formatCount(records)} left out because ${reason}`),
   ]
 }

@@ -13,6 +13,7 @@ import { writeAvro } from '../avro/avro-write.ts'
 import { hex, int64Decoder, uuidDecoder } from '../binary.ts'
 import { json } from '../json.ts'
 import { createJsonCheck } from './json-validator.ts'
+import { resolveJsonSchema, type ResolvedJsonSchema } from './resolve-json-schema.ts'
 import {
   findWireTypeMismatch,
   indexBytes,
@@ -101,12 +102,13 @@ function newFramedDecoder(framing: Framing, registered: RegisteredSchema, elsewh
   if (type === 'JSON') {
     const inner = (bytes: Uint8Array) => bytes.subarray(start)
     const check = createJsonCheck(registered.schema, registered.references)
+    let resolved: ReturnType<typeof tryResolve> | undefined
     return {
       ...json,
       schema,
       check: bytes => check(Buffer.from(inner(bytes)).toString('utf8')),
       recognise: () => `JSON ${description}`,
-      layout: () => ({ format: 'json', start }),
+      layout: () => ({ format: 'json', start, schema: () => (resolved ??= tryResolve(registered)).schema }),
       decode: bytes => json.decode(inner(bytes)),
       decodeStart: (bytes, charsMax) => json.decodeStart?.(inner(bytes), charsMax) ?? json.decode(inner(bytes)),
       spans(bytes) {
@@ -129,6 +131,14 @@ function newFramedDecoder(framing: Framing, registered: RegisteredSchema, elsewh
     spans,
   })
   return { ...decoder, schema, ...others }
+}
+
+function tryResolve({ schema, references }: RegisteredSchema): { readonly schema?: ResolvedJsonSchema } {
+  try {
+    return { schema: resolveJsonSchema(schema, references) }
+  } catch {
+    return {}
+  }
 }
 
 function canRead(read: FramedReader['read'], bytes: Uint8Array): boolean {

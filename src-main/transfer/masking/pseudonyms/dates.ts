@@ -1,54 +1,148 @@
-import { Ring, type DeriveKey } from './keyed.ts'
+import type { DomainKey } from './keyed.ts'
 
-/** How many of each make a day. */
+/** How many of each unit make a day. A `time-…` is a time of day, and the others count from 1970. */
 export const timeUnits = {
   days: 1n,
   seconds: 86_400n,
   millis: 86_400_000n,
   micros: 86_400_000_000n,
   nanos: 86_400_000_000_000n,
+  'time-millis': 86_400_000n,
+  'time-micros': 86_400_000_000n,
+  'time-nanos': 86_400_000_000_000n,
 } as const
 export type TimeUnit = keyof typeof timeUnits
 
+/** The units of Kafka Connect's and Debezium's logical types. */
+export const connectTimeUnits: ReadonlyMap<unknown, TimeUnit> = new Map([
+  ['org.apache.kafka.connect.data.Date', 'days'],
+  ['org.apache.kafka.connect.data.Time', 'time-millis'],
+  ['org.apache.kafka.connect.data.Timestamp', 'millis'],
+  ['io.debezium.time.Date', 'days'],
+  ['io.debezium.time.Time', 'time-millis'],
+  ['io.debezium.time.MicroTime', 'time-micros'],
+  ['io.debezium.time.NanoTime', 'time-nanos'],
+  ['io.debezium.time.Timestamp', 'millis'],
+  ['io.debezium.time.MicroTimestamp', 'micros'],
+  ['io.debezium.time.NanoTimestamp', 'nanos'],
+])
+
 const dayMs = 86_400_000
-const side = 32
-const blockDays = side * side
-/** The years 1 to 9999, beyond which many programs refuse a date. */
+const blockDays = 1_024
+/** The years 1 to 9999, beyond which many programs reject a date. */
 const isUsual = (day: number): boolean => day >= -719_162 && day <= 2_932_896
 
 /** Another day of the same 1,024, so that an adult stays an adult, and different days stay different. */
-function otherDay(day: number, derive: DeriveKey): number {
+function moveDay(day: number, key: DomainKey): number {
   const first = Math.floor(day / blockDays) * blockDays
-  const ring = new Ring(derive(`days ${first}`), { left: side, right: side })
-  const next = ring.after({ left: Math.floor((day - first) / side), right: (day - first) % side })
-  for (;;) {
-    const { left, right } = next()
-    const other = first + left * side + right
-    if (isUsual(other) === isUsual(day)) return other
+  const permute = key.permutation(blockDays, '')
+  let index = permute(day - first)
+  while (!isUsual(first + index)) index = permute(index)
+  return first + index
+}
+
+/** Zero stays, because a date is often stored as midnight, and a time in whole seconds. */
+const moveUnlessZero = (value: number, size: number, key: DomainKey): number =>
+  value === 0 ? 0 : 1 + key.permutation(size - 1, '')(value - 1)
+
+/** Moves the day, the second of the day and the millisecond. Undefined for a number that is not a time. */
+export function moveTime(text: string, unit: TimeUnit, key: DomainKey): string | undefined {
+  if (!/^-?\d{1,19}$/.test(text)) return undefined
+  const perDay = timeUnits[unit]
+  const time = BigInt(text)
+  const day = Number(time / perDay - (time % perDay < 0n ? 1n : 0n))
+  if (!isUsual(day)) return undefined
+  let rest = time - BigInt(day) * perDay
+  let moved = unit.startsWith('time-') ? 0n : BigInt(moveDay(day, key)) * perDay
+  let step = perDay
+  for (let size = 86_400; step > 1n; size = 1_000) {
+    step /= BigInt(size)
+    moved += BigInt(moveUnlessZero(Number(rest / step), size, key)) * step
+    rest %= step
+  }
+  return BigInt.asIntN(64, moved) === moved ? String(moved) : undefined
+}
+
+/** Guesses the unit of a number that is known to be a date. Undefined for a small number, which is valid whatever it means. */
+export function guessUnit(text: string): TimeUnit | undefined {
+  const size = Math.abs(Number(text))
+  if (!(size >= 1e8)) return undefined
+  if (size < 5e9 && size % dayMs !== 0) return 'seconds'
+  return size < 5e12 ? 'millis' : size < 5e15 ? 'micros' : 'nanos'
+}
+
+const months = 'January February March April May June July August September October November December'.split(' ')
+const weekdays = 'Sun Mon Tue Wed Thu Fri Sat'.split(' ')
+const monthName = `(?<name>${[...months, ...months.map(it => it.slice(0, 3))].join('|')})`
+const weekday = `(?:(?<weekday>${weekdays.join('|')}),? )?`
+const clock = String.raw`(?<hour>[01]\d|2[0-3]):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d{1,9}))?)?`
+const zone = String.raw`(?: ?(?:Z|GMT|UTC|[+-]\d\d(?::?\d\d)?)(?:\[[A-Z][a-z]+/[A-Za-z_]+\])?)?`
+const andTime = `(?:(?:T|,? )${clock}${zone})?`
+
+const formats = [
+  String.raw`(?<year>\d{4})[-/.](?<month>\d\d)[-/.](?<day>\d\d)${andTime}`,
+  String.raw`(?<day>\d\d?)[-/.](?<month>\d\d?)[-/.](?<year>\d{4})${andTime}`,
+  String.raw`(?<month>\d\d?)[-/](?<day>\d\d?)[-/](?<year>\d{4})${andTime}`,
+  String.raw`${weekday}(?<day>\d\d?)[ -]${monthName}[ -](?<year>\d{4})${andTime}`,
+  String.raw`${weekday}${monthName} (?<day>\d\d?),? (?<year>\d{4})${andTime}`,
+  String.raw`(?<year>(?:19|20)\d\d)-(?<month>\d\d)`,
+  clock + zone,
+].map(source => new RegExp(`^${source}$`, 'd'))
+const compactFormat = /^(?<year>(?:19|20)\d\d)(?<month>\d\d)(?<day>\d\d)$/d
+const mayBeDate = /^(?:\d{1,4}[-/.: ]|[A-Z][a-z]{2,8},? )/
+
+type Parts = Partial<Record<string, string>>
+
+/** Replaces a date or time in its own format. `19840309` counts only with `isDate`. Undefined for anything else. */
+export function moveDateText(text: string, key: DomainKey, isDate: boolean): string | undefined {
+  if (text.length < 5 || text.length > 80) return undefined
+  for (const format of mayBeDate.test(text) ? formats : isDate ? [compactFormat] : []) {
+    const match = format.exec(text)
+    const parts: Parts = match?.groups ?? {}
+    const date = match === null ? undefined : moveDateParts(parts, key, !text.startsWith(parts['year'] ?? ''))
+    if (date === undefined) continue
+    const moved = { ...date, ...moveClockParts(parts, key) }
+    let result = ''
+    let at = 0
+    // Named groups are listed in the order of the pattern.
+    for (const [name, span] of Object.entries(match?.indices?.groups ?? {})) {
+      if (parts[name] === undefined) continue
+      result += text.slice(at, span[0]) + (moved[name] ?? '').padStart(name === 'name' ? 0 : span[1] - span[0], '0')
+      at = span[1]
+    }
+    return result + text.slice(at)
+  }
+  return undefined
+}
+
+function moveDateParts({ year, month, name, day = '1' }: Parts, key: DomainKey, hasYearLast: boolean): Parts | undefined {
+  if (year === undefined) return {}
+  const monthIndex = name === undefined ? Number(month) - 1 : months.findIndex(it => it.startsWith(name))
+  const date = new Date(0)
+  date.setUTCFullYear(Number(year), monthIndex, Number(day))
+  if (date.getUTCMonth() !== monthIndex || !isUsual(date.getTime() / dayMs)) return undefined
+  date.setTime(moveDay(date.getTime() / dayMs, key) * dayMs)
+  // 03/09/1984 can be read in two ways, so the result must be valid in both.
+  if (hasYearLast && name === undefined && Number(day) <= 12) date.setUTCDate(((date.getUTCDate() - 1) % 12) + 1)
+  return {
+    year: String(date.getUTCFullYear()),
+    month: String(date.getUTCMonth() + 1),
+    name: months[date.getUTCMonth()]?.slice(0, name?.length === 3 ? 3 : undefined),
+    day: String(date.getUTCDate()),
+    weekday: weekdays[date.getUTCDay()],
   }
 }
 
-/** Keeps the time of day. Undefined for a number that is no date. */
-export function movedTime(text: string, unit: TimeUnit, derive: DeriveKey): string | undefined {
-  const time = BigInt(text)
-  const perDay = timeUnits[unit]
-  const day = Number(time / perDay - (time % perDay < 0n ? 1n : 0n))
-  return isUsual(day) ? String(time + BigInt(otherDay(day, derive) - day) * perDay) : undefined
-}
-
-/** `1984-03-09`, also with a time after it, `19840309`, or a number since 1970. Undefined for anything else. */
-export function movedDate(text: string, derive: DeriveKey): string | undefined {
-  const match = /^(\d{4})-(\d\d)-(\d\d)([T ][\d:.,+Z-]{5,30})?$/.exec(text) ?? /^((?:19|20)\d\d)(\d\d)(\d\d)$/.exec(text)
-  if (match === null) return /^-?\d{1,19}$/.test(text) ? movedTime(text, likelyUnit(Number(text)), derive) : undefined
-  const day = Date.parse(`${match[1]}-${match[2]}-${match[3]}`) / dayMs
-  if (!isUsual(day)) return undefined
-  const moved = new Date(otherDay(day, derive) * dayMs).toISOString().slice(0, 10)
-  return text.includes('-') ? moved + (match[4] ?? '') : moved.replaceAll('-', '')
-}
-
-function likelyUnit(time: number): TimeUnit {
-  const size = Math.abs(time)
-  if (size < 1e5) return 'days'
-  if (size < 5e9 && size % dayMs !== 0) return 'seconds'
-  return size < 5e12 ? 'millis' : size < 5e15 ? 'micros' : 'nanos'
+function moveClockParts({ hour, minute, second = '0', fraction = '' }: Parts, key: DomainKey): Parts {
+  if (hour === undefined) return {}
+  const seconds = moveUnlessZero(Number(hour) * 3_600 + Number(minute) * 60 + Number(second), 86_400, key)
+  const movedFraction = fraction.replace(/\d{1,3}/g, group =>
+    String(moveUnlessZero(Number(group), 10 ** group.length, key)).padStart(group.length, '0'),
+  )
+  return {
+    hour: String(Math.floor(seconds / 3_600)),
+    minute: String(Math.floor(seconds / 60) % 60),
+    second: String(seconds % 60),
+    fraction: movedFraction,
+  }
 }

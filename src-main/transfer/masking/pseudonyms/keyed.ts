@@ -1,141 +1,87 @@
-import { hash } from 'node:crypto'
+import { createCipheriv, createHmac, createSecretKey, type KeyObject } from 'node:crypto'
+import { FF1 } from '@noble/ciphers/ff1.js'
 
-/** 128 bits that depend on the secret and on a purpose. */
-export type DerivedKey = Int32Array
+/** NIST SP 800-38G Rev. 1 allows FF1 only for a million values or more. Smaller sets are shuffled. */
+export const ff1SizeMin = 1_000_000
+const digestBytes = 32
+/** The shuffled tables of all domains take at most 128 MB. Beyond that, they are discarded and built again. */
+const tableEntriesMax = 32_000_000
 
-export type DeriveKey = (purpose: string) => DerivedKey
+/** Maps each number below some size to another one, and never two to the same. */
+export type Permutation = (index: number) => number
 
-/** SHA-256 of a prefix of fixed length, cut to half, which cannot be extended. HMAC takes three times as long, and this runs for every value. */
-export function keysOfSecret(secret: string): DeriveKey {
-  const prefix = hash('sha256', `brokerbench masking 1\n${secret}`, 'hex')
-  return purpose => {
-    const digest = hash('sha256', prefix + purpose, 'binary')
-    const key = new Int32Array(4)
-    for (let at = 0; at < 16; at += 1) key[at >> 2]! |= digest.charCodeAt(at) << ((at & 3) * 8)
-    return key
-  }
-}
+/** Derives a key for each domain, so that the pseudonyms of one domain reveal nothing about another. */
+export class Keyring {
+  readonly #secret: string
+  readonly #tables = new Map<string, Uint32Array>()
+  #tableEntries = 0
 
-/**
- * The low 30 bits of SipHash-2-4 of seven bytes: six of `value` and one of `round`, the lowest first. Each of its four words is held as two
- * halves. A call into Node's crypto takes twenty times as long, and one pseudonym may need hundreds.
- */
-export function keyedBits(key: DerivedKey, value: number, round = 0): number {
-  const low = value | 0
-  const high = (value / 2 ** 32) | (round << 16) | (7 << 24)
-  let aLow = key[0]! ^ 0x70736575
-  let aHigh = key[1]! ^ 0x736f6d65
-  let bLow = key[2]! ^ 0x6e646f6d
-  let bHigh = key[3]! ^ 0x646f7261
-  let cLow = key[0]! ^ 0x6e657261
-  let cHigh = key[1]! ^ 0x6c796765
-  let dLow = key[2]! ^ 0x79746573 ^ low
-  let dHigh = key[3]! ^ 0x74656462 ^ high
-  for (let step = 0, kept = 0; step < 6; step += 1) {
-    if (step === 2) {
-      aLow ^= low
-      aHigh ^= high
-      cLow ^= 0xff
-    }
-    aHigh = (aHigh + bHigh + carry(aLow, bLow)) | 0
-    aLow = (aLow + bLow) | 0
-    kept = turned(bLow, bHigh, 13) ^ aLow
-    bHigh = turned(bHigh, bLow, 13) ^ aHigh
-    bLow = kept
-    cHigh = (cHigh + dHigh + carry(cLow, dLow)) | 0
-    cLow = (cLow + dLow) | 0
-    kept = turned(dLow, dHigh, 16) ^ cLow
-    dHigh = turned(dHigh, dLow, 16) ^ cHigh
-    dLow = kept
-    // The halves of `a` change places before this sum, and those of `c` after the next.
-    kept = (aLow + dHigh + carry(aHigh, dLow)) | 0
-    aLow = (aHigh + dLow) | 0
-    aHigh = kept
-    kept = turned(dLow, dHigh, 21) ^ aLow
-    dHigh = turned(dHigh, dLow, 21) ^ aHigh
-    dLow = kept
-    kept = (cHigh + bHigh + carry(cLow, bLow)) | 0
-    cHigh = (cLow + bLow) | 0
-    cLow = kept
-    kept = turned(bLow, bHigh, 17) ^ cHigh
-    bHigh = turned(bHigh, bLow, 17) ^ cLow
-    bLow = kept
-  }
-  return (aLow ^ bLow ^ cLow ^ dLow) & 0x3fffffff
-}
-
-const carry = (left: number, right: number): number => ((left & right) | ((left | right) & ~((left + right) | 0))) >>> 31
-const turned = (half: number, other: number, bits: number): number => (half << bits) | (other >>> (32 - bits))
-
-/** A number in two parts, each below 2^48. */
-export interface Halves {
-  readonly left: number
-  readonly right: number
-}
-
-const rounds = 10
-/** With fewer values on a side, the rounds would only rotate them. */
-const sideMin = 64
-/** A ring with sides up to this size remembers the results of its rounds, once it has been used often. That takes at most 320 KB. */
-const rememberedSideMax = 16_384
-const usesBeforeRemembering = 100
-
-/**
- * Puts all numbers below `sizes` on one ring, in an order that depends on the key (a Feistel network). Taking the next number that has some
- * property of the first never gives two numbers the same result, and gives the first itself only if no other has that property.
- */
-export class Ring {
-  readonly #key: DerivedKey
-  readonly #sizes: Halves
-  readonly #leftSize: number
-  readonly #rightSize: number
-  #uses = 0
-  /** By value and round. Each result is raised by one, so that zero means unknown. */
-  #known: Uint16Array | undefined
-
-  constructor(key: DerivedKey, sizes: Halves) {
-    this.#key = key
-    this.#sizes = sizes
-    this.#leftSize = Math.max(sizes.left, sideMin)
-    this.#rightSize = Math.max(sizes.right, sideMin)
+  constructor(secret: string) {
+    this.#secret = secret
   }
 
-  /** Returns the numbers that follow this one. */
-  after({ left, right }: Halves): () => Halves {
-    const side = Math.max(this.#leftSize, this.#rightSize)
-    if (++this.#uses === usesBeforeRemembering && side <= rememberedSideMax) this.#known = new Uint16Array(side * rounds)
-    for (let round = 0; round < rounds; round += 2) {
-      left = rest(left + this.#shift(right, round, this.#leftSize), this.#leftSize)
-      right = rest(right + this.#shift(left, round + 1, this.#rightSize), this.#rightSize)
-    }
-    return () => {
-      for (;;) {
-        right = rest(right + 1, this.#rightSize)
-        if (right === 0) left = rest(left + 1, this.#leftSize)
-        const found = this.#numberAt(left, right)
-        if (found.left < this.#sizes.left && found.right < this.#sizes.right) return found
-      }
+  domain(name: string): DomainKey {
+    const key = createSecretKey(createHmac('sha256', this.#secret).update(`brokerbench masking 2\n${name}`).digest())
+    return {
+      random: (text, bytes) => randomBytes(key, `value ${text}`, bytes),
+      permutation: (size, tweak) =>
+        size >= ff1SizeMin ? encryption(key, size, tweak) : index => this.#table(name, key, size)[index] as number,
     }
   }
 
-  #numberAt(left: number, right: number): Halves {
-    for (let round = rounds - 2; round >= 0; round -= 2) {
-      right = rest(right + this.#rightSize - this.#shift(left, round + 1, this.#rightSize), this.#rightSize)
-      left = rest(left + this.#leftSize - this.#shift(right, round, this.#leftSize), this.#leftSize)
+  #table(domain: string, key: KeyObject, size: number): Uint32Array {
+    const name = `${size} ${domain}`
+    const known = this.#tables.get(name)
+    if (known !== undefined) return known
+    if (this.#tableEntries + size > tableEntriesMax) {
+      this.#tables.clear()
+      this.#tableEntries = 0
     }
-    return { left, right }
-  }
-
-  #shift(value: number, round: number, size: number): number {
-    const known = this.#known
-    if (known === undefined) return keyedBelow(this.#key, value, round, size)
-    return (known[value * rounds + round] ||= keyedBelow(this.#key, value, round, size) + 1) - 1
+    const table = shuffle(key, size)
+    this.#tables.set(name, table)
+    this.#tableEntries += size
+    return table
   }
 }
 
-function keyedBelow(key: DerivedKey, value: number, round: number, size: number): number {
-  const fine = size > 2 ** 20 ? (keyedBits(key, value, round + rounds) >> 8) / 2 ** 22 : 0
-  return Math.floor(((keyedBits(key, value, round) + fine) / 2 ** 30) * size)
+export interface DomainKey {
+  /** At least this many pseudorandom bytes that depend on the text. */
+  random(text: string, bytes: number): Buffer
+  /** `size` is below 2^53. `tweak` separates FF1's permutations of the same size. */
+  permutation(size: number, tweak: string): Permutation
 }
 
-const rest = (sum: number, size: number): number => (sum < size ? sum : sum - size)
+/** HMAC-SHA-256 of the text. If that is too short, it becomes the key of an AES-CTR keystream. */
+function randomBytes(key: KeyObject, text: string, bytes: number): Buffer {
+  // A digest as text is faster than a Buffer that Node allocates outside of its pool.
+  const digest = Buffer.from(createHmac('sha256', key).update(text).digest('binary'), 'binary')
+  return bytes <= digestBytes ? digest : createCipheriv('aes-256-ctr', digest, Buffer.alloc(16)).update(Buffer.alloc(bytes))
+}
+
+/** Sattolo's shuffle, which yields a single cycle: no number keeps its value, and repeated steps reach all others. */
+function shuffle(key: KeyObject, size: number): Uint32Array {
+  const random = randomBytes(key, `table ${size}`, size * 6)
+  const table = new Uint32Array(size)
+  for (let at = 1; at < size; at += 1) {
+    const other = random.readUIntLE(at * 6, 6) % at
+    table[at] = table[other] as number
+    table[other] = at
+  }
+  return table
+}
+
+/** FF1 works on digits of one radix, so their range is slightly too large. Results beyond `size` are encrypted again (cycle walking). */
+function encryption(key: KeyObject, size: number, tweak: string): Permutation {
+  const length = size < 2 ** 31 ? 2 : 4
+  const radix = Math.floor(size ** (1 / length)) + 1
+  const cipher = FF1(radix, randomBytes(key, 'FF1', digestBytes), Buffer.from(`${size} ${tweak}`))
+  const base = BigInt(radix)
+  return index => {
+    let digits = Array.from({ length }, (_, at) => Number((BigInt(index) / base ** BigInt(length - 1 - at)) % base))
+    for (;;) {
+      digits = cipher.encrypt(digits)
+      const result = digits.reduce((sum, digit) => sum * base + BigInt(digit), 0n)
+      if (result < size) return Number(result)
+    }
+  }
+}

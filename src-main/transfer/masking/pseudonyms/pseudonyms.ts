@@ -1,8 +1,189 @@
 import type { PseudonymKind } from '../../../contract/views/masking.ts'
-import { detached, remembering } from '../remembering.ts'
-import { movedDate, movedTime, timeUnits, type TimeUnit } from './dates.ts'
-import { keysOfSecret, type DeriveKey, keyedBits, type DerivedKey } from './keyed.ts'
-import { emails, shapesOf, type Candidates, type ShapeOf } from './same-shape.ts'
+import { guessUnit, moveDateText, moveTime, timeUnits, type TimeUnit } from './dates.ts'
+import { Keyring, type DomainKey } from './keyed.ts'
+import {
+  createCandidates,
+  hexAlphabets,
+  integerPattern,
+  lowercase,
+  numberShape,
+  plainAlphabets,
+  rangeShape,
+  textShape,
+  usesFf1,
+  uuidPattern,
+  type Candidates,
+  type Shape,
+} from './same-shape.ts'
+
+/** What a field can hold. `hex` stands for bytes, and a unit for a time. */
+export type LeafType = 'text' | 'number' | 'hex' | TimeUnit
+
+/** The fields in which equal values get equal pseudonyms. */
+export interface Domain {
+  readonly name: string
+  readonly kind: PseudonymKind
+  /** Whether different values must get different pseudonyms, as ids do. */
+  readonly isDistinct: boolean
+  /** Whether a schema limits one of its fields, so that pseudonyms must not grow. */
+  readonly isBounded?: boolean
+  /** For integers with a known range, such as months. */
+  readonly range?: readonly [low: number, high: number] | undefined
+}
+
+/** What the pseudonym of a value must preserve, because the value may be a key. */
+export interface Placement {
+  /** One of this many candidates fits. */
+  readonly odds: number
+  fits(candidate: string): boolean
+}
+
+/** By name, for the domains that keys belong to. */
+export type Placements = ReadonlyMap<string, (text: string, type: LeafType) => Placement>
+
+const anywhere: Placement = { odds: 1, fits: () => true }
+
+const emailDomain: Domain = { name: 'email addresses', kind: 'email', isDistinct: true }
+const hexIdDomain: Domain = { name: 'hexadecimal ids', kind: 'id', isDistinct: true }
+const longHexPattern = /^(?=.*[a-f])[\da-f]{24,128}$/i
+
+/** Email addresses, UUIDs and hashes are never equal by chance, so they are joined in all fields and all runs. */
+export function domainOfValue(text: string, type: LeafType, domain: Domain): Domain {
+  if (type === 'text' && text.length <= 320 && text.includes('@') && /^[^\s@]+@[^\s@]+$/.test(text)) return emailDomain
+  return text.length >= 24 && (uuidPattern.test(text) || longHexPattern.test(text)) ? hexIdDomain : domain
+}
+
+/** This many cached pseudonyms take about 50 MB. Then the cache starts again. */
+const cachedMax = 400_000
+const cachedCharsMax = 40
+
+/** V8 stores a longer string as a view of another one, which it then can't free. This is a plain copy. */
+export const detach = (text: string): string => (text.length < 13 ? text : `${text} `.slice(0, -1))
+
+interface DomainState {
+  readonly key: DomainKey
+  cache: Partial<Record<LeafType, Map<string, string>>>
+}
+
+/** A pseudonym depends only on the secret, the placements, the value and its domain. */
+export class Pseudonyms {
+  readonly #keyring: Keyring
+  readonly #placements: Placements
+  readonly #domains = new Map<Domain, DomainState>()
+  #cached = 0
+
+  constructor(secret: string, placements: Placements) {
+    this.#keyring = new Keyring(secret)
+    this.#placements = placements
+  }
+
+  get(text: string, type: LeafType, fieldDomain: Domain): string {
+    const domain = domainOfValue(text, type, fieldDomain)
+    const state = this.#stateOf(domain)
+    const cache = text.length > cachedCharsMax ? undefined : (state.cache[type] ??= new Map())
+    const known = cache?.get(text)
+    if (known !== undefined) return known
+    const placement = this.#placements.get(domain.name)?.(text, type) ?? anywhere
+    const pseudonym = createPseudonym({ text, type, domain, key: state.key, placement })
+    cache?.set(detach(text), detach(pseudonym))
+    if (++this.#cached % cachedMax === 0) for (const other of this.#domains.values()) other.cache = {}
+    return pseudonym
+  }
+
+  /** Pseudorandom bytes that depend on the value and its domain. */
+  random(text: string, domain: Domain, bytes: number): Buffer {
+    return this.#stateOf(domain).key.random(text, bytes)
+  }
+
+  #stateOf(domain: Domain): DomainState {
+    let state = this.#domains.get(domain)
+    if (state === undefined) this.#domains.set(domain, (state = { key: this.#keyring.domain(domain.name), cache: {} }))
+    return state
+  }
+}
+
+interface Original {
+  readonly text: string
+  readonly type: LeafType
+  readonly domain: Domain
+  readonly key: DomainKey
+  readonly placement: Placement
+}
+
+const emailAlphabets = Array.from({ length: 15 }, () => lowercase)
+
+function createPseudonym(original: Original): string {
+  const { text, type, domain, key, placement } = original
+  if (domain === emailDomain) {
+    const next = textShape(text, emailAlphabets).draw(bytes => key.random(text, bytes))
+    // RFC 2606 reserves this domain, so no mail reaches anybody.
+    return findFitting(() => `${next()}@example.invalid`, original, placement)
+  }
+  if (domain === hexIdDomain || type === 'hex') return fromShape(original, textShape(text, hexAlphabets(text)))
+  return (
+    replaceTime(original) ?? replaceNumber(original) ?? replaceFormat(original) ?? inventWords(original) ?? replaceId(original)
+  )
+}
+
+function replaceTime({ text, type, domain, key, placement }: Original): string | undefined {
+  if (type in timeUnits) return moveTime(text, type as TimeUnit, key)
+  const isDate = domain.kind === 'date'
+  // Whatever its field is called, such a number is most likely a time of this century in milliseconds.
+  const isNumericTime = isDate || (placement.odds === 1 && text.length === 13 && text.startsWith('1'))
+  const unit = isNumericTime ? guessUnit(text) : undefined
+  return (type === 'text' || isDate ? moveDateText(text, key, isDate) : undefined) ?? (unit && moveTime(text, unit, key))
+}
+
+/** With fewer values of its shape in a partition, the partition would nearly give a key away. */
+const peersMin = 100
+
+function replaceNumber(original: Original): string | undefined {
+  const { text, domain, placement } = original
+  const exponentAt = original.type === 'number' ? text.search(/e/i) : -1
+  if (exponentAt > 0) return createPseudonym({ ...original, text: text.slice(0, exponentAt) }) + text.slice(exponentAt)
+  const shape = numberShape(text)
+  if (shape === undefined) return undefined
+  if (!integerPattern.test(text)) return fromShape(original, shape, placement.odds > 1)
+  const [low = 1, high = 0] = domain.range ?? []
+  const value = Number(text)
+  if (low <= high) return fromShape(original, rangeShape(BigInt(Math.min(high, Math.max(low, value))), BigInt(low), BigInt(high)))
+  return isNarrow(shape, original) ? fromShape(original, numberShape(widen(text)) ?? shape) : fromShape(original, shape)
+}
+
+const isNarrow = ({ size }: Shape, { placement: { odds }, domain }: Original): boolean =>
+  odds > 1 && size < odds * peersMin && domain.isBounded !== true
+
+/** Extends a text to nine digits, which fit into 32 bits. The last digit says how many were added, which keeps 1 and 10 apart. */
+function widen(text: string): string {
+  const added = Math.max(3, 9 - text.replace(/\D/g, '').length)
+  return text === '0' ? '100000000' : text + String(added).padStart(added, '0')
+}
+
+export const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
+const colonHexPattern = /^(?=.*:.*:)[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}$/i
+const schemePattern = /^(?:(?:https?|wss?|ftp|s3|file):\/\/|urn:uuid:|urn:)(?=.)/
+const durationPattern = /^P(?=.*\d)(?:\d+[YMWD])*(?:T(?:[\d.]+[HMS])+)?$/
+
+/** Handles the formats that other letters and digits would make invalid. */
+function replaceFormat(original: Original): string | undefined {
+  const { text, key, domain, placement } = original
+  const part = (inner: string) => createPseudonym({ ...original, text: inner, placement: anywhere })
+  if (text === 'true' || text === 'false') return domain.isDistinct ? undefined : 'false'
+  if (ipv4Pattern.test(text)) {
+    const address = BigInt(Buffer.from(text.split('.').map(Number)).readUInt32BE())
+    const format = (value: bigint) => [24n, 16n, 8n, 0n].map(shift => (value >> shift) & 255n).join('.')
+    return fromShape(original, rangeShape(address, 0n, 2n ** 32n - 1n, format))
+  }
+  if (colonHexPattern.test(text)) return fromShape(original, textShape(text, hexAlphabets(text)))
+  if (durationPattern.test(text) || /^-?\d+\.\d+, ?-?\d+\.\d+$/.test(text)) return text.replace(/-?\d+(?:\.\d+)?/g, part)
+  const scheme = schemePattern.exec(text)?.[0]
+  if (scheme === undefined) return undefined
+  if (scheme === 'urn:uuid:') return scheme + part(text.slice(scheme.length))
+  // Other characters after a percent sign would not be a valid escape.
+  const rest = text.slice(scheme.length).replaceAll('%', '-')
+  const next = textShape(rest, plainAlphabets(rest)).draw(bytes => key.random(text, bytes))
+  return findFitting(() => scheme + next(), original, placement)
+}
 
 const syllables = 'ba be da do fa fe ga ha jo ka ki la le li lo ma me mi mo na ne no pa ra re ri ro sa so ta te vi'.split(' ')
 const firstSyllables = syllables.map(it => it.charAt(0).toUpperCase() + it.slice(1))
@@ -10,165 +191,64 @@ const endings = ['', 'n', 'l', 's', 'r', 'th', 'ck', 'm']
 const streets = ['Street', 'Road', 'Lane', 'Way']
 const fillers = 'lorem ipsum dolor sit amet elit sed do tempor ut labore et magna aliqua enim ad'.split(' ')
 
-const pick = (choices: readonly string[], number: number): string => choices[number % choices.length] as string
-
-/** One of 262,144. */
-function inventedWord(key: DerivedKey, index: number): string {
-  const bits = keyedBits(key, index)
-  return pick(firstSyllables, bits) + pick(syllables, bits >> 5) + pick(syllables, bits >> 10) + pick(endings, bits >> 15)
+/** Two values may get the same words, so these are not for ids. */
+function inventWords({ text, domain: { kind, isDistinct }, key }: Original): string | undefined {
+  if (isDistinct) return undefined
+  // The lengths of its words would give a sentence away.
+  const isProse = kind === 'text' || (kind !== 'name' && kind !== 'address' && /\p{L}{2} \S+ \p{L}{2}/u.test(text))
+  // An address with digits but without a long word is a postcode or a house number.
+  const isStreet = kind === 'address' && /\d/.test(text)
+  if (!isProse && (isStreet ? !/\p{L}{4}/u.test(text) : kind !== 'name' && kind !== 'address')) return undefined
+  const random = key.random(text, isProse ? Math.ceil(text.length / 3) : 0)
+  let at = 0
+  const pick = (choices: readonly string[]) => choices[(random[at++] as number) % choices.length] as string
+  const word = () => pick(firstSyllables) + pick(syllables) + pick(syllables) + pick(endings)
+  if (!isProse && isStreet) return `${1 + (random[31] as number)} ${word()} ${pick(streets)}`
+  if (!isProse) return text.includes(' ') ? `${word()} ${word()}` : word()
+  let filler = ''
+  while (filler.length < text.length) filler += `${pick(fillers)} `
+  return filler.slice(0, text.length).replace(/ $/, '.')
 }
 
-/** One word for one word, otherwise two. */
-const inventedName = (key: DerivedKey, original: string): string =>
-  original.includes(' ') ? `${inventedWord(key, 0)} ${inventedWord(key, 1)}` : inventedWord(key, 0)
+/** Letters that replace other scripts are drawn at random, so an id needs this many to stay distinct. */
+const foreignIdCharsMin = 12
 
-function inventedStreet(key: DerivedKey): string {
-  const bits = keyedBits(key, 0, 1) & 0x3ff
-  return `${1 + (bits >> 2)} ${inventedWord(key, 0)} ${pick(streets, bits)}`
-}
-
-/** Words of other lengths than the original's, since these would give a sentence away. */
-function fillerText(key: DerivedKey, length: number): string {
-  let text = ''
-  for (let index = 0, bits = 0; text.length < length; index += 1, bits >>= 4) {
-    if (index % 7 === 0) bits = keyedBits(key, index)
-    text += `${pick(fillers, bits)} `
+function replaceId(original: Original): string {
+  const { text, domain, key, placement } = original
+  if (/[\u0080-\uffff]/.test(text)) {
+    const alphabets = plainAlphabets(domain.isDistinct ? text.padEnd(foreignIdCharsMin, 'a') : text)
+    return findFitting(
+      textShape(text, alphabets).draw(bytes => key.random(text, bytes)),
+      original,
+      placement,
+    )
   }
-  const cut = text.slice(0, length)
-  return cut.endsWith(' ') ? `${cut.slice(0, -1)}.` : cut
-}
-
-/** What a field can hold. `hex` stands for bytes, and a unit for a time since 1970. */
-export type LeafType = 'text' | 'number' | 'hex' | TimeUnit
-
-export type Pseudonyms = (text: string, type: LeafType, kind: PseudonymKind) => string
-
-/** What the pseudonym of a value has to keep, because the value may be a key. */
-export interface Placement {
-  /** One of this many candidates fits. */
-  readonly odds: number
-  fits(candidate: string): boolean
-}
-
-/** Has the kinds that keys are masked with. */
-export type Placements = ReadonlyMap<PseudonymKind, (text: string, type: LeafType) => Placement>
-
-const anywhere: Placement = { odds: 1, fits: () => true }
-
-const isEmail = (text: string): boolean => text.length <= 320 && text.includes('@') && /^[^\s@]+@[^\s@]+$/.test(text)
-
-/** An email address gets the same pseudonym under every rule. */
-export const kindOfValue = (text: string, type: LeafType, kind: PseudonymKind): PseudonymKind =>
-  type === 'text' && isEmail(text) ? 'email' : kind
-
-interface Keys {
-  readonly derive: DeriveKey
-  /** For purposes that many values share. */
-  readonly shared: DeriveKey
-  readonly shapeOf: ShapeOf
-}
-
-/** The same people come again and again. So many pseudonyms take about 50 MB; then all are forgotten. */
-const rememberedMax = 400_000
-const rememberedCharsMax = 40
-
-/** The result depends on nothing but the secret, the placements and the arguments. */
-export function createPseudonyms(secret: string, placements: Placements): Pseudonyms {
-  const derive = keysOfSecret(secret)
-  const keys = { derive, shapeOf: shapesOf(derive), shared: remembering(derive, { entriesMax: 2_000, charsMax: 200 }) }
-  let known: Partial<Record<PseudonymKind, Partial<Record<LeafType, Map<string, string>>>>> = {}
-  let count = 0
-  return (text, type, kind) => {
-    if (text.length > rememberedCharsMax) return pseudonym(text, type, kind, placements, keys)
-    const ofType = ((known[kind] ??= {})[type] ??= new Map<string, string>())
-    const found = ofType.get(text)
-    if (found !== undefined) return found
-    const made = pseudonym(text, type, kind, placements, keys)
-    ofType.set(detached(text), detached(made))
-    if (++count === rememberedMax) [known, count] = [{}, 0]
-    return made
+  // Ids such as C-1044 and ORD-00017 keep a common prefix. Keys can't: fitting only the number to a partition would merge some of them.
+  const [, prefix, zeros, number = ''] = /^([A-Za-z]+[-_:#/ ]?)(0*)([1-9]\d{0,39})$/.exec(text) ?? []
+  if (prefix !== undefined && placement.odds === 1) {
+    const front = replaceId({ ...original, text: prefix }) + zeros
+    return front + replaceNumber({ ...original, text: number, domain: { ...domain, range: undefined } })
   }
-}
-
-function pseudonym(text: string, type: LeafType, asked: PseudonymKind, placements: Placements, keys: Keys): string {
-  const kind = kindOfValue(text, type, asked)
-  const placementOf = placements.get(kind)
-  const special = timeFor(text, type, kind, keys) ?? (type === 'text' && !placementOf ? wordsFor(text, kind, keys) : undefined)
-  if (special !== undefined && special !== text) return special
-  const placement = placementOf?.(text, type) ?? anywhere
-  if (kind === 'email' && type === 'text' && isEmail(text)) return firstFitting(emails(keys.derive(`email ${text}`)), placement)
-  if (type === 'text' && ipv4Pattern.test(text)) return firstFitting(ipv4Addresses(text, keys), placement)
-  const exponentAt = type === 'number' ? text.search(/e/i) : -1
-  if (exponentAt > 0) return shaped(text.slice(0, exponentAt), false, anywhere, keys) + text.slice(exponentAt)
-  return shaped(text, type === 'hex', placement, keys)
-}
-
-function timeFor(text: string, type: LeafType, kind: PseudonymKind, { shared }: Keys): string | undefined {
-  if (type !== 'text' && type in timeUnits) return movedTime(text, type as TimeUnit, shared)
-  return kind === 'date' && type !== 'hex' ? movedDate(text, shared) : undefined
-}
-
-/** Two values may get the same words, so these are not for keys. */
-function wordsFor(text: string, kind: PseudonymKind, { derive }: Keys): string | undefined {
-  if (kind === 'text') return fillerText(derive(`words ${text}`), text.length)
-  if (kind === 'name' || (kind === 'address' && !/\d/.test(text))) return inventedName(derive(`words ${text}`), text)
-  // What remains has no long word, and is a postcode or the number of a house.
-  return kind === 'address' && /\p{L}{4}/u.test(text) ? inventedStreet(derive(`words ${text}`)) : undefined
-}
-
-/** With fewer values of its shape in a partition, the partition would nearly give a key away. */
-const peersMin = 100
-/** Fits into 32 bits. */
-const widenedChars = 9
-
-function shaped(text: string, isHex: boolean, placement: Placement, { shapeOf }: Keys): string {
-  const shape = shapeOf(text, isHex)
+  const shape = textShape(text, plainAlphabets(text))
   if (shape.size === 1) return text
-  const isNarrow = !isHex && placement.odds > 1 && shape.size < placement.odds * peersMin
-  const next = isNarrow ? shapeOf(widened(text), false).candidatesFor(widened(text)) : shape.candidatesFor(text)
-  const range = isHex || isNarrow ? undefined : rangeOf(text)
-  return firstFitting(range === undefined ? next : inRange(next, range), placement)
+  return fromShape(original, isNarrow(shape, original) ? textShape(widen(text), plainAlphabets(widen(text))) : shape)
 }
 
-/** The last digit says how many were added, which keeps 1 and 10 apart. */
-function widened(text: string): string {
-  const added = Math.max(3, widenedChars - text.replace(/\D/g, '').length)
-  return text === '0' ? '100000000' : text + String(added).padStart(added, '0')
+/** Each candidate from FF1 takes 0.1 ms. A key that needs more than this many gets the first, and may hash to another partition. */
+const ff1OddsMax = 1_000
+
+function fromShape(original: Original, shape: Shape, isDistinct = original.domain.isDistinct): string {
+  const { text, key, placement } = original
+  const isTooSlow = placement.odds > ff1OddsMax && usesFf1(shape, isDistinct)
+  return findFitting(createCandidates(shape, text, key, isDistinct), original, isTooSlow ? anywhere : placement)
 }
 
-/** Where the usual types of integers end. */
-const limits = [-(2n ** 63n), 1n - 2n ** 53n, -(2n ** 31n), 2n ** 31n, 2n ** 32n, 2n ** 53n, 2n ** 63n, 2n ** 64n]
-
-/** Undefined unless the text is an integer with as many digits as one of the limits. */
-function rangeOf(text: string): number | undefined {
-  if (text.length < 10 || !/^-?[1-9](?:\d{9}|\d{15}|\d{18,19})$/.test(text)) return undefined
-  const number = BigInt(text)
-  return limits.findIndex(limit => number < limit)
-}
-
-const inRange =
-  (next: Candidates, range: number): Candidates =>
-  () => {
-    for (;;) {
-      const candidate = next()
-      if (rangeOf(candidate) === range) return candidate
-    }
-  }
-
-/** So many more than expected are needed only if none fits. The key is then counted as a stray. */
+/** If none of this many more candidates than expected fits, none ever will. */
 const triesFactor = 40
 
-function firstFitting(next: Candidates, { odds, fits }: Placement): string {
+function findFitting(next: Candidates, { text }: Original, { odds, fits }: Placement): string {
   const first = next()
   for (let candidate = first, tries = odds * triesFactor; tries > 0; tries -= 1, candidate = next())
-    if (fits(candidate)) return candidate
+    if (candidate !== text && fits(candidate)) return candidate
   return first
-}
-
-export const ipv4Pattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/
-
-function ipv4Addresses(text: string, { shapeOf }: Keys): Candidates {
-  const hex = Buffer.from(text.split('.').map(Number)).toString('hex')
-  const next = shapeOf(hex, true).candidatesFor(hex)
-  return () => Buffer.from(next(), 'hex').join('.')
 }

@@ -1,7 +1,9 @@
 import { useState, useId } from 'react'
-import type { CopyPreview } from '../../../../src-main/contract/views/copy.ts'
+import type { CopyPreview, CopyProgress } from '../../../../src-main/contract/views/copy.ts'
 import { type CallState, useCall } from '../../../bridge/use-call.ts'
 import { useConnections } from '../../../common/cluster/connections.ts'
+import { anonymizeTexts } from '../../../common/masking/anonymize.ts'
+import { KeptFields, MaskReportView } from '../../../common/masking/kept-fields.tsx'
 import { openPage } from '../../../navigation/tabs.ts'
 import { Button } from '../../../widgets/button.tsx'
 import { Dialog } from '../../../widgets/dialog.tsx'
@@ -75,6 +77,7 @@ export function CopyDialog({ onClose, ...origin }: CopyOrigin & { readonly onClo
       <CopiedRecords origin={origin} {...fields} />
       <CopyTarget targets={targets} {...fields} />
       <CopyOptions hasRefused={(preview.data?.refused ?? 0) > 0} {...fields} />
+      <CopyMasking sample={{ connection, topic }} {...fields} />
       {typeof choice !== 'string' && <CopyPreviewView preview={preview} topic={choice.to.topic} />}
       {typeof choice === 'string' && form.topic !== '' && form.connection !== undefined && <p className="bad">{choice}</p>}
     </Dialog>
@@ -112,6 +115,7 @@ function CopyPreviewView({
           {warning}
         </p>
       ))}
+      {data.masking !== undefined && <MaskReportView report={data.masking} />}
       {data.schemas.length > 0 && <p className={styles.note}>{data.schemas.join(' ')}</p>}
       {data.rows.length > 0 && <RowTable rows={data.rows} />}
     </section>
@@ -129,6 +133,7 @@ function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
   const { request } = run
   const to = request.kind === 'copy' ? request.to : request
   const name = useConnections(state => state.connections.find(it => it.id === to.connection)?.name)
+  const report = (run.progress as CopyProgress | null)?.masking
   const openTarget = () => {
     onClose()
     openPage({ kind: 'topic', connection: to.connection, topic: to.topic, view: 'messages' })
@@ -153,6 +158,7 @@ function RunningCopy({ run, onRun, onClose }: RunningCopyProps) {
       actions={actions}
     >
       <TransferState run={run} />
+      {report !== undefined && <MaskReportView report={report} />}
     </Dialog>
   )
 }
@@ -241,6 +247,16 @@ function CopyTarget({ targets, form, onChange }: FieldsProps & { readonly target
     </div>
   )
 }
+
+const CopyMasking = ({ form, onChange, sample }: FieldsProps & { readonly sample: { connection: string; topic: string } }) => (
+  <>
+    <div className={styles.choiceRow}>
+      <Checkbox label={<b>{anonymizeTexts.label}</b>} checked={form.isMasked} onChange={isMasked => onChange({ isMasked })} />
+      <span className="muted">{anonymizeTexts.hint}</span>
+    </div>
+    {form.isMasked && <KeptFields sample={sample} kept={form.keptFields} onChange={keptFields => onChange({ keptFields })} />}
+  </>
+)
 
 function CopyOptions({ form, onChange, hasRefused }: FieldsProps & { readonly hasRefused: boolean }) {
   const option = (name: keyof typeof words.options) => (

@@ -1,4 +1,5 @@
 import type { InputOf } from '../../../../src-main/contract/contract.ts'
+import { anonymizeExcept } from '../../../common/masking/anonymize.ts'
 import type { ReadContext } from '../reading/read-context.ts'
 import type { ScanFilter } from '../scan/filter-draft.ts'
 import { isWholeTopic } from '../scan/scan-range.ts'
@@ -29,6 +30,8 @@ export interface CopyForm {
   readonly withSchemas: boolean
   readonly skipsRefused: boolean
   readonly rate: string
+  readonly isMasked: boolean
+  readonly keptFields: readonly string[]
 }
 
 export function initialCopyForm({ context, scanFilter, selected = [] }: CopyOrigin, writable: readonly string[]): CopyForm {
@@ -46,6 +49,8 @@ export function initialCopyForm({ context, scanFilter, selected = [] }: CopyOrig
     withSchemas: true,
     skipsRefused: false,
     rate: '',
+    isMasked: true,
+    keptFields: [],
   }
 }
 
@@ -72,7 +77,8 @@ export function buildCopyRequest(origin: CopyOrigin, form: CopyForm): CopyReques
   const records = recordsOf(origin, form)
   if (typeof records === 'string') return records
   const choices = { keepPartition, keepTimestamp, withSchemas, skipsRefused, createsTopic: true }
-  return { connection, topic, keyDecoder, valueDecoder, to, ...records, ...choices }
+  const masking = form.isMasked && { masking: anonymizeExcept([[topic, form.keptFields]]) }
+  return { connection, topic, keyDecoder, valueDecoder, to, ...records, ...choices, ...masking }
 }
 
 function recordsOf({ context, scanFilter, selected = [] }: CopyOrigin, form: CopyForm): Partial<CopyRequest> | string {

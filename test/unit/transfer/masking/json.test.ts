@@ -1,9 +1,22 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isJson } from '../../../../src-main/contract/text/json-scanner.ts'
-import { proposeFields } from '../../../../src-main/transfer/masking/preview-masking.ts'
-import { topicParts, type RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { framed, masked, maskedValue, maskerOf, recordOf, registryOf, runs, textOf, topicOf } from './masked.ts'
+import { listFields } from '../../../../src-main/transfer/masking/preview-masking.ts'
+import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
+import {
+  framed,
+  masked,
+  maskAll,
+  maskedValue,
+  maskerOf,
+  recordOf,
+  registryOf,
+  rulesOf,
+  runs,
+  surveyOf,
+  textOf,
+  topicOf,
+} from './masked.ts'
 
 const pseudonym = String(maskedValue(['value'], 'Ada1815'))
 
@@ -17,11 +30,12 @@ describe('masking JSON', () => {
     ['value.items[].note', '{"items":[{"note":"§"},null,{"note":null},[{"note":["§"]}],{"sku":1}]}'],
     ['value.a.b', '{"a.b":"§","a":{"b":"§","c":"Bob"},"a.b.c":"§"}'],
     ['value.by.*.who', '{"by":{"x.y":{"who":"§","what":"Bob"}}}'],
-    ['value.a', '{"a":{"b":["§",{"c":"§"}],"d":"","§":null},"e":"Bob"}'],
+    ['value.a', '{"a":{"b":["§",{"c":"§"}],"d":"","§":null,"Straße":"§"},"e":"Bob"}'],
     ['value.a.b', '{"a":"{\\"b\\": \\"§\\",\\"c\\":1.0}"}'],
-    ['value.a', '{"schema":{"type":"struct","a":"Bob"},"payload":{"a":"§"}}'],
+    ['value.a', '{"schema":{"type":"struct","name":"Bob"},"payload":{"a":"§"}}'],
     ['value.payload.a', '{"payload":{"a":"§"},"schema":null}'],
     ['value', '{"schema":{"type":"string"},"payload":"§"}'],
+    ['value', '{"schema":{"type":"§"},"payload":"§"}'],
     ['value', '{"schema":"§","payload":"§"}'],
     ['value.a', '{"payload":{"a":"Bob"},"a":"§"}'],
     ['value', '"§"'],
@@ -79,22 +93,23 @@ describe('masking JSON', () => {
     expect(masked(['value.a.b'], recordOf(value), registryOf())).toBe(`the value ${reason}`)
   })
 
-  it('masks headers, keeps null, and does not read parts that no rule is about', () => {
+  it('masks headers, keeps null, and keeps undecodable parts that no rule applies to', () => {
     const binary = Uint8Array.of(0xff, 0, 1)
     const headers = { 'User-Id': 'Ada1815', none: null, ctx: '{"who":"Ada1815"}', other: binary }
     const result = masked(['header.user-id', 'header.none', 'header.ctx.who', 'key'], recordOf(binary, null, headers))
     expect(result).toEqual(recordOf(binary, null, { ...headers, 'User-Id': pseudonym, ctx: `{"who":"${pseudonym}"}` }))
-    expect(masked(['header.*'], recordOf(null, null, headers))).toBe('a header is binary, and has no known schema')
+    const { headers: all } = masked(['header.*'], recordOf(null, null, headers)) as RecordParts
+    expect(all.at(-1)?.value).toHaveLength(3)
+    expect([...(all.at(-1)?.value ?? [])]).not.toEqual([...binary])
     expect(textOf((masked(['key'], recordOf(null, 'Ada1815')) as RecordParts).key)).toBe(pseudonym)
   })
 
   it('names the rules that match nothing, and does not list them as masked', () => {
-    const masker = maskerOf(
-      ['value.emial', 'value.email', 'value.phone'],
-      [topicOf('t', 1, [recordOf('{"email":"a@b.c","phone":null}')])],
-    )
-    expect(masker.unmatched.map(it => it.field)).toEqual(['value.emial'])
-    expect(masker.summary().masked).toEqual(['value.email', 'value.phone'])
+    const topic = topicOf('t', 1, [recordOf('{"email":"a@b.c","phone":null}')])
+    const masker = maskerOf(['value.emial', 'value.email', 'value.phone', 'keep value.fone'], [topic])
+    maskAll(masker, topic)
+    expect(masker.findUnmatched().map(it => it.field)).toEqual(['value.emial', 'value.fone'])
+    expect(masker.summarize().masked).toEqual(['value.email'])
   })
 })
 
@@ -114,7 +129,7 @@ describe('proposals', () => {
       recordOf(JSON.stringify(value(index)), `C-${index}`, { authorization: 'x', trace: 'y' }),
     )
     const topic = topicOf('t', 1, [...records, recordOf(Uint8Array.of(0xff))])
-    const { fields, unread } = proposeFields(topic.sample, topicParts(topic, {}))
+    const { fields, unread } = listFields(surveyOf(topic, rulesOf(['proposed'])))
     expect(fields.map(it => `${it.field} ${it.privateBecause === null ? '-' : it.as}`)).toEqual([
       'key id',
       'value.customer id',

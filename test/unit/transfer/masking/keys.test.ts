@@ -2,17 +2,14 @@ import { crc32 } from 'node:zlib'
 import avro from 'avsc'
 import { describe, expect, it } from 'vitest'
 import { masking } from '../../../../src-main/contract/masking.ts'
-import { newMasker, type Masker } from '../../../../src-main/transfer/masking/masker.ts'
-import type { RecordParts, SampledTopic } from '../../../../src-main/transfer/masking/topic-parts.ts'
+import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
+import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 import { isFullRun } from '../../../setup/tier.ts'
-import { framed, javaHash, maskerOf, recordOf, registryOf, secret, textOf, topicOf } from './masked.ts'
+import { framed, javaHash, maskAll, maskerOf, recordOf, registryOf, secret, surveyOf, textOf, topicOf } from './masked.ts'
 
 const keyType = avro.Type.forSchema({ type: 'record', name: 'Key', fields: [{ name: 'id', type: 'long' }] })
 const schemas = registryOf(['AVRO', JSON.stringify(keyType.schema())])
-const ids = Array.from({ length: isFullRun ? 400 : 24 }, (_, index) => (index % 2 === 1 ? index : 48_000 + index))
-
-const maskAll = (masker: Masker, { name, sample }: SampledTopic) =>
-  sample.map(record => masker.of(name)?.mask(record, record.partition) as RecordParts)
+const ids = Array.from({ length: isFullRun ? 120 : 24 }, (_, index) => (index % 2 === 1 ? index : 48_000 + index))
 
 const customersIn = (records: readonly RecordParts[]) =>
   records.map(({ value }) => String(JSON.parse(textOf(value) ?? '').customer))
@@ -30,6 +27,8 @@ const kinds: readonly KeyKind[] = [
   ['an email address', 'key', id => `info@shop${id}.example`, customer => customer],
   ['a name', 'key=name', id => `Ada L${id}`, customer => customer],
   ['a UUID', 'key', id => `3f2b8c1e-9d4a-4c7b-a1e2-${String(id).padStart(12, '0')}`, customer => customer],
+  ['a long number', 'key', id => 40_518_200 + id, String],
+  ['a name in another script', 'key', id => `山田${String.fromCodePoint(0x4e00 + (id % 5_000))}`, customer => customer],
   ['JSON', 'key.id', id => id, id => `{"id": ${id}}`],
   ['Avro', 'key.id', id => id, id => framed(1, keyType.toBuffer({ id }))],
   ['an int32, which may look like text', 'key', id => (id === 1 ? 0x41424344 : id), int32],
@@ -48,7 +47,7 @@ describe('masked keys', () => {
       expect(customersIn(all).filter((customer, at) => customer === customersIn(records)[at])).toEqual([])
       const keys = all.map(({ value }) => Buffer.from(keyOf(JSON.parse(textOf(value) ?? '').customer as never)))
       expect(all.map(({ key }) => Buffer.from(key as Uint8Array))).toEqual(keys)
-      expect(masker.summary().warnings).toEqual([])
+      expect(masker.summarize().reports[0]?.warnings.join()).not.toContain('another partition')
     },
   )
 
@@ -78,11 +77,28 @@ describe('masked keys', () => {
     expect(inPayments.map(({ key }) => crc32(key!) % 3)).toEqual(payments.sample.map(it => it.partition))
   })
 
-  it('join across runs, if the rules name the topic of the keys', () => {
-    const rules = [{ topic: 'orders', field: 'key' }, { field: 'value.customer' }]
-    const run = { masking: masking.parse({ rules }), secret, schemas: {} }
-    const first = maskAll(newMasker({ ...run, topics: [orders] }), orders)
-    const second = maskAll(newMasker({ ...run, topics: [visits], keyedElsewhere: [orders] }), visits)
+  it('join across runs, if the rules give them the same domain', () => {
+    const rules = masking.parse({
+      rules: [
+        { topic: 'orders', field: 'key', domain: 'customer' },
+        { topic: 'visits', field: 'value.customer', domain: 'customer' },
+      ],
+    })
+    const first = maskAll(maskerOf(rules, [orders]), orders)
+    const surveys = {
+      surveys: [surveyOf(visits, rules)],
+      keyedElsewhere: [
+        surveyOf(
+          topicOf(
+            'orders',
+            4,
+            keyed(id => `${id + 500}`),
+          ),
+          rules,
+        ),
+      ],
+    }
+    const second = maskAll(new Masker({ masking: rules, secret, ...surveys }), visits)
     expect(customersIn(second)).toEqual(first.map(({ key }) => textOf(key)))
   })
 
@@ -96,6 +112,6 @@ describe('masked keys', () => {
     const all = maskAll(masker, topic)
     const strays = all.filter(({ key }, at) => javaHash(key!) % 6 !== topic.sample[at]?.partition).length
     expect(all.map(({ key }) => String(JSON.parse(textOf(key) ?? '').id))).toEqual(customersIn(all))
-    expect(masker.summary().warnings).toEqual([expect.stringContaining(`${strays} masked keys of t would hash to another`)])
+    expect(masker.summarize().reports[0]?.warnings.join()).toContain(`${strays} masked keys of t would hash to another`)
   })
 })

@@ -1,8 +1,11 @@
 import { murmur2 } from '../../../../broker-core/kafka/base/bytes/hashes.ts'
-import { masking } from '../../../../src-main/contract/masking.ts'
+import { masking, type Masking } from '../../../../src-main/contract/masking.ts'
 import type { RegisteredSchema, Schemas } from '../../../../src-main/formats/decoders/schemas/schemas.ts'
-import { newMasker, type TopicMasker } from '../../../../src-main/transfer/masking/masker.ts'
-import type { RecordParts, SampledTopic } from '../../../../src-main/transfer/masking/topic-parts.ts'
+import type { SchemaSources } from '../../../../src-main/formats/decoders/decoding.ts'
+import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
+import { SampleBudget, TopicSurvey } from '../../../../src-main/transfer/masking/survey.ts'
+import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
+import type { PartitionRecord, RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 import { isFullRun } from '../../../setup/tier.ts'
 
 export const secret = 'a secret of the tests'
@@ -24,6 +27,12 @@ export const textOf = (bytes: Uint8Array | null | undefined): string | undefined
 
 export const javaHash = (key: Uint8Array): number => murmur2(key) & 0x7fffffff
 
+export interface SampledTopic {
+  readonly name: string
+  readonly partitionCount: number
+  readonly sample: readonly PartitionRecord[]
+}
+
 export const topicOf = (
   name: string,
   partitionCount: number,
@@ -44,16 +53,43 @@ export function registryOf(...all: readonly (readonly [RegisteredSchema['type'],
 export const framed = (id: number, ...parts: readonly (Uint8Array | string)[]): Buffer =>
   Buffer.concat([Uint8Array.of(0, 0, 0, 0, id), ...parts.map(part => Buffer.from(part))])
 
-/** Rules are written as `value.email=email`. */
-export const rulesOf = (written: readonly string[]) =>
-  masking.parse({ rules: written.map(it => it.split('=')).map(([field, as]) => ({ field, as })) })
+/** Rules are written as `value.email=email`, `keep value.op`, `anonymize` or `proposed`. `domain` joins all masked fields. */
+export const rulesOf = (written: readonly string[], domain?: string): Masking =>
+  masking.parse({
+    anonymize: written.includes('anonymize'),
+    proposed: written.includes('proposed'),
+    keep: written.filter(it => it.startsWith('keep ')).map(it => ({ field: it.slice('keep '.length) })),
+    rules: written
+      .filter(it => !/^(?:anonymize$|proposed$|keep )/.test(it))
+      .map(it => it.split('='))
+      .map(([field, as]) => ({ field, as, domain })),
+  })
 
-export const maskerOf = (rules: readonly string[], topics: readonly SampledTopic[], schemas?: Schemas) =>
-  newMasker({ masking: rulesOf(rules), secret, schemas: { schemas }, topics })
+export function surveyOf(
+  { name, partitionCount, sample }: SampledTopic,
+  rules: Masking,
+  schemas: SchemaSources = {},
+): TopicSurvey {
+  const survey = new TopicSurvey(name, partitionCount, { masking: rules, schemas, budget: new SampleBudget() })
+  survey.add(sample)
+  return survey
+}
 
-/** Returns the masked record, or the reason why it is left out. */
+export function maskerOf(rules: readonly string[] | Masking, topics: readonly SampledTopic[], schemas?: Schemas): Masker {
+  const parsed = 'rules' in rules ? rules : rulesOf(rules)
+  return new Masker({ masking: parsed, secret, surveys: topics.map(topic => surveyOf(topic, parsed, { schemas })) })
+}
+
+export const maskAll = (masker: Masker, { name, sample }: SampledTopic): RecordParts[] =>
+  sample.map(record => {
+    const result = (masker.topics.get(name) as TopicMasker).mask(record, record.partition)
+    if (typeof result === 'string') throw new Error(`dropped because ${result}`)
+    return result
+  })
+
+/** Returns the masked record, or the reason why it is dropped. All fields share a domain, so that formats can be compared. */
 export function masked(rules: readonly string[], record: RecordParts, schemas?: Schemas): RecordParts | string {
-  return (maskerOf(rules, [topicOf('t', 1, [])], schemas).of('t') as TopicMasker).mask(record, 0)
+  return (maskerOf(rulesOf(rules, 'all'), [topicOf('t', 1, [record])], schemas).topics.get('t') as TopicMasker).mask(record, 0)
 }
 
 export function maskedValue(rules: readonly string[], value: Bytes, schemas?: Schemas): Buffer {

@@ -1,16 +1,23 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { PseudonymKind } from '../../../../src-main/contract/views/masking.ts'
-import { keyedBits } from '../../../../src-main/transfer/masking/pseudonyms/keyed.ts'
-import { createPseudonyms, type LeafType } from '../../../../src-main/transfer/masking/pseudonyms/pseudonyms.ts'
+import { Pseudonyms, type LeafType } from '../../../../src-main/transfer/masking/pseudonyms/pseudonyms.ts'
 import { secret } from './masked.ts'
 
-const pseudonym = createPseudonyms(secret, new Map())
+const createPseudonyms = (key: string, name = 'field') => {
+  const pseudonyms = new Pseudonyms(key, new Map())
+  return (text: string, type: LeafType, kind: PseudonymKind) =>
+    pseudonyms.get(text, type, { name, kind, isDistinct: kind === 'id' || kind === 'number' })
+}
+const pseudonym = createPseudonyms(secret)
 
 describe('pseudonyms', () => {
-  it('come from SipHash-2-4, as its authors give it for seven bytes', () => {
-    const key = Int32Array.of(0x03020100, 0x07060504, 0x0b0a0908, 0x0f0e0d0c)
-    expect(BigInt(keyedBits(key, 0x050403020100, 6))).toBe(BigInt.asUintN(30, 0xab0200f58b01d137n))
+  it.each([1_000, 40_518_200])('from %i on are distinct, and unrelated to those of another domain', first => {
+    const numbers = Array.from({ length: 300 }, (_, step) => String(first + step))
+    const other = createPseudonyms(secret, 'other')
+    const own = numbers.map(text => pseudonym(text, 'number', 'id'))
+    expect(new Set(own).size).toBe(numbers.length)
+    expect(numbers.filter((text, at) => other(text, 'number', 'id') === own[at]).length).toBeLessThan(3)
   })
 
   const shapes: readonly (readonly [PseudonymKind, LeafType, string, RegExp])[] = [
@@ -18,7 +25,7 @@ describe('pseudonyms', () => {
     ['id', 'text', '3f2b8c1e-9d4a-4c7b-a1e2-5f6a7b8c9d0e', /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/],
     ['id', 'text', '507F1F77BCF86CD799439011', /^[\dA-F]{24}$/],
     ['id', 'text', '192.168.1.10', /^(?:(?:25[0-5]|2[0-4]\d|1?\d?\d)\.?){4}$/],
-    ['id', 'text', 'Jörg', /^[A-Z][a-z]{3}$/],
+    ['id', 'text', 'Jörg', /^[A-Z][a-z]{11}$/],
     ['email', 'text', 'ada@shop.example', /^[a-z]{15}@example\.invalid$/],
     ['phone', 'text', '+44 (20) 7946-0958', /^\+[1-9]\d \(\d\d\) \d{4}-\d{4}$/],
     ['phone', 'text', '030 123456', /^0\d\d \d{6}$/],
@@ -28,7 +35,22 @@ describe('pseudonyms', () => {
     ['name', 'number', '1815', /^[1-9]\d{3}$/],
     ['address', 'text', '14 Mill Lane', /^\d+ [A-Z][a-z]+ (?:Street|Road|Lane|Way)$/],
     ['address', 'text', 'LS1 4AP', /^[A-Z]{2}\d \d[A-Z]{2}$/],
-    ['date', 'text', '1984-03-09T10:15:00Z', /^198[1-6]-[01]\d-[0-3]\dT10:15:00Z$/],
+    ['date', 'text', '1984-03-09T10:15:00Z', /^198[1-6]-[01]\d-[0-3]\dT[012]\d:[0-5]\d:[0-5]\dZ$/],
+    ['id', 'text', '2026-03-10T00:00:00.000+01:00', /^202\d-[01]\d-[0-3]\dT00:00:00\.000\+01:00$/],
+    ['id', 'text', '23:59', /^[012]\d:[0-5]\d$/],
+    ['id', 'text', '29.02.1984', /^[0-3]\d\.[01]\d\.198\d$/],
+    ['id', 'text', '12/31/1984', /^[01]\d\/[0-3]\d\/198\d$/],
+    [
+      'id',
+      'text',
+      'Fri, 09 Mar 1984 10:15:00 GMT',
+      /^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun), [0-3]\d [JFMASOND][a-z]{2} 198\d [\d:]{8} GMT$/,
+    ],
+    ['id', 'text', 'PT15M', /^PT\d\dM$/],
+    ['id', 'text', 'https://shop.example/a%20b', /^https:\/\/[a-z]{4}\.[a-z]{7}\/[a-z]-\d\d[a-z]$/],
+    ['id', 'text', '00:1a:2b:3c:4d:5e', /^(?:[\da-f]{2}:?){6}$/],
+    ['number', 'number', '89.999999', /^[1-8]\d\.\d{6}$/],
+    ['number', 'number', '-179.5', /^-1[0-7]\d\.\d$/],
     ['date', 'number', '19840309', /^198[1-6][01]\d[0-3]\d$/],
     ['date', 'text', '9999-12-31', /^999\d-/],
     ['text', 'text', 'Ring twice, Ada is deaf', /^[a-z .]{23}$/],
@@ -36,19 +58,19 @@ describe('pseudonyms', () => {
   it.each(shapes)('keep the shape as %s of the %s %s', (kind, type, text, shape) => {
     expect(pseudonym(text, type, kind)).toMatch(shape)
     expect(pseudonym(text, type, kind)).not.toBe(text)
-    expect(createPseudonyms(secret, new Map())(text, type, kind)).toBe(pseudonym(text, type, kind))
-    expect(createPseudonyms(`${secret} again`, new Map())(text, type, kind)).not.toBe(pseudonym(text, type, kind))
+    expect(createPseudonyms(secret)(text, type, kind)).toBe(pseudonym(text, type, kind))
+    expect(createPseudonyms(`${secret} again`)(text, type, kind)).not.toBe(pseudonym(text, type, kind))
   })
 
   it('stay what they were, since people keep masked data', () => {
     const values = ['C-1044', '1044', 'ada@shop.example', '3f2b8c1e-9d4a-4c7b-a1e2-5f6a7b8c9d0e']
     expect([...values.map(text => pseudonym(text, 'text', 'id')), pseudonym('Ada L', 'text', 'name')]).toMatchInlineSnapshot(`
       [
-        "E-0654",
-        "1358",
-        "fkncbwdphllnvuj@example.invalid",
-        "66cb32e4-6973-4a96-99d5-0971d2529543",
-        "Solaka Megarel",
+        "E-9372",
+        "9372",
+        "udjztdrkbdbfqvn@example.invalid",
+        "13896497-eca2-4d86-b6e2-d591b246ebc7",
+        "Hakanol Pamemor",
       ]
     `)
   })
@@ -62,13 +84,13 @@ describe('pseudonyms', () => {
   })
 
   it('keep an integer within its type, and are the same for a number and its text', () => {
-    const edges = [31n, 32n, 53n, 63n, 64n].map(bits => 2n ** bits)
+    const edges = [7n, 8n, 15n, 16n, 31n, 32n, 53n, 63n, 64n].map(bits => 2n ** bits)
     const near = fc.tuple(fc.constantFrom(...edges), fc.bigInt(-99n, 99n), fc.constantFrom(1n, -1n))
     fc.assert(
       fc.property(near, ([edge, by, sign]) => {
         const number = sign * edge + by
         const other = BigInt(pseudonym(String(number), 'number', 'number'))
-        for (const bits of [32, 64]) {
+        for (const bits of [8, 16, 32, 64]) {
           expect(BigInt.asIntN(bits, other) === other).toBe(BigInt.asIntN(bits, number) === number)
           expect(BigInt.asUintN(bits, other) === other).toBe(BigInt.asUintN(bits, number) === number)
         }
@@ -80,7 +102,7 @@ describe('pseudonyms', () => {
   it('move a day to the same other one, however it is written', () => {
     const day = Date.parse(pseudonym('1969-07-20', 'text', 'date')) / 86_400_000
     expect(pseudonym('-165', 'days', 'date')).toBe(String(day))
-    expect(pseudonym(String(-165 * 86_400_000 + 5), 'millis', 'id')).toBe(String(day * 86_400_000 + 5))
+    expect(Math.floor(Number(pseudonym(String(-165 * 86_400_000 + 5), 'millis', 'id')) / 86_400_000)).toBe(day)
     expect(pseudonym(String(-165 * 86_400_000), 'number', 'date')).toBe(String(day * 86_400_000))
   })
 })

@@ -3,9 +3,21 @@ import * as fc from 'fast-check'
 import protobuf from 'protobufjs'
 import { describe, expect, it } from 'vitest'
 import { readSchemas } from '../../../../src-main/formats/decoders/schemas/local-schemas.ts'
-import { newMasker } from '../../../../src-main/transfer/masking/masker.ts'
+import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { framed, masked, maskedValue, maskerOf, recordOf, registryOf, runs, rulesOf, secret, topicOf } from './masked.ts'
+import {
+  framed,
+  masked,
+  maskedValue,
+  maskerOf,
+  recordOf,
+  registryOf,
+  runs,
+  rulesOf,
+  secret,
+  surveyOf,
+  topicOf,
+} from './masked.ts'
 
 /** The model: the same data masked as JSON. */
 const asJson = (rules: readonly string[], value: unknown): unknown =>
@@ -22,7 +34,7 @@ const order = fc.record({
   codes: fc.array(fc.integer(), { maxLength: 3 }),
   notes: fc.dictionary(fc.constantFrom('a', 'b', 'c'), text, { noNullPrototype: true }),
 })
-const fields = 'id total buyer buyer.name=name buyer.age friends[].name=text friends.score codes notes.a notes.*'.split(' ')
+const fields = 'id total buyer buyer.name=name buyer.age friends[].name=text friends.score codes notes.a'.split(' ')
 const someRules = fc.subarray(
   fields.map(field => `value.${field}`),
   { minLength: 1 },
@@ -96,8 +108,9 @@ describe('masking Avro', () => {
     const named = recordOf(empty, null, { __value_schema_id: framed(1) })
     expect(masked(['value.id', 'header.*'], named, schemas) as RecordParts).toEqual({ ...named, value: expected })
     const local = readSchemas([{ path: 't.avsc', text: JSON.stringify(type.schema()) }])
-    const masker = newMasker({ masking: rulesOf(['value.id']), secret, schemas: { local }, topics: [topicOf('t', 1, [])] })
-    expect(masker.of('t')?.mask(recordOf(empty), 0)).toEqual(recordOf(expected))
+    const masking = rulesOf(['value.id'], 'all')
+    const masker = new Masker({ masking, secret, surveys: [surveyOf(topicOf('t', 1, []), masking, { local })] })
+    expect(masker.topics.get('t')?.mask(recordOf(empty), 0)).toEqual(recordOf(expected))
   })
 
   it('leaves out what has too many or too few bytes', () => {
@@ -108,7 +121,7 @@ describe('masking Avro', () => {
 
   it('knows the fields of the schema that no record has', () => {
     const rules = ['value.buyer.name', 'value.friends[].age', 'value.buyer.nmae']
-    const { unmatched } = maskerOf(rules, [topicOf('t', 1, [recordOf(framed(1, empty))])], schemas)
+    const unmatched = maskerOf(rules, [topicOf('t', 1, [recordOf(framed(1, empty))])], schemas).findUnmatched()
     expect(unmatched.map(it => it.field)).toEqual(['value.buyer.nmae'])
   })
 })
@@ -145,12 +158,11 @@ describe('masking Protobuf', () => {
     )
   })
 
-  it('leaves out unknown fields where a rule looks, and keeps them elsewhere', () => {
-    const reason = 'the value has a Protobuf field that its schema does not describe, and that may be private'
+  it('removes unknown fields where a rule looks, and keeps them elsewhere', () => {
     const inBuyer = encoded({}, 0x1a, 3, 0x4a, 1, 0x41)
-    expect(masked(['value.id'], recordOf(encoded({}, 0x4a, 1, 0x41)), schemas)).toBe(reason)
-    expect(masked(['value.id'], recordOf(encoded({}, 0x08, 7)), schemas)).toBe(reason)
-    expect(masked(['value.buyer'], recordOf(inBuyer), schemas)).toBe(reason)
+    expect(maskedValue(['value.id'], encoded({}, 0x4a, 1, 0x41), schemas)).toEqual(encoded({}))
+    expect(maskedValue(['value.id'], encoded({}, 0x08, 7), schemas)).toEqual(encoded({}))
+    expect(maskedValue(['value.buyer'], inBuyer, schemas)).toEqual(encoded({ buyer: {} }))
     expect(maskedValue(['value.id'], inBuyer, schemas)).toEqual(inBuyer)
     expect(masked(['value.id'], recordOf(encoded({}, 0x0a, 9, 0x41)), schemas)).toBe('the value does not match its schema')
   })
@@ -179,13 +191,13 @@ describe('masking Protobuf', () => {
     expect(maskedValue(rules, bytes('a@b.c', 447_638_401), registry)).toEqual(
       bytes(asJson(['value'], 'a@b.c') as string, (asJson(['value=date'], [447_638_401]) as number[])[0]),
     )
-    expect(masked(rules, recordOf(bytes('a@b.c', 1, 'x/Unknown')), registry)).toMatch(/its schema does not describe/)
+    expect(String(maskedValue(rules, bytes('a@b.c', 1, 'x/Unknown'), registry))).not.toMatch(/a@b.c|Unknown/)
   })
 
   it('survives damaged bytes of both formats: each is masked or left out', () => {
     const bytes = encoded({ id: 'Ada', total: 5, buyer: { name: 'Ada', age: 3 }, codes: [1, 2], notes: { a: 'Ada' } })
     const nested = avroOf(recordType('R', { a: { type: 'map', values: ['null', 'R', 'long', 'string', 'double'] } }))
-    const maskers = [schemas, nested.schemas].map(it => maskerOf(['value'], [topicOf('t', 1, [])], it).of('t'))
+    const maskers = [schemas, nested.schemas].map(it => maskerOf(['value'], [topicOf('t', 1, [])], it).topics.get('t'))
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.integer({ min: 5, max: bytes.length - 1 }), fc.nat(255))), changes => {
         const damaged = Buffer.from(bytes)

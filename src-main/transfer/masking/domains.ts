@@ -1,0 +1,163 @@
+import { normalizeName, type FieldNode } from './field-node.ts'
+import type { FieldStats } from './field-stats.ts'
+import { hasIdName, kindOfField, rangeOfField } from './private-fields.ts'
+import type { Domain } from './pseudonyms/pseudonyms.ts'
+import type { TopicSurvey } from './survey.ts'
+
+/*
+ * Every field has its own domain, so that guessing the originals of one field, such as a counter, reveals nothing about another. Only
+ * fields that are joined share one. Equal values prove a join unless they could be equal by chance, as customer numbers and PINs can.
+ */
+
+const isInKey = ({ path }: FieldNode): boolean => /^key(?:$|[.[])/.test(path)
+const isIdentifier = (node: FieldNode): boolean => isInKey(node) || node.isEntryKey || hasIdName(node.path)
+const isCommonplace = ({ commonplace, values }: FieldStats): boolean => commonplace > values / 2
+const lastName = ({ path }: FieldNode): string => normalizeName(path.replace(/\.\$\w+$/, '').replace(/^.*\./, ''))
+
+/** The domain of a field that is not joined. A row of Debezium has the same domains before and after a change. */
+function ownDomainName(node: FieldNode): string {
+  if (node.rule?.domain !== undefined) return `domain ${node.rule.domain}`
+  const path = normalizeName(node.path).replace(/^value\.before\./, 'value.after.')
+  return `${node.rule?.isShared === true ? '*' : node.tree.topic}:${path}${node.isEntryKey ? ' keys' : ''}`
+}
+
+/** Assigns each masked field its domain. */
+export class Domains {
+  /** For fields that are joined or unique: the name of the shared domain, by the name of their own. */
+  readonly joins: ReadonlyMap<string, string>
+  /** Fields with equal values that were not joined, because that may be a coincidence. */
+  readonly doubtful: readonly (readonly [FieldNode, FieldNode])[]
+  readonly #byName = new Map<string, Domain>()
+
+  /** `earlierJoins` are those of an interrupted run, whose pseudonyms this run must match. */
+  constructor(surveys: readonly TopicSurvey[], earlierJoins?: ReadonlyMap<string, string>) {
+    const repeated = surveys.flatMap(findRepeatedFields)
+    maskRepetitions(repeated)
+    const fields = surveys.flatMap(it => [...it.tree.root.descendants()]).filter(it => it.isMasked && it.stats.values > 0)
+    const { joined, doubtful } = compareFields(fields)
+    this.doubtful = doubtful
+    this.joins = earlierJoins ?? nameJoins(fields, [...repeated.filter(pair => pair.every(it => it.isMasked)), ...joined])
+    const members = new Map<string, FieldNode[]>()
+    for (const node of fields) members.set(this.#nameOf(node), [...(members.get(this.#nameOf(node)) ?? []), node])
+    for (const [name, nodes] of members) this.#byName.set(name, this.#create(name, nodes))
+  }
+
+  of(node: FieldNode): Domain {
+    if (node.domain !== undefined) return node.domain
+    const name = this.#nameOf(node)
+    node.domain = this.#byName.get(name) ?? this.#create(name, [node])
+    this.#byName.set(name, node.domain)
+    return node.domain
+  }
+
+  #nameOf(node: FieldNode): string {
+    const own = ownDomainName(node)
+    return this.joins.get(own) ?? own
+  }
+
+  #create(name: string, nodes: readonly FieldNode[]): Domain {
+    const kinds = new Set(nodes.map(it => it.rule?.kind ?? kindOfField(it.path)))
+    // Keys must not merge, so they never get invented words. A declared domain may be a key in another run.
+    const isKey = name.startsWith('domain ') || /^[^:]+:key/.test(name) || nodes.some(it => isInKey(it) || it.isEntryKey)
+    const kind = kinds.size === 1 && !(isKey && !kinds.has('date')) ? [...kinds][0]! : 'id'
+    const isNamed = (it: FieldNode) => it.rule !== undefined && normalizeName(it.rule.field) === normalizeName(it.path)
+    const isId = this.joins.has(name) || nodes.some(it => isNamed(it) || isIdentifier(it))
+    const isDistinct = isKey || (isId && (kind === 'id' || kind === 'number' || kind === 'phone'))
+    const range = isKey ? undefined : rangeOfField(nodes[0]?.path ?? '')
+    return { name, kind, isDistinct, isBounded: nodes.some(it => it.stats.isBounded), range }
+  }
+}
+
+type Pair = readonly [FieldNode, FieldNode]
+
+/** Finds the fields that have the same value in nearly every record that has both, such as the key and an id. */
+function findRepeatedFields({ equalCounts }: TopicSurvey): Pair[] {
+  return [...equalCounts].flatMap(([node, counts]) =>
+    [...counts].flatMap(([other, count]): Pair[] => {
+      const isUsual = count >= 0.9 * Math.min(node.stats.records, other.stats.records)
+      const isChance = isCommonplace(node.stats) && node.stats.distinct.count < 3 && !(isIdentifier(node) && isIdentifier(other))
+      return isUsual && !isChance ? [[node, other]] : []
+    }),
+  )
+}
+
+/** A field that repeats a masked one would give it away, so it is masked too, unless a rule keeps it. */
+function maskRepetitions(pairs: readonly Pair[]): void {
+  // Each field is paired with the first one that has its value, so two rounds reach all of them.
+  for (const [left, right] of [...pairs, ...pairs])
+    for (const [node, other] of [[left, right] as const, [right, left] as const]) {
+      if (node.isMasked || !other.isMasked) continue
+      if (node.rule === undefined) node.isMasked = true
+      else node.stats.warning = `it repeats ${other.path}`
+    }
+}
+
+/** Comparing takes quadratic time, so fields beyond this many are joined only by rules. */
+const comparedFieldsMax = 2_000
+
+function compareFields(all: readonly FieldNode[]): { joined: Pair[]; doubtful: Pair[] } {
+  const described = all.map(node => ({ node, isId: isIdentifier(node), isKey: isInKey(node), name: lastName(node) }))
+  const fields = described.sort((a, b) => Number(b.isId) - Number(a.isId)).slice(0, comparedFieldsMax)
+  const joined: Pair[] = []
+  const doubtful: Pair[] = []
+  for (const [index, left] of fields.entries())
+    for (const right of fields.slice(index + 1)) {
+      const pair = [left.node, right.node] as const
+      const { stats: a } = left.node
+      const { stats: b } = right.node
+      const hasId = left.isId || right.isId
+      const hasSameName = left.name === right.name && !/^(?:id|number|no|code|value|\*)$/.test(left.name)
+      const isWeak = isCommonplace(a) && isCommonplace(b)
+      if (isWeak && !hasId && !hasSameName) continue
+      const { shared, share } = measureOverlap(a, b, hasId ? Infinity : 256)
+      if (shared === 0) continue
+      const isOtherTopic = left.node.tree !== right.node.tree
+      const referencesKey = isOtherTopic && (left.isKey || right.isKey)
+      const isJoined = isWeak
+        ? hasSameName || (referencesKey && left.isId && right.isId) || (hasId && isBeyondChance(a, b, shared, share))
+        : hasId || share >= 0.5
+      if (isJoined) joined.push(pair)
+      else if (share >= 0.9 && shared >= 5 && (referencesKey || (left.isId && right.isId))) doubtful.push(pair)
+    }
+  return { joined, doubtful }
+}
+
+/** `share` is the part of the smaller sample that is also in the larger one. */
+function measureOverlap(left: FieldStats, right: FieldStats, probesMax: number): { shared: number; share: number } {
+  const small = left.distinct.count <= right.distinct.count ? left : right
+  const large = small === left ? right : left
+  let probes = 0
+  let shared = 0
+  for (const hash of small.distinct.hashes) {
+    if (hash >= large.distinct.limit) continue
+    if (large.distinct.hashes.has(hash)) shared += 1
+    if (++probes >= Math.min(probesMax, 20_000)) break
+  }
+  return { shared, share: shared / Math.max(1, probes) }
+}
+
+/** Whether far more numbers are shared than the density of the denser field explains. */
+function isBeyondChance(left: FieldStats, right: FieldStats, shared: number, share: number): boolean {
+  const density = Math.max(...[left, right].map(it => it.distinct.count / (it.highest - it.lowest + 1)))
+  return share > 2 * density && shared * Math.log(share / density) > 14
+}
+
+/** Merges joined fields into domains. Each is named after a declared domain, or else a key, so that other runs are likely to agree. */
+function nameJoins(fields: readonly FieldNode[], pairs: readonly Pair[]): Map<string, string> {
+  const joins = new Map<string, string>()
+  const rootOf = (name: string): string => {
+    const parent = joins.get(name) ?? name
+    return parent === name ? name : rootOf(parent)
+  }
+  const rank = (name: string) => `${name.startsWith('domain ') ? 0 : /^[^:]+:key/.test(name) ? 1 : 2}${name}`
+  // A field whose values are all different may be a primary key, whatever it is called.
+  for (const node of fields)
+    if (node.stats.values >= 20 && node.stats.distinct.count >= node.stats.values * (node.stats.distinct.isExact ? 1 : 0.95))
+      joins.set(ownDomainName(node), ownDomainName(node))
+  for (const pair of pairs) {
+    const [first = '', second = ''] = pair.map(it => rootOf(ownDomainName(it))).sort((a, b) => (rank(a) < rank(b) ? -1 : 1))
+    // Two declared domains stay apart.
+    if (first !== second && !second.startsWith('domain ')) joins.set(first, first).set(second, first)
+  }
+  return new Map([...joins.keys()].map(name => [name, rootOf(name)]))
+}

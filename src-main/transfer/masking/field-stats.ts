@@ -1,0 +1,153 @@
+import { signOfValue, type Sign } from './private-fields.ts'
+import { detach, type LeafType } from './pseudonyms/pseudonyms.ts'
+
+/** Whether a name in JSON is a field name rather than a map key, judged by the name alone. */
+export function isFieldName(name: string): 'yes' | 'maybe' | 'no' {
+  if (/^(?!.*\d{3})[@$#]?[\p{L}_][\p{L}\p{M}\d_.$:-]*$/u.test(name)) return 'yes'
+  return /.@|^[\d\W]*$|^[\da-f-]{16,}$/i.test(name) && !/^\p{L}[\p{L} ]*$/u.test(name) ? 'no' : 'maybe'
+}
+
+/** A 53-bit hash that only has to spread values evenly. It never leaves the process. */
+function hashOf(text: string): number {
+  let low = 0x811c9dc5
+  let high = text.length
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at)
+    low = Math.imul(low ^ code, 0x01000193)
+    high = Math.imul(high ^ (high >>> 15) ^ code, 0x2c1b3c6d)
+  }
+  return (Math.imul(high ^ (high >>> 16), 0x45d9f3b) >>> 11) * 2 ** 32 + (low >>> 0)
+}
+
+/** A sample of distinct values. All fields choose by the same hash, so equal values are in both samples or in neither. */
+export class DistinctSample {
+  readonly hashes = new Set<number>()
+  /** The sample has the values whose hash is below this limit. */
+  limit = 2 ** 53
+
+  /** The estimated number of distinct values. */
+  get count(): number {
+    return this.hashes.size * (2 ** 53 / this.limit)
+  }
+
+  get isExact(): boolean {
+    return this.limit === 2 ** 53
+  }
+
+  /** Returns true if the sample grew. */
+  add(text: string): boolean {
+    const hash = hashOf(text)
+    return hash < this.limit && this.hashes.size < this.hashes.add(hash).size
+  }
+
+  shrink(limit = this.limit / 2): void {
+    this.limit = limit
+    for (const hash of this.hashes) if (hash >= limit) this.hashes.delete(hash)
+  }
+}
+
+const examplesMax = 3
+const exampleChars = 200
+
+/** What the passes over a topic have seen at one position. */
+export class FieldStats {
+  /** The number of non-empty JSON objects here, and the most members that one of them had. */
+  objects = 0
+  membersMax = 0
+  /** How many JSON objects had this member. */
+  occurrences = 0
+  /** The first byte of the member's JSON type, or -1 if its type varies. */
+  jsonType = 0
+
+  records = 0
+  lastRecord = -1
+  values = 0
+  choices = 0
+  /** Values that two unrelated fields may well have in common: small numbers, decimals, times and one or two letters. */
+  commonplace = 0
+  isBounded = false
+  /** Whether a schema declares a value here. */
+  isDeclared = false
+  readonly distinct = new DistinctSample()
+  readonly examples: string[] = []
+  /** The range of the integers, or of the numbers that ids end in, and how often they increased by a small step. */
+  lowest = Infinity
+  highest = -Infinity
+  smallSteps = 0
+  #lastNumber = Number.NaN
+  readonly signs = new Map<Sign, number>()
+  judged = 0
+
+  /** Why the values would give a masked field away if they were kept. */
+  warning: string | undefined
+
+  addMember(firstByte: number): void {
+    this.occurrences += 1
+    if (firstByte === 0x6e) return
+    const type = firstByte === 0x66 ? 0x74 : firstByte <= 0x39 && firstByte !== 0x22 ? 0x30 : firstByte
+    this.jsonType = this.jsonType === 0 || this.jsonType === type ? type : -1
+  }
+
+  /** Returns true if the sample of distinct values grew. */
+  addValue(text: string, type: LeafType): boolean {
+    this.values += 1
+    const number = trailingNumber(text)
+    const isNumber = type === 'number' || (text.length <= 6 && !Number.isNaN(Number(text)))
+    if (
+      isNumber ? text.length <= 6 || text.includes('.') : text.length <= 2 || (type !== 'text' && type !== 'hex') || isDate(text)
+    )
+      this.commonplace += 1
+    if (number > this.#lastNumber && number - this.#lastNumber <= 100) this.smallSteps += 1
+    if (number < this.lowest) this.lowest = number
+    if (number > this.highest) this.highest = number
+    this.#lastNumber = number
+    return this.distinct.add(text)
+  }
+
+  addExample(text: string): void {
+    if (this.examples.length === examplesMax) return
+    const example = text.slice(0, exampleChars)
+    if (!this.examples.includes(example)) this.examples.push(detach(example))
+  }
+
+  /** Checks whether a value looks private. */
+  judge(text: string): void {
+    this.judged += 1
+    const sign = signOfValue(text)
+    if (sign !== undefined) this.signs.set(sign, (this.signs.get(sign) ?? 0) + 1)
+  }
+
+  /** What the judged values look like, if they look private. */
+  contentSign(): Sign | undefined {
+    return [...this.signs].find(([sign, count]) => count > this.judged * (sign.share ?? 0))?.[0]
+  }
+
+  /** Adds the counts of another position, which turned out to be an entry of the same map. */
+  merge(other: FieldStats): void {
+    const sums = ['objects', 'occurrences', 'records', 'values', 'choices', 'commonplace', 'judged'] as const
+    for (const name of sums) this[name] += other[name]
+    this.membersMax = Math.max(this.membersMax, other.membersMax)
+    this.lowest = Math.min(this.lowest, other.lowest)
+    this.highest = Math.max(this.highest, other.highest)
+    this.isBounded ||= other.isBounded
+    if (other.jsonType !== 0) this.jsonType = this.jsonType === 0 || this.jsonType === other.jsonType ? other.jsonType : -1
+    for (const [sign, count] of other.signs) this.signs.set(sign, (this.signs.get(sign) ?? 0) + count)
+    for (const example of other.examples) this.addExample(example)
+    if (other.distinct.limit < this.distinct.limit) this.distinct.shrink(other.distinct.limit)
+    for (const hash of other.distinct.hashes) if (hash < this.distinct.limit) this.distinct.hashes.add(hash)
+  }
+}
+
+const isDate = (text: string): boolean => text.charCodeAt(4) === 0x2d && text.charCodeAt(7) === 0x2d && /^\d{4}/.test(text)
+
+/** NaN if the text doesn't end in digits. */
+function trailingNumber(text: string): number {
+  let number = 0
+  let scale = 1
+  for (let at = text.length - 1; at >= 0 && scale < 1e15; at -= 1, scale *= 10) {
+    const digit = text.charCodeAt(at) - 0x30
+    if (digit < 0 || digit > 9) break
+    number += digit * scale
+  }
+  return scale === 1 ? Number.NaN : number
+}

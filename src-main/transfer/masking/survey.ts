@@ -1,0 +1,142 @@
+import type { MaskRule, Masking, KeepRule } from '../../contract/masking.ts'
+import type { SchemaSources } from '../../formats/decoders/decoding.ts'
+import { FieldTree, Unmaskable, type Constraint, type FieldNode, type FieldRule, type FieldVisitor } from './field-node.ts'
+import type { DistinctSample } from './field-stats.ts'
+import { settleMaps } from './json-maps.ts'
+import type { LeafType } from './pseudonyms/pseudonyms.ts'
+import { orUnmaskable, ReasonCounts, TopicParts, type PartitionRecord } from './topic-parts.ts'
+
+/** In this many records of a topic, all fields are examined and compared with each other. */
+const detailedRecordsMax = 1_000
+const comparedValuesMax = 500
+const keysMax = 200
+/** The distinct values of all topics are sampled into this many hashes, which take about 20 MB. */
+const hashesMax = 500_000
+
+/** Limits the memory of all samples of distinct values, by thinning out the largest. */
+export class SampleBudget {
+  readonly #samples = new Set<DistinctSample>()
+  #hashes = 0
+
+  grew(sample: DistinctSample): void {
+    if (sample.hashes.size === 1) this.#samples.add(sample)
+    if (++this.#hashes <= hashesMax) return
+    const average = this.#hashes / this.#samples.size
+    this.#hashes = 0
+    for (const other of this.#samples) {
+      if (other.hashes.size >= average) other.shrink()
+      this.#hashes += other.hashes.size
+    }
+  }
+}
+
+export interface SurveyOptions {
+  readonly masking: Masking
+  readonly schemas: SchemaSources
+  readonly budget: SampleBudget
+}
+
+export const appliesTo = (rule: MaskRule | KeepRule, topic: string): boolean => rule.topic === null || rule.topic === topic
+
+/** The first pass over a topic. It learns which fields there are, which objects are maps, and which fields have equal values. */
+export class TopicSurvey implements FieldVisitor {
+  readonly name: string
+  readonly partitionCount: number
+  readonly parts: TopicParts
+  readonly tree: FieldTree
+  readonly matchedRules = new Set<MaskRule | KeepRule>()
+  readonly unread = new ReasonCounts()
+  /** Some records with keys, without their values. */
+  readonly keys: PartitionRecord[] = []
+  /** For pairs of fields, the number of records in which they had the same value. */
+  readonly equalCounts = new Map<FieldNode, Map<FieldNode, number>>()
+  records = 0
+  readonly #budget: SampleBudget
+  readonly #fieldByValue = new Map<string, FieldNode>()
+  readonly #judgesAll: boolean
+
+  constructor(name: string, partitionCount: number, { masking, schemas, budget }: SurveyOptions) {
+    this.name = name
+    this.partitionCount = partitionCount
+    this.parts = new TopicParts(name, schemas)
+    this.#budget = budget
+    const common = (rule: MaskRule | KeepRule) => ({ field: rule.field, onMatch: () => void this.matchedRules.add(rule) })
+    const rules: FieldRule[] = [
+      ...masking.rules
+        .filter(rule => appliesTo(rule, name))
+        .map(rule => ({ ...common(rule), isKept: false, kind: rule.as, domain: rule.domain, isShared: rule.topic === null })),
+      ...(masking.keep ?? []).filter(rule => appliesTo(rule, name)).map(rule => ({ ...common(rule), isKept: true })),
+    ]
+    this.tree = new FieldTree(name, rules, masking.anonymize ? 'everything' : masking.proposed ? 'private fields' : 'nothing')
+    this.#judgesAll = this.tree.masks === 'private fields'
+  }
+
+  /** The schemas of the records must have been loaded with `parts.decoding.prepare`. */
+  add(records: readonly PartitionRecord[]): void {
+    if (this.keys.length < keysMax) this.parts.learnKeys(records)
+    const { parts } = this
+    this.tree.visit(this, root => {
+      for (const record of records) {
+        if (record.key !== null && this.keys.length < keysMax) this.keys.push({ ...copyRecord(record), value: null })
+        // A part that cannot be decoded must not hide the fields of the others.
+        const failure = [
+          orUnmaskable(() => parts.key(record, root)),
+          orUnmaskable(() => parts.value(record, root)),
+          orUnmaskable(() => parts.headers(record, root)),
+        ].find(result => result instanceof Unmaskable)
+        if (failure !== undefined) this.unread.add(failure)
+        if (this.records++ < detailedRecordsMax) this.#fieldByValue.clear()
+      }
+    })
+  }
+
+  /** Ends the survey. `knownMaps` are the paths of objects that an earlier run found to be maps. */
+  finish(knownMaps: ReadonlySet<string> = new Set()): void {
+    settleMaps(this.tree.root, knownMaps)
+    if (!this.#judgesAll) return
+    for (const node of this.tree.root.descendants())
+      node.isMasked ||= node.rule === undefined && node.stats.contentSign() !== undefined
+  }
+
+  leaf(node: FieldNode, text: string, type: LeafType, constraint?: Constraint): undefined {
+    const { stats } = node
+    const isDetailed = this.records < detailedRecordsMax
+    if (isDetailed || this.#judgesAll) stats.judge(text)
+    if (!isDetailed && !node.isMasked && stats.signs.size === 0) return
+    if (stats.addValue(text, type)) this.#budget.grew(stats.distinct)
+    stats.isBounded ||= constraint !== undefined
+    if (!isDetailed || !this.#countRecord(node, text) || this.#fieldByValue.size > comparedValuesMax) return
+    const other = this.#fieldByValue.get(text)
+    if (other === undefined) return void this.#fieldByValue.set(text, node)
+    const counts = this.equalCounts.get(node) ?? new Map<FieldNode, number>()
+    this.equalCounts.set(node, counts.set(other, (counts.get(other) ?? 0) + 1))
+  }
+
+  choice(node: FieldNode, text: string): boolean {
+    node.stats.choices += 1
+    if (this.records < detailedRecordsMax) this.#countRecord(node, text)
+    return false
+  }
+
+  opaque(): void {}
+
+  /** Returns true for the first value of a field in a record. */
+  #countRecord({ stats }: FieldNode, text: string): boolean {
+    stats.addExample(text)
+    if (stats.lastRecord === this.records) return false
+    stats.lastRecord = this.records
+    stats.records += 1
+    return true
+  }
+}
+
+const copyOf = (bytes: Uint8Array | null) => bytes && new Uint8Array(bytes)
+
+/** Views would keep whole fetch responses in memory. */
+export const copyRecord = ({ partition, offset, key, value, headers }: PartitionRecord): PartitionRecord => ({
+  partition,
+  offset,
+  key: copyOf(key),
+  value: copyOf(value),
+  headers: headers.map(it => ({ name: it.name, value: copyOf(it.value) })),
+})

@@ -1,0 +1,220 @@
+import { plural } from '../../contract/text/numbers.ts'
+import type { MaskReport } from '../../contract/slice-contents.ts'
+import type { PreviewedField } from '../../contract/views/masking.ts'
+import { findCopies, isPrivateCopy, isSearchable, replaceCopies, withDecoded, type MaskedValue } from './copies.ts'
+import type { Domains } from './domains.ts'
+import { Unmaskable, type Constraint, type FieldNode, type FieldVisitor } from './field-node.ts'
+import { FieldStats } from './field-stats.ts'
+import { keyHashes, type KeyHash } from './key-placements.ts'
+import { signOfName } from './private-fields.ts'
+import type { LeafType, Pseudonyms } from './pseudonyms/pseudonyms.ts'
+import type { TopicSurvey } from './survey.ts'
+import { orUnmaskable, ReasonCounts, withoutWindow, type RecordParts } from './topic-parts.ts'
+
+/** What happened to one value of the current record. `after` is undefined if it was kept. */
+interface Outcome {
+  readonly node: FieldNode
+  readonly before: string
+  readonly after: string | undefined
+  readonly type: LeafType | 'choice' | 'opaque' | 'schema id'
+}
+
+/** The counts of one field in the records that were written. */
+interface FieldTally {
+  masked: number
+  kept: number
+  /** Judges the kept values. */
+  readonly stats: FieldStats
+}
+
+const generatedTriesMax = 50
+const previewChars = 200
+/** A number in another field with fewer digits may equal a masked one by chance. */
+const copiedDigitsMin = 6
+
+/** The second pass over a topic. It masks each record, checks the result, and counts what was masked and kept. */
+export class TopicMasker implements FieldVisitor {
+  readonly survey: TopicSurvey
+  readonly #domains: Domains
+  readonly #pseudonyms: Pseudonyms
+  readonly #hashes: readonly KeyHash[]
+  #outcomes: Outcome[] = []
+  /** Set while a record is walked a second time, because its kept fields contain these masked values. */
+  #copies: readonly MaskedValue[] = []
+  #removedFields = 0
+  #tally = newTally()
+
+  constructor(survey: TopicSurvey, domains: Domains, pseudonyms: Pseudonyms, hashes: readonly KeyHash[]) {
+    this.survey = survey
+    this.#domains = domains
+    this.#pseudonyms = pseudonyms
+    this.#hashes = hashes
+  }
+
+  /** Returns the masked record, or the reason why it is dropped. Await `survey.parts.decoding.prepare` first. */
+  mask(record: RecordParts, partition: number): RecordParts | string {
+    this.#copies = []
+    let masked = this.#walk(record)
+    if (!(masked instanceof Unmaskable)) this.#copies = this.#findCopies()
+    if (this.#copies.length > 0) masked = this.#walk(record)
+    if (masked instanceof Unmaskable) return this.#tally.dropped.add(masked)
+    this.#count()
+    if (record.key !== null && masked.key !== null && this.#isStray(record.key, masked.key, partition)) this.#tally.strays += 1
+    return masked
+  }
+
+  /** The fields of the record that was masked last. */
+  lastFields(): PreviewedField[] {
+    return this.#outcomes
+      .filter(({ type }) => type !== 'opaque' && type !== 'schema id')
+      .map(it => ({
+        field: it.node.path,
+        before: it.before.slice(0, previewChars),
+        after: it.after?.slice(0, previewChars) ?? null,
+      }))
+  }
+
+  /** Forgets the records so far, which were masked only to check or preview them. */
+  resetReport(): void {
+    this.#tally = newTally()
+  }
+
+  report(): MaskReport {
+    const { fields, records, dropped, strays, removedFields } = this.#tally
+    const pathsOf = (has: (tally: FieldTally) => boolean) => [
+      ...new Set([...fields].filter(it => has(it[1])).map(it => it[0].path)),
+    ]
+    const kept = pathsOf(it => it.kept > 0)
+    const looksPrivate = new Map(
+      [...fields].flatMap(([node, tally]) => describeRisk(node, tally).map(it => [node.path, it] as const)),
+    )
+    const { name } = this.survey
+    return {
+      topic: name,
+      records,
+      masked: pathsOf(it => it.masked > 0).filter(path => !kept.includes(path)),
+      partlyMasked: pathsOf(it => it.masked > 0).filter(path => kept.includes(path)),
+      kept,
+      dropped: dropped.all(),
+      looksPrivate: Array.from(looksPrivate, ([field, reason]) => ({ field, reason })),
+      warnings: [
+        ...(strays === 0 ? [] : [`${plural(strays, 'masked key')} of ${name} would hash to another partition than before.`]),
+        ...(removedFields === 0
+          ? []
+          : [`Removed ${plural(removedFields, 'Protobuf field')} that the schemas of ${name} do not describe.`]),
+      ],
+    }
+  }
+
+  leaf(node: FieldNode, before: string, type: LeafType, constraint?: Constraint): string | undefined {
+    const after = node.isMasked ? this.#pseudonymOf(node, before, type, constraint) : this.#withoutCopies(node, before, type)
+    this.#outcomes.push({ node, before, after, type })
+    return after
+  }
+
+  choice(node: FieldNode, before: string, first: string): boolean {
+    this.#outcomes.push({ node, before, after: node.isMasked ? first : undefined, type: 'choice' })
+    return node.isMasked
+  }
+
+  opaque(node: FieldNode, bytes: Uint8Array, isSchemaId = false): void {
+    const before = isSchemaId ? '' : Buffer.from(bytes).toString()
+    if (replaceCopies(before, this.#copies) !== undefined) throw copyInBinary()
+    this.#outcomes.push({ node, before, after: undefined, type: isSchemaId ? 'schema id' : 'opaque' })
+  }
+
+  removed(): void {
+    this.#removedFields += 1
+  }
+
+  #walk(record: RecordParts): RecordParts | Unmaskable {
+    this.#outcomes = []
+    this.#removedFields = 0
+    const { tree, parts } = this.survey
+    return orUnmaskable(() => tree.visit(this, root => parts.walk(record, root)))
+  }
+
+  #pseudonymOf(node: FieldNode, text: string, type: LeafType, constraint: Constraint | undefined): string | undefined {
+    const domain = this.#domains.of(node)
+    const pseudonym = this.#pseudonyms.get(text, type, domain)
+    if (pseudonym === text && isPunctuation(text)) return undefined
+    if (constraint === undefined || constraint.accepts(pseudonym)) return pseudonym
+    let isOriginalAllowed = false
+    for (let attempt = 0; attempt < generatedTriesMax; attempt += 1) {
+      const generated = constraint.generate(this.#pseudonyms.random(`${attempt} ${text}`, domain, 256))
+      if (generated === text) isOriginalAllowed = true
+      else if (generated !== undefined && constraint.accepts(generated)) return generated
+    }
+    // The schema allows no other value, as with `const`. The report lists the field as kept.
+    if (isOriginalAllowed) return undefined
+    throw new Unmaskable('would violate its JSON schema when masked')
+  }
+
+  #findCopies(): readonly MaskedValue[] {
+    let kept = ''
+    const masked: MaskedValue[] = []
+    for (const { node, before, after, type } of this.#outcomes)
+      if (type === 'choice') continue
+      else if (after === undefined) kept += `${type === 'hex' ? Buffer.from(before, 'hex').toString() : withDecoded(before)}\n`
+      else if (isSearchable(before)) masked.push({ node, original: before, pseudonym: after })
+    return kept === '' ? [] : findCopies(masked, kept)
+  }
+
+  #withoutCopies(node: FieldNode, text: string, type: LeafType): string | undefined {
+    if (this.#copies.length === 0) return undefined
+    const copies = node.rule === undefined ? this.#copies : this.#copies.filter(it => isPrivateCopy(it, text))
+    if (type === 'hex' && replaceCopies(Buffer.from(text, 'hex').toString(), copies) !== undefined) throw copyInBinary()
+    const repeated = this.#copies.find(it => it.original === text && (type === 'text' || text.length >= copiedDigitsMin))
+    if (node.rule !== undefined && repeated !== undefined) node.stats.warning ??= `it repeats ${repeated.node.path}`
+    if (type === 'text') return replaceCopies(text, copies)
+    return type === 'number' && node.rule === undefined && /^-?[\d.]+$/.test(repeated?.pseudonym ?? '')
+      ? repeated?.pseudonym
+      : undefined
+  }
+
+  #count(): void {
+    const { fields } = this.#tally
+    this.#tally.records += 1
+    this.#tally.removedFields += this.#removedFields
+    for (const { node, before, after, type } of this.#outcomes) {
+      let tally = fields.get(node)
+      if (tally === undefined) fields.set(node, (tally = { masked: 0, kept: 0, stats: new FieldStats() }))
+      if (after !== undefined) tally.masked += 1
+      if (node.isMasked && (after !== undefined || isPunctuation(before)) && type !== 'schema id') continue
+      tally.kept += 1
+      if (type === 'opaque') tally.stats.warning = 'it cannot be decoded, so it was not checked'
+      else if (type === 'choice' || type === 'schema id') tally.stats.choices += 1
+      else tally.stats.judge(after?.replace(/[a-z]{15}@example\.invalid/g, '') ?? before)
+    }
+  }
+
+  /** Whether the key hashed to its partition, and no longer does. */
+  #isStray(before: Uint8Array, after: Uint8Array, partition: number): boolean {
+    const { partitionCount } = this.survey
+    const fits = (hash: KeyHash, key: Uint8Array) => keyHashes[hash](withoutWindow(key)) % partitionCount === partition
+    return partitionCount > 1 && this.#hashes.some(hash => !fits(hash, after) && fits(hash, before))
+  }
+}
+
+/** Such a text has no pseudonym, and reveals nothing. */
+const isPunctuation = (text: string): boolean => !/[\p{L}\d]/u.test(text)
+
+const copyInBinary = () => new Unmaskable('has a copy of a masked value in binary data')
+
+const newTally = () => ({
+  fields: new Map<FieldNode, FieldTally>(),
+  records: 0,
+  dropped: new ReasonCounts(),
+  strays: 0,
+  removedFields: 0,
+})
+
+/** Completes "looks private because …", if a kept field does. */
+function describeRisk(node: FieldNode, { kept, stats }: FieldTally): string[] {
+  if (kept === 0) return []
+  const named = stats.choices === kept ? undefined : signOfName(node.path)
+  const held = stats.contentSign()
+  const reason =
+    stats.warning ?? (held && `it holds ${held.what}`) ?? node.stats.warning ?? (named && `its name suggests ${named.what}`)
+  return reason === undefined ? [] : [reason]
+}

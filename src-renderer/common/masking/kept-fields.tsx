@@ -1,0 +1,84 @@
+import type { InputOf } from '../../../src-main/contract/contract.ts'
+import type { MaskReport } from '../../../src-main/contract/slice-contents.ts'
+import { describeMasking } from '../../../src-main/contract/text/mask-report.ts'
+import type { SampledField } from '../../../src-main/contract/views/masking.ts'
+import { useCall } from '../../bridge/use-call.ts'
+import { Button } from '../../widgets/button.tsx'
+import { Checkbox } from '../../widgets/fields.tsx'
+import { SearchSelect } from '../../widgets/search-select.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { useLast } from '../../widgets/use-debounced.ts'
+import { shortField } from './anonymize.ts'
+import styles from './masking.module.css'
+
+interface KeptFieldsProps {
+  /** The records to sample. Null while the selection is invalid. */
+  readonly sample: InputOf<'masking.propose'> | null
+  readonly kept: readonly string[]
+  readonly onChange: (kept: readonly string[]) => void
+}
+
+/** Turns typed text into an option, for fields that are not in the sample. */
+function typedField(text: string) {
+  const field = /^(?:key|value|header)(?:$|[.[])/.test(text) ? text : `value.${text}`
+  return { value: field, label: field, hint: 'not in the sample' }
+}
+
+const toOption = ({ field, privateBecause, examples }: SampledField) => ({
+  value: field,
+  label: shortField(field),
+  hint: privateBecause === null ? (examples[0] ?? '').slice(0, 40) : `Looks private because ${privateBecause}`,
+})
+
+/** Selects the fields of a topic that stay unmasked. Fields that look safe are offered, but never ticked by default. */
+export function KeptFields({ sample, kept, onChange }: KeptFieldsProps) {
+  const { data, failure, reload } = useCall('masking.propose', sample)
+  const fields = useLast(data)?.fields
+  const suggested = fields?.filter(it => it.safeBecause !== null) ?? []
+  const shown = [...new Set([...suggested.map(it => it.field), ...kept])]
+  const describe = (field: string) => {
+    const known = suggested.find(it => it.field === field)
+    return known && `Looks safe to keep because ${known.safeBecause}: ${known.examples.join(', ')}`
+  }
+  return (
+    <div className={styles.kept}>
+      {shown.map(field => (
+        <Checkbox
+          key={field}
+          label={<span title={describe(field)}>{shortField(field)}</span>}
+          checked={kept.includes(field)}
+          onChange={isKept => onChange(isKept ? [...kept, field] : kept.filter(it => it !== field))}
+        />
+      ))}
+      <SearchSelect
+        label="Keep a field"
+        shown="+ Keep a field"
+        value=""
+        isPlain
+        isWide
+        className={styles.add}
+        options={() => fields?.filter(it => !shown.includes(it.field)).map(toOption) ?? []}
+        typedOption={typedField}
+        onChange={field => onChange([...new Set([...kept, field])])}
+        placeholder="Search"
+        nothing="No other fields"
+      />
+      {failure === undefined && fields === undefined && <span className="muted">Sampling records…</span>}
+      {failure !== undefined && <FailureText failure={failure} />}
+      {failure !== undefined && <Button onClick={() => void reload()}>Try again</Button>}
+    </div>
+  )
+}
+
+/** Shows what masking did to a topic. The text may come from an untrusted bundle. */
+export const MaskReportView = ({ report }: { readonly report: MaskReport }) => (
+  <ul className={styles.report} aria-label={`Masking of ${report.topic}`}>
+    {describeMasking(report)
+      .slice(0, 200)
+      .map(({ label, text, isWarning }) => (
+        <li key={`${label} ${text}`} className={isWarning ? 'warn' : undefined}>
+          <span className={isWarning ? undefined : 'muted'}>{label}:</span> {text}
+        </li>
+      ))}
+  </ul>
+)

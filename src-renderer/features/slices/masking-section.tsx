@@ -1,0 +1,95 @@
+import { useState } from 'react'
+import { useCall } from '../../bridge/use-call.ts'
+import { anonymizeTexts } from '../../common/masking/anonymize.ts'
+import { KeptFields } from '../../common/masking/kept-fields.tsx'
+import { Checkbox } from '../../widgets/fields.tsx'
+import { Select } from '../../widgets/select.tsx'
+import { FailureText } from '../../widgets/states.tsx'
+import { useLast } from '../../widgets/use-debounced.ts'
+import { Line } from './form-fields.tsx'
+import { RecordCards, type Side } from './record-cards.tsx'
+import { selectFields } from './preview-fields.ts'
+import { maskingOf, type SliceForm, type Span } from './slice-form.ts'
+import styles from './slices.module.css'
+import { texts } from './texts.ts'
+
+const words = texts.masking
+const previewedFieldsMax = 40
+
+interface MaskingSectionProps {
+  readonly form: SliceForm
+  readonly onChange: (changed: Partial<SliceForm>) => void
+  /** Null while the record selection is invalid. */
+  readonly span: Span | null
+  readonly source: Side
+  readonly targetOf: (topic: string) => Side
+}
+
+/** Selects the fields to keep in each topic, and previews a record before and after masking. */
+export function MaskingSection({ form, onChange, span, source, targetOf }: MaskingSectionProps) {
+  const { connection, topics, isMasked, keptFields } = form
+  const [previewed, setPreviewed] = useState('')
+  const shown = topics.includes(previewed) ? previewed : topics[0]
+  if (shown === undefined) return null
+  return (
+    <section className={styles.masking} aria-label={words.title}>
+      <div className={styles.tags}>
+        <Checkbox label={<b>{anonymizeTexts.label}</b>} checked={isMasked} onChange={isOn => onChange({ isMasked: isOn })} />
+        <span className="muted grow">{anonymizeTexts.hint}</span>
+        {topics.length > 1 && <span className="muted">{words.preview}</span>}
+        {topics.length > 1 && (
+          <Select
+            label={words.preview}
+            value={shown}
+            options={topics.map(value => ({ value, label: value }))}
+            onChange={setPreviewed}
+          />
+        )}
+      </div>
+      {isMasked &&
+        topics.map(topic => (
+          <Line key={`${connection} ${topic}`} name={topics.length === 1 ? words.keep : words.keepIn(topic)}>
+            <KeptFields
+              sample={span && { connection, topic, span }}
+              kept={keptFields.get(topic) ?? []}
+              onChange={kept => onChange({ keptFields: new Map(keptFields).set(topic, kept) })}
+            />
+          </Line>
+        ))}
+      <Preview key={`${connection} ${shown}`} form={form} topic={shown} source={source} target={targetOf(shown)} />
+    </section>
+  )
+}
+
+function Preview({
+  form,
+  topic,
+  ...sides
+}: {
+  readonly form: SliceForm
+  readonly topic: string
+  readonly source: Side
+  readonly target: Side
+}) {
+  const otherTopics = form.topics.filter(it => it !== topic)
+  const input = { connection: form.connection, topic, otherTopics, masking: maskingOf(form), records: 1 }
+  const { data, failure } = useCall('masking.preview', input)
+  const preview = useLast(data)
+  if (failure !== undefined) return <FailureText failure={failure} />
+  if (preview === undefined) return null
+  const [record] = preview.records
+  const warnings = [
+    ...preview.looksPrivate.map(it => words.looksPrivate(it.field, it.reason)),
+    ...preview.leftOut.map(it => words.sampleLeftOut(it.records, it.reason)),
+  ]
+  return (
+    <>
+      {warnings.map(warning => (
+        <p key={warning} className="warn">
+          {warning}
+        </p>
+      ))}
+      {record !== undefined && <RecordCards {...sides} fields={selectFields(record.fields, previewedFieldsMax)} />}
+    </>
+  )
+}
