@@ -44,12 +44,8 @@ export class Canaries {
   findIn(bytes: Buffer | string, depth = 0): string[] {
     const text = typeof bytes === 'string' ? bytes : bytes.toString('latin1')
     const unhexed = (text.toLowerCase().match(hexCanaryPattern) ?? []).map(it => Buffer.from(it, 'hex').toString())
-    const candidates = [
-      ...(text.toLowerCase().match(canaryPattern) ?? []),
-      ...unhexed,
-      ...(depth === 0 ? binaryNumbers(text) : []),
-    ]
-    const encoded = depth === 2 ? [] : (text.match(/[A-Za-z\d+/]{19,}/g) ?? [])
+    const candidates = [...(text.toLowerCase().match(canaryPattern) ?? []), ...unhexed, ...binaryNumbers(text)]
+    const encoded = depth === 2 ? [] : (text.match(/[A-Za-z\d+/]{11,}/g) ?? [])
     const decoded = encoded.flatMap(run => [0, 1, 2, 3].map(skip => Buffer.from(run.slice(skip), 'base64').toString('latin1')))
     return [
       ...candidates.filter(it => this.#issued.has(it)),
@@ -79,6 +75,8 @@ const base64 = (bytes: Buffer | string) => Buffer.from(bytes).toString('base64')
 const framed = (id: number, ...parts: Uint8Array[]) => Buffer.concat([Uint8Array.of(0, 0, 0, 0, id), ...parts])
 const many = <T>(c: Canaries, create: () => T): T[] => Array.from({ length: 1 + c.below(3) }, create)
 const keyed = <T>(c: Canaries, create: () => T) => Object.fromEntries(many(c, () => [c.text(), create()] as const))
+
+const oneOf = (index: number, variants: readonly (() => object | null)[]) => variants[index % variants.length]?.()
 
 function int64(value: number): Buffer {
   const bytes = Buffer.alloc(8)
@@ -182,14 +180,16 @@ export const canaryShapes: Readonly<Record<string, Shape>> = {
   'connect-envelope'(c, index) {
     const times = { born: 5_000 + index, wakes: 86_399_000 - index, seen: 1_700_000_000_000 + index }
     const maps = { labels: keyed(c, () => c.text()), byNumber: many(c, () => [c.number(), c.text()]) }
-    const pay = base64(int64(c.number()).subarray(1))
+    const pay = base64(int64(c.number()))
     const payload = { name: c.text(), age: 100 + (index % 28), branch: 30_000 + (index % 2_768), photo: base64(c.text()), pay }
     return { value: json({ schema: rowSchema, payload: { ...payload, ...times, ...maps } }) }
   },
   'cloudevents-structured'(c, index) {
-    const data = [{ data: person(c) }, { data_base64: base64(json(person(c))) }, { data_base64: base64(`Dear ${c.text()}`) }][
-      index % 3
-    ]
+    const data = oneOf(index, [
+      () => ({ data: person(c) }),
+      () => ({ data_base64: base64(json(person(c))) }),
+      () => ({ data_base64: base64(`Dear ${c.text()}`) }),
+    ])
     return { value: json({ id: c.text(), source: `/users/${c.text()}`, subject: c.text(), ...data }) }
   },
   'cloudevents-binary': c => ({
@@ -226,9 +226,13 @@ export const canaryShapes: Readonly<Record<string, Shape>> = {
     value: int64(c.number()),
   }),
   'avro-unions'(c, index) {
-    const who = [{ string: c.text() }, { long: c.number() }, { array: [c.text()] }, { Guest: { name: c.text() } }, null][
-      index % 5
-    ]
+    const who = oneOf(index, [
+      () => ({ string: c.text() }),
+      () => ({ long: c.number() }),
+      () => ({ array: [c.text()] }),
+      () => ({ Guest: { name: c.text() } }),
+      () => null,
+    ])
     const scores = keyed(c, () => (c.below(2) === 0 ? { long: c.number() } : { string: c.text() }))
     const bytes = { photo: Buffer.from(`\0${c.text()}`), tag: Buffer.from(c.text()), price: Buffer.of(1, 2, 3) }
     return { value: framed(1, avroType.toBuffer({ who, scores, ...bytes, day: 5_000, wakes: 86_399_999, level: 'HIGH' })) }

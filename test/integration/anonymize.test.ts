@@ -51,7 +51,7 @@ const allShapes = topics.flatMap(topic => ['--topic', topic])
 describe('slice --anonymize', () => {
   it('leaves no canary in the bundle or the output, although the search finds them without it', async () => {
     const plain = await slice(allShapes)
-    expect(new Set(cluster.canaries.findIn(plain.text)).size).toBeGreaterThan(cluster.canaries.count * 0.9)
+    expect(new Set(cluster.canaries.findIn(plain.text)).size).toBe(cluster.canaries.count)
     const { status, stdout, text, contents, files } = await slice([...allShapes, '--anonymize'])
     expect({ status, files }).toEqual({ status: 0, files: ['slice.bundle'] })
     expect(cluster.canaries.findIn(text)).toEqual([])

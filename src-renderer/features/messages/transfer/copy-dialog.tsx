@@ -250,10 +250,15 @@ function CopyTarget({ targets, form, onChange }: FieldsProps & { readonly target
 
 const CopyMasking = ({ form, onChange, sample }: FieldsProps & { readonly sample: { connection: string; topic: string } }) => (
   <>
-    <div className={styles.choiceRow}>
-      <Checkbox label={<b>{anonymizeTexts.label}</b>} checked={form.isMasked} onChange={isMasked => onChange({ isMasked })} />
-      <span className="muted">{anonymizeTexts.hint}</span>
-    </div>
+    <Checkbox
+      label={
+        <>
+          <b>{anonymizeTexts.label}</b> <span className="muted">{anonymizeTexts.hint}</span>
+        </>
+      }
+      checked={form.isMasked}
+      onChange={isMasked => onChange({ isMasked })}
+    />
     {form.isMasked && <KeptFields sample={sample} kept={form.keptFields} onChange={keptFields => onChange({ keptFields })} />}
   </>
 )

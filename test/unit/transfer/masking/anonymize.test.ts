@@ -32,16 +32,20 @@ const times = <T>(count: number, create: (index: number) => T): T[] => Array.fro
 
 describe('canaries', () => {
   const seed = Number(process.env['PROPERTY_SEED'] ?? 46)
-  /** The full run plants over a million. */
-  const count = isFullRun ? 8_000 : 60
+  /** There are 13 shapes, so the full run plants over a million canaries. */
+  const canariesMin = isFullRun ? 77_000 : 500
 
-  it.each(Object.entries(canaryShapes))('do not survive in %s, and no record is dropped', { timeout: 120_000 }, (name, shape) => {
+  it.each(Object.entries(canaryShapes))('do not survive in %s, and no record is dropped', { timeout: 600_000 }, (name, shape) => {
+    const trial = new Canaries(seed)
+    createCanaryRecords(trial, shape, 100)
+    const count = Math.ceil((canariesMin * 105) / trial.count)
     const canaries = new Canaries(seed)
     const records = createCanaryRecords(canaries, shape, count).map(it => recordOf(it.value, it.key, it.headers))
     const topic = topicOf(name, 3, records)
     const masker = maskerOf(['anonymize'], [topic], schemas)
     const masked = maskAll(masker, topic)
-    expect(new Set(records.slice(0, 60).flatMap(it => canaries.findIn(bytesOf(it)))).size).toBeGreaterThan(60)
+    expect(new Set(records.flatMap(it => canaries.findIn(bytesOf(it)))).size).toBe(canaries.count)
+    expect(canaries.count).toBeGreaterThan(canariesMin * (isFullRun ? 1 : 0.8))
     expect(masked.flatMap(it => canaries.findIn(bytesOf(it)))).toEqual([])
     expect(canaries.findIn(JSON.stringify([masker.summarize(), masker.state()]))).toEqual([])
     expect(masker.summarize().reports).toMatchObject([{ records: count, kept: [], dropped: [] }])
