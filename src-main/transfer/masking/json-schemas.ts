@@ -68,10 +68,7 @@ export function jsonSchemaType(schema: ResolvedJsonSchema): JsonType {
   return jsonTypes.get(schema) as JsonType
 }
 
-const limitKeywords = [
-  ...['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'],
-  ...['pattern', 'format', 'minLength', 'maxLength'],
-]
+const limitKeywords = 'minimum maximum exclusiveMinimum exclusiveMaximum multipleOf pattern format minLength maxLength'.split(' ')
 
 /** `nodes` are the subschemas for one position, one from each alternative of its parents. */
 function createType(schema: ResolvedJsonSchema, nodes: readonly JsonSchemaNode[]): JsonType {

@@ -30,12 +30,13 @@ export const slice = command({
   example: '--topic orders --offsets 48000..49000 --group billing --out bug.bundle',
   async run(context) {
     const { given, io } = context
-    const report = await runSlice(context).catch((error: unknown) => {
+    const masking = readMaskingOptions(context)
+    const report = await runSlice(context, masking).catch((error: unknown) => {
       throw error instanceof FailureError ? commandFailure(error) : error
     })
     if (given.json) return await io.write(`${JSON.stringify(report)}\n`)
     await io.write(
-      formatReport(report, given.anonymize)
+      formatReport(report, masking?.anonymize === true)
         .map(line => `${withoutControls(line)}\n`)
         .join(''),
     )
@@ -43,10 +44,9 @@ export const slice = command({
   },
 })
 
-async function runSlice(context: SliceCommand): Promise<SliceReport> {
+async function runSlice(context: SliceCommand, masking: Masking | undefined): Promise<SliceReport> {
   const { given, io } = context
   const request = parseSliceRequest(context)
-  const masking = readMaskingOptions(context)
   const write = (path: string) =>
     withSource(context, async source => {
       const decoders = commandDecoders(given, io, undefined, source.registry)

@@ -8,7 +8,7 @@ const digestBytes = 32
 const tableEntriesMax = 32_000_000
 
 /** Maps each number below some size to another one, and never two to the same. */
-export type Permutation = (index: number) => number
+type Permutation = (index: number) => number
 
 /** Derives a key for each domain, so that the pseudonyms of one domain reveal nothing about another. */
 export class Keyring {

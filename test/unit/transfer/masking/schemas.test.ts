@@ -7,6 +7,7 @@ import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 import {
   framed,
+  maskAll,
   masked,
   maskedValue,
   maskerOf,
@@ -117,6 +118,18 @@ describe('masking Avro', () => {
     const reason = (bytes: Buffer) => masked(['value.id'], recordOf(bytes), schemas)
     expect(reason(framed(1, empty, 'Ada'))).toBe('the value has more bytes than its Avro schema describes')
     expect(reason(framed(1, empty.subarray(0, -1)))).toBe('the value does not match its schema')
+  })
+
+  it('masks the fields that a later version of the schema adds, and keeps each id', () => {
+    const versions = [recordType('V', { a: 'string' }), recordType('V', { added: 'string', a: 'string' })]
+    const types = versions.map(it => avro.Type.forSchema(it as avro.Schema))
+    const records = types.map((it, at) => recordOf(framed(at + 1, it.toBuffer({ a: 'Lovelace', added: 'Babbage' }))))
+    const topic = topicOf('t', 1, records)
+    const registry = registryOf(...versions.map(it => ['AVRO', JSON.stringify(it)] as const))
+    const values = maskAll(maskerOf(['anonymize'], [topic], registry), topic).map(it => Buffer.from(it.value ?? []))
+    const [first, second] = values.map(it => types[(it[4] ?? 0) - 1]?.fromBuffer(it.subarray(5)))
+    expect(plain(second)).toEqual({ a: first.a, added: expect.any(String) })
+    expect(values.join()).not.toMatch(/Lovelace|Babbage/)
   })
 
   it('knows the fields of the schema that no record has', () => {
