@@ -38,7 +38,7 @@ describe('canaries', () => {
   it.each(Object.entries(canaryShapes))('do not survive in %s, and no record is dropped', { timeout: 600_000 }, (name, shape) => {
     const trial = new Canaries(seed)
     createCanaryRecords(trial, shape, 100)
-    const count = Math.ceil((canariesMin * 105) / trial.count)
+    const count = Math.ceil((canariesMin * 115) / trial.count)
     const canaries = new Canaries(seed)
     const records = createCanaryRecords(canaries, shape, count).map(it => recordOf(it.value, it.key, it.headers))
     const topic = topicOf(name, 3, records)
