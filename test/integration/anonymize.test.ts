@@ -106,10 +106,8 @@ describe('slice --anonymize', () => {
       files: [],
     })
   })
-})
 
-describe('a killed slice', () => {
-  itInFullRun('leaves no original on the disk, and nothing that opens as a bundle', async () => {
+  itInFullRun('leaves no original and no valid bundle when it is killed', async () => {
     const path = join(cluster.folder, 'killed.bundle')
     const program = fileURLToPath(new URL('../../out/main/kafka-commands.js', import.meta.url))
     const options = ['-b', cluster.bootstrap, '--registry', cluster.registryUrl, '--data', cluster.folder, '--out', path]
