@@ -1,7 +1,7 @@
 import type { Library } from './libraries.ts'
 
 // The fixes for each library, checked against the sources of librdkafka 2, kafkajs 2.2, franz-go 1.22, sarama 1.62, kafka-go 0.4,
-// kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. The Java client's settings have not been checked against its sources.
+// kafka-python 3.0, aiokafka 0.15 and @platformatic/kafka 1.35. Java's were checked against the ConfigDefs of Kafka 4.4.
 // Where the right value is the default, the fix is to remove the override. A library that lacks the setting has no entry.
 
 export type Settings = Partial<Readonly<Record<Library, string>>>
