@@ -18,7 +18,7 @@ import type { TopicMasker } from './topic-masker.ts'
 const fieldsMax = 2_000
 
 /** Lists the fields of a survey that ran with `proposed`, including those that only its schemas have. */
-export function listFields(survey: TopicSurvey): MaskProposal {
+export function proposeFields(survey: TopicSurvey): MaskProposal {
   survey.finish()
   const nodes = [...survey.tree.root.descendants()].filter(({ stats }) => stats.isDeclared || stats.values + stats.choices > 0)
   const reasons = new Map(nodes.map(node => [node, explainPrivate(node)]))
@@ -62,7 +62,7 @@ function explainSafe({ path, stats, isEntryKey }: FieldNode): string | null {
 
 export async function proposeMasking(source: MaskSource, topic: ChosenTopic): Promise<MaskProposal> {
   const scan: TopicScan = async (_, see) => await see(await sampleTopic(source, topic))
-  return listFields(await surveyTopic(source, topic.name, { masking: { rules: [], proposed: true }, scan }))
+  return proposeFields(await surveyTopic(source, topic.name, { masking: { rules: [], proposed: true }, scan }))
 }
 
 export type MaskPreviewRequest = Omit<ParsedOf<'masking.preview'>, 'connection'>

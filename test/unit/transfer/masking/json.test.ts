@@ -1,7 +1,7 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { isJson } from '../../../../src-main/contract/text/json-scanner.ts'
-import { listFields } from '../../../../src-main/transfer/masking/preview-masking.ts'
+import { proposeFields } from '../../../../src-main/transfer/masking/preview-masking.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
 import {
   framed,
@@ -129,7 +129,7 @@ describe('proposals', () => {
       recordOf(JSON.stringify(value(index)), `C-${index}`, { authorization: 'x', trace: 'y' }),
     )
     const topic = topicOf('t', 1, [...records, recordOf(Uint8Array.of(0xff))])
-    const { fields, unread } = listFields(surveyOf(topic, rulesOf(['proposed'])))
+    const { fields, unread } = proposeFields(surveyOf(topic, rulesOf(['proposed'])))
     expect(fields.map(it => `${it.field} ${it.privateBecause === null ? '-' : it.as}`)).toEqual([
       'key id',
       'value.customer id',
