@@ -14,21 +14,25 @@ const processors = { 1: 'x64', 3: 'arm64' }
 export default function installCodecs({ electronPlatformName, arch }) {
   const { packages } = JSON.parse(readFileSync(join(projectFolder, 'package-lock.json'), 'utf8'))
   for (const { path, version, integrity } of codecsFor(packages, electronPlatformName, processors[arch]))
-    if (!existsSync(join(projectFolder, path))) install(path, version, integrity)
+    if (!existsSync(join(projectFolder, path))) installPackage({ path, version, integrity }, join(projectFolder, path))
 }
 
 /** Prebuilt packages of the run-time dependencies for this system and processor, as the lock file knows them. */
 export function codecsFor(packages, platform, processor) {
+  return runTimePackagesFor(packages, platform, processor).filter(({ path }) => packages[path].optional && !builtIn.test(path))
+}
+
+/** The packages of the lock file that are needed at run time on this system and processor. */
+export function runTimePackagesFor(packages, platform, processor) {
+  const allows = (values, value) => values === undefined || values.includes(value)
   return Object.entries(packages)
-    .filter(([path, { optional, dev, os, cpu, libc }]) => {
-      if (builtIn.test(path)) return false
-      const isOurs = optional === true && dev !== true && os?.includes(platform) && cpu?.includes(processor)
-      return isOurs && (libc === undefined || libc.includes('glibc'))
-    })
+    .filter(([path, { dev }]) => path !== '' && dev !== true)
+    .filter(([, { os, cpu, libc }]) => allows(os, platform) && allows(cpu, processor) && allows(libc, 'glibc'))
     .map(([path, { version, integrity }]) => ({ path, version, integrity }))
 }
 
-function install(path, version, integrity) {
+/** Downloads a package of the lock file, verifies it, and unpacks it into `target`. */
+export function installPackage({ path, version, integrity }, target) {
   const name = path.slice(path.lastIndexOf('node_modules/') + 'node_modules/'.length)
   // On the drive of the project, so that a relative path leads from here to there.
   const folder = mkdtempSync(join(projectFolder, 'node_modules', '.codec-'))
@@ -38,8 +42,8 @@ function install(path, version, integrity) {
     const archive = join(folder, JSON.parse(packed)[0].filename)
     const hash = `sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}`
     if (hash !== integrity) throw new Error(`${name}@${version} is not what package-lock.json names`)
-    mkdirSync(join(projectFolder, path), { recursive: true })
-    run('tar', unpackArguments(archive, join(projectFolder, path)), { cwd: folder })
+    mkdirSync(target, { recursive: true })
+    run('tar', unpackArguments(archive, target), { cwd: folder })
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
