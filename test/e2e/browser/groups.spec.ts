@@ -144,11 +144,11 @@ test('explains the period that was dragged over in a chart, and resets the zoom'
   await page.getByRole('slider').first().press('ArrowLeft')
   await page.keyboard.press('ArrowLeft')
   await expect(period).not.toContainText(start)
-  // Every minute, the overview gets new limits.
-  const place = () => page.getByRole('slider').first().getAttribute('aria-valuenow')
-  const before = await place()
+  // Every minute, the overview gets new limits. Only the end of the period is sure to move then: its start may be at the left limit.
+  const end = page.getByRole('slider', { name: 'End' })
+  const before = await end.getAttribute('style')
   samples.aheadMs = 60_000
-  await expect.poll(place).not.toBe(before)
+  await expect(end).not.toHaveAttribute('style', before ?? '')
   await expect(page.getByRole('slider').first()).toBeFocused()
   await expectAccessible(page, shown)
   await chart.dblclick()
