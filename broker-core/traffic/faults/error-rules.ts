@@ -137,7 +137,7 @@ const introductions: ByError<Introduction> = {
     before: 'INVALID_PRODUCER_EPOCH',
   },
   TRANSACTION_ABORTABLE: {
-    since: { Produce: 11, InitProducerId: 5, AddPartitionsToTxn: 4, AddOffsetsToTxn: 4, EndTxn: 4, TxnOffsetCommit: 4 },
+    since: { Produce: 11, InitProducerId: 5, AddPartitionsToTxn: 5, AddOffsetsToTxn: 4, EndTxn: 4, TxnOffsetCommit: 4 },
     before: 'INVALID_TXN_STATE',
   },
   CONCURRENT_TRANSACTIONS: { since: { Produce: 12 }, before: 'NOT_ENOUGH_REPLICAS' },
