@@ -39,6 +39,15 @@ it.concurrent.for([
   await context.expect.poll(run.leftOver).toEqual([])
 })
 
+it.concurrent('restarts an application that exits with status 0, if the scenario says so', async context => {
+  const quitting = ['sh', '-c', '[ -e quit ] && exec "$@"; "$@" & until [ -e quit ]; do sleep 0.1; done; kill $!', 'sh', ...relay]
+  const run = startScenario(context, `${scenario('api: Produce, delay: 1ms, for: 3s', '4s')}restart: true`, ['--', ...quitting])
+  await context.expect.poll(run.stderr).toContain('1 ms late')
+  writeFileSync(join(run.folder, 'quit'), '')
+  context.expect(await run.status, run.stderr()).toBe(0)
+  context.expect(run.report().notes.join(' ')).toContain('exited with status 0')
+})
+
 it('encodes JSON Lines with a schema that the application registers, under other names', async context => {
   const folder = mkdtempSync(join(tmpdir(), 'scenario-input-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))

@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Producer } from '../../../broker-core/client/node/index.ts'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
 import { feedingClient } from '../../../broker-core/traffic/faults/fault.ts'
+import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import { messageOf } from '../../base/process-end.ts'
 import type { LabTools } from '../../learning/labs/lab-tools.ts'
 import type { PoisonFeed, SteadyFeed } from './scenario.ts'
@@ -28,17 +29,37 @@ const stepMs = 50
 /** A limited source is slowed down so that its remaining records would last this long, because it is unknown how long the run will wait. */
 const reserveSeconds = 15
 const rateMin = 0.5
+/** A feed never stops for an application that has fallen behind, because one that has lost records looks the same. */
+const backlogRate = 2
+
+interface FeedState {
+  /** How many records of the source are left. */
+  readonly left: number
+  /** How many records have no output yet, assuming one output for each. */
+  readonly backlog: number
+  readonly isWaiting: boolean
+}
+
+/** Time spent waiting is not part of the plan, so it must not add more than a second of backlog to a slow application. */
+export function chooseRate(feed: Pick<SteadyFeed, 'rate' | 'backlog'>, { left, backlog, isWaiting }: FeedState): number {
+  const backlogMax = Math.min(feed.backlog ?? Number.POSITIVE_INFINITY, isWaiting ? feed.rate : Number.POSITIVE_INFINITY)
+  return Math.min(feed.rate, Math.max(rateMin, left / reserveSeconds), backlog < backlogMax ? feed.rate : backlogRate)
+}
 
 /** Produces the records of a scenario's feeds. */
 export class Feeder {
   readonly #tools: LabTools
   readonly #source: InputSource | undefined
   readonly #producer: Producer
+  readonly #journal: Pick<Journal, 'produced'>
   #count = 0
+  #abortedCount = 0
+  #acknowledgedCount = 0
   #transactionalIds = 0
 
-  constructor(tools: LabTools, source: InputSource | undefined) {
+  constructor(tools: LabTools, source: InputSource | undefined, journal: Pick<Journal, 'produced'>) {
     this.#tools = tools
+    this.#journal = journal
     this.#source = source
     this.#producer = this.#createProducer()
   }
@@ -58,10 +79,13 @@ export class Feeder {
       const producer = feed.isAborted ? this.#createProducer(`${feedingClient}-${++this.#transactionalIds}`) : this.#producer
       if (feed.isAborted) await producer.initTransactions()
       const failures: Error[] = []
+      const onDelivery = (error: Error | null | undefined) => {
+        if (error) failures[0] ??= error
+        else this.#acknowledgedCount += 1
+      }
       for await (const count of this.#pace(feed, clock)) {
         if (feed.isAborted) producer.beginTransaction()
-        for (let sent = 0; sent < count && !this.isExhausted; sent += 1)
-          producer.send(this.#nextRecord(feed), error => void (error && (failures[0] ??= error)))
+        for (let sent = 0; sent < count && !this.isExhausted; sent += 1) producer.send(this.#nextRecord(feed), onDelivery)
         // Without the flush, an abort would discard the records before they reach the log.
         if (feed.isAborted) await producer.flush().then(() => producer.abortTransaction())
         if (failures.length > 0) break
@@ -72,7 +96,8 @@ export class Feeder {
   }
 
   /** Yields how many records are due: those that the file plans by the timeline's position, plus those for the time spent waiting. */
-  async *#pace({ atMs, forMs, rate }: SteadyFeed, clock: FeedClock): AsyncGenerator<number> {
+  async *#pace(feed: SteadyFeed, clock: FeedClock): AsyncGenerator<number> {
+    const { atMs, forMs } = feed
     let fedMs = 0
     let due = 0
     let lastMs = Date.now()
@@ -81,7 +106,9 @@ export class Feeder {
       const plannedMs = Math.min(forMs, Math.max(0, clock.positionMs - atMs))
       const waitedMs = clock.isWaiting && clock.positionMs >= atMs ? Date.now() - lastMs : 0
       const left = (this.#source?.size ?? Number.POSITIVE_INFINITY) - this.#count
-      due += (Math.min(rate, Math.max(rateMin, left / reserveSeconds)) * (plannedMs - fedMs + waitedMs)) / 1_000
+      const outputs = this.#journal.produced - this.#acknowledgedCount
+      const backlog = this.#count - this.#abortedCount - outputs
+      due += (chooseRate(feed, { left, backlog, isWaiting: clock.isWaiting }) * (plannedMs - fedMs + waitedMs)) / 1_000
       fedMs = plannedMs
       lastMs = Date.now()
       const count = Math.ceil(due - 1e-6)
@@ -90,8 +117,9 @@ export class Feeder {
     }
   }
 
-  #nextRecord({ topic, keys, value }: SteadyFeed): ProducerRecord {
+  #nextRecord({ topic, keys, value, isAborted }: SteadyFeed): ProducerRecord {
     const number = ++this.#count
+    if (isAborted) this.#abortedCount += 1
     const keyNumber = keys === undefined ? number : ((number - 1) % keys) + 1
     const key = this.#source?.recordAt(keyNumber).key ?? `${topic}-${keyNumber}`
     return { topic, ...(this.#source?.recordAt(number) ?? { value: value.replaceAll('{n}', String(number)) }), key }

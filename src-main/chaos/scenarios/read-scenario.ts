@@ -221,9 +221,11 @@ function topicsAt(entry: Fields, name: string, declared: Declared): string[] {
 
 function feedOf(entry: Fields, declared: Declared): Feed {
   entry.only(
-    entry.has('poison') ? ['topic', 'at', 'poison'] : ['topic', 'at', 'rate', 'for', 'value', 'keys', 'aborted', 'poison'],
+    entry.has('poison')
+      ? ['topic', 'at', 'poison']
+      : ['topic', 'at', 'rate', 'for', 'value', 'keys', 'aborted', 'backlog', 'poison'],
   )
-  requireFormat2(entry, declared.format, ['keys', 'aborted'])
+  requireFormat2(entry, declared.format, ['keys', 'aborted', 'backlog'])
   const common = { topic: topicAt(entry, 'topic', declared), atMs: entry.timeMs('at', 0) }
   if (entry.has('poison')) return { ...common, poison: entry.text('poison') }
   return {
@@ -233,6 +235,7 @@ function feedOf(entry: Fields, declared: Declared): Feed {
     value: entry.text('value', '{"id": {n}}'),
     keys: entry.has('keys') ? entry.whole('keys', 1, recordsMax) : undefined,
     isAborted: entry.flag('aborted'),
+    backlog: entry.has('backlog') ? entry.whole('backlog', 1, recordsMax) : undefined,
   }
 }
 

@@ -23,7 +23,7 @@ import { withOutcome } from './report.ts'
 import { type Expectation, groupsOf, recordsMax, type Scenario, type ScenarioTopic, titleOf } from './scenario.ts'
 import { planFaults, Timeline } from './timeline.ts'
 import { type History, partitionKey, readHistory } from './verdicts/history.ts'
-import { judge } from './verdicts/judge.ts'
+import { applyTimeout, judge } from './verdicts/judge.ts'
 import { type Evidence, inconclusive, type Verdict, waiting } from './verdicts/verdict.ts'
 
 export interface RunOptions {
@@ -47,8 +47,6 @@ export interface RunOptions {
 }
 
 const judgeEveryMs = 700
-/** The timeout restarts while missing records keep arriving, up to this multiple of its length. */
-const timeoutRoundsMax = 10
 /** Leaves room for fetches and commits beside the records. */
 const journalEntriesMax = 2 * recordsMax
 
@@ -141,11 +139,12 @@ export class ScenarioRun {
     await prepared?.(tools)
     const source = await loadSource?.()
     const hold = new RequestHold(this.#memory)
-    const timeline = new Timeline({ scenario, tools, client, hold, application, source, startTimeoutMs, history, say })
+    const journal = this.#journal
+    const timeline = new Timeline({ scenario, tools, client, journal, hold, application, source, startTimeoutMs, history, say })
     this.#timeline = timeline
     this.#phase = 'running'
     const groups = groupsOf(scenario)
-    this.#measures = new Measures({ tools, client, journal: this.#journal, starts, groups }, timeline.clock.startMs)
+    this.#measures = new Measures({ tools, client, journal, starts, groups }, timeline.clock.startMs)
     await timeline.play(error => this.stop(messageOf(error)))
     if (timeline.feeder.isExhausted) this.notes.push('The input records ran out before the timeline ended. Supply more of them.')
     this.#phase = 'judging'
@@ -197,11 +196,10 @@ export class ScenarioRun {
       const awaited = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
       if (awaited < fewestAwaited) progressMs = evidence.nowMs
       fewestAwaited = Math.min(fewestAwaited, awaited)
-      const keepsWaiting = evidence.nowMs < Math.min(progressMs + timeoutMs, endMs + timeoutRoundsMax * timeoutMs)
-      this.#verdicts = verdicts.map(it => {
-        if (keepsWaiting && it.awaited !== undefined) return waiting(it.evidence)
-        return it.state === 'met' && doubt !== undefined ? { ...it, ...inconclusive(doubt) } : it
-      })
+      const wait = { waitedMs: evidence.nowMs - endMs, idleMs: evidence.nowMs - progressMs, timeoutMs }
+      this.#verdicts = verdicts
+        .map(it => applyTimeout(it, wait))
+        .map(it => (it.state === 'met' && doubt !== undefined ? { ...it, ...inconclusive(doubt) } : it))
       if (this.#verdicts.every(it => it.state !== 'waiting')) return
     }
   }

@@ -57,6 +57,8 @@ export interface SteadyFeed {
   /** The number of distinct keys. Undefined gives every record its own. */
   readonly keys: number | undefined
   readonly isAborted: boolean
+  /** The feed slows down while the application has this many records without an output. Undefined keeps the planned rate. */
+  readonly backlog: number | undefined
 }
 
 export type Feed = PoisonFeed | SteadyFeed

@@ -49,7 +49,7 @@ topics:
   orders: { partitions: 1 }
   payments: { partitions: 2, replicas: 1 }
 feed:
-  - { topic: orders, rate: 40, for: 8s }
+  - { topic: orders, rate: 40, for: 8s, backlog: 150 }
 faults:
   - { at: 1s, broker: 1, topic: payments, api: Produce, error: NOT_LEADER_OR_FOLLOWER, for: 6500ms }
 length: 8s
@@ -114,7 +114,7 @@ catches:
   - a poison record that is never skipped
 ${oneBroker}
 feed:
-  - { topic: orders, rate: 40, for: 4s }
+  - { topic: orders, rate: 40, for: 4s, backlog: 30 }
   - { topic: orders, at: 1s, poison: '{"id": ' }
 length: 4s
 patience: 8s
@@ -139,7 +139,7 @@ topics:
   orders:
   payments: { ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 9s }
+  - { topic: orders, rate: 40, for: 9s, backlog: 30 }
 faults:
   - { at: 1s, broker: 1, stop: true, for: 1s }
   - { at: 4s, broker: 2, stop: true, for: 1s }
@@ -169,7 +169,7 @@ topics:
   orders: { replicas: [3] }
   payments: { replicas: [1, 2], ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 8s }
+  - { topic: orders, rate: 40, for: 8s, backlog: 150 }
 faults:
   - { at: 1s, broker: 2, follower: slow, topic: payments, delay: 6s, for: 6s }
 length: 8s
@@ -196,7 +196,7 @@ topics:
   orders: { replicas: [2, 3] }
   payments: { replicas: [1, 2, 3], ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 12s }
+  - { topic: orders, rate: 40, for: 12s, backlog: 150 }
 faults:
   - { at: 1s, broker: 1, cut: all, for: 10s }
 length: 12s
@@ -284,7 +284,7 @@ catches:
   - a random transactional.id, whose open transaction blocks the group until it times out
 ${oneBroker}
 feed:
-  - { topic: orders, rate: 40, for: 3s }
+  - { topic: orders, rate: 40, for: 3s, backlog: 30 }
 faults:
   - { at: 1s, application: kill, when: after-transaction-end }
   - { at: 2s, application: kill, when: before-transaction-end }
@@ -331,7 +331,7 @@ topics:
   orders: { replicas: [2, 3] }
   payments: { replicas: [1, 2, 3], ${twoInSync} }
 feed:
-  - { topic: orders, rate: 40, for: 9s }
+  - { topic: orders, rate: 40, for: 9s, backlog: 150 }
 faults:
   - { at: 1s, api: EndTxn, lose: request, for: 6s }
   - { at: 4s, broker: 1, kill: true, for: 4s }

@@ -3,7 +3,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
-import { nameHash } from '../../../broker-core/traffic/journal/journal.ts'
+import { type Journal, nameHash } from '../../../broker-core/traffic/journal/journal.ts'
 import type { RequestHold } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ScenarioFaultView } from '../../contract/views/scenarios.ts'
 import type { LabTools } from '../../learning/labs/lab-tools.ts'
@@ -20,6 +20,7 @@ interface TimelineParts {
   readonly scenario: Scenario
   readonly tools: LabTools
   readonly client: KafkaClient
+  readonly journal: Journal
   readonly hold: RequestHold
   readonly application: ApplicationControl | undefined
   readonly source: InputSource | undefined
@@ -63,7 +64,7 @@ export class Timeline {
     this.#parts = parts
     this.faults = planFaults(parts.scenario)
     this.clock = new TimelineClock(parts.tools.signal)
-    this.feeder = new Feeder(parts.tools, parts.source)
+    this.feeder = new Feeder(parts.tools, parts.source, parts.journal)
   }
 
   /** Resolves when all faults are undone and all records acknowledged. `fail` gets the first error, and must abort the tools. */

@@ -1,8 +1,8 @@
 """The application of the built-in scenarios on librdkafka: consumes orders in the group billing, and produces a payment for each.
 
-    billing.py at-least-once|worker-pool|exactly-once [BUG]
+    billing.py at-least-once|worker-pool|exactly-once [BUG|slow|consumer-protocol]
 
-Each design is correct without a bug. matrix.ts lists the bugs.
+Each design is correct without a bug. matrix.ts lists the bugs. The last two variants are correct too.
 """
 import json
 import os
@@ -34,6 +34,8 @@ def create_producer(settings=None):
 
 def pay(producer, order, on_delivery=None):
     """Returns False for an order that was skipped."""
+    if bug == "slow":
+        time.sleep(0.1)
     try:
         payment = json.dumps({"paid": json.loads(order.value())["id"]})
     except ValueError:
@@ -196,9 +198,9 @@ def retry(step):
                 raise
 
 
-def on_revoke(*_):
+def on_revoke(_, revoked):
     # The orders that were collected but not yet processed now belong to the next owner.
-    batch.clear()
+    batch[:] = [order for order in batch if order.partition() not in {it.partition for it in revoked}]
     application.revoke()
 
 
@@ -207,6 +209,7 @@ consumer = Consumer(
     {
         **common,
         "group.id": "billing",
+        "group.protocol": "consumer" if bug == "consumer-protocol" else "classic",
         "auto.offset.reset": "earliest",
         "enable.auto.commit": bug == "auto-commit-with-pool",
         "isolation.level": "read_uncommitted" if bug == "read-uncommitted" else "read_committed",
@@ -216,7 +219,7 @@ consumer.subscribe(["orders"], on_revoke=on_revoke)
 batch = []
 while not stopping.is_set():
     deadline = time.monotonic() + 0.2
-    while (left := deadline - time.monotonic()) > 0:
+    while (left := deadline - time.monotonic()) > 0 and not (bug == "slow" and len(batch) == 10):
         order = consumer.poll(left)
         if order is not None and order.error() is None:
             batch.append(order)

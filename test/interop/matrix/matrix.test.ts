@@ -24,8 +24,12 @@ function buildJava(): readonly string[] {
 }
 
 const frameworks = ['streams', 'spring']
+const python = [pythonPath, pathOf('billing.py')]
 const trials = [
-  ...listTrials('librdkafka', [pythonPath, pathOf('billing.py')]),
+  ...listTrials('librdkafka', python),
+  // Ten records a second, which is a quarter of the feed.
+  ...listCorrectTrials('librdkafka', python, 'at-least-once', 'slow'),
+  ...listCorrectTrials('librdkafka', python, 'exactly-once', 'consumer-protocol'),
   ...listTrials('kafkajs', [process.execPath, pathOf('billing.mjs')]),
   ...frameworks.flatMap(name => [
     ...listCorrectTrials(name, [name], 'at-least-once').filter(it => it.scenario !== 'aborted-input'),

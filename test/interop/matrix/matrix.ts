@@ -83,11 +83,11 @@ export function listTrials(library: Library, program: readonly string[]): Trial[
   ]
 }
 
-export const listCorrectTrials = (library: string, program: readonly string[], design: Design): Trial[] =>
+export const listCorrectTrials = (library: string, program: readonly string[], design: Design, ...variant: string[]): Trial[] =>
   listScenarios(design).map(scenario => ({
-    name: `${library} ${design}`,
+    name: [library, design, ...variant].join(' '),
     scenario,
-    command: [...program, design],
+    command: [...program, design, ...variant],
     expected: 'met',
   }))
 

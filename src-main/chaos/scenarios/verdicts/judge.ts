@@ -5,7 +5,7 @@ import { judgeFlow } from './judge-flow.ts'
 import { judgeDropped, judgeDuplicated, judgeLost } from './judge-producers.ts'
 import { judgeGroup, judgeWritable } from './judge-recovery.ts'
 import { linkRecords } from './link-records.ts'
-import { checkGaps, type Evidence, limitToTopics, type LocatedRecord, type Verdict } from './verdict.ts'
+import { checkGaps, type Evidence, inconclusive, limitToTopics, type LocatedRecord, type Verdict, waiting } from './verdict.ts'
 import { requireWork } from './work.ts'
 
 export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
@@ -17,6 +17,26 @@ export interface Inputs extends Pick<Scenario, 'link' | 'format'> {
 
 export const judge = (expectation: Expectation, evidence: Evidence, inputs: Inputs): Verdict =>
   requireWork(findVerdict(expectation, evidence, inputs), expectation, evidence)
+
+/** The timeout restarts while missing records keep arriving, up to this multiple of its length. */
+const timeoutRoundsMax = 10
+
+interface Wait {
+  /** Since the timeline ended. */
+  readonly waitedMs: number
+  /** Since a missing record last arrived. */
+  readonly idleMs: number
+  readonly timeoutMs: number
+}
+
+/** A verdict that more records could change is final only once they have stopped arriving. Slowness alone is no failure. */
+export function applyTimeout(verdict: Verdict, { waitedMs, idleMs, timeoutMs }: Wait): Verdict {
+  if (verdict.awaited === undefined || idleMs >= timeoutMs) return verdict
+  if (waitedMs < timeoutRoundsMax * timeoutMs) return waiting(verdict.evidence)
+  return inconclusive(
+    'The application was still catching up when the time ran out. Lower the feed\'s "rate", or raise "patience".',
+  )
+}
 
 const producerJudges = { lost: judgeLost, dropped: judgeDropped, duplicated: judgeDuplicated }
 

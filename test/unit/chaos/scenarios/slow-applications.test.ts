@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest'
+import { chooseRate } from '../../../../src-main/chaos/scenarios/feed.ts'
+import { applyTimeout } from '../../../../src-main/chaos/scenarios/verdicts/judge.ts'
+import { failed } from '../../../../src-main/chaos/scenarios/verdicts/verdict.ts'
+
+const unlimited = Number.POSITIVE_INFINITY
+
+it.each([
+  ['keeps its planned rate whatever the backlog', undefined, { left: unlimited, backlog: 5_000, isWaiting: false }, 40],
+  ['keeps it below its limit', 30, { left: unlimited, backlog: 29, isWaiting: false }, 40],
+  ['slows down at its limit', 30, { left: unlimited, backlog: 30, isWaiting: false }, 2],
+  ['keeps it during a wait for an application that keeps up', undefined, { left: unlimited, backlog: 39, isWaiting: true }, 40],
+  ['slows down during a wait for one that does not', 150, { left: unlimited, backlog: 40, isWaiting: true }, 2],
+  ['stretches the last records of a file', undefined, { left: 150, backlog: 0, isWaiting: false }, 10],
+])('a feed %s', (_, backlog, state, rate) => {
+  expect(chooseRate({ rate: 40, backlog }, state)).toBe(rate)
+})
+
+it.each([
+  ['are awaited while they keep arriving', { waitedMs: 9_000, idleMs: 900 }, 'waiting'],
+  ['are lost once none has arrived for the timeout', { waitedMs: 2_000, idleMs: 1_000 }, 'missed'],
+  ['are not called lost if they are still arriving at the end', { waitedMs: 10_000, idleMs: 900 }, 'unknown'],
+])('missing records %s', (_, wait, state) => {
+  expect(applyTimeout({ ...failed('3 records are missing.'), awaited: 3 }, { ...wait, timeoutMs: 1_000 }).state).toBe(state)
+})
+
+it('a failure that no later record can change needs no wait', () => {
+  expect(applyTimeout(failed('A record is duplicated.'), { waitedMs: 0, idleMs: 0, timeoutMs: 1_000 }).state).toBe('missed')
+})
