@@ -19,6 +19,7 @@ import type { ApiOptions } from '../api/workbench.ts'
 import { type Api, openApi } from '../api/api.ts'
 import { once } from '../base/once.ts'
 import { startControlServer } from '../api/control/control-socket.ts'
+import type { HttpApi, HttpApiOptions } from '../api/control/http-api.ts'
 import { servePort } from '../base/calls/serve-port.ts'
 import { toFailure } from '../base/failures.ts'
 
@@ -32,6 +33,7 @@ export interface AppOptions extends SharedOptions, Pick<ServeOptions, 'brokers' 
   readonly registryPorts?: readonly number[]
   /** The network on which the registry at `registryPort` reaches the brokers. Default: Node's. */
   readonly registryNetwork?: Network
+  readonly httpApi?: HttpApiOptions | undefined
   /** Broker threads, which may already be loading their code. By default they are created here. */
   readonly threads?: BrokerThreads | undefined
 }
@@ -47,7 +49,7 @@ export interface RunningApp {
   readonly notices: Notices
   readonly api: Api
   /** Undefined before `startCluster`, and if no port could be opened. */
-  faultsUrl(): Promise<string | undefined>
+  httpApi(): Promise<HttpApi | undefined>
   /** Starts the brokers. Resolves when all of them accept requests; rejects with a one-line error for the user. */
   startCluster(): Promise<void>
   /** Serves the contract to a window of the UI. The port must buffer its messages until it has a listener. */
@@ -79,7 +81,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     dataDirectory,
     startedAtMs,
   })
-  const listen = once(async () => cluster && (await openControlServer(cluster, api)))
+  const listen = once(async () => cluster && (await openControlServer(cluster, api, options.httpApi)))
   const close = once(async () => {
     // Remove `running.json` while the data directory is still locked. Later, the file could belong to the next instance.
     const controlServer = await listen.started
@@ -93,7 +95,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
     schemasRead,
     notices,
     api,
-    faultsUrl: async () => (await listen.started)?.faultsUrl,
+    httpApi: async () => (await listen.started)?.httpApi,
     async startCluster() {
       state.isStarting = true
       await startAll(cluster).finally(async () => {
@@ -120,10 +122,11 @@ async function cleanUpImports({ host }: LocalCluster, registry: LocalRegistry | 
 }
 
 /** Returns undefined if no port can be opened. The cluster then runs without a control socket. */
-const openControlServer = ({ host }: LocalCluster, api: Api) =>
+const openControlServer = ({ host }: LocalCluster, api: Api, httpApi: HttpApiOptions | undefined) =>
   startControlServer({
     folder: host.shape.dataDirectory,
     dispatcher: api.dispatcher,
+    httpApi,
     brokerPorts: () => [...membersOf(host.shape).map(it => it.port), ...Object.values(host.shape.security?.ports ?? {})],
     changes: signal => host.view.read(signal),
   }).catch(() => undefined)

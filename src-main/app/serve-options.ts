@@ -1,3 +1,11 @@
+/** A topic of a test cluster. Undefined selects the cluster's default. */
+export interface RequestedTopic {
+  readonly name: string
+  readonly partitions?: number | undefined
+  readonly replicationFactor?: number | undefined
+  readonly configs?: Readonly<Record<string, string | number | boolean>> | undefined
+}
+
 /** Options of `serve` and of the desktop app. */
 export interface ServeOptions {
   readonly brokers: number | undefined
@@ -16,6 +24,10 @@ export interface ServeOptions {
   readonly open: string | undefined
   /** Uses a temporary data directory, and free ports unless they are specified. The cluster stops when the parent process exits. */
   readonly isEphemeral: boolean
+  /** The topics that an ephemeral cluster has at its start and after each reset. */
+  readonly topics: readonly RequestedTopic[]
+  /** The path of a bundle that an ephemeral cluster imports at its start and after each reset. */
+  readonly from: string | undefined
   /** Adds a listener with TLS and SASL. `names` are additional host names for its certificate. */
   readonly security: { readonly names: readonly string[] } | undefined
   /** Prints the `ready` line as JSON. */

@@ -3,10 +3,12 @@ import type { Server } from 'node:net'
 export const loopback = '127.0.0.1'
 
 /** Resolves with the port; 0 chooses a free one. Rejects if the port is in use. */
-export function listenOnLoopback(server: Server, port: number): Promise<number> {
+export const listenOnLoopback = (server: Server, port: number): Promise<number> => listenOn(server, loopback, port)
+
+export function listenOn(server: Server, host: string, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once('error', reject)
-    server.listen({ host: loopback, port, exclusive: true }, () => {
+    server.listen({ host, port, exclusive: true }, () => {
       server.off('error', reject)
       const address = server.address()
       resolve(typeof address === 'object' && address !== null ? address.port : port)

@@ -18,6 +18,7 @@ import { recordsCalls } from './calls/records.ts'
 import { registryCalls } from './calls/registry.ts'
 import { searchCalls } from './calls/search.ts'
 import { snapshotsCalls } from './calls/snapshots.ts'
+import { testClusterCalls } from './calls/test-cluster.ts'
 import { timelineCalls } from './calls/timeline.ts'
 import { topicsCalls } from './calls/topics.ts'
 import { transactionsCalls } from './calls/transactions.ts'
@@ -48,6 +49,7 @@ export const contract = {
   ...slicesCalls,
   ...snapshotsCalls,
   ...storageCalls,
+  ...testClusterCalls,
   ...timelineCalls,
   ...topicsCalls,
   ...transactionsCalls,

@@ -13,6 +13,10 @@ type FailureCode =
   /** Not possible now: already running, port in use, directory locked. */
   | 'REFUSED'
   | 'CANCELLED'
+  /** A wait of a test has timed out; `message` explains the state that it found, in several lines. */
+  | 'TIMEOUT'
+  /** An HTTP request lacks the token, or comes from a web page. */
+  | 'UNAUTHORIZED'
   /** The connection to the main process was lost during the call. The UI reconnects and retries it. */
   | 'DISCONNECTED'
   /** A bug in Brokerbench. */

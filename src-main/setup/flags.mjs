@@ -18,6 +18,14 @@ const serverFlags = {
   'ui-port': { value: 'P', help: 'port of the workbench (default: 9080)' },
   'ready-json': { help: 'print the addresses as JSON when everything is ready' },
 }
+const testFlags = {
+  topic: {
+    value: 'NAME[:PARTITIONS[:REPLICAS]]',
+    help: 'with --ephemeral: create this topic, also after each reset; can be repeated',
+  },
+  'topic-config': { value: 'NAME:key=value', help: 'set a config of a topic from --topic; can be repeated' },
+  from: { value: 'BUNDLE', help: 'with --ephemeral: import this bundle, also after each reset' },
+}
 const noUi = { help: 'start the cluster without the workbench' }
 
 const nodeFlags = {
@@ -29,7 +37,7 @@ export const ownCommands = {
   serve: {
     usage: 'serve',
     summary: 'start a cluster, and its workbench for the browser',
-    flags: { ...clusterFlags, data, ...serverFlags, 'no-ui': noUi, open },
+    flags: { ...clusterFlags, data, ...serverFlags, ...testFlags, 'no-ui': noUi, open },
   },
   open: {
     usage: 'open DIR | HOST:PORT | BUNDLE',

@@ -1,13 +1,19 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
-import { z } from 'zod'
 import type { Dispatcher } from '../../base/calls/handlers.ts'
 import { notFound } from '../../base/failures.ts'
 import { listenOnLoopback } from '../../base/listen-on-loopback.ts'
 import type { Transport } from '../../contract/calls/common.ts'
+import { isObject } from '../../contract/is-object.ts'
 import { type RunningFile, runningFileOf } from '../../settings/running-file.ts'
-import { type ControlResponse, controlProtocolVersion, fromLegacyQuestion, toLegacyAnswer } from './control-protocol.ts'
-import { startHttpApi } from './http-api.ts'
+import {
+  type ControlRequest,
+  type ControlResponse,
+  controlProtocolVersion,
+  fromLegacyQuestion,
+  toLegacyAnswer,
+} from './control-protocol.ts'
+import { type HttpApi, type HttpApiOptions, startHttpApi } from './http-api.ts'
 import {
   controlConnectionsMax,
   controlRequestTimeoutMs,
@@ -22,13 +28,14 @@ interface ControlTarget {
   /** Where to write `running.json`. */
   readonly folder: string
   dispatcher(transport: Transport): Dispatcher
+  readonly httpApi?: HttpApiOptions | undefined
   brokerPorts(): number[]
   /** Yields whenever the ports may have changed. */
   changes(signal: AbortSignal): AsyncIterable<unknown>
 }
 
 export interface ControlServer {
-  readonly faultsUrl: string
+  readonly httpApi: HttpApi
   close(): void
 }
 
@@ -52,7 +59,7 @@ export async function startControlServer(target: ControlTarget): Promise<Control
   })
   server.maxConnections = controlConnectionsMax
   const port = await listenOnLoopback(server.unref(), 0)
-  const http = await startHttpApi(target.dispatcher('http'))
+  const http = await startHttpApi(target.dispatcher('http'), target.httpApi)
   let written = ''
   const updateFile = (): void => {
     const file: RunningFile = {
@@ -77,7 +84,7 @@ export async function startControlServer(target: ControlTarget): Promise<Control
     for (const socket of sockets) socket.destroy()
     replacePrivateFile(path, undefined)
   }
-  return { faultsUrl: http.faultsUrl, close }
+  return { httpApi: http, close }
 }
 
 /** Removes the file first, because an existing one may have other permissions. */
@@ -105,19 +112,25 @@ function readLine(socket: Socket, onLine: (line: string) => void): void {
   })
 }
 
-const controlMessage = z.object({
-  token: z.string(),
-  request: z.object({ name: z.string().max(100), input: z.unknown().optional(), transport: z.enum(['cli', 'mcp']) }).optional(),
-  question: z.record(z.string(), z.unknown()).default({}),
-})
+interface ControlMessage {
+  readonly token: string
+  readonly request: ControlRequest | undefined
+  readonly question: Readonly<Record<string, unknown>>
+}
 
-function parseMessage(line: string): z.output<typeof controlMessage> | undefined {
+/** Checked by hand, so that a cluster starts without loading zod. */
+function parseMessage(line: string): ControlMessage | undefined {
   try {
-    return controlMessage.parse(JSON.parse(line))
+    const { token, request, question = {} } = JSON.parse(line) as Record<string, unknown>
+    if (typeof token !== 'string' || !isObject(question)) return undefined
+    return request === undefined || isRequest(request) ? { token, request, question } : undefined
   } catch {
     return undefined
   }
 }
+
+const isRequest = (value: unknown): value is ControlRequest =>
+  isObject(value) && typeof value['name'] === 'string' && (value['transport'] === 'cli' || value['transport'] === 'mcp')
 
 async function respond(socket: Socket, line: string, { token, proof }: Secrets, target: ControlTarget): Promise<void> {
   const message = parseMessage(line)

@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { Dispatcher } from '../../base/calls/handlers.ts'
-import { badInput } from '../../base/failures.ts'
-import { listenOnLoopback, loopback } from '../../base/listen-on-loopback.ts'
+import { badInput, notFound } from '../../base/failures.ts'
+import { listenOn, loopback } from '../../base/listen-on-loopback.ts'
 import { messageOf } from '../../base/process-end.ts'
-import type { Failure } from '../../contract/failure.ts'
+import { type Failure, FailureError } from '../../contract/failure.ts'
 import { isObject } from '../../contract/is-object.ts'
 import {
   controlConnectionsMax,
@@ -15,84 +15,139 @@ import {
 } from './run-operation.ts'
 
 type Reply = readonly [status: number, body?: unknown]
+type Run = (name: string, input: object) => Promise<unknown>
 
-const bodyCharactersMax = 16_384
-const connection = 'local'
+/** Only the container image chooses these. By default the API is on a free loopback port, with a random token. */
+export interface HttpApiOptions {
+  readonly host: string
+  readonly port: number
+  readonly token: string
+}
 
-const statusCodes: Readonly<Partial<Record<Failure['code'], number>>> = {
+export interface HttpApi {
+  readonly url: string
+  readonly token: string
+  /** Contains the token. */
+  readonly faultsUrl: string
+  close(): void
+}
+
+const faultBytesMax = 16_384
+const bodyBytesMax = 67_108_864
+
+export const statusCodes: Readonly<Partial<Record<Failure['code'], number>>> = {
   BAD_INPUT: 400,
+  UNAUTHORIZED: 401,
   READ_ONLY: 403,
   NOT_FOUND: 404,
   REFUSED: 409,
+  CANCELLED: 409,
+  BUG: 500,
   BROKER: 502,
   UNREACHABLE: 502,
+  TIMEOUT: 504,
 }
 
 /**
- * Serves tests in other languages. The URL contains a secret, so that neither a web page nor another user can call it.
+ * Serves tests in other languages. Every request needs the token, so that neither a web page nor another user can call it.
  *
- * - `POST /SECRET/api/NAME` runs an operation of the contract with the JSON body as its input. A stream responds with one line of
- *   JSON per item, `{"item": …}`. An error is `{"error": message, "failure": …}`, which is the last line if items came before it.
- * - `/SECRET/faults` is a REST resource for the `faults.*` operations.
+ * - `POST /api/NAME` with `Authorization: Bearer TOKEN` runs an operation of the contract with the JSON body as its input. A stream
+ *   responds with one line of JSON per item, `{"item": …}`. An error is `{"error": text, "failure": …}`, which is the last line if items
+ *   came before it.
+ * - `/TOKEN/faults` is a REST resource for the `faults.*` operations.
  */
-export async function startHttpApi(dispatcher: Dispatcher): Promise<{ readonly faultsUrl: string; close(): void }> {
-  const secret = createSecret()
+export async function startHttpApi(dispatcher: Dispatcher, options?: HttpApiOptions): Promise<HttpApi> {
+  const { host = loopback, port = 0, token = createSecret() } = options ?? {}
   const timeouts = { requestTimeout: controlRequestTimeoutMs, headersTimeout: controlRequestTimeoutMs }
   const server = createServer(timeouts, (request, response) => {
-    void route(request, response, secret, dispatcher).then(([status, body]) => {
-      if (!response.headersSent)
-        response.writeHead(status, { Connection: 'close', ...(body === undefined ? {} : { 'Content-Type': 'application/json' }) })
-      response.end(body === undefined ? undefined : `${JSON.stringify(body)}\n`)
-    })
+    const serve = request.url?.startsWith('/api/') ? serveCall : serveFaults
+    void serve(request, token, createRunner(dispatcher, response)).then(reply => send(response, reply))
   })
   server.maxConnections = controlConnectionsMax
-  const port = await listenOnLoopback(server.unref(), 0)
-  return { faultsUrl: `http://${loopback}:${port}/${secret}/faults`, close: () => void server.close().closeAllConnections() }
-}
-
-async function route(request: IncomingMessage, response: ServerResponse, secret: string, dispatcher: Dispatcher): Promise<Reply> {
-  const [, given = '', id, operation] =
-    /^\/([^/]+)\/(?:faults(?:\/(\d{1,9}))?|api\/([\w.]{1,100}))\/?$/.exec(request.url ?? '') ?? []
-  if (request.headers.origin !== undefined) return [403, { error: 'web pages may not use this address' }]
-  if (!matchesSecret(given, secret))
-    return [404, { error: 'this is not the address of the faults: "brokerbench faults url" prints it' }]
-  const run = (name: string, input: object) =>
-    runOperation(dispatcher, { name, input: { connection, ...input } }, response, item => {
-      if (!response.headersSent) response.writeHead(200, { Connection: 'close', 'Content-Type': 'application/x-ndjson' })
-      return { item }
-    })
-  try {
-    if (operation === undefined) return await routeFaults(request, id, run)
-    if (request.method !== 'POST') return [405, { error: 'use POST on …/api/NAME' }]
-    const input = await readJson(request, '{}')
-    if (!isObject(input)) throw badInput('the body must be a JSON object')
-    const result = await run(operation, input)
-    return response.headersSent ? [200] : [200, result]
-  } catch (error) {
-    const failure = toDetailedFailure(error)
-    if (operation === undefined) return [failure.code === 'BAD_INPUT' ? 400 : 500, { error: failure.message }]
-    return [statusCodes[failure.code] ?? 500, { error: failure.message, failure }]
+  const origin = `http://${loopback}:${await listenOn(server.unref(), host, port)}`
+  return {
+    url: `${origin}/api`,
+    token,
+    faultsUrl: `${origin}/${token}/faults`,
+    close: () => void server.close().closeAllConnections(),
   }
 }
 
-async function routeFaults(
-  request: IncomingMessage,
-  id: string | undefined,
-  run: (name: string, input: object) => Promise<unknown>,
-): Promise<Reply> {
-  if (request.method === 'GET' && id === undefined) return [200, await run('faults.list', {})]
-  if (request.method === 'POST' && id === undefined) return [201, await run('faults.add', { fault: await readJson(request, '') })]
-  if (request.method !== 'DELETE') return [405, { error: 'use GET, POST or DELETE on …/faults, or DELETE on …/faults/ID' }]
-  await (id === undefined ? run('faults.clear', {}) : run('faults.remove', { id: Number(id) }))
-  return [204]
+function createRunner(dispatcher: Dispatcher, response: ServerResponse): Run {
+  return (name, input) =>
+    runOperation(
+      dispatcher,
+      { name, input: name.startsWith('faults.') ? { connection: 'local', ...input } : input },
+      response,
+      item => {
+        if (!response.headersSent) response.writeHead(200, { Connection: 'close', 'Content-Type': 'application/x-ndjson' })
+        return { item }
+      },
+    )
 }
 
-async function readJson(request: IncomingMessage, ifEmpty: string): Promise<unknown> {
-  let text = ''
-  for await (const part of request.setEncoding('utf8')) if (text.length <= bodyCharactersMax) text += part as string
-  if (text.length > bodyCharactersMax) throw badInput(`the body must not be longer than ${bodyCharactersMax} characters`)
+function send(response: ServerResponse, [status, body]: Reply): void {
+  const text = body === undefined ? '' : `${JSON.stringify(body)}\n`
+  // A stream has sent its result as its last item.
+  if (response.headersSent) return void response.end(status === 200 ? '' : text)
+  response.writeHead(status, {
+    Connection: 'close',
+    ...(text !== '' && { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(text) }),
+    ...(status === 401 && { 'WWW-Authenticate': 'Bearer' }),
+  })
+  response.end(text)
+}
+
+async function serveCall(request: IncomingMessage, token: string, run: Run): Promise<Reply> {
   try {
-    return JSON.parse(text || ifEmpty)
+    const { origin, authorization = '' } = request.headers
+    if (origin !== undefined) throw unauthorized('web pages may not use this API')
+    if (!matchesSecret(/^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? '', token))
+      throw unauthorized('send the token of this cluster in the header "Authorization: Bearer TOKEN"')
+    const name = /^\/api\/([\w.]{1,100})$/.exec(request.url ?? '')?.[1]
+    if (name === undefined || request.method !== 'POST') throw notFound('use POST /api/NAME, such as /api/testCluster.reset')
+    const input = await readJson(request, bodyBytesMax, '{}')
+    if (!isObject(input)) throw badInput('the body must be a JSON object')
+    return [200, await run(name, input)]
+  } catch (error) {
+    const failure = toDetailedFailure(error)
+    const text = failure.hint === undefined ? failure.message : `${failure.message.replace(/\.$/, '')}. ${failure.hint}`
+    return [statusCodes[failure.code] ?? 500, { error: text, failure }]
+  }
+}
+
+const unauthorized = (message: string) => new FailureError({ code: 'UNAUTHORIZED', message })
+
+async function serveFaults(request: IncomingMessage, token: string, run: Run): Promise<Reply> {
+  const { method, url = '', headers } = request
+  const [, given = '', id] = /^\/([^/]+)\/faults(?:\/(\d{1,9}))?\/?$/.exec(url) ?? []
+  if (headers.origin !== undefined) return [403, { error: 'web pages may not use this address' }]
+  if (!matchesSecret(given, token))
+    return [404, { error: 'this is not the address of the faults: "brokerbench faults url" prints it' }]
+  try {
+    if (method === 'GET' && id === undefined) return [200, await run('faults.list', {})]
+    if (method === 'POST' && id === undefined)
+      return [201, await run('faults.add', { fault: await readJson(request, faultBytesMax, '') })]
+    if (method !== 'DELETE') return [405, { error: 'use GET, POST or DELETE on …/faults, or DELETE on …/faults/ID' }]
+    await (id === undefined ? run('faults.clear', {}) : run('faults.remove', { id: Number(id) }))
+    return [204]
+  } catch (error) {
+    const { code, message } = toDetailedFailure(error)
+    return [code === 'BAD_INPUT' ? 400 : 500, { error: message }]
+  }
+}
+
+async function readJson(request: IncomingMessage, bytesMax: number, ifEmpty: string): Promise<unknown> {
+  const parts: Buffer[] = []
+  let bytes = 0
+  // An oversized body is read to its end, because many clients only read the response afterwards.
+  for await (const part of request as AsyncIterable<Buffer>) {
+    bytes += part.length
+    if (bytes <= bytesMax) parts.push(part)
+  }
+  if (bytes > bytesMax) throw badInput(`the body must not be longer than ${bytesMax} bytes`)
+  try {
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(parts)) || ifEmpty)
   } catch (error) {
     throw badInput(`the body is not JSON: ${messageOf(error)}`)
   }

@@ -1,10 +1,11 @@
 import { messageOf } from '../../base/process-end.ts'
 import { createIgnoreFilter } from '../../contract/text/finding-ids.ts'
+import { formatFinding } from '../../contract/text/findings-text.ts'
 import { formatDuration, plural } from '../../contract/text/numbers.ts'
 import { type Coverage, type FindingLevel, toPublicFinding, type PublicFinding } from '../../contract/views/findings.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
 import { command } from '../shell/command.ts'
-import { withoutControls } from '../shell/columns.ts'
+import { withoutControls } from '../../contract/text/shell-text.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag, text, texts } from '../shell/options.ts'
 
@@ -67,13 +68,4 @@ function formatFindings(findings: readonly PublicFinding[], ignored: number): st
   const counts = levels.map(level => plural(findings.filter(it => it.level === level).length, level))
   const summary = `${findings.length === 0 ? 'No findings' : counts.join(', ')}${ignored === 0 ? '' : ` (${ignored} ignored)`}.\n`
   return [...findings.map(formatFinding), summary].join('\n')
-}
-
-/** Only the first line begins at the margin, so a client id with a line break cannot pose as a finding. */
-function formatFinding({ id, level, clients, groups, topics, sentence, evidence, cure }: PublicFinding): string {
-  const named = Object.entries({ Clients: clients, Groups: groups, Topics: topics })
-    .filter(([, names]) => names.length > 0)
-    .map(([label, names]) => `${label}: ${names.map(it => JSON.stringify(it)).join(', ')}`)
-  const details = [evidence, ...cure.split('\n'), ...named].filter(line => line !== '')
-  return [`${level}: ${sentence} [${id}]`, ...details.map(line => `  ${line}`)].map(line => `${withoutControls(line)}\n`).join('')
 }

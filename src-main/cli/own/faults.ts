@@ -1,7 +1,7 @@
 import type { FaultView } from '../../contract/views/faults.ts'
 import { formatDuration, plural } from '../../contract/text/numbers.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
-import { withoutControls } from '../shell/columns.ts'
+import { withoutControls } from '../../contract/text/shell-text.ts'
 import { command } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag, text, integer } from '../shell/options.ts'

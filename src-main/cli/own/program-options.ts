@@ -1,7 +1,7 @@
 import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
 import { parseAddressMapping } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { faultMaxMs, parseFaultTimeMs } from '../../../broker-core/traffic/faults/fault.ts'
-import type { ServeOptions } from '../../app/serve-options.ts'
+import type { RequestedTopic, ServeOptions } from '../../app/serve-options.ts'
 import { linkSyntax, parseLink } from '../../chaos/scenarios/link-field.ts'
 import { guarantees } from '../../chaos/scenarios/scenario.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
@@ -15,6 +15,9 @@ export function parseServeOptions(args: readonly string[], command: OwnCommand =
   const flags = parseFlags(args, command)
   if (flags.has('ephemeral') && flags.has('data'))
     throw new UsageFailure('--ephemeral and --data cannot be combined: an ephemeral cluster deletes its files')
+  const testFlag = ['topic', 'topic-config', 'from'].find(flags.has)
+  if (testFlag !== undefined && (!flags.has('ephemeral') || flags.has('open')))
+    throw new UsageFailure(`--${testFlag} needs a test cluster: add --ephemeral, without --open`)
   const names = flags.all('secure-name')
   const invalidName = names.find(name => !isHostName(name))
   if (invalidName !== undefined) throw invalidValue('secure-name', 'be a host name or an address', invalidName)
@@ -31,7 +34,26 @@ export function parseServeOptions(args: readonly string[], command: OwnCommand =
     overrides: parseOverrides(flags.all('override')),
     security: flags.has('secure') || names.length > 0 ? { names } : undefined,
     open: flags.last('open'),
+    topics: parseTopics(flags.all('topic'), flags.all('topic-config')),
+    from: flags.last('from'),
   }
+}
+
+function parseTopics(specs: readonly string[], configs: readonly string[]): RequestedTopic[] {
+  const topics = specs.map(spec => {
+    const [, name, partitions, replicas] = /^([^:]+)(?::([1-9]\d{0,5})?(?::([1-9]\d?)?)?)?$/.exec(spec) ?? []
+    if (name === undefined) throw invalidValue('topic', 'look like orders, orders:3 or orders:3:1', spec)
+    const toCount = (text: string | undefined) => (text === undefined ? undefined : Number(text))
+    return { name, partitions: toCount(partitions), replicationFactor: toCount(replicas), configs: {} as Record<string, string> }
+  })
+  for (const config of configs) {
+    const [, name, key, value = ''] = /^([^:]+):([^=]+)=(.*)$/s.exec(config) ?? []
+    if (key === undefined) throw invalidValue('topic-config', 'look like orders:cleanup.policy=compact', config)
+    const topic = topics.find(it => it.name === name)
+    if (topic === undefined) throw invalidValue('topic-config', 'name a topic from --topic', config)
+    topic.configs[key] = value
+  }
+  return topics
 }
 
 export type ProxyCommandOptions = ReturnType<typeof parseProxyOptions>

@@ -1,7 +1,7 @@
 import { formatAgo, formatBytes, plural } from '../../contract/text/numbers.ts'
 import type { ChangesSince, ListedSnapshot, RestoredSnapshot, SnapshotView } from '../../contract/views/snapshots.ts'
 import { runningCluster } from '../connection/running-cluster.ts'
-import { withoutControls } from '../shell/columns.ts'
+import { withoutControls } from '../../contract/text/shell-text.ts'
 import { command } from '../shell/command.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { flag, text } from '../shell/options.ts'

@@ -16,7 +16,3 @@ export function tabbedTable(rows: readonly (readonly (string | number)[])[]): st
   const widths = Array.from({ length: columns }, (_, column) => Math.max(...rows.map(cells => String(cells[column]).length)))
   return rows.map(cells => `${cells.map((cell, column) => `${String(cell).padEnd(widths[column] ?? 0)}\t`).join('')}\n`).join('')
 }
-
-/** Escapes control characters, so that what clients have written cannot move the terminal's cursor or start a new line. */
-export const withoutControls = (text: string): string =>
-  text.replace(/[\p{Cc}\u2028\u2029]/gu, character => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`)

@@ -107,9 +107,4 @@ export const localCalls = {
   'local.emptyBroker': call<null>()(onBroker, { writes: true }),
   /** Stops all brokers, deletes all their files and starts a new cluster. Returns when it accepts requests. */
   'local.reset': call<null>()(resetLocal, { writes: true }),
-
-  /** Implements `reset()` of the test library. */
-  'testCluster.reset': call<null>()(z.object({ restartOffsets: z.boolean() }), { writes: true, transports: ['library'] }),
-  /** Implements `setBaseline()` of the test library. */
-  'testCluster.setBaseline': call<null>()(noInput, { writes: false, transports: ['library'] }),
 } as const

@@ -1,3 +1,4 @@
+import { refused } from '../../base/failures.ts'
 import type { ClusterSettings, SettingsResult } from '../../../broker-core/broker/cluster/broker.ts'
 import { pollUntil } from '../../local-cluster/metadata-sync.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
@@ -18,7 +19,7 @@ export class Baseline {
     const controllers = this.#host.view.value.brokers.filter(broker => broker.isVoter)
     const down = controllers.filter(broker => !['running', 'starting'].includes(broker.state)).map(broker => broker.brokerId)
     if (2 * down.length >= controllers.length)
-      throw new Error(
+      throw refused(
         `setBaseline() needs a majority of the brokers to be running: call restartBroker() first (down: ${down.join(', ')})`,
       )
     this.#settings = (await this.#callController()).settings

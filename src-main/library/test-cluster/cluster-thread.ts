@@ -18,8 +18,8 @@ const threads = brokersInThreads(join(import.meta.dirname, brokerThreadEntry), i
 async function start() {
   // The brokers load their code on other cores while this thread loads the rest.
   threads.prepare(options.brokers ?? 1)
-  const { startTestCluster } = await import('./test-cluster.ts')
-  return await startTestCluster(options, { mainFolder: import.meta.dirname, threads, internal })
+  const { startLibraryCluster } = await import('./library-cluster.ts')
+  return await startLibraryCluster(options, { mainFolder: import.meta.dirname, threads, internal })
 }
 
 const cluster = start()

@@ -1,12 +1,10 @@
 import { existsSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { connectThread } from './connect-thread.ts'
 import { isTestRun, threadOptions } from './host-process.ts'
 import { trackUnmatchedFaults } from './unmatched-faults.ts'
-import { createIgnoreFilter } from '../../contract/text/finding-ids.ts'
-import { toPublicFinding } from '../../contract/views/findings.ts'
 import type { FaultFields } from '../../contract/views/faults.ts'
 
 /** A topic that exists when `startCluster` and `reset` resolve. */
@@ -40,6 +38,60 @@ export interface ClusterOptions {
 export interface ResetOptions {
   /** If true, topics with running consumers also restart at offset 0. Those consumers may then miss records. Default: false. */
   readonly restartOffsets?: boolean
+  /** Topics for the next test only, in addition to those from the options or in their place. */
+  readonly topics?: readonly (string | TopicOptions)[]
+}
+
+export interface BaselineOptions {
+  /** If true, every reset recreates the topics that exist now, as if the option `topics` had declared them. Default: false. */
+  readonly topics?: boolean
+}
+
+export interface RecordToProduce {
+  readonly key?: string | Uint8Array | null
+  /** Null is a tombstone. */
+  readonly value: string | Uint8Array | null
+  readonly headers?: readonly { readonly key: string; readonly value: string | Uint8Array | null }[]
+  /** Default: chosen as by Kafka's Java client. */
+  readonly partition?: number
+  /** Default: now. */
+  readonly timestampMs?: number
+}
+
+/** Keys, values and header values are strings in the encoding of the request. */
+export interface TopicRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly timestampMs: number
+  readonly key: string | null
+  readonly value: string | null
+  readonly headers: readonly { readonly key: string; readonly value: string | null }[]
+}
+
+export interface MemberAssignment {
+  readonly memberId: string
+  readonly clientId: string
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
+}
+
+export interface WaitOptions {
+  /** Default: 30,000. A wait that times out rejects with the code `TIMEOUT`, the state that it found and the relevant findings. */
+  readonly timeoutMs?: number
+}
+
+export interface RecordsOptions extends WaitOptions {
+  /** Default: `utf8`, which rejects binary data. */
+  readonly encoding?: 'utf8' | 'base64'
+  /** Default: `read_committed`. */
+  readonly isolation?: 'read_committed' | 'read_uncommitted'
+}
+
+export interface SavedBundle {
+  /** Null if there is no topic, or if the bundle could not be written. */
+  readonly path: string | null
+  /** The findings, and the command that opens the bundle or the reason why there is none. */
+  readonly text: string
 }
 
 interface Login {
@@ -192,6 +244,19 @@ export interface Cluster extends AsyncDisposable {
   readonly schemaRegistryUrl: string | undefined
   /** Errors, delays, lost responses, slow disks and more, each for a time or a count. `reset()` ends them. */
   readonly faults: ClusterFaults
+  /** Creates topics, which the next `reset()` deletes. Rejects if one exists. */
+  createTopics(topics: readonly (string | TopicOptions)[]): Promise<void>
+  /** Produces records with `acks=all`, and resolves with their positions in the same order. */
+  produce(topic: string, records: readonly RecordToProduce[]): Promise<{ readonly partition: number; readonly offset: number }[]>
+  /** Waits until the topic has at least `count` records, and resolves with all of them. Partitions are merged by timestamp. */
+  waitForRecords(topic: string, count: number, options?: RecordsOptions): Promise<TopicRecord[]>
+  /**
+   * Waits until the group is stable with at least `members` members (default: 1), every partition of its topics is assigned, and the
+   * members have started to fetch.
+   */
+  waitForAssignment(group: string, options?: WaitOptions & { readonly members?: number }): Promise<MemberAssignment[]>
+  /** Waits until the group has committed every record of `topics`. Default: those that it subscribes to or has offsets for. */
+  waitForConsumed(group: string, options?: WaitOptions & { readonly topics?: readonly string[] }): Promise<void>
   /** Shuts a broker down cleanly: it hands its partitions over to other brokers first. Brokers are numbered from 1. */
   stopBroker(id: number): Promise<void>
   /** Terminates a broker immediately, as a crash would. */
@@ -213,6 +278,8 @@ export interface Cluster extends AsyncDisposable {
    * committed offsets are not part of it: `snapshot()` saves those.
    */
   setBaseline(): Promise<void>
+  /** Sets the baseline, which can include the definitions of the current topics. */
+  setBaseline(options?: BaselineOptions): Promise<void>
   /** Saves the whole cluster under this name, replacing any snapshot with the same name. Clients keep running meanwhile. */
   snapshot(name: string): Promise<void>
   /**
@@ -225,6 +292,8 @@ export interface Cluster extends AsyncDisposable {
    * comes first. Every request that was answered before the call counts.
    */
   findings(options?: FindingsOptions): Promise<Finding[]>
+  /** Saves all topics, schemas and committed offsets to a new file in `directory`, so that a failed test can be inspected. */
+  saveBundle(directory: string, name: string): Promise<SavedBundle>
   /** Stops the cluster and removes its files. Safe to call again. */
   stop(): Promise<void>
 }
@@ -257,23 +326,55 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     stopBroker: async brokerId => void (await call('local.stopBroker', { brokerId })),
     killBroker: async brokerId => void (await call('local.killBroker', { brokerId })),
     restartBroker: async brokerId => void (await call('local.restartBroker', { brokerId })),
-    // To work as a hook, it must not declare a parameter: Jest would treat one as `done`, and Vitest as a list of fixtures.
+    ...recordMethods(call),
+    // To work as hooks, these must not declare a parameter: Jest would treat one as `done`, and Vitest as a list of fixtures.
     async reset() {
-      const resetOptions = arguments[0] as ResetOptions | null | undefined
-      await call('testCluster.reset', { restartOffsets: resetOptions?.restartOffsets === true })
+      const { restartOffsets, topics = [] } = (arguments[0] ?? {}) as ResetOptions
+      await call('testCluster.reset', { restartOffsets: restartOffsets === true, topics: topics.map(toTopic) })
       await unmatched.warnOfEnded()
     },
-    setBaseline: async () => void (await call('testCluster.setBaseline', {})),
+    async setBaseline() {
+      await call('testCluster.setBaseline', { topics: (arguments[0] as BaselineOptions | null | undefined)?.topics === true })
+    },
     snapshot: async name => void (await call('snapshots.save', { name, replaces: true })),
     restore: async name => void (await call('snapshots.restore', { name })),
-    async findings(findingsOptions) {
-      const isKept = createIgnoreFilter(findingsOptions?.ignore ?? [])
-      return (await call('findings.all', { connection })).map(toPublicFinding).filter(isKept)
-    },
+    findings: async filter => [...(await call('testCluster.findings', { ignore: [...(filter?.ignore ?? [])] })).findings],
+    saveBundle: (directory, name) =>
+      call('testCluster.saveBundle', { directory: resolve(directory), name, command: 'npx brokerbench' }),
     stop,
     [Symbol.asyncDispose]: stop,
   }
 }
+
+type RecordMethods = Pick<Cluster, 'createTopics' | 'produce' | 'waitForRecords' | 'waitForAssignment' | 'waitForConsumed'>
+
+function recordMethods(call: Awaited<ReturnType<typeof connectThread>>['call']): RecordMethods {
+  return {
+    createTopics: async topics => void (await call('testCluster.createTopics', { topics: topics.map(toTopic) })),
+    async produce(topic, records) {
+      const encoded = records.map(({ key, value, headers = [], ...rest }) => ({
+        ...rest,
+        key: toBase64(key),
+        value: toBase64(value),
+        headers: headers.map(header => ({ key: header.key, value: toBase64(header.value) })),
+      }))
+      return [...(await call('testCluster.produce', { topic, records: encoded, encoding: 'base64' })).records]
+    },
+    waitForRecords: async (topic, count, options) => [
+      ...(await call('testCluster.waitForRecords', { ...options, topic, count })).records,
+    ],
+    waitForAssignment: async (group, options) => [
+      ...(await call('testCluster.waitForAssignment', { ...options, group })).members,
+    ],
+    waitForConsumed: async (group, { topics, ...options } = {}) =>
+      void (await call('testCluster.waitForConsumed', { ...options, group, topics: topics && [...topics] })),
+  }
+}
+
+const toTopic = (topic: string | TopicOptions): TopicOptions => (typeof topic === 'string' ? { name: topic } : topic)
+
+const toBase64 = (data: string | Uint8Array | null = null): string | null =>
+  data === null ? null : Buffer.from(data).toString('base64')
 
 const optionNames = [
   'brokers',

@@ -1,13 +1,13 @@
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { deleteGroups, listGroups } from '../../../broker-core/client/admin/groups.ts'
 import { electLeaders } from '../../../broker-core/client/admin/reassignments.ts'
-import { deleteTopics, listTopics } from '../../../broker-core/client/admin/topics.ts'
+import { deleteTopics, listTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { waitForMetadataSync, pollUntil } from '../../local-cluster/metadata-sync.ts'
 import type { Baseline } from './baseline.ts'
-import { createAll, type CreatedTopic } from './create-topics.ts'
+import { createAll } from './topics.ts'
 import type { ContinuedOffset } from '../../../broker-core/broker/cluster/broker.ts'
 import { alterConfigs, type ConfigChange, describeTopicConfigs } from '../../../broker-core/client/admin/configs.ts'
 import { deleteRecords } from '../../../broker-core/client/admin/delete-records.ts'
@@ -22,7 +22,7 @@ export interface Reset {
   /** Its connections are internal, so no ACL or quota applies to it, not even one of the baseline. */
   readonly client: KafkaClient
   readonly host: Pick<ClusterHost, 'view' | 'broker' | 'releaseLostClients'>
-  readonly topics: readonly CreatedTopic[]
+  readonly topics: readonly TopicToCreate[]
   readonly baseline: Baseline
   readonly continueOffsets: ContinueOffsets
   /** Whether a schema registry runs beside the brokers. Its schemas stay, because applications remember their ids. */
@@ -144,7 +144,7 @@ function unlessGone(error: unknown): undefined {
 interface ReadTopic {
   readonly present: TopicMetadata
   /** Undefined for a topic that is not in the options. */
-  readonly wanted: CreatedTopic | undefined
+  readonly wanted: TopicToCreate | undefined
   /** The consumer groups that read the topic. Share groups are listed separately. */
   readonly groupIds: readonly string[]
   readonly shareGroupIds: readonly string[]
@@ -175,8 +175,8 @@ async function resetReadTopics(client: KafkaClient, topics: readonly ReadTopic[]
 type Ends = readonly (TopicPartition & { readonly offset: number })[]
 
 const hasOtherShape = ({ present: { partitions }, wanted }: ReadTopic): boolean =>
-  wanted !== undefined &&
-  (partitions.length !== wanted.partitions || partitions.some(it => it.replicas.length !== wanted.replicationFactor))
+  partitions.length !== (wanted?.partitions ?? partitions.length) ||
+  partitions.some(({ replicas }) => replicas.length !== (wanted?.replicationFactor ?? replicas.length))
 
 async function abortTransactions(client: KafkaClient, at: TopicPartition): Promise<void> {
   for (const producer of await describeProducers(client, at))

@@ -128,8 +128,12 @@ describe('the control socket and HTTP', () => {
       changes: async function* () {},
     })
     onTestFinished(() => server.close())
-    const post = (name: string, body: object, url = server.faultsUrl) =>
-      fetch(url.replace(/faults$/, `api/${name}`), { method: 'POST', body: JSON.stringify(body) })
+    const post = (name: string, body: object, token = server.httpApi.token) =>
+      fetch(`${server.httpApi.url}/${name}`, {
+        method: 'POST',
+        headers: { Authorization: `Bearer ${token}` },
+        body: JSON.stringify(body),
+      })
     return { folder, server, post, cluster: clusterRunningIn(folder, 'start it') }
   }
 
@@ -138,16 +142,16 @@ describe('the control socket and HTTP', () => {
     const failure = { code: 'REFUSED', message: 'busy', hint: 'Wait.' }
     await expect(cluster.call('snapshots.restore', { name: 'a' })).rejects.toMatchObject({ failure })
     const response = await post('snapshots.restore', { name: 'a' })
-    expect([response.status, await response.json()]).toEqual([409, { error: 'busy', failure }])
+    expect([response.status, await response.json()]).toEqual([409, { error: 'busy. Wait.', failure }])
     expect(await (await post('snapshots.restore', {})).json()).toMatchObject({ failure: { code: 'BAD_INPUT', field: 'name' } })
   })
 
   it('run only exposed operations, and only with the secret', async () => {
-    const { cluster, post, server } = await serve({ 'app.info': async () => 'info', 'faults.list': async () => [] })
+    const { cluster, post } = await serve({ 'app.info': async () => 'info', 'faults.list': async () => [] })
     await expect(cluster.call('app.info', {})).rejects.toMatchObject({ failure: { code: 'NOT_FOUND' } })
     expect((await post('app.info', {})).status).toBe(404)
     expect(await (await post('faults.list', {})).json()).toEqual([])
-    expect((await post('faults.list', {}, server.faultsUrl.replace(/[^/]+\/faults$/, 'wrong/faults'))).status).toBe(404)
+    expect((await post('faults.list', {}, 'wrong')).status).toBe(401)
   })
 
   it('deliver progress, and cancel the operation when the client disconnects', async () => {

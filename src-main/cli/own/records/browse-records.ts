@@ -11,7 +11,7 @@ import { CommandFailure } from '../../shell/failure.ts'
 import { findNewestMatches } from '../../../records/search/newest.ts'
 import { hexOf } from '../../../base/hex.ts'
 import type { Decoding } from '../../../formats/decoders/decoding.ts'
-import { withoutControls } from '../../shell/columns.ts'
+import { withoutControls } from '../../../contract/text/shell-text.ts'
 import { formatPart } from '../../../records/search/record-filter.ts'
 
 export interface BrowseRequest extends SelectionSource {

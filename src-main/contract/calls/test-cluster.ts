@@ -1,0 +1,104 @@
+import { z } from 'zod'
+import type { FindingsReport, MemberAssignment, RecordPosition, SavedBundle, TopicRecord } from '../views/test-cluster.ts'
+import { call, noInput, partition, timestampMs, topicName } from './common.ts'
+
+// People write these requests by hand, so a misspelled field is an error instead of being ignored.
+
+const topic = z.strictObject({
+  name: topicName,
+  partitions: z.number().int().min(1).max(1_000_000).optional(),
+  replicationFactor: z.number().int().min(1).max(64).optional(),
+  configs: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
+})
+const topics = z.array(topic).max(10_000)
+const group = z.string().min(1).max(10_000)
+const timeoutMs = z.number().min(0).max(3_600_000).default(30_000)
+const encoding = z.enum(['utf8', 'base64']).default('utf8').describe('Applies to keys, values and header values.')
+const payload = z.string().nullable().default(null)
+
+const reset = z.strictObject({
+  restartOffsets: z.boolean().default(false).describe('Also restarts topics with running consumers at offset 0.'),
+  topics: topics.default([]).describe('Created in addition to the declared topics, or in their place, until the next reset.'),
+})
+
+const setBaseline = z.strictObject({
+  topics: z.boolean().default(false).describe('Declares the topics that exist now, with their partitions, replicas and configs.'),
+})
+
+const record = z.strictObject({
+  key: payload,
+  value: payload,
+  headers: z.array(z.strictObject({ key: z.string(), value: payload })).default([]),
+  partition: partition.optional(),
+  timestampMs: timestampMs.optional(),
+})
+
+const produce = z.strictObject({ topic: topicName, records: z.array(record).max(100_000), encoding })
+
+const waitForRecords = z.strictObject({
+  topic: topicName,
+  count: z.number().int().min(0).max(100_000),
+  isolation: z.enum(['read_committed', 'read_uncommitted']).default('read_committed'),
+  encoding,
+  timeoutMs,
+})
+
+const waitForAssignment = z.strictObject({
+  group,
+  members: z.number().int().min(1).default(1).describe('The minimum number of members.'),
+  timeoutMs,
+})
+
+const waitForConsumed = z.strictObject({
+  group,
+  topics: z
+    .array(topicName)
+    .min(1)
+    .max(10_000)
+    .optional()
+    .describe('Default: those that the group subscribes to or has offsets for.'),
+  timeoutMs,
+})
+
+const findings = z.strictObject({
+  ignore: z
+    .array(z.object({ id: z.string().optional(), client: z.string().optional() }))
+    .default([])
+    .describe('Leaves out findings by id, by client id (`*` is a wildcard), or by both.'),
+})
+
+const saveBundle = z.strictObject({
+  directory: z.string().min(1).max(4_096).describe('An absolute path. It is created if necessary.'),
+  name: z
+    .string()
+    .max(10_000)
+    .describe('Any text, such as the name of the test. A safe and unused file name is derived from it.'),
+  command: z.string().min(1).max(4_096).default('brokerbench').describe('How the reader of `text` starts Brokerbench.'),
+})
+
+const reads = { writes: false, transports: ['library', 'http'] } as const
+const writes = { ...reads, writes: true } as const
+
+/** Only the clusters of `startCluster` and `serve --ephemeral` have these. */
+export const testClusterCalls = {
+  /** Removes all records, groups, faults and findings, starts stopped brokers, and returns to the baseline and the declared topics. */
+  'testCluster.reset': call<null>()(reset, writes),
+  /** Makes the current ACLs, users, quotas, and broker and group configs the baseline that a reset returns to. */
+  'testCluster.setBaseline': call<null>()(setBaseline, reads),
+  /** Creates topics, which the next reset deletes. Fails if one exists. */
+  'testCluster.createTopics': call<null>()(z.strictObject({ topics }), writes),
+  /** Produces records with `acks=all` and the partitioner of Kafka's Java client. Returns their positions in the same order. */
+  'testCluster.produce': call<{ readonly records: readonly RecordPosition[] }>()(produce, writes),
+  /** Waits until the topic has at least `count` records, and returns all of them, with the partitions merged by timestamp. */
+  'testCluster.waitForRecords': call<{ readonly records: readonly TopicRecord[] }>()(waitForRecords, reads),
+  /** Waits until the group is stable, every partition of its topics is assigned, and its members have started to fetch. */
+  'testCluster.waitForAssignment': call<{ readonly members: readonly MemberAssignment[] }>()(waitForAssignment, reads),
+  /** Waits until the group has committed every record of its topics. */
+  'testCluster.waitForConsumed': call<null>()(waitForConsumed, reads),
+  /** Returns what clients have done wrong since the last reset, and what is wrong with the cluster now. The worst comes first. */
+  'testCluster.findings': call<FindingsReport>()(findings, reads),
+  /** Saves all topics, schemas and committed offsets to a bundle, so that a failed test can be inspected. */
+  'testCluster.saveBundle': call<SavedBundle>()(saveBundle, reads),
+  /** Responds, and then ends the process and deletes its files. */
+  'testCluster.stop': call<null>()(noInput, { writes: true, transports: ['http'] }),
+} as const

@@ -1,0 +1,36 @@
+import type { PublicFinding } from './findings.ts'
+
+/** Keys and values are strings in the encoding of the request. */
+export interface TopicRecord {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly timestampMs: number
+  readonly key: string | null
+  readonly value: string | null
+  readonly headers: readonly { readonly key: string; readonly value: string | null }[]
+}
+
+export interface RecordPosition {
+  readonly partition: number
+  readonly offset: number
+}
+
+export interface MemberAssignment {
+  readonly memberId: string
+  readonly clientId: string
+  readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
+}
+
+export interface FindingsReport {
+  readonly findings: readonly PublicFinding[]
+  /** The findings as `brokerbench doctor` prints them. Empty if there are none. */
+  readonly text: string
+}
+
+export interface SavedBundle {
+  /** Null if there is no topic, or if the bundle could not be written. */
+  readonly path: string | null
+  /** What to print for a failed test: the findings, and the command that opens the bundle or the reason why there is none. */
+  readonly text: string
+}

@@ -1,0 +1,68 @@
+import type { FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
+import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
+import { toDetailedFailure } from '../../api/control/run-operation.ts'
+import { createContext } from '../../base/calls/handlers.ts'
+import { isHostName } from '../../local-cluster/security/host-name.ts'
+import { securedListenerOf } from '../../local-cluster/security/secured-listener.ts'
+import type { ClusterAddresses, ClusterThread } from './connect-thread.ts'
+import type { ClusterOptions, Fault as PublishedFault, FaultStatus as PublishedStatus } from './index.ts'
+import { firstPortOf, refuseOwnProperties, withOptionNames } from './option-errors.ts'
+import { startTestCluster, type TestClusterOptions, type TestRuntime } from './test-cluster.ts'
+import { toTexts } from './topics.ts'
+
+interface LibraryCluster extends Omit<ClusterThread, 'ready'> {
+  readonly addresses: SameTypes<[Required<Fault>, FaultStatus], [Required<PublishedFault>, PublishedStatus], ClusterAddresses>
+}
+
+/** `Then` if the types are equal, and `never` otherwise. The published types are copies, and this keeps them from drifting. */
+type SameTypes<Own, Published, Then> = [Own, Published] extends [Published, Own] ? Then : never
+
+/** Starts a test cluster from the options of `startCluster`. Rejects with a one-sentence error for the user. */
+export async function startLibraryCluster(options: ClusterOptions, runtime: TestRuntime): Promise<LibraryCluster> {
+  const { app, host, server, stop } = await startTestCluster(parseOptions(options), runtime).catch((error: unknown) => {
+    throw withOptionNames(error)
+  })
+  const dispatcher = app.api.dispatcher('library')
+  return {
+    addresses: {
+      bootstrap: host.bootstrap,
+      schemaRegistryUrl: app.registryUrl,
+      secured: securedListenerOf(host.shape),
+      workbenchUrl: server?.url ?? '',
+      faultsUrl: (await app.httpApi())?.faultsUrl ?? '',
+    },
+    call: (name, input) =>
+      dispatcher.call(name, input, createContext('library')).catch((error: unknown) => {
+        const { code, message } = toDetailedFailure(error)
+        throw Object.assign(new Error(message), { code })
+      }),
+    stop,
+  }
+}
+
+function parseOptions(options: ClusterOptions): TestClusterOptions {
+  const { brokers = 1, from, schemaRegistry } = options
+  refuseOwnProperties(options)
+  if (from !== undefined && (typeof from !== 'string' || from === ''))
+    throw new Error('from must be the path of a bundle, as a string')
+  return {
+    brokers,
+    port: firstPortOf(options),
+    topics: (options.topics ?? []).map(topic => (typeof topic === 'string' ? { name: topic } : topic)),
+    overrides: toTexts(options.properties ?? {}),
+    security: securityOf(options),
+    from,
+    hasRegistry: schemaRegistry === undefined ? undefined : schemaRegistry === true,
+    registryPort: undefined,
+    ui: true,
+    uiPort: undefined,
+  }
+}
+
+function securityOf({ security = false }: ClusterOptions): TestClusterOptions['security'] {
+  if (security === false) return undefined
+  const names = security === true ? [] : (security.names ?? [])
+  const wrong = names.find(name => !isHostName(name))
+  if (wrong !== undefined) throw new Error(`security.names must be host names or addresses, not ${JSON.stringify(wrong)}`)
+  return { names }
+}

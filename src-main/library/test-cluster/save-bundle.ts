@@ -1,0 +1,67 @@
+import { randomBytes } from 'node:crypto'
+import { mkdir } from 'node:fs/promises'
+import { isAbsolute, join } from 'node:path'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { badInput } from '../../base/failures.ts'
+import { messageOf } from '../../base/process-end.ts'
+import { resultWithin } from '../../base/thread-rpc.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import { formatFinding } from '../../contract/text/findings-text.ts'
+import { plural } from '../../contract/text/numbers.ts'
+import { shellText, withoutControls } from '../../contract/text/shell-text.ts'
+import type { PublicFinding } from '../../contract/views/findings.ts'
+import type { SavedBundle } from '../../contract/views/test-cluster.ts'
+import { writeSlice } from '../../transfer/slices/take-slice.ts'
+import { listApplicationTopics } from './topics.ts'
+
+type Request = ParsedOf<'testCluster.saveBundle'>
+
+interface BundleSource {
+  readonly client: KafkaClient
+  readonly registry: HttpAddress | null
+  readonly signal: AbortSignal
+  findings(): Promise<readonly PublicFinding[]>
+}
+
+/** A test that has failed may have left the cluster unusable, and its report must not hang. */
+const timeoutMs = 20_000
+
+/** Problems with the cluster or the disk become part of the text, because an error here would hide why the test failed. */
+export async function saveBundle(source: BundleSource, request: Request): Promise<SavedBundle> {
+  if (!isAbsolute(request.directory))
+    throw badInput(`directory: must be an absolute path, not ${JSON.stringify(request.directory)}`)
+  const [findings, { path, lines }] = await Promise.all([
+    resultWithin(timeoutMs, source.findings()),
+    writeBundle(source, request).catch((error: unknown) => ({ path: null, lines: [`No bundle was saved: ${messageOf(error)}`] })),
+  ])
+  const summary = findings === undefined ? 'The findings could not be read.\n' : 'No findings.\n'
+  const report = findings?.length ? findings.map(formatFinding) : [summary]
+  return { path, text: [...report, `${lines.map(withoutControls).join('\n')}\n`].join('\n') }
+}
+
+async function writeBundle({ client, registry, signal }: BundleSource, { directory, name, command }: Request) {
+  if ((await listApplicationTopics(client, { signal, timeoutMs })).length === 0) throw new Error('there are no topics.')
+  await mkdir(directory, { recursive: true })
+  const path = join(directory, toFileName(name))
+  const { report } = await writeSlice(
+    { topics: null, partitions: null, start: { kind: 'oldest' }, untilMs: null, groups: null, bytesPerSecond: null },
+    { name: 'test cluster', client, registry, directory: null },
+    { path, overwrite: false },
+    { signal, timeoutMs },
+  )
+  const { topics = [], notes = [] } = report ?? {}
+  const records = topics.reduce((sum, it) => sum + it.records, 0)
+  const quoted = process.platform === 'win32' ? `"${path}"` : shellText(path)
+  const saved = `Saved ${plural(records, 'record')} of ${plural(topics.length, 'topic')}. To look at them, run:`
+  return { path, lines: [...notes, saved, `  ${command} open ${quoted}`] }
+}
+
+/** Keeps the end of the name, which tells tests apart. The suffix separates parallel workers and repeated runs. */
+function toFileName(name: string): string {
+  const safe = name
+    .replace(/[^\p{L}\p{N}_]+/gu, '-')
+    .slice(-60)
+    .replace(/^[-\p{Cs}]+|-$/gu, '')
+  return `${safe || 'test'}-${randomBytes(4).toString('hex')}.bundle`
+}

@@ -1,0 +1,68 @@
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { RunningApp } from '../../app/running-app.ts'
+import { bridgeTo, type CallContext, type HandlersOf } from '../../base/calls/handlers.ts'
+import { refused } from '../../base/failures.ts'
+import type { HttpAddress } from '../../connections/http/http-address.ts'
+import { createIgnoreFilter } from '../../contract/text/finding-ids.ts'
+import { formatFinding } from '../../contract/text/findings-text.ts'
+import { toPublicFinding } from '../../contract/views/findings.ts'
+import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
+import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
+import type { TestState } from './test-state.ts'
+import { createAll, toTopicToCreate } from './topics.ts'
+import type { WaitContext } from './wait.ts'
+
+interface HandlerParts {
+  readonly app: RunningApp
+  readonly host: ClusterHost
+  readonly state: TestState
+  /** Ends the process. Undefined for a cluster that runs inside a test's process. */
+  readonly exit: (() => void) | undefined
+}
+
+/** Implements the `testCluster` calls for the test library and for HTTP. Each loads its code on first use. */
+export function testHandlers({ app, host, state, exit }: HandlerParts): HandlersOf<'testCluster'> {
+  const bridge = bridgeTo(app.api.dispatcher('library'), 'test-cluster')
+  const findings = async () => (await bridge.call('findings.all', { connection: 'local' })).map(toPublicFinding)
+  const wait = <Result>({ signal }: CallContext, run: (context: WaitContext) => Promise<Result>) =>
+    state.untilReset(signal, either => state.withClient(client => run({ client, host, findings, signal: either })))
+  const change = (run: (client: KafkaClient) => Promise<unknown>) => state.withClient(run).then(() => null)
+  return {
+    'testCluster.reset': ({ restartOffsets, topics }) =>
+      change(client => state.reset(client, restartOffsets, topics.map(toTopicToCreate))),
+    'testCluster.setBaseline': ({ topics }) => change(client => state.setBaseline(client, topics)),
+    'testCluster.createTopics': ({ topics }) => change(client => createAll(client, topics.map(toTopicToCreate), 'fail')),
+    async 'testCluster.produce'(request) {
+      const { produceRecords } = await import('./produce-records.ts')
+      const autoCreates = host.shape.overrides['auto.create.topics.enable']?.toLowerCase() !== 'false'
+      return { records: await state.withClient(client => produceRecords(client, request, autoCreates)) }
+    },
+    'testCluster.waitForRecords': (request, call) =>
+      wait(call, async context => ({ records: await (await import('./wait-for-records.ts')).waitForRecords(context, request) })),
+    'testCluster.waitForAssignment': (request, call) =>
+      wait(call, async context => ({ members: await (await import('./wait-for-group.ts')).waitForAssignment(context, request) })),
+    'testCluster.waitForConsumed': (request, call) =>
+      wait(call, async context => await (await import('./wait-for-group.ts')).waitForConsumed(context, request)),
+    async 'testCluster.findings'({ ignore }) {
+      const isKept = createIgnoreFilter(ignore)
+      const kept = (await findings()).filter(isKept)
+      return { findings: kept, text: kept.map(formatFinding).join('\n') }
+    },
+    async 'testCluster.saveBundle'(request, { signal }) {
+      const { saveBundle } = await import('./save-bundle.ts')
+      return await state.withClient(client => saveBundle({ client, registry: registryOf(app, host), signal, findings }, request))
+    },
+    async 'testCluster.stop'(_, { signal }) {
+      if (exit === undefined) throw refused('this cluster belongs to a JavaScript program, which stops it with cluster.stop()')
+      // The signal aborts when the response has been sent.
+      if (signal.aborted) exit()
+      else signal.addEventListener('abort', exit)
+      return null
+    },
+  }
+}
+
+function registryOf({ registryUrl }: RunningApp, { shape }: ClusterHost): HttpAddress | null {
+  const { username = null, password = null } = localSaslCredentials(shape.security) ?? {}
+  return registryUrl === undefined ? null : { url: registryUrl, username, password }
+}

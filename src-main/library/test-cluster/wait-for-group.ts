@@ -1,0 +1,177 @@
+import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
+import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
+import { listGroups } from '../../../broker-core/client/admin/groups.ts'
+import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
+import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { partitionName, type TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
+import type { ObservedMember } from '../../../broker-core/traffic/members.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import { plural } from '../../contract/text/numbers.ts'
+import type { MemberAssignment } from '../../contract/views/test-cluster.ts'
+import { kafkaSource } from '../../records/reading/kafka-source.ts'
+import type { PartitionSource } from '../../records/reading/partition-source.ts'
+import { type Check, formatSome, waitUntil, type WaitContext } from './wait.ts'
+import { describeMissingTopic } from './wait-for-records.ts'
+
+/** A member that has not fetched this long after its assignment has paused the partition. */
+const pausedAfterMs = 5_000
+
+export function waitForAssignment(context: WaitContext, request: ParsedOf<'testCluster.waitForAssignment'>) {
+  return waitUntil(context, {
+    description: `group ${request.group} to have its partitions assigned`,
+    timeoutMs: request.timeoutMs,
+    isRelevant: finding => finding.groups.includes(request.group),
+    check: signal => checkAssignment(context, request, signal),
+  })
+}
+
+async function checkAssignment(
+  { client, host }: WaitContext,
+  request: ParsedOf<'testCluster.waitForAssignment'>,
+  signal: AbortSignal,
+): Promise<Check<MemberAssignment[]>> {
+  const group = await findGroup(client, request.group, signal)
+  if (group === undefined) return { state: () => describeMissingGroup(client) }
+  const { members } = group
+  if (members.length < request.members) return { state: `${describeMembers(group)} Expected: at least ${request.members}.` }
+  if (group.state !== 'Stable') return { state: `${describeMembers(group)} It is rebalancing (${group.state}).` }
+  const topics = subscribedTopicsOf(group)
+  const partitions = partitionsOf(await describeTopics(client, topics, { signal })).map(nameOf)
+  const [firstTopic] = topics
+  if (firstTopic === undefined) return { state: `${describeMembers(group)} It does not subscribe to any existing topic.` }
+  if (partitions.length === 0) return { state: () => describeMissingTopic(client, firstTopic) }
+  const assigned = new Set(members.flatMap(it => it.assignment.map(nameOf)))
+  const unassigned = partitions.filter(name => !assigned.has(name))
+  if (unassigned.length > 0) return { state: `${describeMembers(group)} Not assigned: ${formatSome(unassigned)}.` }
+
+  const [activity, offsets] = await Promise.all([host.traffic.activity('all'), readOffsets(client, group, signal)])
+  for (const { memberId, clientId, assignment } of members) {
+    const observed = activity.members.find(it => it.groupId === group.groupId && it.memberId === memberId)
+    if (observed === undefined) continue
+    if (observed.disconnectedMs !== null)
+      return {
+        state: `${clientId} has disconnected without leaving the group, and keeps its partitions until its session expires.`,
+      }
+    // With `auto.offset.reset=latest`, a member would skip records that are produced before it has looked up its position.
+    const pending = assignment.filter(it => !offsets.has(nameOf(it)) && !hasPosition(activity, observed, it))
+    if (pending.length > 0) return { state: `${clientId} has not started to fetch ${formatSome(pending.map(nameOf))}.` }
+  }
+  return { result: members.map(({ memberId, clientId, assignment }) => ({ memberId, clientId, partitions: assignment })) }
+}
+
+function hasPosition(
+  { asOfMs, consumed }: ClientActivity,
+  member: ObservedMember,
+  { topic, partition }: TopicPartition,
+): boolean {
+  const assignedMs =
+    member.assigned === null
+      ? member.firstMs
+      : member.assigned.find(it => it.topic === topic && it.partition === partition)?.sinceMs
+  // The coordinator has not told the member yet.
+  if (assignedMs === undefined) return false
+  const positions = consumed.find(it => it.client === member.client && it.topic === topic)?.positions ?? []
+  return (
+    asOfMs - assignedMs >= pausedAfterMs ||
+    positions.some(it => it.partition === partition && it.isConnected && it.requestedMs >= assignedMs)
+  )
+}
+
+export function waitForConsumed(context: WaitContext, request: ParsedOf<'testCluster.waitForConsumed'>) {
+  return waitUntil(context, {
+    description: `group ${request.group} to consume everything`,
+    timeoutMs: request.timeoutMs,
+    isRelevant: finding => finding.groups.includes(request.group),
+    check: signal => checkConsumed(context.client, request, signal),
+  })
+}
+
+async function checkConsumed(
+  client: KafkaClient,
+  request: ParsedOf<'testCluster.waitForConsumed'>,
+  signal: AbortSignal,
+): Promise<Check<null>> {
+  const group = await findGroup(client, request.group, signal)
+  if (group === undefined) return { state: () => describeMissingGroup(client) }
+  // The coordinator of a classic group does not report subscriptions during a rebalance.
+  if (request.topics === undefined && group.state.endsWith('Rebalance'))
+    return { state: `${describeMembers(group)} It is rebalancing (${group.state}).` }
+  // Offsets are read before records, so that records which the group produces to its own topics before it commits are seen.
+  const offsets = await readOffsets(client, group, signal)
+  const names = request.topics ?? [...new Set([...subscribedTopicsOf(group), ...[...offsets.values()].map(it => it.topic)])]
+  const topics = await describeTopics(client, names, { signal })
+  const missing = names.find(name => !topics.some(it => it.name === name))
+  if (missing !== undefined && (request.topics !== undefined || topics.length === 0))
+    return { state: () => describeMissingTopic(client, missing) }
+  if (topics.length === 0) return { state: `${describeMembers(group)} It has no subscriptions and no committed offsets.` }
+  const lags = await Promise.all(
+    topics.flatMap(topic => {
+      const source = kafkaSource(client, topic.name, 'read-uncommitted')
+      return partitionsOf([topic]).map(at => describeLag(source, at, offsets.get(nameOf(at))?.offset, signal))
+    }),
+  )
+  const lagging = lags.filter(it => it !== undefined)
+  return lagging.length === 0 ? { result: null } : { state: `${describeMembers(group)} ${formatSome(lagging, '; ')}.` }
+}
+
+/**
+ * Returns undefined if no record follows the committed offset. Comparing offsets is not enough, because consumers do not commit past
+ * transaction markers, aborted records or the gaps of compaction at the end of a log.
+ */
+async function describeLag(source: PartitionSource, at: TopicPartition, committed: number | undefined, signal: AbortSignal) {
+  const position = committed === undefined ? 'has no committed offset' : `is committed up to offset ${committed}`
+  for (let offset = committed ?? 0; ; ) {
+    const { records, nextOffset, endOffset } = await source.read(at.partition, offset, {
+      bytesMax: 65_536,
+      recordsMax: 100,
+      signal,
+    })
+    const next = records.find(it => it.control === null && it.transaction !== 'aborted')
+    const obstacle = next?.transaction === 'open' ? ', behind an open transaction' : ''
+    if (next !== undefined || offset > endOffset) return `${nameOf(at)} ${position}, and ends at offset ${endOffset}${obstacle}`
+    if (nextOffset === offset || nextOffset >= endOffset) return undefined
+    offset = nextOffset
+  }
+}
+
+async function findGroup(client: KafkaClient, groupId: string, signal: AbortSignal): Promise<GroupDescription | undefined> {
+  try {
+    const group = await describeGroup(client, groupId, { signal })
+    return group.state === 'Dead' ? undefined : group
+  } catch (error) {
+    if (error instanceof KafkaClientError && error.code === 'GROUP_ID_NOT_FOUND') return undefined
+    throw error
+  }
+}
+
+/** Returns the committed offsets by partition name. For a share group these are the start offsets. */
+async function readOffsets(client: KafkaClient, { groupId, type }: GroupDescription, signal: AbortSignal) {
+  const offsets =
+    type === 'share'
+      ? (await shareOffsets(client, groupId, { signal })).map(it => ({ ...it, offset: it.startOffset }))
+      : await committedOffsets(client, groupId, { signal })
+  return new Map(offsets.filter(it => it.offset >= 0).map(it => [nameOf(it), { topic: it.topic, offset: it.offset }]))
+}
+
+async function describeMissingGroup(client: KafkaClient): Promise<string> {
+  const names = (await listGroups(client)).groups.map(it => it.groupId)
+  return `The group does not exist. ${names.length === 0 ? 'No consumer has joined any group.' : `Groups: ${formatSome(names)}.`}`
+}
+
+function describeMembers({ members }: GroupDescription): string {
+  if (members.length === 0) return 'The group has no members.'
+  return `The group has ${plural(members.length, 'member')} (${formatSome(members.map(it => it.clientId))}).`
+}
+
+const subscribedTopicsOf = ({ members }: GroupDescription): string[] => [
+  ...new Set(members.flatMap(member => [...member.subscribedTopics, ...member.assignment.map(it => it.topic)])),
+]
+
+const partitionsOf = (topics: readonly TopicMetadata[]): TopicPartition[] =>
+  topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
+
+const nameOf = ({ topic, partition }: TopicPartition): string => partitionName(topic, partition)

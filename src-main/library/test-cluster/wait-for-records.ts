@@ -1,0 +1,114 @@
+import { isUtf8 } from 'node:buffer'
+import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
+import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { badInput, refused } from '../../base/failures.ts'
+import type { ParsedOf } from '../../contract/contract.ts'
+import { formatCount, plural } from '../../contract/text/numbers.ts'
+import type { TopicRecord } from '../../contract/views/test-cluster.ts'
+import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
+import { kafkaSource } from '../../records/reading/kafka-source.ts'
+import { mergeByTime, type MergedRecord } from '../../records/reading/merge.ts'
+import type { Isolation, PartitionSource } from '../../records/reading/partition-source.ts'
+import { listApplicationTopics } from './topics.ts'
+import { formatSome, waitUntil, type WaitContext } from './wait.ts'
+
+type Request = ParsedOf<'testCluster.waitForRecords'>
+
+const recordsMax = 100_000
+const megabytesMax = 32
+const fetchBytes = 1_048_576
+
+export async function waitForRecords(context: WaitContext, request: Request): Promise<TopicRecord[]> {
+  const { client } = context
+  const { topic, count, timeoutMs } = request
+  const isolation = request.isolation === 'read_committed' ? 'read-committed' : 'read-uncommitted'
+  let reader: TopicReader | undefined
+  const records = await waitUntil<readonly MergedRecord[]>(context, {
+    description: `${plural(count, 'record')} in topic ${topic}`,
+    timeoutMs,
+    isRelevant: finding => finding.topics.includes(topic),
+    async check(signal) {
+      const [metadata] = await describeTopics(client, [topic], { signal })
+      if (metadata === undefined) return count === 0 ? { result: [] } : { state: () => describeMissingTopic(client, topic) }
+      if (reader?.topicId !== metadata.topicId) reader = new TopicReader(client, metadata, isolation)
+      const found = await reader.readToEnd(metadata, signal)
+      return found.length >= count
+        ? { result: found }
+        : { state: () => describeRecords(context, metadata, found.length, isolation) }
+    },
+  })
+  return mergeByTime(records).map(it => toTopicRecord(it, request))
+}
+
+/** Collects the records that a consumer would get, and reads each of them only once. */
+class TopicReader {
+  readonly topicId: string
+  readonly #source: PartitionSource
+  readonly #nextOffsets = new Map<number, number>()
+  readonly #records: MergedRecord[] = []
+  #bytes = 0
+
+  constructor(client: KafkaClient, { name, topicId }: TopicMetadata, isolation: Isolation) {
+    this.topicId = topicId
+    this.#source = kafkaSource(client, name, isolation)
+  }
+
+  async readToEnd({ name, partitions }: TopicMetadata, signal: AbortSignal): Promise<readonly MergedRecord[]> {
+    // If a read outlived this call, the next call would add the same records again.
+    const results = await Promise.allSettled(partitions.map(({ partition }) => this.#readPartition(name, partition, signal)))
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    return this.#records
+  }
+
+  async #readPartition(topic: string, partition: number, signal: AbortSignal): Promise<void> {
+    // The end is fixed by the first response, because a busy producer would otherwise keep the loop running.
+    for (let end: number | undefined, offset = this.#nextOffsets.get(partition) ?? 0; offset < (end ?? Infinity); ) {
+      const read = await this.#source.read(partition, offset, { bytesMax: fetchBytes, signal })
+      for (const record of read.records) if (record.control === null) this.#add(topic, partition, record)
+      if (read.nextOffset === offset) return
+      end ??= read.endOffset
+      offset = read.nextOffset
+      this.#nextOffsets.set(partition, offset)
+    }
+  }
+
+  #add(topic: string, partition: number, record: LogRecord): void {
+    if (record.damage !== undefined)
+      throw refused(`${topic}-${partition} is damaged at offset ${record.offset}: ${record.damage.reason}`)
+    this.#bytes += sizeOf(record)
+    if (this.#records.length === recordsMax || this.#bytes > megabytesMax * 2 ** 20)
+      throw refused(`${topic} has more than ${formatCount(recordsMax)} records or ${megabytesMax} MB: read it with a consumer`)
+    this.#records.push({ partition, record })
+  }
+}
+
+export async function describeMissingTopic(client: KafkaClient, topic: string): Promise<string> {
+  const names = (await listApplicationTopics(client)).map(it => it.name)
+  return `Topic ${topic} does not exist. ${names.length === 0 ? 'There are no topics.' : `Topics: ${formatSome(names)}.`}`
+}
+
+async function describeRecords({ client, signal }: WaitContext, topic: TopicMetadata, count: number, isolation: Isolation) {
+  const summary = `The topic has ${count === 0 ? 'no records' : plural(count, 'record')}.`
+  if (isolation === 'read-uncommitted') return summary
+  const all = await new TopicReader(client, topic, 'read-uncommitted').readToEnd(topic, signal).catch(() => [])
+  const aborted = all.filter(it => it.record.transaction === 'aborted').length
+  const held = all.some(it => it.record.transaction === 'open') ? all.length - aborted - count : 0
+  return [
+    summary,
+    ...(held > 0 ? [`An open transaction is holding back ${formatCount(held)} more.`] : []),
+    ...(aborted > 0 ? [`Aborted transactions contain ${formatCount(aborted)} more.`] : []),
+  ].join(' ')
+}
+
+function toTopicRecord({ partition, record }: MergedRecord, { topic, encoding }: Request): TopicRecord {
+  const { offset, timestampMs } = record
+  const encode = (bytes: Uint8Array | null): string | null => {
+    if (bytes === null) return null
+    if (encoding === 'utf8' && !isUtf8(bytes))
+      throw badInput(`the record at offset ${offset} of ${topic}-${partition} is not UTF-8 text: set encoding to "base64"`)
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString(encoding)
+  }
+  const headers = record.headers.map(({ name, value }) => ({ key: name, value: encode(value) }))
+  return { topic, partition, offset, timestampMs, key: encode(record.key), value: encode(record.value), headers }
+}
