@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import react from '@vitejs/plugin-react'
 import { defineConfig } from 'electron-vite'
-import { build, type Plugin } from 'vite'
+import { build, type Plugin, type Rolldown } from 'vite'
 import packageJson from './package.json' with { type: 'json' }
 
 /**
@@ -37,24 +37,40 @@ const sshWithoutNativeParts = {
 const define = { brokerbenchVersion: JSON.stringify(packageJson.version) }
 
 /**
- * Builds the code of a broker's thread and that of a worker process as one file each, which share no chunks with other entries. Each of
- * them loads all of its code anew, and finding fifty files took a third of that time. CommonJS, because Node 20 can save what V8 compiled
- * only of such files.
+ * Builds the code of a broker's thread, of a worker process and of a test cluster once more, without sharing chunks with other entries:
+ * finding fifty files took a third of their start. CommonJS, because Node 20 can save what V8 compiled only of such files, and because a
+ * thread starts sooner without the loader of ES modules.
  */
-const codeInOneFile = {
-  name: 'code-in-one-file',
+const cachedBundles = {
+  name: 'cached-bundles',
   async closeBundle() {
-    await buildInOneFile('src-main/local-cluster/broker-worker.ts', 'broker-code.cjs')
-    await buildInOneFile('src-main/api/workers/serve-worker.ts', 'worker-code.cjs')
+    await buildCommonJs('src-main/local-cluster/broker-worker.ts', 'broker-code.cjs')
+    await buildCommonJs('src-main/api/workers/serve-worker.ts', 'worker-code.cjs')
+    // It can reach the whole workbench, which most tests never load.
+    await buildCommonJs('src-main/programs/test-cluster-code.ts', 'test-cluster-code.cjs', {
+      chunkFileNames: 'test-cluster/[name]-[hash].cjs',
+      codeSplitting: {
+        groups: [
+          { name: 'start', test: /(test-cluster-code|api.web.web-server)\.ts$/, priority: 1 },
+          { name: 'calls', test: /(calls.dispatcher|audit-handler|reset-cluster|produce-records|wait-for-\w+)\.ts$/ },
+        ],
+      },
+    })
+    await buildCommonJs('src-main/local-cluster/broker-worker-start.ts', 'broker-worker.cjs')
+    await buildCommonJs('src-main/programs/cluster-thread.ts', 'cluster-thread.cjs')
   },
 }
 
-async function buildInOneFile(source: string, name: string): Promise<void> {
+async function buildCommonJs(
+  source: string,
+  name: string,
+  chunks: Rolldown.OutputOptions = { codeSplitting: false },
+): Promise<void> {
   await build({
     configFile: false,
     logLevel: 'warn',
     define,
-    plugins: [onlyAscii],
+    plugins: [sshWithoutNativeParts, onlyAscii],
     // The others are native, or loaded on first use.
     ssr: { noExternal: true, external: ['undici'] },
     build: {
@@ -69,7 +85,7 @@ async function buildInOneFile(source: string, name: string): Promise<void> {
         output: {
           format: 'cjs',
           entryFileNames: name,
-          codeSplitting: false,
+          ...chunks,
           dynamicImportInCjs: false,
           comments: { jsdoc: false },
         },
@@ -102,7 +118,7 @@ const licenses = { fileName: 'licenses.md' }
 export default defineConfig({
   main: {
     define,
-    plugins: [sshWithoutNativeParts, codeInOneFile],
+    plugins: [sshWithoutNativeParts, cachedBundles],
     build: {
       outDir: 'out/main',
       target: 'node20',
@@ -121,9 +137,7 @@ export default defineConfig({
           'proxy-thread': 'src-main/chaos/proxy/proxy-thread.ts',
           help: 'src-main/programs/help.ts',
           'kafka-commands': 'src-main/programs/kafka-commands.ts',
-          'broker-worker': 'src-main/local-cluster/broker-worker-start.ts',
           worker: 'src-main/api/workers/worker.ts',
-          'cluster-thread': 'src-main/library/test-cluster/cluster-thread.ts',
           library: 'src-main/library/test-cluster/index.ts',
           client: 'src-main/library/client/index.ts',
         },

@@ -1,26 +1,53 @@
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { accessSync, constants, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
 import { cachedDataVersionTag } from 'node:v8'
 import { Script } from 'node:vm'
+import { getEnvironmentData } from 'node:worker_threads'
 
 const digestBytes = 32
 
-interface CompiledRun {
-  readonly exports: unknown
-  /** Saves the code that V8 has compiled so far, if the folder can be written. Undefined if the code was loaded from the folder. */
-  readonly save: (() => void) | undefined
-}
+/** Saves the code that V8 has compiled so far for one file, if the folder can be written. */
+type Save = () => void
 
 /**
- * Runs a CommonJS file with the V8 code cache from `folder`, if an earlier thread or process has saved one. This saves a third of the
- * CPU time of a broker's start.
+ * Runs a bundled CommonJS file, and the chunks that it requires, with the V8 code caches that an earlier thread or process has saved in
+ * `folder`. This saves a third of the CPU time of a broker's start. `onUncached` is called for each file without a usable cache. Returns
+ * the file's exports.
  *
  * A cache file starts with a digest of the source and the cached data, since V8 detects neither corruption nor a changed source of the
  * same length. Each combination of V8 version and flags has its own file.
  */
-export function runWithCompiledCode(path: string, folder: string): CompiledRun {
+export function runWithCompiledCode(entry: string, folder: string, onUncached: (save: Save) => void): unknown {
+  const modules = new Map<string, { exports: unknown }>()
+  const requirePackage = createRequire(entry)
+  function load(path: string): unknown {
+    const loaded = modules.get(path)
+    if (loaded !== undefined) return loaded.exports
+    const run = compile(path, folder, onUncached)
+    const module = { exports: {} }
+    modules.set(path, module)
+    const require = (name: string): unknown => (name.startsWith('.') ? load(join(dirname(path), name)) : requirePackage(name))
+    run(module.exports, require, module, path, dirname(path))
+    return module.exports
+  }
+  return load(entry)
+}
+
+/** Runs a bundle of the build folder in this thread, and saves its caches once V8 has compiled what a short run needs. */
+export function runBundle(mainFolder: string, name: string): unknown {
+  const folder = (getEnvironmentData('compiledFolder') as string | undefined) ?? join(mainFolder, '..', 'compiled')
+  const saves: Save[] = []
+  // The caches are most complete when the thread exits. But a killed broker, as in tests, gets no exit event, so save earlier too.
+  process.once('exit', () => saves.map(save => save()))
+  return runWithCompiledCode(join(mainFolder, name), folder, save => {
+    saves.push(save)
+    for (const afterMs of [250, 500, 1_000, 3_000]) setTimeout(save, afterMs).unref()
+  })
+}
+
+function compile(path: string, folder: string, onUncached: (save: Save) => void) {
   const source = readFileSync(path)
   const saved = join(folder, `${basename(path)}-${cachedDataVersionTag()}`)
   const cachedData = readCompiled(saved, source)
@@ -28,14 +55,8 @@ export function runWithCompiledCode(path: string, folder: string): CompiledRun {
     filename: path,
     ...(cachedData && { cachedData }),
   })
-  const module = { exports: {} }
-  const run = script.runInThisContext() as (...values: readonly unknown[]) => void
-  run(module.exports, createRequire(path), module, path, dirname(path))
-  const isReused = cachedData !== undefined && script.cachedDataRejected !== true
-  return {
-    exports: module.exports,
-    save: isReused ? undefined : () => saveCompiled(saved, source, script.createCachedData()),
-  }
+  if (cachedData === undefined || script.cachedDataRejected === true) onUncached(() => saveCompiled(saved, source, script))
+  return script.runInThisContext() as (...values: readonly unknown[]) => void
 }
 
 function readCompiled(path: string, source: Uint8Array): Buffer | undefined {
@@ -48,11 +69,13 @@ function readCompiled(path: string, source: Uint8Array): Buffer | undefined {
   }
 }
 
-function saveCompiled(path: string, source: Uint8Array, data: Uint8Array): void {
+function saveCompiled(path: string, source: Uint8Array, script: Script): void {
   // Several threads may do this at the same time.
   const written = `${path}.${process.pid}-${process.hrtime.bigint()}`
   try {
     mkdirSync(dirname(path), { recursive: true })
+    accessSync(dirname(path), constants.W_OK)
+    const data = script.createCachedData()
     writeFileSync(written, Buffer.concat([digestOf(source, data), data]))
     renameSync(written, path)
   } catch {

@@ -47,11 +47,14 @@ const pingTimeoutMs = 1_000
  */
 const heapFloorMegabytes = 64
 
-/** Affects every thread that is started later, so it is called only before one that needs it. */
+/**
+ * Affects every thread that is started later, so it is called only before one that needs it. With a changed flag, V8 also rejects the
+ * precompiled code of Node's own modules, which doubles the CPU time that a thread needs to start.
+ */
 export const raiseHeapFloor = (): void => setFlagsFromString(`--initial-old-space-size=${heapFloorMegabytes}`)
 
 /** The file name of the thread's entry in the build folder. */
-export const brokerThreadEntry = 'broker-worker.js'
+export const brokerThreadEntry = 'broker-worker.cjs'
 
 /** Runs each broker in a thread of its own. */
 export interface BrokerThreads {
@@ -62,11 +65,12 @@ export interface BrokerThreads {
   discard(): void
 }
 
-/** Runs brokers in worker threads; `entryPath` is the file that each thread executes. */
+/** Runs brokers in worker threads; `entryPath` is the file that each thread executes. Only test clusters pass `internal`. */
 export function brokersInThreads(entryPath: string, internal?: InternalConnections): BrokerThreads {
   const prepared = new Set<Worker>()
   const newThread = () => {
-    raiseHeapFloor()
+    // A test cluster starts often and is rarely busy.
+    if (internal === undefined) raiseHeapFloor()
     return new Worker(entryPath, { name: 'broker' })
   }
   return {

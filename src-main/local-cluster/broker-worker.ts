@@ -5,6 +5,7 @@ import { StorageFailure } from '../../broker-core/broker/storage/partition-log.t
 import type { MaintenanceResult } from '../../broker-core/broker/storage/requested-maintenance.ts'
 import type { Logger } from '../../broker-core/kafka/env/logger.ts'
 import { NetworkError } from '../../broker-core/kafka/env/network.ts'
+import { skipDiskSyncs } from '../../broker-core/kafka/env/node/disk.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { tickIntervalMs } from '../../broker-core/traffic/pause-detector.ts'
@@ -59,6 +60,7 @@ serveRpc(parentPort, methods, { mayFail: ['changeSecurity'] })
 
 async function start(options: BrokerStart, faultPort: MessagePort, holdPort: MessagePort): Promise<void> {
   const { properties, announcesLevels, internalConnections } = options
+  if (internalConnections !== undefined) skipDiskSyncs()
   try {
     // The host has already shown the warnings about these properties, once for all brokers.
     const config = brokerConfig(properties, () => undefined)

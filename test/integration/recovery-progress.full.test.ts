@@ -14,7 +14,7 @@ let bench: LocalWorkbench
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
   // Uses threads like the app: a broker that is recovering its logs must not block the others or the UI.
-  const { run } = brokersInThreads(join(projectFolder, 'out', 'main', 'broker-worker.js'))
+  const { run } = brokersInThreads(join(projectFolder, 'out', 'main', 'broker-worker.cjs'))
   bench = await openLocalWorkbench(folder, { port: await freePortRun(3) }, run)
   await bench.host.start()
 })

@@ -34,7 +34,7 @@ export async function runOperation(
   output.once('close', () => closed.abort())
   const context = createContext('control', closed.signal)
   const { isStream } = await import('../../base/calls/dispatcher.ts')
-  if (!isStream(name)) return valueOf(await dispatcher.call(name, input, context))
+  if (!(await isStream(name))) return valueOf(await dispatcher.call(name, input, context))
   let last: unknown
   for await (last of dispatcher.stream(name, input, context)) {
     const line = formatItem(last)

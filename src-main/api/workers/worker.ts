@@ -8,11 +8,10 @@ const saveAfterCallMs = 1_000
 
 // Entry point of a worker process. It runs the bundled `serve-worker.ts` with V8's code cache.
 const folder = process.env['BROKERBENCH_COMPILED_FOLDER'] ?? join(import.meta.dirname, '..', 'compiled')
-const { exports, save } = runWithCompiledCode(join(import.meta.dirname, 'worker-code.cjs'), folder)
-const { serveWorker } = exports as { serveWorker(parent: ParentPort): void }
 const parent = parentPort()
+const code = runWithCompiledCode(join(import.meta.dirname, 'worker-code.cjs'), folder, saveAfterFirstCall)
+const { serveWorker } = code as { serveWorker(parent: ParentPort): void }
 serveWorker(parent)
-if (save !== undefined) saveAfterFirstCall(save)
 
 function saveAfterFirstCall(save: () => void): void {
   let timer: NodeJS.Timeout | undefined

@@ -1,6 +1,7 @@
 import type { Operation, Transport } from '../../contract/calls/common.ts'
-import { contract } from '../../contract/contract.ts'
+import { testClusterCalls } from '../../contract/calls/test-cluster.ts'
 import { cancelled, notFound, refused } from '../failures.ts'
+import { once } from '../once.ts'
 import type { CallContext, Dispatcher, Handlers } from './handlers.ts'
 import { FailureError } from '../../contract/failure.ts'
 
@@ -26,7 +27,7 @@ export interface DispatcherOptions {
 /** Checks each request against the contract (name, transport, input, permission to write), and then runs its handler. */
 export function createDispatcher(options: DispatcherOptions): Dispatcher {
   async function prepare(kind: Operation['kind'], requested: string, rawInput: unknown) {
-    const operation = findOperation(requested, kind, options.transport)
+    const operation = await findOperation(requested, kind, options.transport)
     const name = requested as keyof Handlers
     const input = parseInput(operation, rawInput)
     const connection = findWriteTarget(operation, input)
@@ -48,13 +49,20 @@ export function createDispatcher(options: DispatcherOptions): Dispatcher {
   }
 }
 
-const lookUp = (name: string): Operation | undefined =>
-  Object.hasOwn(contract, name) ? contract[name as keyof Handlers] : undefined
+const loadContract = once(async () => (await import('../../contract/contract.ts')).contract)
 
-export const isStream = (name: string): boolean => lookUp(name)?.kind === 'stream'
+/** Most tests need only the calls of the test cluster, and building the schemas of all others takes longer than a reset. */
+async function lookUp(name: string): Promise<Operation | undefined> {
+  const operations: Readonly<Record<string, Operation>> = Object.hasOwn(testClusterCalls, name)
+    ? testClusterCalls
+    : await loadContract()
+  return Object.hasOwn(operations, name) ? operations[name] : undefined
+}
 
-function findOperation(name: string, kind: Operation['kind'], transport: Transport): Operation {
-  const operation = lookUp(name)
+export const isStream = async (name: string): Promise<boolean> => (await lookUp(name))?.kind === 'stream'
+
+async function findOperation(name: string, kind: Operation['kind'], transport: Transport): Promise<Operation> {
+  const operation = await lookUp(name)
   if (operation?.kind !== kind) throw notFound(`there is no ${kind} ${JSON.stringify(name)}`)
   if (!operation.transports.includes(transport)) throw notFound(`${name} is not exposed on the transport "${transport}"`)
   return operation

@@ -2,8 +2,14 @@
 
 import { dayMs, hourMs, minuteMs } from '../time-units.ts'
 
-const whole = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
-const oneDigit = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 })
+/** Creates the format on first use, because loading locale data would slow down the start of every cluster and command. */
+function lazyFormat(maximumFractionDigits: number): (value: number) => string {
+  let format: Intl.NumberFormat | undefined
+  return value => (format ??= new Intl.NumberFormat('en-US', { maximumFractionDigits })).format(value)
+}
+
+export const formatWhole = lazyFormat(0)
+export const formatOneDigit = lazyFormat(1)
 
 const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const
 
@@ -11,7 +17,7 @@ const byteUnits = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'] as const
 export function bytesText(bytes: number): string {
   const power = Math.min(byteUnits.length - 1, Math.max(0, Math.floor(Math.log10(Math.max(1, Math.abs(bytes))) / 3)))
   const value = bytes / 1_000 ** power
-  return `${power === 0 || value >= 100 ? whole.format(value) : oneDigit.format(value)} ${byteUnits[power]}`
+  return `${power === 0 || value >= 100 ? formatWhole(value) : formatOneDigit(value)} ${byteUnits[power]}`
 }
 
 const durationUnits = [
@@ -27,8 +33,8 @@ const durationUnits = [
  */
 export function durationText(ms: number): string {
   if (ms < 0) return `−${durationText(-ms)}`
-  if (ms < 1_000) return `${whole.format(ms)} ms`
-  if (ms < 10_000) return `${oneDigit.format(ms / 1_000)} s`
+  if (ms < 1_000) return `${formatWhole(ms)} ms`
+  if (ms < 10_000) return `${formatOneDigit(ms / 1_000)} s`
   const seconds = Math.round(ms / 1_000) * 1_000
   const first = durationUnits.findIndex(([, size]) => seconds >= size)
   const [unit, size] = durationUnits[first] ?? ['s', 1_000]

@@ -1,13 +1,10 @@
-import { bytesText, durationText } from './amounts.ts'
+import { bytesText, durationText, formatOneDigit, formatWhole } from './amounts.ts'
 
 /** Unknown values are shown as a dash, never as zero. */
 export const unknownText = '—'
 
-const whole = new Intl.NumberFormat('en-US', { maximumFractionDigits: 0 })
-const oneDigit = new Intl.NumberFormat('en-US', { maximumFractionDigits: 1 })
-
 export const formatCount = (value: number | null | undefined): string =>
-  value === null || value === undefined ? unknownText : whole.format(value)
+  value === null || value === undefined ? unknownText : formatWhole(value)
 
 /** For example `1.2 M`, for narrow columns. */
 export function formatCountShort(value: number | null | undefined): string {
@@ -19,14 +16,14 @@ export function formatCountShort(value: number | null | undefined): string {
     [1e4, 'k'],
   ] as const
   const step = steps.find(([size]) => Math.abs(value) >= size)
-  if (step === undefined) return whole.format(value)
-  return `${oneDigit.format(value / (step[1] === 'k' ? 1e3 : step[0]))} ${step[1]}`
+  if (step === undefined) return formatWhole(value)
+  return `${formatOneDigit(value / (step[1] === 'k' ? 1e3 : step[0]))} ${step[1]}`
 }
 
 /** For example `1,204/s`. Rates below ten have one decimal. */
 export function formatRate(perSecond: number | null | undefined): string {
   if (perSecond === null || perSecond === undefined) return unknownText
-  return `${Math.abs(perSecond) < 10 ? oneDigit.format(perSecond) : whole.format(perSecond)}/s`
+  return `${Math.abs(perSecond) < 10 ? formatOneDigit(perSecond) : formatWhole(perSecond)}/s`
 }
 
 /** In decimal units, with at most three digits. */

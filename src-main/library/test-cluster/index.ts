@@ -406,7 +406,7 @@ function requireNode(): void {
  * `out/preload/library.cjs`.
  */
 function threadEntry(): string {
-  const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.js')
+  const entry = join(dirname(fileURLToPath(import.meta.url)), '..', 'main', 'cluster-thread.cjs')
   if (!existsSync(entry)) throw new Error(`Brokerbench is not built: ${entry} is missing. In a checkout, run: npm run build`)
   return entry
 }

@@ -1,7 +1,9 @@
+import { parentPort, workerData } from 'node:worker_threads'
 import type { FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
 import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import { toDetailedFailure } from '../../api/control/run-operation.ts'
 import { createContext } from '../../base/calls/handlers.ts'
+import { serveRpc } from '../../base/thread-rpc.ts'
 import { isHostName } from '../../local-cluster/security/host-name.ts'
 import { securedListenerOf } from '../../local-cluster/security/secured-listener.ts'
 import type { ClusterAddresses, ClusterThread } from './connect-thread.ts'
@@ -17,8 +19,31 @@ interface LibraryCluster extends Omit<ClusterThread, 'ready'> {
 /** `Then` if the types are equal, and `never` otherwise. The published types are copies, and this keeps them from drifting. */
 type SameTypes<Own, Published, Then> = [Own, Published] extends [Published, Own] ? Then : never
 
-/** Starts a test cluster from the options of `startCluster`. Rejects with a one-sentence error for the user. */
-export async function startLibraryCluster(options: ClusterOptions, runtime: TestRuntime): Promise<LibraryCluster> {
+/** Starts the cluster of `startCluster` in this thread, and serves the calls of the program that started the thread. */
+export function serveLibraryCluster(mainFolder: string): void {
+  const port = parentPort
+  if (port === null) throw new Error('this code runs in a worker thread of Brokerbench')
+  const cluster = startLibraryCluster(workerData as ClusterOptions, { mainFolder })
+  // The error is reported through `ready`.
+  cluster.catch(() => undefined)
+  serveRpc<ClusterThread>(port, {
+    async ready() {
+      try {
+        return (await cluster).addresses
+      } catch (error) {
+        setImmediate(() => port.close())
+        throw error
+      }
+    },
+    call: async (name, input) => await (await cluster).call(name, input),
+    async stop() {
+      // `process.exit` ends only this thread. Otherwise, requests to brokers that were down would keep it alive until they time out.
+      await (await cluster).stop().finally(() => setImmediate(() => process.exit()))
+    },
+  })
+}
+
+async function startLibraryCluster(options: ClusterOptions, runtime: TestRuntime): Promise<LibraryCluster> {
   const { app, host, server, stop } = await startTestCluster(parseOptions(options), runtime).catch((error: unknown) => {
     throw withOptionNames(error)
   })

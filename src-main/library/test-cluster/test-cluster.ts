@@ -1,4 +1,5 @@
-import { resolve } from 'node:path'
+import { join, resolve } from 'node:path'
+import { skipDiskSyncs } from '../../../broker-core/kafka/env/node/disk.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import type { HttpApiOptions } from '../../api/control/http-api.ts'
 import type { WebServer } from '../../api/web/web-server.ts'
@@ -7,9 +8,9 @@ import type { ServeOptions } from '../../app/serve-options.ts'
 import { openWebServer } from '../../app/web-server.ts'
 import { hasReason } from '../../base/failures.ts'
 import { versionOf } from '../../base/installation.ts'
-import type { BrokerThreads } from '../../local-cluster/broker-thread.ts'
+import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import type { InternalConnections } from '../../local-cluster/security/internal-connections.ts'
+import { InternalConnections } from '../../local-cluster/security/internal-connections.ts'
 import { removeOrphanedData, temporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
 import { testHandlers } from './test-handlers.ts'
@@ -30,9 +31,6 @@ export interface TestClusterOptions
 
 export interface TestRuntime {
   readonly mainFolder: string
-  readonly threads: BrokerThreads
-  /** Shared with `threads`. */
-  readonly internal: InternalConnections
   /** Abandons the start. */
   readonly signal?: AbortSignal
   /** Ends the process, if the cluster has one of its own. */
@@ -51,10 +49,11 @@ export interface TestCluster {
 const attemptsMax = 5
 
 /**
- * Starts the cluster of `startCluster` or `serve --ephemeral`, in a temporary directory. Rejects with a one-sentence error for the
+ * Starts the cluster of `startCluster` or `serve --ephemeral`, in a temporary directory and a thread of its own. Rejects with a one-sentence error for the
  * user.
  */
 export async function startTestCluster(options: TestClusterOptions, runtime: TestRuntime): Promise<TestCluster> {
+  skipDiskSyncs()
   const bundle = options.from === undefined ? undefined : await loadBundle(options.from)
   for (let attempt = 1; ; attempt += 1) {
     const data = temporaryData()
@@ -72,7 +71,9 @@ const isPortTaken = (error: unknown): boolean =>
   hasReason(error, 'PORT_UNAVAILABLE') || (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
 
 async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data: TemporaryData, bundle: TestBundle | undefined) {
-  const { mainFolder, threads, internal, signal, exit } = runtime
+  const { mainFolder, signal, exit } = runtime
+  const internal = new InternalConnections()
+  const threads = brokersInThreads(join(mainFolder, brokerThreadEntry), internal)
   const outside = nodeEnv()
   const env = { ...outside, network: internal.wrap(outside.network) }
   const app = await openApp({
@@ -91,6 +92,9 @@ async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data
     mainFolder,
     secrets: sessionSecrets(),
     threads,
+  }).catch((error: unknown) => {
+    threads.discard()
+    throw error
   })
   const host = app.cluster?.host as ClusterHost
   const state = new TestState({ app, host, env, bundle })

@@ -1,5 +1,7 @@
 // See library.mjs for why this loads the CommonJS build.
-import client from './client.cjs'
+import { createRequire } from 'node:module'
+
+const client = createRequire(import.meta.url)('./client.cjs')
 
 export const {
   Admin,

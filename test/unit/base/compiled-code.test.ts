@@ -9,6 +9,7 @@ function program() {
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const compiled = join(folder, 'compiled')
   return {
+    folder,
     compiled,
     savedFile: () => join(compiled, readdirSync(compiled).join()),
     run(answer: string) {
@@ -17,7 +18,9 @@ function program() {
         path,
         `const { basename } = require('node:path')\nexports.answer = (() => basename(__dirname + '/${answer}'))()`,
       )
-      return runWithCompiledCode(path, compiled)
+      let save: (() => void) | undefined
+      const exports = runWithCompiledCode(path, compiled, given => (save = given))
+      return { exports, save }
     },
   }
 }
@@ -56,4 +59,20 @@ it('works when the cache cannot be written', () => {
   writeFileSync(compiled, 'a file in place of the folder')
   run('one').save?.()
   expect(run('one').exports).toEqual({ answer: 'one' })
+})
+
+it('runs each chunk once, with a cache of its own, also if it requires the entry', () => {
+  const { folder, compiled } = program()
+  const entry = join(folder, 'entry.cjs')
+  writeFileSync(entry, "exports.load = () => require('./chunk.cjs')")
+  writeFileSync(join(folder, 'chunk.cjs'), "exports.entry = require('./entry.cjs')")
+  const countUncached = () => {
+    const saves: (() => void)[] = []
+    const exports = runWithCompiledCode(entry, compiled, save => saves.push(save)) as { load(): { entry: unknown } }
+    expect(exports.load()).toBe(exports.load())
+    expect(exports.load().entry).toBe(exports)
+    for (const save of saves) save()
+    return saves.length
+  }
+  expect([countUncached(), countUncached()]).toEqual([2, 0])
 })

@@ -14,6 +14,16 @@ const openFlags = {
 /** Background removals run one after the other, so that thousands of them do not occupy Node's whole thread pool. */
 let removals: Promise<void> = Promise.resolve()
 
+let isDurable = true
+
+/**
+ * Turns every sync in this thread into a no-op. For a test cluster, whose files never outlive its process: syncing them took a quarter of
+ * its start. A killed broker loses nothing, because its writes are in the page cache.
+ */
+export function skipDiskSyncs(): void {
+  isDurable = false
+}
+
 /** The file system of this machine. On Windows, Node accepts `/` between parts. */
 export const nodeDisk: Disk = {
   open: diskFile,
@@ -57,6 +67,7 @@ export const nodeDisk: Disk = {
 }
 
 function syncDescriptor(path: string, flags = fs.constants.O_RDONLY): void {
+  if (!isDurable) return
   const fd = fs.openSync(path, flags)
   try {
     fs.fsyncSync(fd)
@@ -119,10 +130,11 @@ function diskFile(path: string, mode: keyof typeof openFlags): DiskFile {
     },
     resize: sizeBytes => withDiskErrors(path, () => resize(sizeBytes)),
     sync() {
-      withDiskErrors(path, () => fs.fdatasyncSync(fd))
+      if (isDurable) withDiskErrors(path, () => fs.fdatasyncSync(fd))
     },
     syncInBackground: () =>
       new Promise((resolve, reject) => {
+        if (!isDurable) return resolve()
         fs.fdatasync(fd, error => {
           if (error === null || error === undefined) resolve()
           else if (systemCodeOf(error) === 'EBADF' && !isOpen) resolve()
