@@ -82,8 +82,65 @@ jobs:
       - if: matrix.container == 'fedora:latest'
         run: dnf install -qy xorg-x11-server-Xvfb xauth which
       - run: ${{ matrix.system == 'Linux' && 'xvfb-run -a' || '' }} node packaging/try-installation.mjs dist
+  # One machine builds the wheels and the jars of every platform, with official Node builds whose checksums it verifies.
+  packages:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: npm run package:python -- --release
+      - run: npm run package:jvm -- --release
+      - run: pipx run twine==7.0.0 check --strict dist/*.whl
+      - run: sha256sum *.whl *-maven.zip > SHA256SUMS-packages
+        working-directory: dist
+      - uses: actions/upload-artifact@v4
+        with:
+          name: packages
+          if-no-files-found: error
+          path: |
+            dist/*.whl
+            dist/*-maven.zip
+            dist/SHA256SUMS-packages
+  try-packages:
+    needs: packages
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # The oldest versions that the wheel supports.
+          - { os: ubuntu-22.04, python: '3.10', pytest: 'pytest==7.0.1' }
+          - { os: ubuntu-24.04-arm }
+          - { os: macos-latest }
+          - { os: macos-15-intel }
+          - { os: windows-latest }
+          - { os: windows-11-arm }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: ${{ matrix.python || '3.x' }}
+      - uses: actions/download-artifact@v4
+        with:
+          name: packages
+          path: dist
+      # pip chooses the wheel by its tag.
+      - run: python -m pip install --no-index --pre --find-links dist brokerbench
+      - run: python -m pip install ${{ matrix.pytest || 'pytest' }}
+      - run: python -m pytest test/python/test_cluster.py
   publish:
-    needs: install
+    needs: [install, try-packages]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
     permissions:

@@ -12,6 +12,7 @@ import {
   findLibrdkafka,
   findMicrosocks,
   findPythonClients,
+  findPythonTools,
   findSshd,
 } from './requirements.mjs'
 
@@ -26,6 +27,7 @@ const finders = {
   librdkafka: findLibrdkafka,
   microsocks: findMicrosocks,
   'python-clients': findPythonClients,
+  'python-tools': findPythonTools,
   sshd: findSshd,
 }
 const thisFile = fileURLToPath(import.meta.url)

@@ -8,4 +8,5 @@ export function findKcat(say: (text: string) => void): Answer
 export function findLibrdkafka(say: (text: string) => void): Answer
 export function findNode(major: number, say: (text: string) => void): Answer
 export function findPythonClients(say: (text: string) => void): Answer
+export function findPythonTools(say: (text: string) => void): Answer
 export function findGoApplications(say: (text: string) => void): Answer

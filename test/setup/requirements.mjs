@@ -14,6 +14,7 @@ const platformaticKafkaVersion = '1.35.0'
 const pythonClientVersion = '2.16.1'
 const aiokafkaVersion = '0.15.0'
 const kafkaPythonVersion = '3.0.13'
+const pythonTools = ['pytest==9.2.0', 'pytest-xdist==3.9.0', 'ruff==0.17.8', 'mypy==2.5.0']
 let packageListsFresh = false
 
 /** Prefers the headless shell: the same engine without a browser opens a page in less than half of the processor time. */
@@ -70,6 +71,12 @@ export function findLibrdkafka(say) {
 export function findPythonClients(say) {
   const name = `python-clients-${pythonClientVersion}-${aiokafkaVersion}-${kafkaPythonVersion}`
   return findPythonEnvironment(say, name, [`aiokafka==${aiokafkaVersion}`, `kafka-python==${kafkaPythonVersion}`])
+}
+
+/** Like `findLibrdkafka`, but with the tools that test and check the wheel. */
+export function findPythonTools(say) {
+  const versions = pythonTools.map(tool => tool.split('==')[1])
+  return findPythonEnvironment(say, ['python-tools', pythonClientVersion, ...versions].join('-'), pythonTools)
 }
 
 function findPythonEnvironment(say, name, otherPackages) {

@@ -55,6 +55,7 @@ const shortQuickSuites = [
 
 const librdkafka = vitest('librdkafka', ['librdkafka'], everyFile)
 const shortExtendedSuites = [
+  vitest('python', ['python-tools'], everyFile),
   vitest('planted', [], everyFile),
   vitest('franz-go', ['franz-go'], everyFile),
   vitest('tunnels', ['sshd', 'microsocks'], everyFile),

@@ -1,0 +1,204 @@
+from __future__ import annotations
+
+import os
+import warnings
+from base64 import b64encode
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from ._errors import BrokerbenchWarning
+from ._node import cli_command
+from ._options import ClusterOptions, Fault, Topic, to_flags, to_list, topics_to_json
+from ._results import (
+    FaultStatus,
+    Finding,
+    Member,
+    Record,
+    RecordMetadata,
+    SecuredListener,
+    parse_fault,
+    parse_finding,
+    parse_member,
+    parse_record,
+)
+from ._server import Server, without_none
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+# Makes pytest end a traceback at the test's own line.
+__tracebackhide__ = True
+
+
+def start_cluster(**options: Unpack[ClusterOptions]) -> Cluster:
+    """Starts a cluster, which runs until `stop()`, the end of a `with` block, or the end of this process."""
+    return Cluster(Server(to_flags(options)))
+
+
+class Cluster:
+    """A running cluster with its own ports and temporary directory. Timeouts are in seconds, and default to 30."""
+
+    def __init__(self, server: Server) -> None:
+        ready = server.ready
+        self._server = server
+        self.bootstrap: str = ready["bootstrap"]
+        """The value for `bootstrap.servers`."""
+        self.workbench_url: str = ready["workbench"]
+        """The browser UI for this cluster."""
+        self.schema_registry_url: str | None = ready.get("registry")
+        """None without the option `schema_registry`."""
+        self.secured = SecuredListener(ready["secure"], Path(ready["clients"])) if "secure" in ready else None
+        """The listener with TLS and SASL. None without the option `security`."""
+        self.faults = Faults(server)
+
+    def __enter__(self) -> Cluster:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def __repr__(self) -> str:
+        return f"<Cluster {self.bootstrap}>"
+
+    @property
+    def is_running(self) -> bool:
+        return self._server.is_running
+
+    def create_topics(self, *topics: str | Topic) -> None:
+        """Creates topics that last until the next reset."""
+        self._server.call("testCluster.createTopics", {"topics": topics_to_json(topics)})
+
+    def produce(
+        self,
+        topic: str,
+        value: str | bytes | None = None,
+        *,
+        key: str | bytes | None = None,
+        headers: Mapping[str, str | bytes | None] | Sequence[tuple[str, str | bytes | None]] = (),
+        partition: int | None = None,
+        timestamp_ms: int | None = None,
+    ) -> RecordMetadata:
+        """Produces one record with `acks=all` and the Java client's partitioner. Strings are encoded as UTF-8."""
+        pairs = headers.items() if isinstance(headers, Mapping) else headers
+        record = {
+            "key": _encode(key),
+            "value": _encode(value),
+            "headers": [{"key": name, "value": _encode(content)} for name, content in pairs],
+            **without_none({"partition": partition, "timestampMs": timestamp_ms}),
+        }
+        body = {"topic": topic, "encoding": "base64", "records": [record]}
+        (produced,) = self._server.call("testCluster.produce", body)["records"]
+        return RecordMetadata(produced["partition"], produced["offset"])
+
+    def wait_for_records(
+        self, topic: str, count: int, *, timeout: float | None = None, uncommitted: bool = False
+    ) -> list[Record]:
+        """Waits until the topic has at least `count` committed records, and returns all of its records."""
+        isolation = "read_uncommitted" if uncommitted else "read_committed"
+        body = {"topic": topic, "count": count, "encoding": "base64", "isolation": isolation}
+        result = self._server.call("testCluster.waitForRecords", body, wait_s=timeout)
+        return [parse_record(record) for record in result["records"]]
+
+    def wait_for_assignment(self, group: str, *, members: int = 1, timeout: float | None = None) -> list[Member]:
+        """Waits until the group is stable with at least this many members, and all its partitions are assigned."""
+        body = {"group": group, "members": members}
+        result = self._server.call("testCluster.waitForAssignment", body, wait_s=timeout)
+        return [parse_member(member) for member in result["members"]]
+
+    def wait_for_consumed(
+        self, group: str, *, topics: Sequence[str] | None = None, timeout: float | None = None
+    ) -> None:
+        """Waits until the group has committed every record of `topics`, by default of all the topics it consumes."""
+        body = {"group": group, "topics": None if topics is None else to_list("topics", topics)}
+        self._server.call("testCluster.waitForConsumed", body, wait_s=timeout)
+
+    def stop_broker(self, broker_id: int) -> None:
+        """Shuts a broker down cleanly. Brokers are numbered from 1."""
+        self._server.call("local.stopBroker", {"brokerId": broker_id})
+
+    def kill_broker(self, broker_id: int) -> None:
+        """Terminates a broker immediately, as a crash would."""
+        self._server.call("local.killBroker", {"brokerId": broker_id})
+
+    def restart_broker(self, broker_id: int) -> None:
+        """Starts a broker with its port and data. A running broker is stopped first."""
+        self._server.call("local.restartBroker", {"brokerId": broker_id})
+
+    def reset(self, *, topics: Sequence[str | Topic] = (), restart_offsets: bool = False) -> None:
+        """Removes records, groups and faults, starts stopped brokers, and creates the declared topics and `topics`."""
+        self.faults.warn_of_unmatched()
+        self._server.call("testCluster.reset", {"topics": topics_to_json(topics), "restartOffsets": restart_offsets})
+
+    def set_baseline(self) -> None:
+        """Makes the current ACLs, users, quotas, and broker and group configs the ones that `reset()` returns to."""
+        self._server.call("testCluster.setBaseline")
+
+    def snapshot(self, name: str) -> None:
+        """Saves the whole cluster, replacing any snapshot with this name."""
+        self._server.call("snapshots.save", {"name": name, "replaces": True})
+
+    def restore(self, name: str) -> None:
+        """Restores a snapshot. The brokers restart on their ports."""
+        self._server.call("snapshots.restore", {"name": name})
+
+    def findings(self, *, ignore: Sequence[str] = (), ignore_clients: Sequence[str] = ()) -> list[Finding]:
+        """Returns the findings since the last reset, worst first, except for these finding ids and client ids."""
+        ignored = [{"id": finding_id} for finding_id in to_list("ignore", ignore)]
+        ignored += [{"client": client} for client in to_list("ignore_clients", ignore_clients)]
+        result = self._server.call("testCluster.findings", {"ignore": ignored})
+        return [parse_finding(finding) for finding in result["findings"]]
+
+    def save_bundle(self, directory: str | os.PathLike[str], name: str) -> str:
+        """Saves topics, schemas and offsets. Returns a report with the findings and a command that opens the bundle."""
+        body = {"directory": str(Path(directory).absolute()), "name": name, "command": cli_command()}
+        return str(self._server.call("testCluster.saveBundle", body)["text"])
+
+    def stop(self) -> None:
+        """Stops the cluster and removes its files. Safe to call again."""
+        try:
+            self.faults.warn_of_unmatched()
+        finally:
+            self._server.stop()
+
+
+class Faults:
+    """Errors, delays, lost responses and more. A reset ends them."""
+
+    def __init__(self, server: Server) -> None:
+        self._server = server
+        self._unmatched_ids: set[int] = set()
+
+    def add(self, **fault: Unpack[Fault]) -> FaultStatus:
+        """Returns when the fault is active on every broker."""
+        fields = {name.removesuffix("_"): value for name, value in fault.items()}
+        status = parse_fault(self._server.call("faults.add", {"fault": fields}))
+        if status.warning is not None:
+            self._unmatched_ids.add(status.id)
+        return status
+
+    def list(self) -> list[FaultStatus]:
+        """Returns the active faults and those that ended last, oldest first."""
+        return [parse_fault(fault) for fault in self._server.call("faults.list")]
+
+    def remove(self, fault_id: int) -> None:
+        self._server.call("faults.remove", {"id": fault_id})
+
+    def clear(self) -> None:
+        self._server.call("faults.clear")
+
+    def warn_of_unmatched(self) -> None:
+        """Warns about each fault that has matched no client. This happens by itself at the end of a test."""
+        ids, self._unmatched_ids = self._unmatched_ids, set()
+        for fault in self.list() if ids and self._server.is_running else ():
+            if fault.id in ids and fault.warning is not None:
+                message = f"A fault hit no request: {fault.sentence} {fault.warning}"
+                warnings.warn(message, BrokerbenchWarning, stacklevel=3)
+
+
+def _encode(content: str | bytes | None) -> str | None:
+    if content is None:
+        return None
+    if not isinstance(content, str | bytes | bytearray | memoryview):
+        raise TypeError(f"Keys, values and headers must be str, bytes or None, not {type(content).__name__}.")
+    return b64encode(content.encode() if isinstance(content, str) else content).decode()
