@@ -47,6 +47,25 @@ def test_markers_choose_the_cluster(pytester):
     assert "- Kafka -" not in result.stdout.str()
 
 
+def test_a_session_fixture_can_keep_its_topics(pytester):
+    pytester.makepyfile(
+        """
+        import pytest
+        from brokerbench import Topic
+
+        @pytest.fixture(scope="session", autouse=True)
+        def topics(kafka_session):
+            kafka_session.create_topics(Topic("orders", partitions=2))
+            kafka_session.set_baseline(topics=True)
+
+        @pytest.mark.parametrize("number", range(2))
+        def test_finds_them_empty(kafka, number):
+            assert kafka.produce("orders", "first", partition=1) == (1, 0)
+        """
+    )
+    pytester.runpytest_subprocess().assert_outcomes(passed=2)
+
+
 def test_each_xdist_worker_has_one_cluster_and_reports_its_failures(pytester, monkeypatch):
     pytester.makepyfile(
         """

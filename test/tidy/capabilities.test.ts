@@ -31,6 +31,7 @@ const quickTestsByPage: Readonly<Record<string, readonly string[]>> = {
   storage: ['e2e/browser/screens.spec.ts'],
   supported: ['interop/kcat.test.ts', 'interop/kafkajs-transactions.test.ts'],
   testing: ['integration/library.test.ts', 'package/package.test.ts'],
+  'testing-python': ['package/python.test.ts'],
   timeline: ['integration/hanging-transactions.test.ts'],
   topics: ['e2e/browser/topics.spec.ts'],
   tunnels: ['integration/mapped-addresses.test.ts', 'integration/ssh-password.test.ts', 'integration/kubectl.test.ts'],

@@ -130,9 +130,9 @@ class Cluster:
         self.faults.warn_of_unmatched()
         self._server.call("testCluster.reset", {"topics": topics_to_json(topics), "restartOffsets": restart_offsets})
 
-    def set_baseline(self) -> None:
-        """Makes the current ACLs, users, quotas, and broker and group configs the ones that `reset()` returns to."""
-        self._server.call("testCluster.setBaseline")
+    def set_baseline(self, *, topics: bool = False) -> None:
+        """Makes `reset()` return to the current ACLs, users, quotas and configs, and optionally the current topics."""
+        self._server.call("testCluster.setBaseline", {"topics": topics})
 
     def snapshot(self, name: str) -> None:
         """Saves the whole cluster, replacing any snapshot with this name."""
