@@ -82,7 +82,7 @@ def test_every_option_reaches_the_cluster(kafka, tmp_path):
         assert (cluster.secured.client_folder / "librdkafka.properties").is_file()
         assert cluster.wait_for_records("history", 1)[0].value == b"from the bundle"
         assert cluster.produce("orders", "small", partition=2) == (2, 0)
-        with pytest.raises(ClusterError, match=r"(?i)large"):
+        with pytest.raises(ClusterError, match="maximum configured value of 200"):
             cluster.produce("orders", "large" * 100)
     assert not cluster.secured.client_folder.exists()
     with pytest.raises(ClusterError, match="has been stopped"):

@@ -42,7 +42,7 @@ def test_a_failed_test_prints_findings_and_a_command_that_opens_its_bundle(pytes
 
         def test_fails(kafka):
             kafka.create_topics("orders")
-            kafka.faults.add(client="shop", api="Produce", error="TOPIC_AUTHORIZATION_FAILED", count=1)
+            kafka.faults.add(client="shop", api="Produce", error="MESSAGE_TOO_LARGE", count=1)
             producer = Producer({"bootstrap.servers": kafka.bootstrap, "client.id": "shop"})
             for value in ("rejected", "failed"):
                 producer.produce("orders", value)
@@ -54,7 +54,7 @@ def test_a_failed_test_prints_findings_and_a_command_that_opens_its_bundle(pytes
     result = pytester.runpytest_subprocess(option, "--show-capture=no")
     result.assert_outcomes(passed=1, failed=1)
     report = result.stdout.str().split("- Kafka -")[1]
-    assert "TOPIC_AUTHORIZATION_FAILED" in report
+    assert "[injected-fault]" in report
     assert "_server.py" not in result.stdout.str()
 
     (bundle,) = (pytester.path / option.split("=")[1]).iterdir()
