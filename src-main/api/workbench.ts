@@ -194,7 +194,7 @@ function openClients(options: ApiOptions, reportProblem: (problem: string) => vo
   const stored = openClusterIds(dataDirectory, reportProblem)
   const pins = connectionPins({ connections, stored, localClusterId: () => cluster?.shape.clusterId })
   const clusters = openClusters(connections, clientEnvs(opened, tunnels), securityOf, pins)
-  clusters.onClosed(tunnels.closeOutdated)
+  clusters.onClosed(tunnels.refresh)
   const stopFollowingSettings = settings.follow(() => {
     for (const id of connections.refresh()) void clusters.forget(id)
   })

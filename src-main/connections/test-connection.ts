@@ -179,6 +179,15 @@ async function explainFailure(step: StepName, error: unknown, probing: ProbeCont
   const detail = error instanceof NetworkError ? error.detail : (error as Error).message
   const offer = error instanceof TunnelError || error instanceof MappingsNeeded ? error.offer : undefined
   if (offer !== undefined) return { step, detail, offer }
+  // A tunnel that accepts connections and then fails them knows the cause only afterwards.
+  const breakdown =
+    step === 'tunnel'
+      ? undefined
+      : await testTunnel(probing).then(
+          () => undefined,
+          (failure: TunnelError) => failure.detail,
+        )
+  if (breakdown !== undefined) return { step: 'tunnel' as const, detail: breakdown }
   if (['tunnel', 'dns', 'tcp', 'advertised'].includes(step) || isOtherCluster(error)) return { step, detail }
   const code = error instanceof KafkaClientError ? error.code : undefined
   if (code === 'SASL_AUTHENTICATION_FAILED') return { step: 'sasl' as const, detail: (error as KafkaClientError).detail }

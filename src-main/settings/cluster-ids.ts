@@ -85,5 +85,6 @@ export function addressKey({ bootstrap, route }: Omit<PinnedConnection, 'id'>): 
 /** Omits users, keys and jump hosts, which don't change the tunnel's destination. */
 function tunnelKey(tunnel: NonNullable<TunnelOptions['tunnel']>): string {
   if (tunnel.kind === 'kubectl') return `kubectl ${JSON.stringify([tunnel.context, tunnel.namespace])}`
+  if (tunnel.kind === 'openssh') return `openssh ${tunnel.destination}`
   return `${tunnel.kind} ${endpointText(tunnel.kind === 'ssh' ? tunnel.server : tunnel)}`
 }

@@ -10,6 +10,7 @@ import type { KubectlSettings } from '../../src-main/contract/views/tunnels.ts'
 import { defaultDataDirectory } from '../../src-main/settings/directories.ts'
 import { openSettings } from '../../src-main/settings/settings.ts'
 import { noSecrets } from '../../src-main/connections/connection-secrets.ts'
+import { testConnection } from '../../src-main/connections/test-connection.ts'
 import { tunneledNetwork } from '../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../src-main/connections/tunnels/open-tunnel.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
@@ -17,7 +18,7 @@ import { steadyEnv } from '../helpers/steady-env.ts'
 import { hiddenCluster } from '../helpers/tunnels/hidden-cluster.ts'
 import { isAlive, scratchFolder } from '../helpers/tunnels/servers.ts'
 
-const standIn = fileURLToPath(new URL('../helpers/tunnels/kubectl.mjs', import.meta.url))
+const fakeKubectl = fileURLToPath(new URL('../helpers/tunnels/kubectl.mjs', import.meta.url))
 const staging: KubectlSettings = { kind: 'kubectl', context: 'staging', namespace: null }
 const podOf = (id: number) => ({ host: `kafka-${id}.brokers.shop.svc.cluster.local`, port: 9092 })
 
@@ -29,13 +30,14 @@ async function inKubernetes() {
   const [first, second] = cluster.ports
   const behind = { 'shop/service/kafka:9092': first, 'shop/pod/kafka-1:9092': first, 'shop/pod/kafka-2:9092': second }
   writeFileSync(join(folder, 'cluster.json'), JSON.stringify(behind))
-  writeFileSync(join(folder, 'kubectl'), `#!/bin/sh\nexec "${process.execPath}" "${standIn}" "$@"\n`, { mode: 0o755 })
+  // Like the wrappers of version managers, the script stays the parent of the real program.
+  writeFileSync(join(folder, 'kubectl'), `#!/bin/sh\n"${process.execPath}" "${fakeKubectl}" "$@"\nexit $?\n`, { mode: 0o755 })
   const file = join(folder, 'starts.jsonl')
   const lines = () => (existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [])
   const starts = () => lines().map(line => JSON.parse(line) as { pid: number; args: string[] })
   const environment = { PATH: folder, KUBECTL_FOLDER: folder, HOME: folder, XDG_DATA_HOME: folder }
   const open = (tunnel = staging, PATH = folder) => {
-    const route = openTunnel({ mappings: [], tunnel }, noSecrets, { ...environment, PATH })
+    const route = openTunnel({ mappings: [], tunnel }, noSecrets, { environment: { ...environment, PATH } })
     onTestFinished(route.close)
     return { route, network: tunneledNetwork(route.forClients) }
   }
@@ -69,6 +71,18 @@ it('starts one kubectl for each address, also for a new broker and after one has
   await expect.poll(reach).toBe('reached')
   route.close()
   await expect.poll(living).toEqual([])
+})
+
+it('replaces a kubectl that is alive but fails every connection, and reports its error', async () => {
+  const { folder, starts, open, living } = await inKubernetes()
+  const { route } = open()
+  const findFailure = async () =>
+    (await testConnection([`${podOf(1).host}:9092`], new AbortController().signal, {}, route)).find(it => it.state === 'failed')
+  writeFileSync(join(folder, 'stuck'), 'all')
+  await expect.poll(findFailure).toMatchObject({ step: 'tunnel', detail: expect.stringContaining('error creating error stream') })
+  await expect.poll(living).toEqual([])
+  writeFileSync(join(folder, 'stuck'), String(starts().at(-1)?.pid))
+  await expect.poll(findFailure).toBeUndefined()
 })
 
 it('keeps the context of its first successful forward when the current context changes', async () => {

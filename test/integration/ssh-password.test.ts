@@ -56,8 +56,8 @@ it.each(['password', 'keyboard-interactive'])(
     onTestFinished(route.close)
     const attempt = () =>
       tunneledNetwork(route.forClients).connect({ host: '127.0.0.1', port: ports[0] ?? 0 }, { timeoutMs: 30_000 })
-    await expect(attempt()).rejects.toThrow(/does not accept the password for ann$/)
-    await expect(attempt()).rejects.toThrow(/does not accept the password for ann$/)
+    await expect(attempt()).rejects.toThrow(/does not accept the password for ann\./)
+    await expect(attempt()).rejects.toThrow(/does not accept the password for ann\./)
     expect(tried).toEqual(['right', 'wrong'])
   },
 )

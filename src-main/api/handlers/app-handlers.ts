@@ -84,7 +84,7 @@ async function testAll(input: Parameters<Handlers['connections.test']>[0], conne
   // If the caller omits the route, use the saved one: the saved password must not bypass the tunnel.
   const saved = connections.list.value.find(it => it.id === connection)?.route
   const settings = input.route === undefined ? saved : input.route
-  const route = settings ? openTunnel(settings, all) : undefined
+  const route = settings ? openTunnel(settings, all, { bootstrap }) : undefined
   try {
     const address = registryAddress(registry ?? null, security, all, route?.forClients)
     const worker = connectAddress(connect ?? null, security, all, route?.forClients)

@@ -1,10 +1,11 @@
 import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
+import type { Guard } from '../../base/child-processes.ts'
 import { durationText } from '../../contract/text/amounts.ts'
 import { plural } from '../../contract/text/numbers.ts'
 import type { ExpectationView } from '../../contract/views/scenarios.ts'
 import { waitFor } from '../../learning/labs/experiments/on-brokers.ts'
 import type { LabTools } from '../../learning/labs/lab-tools.ts'
-import { Application, type ApplicationExit, type Guard } from './application.ts'
+import { Application, type ApplicationExit } from './application.ts'
 import { clockText, type Report, withOutcome } from './report.ts'
 import { type RunOptions, ScenarioRun } from './scenario-run.ts'
 

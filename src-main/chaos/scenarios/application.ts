@@ -1,39 +1,13 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
+import { type Guard, hasProcessGroups } from '../../base/child-processes.ts'
 import type { ApplicationControl, Zombie } from './application-faults.ts'
 
-const hasGroups = process.platform !== 'win32'
 const endTimeoutMs = 2_000
 /** The default grace period of Kubernetes. */
 const stopTimeoutMs = 30_000
 const restartDelayMs = 1_000
 const pollIntervalMs = 20
-
-/**
- * A killed process cannot clean up, so a shell does. Its stdin closes when this process exits, and the last line lists the application's
- * process groups. It is not a Node script, because the desktop app cannot run as Node.
- */
-const guardScript = `while read -r line; do groups=$line; done
-for group in $groups; do kill -s KILL -- "-$group"; done
-rm -rf -- "$1"`
-
-export interface Guard {
-  watch(groups: readonly number[]): void
-  /** Cleans up now. */
-  close(): void
-}
-
-/** Removes the folder and kills the watched process groups when this process exits, however that happens. Does nothing on Windows. */
-export function startGuard(folder: string): Guard {
-  if (!hasGroups) return { watch: () => undefined, close: () => undefined }
-  const shell = spawn('/bin/sh', ['-c', guardScript, 'brokerbench-guard', folder], {
-    detached: true,
-    stdio: ['pipe', 'ignore', 'ignore'],
-  })
-  for (const part of [shell, shell.stdin]) part.on('error', () => undefined)
-  shell.unref()
-  return { watch: groups => void shell.stdin.write(`${groups.join(' ')}\n`), close: () => void shell.stdin.end() }
-}
 
 export interface ApplicationExit {
   /** Such as "with status 1". */
@@ -80,7 +54,7 @@ export class Application implements ApplicationControl {
     const [program = '', ...args] = command
     const env = { ...process.env, ...variables, BROKERBENCH_INSTANCE: String(number) }
     const instance: Instance = {
-      child: spawn(program, args, { env, detached: hasGroups, stdio: ['ignore', 2, 2] }),
+      child: spawn(program, args, { env, detached: hasProcessGroups, stdio: ['ignore', 2, 2] }),
       state: 'running',
     }
     this.#instances.add(instance)
@@ -180,7 +154,7 @@ export class Application implements ApplicationControl {
   #signal(instance: Instance, signal: NodeJS.Signals | 0): boolean {
     const { pid, exitCode } = instance.child
     if (pid === undefined || !this.#instances.has(instance)) return false
-    if (!hasGroups) {
+    if (!hasProcessGroups) {
       if (exitCode === null && signal !== 0) spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'])
       return false
     }

@@ -26,15 +26,16 @@ export function commandTunnels(io: CommandIo): CommandTunnels {
 
 /** The CLI cannot read the app's keychain, so the secrets come from environment variables. */
 async function openSavedTunnel(name: string, io: CommandIo): Promise<OpenTunnel | undefined> {
-  const { route: tunnel } = (await import('./client-settings.ts')).savedConnection(name, io)
+  const { route: tunnel, bootstrap } = (await import('./client-settings.ts')).savedConnection(name, io)
   if (!tunnel) return undefined
   const { openTunnel } = await import('../../connections/tunnels/open-tunnel.ts')
   const secret = (variable: string) => io.environment(`BROKERBENCH_${variable}`) || null
-  return openTunnel(tunnel, {
+  const secrets = {
     sshPassword: secret('SSH_PASSWORD'),
     sshPassphrase: secret('SSH_PASSPHRASE'),
     jumpPassword: secret('JUMP_PASSWORD'),
     jumpPassphrase: secret('JUMP_PASSPHRASE'),
     socksPassword: secret('SOCKS_PASSWORD'),
-  })
+  }
+  return openTunnel(tunnel, secrets, { bootstrap })
 }

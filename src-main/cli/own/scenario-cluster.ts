@@ -1,7 +1,7 @@
 import { versionOf } from '../../base/installation.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { removeOrphanedData, temporaryData } from '../../local-cluster/temporary-data.ts'
-import { startGuard } from '../../chaos/scenarios/application.ts'
+import { startGuard } from '../../base/child-processes.ts'
 import { ApplicationRun } from '../../chaos/scenarios/application-run.ts'
 import { type Report, reportedFinding, type SuiteReport, summarizeSuite, toOneLine } from '../../chaos/scenarios/report.ts'
 import type { RunOptions } from '../../chaos/scenarios/scenario-run.ts'

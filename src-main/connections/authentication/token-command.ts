@@ -1,18 +1,20 @@
-import { spawn, type ChildProcess } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { hasProcessGroups, killProcessGroup, withUserPath } from '../../base/child-processes.ts'
 
 const timeoutMs = 30_000
 const outputBytesMax = 1024 * 1024
 const stderrCharsMax = 500
-const isWindows = process.platform === 'win32'
-
-/** On macOS, apps started from the desktop don't have the package managers' folders in their PATH. */
-const extraPath = process.platform === 'darwin' ? ':/opt/homebrew/bin:/usr/local/bin' : ''
 
 /** Runs the command that the user entered and reads the token from its output. */
 export function tokenFromCommand(command: string, limitMs = timeoutMs): Promise<FreshToken> {
-  const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}${extraPath}` }
-  // Runs in its own process group, so that everything the shell starts can be killed with it.
-  const child = spawn(command, { shell: true, env, windowsHide: true, detached: !isWindows, stdio: ['ignore', 'pipe', 'pipe'] })
+  const env = withUserPath(process.env)
+  const child = spawn(command, {
+    shell: true,
+    env,
+    windowsHide: true,
+    detached: hasProcessGroups,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  })
   return new Promise((resolve, reject) => {
     let stdout = ''
     let stderr = ''
@@ -42,18 +44,6 @@ export function tokenFromCommand(command: string, limitMs = timeoutMs): Promise<
       reject(new Error(`the token command ${reason}${stderr.trim() === '' ? '' : `. Its output: ${stderr.trim()}`}`))
     })
   })
-}
-
-function killProcessGroup({ pid }: ChildProcess): void {
-  if (pid === undefined) return
-  if (isWindows) spawn('taskkill', ['/pid', String(pid), '/t', '/f'], { windowsHide: true }).on('error', () => {})
-  else {
-    try {
-      process.kill(-pid, 'SIGKILL')
-    } catch {
-      // The process has already exited.
-    }
-  }
 }
 
 /** The token, with its lifetime in seconds if the response has it. */

@@ -12,8 +12,8 @@ export interface ConnectionTunnels {
   of(connection: string): ClientTunnel | undefined
   /** Returns a network whose sockets use the settings that are saved when they connect. */
   network(connection: string): Network
-  /** Closes the tunnel of a connection that was removed, or whose tunnel settings have changed. */
-  closeOutdated(connection: string): void
+  /** Call it when the user has saved or removed a connection. Closes its tunnel if that is outdated, and otherwise allows another login. */
+  refresh(connection: string): void
   close(): void
 }
 
@@ -21,9 +21,9 @@ export function connectionTunnels(connections: Connections): ConnectionTunnels {
   const opened = new Map<string, { readonly tunnel: OpenTunnel; readonly inputs: unknown }>()
   let isClosed = false
   const inputs = (id: string) => {
-    const settings = connections.list.value.find(it => it.id === id)?.route
+    const { route: settings, bootstrap } = connections.list.value.find(it => it.id === id) ?? {}
     const secrets = connections.secrets(id)
-    return [settings, ...tunnelSecretNames.map(name => secrets[name])]
+    return [settings, settings?.tunnel?.kind === 'kubectl' && bootstrap, ...tunnelSecretNames.map(name => secrets[name])]
   }
   const closeOutdated = (id: string) => {
     const known = opened.get(id)
@@ -33,9 +33,9 @@ export function connectionTunnels(connections: Connections): ConnectionTunnels {
   }
   const of = (id: string) => {
     closeOutdated(id)
-    const { route: settings } = connections.get(id)
+    const { route: settings, bootstrap } = connections.get(id)
     if (!settings) return undefined
-    const known = opened.get(id) ?? { tunnel: openTunnel(settings, connections.secrets(id)), inputs: inputs(id) }
+    const known = opened.get(id) ?? { tunnel: openTunnel(settings, connections.secrets(id), { bootstrap }), inputs: inputs(id) }
     opened.set(id, known)
     if (isClosed) known.tunnel.close()
     return known.tunnel.forClients
@@ -46,7 +46,10 @@ export function connectionTunnels(connections: Connections): ConnectionTunnels {
       listen: (...given) => nodeNetwork.listen(...given),
       connect: async (...given) => await tunneledNetwork(of(id)).connect(...given),
     }),
-    closeOutdated,
+    refresh(id) {
+      closeOutdated(id)
+      opened.get(id)?.tunnel.tunnel?.retry()
+    },
     close() {
       isClosed = true
       for (const { tunnel } of opened.values()) tunnel.close()

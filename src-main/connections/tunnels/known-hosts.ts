@@ -7,22 +7,42 @@ export interface KnownKey {
   readonly fingerprint: string
   readonly isRevoked: boolean
   readonly line: number
+  /** It is listed for the default port, where another server may be listening. So a different key is not a changed one. */
+  readonly isForOtherPort?: boolean
 }
 
 export const fingerprintOf = (key: Uint8Array): string =>
   `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`
 
-/** Parses the format described in sshd(8). Certificate authorities are skipped, because host certificates are never requested. */
+/**
+ * Parses the format described in sshd(8). Certificate authorities are skipped, because host certificates are never requested. As in
+ * OpenSSH, damaged lines are skipped, and a host that is not listed with its port is looked up without it.
+ */
 export function parseKnownHosts(text: string, { host, port }: Endpoint): readonly KnownKey[] {
-  const name = (port === 22 ? host : `[${host}]:${port}`).toLowerCase()
+  const exact = findKeys(text, port === 22 ? host : `[${host}]:${port}`)
+  if (port === 22 || exact.some(key => !key.isRevoked)) return exact
+  return [...exact, ...findKeys(text, host).map(key => ({ ...key, isForOtherPort: true }))]
+}
+
+function findKeys(text: string, name: string): KnownKey[] {
   return text.split('\n').flatMap((line, index) => {
     const words = line.trim().split(/\s+/)
     const marker = words[0]?.startsWith('@') ? words.shift() : undefined
-    const [hosts = '', type = '', key] = words
-    if (key === undefined || hosts.startsWith('#') || (marker ?? '@revoked') !== '@revoked' || !matchesHost(hosts, name))
-      return []
-    return [{ type, fingerprint: fingerprintOf(Buffer.from(key, 'base64')), isRevoked: marker !== undefined, line: index + 1 }]
+    const [hosts = '', type = '', encoded = ''] = words
+    if (hosts.startsWith('#') || (marker ?? '@revoked') !== '@revoked' || !matchesHost(hosts, name.toLowerCase())) return []
+    const key = Buffer.from(encoded, 'base64')
+    return isWholeKey(key, type)
+      ? [{ type, fingerprint: fingerprintOf(key), isRevoked: marker !== undefined, line: index + 1 }]
+      : []
   })
+}
+
+/** A key consists of strings with their lengths: the type, and one value for Ed25519 or at least two for the others. */
+function isWholeKey(key: Buffer, type: string): boolean {
+  let at = 0
+  let count = 0
+  for (; at + 4 <= key.length; count += 1) at += 4 + key.readUInt32BE(at)
+  return at === key.length && count >= (type === 'ssh-ed25519' ? 2 : 3)
 }
 
 function matchesHost(hosts: string, name: string): boolean {
@@ -52,7 +72,7 @@ export function verifyHostKey(fingerprint: string, known: readonly KnownKey[], a
   const revoked = same.find(key => key.isRevoked)
   if (revoked !== undefined) return { kind: 'revoked', line: revoked.line }
   if (same.length > 0) return { kind: 'trusted' }
-  const other = known.find(key => !key.isRevoked)
+  const other = known.find(key => !key.isRevoked && key.isForOtherPort !== true)
   if (other !== undefined) return { kind: 'not-the-known', line: other.line }
   if (accepted === null) return { kind: 'unknown' }
   return { kind: accepted === fingerprint ? 'trusted' : 'not-the-accepted' }

@@ -1,7 +1,10 @@
-import { endpointText, parseAddressMapping } from '../../../broker-core/kafka/env/address-mapping.ts'
+import { endpointText, parseAddressMapping, reachableEndpoint } from '../../../broker-core/kafka/env/address-mapping.ts'
+import { parseBootstrap } from '../../../broker-core/client/client-options.ts'
+import type { Environment } from '../../base/child-processes.ts'
 import type { TunnelOptions, SocksSettings } from '../../contract/views/tunnels.ts'
 import type { ClientTunnel } from './client-tunnel.ts'
 import { kubectlTunnel } from './kubectl-tunnel.ts'
+import { openSshTunnel } from './openssh-tunnel.ts'
 import { openRelay } from './relay.ts'
 import { sshTunnel } from './ssh-tunnel.ts'
 import { type TunnelSecrets, type Tunnel, TunnelError } from './tunnel.ts'
@@ -31,6 +34,7 @@ function socksTunnel(settings: SocksSettings, password: string | null): Tunnel {
         throw socksFailure((error as Error).message, name, destination)
       }
     },
+    retry: () => {},
     close: () => {},
   }
 }
@@ -56,12 +60,19 @@ export interface OpenTunnel {
 }
 
 type TunnelSettings = NonNullable<TunnelOptions['tunnel']>
-export type Environment = Readonly<Record<string, string | undefined>>
 
-export function openTunnel(settings: TunnelOptions, secrets: TunnelSecrets, environment: Environment = process.env): OpenTunnel {
+interface TunnelContext {
+  /** The connection's bootstrap servers, which tell kubectl the namespace of the brokers. */
+  readonly bootstrap?: readonly string[]
+  readonly environment?: Environment
+}
+
+export function openTunnel(settings: TunnelOptions, secrets: TunnelSecrets, context: TunnelContext = {}): OpenTunnel {
+  const { bootstrap = [], environment = process.env } = context
   const mappings = settings.mappings.map(parseAddressMapping)
   if (settings.tunnel === null) return { forClients: { mappings, relay: null }, tunnel: undefined, close: () => {} }
-  const tunnel = tunnelOf(settings.tunnel, secrets, environment)
+  const bootstrapHosts = bootstrap.flatMap(tryParseBootstrap).map(it => reachableEndpoint(mappings, it).host)
+  const tunnel = tunnelOf(settings.tunnel, secrets, bootstrapHosts, environment)
   const relay = openRelay(tunnel, tunnelName(settings.tunnel))
   return {
     forClients: { mappings, relay: relay.address },
@@ -73,12 +84,30 @@ export function openTunnel(settings: TunnelOptions, secrets: TunnelSecrets, envi
   }
 }
 
-function tunnelOf(settings: TunnelSettings, secrets: TunnelSecrets, environment: Environment): Tunnel {
+/** The client reports an invalid address. */
+function tryParseBootstrap(address: string): readonly Endpoint[] {
+  try {
+    return parseBootstrap(address)
+  } catch {
+    return []
+  }
+}
+
+function tunnelOf(
+  settings: TunnelSettings,
+  secrets: TunnelSecrets,
+  bootstrapHosts: readonly string[],
+  environment: Environment,
+): Tunnel {
+  if (settings.kind === 'openssh') return openSshTunnel(settings, environment)
   if (settings.kind === 'ssh') return sshTunnel(settings, secrets, environment['SSH_AUTH_SOCK'])
-  return settings.kind === 'socks' ? socksTunnel(settings, secrets.socksPassword) : kubectlTunnel(settings, environment)
+  return settings.kind === 'socks'
+    ? socksTunnel(settings, secrets.socksPassword)
+    : kubectlTunnel(settings, bootstrapHosts, environment)
 }
 
 function tunnelName(settings: TunnelSettings): string {
+  if (settings.kind === 'openssh') return `ssh ${settings.destination}`
   if (settings.kind === 'ssh') return `the SSH server ${endpointText(settings.server)}`
   return settings.kind === 'socks' ? `the SOCKS proxy ${endpointText(settings)}` : 'kubectl port-forward'
 }

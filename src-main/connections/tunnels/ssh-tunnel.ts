@@ -1,12 +1,13 @@
 import type { Duplex } from 'node:stream'
 import type { Client, ConnectConfig, AnyAuthMethod, utils } from 'ssh2'
+import { createPrivateKey, type KeyObject } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import type { SshHop, SshHost, SshSettings } from '../../contract/views/tunnels.ts'
 import { fingerprintOf, hostKeyAlgorithms, verifyHostKey, parseKnownHosts, type KnownKey } from './known-hosts.ts'
-import { restartingTunnel, type TunnelSecrets, type Tunnel, TunnelError } from './tunnel.ts'
+import { rejectedLogin, restartingTunnel, type TunnelSecrets, type Tunnel, TunnelError } from './tunnel.ts'
 
 interface SshCredentials {
   readonly password: string | null
@@ -62,21 +63,34 @@ async function privateKey({ keyFile, host }: SshHost, passphrase: string | null,
       `the key file ${keyFile} cannot be read: ${error.code === 'ENOENT' ? 'it does not exist' : error.message}`,
     )
   })
-  const key = parseKey(text, passphrase ?? undefined)
+  const key = /-----BEGIN (ENCRYPTED )?PRIVATE KEY-----/.test(text)
+    ? parsePkcs8(text, passphrase, parseKey)
+    : parseKey(text, passphrase ?? undefined)
   if (!(key instanceof Error) && key.isPrivateKey()) return key
   if (!(key instanceof Error)) throw new TunnelError(`${keyFile} is a public key: choose the file without .pub`)
   if (!/passphrase/i.test(key.message))
-    throw new TunnelError(`${keyFile} is not a supported private key: add it to your SSH agent`)
+    throw new TunnelError(`${keyFile} is not a supported private key: add it to your SSH agent, or choose the tunnel "OpenSSH"`)
   // Back off, because deriving a key from a passphrase is expensive and the result won't change.
   throw new TunnelError(`the passphrase of the key ${keyFile} is ${passphrase === null ? 'missing' : 'wrong'}`, {
     pauseMs: 60_000,
   })
 }
 
+/** The library reads RSA and ECDSA keys only in their traditional PEM formats. */
+function parsePkcs8(text: string, passphrase: string | null, parseKey: typeof utils.parseKey): ReturnType<typeof parseKey> {
+  let key: KeyObject
+  try {
+    key = createPrivateKey({ key: text, passphrase: passphrase ?? '' })
+  } catch {
+    return new Error(text.includes('ENCRYPTED') ? 'wrong passphrase' : 'damaged key')
+  }
+  const type = ({ rsa: 'pkcs1', ec: 'sec1' } as const)[key.asymmetricKeyType as 'rsa' | 'ec'] ?? 'pkcs8'
+  return parseKey(key.export({ type, format: 'pem' }))
+}
+
 const defaultKnownHosts = '~/.ssh/known_hosts'
 /** An unresponsive server is disconnected after 20 s. */
 const timeouts = { readyTimeout: 10_000, keepaliveInterval: 5_000, keepaliveCountMax: 3 } as const
-const authenticationBackoffMs = { password: 300_000, key: 30_000, agent: 30_000 } as const
 
 interface Hop {
   readonly role: SshHop
@@ -139,8 +153,12 @@ function ready(client: Client, config: ConnectConfig, hop: Hop, known: readonly 
       if (refusal !== undefined) reject(refusal)
       return refusal === undefined
     }
-    client.on('error', error => reject(sshFailure(error, hop)))
-    client.once('close', () => reject(new TunnelError(`${nameOf(hop)} has closed the connection`)))
+    // Servers reject a login in many ways, such as by disconnecting. So any failure after the handshake counts as a rejection.
+    let isAuthenticating = false
+    const fail = (error: SshError) =>
+      reject(isAuthenticating ? loginFailure(error, hop) : new TunnelError(`${nameOf(hop)} cannot be reached: ${error.message}`))
+    client.once('handshake', () => (isAuthenticating = true))
+    client.on('error', fail).once('close', () => fail(new Error('it has closed the connection')))
     client.once('ready', () => resolve())
     client.connect({ ...config, hostVerifier }).setNoDelay(true)
   })
@@ -174,12 +192,14 @@ function hostKeyError(fingerprint: string, hop: Hop, known: readonly KnownKey[])
   }
 }
 
-function sshFailure({ level, message }: Error & { readonly level?: string }, hop: Hop): TunnelError {
+type SshError = Error & { readonly level?: string }
+
+function loginFailure({ level, message }: SshError, hop: Hop): TunnelError {
   const { signIn, username, keyFile } = hop.host
-  if (level === 'agent') return new TunnelError(`the SSH agent cannot be used: ${message}`)
-  if (level !== 'client-authentication') return new TunnelError(`${nameOf(hop)} cannot be reached: ${message}`)
+  if (level === 'agent') return rejectedLogin(`the SSH agent cannot be used: ${message}`)
   const what = { password: 'the password', key: `the key ${keyFile}`, agent: 'the keys of the SSH agent' }[signIn]
-  return new TunnelError(`${nameOf(hop)} does not accept ${what} for ${username}`, { pauseMs: authenticationBackoffMs[signIn] })
+  const cause = level === 'client-authentication' ? '' : `: ${message}`
+  return rejectedLogin(`${nameOf(hop)} does not accept ${what} for ${username}${cause}`)
 }
 
 /** RFC 4254, 5.1. */

@@ -8,13 +8,15 @@ export type TunnelSecrets = Readonly<Record<TunnelSecretName, string | null>>
 export interface Tunnel {
   /** Names are resolved at the other end. Rejects with NetworkError. */
   open(endpoint: Endpoint): Promise<Duplex>
+  /** Forgets a failure, so that the next connection tries again. */
+  retry(): void
   close(): void
 }
 
 interface TunnelErrorOptions {
   readonly kind?: NetworkErrorKind
   readonly offer?: TunnelSuggestion
-  /** The backoff before the next attempt. Servers lock out clients that keep failing to authenticate. */
+  /** The backoff before the next attempt. */
   readonly pauseMs?: number
 }
 
@@ -29,7 +31,14 @@ export class TunnelError extends NetworkError {
   }
 }
 
-/** Starts an SSH session or a kubectl process. It must abort `life` when it ends, and stop when `life` is aborted. */
+/** Servers lock out clients that keep failing to authenticate, so only the user can ask for another attempt. */
+export const rejectedLogin = (detail: string): TunnelError =>
+  new TunnelError(`${detail}. To try again, save the connection or restart the command`, { pauseMs: Number.POSITIVE_INFINITY })
+
+/**
+ * Starts an SSH session or a kubectl process. It must abort `life` when it ends, with a TunnelError if it has broken down, and stop when
+ * `life` is aborted.
+ */
 export type StartTransport = (life: AbortController) => Promise<Tunnel['open']>
 
 const pauseMinMs = 250
@@ -45,14 +54,18 @@ export function restartingTunnel(start: StartTransport, nowMs = (): number => pe
   let failed: { readonly error: unknown; readonly pauseMs: number; readonly atMs: number } | undefined
   let isClosed = false
   const users = idleTracker(() => running?.life.abort())
+  const backOff = (error: unknown) => {
+    const grownMs = Math.min(2 * (failed?.pauseMs ?? pauseMinMs / 2), pauseMaxMs)
+    failed = { error, pauseMs: (error instanceof TunnelError ? error.pauseMs : undefined) ?? grownMs, atMs: nowMs() }
+  }
   const started = async (life: AbortController) => {
+    life.signal.addEventListener('abort', () => life.signal.reason instanceof TunnelError && backOff(life.signal.reason))
     try {
       const open = await start(life)
       failed = undefined
       return open
     } catch (error) {
-      const grownMs = Math.min(2 * (failed?.pauseMs ?? pauseMinMs / 2), pauseMaxMs)
-      failed = { error, pauseMs: (error instanceof TunnelError ? error.pauseMs : undefined) ?? grownMs, atMs: nowMs() }
+      backOff(error)
       life.abort()
       throw error
     }
@@ -67,6 +80,9 @@ export function restartingTunnel(start: StartTransport, nowMs = (): number => pe
   }
   return {
     open: endpoint => users.count(async () => await (await transport())(endpoint)),
+    retry() {
+      failed = undefined
+    },
     close() {
       isClosed = true
       running?.life.abort()

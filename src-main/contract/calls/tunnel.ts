@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { isAddressMapping, kubernetesName, mappingsMax } from '../text/tunnel-text.ts'
+import { isAddressMapping, kubernetesName, mappingsMax, sshDestination } from '../text/tunnel-text.ts'
 
 const host = z.string().regex(/^[^\s,/@[\]]{1,253}$/, 'must be a host name or an IP address')
 const port = z.number().int().min(1).max(65_535)
@@ -25,6 +25,11 @@ const ssh = z.object({
   knownHostsFile: path.nullable().default(null),
 })
 
+const openSsh = z.object({
+  kind: z.literal('openssh'),
+  destination: z.string().regex(sshDestination, 'must be a host alias, user@host or ssh://user@host:port'),
+})
+
 const socks = z.object({
   kind: z.literal('socks'),
   host,
@@ -48,7 +53,7 @@ export const route = z.object({
     .max(mappingsMax)
     .readonly()
     .default([]),
-  tunnel: z.discriminatedUnion('kind', [ssh, socks, kubectl]).nullable().default(null),
+  tunnel: z.discriminatedUnion('kind', [openSsh, ssh, socks, kubectl]).nullable().default(null),
 })
 
 const secret = z.string().max(10_000).nullable().optional()

@@ -11,3 +11,6 @@ export function isAddressMapping(text: string): boolean {
 
 /** The names that Kubernetes allows for namespaces, pods and services. */
 export const kubernetesName = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/
+
+/** No part may begin with a hyphen or contain shell syntax, because ssh passes the host and the user to a `ProxyCommand`. */
+export const sshDestination = /^(?:ssh:\/\/)?(?:\w[\w.+-]{0,99}@){0,2}(?:\w[\w.:+-]{0,252}|\[[\dA-Fa-f:.]{2,45}\](?::\d{1,5})?)$/

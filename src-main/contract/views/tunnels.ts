@@ -2,9 +2,17 @@
 export interface TunnelOptions {
   /** `ADVERTISED=REACHABLE`. With a tunnel, the reachable address is resolved at its far end. */
   readonly mappings: readonly string[]
-  readonly tunnel: SshSettings | SocksSettings | KubectlSettings | null
+  readonly tunnel: OpenSshSettings | SshSettings | SocksSettings | KubectlSettings | null
 }
 
+/** The user's own `ssh` program, with its configuration. */
+export interface OpenSshSettings {
+  readonly kind: 'openssh'
+  /** A host alias from `~/.ssh/config`, `user@host` or `ssh://user@host:port`. */
+  readonly destination: string
+}
+
+/** The built-in SSH client, which can use stored passwords and passphrases. */
 export interface SshSettings {
   readonly kind: 'ssh'
   readonly server: SshHost

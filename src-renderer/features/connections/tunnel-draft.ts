@@ -1,4 +1,4 @@
-import { isAddressMapping, kubernetesName, mappingsMax } from '../../../src-main/contract/text/tunnel-text.ts'
+import { isAddressMapping, kubernetesName, mappingsMax, sshDestination } from '../../../src-main/contract/text/tunnel-text.ts'
 import type {
   TunnelSuggestion,
   TunnelSecretName,
@@ -21,6 +21,7 @@ export interface SshHostDraft {
 export interface TunnelDraft extends Readonly<Record<TunnelSecretName, SecretDraft>>, Readonly<Record<SshHop, SshHostDraft>> {
   readonly tunnel: 'none' | NonNullable<TunnelOptions['tunnel']>['kind']
   readonly mappings: string
+  readonly sshDestination: string
   readonly knownHostsFile: string
   readonly socksAddress: string
   readonly socksUsername: string
@@ -65,6 +66,7 @@ export function createTunnelDraft(route: TunnelOptions | null | undefined): Tunn
   return {
     tunnel: tunnel?.kind ?? 'none',
     mappings: route?.mappings.join('\n') ?? '',
+    sshDestination: tunnel?.kind === 'openssh' ? tunnel.destination : '',
     server: createHostDraft(ssh?.server),
     jump: createHostDraft(ssh?.jump),
     knownHostsFile: ssh?.knownHostsFile ?? '',
@@ -86,6 +88,8 @@ const parseMappings = (text: string): string[] =>
     .map(line => line.trim().replace(/\s?=\s?/, '='))
     .filter(line => line !== '')
 
+/** People paste the whole command. */
+const parseDestination = (text: string): string => text.trim().replace(/^ssh\s+/, '')
 const orNull = (text: string): string | null => text.trim() || null
 export const hasJumpHost = (draft: TunnelDraft): boolean => draft.jump.address.trim() !== ''
 const usedHops = (draft: TunnelDraft): readonly SshHop[] =>
@@ -102,6 +106,7 @@ const buildSshHost = ({ address, username, signIn, keyFile, fingerprint }: SshHo
 function buildTunnel(draft: TunnelDraft): TunnelOptions['tunnel'] {
   const { tunnel: kind, socksAddress } = draft
   if (kind === 'none') return null
+  if (kind === 'openssh') return { kind, destination: parseDestination(draft.sshDestination) }
   if (kind === 'kubectl') return { kind, context: orNull(draft.kubeContext), namespace: orNull(draft.kubeNamespace) }
   if (kind === 'socks')
     return {
@@ -132,6 +137,8 @@ export function validateTunnel(draft: TunnelDraft): TunnelProblems {
   const bad = mappings.find(it => !isAddressMapping(it))
   if (bad !== undefined) problems.mappings = words.mappingError(bad)
   else if (mappings.length > mappingsMax) problems.mappings = words.tooManyMappings(mappingsMax)
+  if (draft.tunnel === 'openssh' && !sshDestination.test(parseDestination(draft.sshDestination)))
+    problems.sshDestination = words.destinationError
   if (draft.tunnel === 'socks' && parseAddress(draft.socksAddress, socksPort) === undefined)
     problems.socksAddress = words.addressError
   const namespace = draft.tunnel === 'kubectl' ? orNull(draft.kubeNamespace) : null

@@ -22,6 +22,7 @@ export function TunnelFields(props: Props) {
         <div className={styles.choices}>
           <Select label={words.tunnel} value={draft.tunnel} options={words.tunnels} onChange={tunnel => change({ tunnel })} />
         </div>
+        {draft.tunnel === 'openssh' && <OpenSshFields {...props} />}
         {draft.tunnel === 'ssh' && <SshFields {...props} />}
         {draft.tunnel === 'socks' && <SocksFields {...props} />}
         {draft.tunnel === 'kubectl' && <KubectlFields {...props} />}
@@ -51,6 +52,18 @@ const Secret = ({
     value={draft[name]}
     isStored={storedSecrets?.route?.includes(name) === true}
     onChange={value => change({ [name]: value })}
+  />
+)
+
+const OpenSshFields = ({ draft, change, problems }: Props) => (
+  <TextField
+    label={words.destination}
+    mono
+    value={draft.sshDestination}
+    onChange={sshDestination => change({ sshDestination })}
+    placeholder={words.destinationPlaceholder}
+    hint={words.destinationHint}
+    error={problems.sshDestination}
   />
 )
 

@@ -13,7 +13,8 @@ export const tunnelTexts = {
   tunnel: 'Tunnel',
   tunnels: [
     { value: 'none', label: 'No tunnel', hint: 'connect directly' },
-    { value: 'ssh', label: 'SSH', hint: 'optionally through a jump host' },
+    { value: 'openssh', label: 'OpenSSH', hint: 'your ssh command and ~/.ssh/config' },
+    { value: 'ssh', label: 'SSH', hint: 'built in, with a stored password or passphrase' },
     { value: 'socks', label: 'SOCKS5 proxy', hint: 'the proxy resolves host names' },
     { value: 'kubectl', label: 'kubectl port-forward', hint: 'one per broker' },
   ],
@@ -25,6 +26,11 @@ export const tunnelTexts = {
   addressError: 'Enter a host, or host:port.',
   userMissing: 'Enter the user.',
   keyFileMissing: 'Enter the path of the private key.',
+
+  destination: 'SSH destination',
+  destinationPlaceholder: 'bastion',
+  destinationHint: 'A host alias from ~/.ssh/config, user@host, or ssh://user@host:port. It must work without a prompt.',
+  destinationError: 'Enter a host alias, user@host, or ssh://user@host:port. Options belong in ~/.ssh/config.',
 
   server: hostLabels('SSH'),
   jump: hostLabels('Jump host'),

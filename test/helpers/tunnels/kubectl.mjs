@@ -1,7 +1,7 @@
-// A stand-in for `kubectl port-forward`, with its messages. `cluster.json` in KUBECTL_FOLDER has the local port behind each
+// A fake `kubectl port-forward`, with its messages. `cluster.json` in KUBECTL_FOLDER has the local port behind each
 // `NAMESPACE/TYPE/NAME:PORT`. Each start adds its process id and its arguments to `starts.jsonl` there. The file `context` has the
-// current context.
-import { appendFileSync, readFileSync } from 'node:fs'
+// current context, and `stuck` the id of a process that stays alive but fails every connection.
+import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -28,6 +28,12 @@ if (![undefined, 'staging'].includes(values.context)) fail(`error: context "${va
 if (behind() === undefined) fail(`Error from server (NotFound): ${resource.replace('/', 's "')}" not found`)
 const server = createServer(client => {
   console.log(`Handling connection for ${server.address().port}`)
+  if (existsSync(join(folder, 'stuck')) && ['all', String(process.pid)].includes(readFileSync(join(folder, 'stuck'), 'utf8'))) {
+    console.error(
+      `E0101 00:00:00.000000 1 portforward.go:347] error creating error stream for port 1 -> ${remote}: Timeout occurred`,
+    )
+    return client.destroy()
+  }
   const pod = connect(behind() ?? fail('error: lost connection to pod'), '127.0.0.1')
   for (const socket of [client, pod]) socket.on('error', () => {}).on('close', () => [client, pod].map(it => it.destroy()))
   client.pipe(pod).pipe(client)

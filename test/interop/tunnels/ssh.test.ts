@@ -98,6 +98,28 @@ it('says what is wrong with a key, and when the server forwards nothing', async 
     expect(await failedStep(workbench, given)).toMatchObject({ step: 'tunnel', detail: expect.stringMatching(detail) })
 })
 
+it.for(['rsa', 'ecdsa'])('reads an encrypted %s key in the PKCS#8 format', async type => {
+  const { sshd, input, workbench } = await behindSsh()
+  newKey(sshd.host.keyFile, type)
+  execFileSync('ssh-keygen', ['-q', '-p', '-m', 'PKCS8', '-N', 'open sesame', '-f', sshd.host.keyFile], { stdio: 'ignore' })
+  expect(await failedStep(workbench, input())).toBeUndefined()
+  expect((await failedStep(workbench, { ...input(), secrets: null }))?.detail).toMatch(/passphrase of the key .* is missing/)
+})
+
+it('does not repeat a login that the server ended by disconnecting, until the connection is saved', async () => {
+  const { sshd, input, workbench } = await behindSsh('PLAINTEXT', ['MaxAuthTries 1'])
+  const saved = input({ server: { ...sshd.host, keyFile: newKey(join(sshd.folder, 'other')).path } })
+  const registry = { url: 'http://registry.kafka.example:1' }
+  const { id: connection } = await workbench.call('connections.add', { ...saved, registry, name: 'far', readOnly: true })
+  const subjects = () => workbench.call('registry.subjects', { connection }).catch((error: Error) => error.message)
+  const logins = () => count(sshd.log(), 'maximum authentication attempts')
+  expect(await subjects()).toMatch(/does not accept the key .*: Too many authentication failures.*save the connection/)
+  await expect.poll(logins).toBe(1)
+  await workbench.call('connections.update', { connection, route: saved.route })
+  await subjects()
+  await expect.poll(logins).toBe(2)
+})
+
 it('goes through a jump host, whose key is checked too', async () => {
   const { sshd, input, workbench } = await behindSsh()
   const jump = await startSshd()
@@ -118,7 +140,7 @@ it('authenticates with a key from the agent', async () => {
   execFileSync('ssh-add', [sshd.host.keyFile], { env: { ...process.env, SSH_AUTH_SOCK: socket }, stdio: 'ignore' })
   const { bootstrap, route: settings } = input({ server: { ...sshd.host, signIn: 'agent', keyFile: null } })
   const failure = async (environment: Record<string, string>) => {
-    const route = openTunnel(settings, noSecrets, environment)
+    const route = openTunnel(settings, noSecrets, { environment })
     onTestFinished(route.close)
     return (await testConnection(bootstrap, new AbortController().signal, {}, route)).find(it => it.state === 'failed')?.detail
   }

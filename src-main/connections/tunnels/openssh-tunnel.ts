@@ -1,0 +1,122 @@
+import { spawn } from 'node:child_process'
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Duplex } from 'node:stream'
+import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
+import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
+import { type Environment, withUserPath } from '../../base/child-processes.ts'
+import type { OpenSshSettings } from '../../contract/views/tunnels.ts'
+import { followOutput, lastLine, startTimeoutMs, startTunnelProgram } from './tunnel-program.ts'
+import { rejectedLogin, restartingTunnel, type Tunnel, TunnelError } from './tunnel.ts'
+
+/** Each stream is a process, and the clients of a proxy control how many there are. */
+const streamsMax = 500
+/** OpenSSH for Windows cannot share a session, so there each stream logs in again. */
+const canShareSession = process.platform !== 'win32'
+
+const toOptions = (...settings: string[]): string[] => settings.flatMap(it => ['-o', it])
+
+/** There is no terminal for prompts, and the forwardings in the user's configuration are meant for other sessions. */
+const loginOptions = toOptions(
+  'BatchMode=yes',
+  'ClearAllForwardings=yes',
+  'ConnectTimeout=10',
+  'ServerAliveInterval=5',
+  'ServerAliveCountMax=3',
+  'ControlPersist=no',
+)
+
+/** ssh runs the local command once it has logged in and is listening on its control socket. */
+const readyOptions = toOptions('LogLevel=INFO', 'PermitLocalCommand=yes', 'LocalCommand=echo brokerbench-ready')
+
+/**
+ * Runs the user's own `ssh`, so that their configuration applies exactly as in a terminal. One process logs in, and each stream is an
+ * `ssh -W` in its session. Unlike `ssh -D` or `-L`, this opens no port that other users of the computer could connect to.
+ */
+export function openSshTunnel({ destination }: OpenSshSettings, environment: Environment): Tunnel {
+  const env = withUserPath(environment)
+  return restartingTunnel(async life => {
+    const folder = canShareSession ? createSocketFolder() : undefined
+    const socket = folder === undefined ? 'none' : join(folder, 'ssh').replaceAll('%', '%%')
+    const sharing = folder === undefined ? [] : ['-M', '-S', socket]
+    const args = ['-N', ...sharing, ...loginOptions, ...readyOptions, '--', destination]
+    const toError = (reason: string, stderr: string) => explainSshFailure(destination, reason, stderr)
+    await startTunnelProgram({ program: 'ssh', args, env, folder, ready: /^brokerbench-ready/m, toError }, life)
+    // Without the failing proxy command, ssh would log in by itself if the session has just ended.
+    const session = folder === undefined ? loginOptions : ['-F', '/dev/null', '-S', socket, ...toOptions('ProxyCommand=false')]
+    let streams = 0
+    return async endpoint => {
+      if (streams >= streamsMax) throw new TunnelError(`ssh already carries ${streamsMax} connections, which is the limit`)
+      streams += 1
+      return await openStream({ destination, session, env, signal: life.signal, onEnd: () => (streams -= 1) }, endpoint)
+    }
+  })
+}
+
+/** The path of a Unix socket has at most 104 bytes, of which ssh needs 17 for a suffix. */
+const createSocketFolder = (): string => mkdtempSync(join(Buffer.byteLength(tmpdir()) > 60 ? '/tmp' : tmpdir(), 'brokerbench-'))
+
+const networkFailure =
+  /Connection (refused|reset)|timed out|Could not resolve|No route to host|is unreachable|kex_exchange_identification|banner exchange/i
+
+/** Only a failure that is known to precede authentication is retried. With a jump host, the output has both hops' failures. */
+export function explainSshFailure(destination: string, reason: string, stderr: string): TunnelError {
+  const name = `ssh ${destination}`
+  const tryIt = `Check that "${name}" works in a terminal without a prompt`
+  if (/IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/.test(stderr))
+    return rejectedLogin(
+      `${name} found a changed or revoked host key. Somebody may be posing as that host: ask its administrator`,
+    )
+  if (stderr.includes('Host key verification failed'))
+    return rejectedLogin(`${name} does not know the host key yet. Run "${name}" in a terminal, and compare the fingerprint`)
+  const refusal = /^.*(Permission denied \(|Too many authentication failures).*$/m.exec(stderr)?.[0].trim()
+  if (refusal !== undefined) return rejectedLogin(`${name} was rejected: ${refusal.replace(/\.$/, '')}. ${tryIt}`)
+  // The last lines only say that a proxy command or jump host has closed the connection.
+  const cause =
+    lastLine(stderr.replace(/^(kex_exchange_identification|Connection closed by UNKNOWN).*$/gm, '')) || lastLine(stderr)
+  const detail = `${name} ${reason}${cause === '' ? '' : `: ${cause}`}`
+  return networkFailure.test(stderr) || reason.startsWith('cannot start') ? new TunnelError(detail) : rejectedLogin(detail)
+}
+
+interface Session {
+  readonly destination: string
+  /** The options that select the session. */
+  readonly session: readonly string[]
+  readonly env: Environment
+  readonly signal: AbortSignal
+  onEnd(): void
+}
+
+/** ssh reports an open stream only in its debug output: with the first text in a shared session, and with the second in its own. */
+const streamOpened = /master session id|Entering interactive session/
+
+function openStream({ destination, session, env, signal, onEnd }: Session, endpoint: Endpoint): Promise<Duplex> {
+  const where = endpointText(endpoint)
+  const args = [...session, ...toOptions('LogLevel=DEBUG1'), '-W', where, '--', destination]
+  return new Promise((resolve, reject) => {
+    const child = spawn('ssh', args, { env, windowsHide: true })
+    const stop = () => void child.kill('SIGKILL')
+    const timer = setTimeout(stop, startTimeoutMs)
+    const stream = Duplex.from({ readable: child.stdout, writable: child.stdin })
+    let stderr = ''
+    stream.on('error', () => {})
+    signal.addEventListener('abort', stop)
+    followOutput(child.stderr, latest => {
+      stderr = latest
+      if (!streamOpened.test(stderr)) return
+      clearTimeout(timer)
+      resolve(stream)
+    })
+    child.on('error', () => {})
+    child.on('close', () => {
+      clearTimeout(timer)
+      signal.removeEventListener('abort', stop)
+      onEnd()
+      const hint = 'nothing is listening there, or the server does not allow it (AllowTcpForwarding, PermitOpen)'
+      if (/refused by peer/.test(stderr))
+        reject(new NetworkError('unreachable', `ssh ${destination} cannot reach ${where}: ${hint}`))
+      else reject(new TunnelError(`ssh ${destination} did not open a connection to ${where}`))
+    })
+  })
+}
