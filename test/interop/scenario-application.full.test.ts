@@ -39,8 +39,14 @@ it.concurrent.for([
   await context.expect.poll(run.leftOver).toEqual([])
 })
 
-it.concurrent('restarts an application that exits with status 0, if the scenario says so', async context => {
-  const quitting = ['sh', '-c', '[ -e quit ] && exec "$@"; "$@" & until [ -e quit ]; do sleep 0.1; done; kill $!', 'sh', ...relay]
+it.concurrent('restarts an application that exits with status 0 if the scenario says so, and waits for it to start', async context => {
+  const quitting = [
+    'sh',
+    '-c',
+    '[ -e quit ] && sleep 6 && exec "$@"; "$@" & until [ -e quit ]; do sleep 0.1; done; kill $!',
+    'sh',
+    ...relay,
+  ]
   const run = startScenario(context, `${scenario('api: Produce, delay: 1ms, for: 3s', '4s')}restart: true`, ['--', ...quitting])
   await context.expect.poll(run.stderr).toContain('1 ms late')
   writeFileSync(join(run.folder, 'quit'), '')

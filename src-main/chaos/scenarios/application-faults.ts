@@ -15,6 +15,8 @@ export interface Zombie {
 export interface ApplicationControl {
   /** True while an instance is running, or is about to be restarted. */
   readonly isRunning: boolean
+  /** When it last exited on its own and was restarted. */
+  readonly exitedAtMs: number | undefined
   /** Resolves when the instances are gone. */
   kill(): Promise<void>
   /** The same, but asks them to shut down first. */

@@ -35,6 +35,7 @@ interface Instance {
 
 /** The instances of the application under test. Their output goes to stderr, because stdout has the report. */
 export class Application implements ApplicationControl {
+  exitedAtMs: number | undefined
   readonly #options: ApplicationOptions
   readonly #instances = new Set<Instance>()
   #restart: NodeJS.Timeout | undefined
@@ -110,6 +111,7 @@ export class Application implements ApplicationControl {
     this.#discard(instance)
     const how = signal === null ? `with status ${status}` : `by ${signal}`
     if (!this.#options.onExit({ how, hasCrashed: status !== 0, wasLast: !this.isRunning })) return
+    this.exitedAtMs = Date.now()
     this.#restart = setTimeout(() => {
       this.#restart = undefined
       this.start(number)

@@ -194,7 +194,7 @@ export class ScenarioRun {
       const logs = expectations.some(it => 'from' in it) ? await readLogs(client, starts, readers) : evidence.logs
       const verdicts = expectations.map(it => judge(it, evidence, { ...scenario, logs, poison: timeline.poison }))
       const awaited = verdicts.reduce((sum, it) => sum + (it.awaited ?? 0), 0)
-      if (awaited < fewestAwaited) progressMs = evidence.nowMs
+      if (awaited < fewestAwaited || timeline.isRestarting) progressMs = evidence.nowMs
       fewestAwaited = Math.min(fewestAwaited, awaited)
       const wait = { waitedMs: evidence.nowMs - endMs, idleMs: evidence.nowMs - progressMs, timeoutMs }
       this.#verdicts = verdicts

@@ -32,8 +32,8 @@ interface TimelineParts {
 
 const stepMs = 50
 const holdPollMs = 2
-/** Clients back off for several seconds after a fault, and longer on a busy computer. */
-const workTimeoutMinMs = 20_000
+/** After a fault, a client may wait for a request or session timeout, which is often 30 s. */
+const workTimeoutMinMs = 40_000
 
 export const planFaults = ({ faults }: Scenario): ScenarioFaultView[] =>
   faults.map(({ atMs, untilMs, fault, application, trigger }) => ({
@@ -65,6 +65,13 @@ export class Timeline {
     this.faults = planFaults(parts.scenario)
     this.clock = new TimelineClock(parts.tools.signal)
     this.feeder = new Feeder(parts.tools, parts.source, parts.journal)
+  }
+
+  /** True while an application that has exited is starting again. That time must not count against it. */
+  get isRestarting(): boolean {
+    const { application, startTimeoutMs } = this.#parts
+    if (application?.exitedAtMs === undefined || !application.isRunning) return false
+    return Date.now() < application.exitedAtMs + startTimeoutMs + workTimeoutMinMs && !this.#hasWorked(application.exitedAtMs)
   }
 
   /** Resolves when all faults are undone and all records acknowledged. `fail` gets the first error, and must abort the tools. */
@@ -107,14 +114,14 @@ export class Timeline {
     return sinceMs
   }
 
+  #hasWorked(sinceMs: number): boolean {
+    const history = this.#parts.history()
+    return this.#parts.scenario.expectations.every(it => findWork(it, history).count(sinceMs) > 0)
+  }
+
   async #waitForWork(sinceMs: number): Promise<boolean> {
-    const { scenario, history } = this.#parts
-    const hasWorked = () => {
-      const seen = history()
-      return scenario.expectations.every(it => findWork(it, seen).count(sinceMs) > 0)
-    }
-    const needsCommit = scenario.expectations.some(it => it.kind === 'committed-early')
-    const isDone = await this.#waitUntil(hasWorked, needsCommit)
+    const needsCommit = this.#parts.scenario.expectations.some(it => it.kind === 'committed-early')
+    const isDone = await this.#waitUntil(() => this.#hasWorked(sinceMs), needsCommit)
     this.#hasGivenUp ||= !isDone
     this.#isStarting = false
     return isDone
@@ -125,7 +132,7 @@ export class Timeline {
     const timeoutMs = Math.max(scenario.timeoutMs, needsCommit ? slowCommitMs : workTimeoutMinMs)
     const untilMs = Date.now() + timeoutMs + (this.#isStarting ? startTimeoutMs : 0)
     while (!isDone()) {
-      if (this.#hasGivenUp || application?.isRunning === false || Date.now() > untilMs) return false
+      if (this.#hasGivenUp || application?.isRunning === false || (Date.now() > untilMs && !this.isRestarting)) return false
       await pause(everyMs, undefined, { signal: tools.signal })
     }
     return true
@@ -217,7 +224,12 @@ export class Timeline {
   async #watch(firstId: number, fault: Fault, planned: PlannedFault, update: (to: Partial<ScenarioFaultView>) => void) {
     const { tools, scenario, application } = this.#parts
     const { faults } = tools.brokers
-    const repeatUntilMs = Date.now() + planned.untilMs - planned.atMs + scenario.timeoutMs
+    const fromMs = Date.now()
+    const isOverdue = () => {
+      const overtimeMs = Date.now() - fromMs - (planned.untilMs - planned.atMs)
+      // An application that is still recovering from an earlier fault sends nothing that this one could hit.
+      return overtimeMs > scenario.timeoutMs && (overtimeMs > workTimeoutMinMs || this.#hasWorked(fromMs))
+    }
     let id = firstId
     const status = () => faults.list().find(it => it.id === id)
     try {
@@ -225,13 +237,13 @@ export class Timeline {
         for (let now = status(); now?.ended === null; now = status()) {
           update({ untilMs: this.clock.elapsedMs + now.leftMs, hits: now.hits })
           await pause(stepMs, undefined, { signal: tools.signal })
-          if (id !== firstId && now.hits === 0 && Date.now() > repeatUntilMs) return 0
+          if (id !== firstId && isOverdue() && status()?.hits === 0) return 0
         }
         const { ended, hits = null, sentence } = status() ?? {}
         if (ended?.by === 'removal') throw new Error(`somebody ended a fault early: ${sentence}`)
         // A fault whose count is used up may still be delaying a response, which removing it would release.
         if (ended?.by === 'time') await faults.remove(id)
-        if (hits !== 0 || this.#hasGivenUp || application?.isRunning === false || Date.now() > repeatUntilMs) return hits
+        if (hits !== 0 || this.#hasGivenUp || application?.isRunning === false || isOverdue()) return hits
       }
     } finally {
       if (status()?.ended === null) await faults.remove(id)
