@@ -28,7 +28,7 @@ sys.stdin.read()
 def test_a_run_ends_although_a_test_has_forked(pytester):
     pytester.makepyfile(
         """
-        import multiprocessing, os, sys, time
+        import multiprocessing, time
 
         fork = multiprocessing.get_context("fork")
 
@@ -40,9 +40,13 @@ def test_a_run_ends_although_a_test_has_forked(pytester):
             child.start()
             child.join()
             assert kafka.wait_for_records("orders", 1)[0].value == b"from a child"
+
+        def test_the_cluster_stops_without_being_killed(kafka):
+            kafka.stop()
+            assert kafka._server._process.returncode == 0
         """
     )
-    pytester.runpytest_subprocess("-W", "error", timeout=120).assert_outcomes(passed=2)
+    pytester.runpytest_subprocess("-W", "error", timeout=120).assert_outcomes(passed=3)
 
 
 def test_the_cluster_ends_with_a_killed_runner_whose_child_lives_on():

@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 /** Resolves with the output of `python -m …`, and fails the test with it unless the status is 0. */
 async function runModule(python: string, args: readonly string[], env = {}): Promise<string> {
-  const child = spawn(python, ['-m', ...args], { cwd: projectFolder, env: { ...installed.env, ...env } })
+  const child = spawn(python, ['-B', '-m', ...args], { cwd: projectFolder, env: { ...installed.env, ...env } })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', text => (output += text))
   const [status] = await once(child, 'close')
