@@ -67,17 +67,20 @@ export function assembleRuntime(directory, platform, node) {
   return { platform, directory, nodeFile, files: listFiles(directory), isPortable: node.extraLibraries.length === 0 }
 }
 
-/** Prints the size of an artifact, and throws if it is over the limit. */
-export function reportArtifact(path) {
+/** Prints the size of an artifact. Only a release fails above the limit, because a local Node may be larger than the release's. */
+export function reportArtifact(path, isRelease = process.argv.includes('--release')) {
   const { size } = statSync(path)
   say(`Wrote ${path} (${(size / 1e6).toFixed(1)} MB)`)
-  if (size > artifactBytesMax) throw new Error(`${path} is larger than ${artifactBytesMax / 1e6} MB.`)
+  if (size <= artifactBytesMax) return
+  const excess = `${path} is over the limit of ${artifactBytesMax / 1e6} MB for a release.`
+  if (isRelease) throw new Error(excess)
+  say(`Warning: ${excess}`)
 }
 
 function describeNode({ version, libraries, extraLibraries }, platform) {
   const line = `Packaging Node ${version} for ${platform}.`
   if (extraLibraries.length > 0)
-    return `${line}\nWarning: this Node is dynamically linked to ${extraLibraries.join(', ')}. The package works only where these are installed. Build with a Node from nodejs.org to share it.`
+    return `${line}\nWarning: this Node is dynamically linked to ${extraLibraries.join(', ')}. The package works only where these are installed. To share it, build with --release.`
   return libraries.length === 0 ? line : `${line} It is dynamically linked to the system's ${libraries.join(', ')}.`
 }
 

@@ -21,7 +21,7 @@ def test_first_record(request):
     started = time.perf_counter()
     kafka = request.getfixturevalue("kafka")
     ready = time.perf_counter()
-    config = {"bootstrap.servers": kafka.bootstrap}
+    config = {"bootstrap.servers": kafka.bootstrap, "log_level": 0}
     producer = Producer(config)
     producer.produce("orders", "first")
     producer.flush()
