@@ -156,6 +156,7 @@ correct: >
   only after the output of every earlier record has been acknowledged.
 `
 
+// A request that is already waiting for the follower is not rejected. The injected error reaches applications that wait for each one.
 const slowFollower = `title: A slow follower, until acks=all fails
 guarantee: at-least-once
 about: >
@@ -172,6 +173,7 @@ feed:
   - { topic: orders, rate: 40, for: 8s, backlog: 150 }
 faults:
   - { at: 1s, broker: 2, follower: slow, topic: payments, delay: 6s, for: 6s }
+  - { at: 5s, topic: payments, api: Produce, error: NOT_ENOUGH_REPLICAS, count: 2, for: 3s }
 length: 8s
 patience: 10s
 expect:
@@ -184,6 +186,7 @@ correct: >
   consumes no more than it can buffer.
 `
 
+// Commits stall until the broker is fenced. Sparing broker 1, the usual controller, leaves the application time to produce after that.
 const networkSplit = `title: A network partition
 guarantee: at-least-once
 about: >
@@ -193,12 +196,12 @@ catches:
   - producing with acks=1
 ${quickBrokers}
 topics:
-  orders: { replicas: [2, 3] }
-  payments: { replicas: [1, 2, 3], ${twoInSync} }
+  orders: { replicas: [1, 2] }
+  payments: { replicas: [3, 1, 2], ${twoInSync} }
 feed:
   - { topic: orders, rate: 40, for: 12s, backlog: 150 }
 faults:
-  - { at: 1s, broker: 1, cut: all, for: 10s }
+  - { at: 1s, broker: 3, cut: all, for: 10s }
 length: 12s
 patience: 10s
 expect:

@@ -67,7 +67,7 @@ export function requireWork(verdict: Verdict, expectation: Expectation, evidence
 
 /** A fault on a broker can run its course without the application ever depending on that broker. */
 function findMiss({ planned, sentence, fromMs, untilMs }: Disruption, { history, logs }: Evidence): string | undefined {
-  const { broker, follower, topic } = planned?.fault ?? {}
+  const { broker, follower, cut, topic } = planned?.fault ?? {}
   if (broker === undefined) return undefined
   const produced = history.produced.filter(it => it.isApplication === 1)
   const replicated = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
@@ -81,6 +81,10 @@ function findMiss({ planned, sentence, fromMs, untilMs }: Disruption, { history,
       ? undefined
       : `This fault missed the application, which sent no record with acks=all that depended on it: ${sentence}`
   }
+  // A leader that is cut off can lose only the records that it acknowledges meanwhile, without its followers.
+  const unreplicated = produced.filter(it => cut !== undefined && it.broker === broker && it.acks >= 0)
+  if (unreplicated.length > 0 && !unreplicated.some(it => it.atMs >= fromMs && it.atMs <= untilMs))
+    return `This fault missed the application, which does not use acks=all but sent no record to that broker meanwhile: ${sentence}`
   const events = [...produced, ...history.fetched, ...history.commitRequests, ...history.assignments]
   const isHit = events.some(it => it.broker === broker || hashes.has(it.topic))
   return isHit ? undefined : `This fault missed the application, which does not use that broker: ${sentence}`

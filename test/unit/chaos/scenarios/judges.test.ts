@@ -108,6 +108,7 @@ describe.each([
   { kind: 'writable', topics: undefined, withinMs: 60_000 } as const,
 ])('evidence for $kind', expectation => {
   const second = { ...fault, sinceMs: 20_000, fromMs: 26_000, untilMs: 27_000 }
+  const split = { ...fault, planned: { ...planned, fault: { broker: 2, cut: 'all' } as const } }
   const slowFollower = { ...fault, planned: { ...planned, fault: { broker: 2, follower: 'slow', topic: 'out' } as const } }
 
   it('passes with work before and after the fault, and counts it', () => {
@@ -122,6 +123,7 @@ describe.each([
     ['no work after the second fault', [a, b], { disruptions: [fault, second] }],
     ['an aborted transaction', [a, { ...b, ...inTransaction }, ended(26, entryKinds.abortTransaction)], {}],
     ['an open transaction', [a, { ...b, ...inTransaction }], {}],
+    ['acks=1 only before and after a split', [a, b].map(it => ({ ...it, broker: 2, acks: 1 })), { disruptions: [split] }],
     ['a fault without a hit', [a, b], { disruptions: [{ ...fault, miss: 'It never hit.' }] }],
     ['an unused broker', [a, b], { disruptions: [{ ...fault, planned: { ...planned, fault: { broker: 3, kill: true } } }] }],
     ['a slow follower and acks=1', [a, sent('a', 0, 15, { acks: 1 }), b], { disruptions: [slowFollower] }],
