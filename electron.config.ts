@@ -130,6 +130,7 @@ export default defineConfig({
           serve: 'src-main/programs/serve.ts',
           scenario: 'src-main/programs/scenario.ts',
           broker: 'src-main/programs/broker.ts',
+          'broker-with-api': 'src-main/programs/broker-with-api.ts',
           export: 'src-main/programs/export.ts',
           format: 'src-main/programs/format.ts',
           open: 'src-main/programs/open.ts',

@@ -76,8 +76,11 @@ function writeProperties(config, { mounted, defaults }) {
 
 /** The broker runs in this process, which gets the signals of the container. */
 async function start(config) {
-  await format(config)
-  process.argv = [process.execPath, join(main, 'kafka-commands.js'), 'server-start', config]
+  // A test cluster has a temporary directory, which it formats itself.
+  const hasApi = Boolean(process.env['BROKERBENCH_API_TOKEN'])
+  if (!hasApi) await format(config)
+  const [program, ...args] = hasApi ? ['broker-with-api.js', '--config', config] : ['kafka-commands.js', 'server-start', config]
+  process.argv = [process.execPath, join(main, program), ...args]
   await import(pathToFileURL(process.argv[1]).href)
 }
 

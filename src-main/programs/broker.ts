@@ -4,7 +4,7 @@ import { sharedTimers } from '../../broker-core/kafka/env/node/shared-timers.ts'
 import { isInImage } from '../cli/kafka/server/server-properties.ts'
 import { trackRecovery } from '../local-cluster/recovery-progress.ts'
 import { printError, endWith, messageOf } from '../base/process-end.ts'
-import { nodeReadyLine, readBrokerConfig } from '../cli/own/broker-process.ts'
+import { kafkaStartLines, nodeReadyLine, readBrokerConfig } from '../cli/own/broker-process.ts'
 import { UsageFailure } from '../cli/shell/failure.ts'
 import { parseBrokerOptions } from '../cli/own/program-options.ts'
 
@@ -34,12 +34,4 @@ try {
 } catch (error) {
   if (!ending.isEnding) for (const line of messageOf(error).split('\n')) printError(line)
   ending.end(error instanceof UsageFailure ? 2 : 1)
-}
-
-/** The lines of Kafka's log that Testcontainers and start scripts wait for. */
-function kafkaStartLines(nodeId: number): string {
-  return `[BrokerLifecycleManager id=${nodeId}] Transitioning from RECOVERY to RUNNING.
-[KafkaServer id=${nodeId}] started
-[KafkaRaftServer nodeId=${nodeId}] Kafka Server started
-`
 }

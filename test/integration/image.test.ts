@@ -3,9 +3,12 @@ import { once } from 'node:events'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
+import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { serverProperties } from '../../packaging/image/settings.mjs'
 import { parseJavaProperties } from '../../src-main/contract/java-properties.ts'
+import { createApiClient } from '../helpers/http-api.ts'
+import { itInFullRun } from '../helpers/long-test.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
 
@@ -27,19 +30,29 @@ function otherOwnAddress(): string | undefined {
     .find(it => it?.address === '::1')?.address
 }
 
-it('the image listens on all addresses by default, says what Testcontainers waits for, and ends with SIGTERM', async context => {
-  const address = otherOwnAddress() ?? context.skip('this machine has no second loopback address')
-  const [root, port] = [newDataFolder(), await freePortRun(2)]
-  const env = { BROKERBENCH_ROOT: root, BROKERBENCH_MAIN: join(projectFolder, 'out', 'main') }
+const started = /^ready node\.id=1 [^]*Transitioning from RECOVERY to RUNNING/m
+
+function startImage(port: number, variables: readonly string[]) {
+  const root = newDataFolder()
+  const env = { BROKERBENCH_ROOT: root, BROKERBENCH_MAIN: join(projectFolder, 'out', 'main'), TMPDIR: root }
   const entry = join(projectFolder, 'packaging', 'image', 'entry.mjs')
-  const child = spawn(process.execPath, [entry, ...defaultsAt(port, join(root, 'data'))], { env })
-  onTestFinished(() => {
+  const child = spawn(process.execPath, [entry, ...defaultsAt(port, join(root, 'data')), ...variables], { env })
+  const closed = once(child, 'close')
+  onTestFinished(async () => {
     child.kill('SIGKILL')
-    return removeDataFolder(root)
+    await closed
+    removeDataFolder(root)
   })
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += text.toString()))
-  await expect.poll(() => output).toMatch(/^ready node\.id=1 [^]*Transitioning from RECOVERY to RUNNING/m)
+  return { child, closed, output: () => output }
+}
+
+it('the image listens on all addresses by default, says what Testcontainers waits for, and ends with SIGTERM', async context => {
+  const address = otherOwnAddress() ?? context.skip('this machine has no second loopback address')
+  const port = await freePortRun(2)
+  const { child, output } = startImage(port, [])
+  await expect.poll(output).toMatch(started)
 
   const socket = connect(port, address)
   await once(socket, 'connect')
@@ -47,4 +60,43 @@ it('the image listens on all addresses by default, says what Testcontainers wait
   const ended = once(child, 'exit')
   child.kill('SIGTERM')
   expect(await ended).toEqual([0, null])
+})
+
+const token = 'a-token-of-this-test'
+
+itInFullRun('with a token, the image offers the HTTP API on all addresses, beside its usual listener', async context => {
+  const address = otherOwnAddress() ?? context.skip('this machine has no second loopback address')
+  const port = await freePortRun(3)
+  const variables = [`BROKERBENCH_API_TOKEN=${token}`, `BROKERBENCH_API_PORT=${port + 2}`, 'KAFKA_NUM_PARTITIONS=2']
+  const { closed, output } = startImage(port, variables)
+  await expect.poll(output).toMatch(started)
+  expect(output()).not.toContain(token)
+  const api = `http://${address.includes(':') ? `[${address}]` : address}:${port + 2}/api`
+  expect((await createApiClient(api, 'another-token').post('testCluster.reset')).status).toBe(401)
+
+  const { call } = createApiClient(api, token)
+  const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin()
+  await call('testCluster.reset', { topics: [{ name: 'orders' }] })
+  await call('testCluster.produce', { topic: 'orders', records: [{ partition: 1, value: 'paid' }] })
+  await call('local.restartBroker', { brokerId: 1 })
+  expect((await admin.describeCluster()).brokers).toEqual([{ nodeId: 1, host: 'localhost', port }])
+  expect(await admin.fetchTopicOffsets('orders')).toContainEqual({ partition: 1, offset: '1', low: '0', high: '1' })
+  await admin.disconnect()
+  await call('testCluster.stop')
+  expect(await closed).toEqual([0, null])
+})
+
+itInFullRun('the image does not start with an API that it cannot offer safely', async () => {
+  const port = await freePortRun(2)
+  const sasl = 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT'
+  const listeners = `KAFKA_LISTENERS=PLAINTEXT://:${port},CONTROLLER://:${port + 1},USERS://:${port + 2}`
+  const cases = [
+    [['BROKERBENCH_API_TOKEN=short'], /at least 16 characters/],
+    [[`KAFKA_CONTROLLER_QUORUM_VOTERS=1@localhost:${port + 1},2@localhost:${port + 2}`], /needs a cluster of one node/],
+    [[sasl, listeners, 'KAFKA_SASL_ENABLED_MECHANISMS=SCRAM-SHA-512'], /USERS uses SASL_PLAINTEXT/],
+  ] as const
+  for (const [variables, message] of cases) {
+    const { closed, output } = startImage(port, [`BROKERBENCH_API_TOKEN=${token}`, ...variables])
+    expect([await closed, output()]).toEqual([[2, null], expect.stringMatching(message)])
+  }
 })

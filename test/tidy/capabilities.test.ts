@@ -13,6 +13,7 @@ const quickTestsByPage: Readonly<Record<string, readonly string[]>> = {
   'dead-letters': ['integration/dead-letters.test.ts', 'e2e/browser/dead-letters.spec.ts'],
   faults: ['interop/faults.test.ts', 'e2e/browser/faults.spec.ts'],
   findings: ['integration/doctor.test.ts', 'e2e/browser/wire.spec.ts'],
+  'http-api': ['integration/http-api.test.ts'],
   image: ['integration/image.test.ts'],
   'kafka-commands': ['interop/kafka-commands.test.ts', 'interop/mcp.test.ts'],
   labs: ['integration/labs/experiments.test.ts'],

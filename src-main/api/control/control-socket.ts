@@ -59,7 +59,10 @@ export async function startControlServer(target: ControlTarget): Promise<Control
   })
   server.maxConnections = controlConnectionsMax
   const port = await listenOnLoopback(server.unref(), 0)
-  const http = await startHttpApi(target.dispatcher('http'), target.httpApi)
+  const http = await startHttpApi(target.dispatcher('http'), target.httpApi).catch((error: unknown) => {
+    server.close()
+    throw error
+  })
   let written = ''
   const updateFile = (): void => {
     const file: RunningFile = {

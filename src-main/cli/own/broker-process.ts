@@ -12,12 +12,13 @@ import { protocolOf } from '../../../broker-core/broker/config/security-protocol
 /** What `brokerbench broker` prints when its node accepts requests. A node that is only a controller has no address for clients. */
 export function nodeReadyLine(config: BrokerConfig, ports: Pick<RunningBroker, 'port' | 'controllerPort'>): string {
   const ready = `ready node.id=${config.nodeId}`
-  if (!config.isBroker) return `${ready} controller=${addressOf({ ...config.advertised, port: ports.controllerPort })}`
+  if (!config.isBroker)
+    return `${ready} controller=${formatListenerAddress({ ...config.advertised, port: ports.controllerPort })}`
   const betweenBrokers = { ...config.advertised, port: config.advertised.port || ports.port }
   const others = config.otherListeners.flatMap(({ advertised }) => (advertised?.port ? [advertised] : []))
-  const bootstrap = `${ready} bootstrap=${addressOf(forClients(config, others) ?? betweenBrokers)}`
+  const bootstrap = `${ready} bootstrap=${formatListenerAddress(forClients(config, others) ?? betweenBrokers)}`
   if (others.length === 0) return bootstrap
-  return `${bootstrap} listeners=${[betweenBrokers, ...others].map(it => `${it.name}://${addressOf(it)}`).join(',')}`
+  return `${bootstrap} listeners=${[betweenBrokers, ...others].map(it => `${it.name}://${formatListenerAddress(it)}`).join(',')}`
 }
 
 /**
@@ -29,7 +30,8 @@ function forClients({ given, listener }: BrokerConfig, others: readonly Listener
   return others.find(({ name }) => protocolOf(given, name) === protocolOf(given, listener.name))
 }
 
-const addressOf = ({ host, port }: ListenerConfig): string => `${host.includes(':') ? `[${host}]` : host}:${port}`
+export const formatListenerAddress = ({ host, port }: ListenerConfig): string =>
+  `${host.includes(':') ? `[${host}]` : host}:${port}`
 
 /**
  * Reads a broker's configuration from a `server.properties` file and the command line. Throws ConfigError for invalid content, and
@@ -46,4 +48,12 @@ function contentOf(path: string): Uint8Array {
   } catch (error) {
     throw new UsageFailure(`cannot read ${path}: ${messageOf(error)}`)
   }
+}
+
+/** The lines of Kafka's log that Testcontainers and start scripts wait for. */
+export function kafkaStartLines(nodeId: number): string {
+  return `[BrokerLifecycleManager id=${nodeId}] Transitioning from RECOVERY to RUNNING.
+[KafkaServer id=${nodeId}] started
+[KafkaRaftServer nodeId=${nodeId}] Kafka Server started
+`
 }

@@ -1,5 +1,6 @@
+import type { HttpApi } from '../../api/control/http-api.ts'
 import { endWith, messageOf, printError } from '../../base/process-end.ts'
-import { startTestCluster, type TestCluster } from '../../library/test-cluster/test-cluster.ts'
+import { startTestCluster, type TestCluster, type TestClusterOptions } from '../../library/test-cluster/test-cluster.ts'
 import { UsageFailure } from '../shell/failure.ts'
 import { parseServeOptions } from './program-options.ts'
 import { formatReady } from './ready-line.ts'
@@ -9,7 +10,25 @@ import { watchParent } from './watch-parent.ts'
  * `serve --ephemeral`: runs the cluster of `startCluster` as a process, for tests in other languages. It ends with a signal, with its
  * parent, or with the call `testCluster.stop`.
  */
-export async function serveTestCluster(mainFolder: string, args: readonly string[]): Promise<void> {
+export function serveTestCluster(mainFolder: string, args: readonly string[]): Promise<void> {
+  return runTestCluster(mainFolder, exit => {
+    const { hasRegistry, readyJson, ...options } = parseServeOptions(args)
+    watchParent(exit, process.stdin)
+    return {
+      options: { ...options, hasRegistry: hasRegistry || undefined },
+      formatReady: ({ app, host, server }, httpApi) =>
+        formatReady({ app, server, httpApi, dataDirectory: host.shape.dataDirectory }, readyJson),
+    }
+  })
+}
+
+interface Launch {
+  readonly options: TestClusterOptions
+  formatReady(cluster: TestCluster, httpApi: HttpApi): string
+}
+
+/** Makes a test cluster the job of this process. If `prepare` or the start fails, it prints the reason and exits with status 1 or 2. */
+export async function runTestCluster(mainFolder: string, prepare: (exit: () => void) => Launch): Promise<void> {
   const abandoned = new AbortController()
   let starting: Promise<TestCluster> | undefined
   const ending = endWith(async () => {
@@ -18,17 +37,12 @@ export async function serveTestCluster(mainFolder: string, args: readonly string
   })
   const exit = () => ending.end(0)
   try {
-    const { hasRegistry, readyJson, ...options } = parseServeOptions(args)
-    watchParent(exit, process.stdin)
-    starting = startTestCluster(
-      { ...options, hasRegistry: hasRegistry || undefined },
-      { mainFolder, signal: abandoned.signal, exit },
-    )
-    const { app, host, server } = await starting
-    const httpApi = await app.httpApi()
-    if (httpApi === undefined) throw new Error('no port could be opened for the HTTP API')
-    if (!ending.isEnding)
-      process.stdout.write(formatReady({ app, server, httpApi, dataDirectory: host.shape.dataDirectory }, readyJson))
+    const launch = prepare(exit)
+    starting = startTestCluster(launch.options, { mainFolder, signal: abandoned.signal, exit })
+    const cluster = await starting
+    const httpApi = await cluster.app.httpApi()
+    if (httpApi === undefined) throw new Error(`the HTTP API cannot listen on port ${launch.options.httpApi?.port ?? 0}`)
+    if (!ending.isEnding) process.stdout.write(launch.formatReady(cluster, httpApi))
   } catch (error) {
     // Being stopped during the start is not an error.
     if (!ending.isEnding) printError(messageOf(error))

@@ -47,10 +47,12 @@ export const faultsCalls = {
   'faults.list': call<readonly FaultView[]>()(onConnection, { writes: false, transports: ['ui', 'cli', 'library', 'http'] }),
   /** The list after each change, and twice a second while a fault is active. */
   'faults.watch': stream<readonly FaultView[]>()(onConnection, { writes: false, transports: ['ui', 'http'] }),
+  /** Ends a fault. If it stopped a broker, this resolves when the broker is running again. */
   'faults.remove': call<null>()(onConnection.extend({ id: z.number().int() }), {
     writes: unlessOnProxy,
     transports: ['ui', 'cli', 'library', 'http'],
   }),
+  /** Ends all faults. */
   'faults.clear': call<null>()(onConnection, { writes: unlessOnProxy, transports: ['ui', 'cli', 'library', 'http'] }),
   'faults.errors': call<readonly ApiErrorsView[]>()(onConnection, { writes: false }),
 } as const

@@ -92,9 +92,11 @@ export const localCalls = {
   'local.start': call<null>()(noInput, { writes: true }),
   'local.stop': call<null>()(noInput, { writes: true }),
   'local.startBroker': call<null>()(onBroker, { writes: true }),
+  /** A controlled shutdown: the broker first hands its partitions over. */
   'local.stopBroker': call<null>()(onBroker, { writes: true, transports: ['ui', 'library', 'http'] }),
   /** Terminates the broker's thread immediately, as a crash would. */
   'local.killBroker': call<null>()(onBroker, { writes: true, transports: ['ui', 'library', 'http'] }),
+  /** Starts a broker on the same port, with its data. A running broker is stopped first. */
   'local.restartBroker': call<null>()(onBroker, { writes: true, transports: ['ui', 'library', 'http'] }),
   /** Adds a broker to the running cluster. Returns when it accepts requests. */
   'local.addBroker': call<LocalBrokerView>()(addBroker, { writes: true }),

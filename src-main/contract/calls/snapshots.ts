@@ -9,17 +9,18 @@ const onSnapshot = z.object({ name })
 
 /** Snapshots of the local cluster. */
 export const snapshotsCalls = {
-  /** Newest first; empty without a local cluster. */
+  /** Lists the snapshots, newest first; empty without a local cluster. */
   'snapshots.list': call<readonly ListedSnapshot[]>()(noInput, { writes: false, transports: ['ui', 'cli', 'http'] }),
   /** The list after each change, and every few seconds to refresh the differences from the current cluster. */
   'snapshots.watch': stream<readonly ListedSnapshot[]>()(noInput, { writes: false }),
-  /** Clients keep running meanwhile. Throws BAD_INPUT if the name is taken, unless `replaces` is set. */
+  /** Saves the whole cluster. Clients keep running meanwhile. Throws BAD_INPUT if the name is taken, unless `replaces` is set. */
   'snapshots.save': call<SnapshotView>()(onSnapshot.extend({ replaces: z.boolean().default(false) }), {
     writes: true,
     transports: ['ui', 'cli', 'library', 'http'],
   }),
-  /** Saves the current state first, and returns when all brokers accept requests again. It cannot be cancelled. */
+  /** Restores a snapshot. Saves the current state first, and returns when all brokers accept requests again. It cannot be cancelled. */
   'snapshots.restore': call<RestoredSnapshot>()(onSnapshot, { writes: true, transports: ['ui', 'cli', 'library', 'http'] }),
   'snapshots.rename': call<SnapshotView>()(onSnapshot.extend({ to: name }), { writes: true }),
+  /** Deletes a snapshot. */
   'snapshots.remove': call<null>()(onSnapshot, { writes: true, transports: ['ui', 'cli', 'http'] }),
 } as const

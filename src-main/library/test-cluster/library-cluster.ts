@@ -78,9 +78,7 @@ function parseOptions(options: ClusterOptions): TestClusterOptions {
     security: securityOf(options),
     from,
     hasRegistry: schemaRegistry === undefined ? undefined : schemaRegistry === true,
-    registryPort: undefined,
     ui: true,
-    uiPort: undefined,
   }
 }
 

@@ -13,6 +13,7 @@ import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { InternalConnections } from '../../local-cluster/security/internal-connections.ts'
 import { removeOrphanedData, temporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
+import { type ExtraListener, withExtraListeners } from './extra-listeners.ts'
 import { testHandlers } from './test-handlers.ts'
 import { propertiesForTests } from './test-properties.ts'
 import { type TestBundle, TestState } from './test-state.ts'
@@ -20,13 +21,12 @@ import { toTopicToCreate } from './topics.ts'
 
 /** Ports that are undefined are chosen freely. */
 export interface TestClusterOptions
-  extends Pick<
-    ServeOptions,
-    'brokers' | 'port' | 'topics' | 'overrides' | 'security' | 'from' | 'ui' | 'uiPort' | 'registryPort'
-  > {
+  extends Pick<ServeOptions, 'brokers' | 'topics' | 'overrides' | 'ui'>,
+    Partial<Pick<ServeOptions, 'port' | 'uiPort' | 'registryPort' | 'security' | 'from'>> {
   /** Undefined starts a schema registry only for a bundle with schemas. */
-  readonly hasRegistry: boolean | undefined
+  readonly hasRegistry?: boolean | undefined
   readonly httpApi?: HttpApiOptions
+  readonly extraListeners?: readonly ExtraListener[]
 }
 
 export interface TestRuntime {
@@ -73,7 +73,10 @@ const isPortTaken = (error: unknown): boolean =>
 async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data: TemporaryData, bundle: TestBundle | undefined) {
   const { mainFolder, signal, exit } = runtime
   const internal = new InternalConnections()
-  const threads = brokersInThreads(join(mainFolder, brokerThreadEntry), internal)
+  const threads = withExtraListeners(
+    brokersInThreads(join(mainFolder, brokerThreadEntry), internal),
+    options.extraListeners ?? [],
+  )
   const outside = nodeEnv()
   const env = { ...outside, network: internal.wrap(outside.network) }
   const app = await openApp({

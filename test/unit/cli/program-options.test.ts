@@ -21,6 +21,7 @@ describe('serve', () => {
       port: 19_092,
       dataDirectory: '/d',
       uiPort: undefined,
+      topics: [],
       ui: true,
       overrides: { 'a.b': 'e' },
       open: undefined,
@@ -32,6 +33,12 @@ describe('serve', () => {
     expect(parseServeOptions(['--no-ui']).ui).toBe(false)
     expect(parseServeOptions(['--registry-port', '8081']).registryPort).toBe(8_081)
     expect(parseServeOptions(['--ephemeral', '--ready-json'])).toMatchObject({ isEphemeral: true, readyJson: true })
+    expect(
+      parseServeOptions(['--ephemeral', '--topic', 'a:3', '--topic', 'b::2', '--topic-config', 'b:k=0:1,x=y']).topics,
+    ).toEqual([
+      { name: 'a', partitions: 3, configs: {} },
+      { name: 'b', replicationFactor: 2, configs: { k: '0:1,x=y' } },
+    ])
   })
 
   it.each([
@@ -44,6 +51,9 @@ describe('serve', () => {
     [['--override', 'novalue'], /name=value/],
     [['--config', 'x'], /config is not a recognized option/],
     [['stray'], /unknown argument stray/],
+    [['--topic', 'orders'], /--topic needs a test cluster/],
+    [['--ephemeral', '--topic', 'orders:0'], /--topic must look like/],
+    [['--ephemeral', '--topic', 'orders', '--topic-config', 'ordres:a=b'], /must name a topic from --topic/],
     [['--ephemeral', '--data', 'd'], /--ephemeral and --data cannot be combined/],
     [['-b', '3'], /b is not a recognized option/],
     [['--toString'], /toString is not a recognized option/],

@@ -1,0 +1,6 @@
+import { expect, it } from 'vitest'
+import { generateOpenApi, openApiPath } from '../../openapi/document.ts'
+
+it('the OpenAPI file matches the contract', async () => {
+  await expect(generateOpenApi()).toMatchFileSnapshot(openApiPath)
+})
