@@ -81,7 +81,7 @@ def to_flags(options: ClusterOptions) -> list[str]:
         flags += ["--port", str(options["port"])]
     for topic in _to_topics(options.get("topics", ())):
         numbers = ["" if number is None else str(number) for number in (topic.partitions, topic.replication_factor)]
-        flags += ["--topic", ":".join([topic.name, *numbers]).rstrip(":")]
+        flags += ["--topic", ":".join([topic.name, *numbers])]
         for name, value in topic.configs.items():
             flags += ["--topic-config", f"{topic.name}:{name}={_to_text(value)}"]
     for name, value in options.get("properties", {}).items():

@@ -22,6 +22,7 @@ START_TIMEOUT_S = 120
 CALL_TIMEOUT_S = 120
 STOP_TIMEOUT_S = 10
 STDERR_TAIL_BYTES = 8192
+_TRANSPORT_ERRORS = (OSError, HTTPException, json.JSONDecodeError)
 
 
 class Server:
@@ -59,7 +60,7 @@ class Server:
         fields = {**(body or {}), "timeoutMs": None if wait_s is None else round(wait_s * 1000)}
         try:
             status, result = self._post(name, without_none(fields), CALL_TIMEOUT_S + max(wait_s or 0, 0))
-        except (OSError, HTTPException) as error:
+        except _TRANSPORT_ERRORS as error:
             raise ClusterError(self._describe_failure(f"The cluster did not respond to {name} ({error}).")) from None
         if status == HTTPStatus.OK:
             return result
@@ -74,7 +75,7 @@ class Server:
         with self._stderr, self._process as process:
             # Closing stdin is not enough, because a forked child may hold the pipe open.
             if self.ready and process.poll() is None:
-                with contextlib.suppress(OSError, HTTPException):
+                with contextlib.suppress(*_TRANSPORT_ERRORS):
                     self._post("testCluster.stop", {}, STOP_TIMEOUT_S)
             cast(IO[bytes], process.stdin).close()
             try:
