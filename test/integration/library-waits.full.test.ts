@@ -66,6 +66,25 @@ it('counts neither markers nor aborted records, and waits for an open transactio
   await expect(cluster.waitForConsumed('biling', now)).rejects.toMatchObject(timeout(/does not exist\. Groups: billing\./))
 })
 
+it('does not call a group caught up while an acknowledged record is waiting for replication', async () => {
+  const properties = { 'broker.session.timeout.ms': 100_000, 'replica.lag.time.max.ms': 100_000 }
+  const cluster = await clusterOfLibrary({ brokers: 2, topics: ['orders'], properties })
+  const kafka = kafkaOf(cluster)
+  const admin = kafka.admin()
+  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
+  onTestFinished(async () => void (await Promise.all([admin.disconnect(), producer.disconnect()])))
+  await cluster.produce('orders', [{ value: 'replicated' }])
+  await admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
+  await cluster.waitForConsumed('billing')
+
+  await producer.connect()
+  for (const broker of [1, 2]) await cluster.faults.add({ broker, follower: 'slow', delay: '60s' })
+  await producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'acknowledged' }] })
+  await expect(cluster.waitForConsumed('billing', now)).rejects.toMatchObject(
+    timeout(/orders-0 has records that are not replicated/),
+  )
+})
+
 it('returns binary data, nulls and empty values unchanged, in order, up to a limit', async () => {
   const cluster = await clusterOfLibrary({ topics: [{ name: 'orders', partitions: 2 }] })
   const bytes = new Uint8Array([0, 255, 128])

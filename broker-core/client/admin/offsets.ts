@@ -57,7 +57,13 @@ export async function listOffsets(
   return queries.map(it => answers.get(it) ?? unanswered(it, failures.get(it)?.code ?? 'UNKNOWN_SERVER_ERROR'))
 }
 
-export type ListOffsetsOptions = RetryOptions & { readonly isolation?: IsolationLevel }
+export type ListOffsetsOptions = RetryOptions & {
+  readonly isolation?: IsolationLevel
+  /** Makes `latest` the end of the leader's log instead of the high watermark (LO-06). */
+  readonly includesUnreplicated?: boolean
+}
+
+const debuggingReplicaId = -2
 
 const unanswered = (query: OffsetQuery, error: ClientErrorCode): OffsetAnswer => ({
   ...query,
@@ -161,7 +167,7 @@ async function queryLeader(
   const queries = some.map(it => it.query)
   const body = {
     ...listOffsetsApi.request.zero,
-    replicaId: -1,
+    replicaId: options.includesUnreplicated === true ? debuggingReplicaId : -1,
     isolationLevel: isolationCodes[options.isolation ?? 'read_uncommitted'],
     timeoutMs: client.settings.requestTimeoutMs,
     topics: groupByTopic(some).map(([name, ofTopic]) => ({

@@ -1,6 +1,7 @@
 import { describeGroup, type GroupDescription } from '../../../broker-core/client/admin/describe-group.ts'
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../../broker-core/client/admin/groups.ts'
+import { listOffsets, type OffsetAnswer } from '../../../broker-core/client/admin/offsets.ts'
 import { shareOffsets } from '../../../broker-core/client/admin/share-offsets.ts'
 import { describeTopics } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -22,7 +23,7 @@ const pausedAfterMs = 5_000
 
 export function waitForAssignment(context: WaitContext, request: ParsedOf<'testCluster.waitForAssignment'>) {
   return waitUntil(context, {
-    description: `group ${request.group} to have its partitions assigned`,
+    describe: () => `group ${request.group} to have its partitions assigned`,
     timeoutMs: request.timeoutMs,
     isRelevant: finding => finding.groups.includes(request.group),
     check: signal => checkAssignment(context, request, signal),
@@ -83,7 +84,7 @@ function hasPosition(
 
 export function waitForConsumed(context: WaitContext, request: ParsedOf<'testCluster.waitForConsumed'>) {
   return waitUntil(context, {
-    description: `group ${request.group} to consume everything`,
+    describe: () => `group ${request.group} to consume everything`,
     timeoutMs: request.timeoutMs,
     isRelevant: finding => finding.groups.includes(request.group),
     check: signal => checkConsumed(context.client, request, signal),
@@ -108,11 +109,11 @@ async function checkConsumed(
   if (missing !== undefined && (request.topics !== undefined || topics.length === 0))
     return { state: () => describeMissingTopic(client, missing) }
   if (topics.length === 0) return { state: `${describeMembers(group)} It has no subscriptions and no committed offsets.` }
+  const queries = partitionsOf(topics).map(it => ({ ...it, at: 'latest' as const }))
+  const logEnds = await listOffsets(client, queries, { includesUnreplicated: true, signal })
+  const sources = new Map(topics.map(({ name }) => [name, kafkaSource(client, name, 'read-uncommitted')]))
   const lags = await Promise.all(
-    topics.flatMap(topic => {
-      const source = kafkaSource(client, topic.name, 'read-uncommitted')
-      return partitionsOf([topic]).map(at => describeLag(source, at, offsets.get(nameOf(at))?.offset, signal))
-    }),
+    logEnds.map(end => describeLag(sources.get(end.topic) as PartitionSource, end, offsets.get(nameOf(end))?.offset, signal)),
   )
   const lagging = lags.filter(it => it !== undefined)
   return lagging.length === 0 ? { result: null } : { state: `${describeMembers(group)} ${formatSome(lagging, '; ')}.` }
@@ -122,17 +123,21 @@ async function checkConsumed(
  * Returns undefined if no record follows the committed offset. Comparing offsets is not enough, because consumers do not commit past
  * transaction markers, aborted records or the gaps of compaction at the end of a log.
  */
-async function describeLag(source: PartitionSource, at: TopicPartition, committed: number | undefined, signal: AbortSignal) {
+async function describeLag(source: PartitionSource, logEnd: OffsetAnswer, committed: number | undefined, signal: AbortSignal) {
+  const name = nameOf(logEnd)
+  if (logEnd.error !== 'NONE') return `${name} cannot be read (${logEnd.error})`
   const position = committed === undefined ? 'has no committed offset' : `is committed up to offset ${committed}`
   for (let offset = committed ?? 0; ; ) {
-    const { records, nextOffset, endOffset } = await source.read(at.partition, offset, {
+    const { records, nextOffset, endOffset } = await source.read(logEnd.partition, offset, {
       bytesMax: 65_536,
       recordsMax: 100,
       signal,
     })
     const next = records.find(it => it.control === null && it.transaction !== 'aborted')
     const obstacle = next?.transaction === 'open' ? ', behind an open transaction' : ''
-    if (next !== undefined || offset > endOffset) return `${nameOf(at)} ${position}, and ends at offset ${endOffset}${obstacle}`
+    if (next !== undefined || offset > endOffset) return `${name} ${position}, and ends at offset ${endOffset}${obstacle}`
+    // With `acks=1`, a record is acknowledged before consumers can fetch it.
+    if (endOffset < logEnd.offset) return `${name} has records that are not replicated yet`
     if (nextOffset === offset || nextOffset >= endOffset) return undefined
     offset = nextOffset
   }

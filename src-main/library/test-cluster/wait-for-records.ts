@@ -25,7 +25,7 @@ export async function waitForRecords(context: WaitContext, request: Request): Pr
   const isolation = request.isolation === 'read_committed' ? 'read-committed' : 'read-uncommitted'
   let reader: TopicReader | undefined
   const records = await waitUntil<readonly MergedRecord[]>(context, {
-    description: `${plural(count, 'record')} in topic ${topic}`,
+    describe: () => `${plural(count, 'record')} in topic ${topic}`,
     timeoutMs,
     isRelevant: finding => finding.topics.includes(topic),
     async check(signal) {

@@ -24,7 +24,7 @@ export type Check<Result> = { readonly result: Result } | { readonly state: stri
 
 interface Condition<Result> {
   /** Continues "Timed out waiting for". */
-  readonly description: string
+  describe(): string
   readonly timeoutMs: number
   check(signal: AbortSignal): Promise<Check<Result>>
   isRelevant(finding: PublicFinding): boolean
@@ -71,7 +71,7 @@ async function checkOnce<Result>(caller: AbortSignal, { check }: Condition<Resul
 
 async function explainTimeout(
   { host, findings }: WaitContext,
-  { description, timeoutMs, isRelevant }: Condition<unknown>,
+  { describe, timeoutMs, isRelevant }: Condition<unknown>,
   state: string | (() => Promise<string>),
 ): Promise<FailureError> {
   const [found = 'The cluster did not respond.', all] = await Promise.all([
@@ -80,7 +80,7 @@ async function explainTimeout(
   ])
   const down = host.view.value.brokers.filter(it => it.state !== 'running')
   const lines = [
-    `Timed out after ${formatDuration(timeoutMs)} waiting for ${description}. ${found}`,
+    `Timed out after ${formatDuration(timeoutMs)} waiting for ${describe()}. ${found}`,
     ...down.map(it => `Broker ${it.brokerId} is not running.`),
     ...host.faults.list().flatMap(it => (it.ended === null ? [`Active fault: ${it.sentence}`] : [])),
     ...(all === undefined ? ['The findings could not be read.'] : []),
