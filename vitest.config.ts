@@ -51,6 +51,7 @@ export default defineConfig({
       project('tunnels', { folder: 'interop/tunnels', timeoutMs: 120_000, serial: true }),
       project('package', { timeoutMs: 300_000, serial: true }),
       project('python', { timeoutMs: 600_000, serial: true }),
+      project('jvm', { timeoutMs: 900_000, serial: true }),
       project('tidy', { timeoutMs: 30_000 }),
     ],
   },

@@ -139,6 +139,13 @@ jobs:
       - run: python -m pip install --no-index --pre --find-links dist brokerbench
       - run: python -m pip install ${{ matrix.pytest || 'pytest' }}
       - run: python -m pytest test/python/test_cluster.py
+      - uses: actions/setup-java@v4
+        with:
+          distribution: microsoft
+          java-version: 17
+      # The library chooses its runtime among those of all platforms.
+      - run: jar xf dist/*-maven.zip && mkdir jars && cp org/brokerbench/*/*/*.jar jars
+      - run: java -cp 'jars/*' test/jvm/plain/Probe.java
   publish:
     needs: [install, try-packages]
     if: github.ref_type == 'tag'

@@ -23,9 +23,3 @@ export function examplesIn(checkout: string, language: string): readonly Example
       }))
     })
 }
-
-/** The two types of JUnit that the example for Java uses. */
-export const junitTypes: Readonly<Record<string, string>> = {
-  BeforeAllCallback: 'public interface BeforeAllCallback { void beforeAll(ExtensionContext context) throws Exception; }',
-  ExtensionContext: 'public interface ExtensionContext {}',
-}

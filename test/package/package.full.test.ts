@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { findNode } from '../setup/requirements.mjs'
-import { examplesIn, junitTypes } from './documentation.ts'
+import { examplesIn } from './documentation.ts'
 import { npm, run, runCommand, serve, start } from './programs.ts'
 import { allScripts, suiteScripts, transpile } from './releases/compile.ts'
 import { readFiles, releases } from './releases/frozen.ts'
@@ -202,14 +202,11 @@ for (const major of [20, 26])
 it.for([
   ['python', 'python3', ['-m', 'py_compile', 'example.py']],
   ['go', 'go', ['vet', 'example_test.go']],
-  ['java', 'javac', ['-d', 'classes', '-sourcepath', '.', 'KafkaCluster.java']],
 ] as const)('the examples in %s compile', async ([language, compiler, args], context) => {
   if (spawnSync(compiler, [language === 'go' ? 'version' : '--version']).error !== undefined)
     context.skip(`there is no ${compiler} on this machine`)
   const found = examplesIn(projectFolder, language)
   expect(found).not.toEqual([])
-  for (const [name, code] of language === 'java' ? Object.entries(junitTypes) : [])
-    project.write(`java/org/junit/jupiter/api/extension/${name}.java`, `package org.junit.jupiter.api.extension;\n${code}`)
   for (const { code } of found) {
     project.write(`${language}/${args.at(-1)}`, code)
     await run(compiler, args, { cwd: join(project.folder, language) })

@@ -65,6 +65,7 @@ const shortExtendedSuites = [
 /** Tests start Apache Kafka for seconds at a time, which is too short for the JVM's optimizing compiler to pay off. */
 const jvmSuites = [
   vitest('java', ['kafka', 'kcat'], { KAFKA_JVM_OPTS: '-XX:TieredStopAtLevel=1' }),
+  vitest('jvm', ['kafka']),
   vitest('matrix', ['kafka', 'librdkafka']),
   script('java-programs', 'test/interop/java/run.mjs --programs-only', ['kafka']),
   script('corpus-live', 'test/corpus/run.mjs --live', ['kafka', 'go-applications', 'python-clients']),

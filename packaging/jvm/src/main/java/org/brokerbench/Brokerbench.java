@@ -1,0 +1,53 @@
+package org.brokerbench;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/**
+ * Starts a Kafka cluster for a test class and its nested classes, and injects it into parameters and fields of the type {@link
+ * KafkaCluster}.
+ *
+ * <p>In a Spring test, the cluster is a bean that lives as long as the application context, Spring Boot's Kafka properties point
+ * to it, and the text attributes may contain <code>${...}</code> placeholders.
+ */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Inherited
+@ExtendWith(BrokerbenchExtension.class)
+public @interface Brokerbench {
+  /** The number of brokers, from 1 to 9. */
+  int brokers() default 1;
+
+  /** The port of the first broker; the others use the following ones. 0 chooses free ports. */
+  int port() default 0;
+
+  /** The topics that exist when each test starts. */
+  String[] topics() default {};
+
+  /** The default number of partitions, for {@link #topics()} and for topics that are created automatically. */
+  int partitions() default 1;
+
+  /** Server properties, each as {@code name=value}. */
+  String[] properties() default {};
+
+  /** Whether to start a schema registry. */
+  boolean schemaRegistry() default false;
+
+  /** Whether to add a listener with TLS and SASL. */
+  boolean security() default false;
+
+  /** The path of a bundle, which is imported at startup and after each reset. */
+  String bundle() default "";
+
+  /**
+   * Whether to {@linkplain KafkaCluster#reset() reset} the cluster between tests. If so, parallel tests that share a cluster run
+   * one at a time.
+   */
+  boolean reset() default true;
+}

@@ -1,0 +1,268 @@
+package org.brokerbench;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * A running Kafka cluster with its own ports and temporary directory. It ends on {@link #close()} or with this JVM, even if the
+ * JVM is killed. It is safe to use from several threads.
+ *
+ * <p>Methods throw {@link BrokerbenchException} if the cluster rejects a call. Waits time out after 30 seconds by default, with
+ * an {@link AssertionError} that explains the state of the cluster.
+ */
+public final class KafkaCluster implements AutoCloseable {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+  private final ClusterProcess process;
+  private final boolean isInjected;
+
+  private KafkaCluster(ClusterProcess process, boolean isInjected) {
+    this.process = process;
+    this.isInjected = isInjected;
+  }
+
+  /** Starts a cluster with one broker. */
+  public static KafkaCluster start() {
+    return builder().start();
+  }
+
+  /** Returns a builder for a cluster with other options. */
+  public static Builder builder() {
+    return new Builder();
+  }
+
+  /** Returns the value for {@code bootstrap.servers}. */
+  public String bootstrapServers() {
+    return process.ready().text("bootstrap");
+  }
+
+  /** Returns the value for {@code schema.registry.url}. Requires the option {@code schemaRegistry}. */
+  public String schemaRegistryUrl() {
+    return requireAddress("registry", "schemaRegistry");
+  }
+
+  /** Returns the addresses of the listener with TLS and SASL. Requires the option {@code security}. */
+  public String securedBootstrapServers() {
+    return requireAddress("secure", "security");
+  }
+
+  /**
+   * Returns the directory with trust stores and client properties for the secured listener. Requires the option {@code security}.
+   */
+  public Path clientDirectory() {
+    return Path.of(requireAddress("clients", "security"));
+  }
+
+  /** Returns the URL of the UI, which you can open while a test is paused in the debugger. */
+  public String workbenchUrl() {
+    return process.ready().text("workbench");
+  }
+
+  /** Creates topics with the default settings. */
+  public void createTopics(String... names) {
+    createTopics(Stream.of(names).map(Topic::named).toArray(Topic[]::new));
+  }
+
+  /** Creates topics. It is an error if one exists. */
+  public void createTopics(Topic... topics) {
+    process.call("testCluster.createTopics", Map.of("topics", Stream.of(topics).map(Topic::toJson).toList()));
+  }
+
+  /** Produces one record in UTF-8 and waits for its acknowledgement. The key and the value may be null. */
+  public void produce(String topic, String key, String value) {
+    produce(topic, new NewRecord().key(key).value(value));
+  }
+
+  /** Produces records in order and waits for their acknowledgements. Keys are partitioned as by Kafka's Java producer. */
+  public void produce(String topic, NewRecord... records) {
+    List<?> encoded = Stream.of(records).map(NewRecord::toJson).toList();
+    process.call("testCluster.produce", Map.of("topic", topic, "encoding", "base64", "records", encoded));
+  }
+
+  /** Waits until a topic has at least {@code count} committed records, and returns all of them. */
+  public List<KafkaRecord> waitForRecords(String topic, int count) {
+    return waitForRecords(topic, count, DEFAULT_TIMEOUT);
+  }
+
+  /** Like {@link #waitForRecords(String, int)}, with another timeout. */
+  public List<KafkaRecord> waitForRecords(String topic, int count, Duration timeout) {
+    var request = Map.of("topic", topic, "count", count, "encoding", "base64", "timeoutMs", timeout.toMillis());
+    return process.call("testCluster.waitForRecords", request, timeout).get("records").map(KafkaRecord::fromJson);
+  }
+
+  /** Waits until a group is stable and all partitions of its topics are assigned. */
+  public void waitForAssignment(String group) {
+    waitForAssignment(group, 1, DEFAULT_TIMEOUT);
+  }
+
+  /** Like {@link #waitForAssignment(String)}, for a group with at least this many members. */
+  public void waitForAssignment(String group, int members, Duration timeout) {
+    var request = Map.of("group", group, "members", members, "timeoutMs", timeout.toMillis());
+    process.call("testCluster.waitForAssignment", request, timeout);
+  }
+
+  /** Waits until a group has committed all records of its topics. */
+  public void waitForConsumed(String group) {
+    waitForConsumed(group, DEFAULT_TIMEOUT);
+  }
+
+  /** Like {@link #waitForConsumed(String)}, with another timeout, and only for these topics if any are given. */
+  public void waitForConsumed(String group, Duration timeout, String... topics) {
+    List<String> selection = topics.length == 0 ? null : List.of(topics);
+    var request = Json.object("group", group, "topics", selection, "timeoutMs", timeout.toMillis());
+    process.call("testCluster.waitForConsumed", request, timeout);
+  }
+
+  /** Performs a controlled shutdown of a broker. Brokers are numbered from 1. */
+  public void stopBroker(int id) {
+    process.call("local.stopBroker", Map.of("brokerId", id));
+  }
+
+  /** Terminates a broker immediately, as a crash would. */
+  public void killBroker(int id) {
+    process.call("local.killBroker", Map.of("brokerId", id));
+  }
+
+  /** Starts a broker on the same port, with its data. A running broker is stopped first. */
+  public void restartBroker(int id) {
+    process.call("local.restartBroker", Map.of("brokerId", id));
+  }
+
+  /** Returns the faults of this cluster: errors, delays, lost responses and more. */
+  public Faults faults() {
+    return new Faults(process);
+  }
+
+  /** Saves the whole cluster under this name, replacing any snapshot with the same name. */
+  public void snapshot(String name) {
+    process.call("snapshots.save", Map.of("name", name, "replaces", true));
+  }
+
+  /** Restores a snapshot. The brokers restart on their ports, and faults end. */
+  public void restore(String name) {
+    process.call("snapshots.restore", Map.of("name", name));
+  }
+
+  /** Returns what is wrong with the cluster and its clients since the last reset, worst first. An unknown id is an error. */
+  public List<Finding> findings(String... ignoredIds) {
+    List<?> ignore = Stream.of(ignoredIds).map(id -> Map.of("id", id)).toList();
+    return process.call("testCluster.findings", Map.of("ignore", ignore)).get("findings").map(Finding::fromJson);
+  }
+
+  /**
+   * Saves all topics, schemas and committed offsets as a bundle in a directory.
+   *
+   * @return a report to print: the findings, the bundle's path and the command that opens it
+   */
+  public String saveBundle(Path directory, String name) {
+    var request = Map.of("directory", directory.toAbsolutePath().toString(), "name", name, "command", process.cliCommand());
+    return process.call("testCluster.saveBundle", request).text("text");
+  }
+
+  /**
+   * Removes all records, faults and findings, starts stopped brokers, and returns to {@linkplain #setBaseline() the baseline}.
+   * The application may keep running: topics that it consumes are emptied but keep their offsets.
+   */
+  public void reset() {
+    process.call("testCluster.reset", Map.of());
+  }
+
+  /**
+   * Makes the current topics (without their records), ACLs, users, quotas and configs the state that {@link #reset()} returns to.
+   */
+  public void setBaseline() {
+    process.call("testCluster.setBaseline", Map.of("topics", true));
+  }
+
+  /** Stops the cluster and removes its files. Safe to call again. */
+  @Override
+  public void close() {
+    process.stop();
+  }
+
+  boolean isInjected() {
+    return isInjected;
+  }
+
+  boolean isClosed() {
+    return process.isStopped();
+  }
+
+  boolean hasSchemaRegistry() {
+    return process.ready().text("registry") != null;
+  }
+
+  private String requireAddress(String field, String option) {
+    String address = process.ready().text(field);
+    if (address == null) throw new BrokerbenchException("This cluster was started without the option " + option + ".");
+    return address;
+  }
+
+  /** The options of a cluster. They have the same meaning as those of {@link Brokerbench}. */
+  public static final class Builder {
+    private final List<String> arguments = new ArrayList<>();
+    private int brokers = 1;
+
+    private Builder() {}
+
+    /** Sets the number of brokers, from 1 to 9. */
+    public Builder brokers(int count) {
+      brokers = count;
+      return this;
+    }
+
+    /** Sets the port of the first broker; the others use the following ones. */
+    public Builder port(int port) {
+      return add("--port=" + port);
+    }
+
+    /** Declares topics with the default settings, which exist at startup and after each reset. */
+    public Builder topics(String... names) {
+      return topics(Stream.of(names).map(Topic::named).toArray(Topic[]::new));
+    }
+
+    /** Declares topics, which exist at startup and after each reset. */
+    public Builder topics(Topic... topics) {
+      for (Topic topic : topics) arguments.addAll(topic.toArguments());
+      return this;
+    }
+
+    /** Sets a server property on every broker. */
+    public Builder property(String name, Object value) {
+      return add("--override=" + name + "=" + value);
+    }
+
+    /** Starts a schema registry. */
+    public Builder schemaRegistry() {
+      return add("--registry");
+    }
+
+    /** Adds a listener with TLS and SASL. */
+    public Builder security() {
+      return add("--secure");
+    }
+
+    /** Imports a bundle at startup and after each reset. */
+    public Builder bundle(Path file) {
+      return add("--from=" + file.toAbsolutePath());
+    }
+
+    /** Starts the cluster, and returns when every broker accepts requests and the topics exist. */
+    public KafkaCluster start() {
+      return new KafkaCluster(ClusterProcess.start(brokers, arguments), false);
+    }
+
+    KafkaCluster startForInjection() {
+      return new KafkaCluster(ClusterProcess.start(brokers, arguments), true);
+    }
+
+    private Builder add(String argument) {
+      arguments.add(argument);
+      return this;
+    }
+  }
+}

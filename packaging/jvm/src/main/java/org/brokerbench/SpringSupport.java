@@ -1,0 +1,75 @@
+package org.brokerbench;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.test.context.junit.jupiter.SpringExtension;
+
+/**
+ * The only class that refers to Spring, which finds it in {@code spring.factories}.
+ *
+ * <p>Each application context has its own cluster. Spring caches contexts, so in a shared cluster the listeners of an earlier
+ * context would keep their partitions and consume the records of later tests.
+ */
+final class SpringSupport implements ContextCustomizerFactory {
+  private static final String SHARED_CLUSTER_BEAN = "brokerbenchSharedCluster";
+  /** An application may configure each kind of client separately, which would override the common property. */
+  private static final List<String> CLIENT_PREFIXES =
+      List.of("spring.kafka.", "spring.kafka.consumer.", "spring.kafka.producer.", "spring.kafka.streams.");
+
+  @Override
+  public ContextCustomizer createContextCustomizer(Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
+    Brokerbench options = TestContextAnnotationUtils.findMergedAnnotation(testClass, Brokerbench.class);
+    return options == null ? null : new Customizer(options);
+  }
+
+  static SharedCluster findCluster(ExtensionContext context) {
+    return SpringExtension.getApplicationContext(context).getBean(SHARED_CLUSTER_BEAN, SharedCluster.class);
+  }
+
+  /** JUnit rejects a parameter that two extensions offer to resolve. */
+  static boolean autowires(ParameterContext parameter, ExtensionContext context) {
+    return new SpringExtension().supportsParameter(parameter, context);
+  }
+
+  /** Its equality is part of the key in Spring's context cache, so only classes with the same options share a context. */
+  private record Customizer(Brokerbench options) implements ContextCustomizer {
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+      if (context.getParent() != null && context.getParent().containsBean(SHARED_CLUSTER_BEAN)) return;
+      SharedCluster shared = SharedCluster.start(options, context.getEnvironment()::resolveRequiredPlaceholders);
+      var properties = new MapPropertySource("brokerbench", toProperties(shared.cluster()));
+      context.getEnvironment().getPropertySources().addFirst(properties);
+      var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
+      beans.registerSingleton(SHARED_CLUSTER_BEAN, shared);
+      beans.registerSingleton("brokerbenchCluster", shared.cluster());
+      // Registered first and therefore destroyed last, so clients can still commit and leave their groups.
+      beans.registerDisposableBean(SHARED_CLUSTER_BEAN, shared::stop);
+    }
+  }
+
+  private static Map<String, Object> toProperties(KafkaCluster cluster) {
+    Map<String, Object> properties = new HashMap<>();
+    properties.put("brokerbench.bootstrap-servers", cluster.bootstrapServers());
+    properties.put("spring.cloud.stream.kafka.binder.brokers", cluster.bootstrapServers());
+    // Test properties that were written for @EmbeddedKafka refer to this one.
+    properties.put("spring.embedded.kafka.brokers", cluster.bootstrapServers());
+    for (String prefix : CLIENT_PREFIXES) properties.put(prefix + "bootstrap-servers", cluster.bootstrapServers());
+    if (cluster.hasSchemaRegistry()) {
+      String url = cluster.schemaRegistryUrl();
+      properties.put("brokerbench.schema-registry-url", url);
+      for (String prefix : CLIENT_PREFIXES) properties.put(prefix + "properties.schema.registry.url", url);
+    }
+    return properties;
+  }
+}

@@ -1,0 +1,113 @@
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.brokerbench.Brokerbench;
+import org.brokerbench.KafkaCluster;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.kafka.test.context.EmbeddedKafka;
+
+/** Runs one of the nested test classes twice, or starts many clusters. Prints each figure as {@code NAME<tab>MILLISECONDS}. */
+public class Fixtures {
+  private static long startedAt;
+  private static String round;
+
+  static class Empty {
+    @Test
+    void loadsJUnit() {}
+  }
+
+  @Brokerbench(topics = "orders")
+  static class Ours {
+    @Test
+    void consumes(KafkaCluster kafka) throws Exception {
+      produceAndConsume(kafka.bootstrapServers());
+      startedAt = System.nanoTime();
+      kafka.reset();
+      print("reset");
+    }
+  }
+
+  @EmbeddedKafka(
+      topics = "orders",
+      partitions = 1,
+      brokerProperties = {"group.initial.rebalance.delay.ms=0", "offsets.topic.num.partitions=1"})
+  static class Embedded {
+    @Test
+    void consumes(EmbeddedKafkaBroker kafka) throws Exception {
+      produceAndConsume(kafka.getBrokersAsString());
+    }
+  }
+
+  @Brokerbench(topics = "orders")
+  static class WithoutClient {
+    @Test
+    void consumes(KafkaCluster kafka) {
+      kafka.produce("orders", "7", "order");
+      kafka.waitForRecords("orders", 1);
+      print("waitForRecords");
+    }
+  }
+
+  public static void main(String[] args) throws Exception {
+    if (args[0].equals("starts")) {
+      startMany(Integer.parseInt(args[1]));
+    } else {
+      runTests(Empty.class);
+      for (String name : List.of("first class", "second class")) {
+        round = name;
+        runTests(Class.forName("Fixtures$" + args[0]));
+      }
+    }
+    System.exit(0);
+  }
+
+  private static void runTests(Class<?> testClass) {
+    var listener = new SummaryGeneratingListener();
+    var launcher = LauncherFactory.create();
+    var plan = launcher.discover(LauncherDiscoveryRequestBuilder.request().selectors(selectClass(testClass)).build());
+    startedAt = System.nanoTime();
+    launcher.execute(plan, listener);
+    for (var failure : listener.getSummary().getFailures()) throw new AssertionError(failure.getException());
+  }
+
+  private static void produceAndConsume(String bootstrap) throws Exception {
+    print("cluster ready");
+    Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "group.id", "billing", "auto.offset.reset", "earliest");
+    try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+        var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      producer.send(new ProducerRecord<>("orders", "7", "order")).get();
+      consumer.subscribe(List.of("orders"));
+      if (consumer.poll(Duration.ofSeconds(60)).isEmpty()) throw new AssertionError("No record arrived.");
+      print("first record consumed");
+    }
+  }
+
+  private static void startMany(int count) throws Exception {
+    Callable<Object> start = () -> {
+      try (var kafka = KafkaCluster.builder().topics("orders").start()) {
+        kafka.produce("orders", "7", "order");
+        return kafka.waitForRecords("orders", 1);
+      }
+    };
+    for (var result : Executors.newFixedThreadPool(8).invokeAll(Collections.nCopies(count, start))) result.get();
+    if (ProcessHandle.current().descendants().count() > 0) throw new AssertionError("Processes are left.");
+  }
+
+  private static void print(String what) {
+    System.out.println(round + ": " + what + "\t" + (System.nanoTime() - startedAt) / 1e6);
+  }
+}
