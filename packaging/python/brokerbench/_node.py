@@ -28,6 +28,13 @@ def find_node() -> str:
     return str(Path(found).absolute())
 
 
+def serve_command(node: str) -> list[str]:
+    """The CLI rejects a Node that is too old. The bundled one needs no check, and starts sooner without the CLI."""
+    if Path(node).parent == RUNTIME:
+        return [node, str(RUNTIME / "out" / "main" / "serve.js")]
+    return [node, str(CLI), "serve"]
+
+
 def node_environment() -> dict[str, str]:
     """Leaves out settings meant for the user's own Node programs, such as a preloaded script or a proxy."""
     return {name: value for name, value in os.environ.items() if name not in ("NODE_OPTIONS", "NODE_USE_ENV_PROXY")}

@@ -16,7 +16,7 @@ from typing import IO, Any, cast
 from urllib.parse import urlsplit
 
 from ._errors import ClusterError, WaitTimeoutError
-from ._node import CLI, RUNTIME, explain_launch_failure, find_node, node_environment
+from ._node import RUNTIME, explain_launch_failure, find_node, node_environment, serve_command
 
 START_TIMEOUT_S = 120
 CALL_TIMEOUT_S = 120
@@ -36,7 +36,7 @@ class Server:
         # A pipe would need a thread to drain it, and Python warns if a process with threads forks.
         self._stderr = tempfile.TemporaryFile()  # noqa: SIM115 - closed by stop()
         try:
-            self._process = _spawn([node, str(CLI), "serve", "--ephemeral", "--ready-json", *arguments], self._stderr)
+            self._process = _spawn([*serve_command(node), "--ephemeral", "--ready-json", *arguments], self._stderr)
         except OSError as error:
             self._stderr.close()
             raise ClusterError(explain_launch_failure(node, error)) from None
