@@ -172,7 +172,7 @@ topics:
 feed:
   - { topic: orders, rate: 40, for: 8s, backlog: 150 }
 faults:
-  - { at: 1s, broker: 2, follower: slow, topic: payments, delay: 6s, for: 6s }
+  - { at: 1s, broker: 2, follower: slow, topic: payments, delay: 6s, when: before-produce, for: 6s }
   - { at: 5s, topic: payments, api: Produce, error: NOT_ENOUGH_REPLICAS, count: 2, for: 3s }
 length: 8s
 patience: 10s
@@ -186,7 +186,7 @@ correct: >
   consumes no more than it can buffer.
 `
 
-// Commits stall until the broker is fenced. Sparing broker 1, the usual controller, leaves the application time to produce after that.
+// A commit can stall for the whole split, so the split begins with a produce request. It spares broker 1, the usual controller.
 const networkSplit = `title: A network partition
 guarantee: at-least-once
 about: >
@@ -201,7 +201,7 @@ topics:
 feed:
   - { topic: orders, rate: 40, for: 12s, backlog: 150 }
 faults:
-  - { at: 1s, broker: 3, cut: all, for: 10s }
+  - { at: 1s, broker: 3, cut: all, when: before-produce, for: 10s }
 length: 12s
 patience: 10s
 expect:

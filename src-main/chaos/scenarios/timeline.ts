@@ -182,6 +182,7 @@ export class Timeline {
         return { ended: Promise.resolve() }
       }
       const id = await this.#inject(planned.fault, planned)
+      disruption.activeMs = Date.now()
       say(sentence)
       return {
         ended: finish(

@@ -37,8 +37,12 @@ export function judgeLost(evidence: Evidence): Verdict {
       const { log, at } = logs.get(partitionKey(event)) ?? {}
       return { event, log, record: at?.get(event.offset) }
     })
+  // An application that repeats its work can put an equal record at the offset of a lost one. Only a retry keeps the timestamp.
+  const positionOf = (event: ClientEvent) => `${partitionKey(event)} ${event.offset}`
+  const latest = new Map(sent.filter(it => it.code === 0).map(it => [positionOf(it), it]))
+  const isReplaced = (event: ClientEvent) => latest.get(positionOf(event))?.timestamp !== event.timestamp
   const lost = acknowledged.filter(({ log, record, event }) =>
-    record ? record.checksum !== event.checksum : log && event.offset >= log.end,
+    record ? record.checksum !== event.checksum || isReplaced(event) : log && event.offset >= log.end,
   )
   const [first] = lost
   if (first?.log !== undefined) {

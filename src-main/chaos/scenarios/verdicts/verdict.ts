@@ -18,6 +18,8 @@ export interface Disruption {
   /** Work from this time until `fromMs` counts as work before it. Overlapping disruptions share this time. */
   readonly sinceMs: number
   readonly fromMs: number
+  /** When a fault on the cluster had reached every broker. */
+  activeMs?: number
   /** Infinite while it lasts. */
   untilMs: number
   /** Why it did not hit the application. */

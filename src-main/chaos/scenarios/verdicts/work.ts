@@ -1,7 +1,7 @@
 import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
 import type { WorkView } from '../../../contract/views/scenarios.ts'
 import { type Expectation, inWords } from '../scenario.ts'
-import { type History, isCommitted } from './history.ts'
+import { type ClientEvent, type History, isCommitted } from './history.ts'
 import { type Disruption, type Evidence, inconclusive, type Verdict } from './verdict.ts'
 
 /** What an application must be seen doing for an expectation to say anything about it. */
@@ -66,16 +66,19 @@ export function requireWork(verdict: Verdict, expectation: Expectation, evidence
 }
 
 /** A fault on a broker can run its course without the application ever depending on that broker. */
-function findMiss({ planned, sentence, fromMs, untilMs }: Disruption, { history, logs }: Evidence): string | undefined {
+function findMiss(disruption: Disruption, { history, logs }: Evidence): string | undefined {
+  const { planned, sentence, fromMs, activeMs = fromMs, untilMs } = disruption
   const { broker, follower, cut, topic } = planned?.fault ?? {}
   if (broker === undefined) return undefined
   const produced = history.produced.filter(it => it.isApplication === 1)
+  // A request that was held for the fault arrived before it.
+  const isDuringFault = ({ atMs, answeredMs }: ClientEvent) => Math.max(atMs, answeredMs) >= activeMs && atMs <= untilMs
   const replicated = logs.filter(it => it.replicas.includes(broker) && it.topic === (topic ?? it.topic))
   const hashes = new Set(replicated.map(it => nameHash(it.topic)))
   if (follower !== undefined) {
     // Only these requests wait for followers. A fetch returns when they have caught up, which may be after the fault.
     const isHit =
-      produced.some(it => it.acks < 0 && hashes.has(it.topic) && it.atMs >= fromMs && it.atMs <= untilMs) ||
+      produced.some(it => it.acks < 0 && hashes.has(it.topic) && isDuringFault(it)) ||
       history.fetched.some(it => hashes.has(it.topic) && it.atMs >= fromMs)
     return isHit
       ? undefined
@@ -83,7 +86,7 @@ function findMiss({ planned, sentence, fromMs, untilMs }: Disruption, { history,
   }
   // A leader that is cut off can lose only the records that it acknowledges meanwhile, without its followers.
   const unreplicated = produced.filter(it => cut !== undefined && it.broker === broker && it.acks >= 0)
-  if (unreplicated.length > 0 && !unreplicated.some(it => it.atMs >= fromMs && it.atMs <= untilMs))
+  if (unreplicated.length > 0 && !unreplicated.some(isDuringFault))
     return `This fault missed the application, which does not use acks=all but sent no record to that broker meanwhile: ${sentence}`
   const events = [...produced, ...history.fetched, ...history.commitRequests, ...history.assignments]
   const isHit = events.some(it => it.broker === broker || hashes.has(it.topic))

@@ -124,9 +124,14 @@ describe.each([
     ['an aborted transaction', [a, { ...b, ...inTransaction }, ended(26, entryKinds.abortTransaction)], {}],
     ['an open transaction', [a, { ...b, ...inTransaction }], {}],
     ['acks=1 only before and after a split', [a, b].map(it => ({ ...it, broker: 2, acks: 1 })), { disruptions: [split] }],
+    [
+      'acks=1 while a split was not yet in effect',
+      [a, sent('a', 0, 11, { timestamp: 5 }), b].map(it => ({ ...it, broker: 2, acks: 1 })),
+      { disruptions: [{ ...split, activeMs: 12_000 }] },
+    ],
     ['a fault without a hit', [a, b], { disruptions: [{ ...fault, miss: 'It never hit.' }] }],
     ['an unused broker', [a, b], { disruptions: [{ ...fault, planned: { ...planned, fault: { broker: 3, kill: true } } }] }],
-    ['a slow follower and acks=1', [a, sent('a', 0, 15, { acks: 1 }), b], { disruptions: [slowFollower] }],
+    ['a slow follower and acks=1', [a, sent('a', 0, 15, { acks: 1, timestamp: 5 }), b], { disruptions: [slowFollower] }],
   ])('is inconclusive with %s', (_, entries, more) => {
     expect(run(expectation, 'ab', entries, more).state).toBe('unknown')
   })
@@ -140,6 +145,13 @@ it.each([
   ['a', [sent('a', -1, 5, { acks: 0, code: unanswered })], 'unknown: No record was acknowledged, the first sent with acks=0'],
 ])('lost, case %#: %j', (out, entries, wanted) => {
   expect(told(run(never('lost'), out, entries))).toContain(wanted)
+})
+
+it.each([
+  ['a record that was produced again', 24, 'missed: 1 of 3 acknowledged records is not in the log, first in out-0 at offset 1'],
+  ["an idempotent producer's retry", 25, 'met'],
+])('lost, if the same offset is acknowledged for %s', (_, timestamp, wanted) => {
+  expect(told(run(never('lost'), 'ab', [a, sent('b', 1, 15, { timestamp }), b]))).toContain(wanted)
 })
 
 it.each([
