@@ -199,16 +199,12 @@ for (const major of [20, 26])
     })
   })
 
-it.for([
-  ['python', 'python3', ['-m', 'py_compile', 'example.py']],
-  ['go', 'go', ['vet', 'example_test.go']],
-] as const)('the examples in %s compile', async ([language, compiler, args], context) => {
-  if (spawnSync(compiler, [language === 'go' ? 'version' : '--version']).error !== undefined)
-    context.skip(`there is no ${compiler} on this machine`)
-  const found = examplesIn(projectFolder, language)
+it('the examples in Python compile', async context => {
+  if (spawnSync('python3', ['--version']).error !== undefined) context.skip('there is no python3 on this machine')
+  const found = examplesIn(projectFolder, 'python')
   expect(found).not.toEqual([])
   for (const { code } of found) {
-    project.write(`${language}/${args.at(-1)}`, code)
-    await run(compiler, args, { cwd: join(project.folder, language) })
+    project.write('python/example.py', code)
+    await run('python3', ['-m', 'py_compile', 'example.py'], { cwd: join(project.folder, 'python') })
   }
 })

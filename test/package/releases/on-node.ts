@@ -64,7 +64,8 @@ async function runExample(project: UserProject, node: string, { path }: Script, 
   const [orders, bills] = [`orders${suffix}`, `bills${suffix}`]
   if (compiled.includes('localhost:9092') && !code.includes('createTopics'))
     await admin.createTopics([{ name: orders }, { name: bills }])
-  if (!code.includes('.subscribe(')) {
+  // An example with waits ends by itself, and fails if one of them times out.
+  if (!code.includes('.subscribe(') || code.includes('.waitForConsumed(')) {
     await run(node, [file], project.place)
     if (compiled.includes('localhost:9092') && code.includes('.send('))
       expect(await admin.listOffsets([{ topic: orders, partition: 0 }], 'latest')).toMatchObject([{ offset: 1 }])
