@@ -178,7 +178,7 @@ export class RecordWriter {
     const time = keepTimestamp && timestampMs !== undefined ? { timestamp: timestampMs } : {}
     const acknowledged = this.#written.send(partition, item.record, item.line)
     const sending = this.#producer.send({ topic, partition, key, value, headers, ...time }).then(where => {
-      acknowledged()
+      acknowledged({ offset: where.offset, producerId: this.#producerId })
       onAcknowledged?.(item, where)
     })
     this.#flow.add(sending, payloadBytes(item.record))

@@ -2,6 +2,8 @@ import type { Crc32c } from '../../broker-core/kafka/env/codec.ts'
 import type { ImportPosition } from '../contract/views/transfer.ts'
 import type { ImportedRecord } from './imported-record.ts'
 
+type LastRecord = NonNullable<ImportPosition['partitions'][number]['last']>
+
 interface PartitionState {
   /** Acknowledged records, including those of earlier runs, and their checksum. */
   records: number
@@ -11,6 +13,7 @@ interface PartitionState {
   acknowledged: number
   /** Checksum of all records sent, acknowledged or not. */
   sentSum: number
+  last?: LastRecord | undefined
 }
 
 interface OpenLine {
@@ -34,8 +37,8 @@ export class WrittenRecords {
 
   constructor(crc32c: Crc32c, earlier: ImportPosition['partitions'], partitionCount: number) {
     this.#crc32c = crc32c
-    for (const { partition, records, sum } of earlier) {
-      this.#partitions.set(partition, { records, sum, sentSum: sum, sent: 0, acknowledged: 0 })
+    for (const { partition, records, sum, last } of earlier) {
+      this.#partitions.set(partition, { records, sum, last, sentSum: sum, sent: 0, acknowledged: 0 })
       this.records += records
     }
     // Any position may be the last one before a crash, so it also lists partitions that have no records yet.
@@ -43,7 +46,7 @@ export class WrittenRecords {
   }
 
   /** Registers a record as in flight. Call the returned function when it is acknowledged. */
-  send(partition: number, record: ImportedRecord, line: number): () => void {
+  send(partition: number, record: ImportedRecord, line: number): (last: LastRecord) => void {
     const state = this.#stateOf(partition)
     const sum = recordSum(this.#crc32c, record, state.sentSum)
     state.sentSum = sum
@@ -51,7 +54,8 @@ export class WrittenRecords {
     const open = { line, isDone: false }
     this.#lines.push(open)
     this.#lastLine = line
-    return () => {
+    return last => {
+      state.last = last
       state.acknowledged += 1
       state.records += 1
       state.sum = sum
@@ -69,11 +73,12 @@ export class WrittenRecords {
   /** `isFinal` means that no more records will be sent, so a partition without in-flight records has an exact count. */
   partitions(isFinal: boolean): ImportPosition['partitions'] {
     const named = [...this.#partitions].filter(([, { records, sent }]) => !isFinal || records + sent > 0)
-    return named.map(([partition, { records, sum, sent, acknowledged }]) => ({
+    return named.map(([partition, { records, sum, sent, acknowledged, last }]) => ({
       partition,
       records,
       sum,
       unsureAfter: isFinal && sent === acknowledged ? null : acknowledged,
+      ...(last && { last }),
     }))
   }
 

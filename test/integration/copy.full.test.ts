@@ -163,7 +163,7 @@ describe('a copy', () => {
   })
 
   it.each([
-    ['keyless', { 'cleanup.policy': 'compact' }, { key: null }, 'takes no record without a key'],
+    ['keyless', { 'cleanup.policy': 'compact' }, { key: null }, 'rejects records without a key'],
     ['large', { 'max.message.bytes': '1000' }, { value: 'x'.repeat(1_000) }, '(max.message.bytes)'],
     ['early', { 'message.timestamp.before.max.ms': '3600000' }, { timestamp: 5 }, '(message.timestamp.before.max.ms)'],
   ])('writes nothing if the target would refuse a record, or leaves that out: %s', async (topic, configs, odd, reason) => {
@@ -249,7 +249,7 @@ describe('an interrupted copy', () => {
     const { rest } = await copy('anew', { ratePerSecond: 100 }, stop('anew'))
     await target.bench.call('topics.delete', { connection: 'local', topics: ['anew'] })
     await create(target, 'anew', 1)
-    expect((await copy('anew', { continueFrom: rest })).failure).toContain('to which the copy began is not in the target')
+    expect((await copy('anew', { continueFrom: rest })).failure).toContain('was deleted or recreated')
   })
 
   it('continues from the file that a killed command leaves, although the target has forgotten its producer', async () => {

@@ -21,6 +21,11 @@ export const copyPosition = z.object({
   /** The ranges that have not been read yet. */
   ranges,
   offsetsTotal: count,
+  /** The last batch that was read from each partition, which reveals a log that was rolled back. */
+  lastRead: z
+    .array(z.object({ partition, offset, leaderEpoch: z.number().int() }))
+    .max(10_000)
+    .optional(),
   /** The records in `ranges` that are already in the target, as pairs of partition and offset. */
   arrived: z.array(z.tuple([partition, offset])).max(1_000_000),
   /** Records that may have been sent after those of `written`, in order, each as its partition, offset and target partition. */

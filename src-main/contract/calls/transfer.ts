@@ -94,6 +94,8 @@ export const importPosition = z.object({
         sum: count,
         /** After this many records of the last run, further ones may have been written. Null if there are none. */
         unsureAfter: count.nullable(),
+        /** The last acknowledged record, which reveals a log that was rolled back. */
+        last: z.object({ offset: count, producerId: count }).optional(),
       }),
     )
     .max(10_000)

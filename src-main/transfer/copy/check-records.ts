@@ -16,7 +16,7 @@ export interface CheckedRecords {
 }
 
 export const damagedReason = 'the source has damaged bytes in their place'
-const rejectedHint = 'Change that setting of the target, or leave such records out.'
+const rejectedHint = 'Change that setting of the target, or skip such records.'
 
 /** Transforms the records of a copy, and counts those that are skipped. The preview and the copy share it, so they always agree. */
 export async function checkRecords(

@@ -76,7 +76,7 @@ export class CopiedSchemas {
       if (this.#target === null)
         throw refused(
           `the records use schema ${used.schema.id}, but the target has no schema registry`,
-          `Give it one. ${copyWithoutSchemasHint}`,
+          `Add one to its connection. ${copyWithoutSchemasHint}`,
           'SCHEMAS_UNAVAILABLE',
         )
       used.inTarget = await findOrRegisterSchema(
@@ -118,8 +118,8 @@ export class CopiedSchemas {
   /** Warnings about the records seen so far. */
   notes(): string[] {
     if (!this.#finder.hasRejected) return []
-    const why = this.#source === null ? 'no registry of the source is known' : 'no schema of the source fits them'
-    return [`Some records seem to name a schema, but ${why}. Their bytes stay as they are.`]
+    const why = this.#source === null ? 'the source has no schema registry' : 'no schema of the source fits them'
+    return [`Some records seem to have a schema ID, but ${why}. Their bytes are copied unchanged.`]
   }
 
   #used(): UsedSchema[] {
@@ -159,7 +159,7 @@ export class CopiedSchemas {
     const problem = problems.find(it => !it.isMissing)?.problem
     if (problem !== undefined)
       throw refused(
-        `cannot fetch ${framing.name} from the registry of the source: ${problem}`,
+        `cannot fetch ${framing.name} from the source registry: ${problem}`,
         copyWithoutSchemasHint,
         'SCHEMAS_UNAVAILABLE',
       )

@@ -26,7 +26,7 @@ export function withCounts(position: CopyPosition, counts: ReadonlyMap<number, n
     further.set(target, Math.max(0, left - 1))
   }
   const beyond = [...further].find(([, left]) => left > 0)
-  if (beyond !== undefined) throw unknownOutcome(beyond[0], 'the copy went on after this position')
+  if (beyond !== undefined) throw unknownOutcome(beyond[0], 'the copy continued past this position')
   const counted = partitions.map(it => ({ ...it, records: counts.get(it.partition) ?? it.records }))
   return { ...position, arrived, sending: inFlight, written: { ...position.written, partitions: counted } }
 }
@@ -63,7 +63,8 @@ async function lastInLog(
   const { topic } = request.to
   const fromOffset = position.targetEnds[partition] ?? 0
   const [bounds] = await offsetRanges(client, [{ topic, partition }], { signal })
-  if (bounds === undefined || bounds.startOffset > fromOffset) throw unknownOutcome(partition, 'records were deleted there since')
+  if (bounds === undefined || bounds.startOffset > fromOffset)
+    throw unknownOutcome(partition, 'records have since been deleted there')
   let last = -1
   const onChunk = ({ batches }: FetchedChunk) => {
     for (const batch of batches)
@@ -82,10 +83,15 @@ const unknownOutcome = (partition: number, reason = 'its leader has lost some th
     'Compare the end of the target with the source, and copy what is missing as a range.',
   )
 
+export function withLastRead(position: CopyPosition, round: Pick<Round, 'lastRead'>): CopyPosition {
+  const byPartition = new Map([...(position.lastRead ?? []), ...round.lastRead].map(it => [it.partition, it]))
+  return { ...position, lastRead: [...byPartition.values()] }
+}
+
 /** Returns the position after a round was written. `duplicates` counts its records that an earlier run had already copied. */
 export function advancePosition(
   before: CopyPosition,
-  round: Round,
+  round: Pick<Round, 'ranges' | 'expired'>,
   leftOut: CopyPosition['leftOut'],
   duplicates: number,
 ): CopyPosition {

@@ -10,13 +10,14 @@ import type { ImportedRecord } from '../imported-record.ts'
 import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitioner.ts'
 import { openWriter, type RecordWriter } from '../record-writer.ts'
 import { assertSameCluster } from '../arrived-records.ts'
-import { advancePosition, resolveInFlight, withCounts } from './copy-position.ts'
+import { advancePosition, resolveInFlight, withCounts, withLastRead } from './copy-position.ts'
 import { readRounds, type Round } from './copy-source.ts'
 import { type CopyTarget, createTarget, limitOf } from './copy-target.ts'
 import type { CopyContext } from './copy-context.ts'
 import { type CopyCheck, checkCopy } from './preview-copy.ts'
 import { checkRecords } from './check-records.ts'
 import { countOffsets } from '../../records/search/record-selection.ts'
+import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
 
 const progressIntervalMs = 250
 /** The batch size limit if the target's limit is unknown. */
@@ -42,7 +43,7 @@ export async function copyRecords(context: CopyContext, reports: CopyReports): P
     const failure = toFailure(error)
     if (failure.code === 'BUG') throw error
     const summary =
-      records === 0 ? 'No record is known to be copied.' : `${plural(records, 'record was', 'records were')} copied.`
+      records === 0 ? 'No records are known to have been copied.' : `${plural(records, 'record was', 'records were')} copied.`
     const side = copy.failedSide()
     if (side === undefined) throw error
     // The default hint for a timeout promises retries, which a copy doesn't make.
@@ -128,6 +129,7 @@ class RunningCopy {
     const { request, signal } = context
     if (this.#position !== undefined) assertSameTarget(this.#position, check.target, request.to.topic)
     if (check.problem !== undefined) throw check.problem
+    if (this.#position !== undefined) await assertSameLogs(context, this.#position)
     const earlier = this.#position && (await resolveInFlight(context, this.#position))
     await check.schemas.register(true)
     const target = check.target.exists ? check.target : await createTarget(context, check.target)
@@ -151,7 +153,7 @@ class RunningCopy {
   }
 
   async #write({ check, target, writer, partitionOf, targetEnds }: WriteState, round: Round): Promise<void> {
-    const before = this.#position as CopyPosition
+    const before = withLastRead(this.#position as CopyPosition, round)
     const arrived = new Set(before.arrived.map(it => it.join(' ')))
     const fresh = round.records.filter(it => arrived.size === 0 || !arrived.has(`${it.partition} ${it.record.offset}`))
     const { kept, leftOut, refusal } = await checkRecords(this.#context, { target, codec: check.codec }, fresh)
@@ -216,9 +218,15 @@ async function assertSameClusters({ source, target, signal }: CopyContext, posit
   await assertSameCluster(target.client, { role: 'target', clusterId: position.written.clusterId }, signal)
 }
 
+async function assertSameLogs({ source, target, request, signal }: CopyContext, position: CopyPosition): Promise<void> {
+  const written = marksOfWritten(position.written)
+  await assertNotRolledBack({ client: target.client, topic: request.to.topic, role: 'target', signal }, written)
+  await assertNotRolledBack({ client: source.client, topic: request.topic, role: 'source', signal }, position.lastRead ?? [])
+}
+
 function assertSameTarget({ targetId }: CopyPosition, { id }: CopyTarget, topic: string): void {
   if (id === null || isOtherTopic({ id: targetId ?? undefined }, id))
-    throw refused(`the topic ${topic} to which the copy began is not in the target`, 'Begin the copy again.')
+    throw refused(`cannot resume: the target topic ${topic} was deleted or recreated`, 'Start again from the beginning.')
 }
 
 function createWriter(

@@ -2,6 +2,7 @@ import { offsetRanges } from '../../../broker-core/client/admin/offsets.ts'
 import { type FetchedChunk, readRanges } from '../../../broker-core/client/reading/read-ranges.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
+import type { CopyPosition } from '../../contract/views/copy.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 import { endOf, sizeOf } from '../../formats/log-record.ts'
 import type { RecordSearch } from '../../records/search/record-search.ts'
@@ -14,6 +15,7 @@ import {
 } from '../../records/search/record-selection.ts'
 import type { CopyContext, CopyRanges, SourceRecord } from './copy-context.ts'
 import { findOpenTransactions, lookUpOffsets } from '../../records/reading/offset-lookups.ts'
+import { type FetchedBatch, isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 
 /** A copy reads committed records only. */
 const toSelection = ({ request }: CopyContext): RecordSelection => ({ ...request, isolation: 'read-committed' })
@@ -65,6 +67,8 @@ async function describeUnavailable({ source: { client }, request, signal }: Copy
   return notes
 }
 
+type BatchMark = NonNullable<CopyPosition['lastRead']>[number]
+
 /** Records that are written together. */
 export interface Round {
   /** In offset order within each partition. A record with `damage` represents a range that can't be read. */
@@ -73,6 +77,7 @@ export interface Round {
   readonly ranges: readonly OffsetRange[]
   /** The number of offsets, since the last round, that were deleted before they could be read. */
   readonly expired: number
+  readonly lastRead: readonly BatchMark[]
 }
 
 /** A round ends at the first of these three limits. Reading pauses until the round has been processed. */
@@ -98,6 +103,7 @@ class RoundReader {
   readonly #search: RecordSearch
   /** For each range, the first offset that isn't part of a round yet. */
   readonly #next: Map<OffsetRange, number>
+  readonly #lastRead = new Map<number, BatchMark>()
   #round = newRound()
   #isOver = false
 
@@ -146,6 +152,11 @@ class RoundReader {
   async #readChunk(range: OffsetRange, chunk: FetchedChunk): Promise<boolean> {
     if (this.#isOver) return false
     await this.#skip(range, chunk.from)
+    const last = chunk.batches.findLast((it): it is FetchedBatch => !isDamaged(it) && it.header.baseOffset < chunk.to)
+    if (last !== undefined) {
+      const offset = Math.min(last.lastOffset, chunk.to - 1)
+      this.#lastRead.set(chunk.partition, { partition: chunk.partition, offset, leaderEpoch: last.header.leaderEpoch })
+    }
     const found: SourceRecord[] = []
     const flush = async () => {
       for (const one of found.splice(0)) {
@@ -177,7 +188,8 @@ class RoundReader {
   async #pass(): Promise<boolean> {
     const { records, expired } = this.#round
     const left = [...this.#next].map(([range, fromOffset]) => ({ ...range, fromOffset }))
-    const goesOn = await this.#take({ records, expired, ranges: left.filter(it => it.fromOffset < it.toOffset) })
+    const ranges = left.filter(it => it.fromOffset < it.toOffset)
+    const goesOn = await this.#take({ records, expired, ranges, lastRead: [...this.#lastRead.values()] })
     this.#isOver ||= !goesOn
     this.#round = newRound()
     return !this.#isOver

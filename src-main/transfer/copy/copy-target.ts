@@ -104,13 +104,13 @@ export function createTargetCheck(target: CopyTarget, options: SendOptions): (re
   const checksTimes = options.keepTimestamp && !usesLogAppendTime(target)
   const isCompacted = hasPolicy(target, 'compact')
   return record => {
-    if (isCompacted && record.key === null) return 'the target is compacted and takes no record without a key'
-    if (isLarger(record, bytesMax, options)) return `the target takes no record over ${formatBytes(bytesMax)} (max.message.bytes)`
+    if (isCompacted && record.key === null) return 'the target is compacted and rejects records without a key'
+    if (isLarger(record, bytesMax, options)) return `the target rejects records over ${formatBytes(bytesMax)} (max.message.bytes)`
     if (!checksTimes || record.timestampMs < 0) return undefined
     if (options.nowMs - record.timestampMs > beforeMs)
-      return `the target takes no time more than ${formatDuration(beforeMs)} ago (message.timestamp.before.max.ms)`
+      return `the target rejects timestamps more than ${formatDuration(beforeMs)} in the past (message.timestamp.before.max.ms)`
     if (record.timestampMs - options.nowMs > afterMs)
-      return `the target takes no time more than ${formatDuration(afterMs)} ahead (message.timestamp.after.max.ms)`
+      return `the target rejects timestamps more than ${formatDuration(afterMs)} in the future (message.timestamp.after.max.ms)`
     return undefined
   }
 }

@@ -18,8 +18,8 @@ export async function withMasking(
   const { masking, topic, continueFrom } = request
   if (continueFrom !== undefined && (masking === undefined) !== (continueFrom.masking === undefined))
     throw refused(
-      'this copy cannot be resumed, because it was begun with other pseudonyms',
-      'Delete its records, and begin it again.',
+      'this copy cannot be resumed, because it was started with different pseudonyms',
+      'Delete its records, and start again.',
     )
   if (masking === undefined) return context
   const options = { masking, secret: secret(), earlier: continueFrom?.masking }

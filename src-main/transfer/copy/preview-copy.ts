@@ -108,7 +108,7 @@ type Found = Omit<CopyCheck, 'warnings' | 'filterNotes'>
 
 function partitionWarnings({ request }: CopyContext, { target, keepsPartitions, schemas }: Found, sourceCount: number): string[] {
   const counts = `The target has ${plural(target.partitionCount, 'partition')} and the source ${sourceCount}`
-  const elsewhere = 'so producers may send a key to another partition than its copies are in.'
+  const elsewhere = 'so producers may send a key to a different partition than its copied records.'
   if (!keepsPartitions) return request.keepPartition ? [`${counts}, so the key decides where each record goes.`] : []
   if (target.partitionCount === 1) return []
   if (target.partitionCount !== sourceCount) return [`${counts}, ${elsewhere}`]
@@ -120,16 +120,16 @@ function settingWarnings({ request }: CopyContext, { target, counts }: Found): s
     return [
       target.exists
         ? 'This user may not read the settings of the target, so the records were not checked against them.'
-        : 'This user may not read the settings of the source, so the target gets those of its cluster.',
+        : 'This user may not read the settings of the source, so the target gets its cluster’s defaults.',
     ]
   const some = (count: number, one: string, many: string) => `${counts.isWhole ? '' : 'At least '}${plural(count, one, many)}`
   const retention = formatDuration(limitOf(target, 'retention.ms'))
   const warnings: string[] = []
   if (request.keepTimestamp && usesLogAppendTime(target))
-    warnings.push('The target has LogAppendTime, so the records get the time of the copy in place of their own.')
+    warnings.push('The target has LogAppendTime, so the records get the time of the copy instead of their own timestamps.')
   else if (request.keepTimestamp && counts.old > 0)
     warnings.push(
-      `${some(counts.old, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there at once. Raise retention.ms, or do not keep the times.`,
+      `${some(counts.old, 'record is', 'records are')} older than the target’s retention of ${retention}, and may be deleted there immediately. Raise retention.ms, or do not keep the timestamps.`,
     )
   if (target.exists && hasPolicy(target, 'compact') && counts.tombstones > 0)
     warnings.push(

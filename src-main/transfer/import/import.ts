@@ -10,6 +10,7 @@ import { newPartitioner, type PartitionerRules, rulesOfTopic } from '../partitio
 import { openRecordFile, type RecordFile, validateRecords } from './record-file.ts'
 import { openWriter, type RecordWriter } from '../record-writer.ts'
 import { recordSum } from '../written-records.ts'
+import { assertNotRolledBack, marksOfWritten } from '../log-marks.ts'
 
 const progressEveryMs = 250
 
@@ -97,6 +98,7 @@ async function earlierRecords({ client, request, signal }: ImportJob): Promise<E
   const { continueFrom, topic } = request
   if (continueFrom === undefined) return null
   await assertSameCluster(client, { role: 'target', clusterId: continueFrom.clusterId }, signal)
+  await assertNotRolledBack({ client, topic, role: 'target', signal }, marksOfWritten(continueFrom))
   const arrived = await countWrittenRecords({ client, topic, position: continueFrom, signal, unknownOutcome })
   return new EarlierRecords(client.env.crc32c, continueFrom.partitions, arrived)
 }
@@ -111,7 +113,7 @@ const unknownOutcome = (partition: number, reason = 'its leader no longer rememb
 
 interface WrittenPrefix {
   /** The records that were acknowledged in the failed attempt, with their checksum. */
-  readonly certain: { readonly records: number; readonly sum: number }
+  readonly certain: Partitions[number]
   readonly arrived: number
   count: number
   sum: number
@@ -125,9 +127,9 @@ class EarlierRecords {
   constructor(crc32c: Crc32c, partitions: Partitions, arrived: ReadonlyMap<number, number>) {
     this.#crc32c = crc32c
     this.#partitions = new Map(
-      partitions.map(({ partition, records, sum }) => [
-        partition,
-        { certain: { records, sum }, arrived: arrived.get(partition) ?? records, count: 0, sum: 0 },
+      partitions.map(certain => [
+        certain.partition,
+        { certain, arrived: arrived.get(certain.partition) ?? certain.records, count: 0, sum: 0 },
       ]),
     )
   }
@@ -143,9 +145,9 @@ class EarlierRecords {
 
   /** Returns the verified positions. Throws REFUSED if the file has become shorter. */
   end(): Partitions {
-    return [...this.#partitions].map(([partition, { count, arrived, sum }]) => {
+    return [...this.#partitions.values()].map(({ certain, count, arrived, sum }) => {
       if (count < arrived) throw changedFile()
-      return { partition, records: arrived, sum, unsureAfter: null }
+      return { ...certain, records: arrived, sum, unsureAfter: null }
     })
   }
 }

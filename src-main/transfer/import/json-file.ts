@@ -17,7 +17,6 @@ import { readJsonValues } from './json-values.ts'
 import {
   findFields,
   findHeaderFields,
-  shortList,
   dropUnusedFields,
   type KeepOptions,
   type RecordFields,
@@ -25,6 +24,7 @@ import {
   isMillisecondsName,
 } from './known-fields.ts'
 import type { RecordFile } from './record-file.ts'
+import { formatQuotedList } from '../../contract/text/lists.ts'
 
 /** How many values are sampled to detect the fields. */
 const sampleMax = 100
@@ -98,13 +98,13 @@ function detectFields(sample: readonly SampleValue[], names: readonly string[]):
   if (found === undefined || (found.isAmbiguous && found.fields.key === null))
     return {
       fields: wholeValue,
-      unclear: `line ${firstLine} ${names.length === 0 ? 'is not an object' : `has ${shortList(names)}, but no “value”`}`,
+      unclear: `line ${firstLine} ${names.length === 0 ? 'is not an object' : `has ${formatQuotedList(names)}, but no “value”`}`,
     }
   // Later lines may have keys and headers, even if the first ones do not.
   const fields = { ...found.fields, key: found.fields.key ?? 'key', headers: found.fields.headers ?? 'headers' }
   if (found.unknown.length === 0) return { fields, unclear: null }
   const line = sample.find(it => it.names.some(name => found.unknown.includes(name)))?.line ?? firstLine
-  const unclear = `line ${line} has ${shortList(found.unknown)}: records have no such fields`
+  const unclear = `line ${line} has ${formatQuotedList(found.unknown)}: records have no such fields`
   return { fields: found.fields.key === null ? wholeValue : fields, unclear }
 }
 
@@ -240,7 +240,9 @@ function namedHeader(parts: Parts, style: HeaderStyle): ImportedHeader {
   const header = pairedHeader([parts.get(name ?? '') ?? '', parts.get(value ?? '') ?? 'null'], isBase64 ? 'base64' : style)
   const isNull = parts.get('value') === 'null' && !unknown.some(field => /value/i.test(field))
   if (value === undefined && unknown.length > 0 && !isNull)
-    throw new Error(`the header “${header.key}” has ${shortList(unknown)}, but no “value”. Rename the field that holds its value`)
+    throw new Error(
+      `the header “${header.key}” has ${formatQuotedList(unknown)}, but no “value”. Rename the field that holds its value`,
+    )
   return header
 }
 

@@ -106,11 +106,3 @@ export const dropUnusedFields = (fields: RecordFields, { keepPartition, keepTime
   partition: keepPartition ? fields.partition : null,
   timestamp: keepTimestamp ? fields.timestamp : null,
 })
-
-/** Lists the first few names for a message. */
-export function shortList(some: readonly string[]): string {
-  const shown = some.slice(0, 4).map(name => `“${name.slice(0, 40)}”`)
-  const rest = some.length > shown.length ? [`${some.length - shown.length} more`] : []
-  const all = [...shown, ...rest]
-  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`
-}

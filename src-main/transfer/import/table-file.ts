@@ -6,8 +6,9 @@ import { badInput } from '../../base/failures.ts'
 import type { TextFile } from '../../base/text-file.ts'
 import { ColumnKinds, columnNames, createRowConverter, type CsvTable, SpreadsheetTraces } from './csv-record.ts'
 import type { ImportedRecord } from '../imported-record.ts'
-import { countKnown, findFields, shortList, dropUnusedFields, type KeepOptions, type RecordFields } from './known-fields.ts'
+import { countKnown, findFields, dropUnusedFields, type KeepOptions, type RecordFields } from './known-fields.ts'
 import type { ReadRecord, RecordFile } from './record-file.ts'
+import { formatQuotedList } from '../../contract/text/lists.ts'
 
 /** Opens a CSV table, whose column names say what each column contains. */
 export async function openTableRecords(file: TextFile, reading: ImportParseOptions, keep: KeepOptions): Promise<RecordFile> {
@@ -49,7 +50,7 @@ export async function openTableRecords(file: TextFile, reading: ImportParseOptio
       unclearTotal(rows),
     findings: () => ({
       warnings: [
-        ...(found.unused.length === 0 ? [] : [`Not imported: ${shortList(found.unused)}.`]),
+        ...(found.unused.length === 0 ? [] : [`Not imported: ${formatQuotedList(found.unused)}.`]),
         ...traces.warnings(),
         ...times.notes,
       ],
@@ -87,7 +88,7 @@ function detectFields(names: readonly string[], { head }: TableLayout, sample: s
   const found = findFields(names)
   if (found === undefined)
     return whole(
-      `there is no column “value” (line ${head.number} has ${shortList(names)})`,
+      `there is no column “value” (line ${head.number} has ${formatQuotedList(names)})`,
       names.find(it => it.toLowerCase() === 'key') ?? null,
     )
   const { fields, unknown } = found
@@ -96,7 +97,7 @@ function detectFields(names: readonly string[], { head }: TableLayout, sample: s
   const unclear = isAltered
     ? 'Redpanda Console replaces every comma with a semicolon in CSV: export as JSON instead'
     : found.isAmbiguous && unknown.length > 0
-      ? `the value could be ${shortList([(fields.value as { field: string }).field])}, or the whole row with ${shortList(unknown)}`
+      ? `the value could be ${formatQuotedList([(fields.value as { field: string }).field])}, or the whole row with ${formatQuotedList(unknown)}`
       : null
   return { fields, unclear, unused: unknown }
 }

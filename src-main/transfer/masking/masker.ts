@@ -1,6 +1,6 @@
 import type { KeepRule, Masking, MaskingState, MaskRule } from '../../contract/masking.ts'
 import type { MaskReport } from '../../contract/slice-contents.ts'
-import { listFields } from '../../contract/text/mask-report.ts'
+import { formatList } from '../../contract/text/lists.ts'
 import type { LeftOutRecords } from '../../contract/views/masking.ts'
 import { Domains } from './domains.ts'
 import { Unmaskable, type FieldNode, type FieldVisitor } from './field-node.ts'
@@ -95,7 +95,7 @@ export class Masker {
   #warn({ name, tree }: TopicSurvey, report: MaskReport): string[] {
     const fields = [...tree.root.descendants()].filter(it => it.isMasked && it.stats.values >= 20)
     const list = (has: (stats: FieldNode['stats']) => boolean) =>
-      listFields([...new Set(fields.filter(it => has(it.stats)).map(it => it.path))], 5)
+      formatList([...new Set(fields.filter(it => has(it.stats)).map(it => it.path))], 5)
     const counters = list(it => it.smallSteps > it.values * 0.8)
     const small = list(it => it.distinct.count <= Math.min(100, it.values / 3))
     const nameOf = (node: FieldNode) => `${node.tree.topic}:${node.path}`

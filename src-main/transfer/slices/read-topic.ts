@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { type AnswerBatch, isDamaged, type FetchedBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { isOtherTopic, topicRecreated } from '../../../broker-core/client/reading/read-partition.ts'
 import { readRanges, type FetchedChunk } from '../../../broker-core/client/reading/read-ranges.ts'
@@ -82,6 +83,11 @@ export async function readChunks(
 ): Promise<void> {
   const finished = new AbortController()
   let last = Promise.resolve(true)
+  async function deliver(chunk: FetchedChunk): Promise<boolean> {
+    // Masking all chunks of a response in one go can take so long that the worker counts as stuck.
+    await setImmediate()
+    return !finished.signal.aborted && (await onChunk(chunk))
+  }
   try {
     await readRanges({
       client,
@@ -91,8 +97,7 @@ export async function readChunks(
       known: { id: topic.topicId },
       signal: AbortSignal.any([signal, finished.signal]),
       idleTimeoutMs: timeoutMs,
-      onChunk: chunk =>
-        (last = last.then(async shouldContinue => shouldContinue && !finished.signal.aborted && (await onChunk(chunk)))),
+      onChunk: chunk => (last = last.then(shouldContinue => shouldContinue && deliver(chunk))),
     })
   } finally {
     finished.abort()

@@ -12,6 +12,7 @@ import { getUint32 } from '../../../broker-core/kafka/base/bytes/big-endian.ts'
 import { openRecords, type RecordCursor } from '../../../broker-core/kafka/records/record-reader.ts'
 import { type Framing, framingOf, headerFraming } from '../../formats/decoders/schemas/framings.ts'
 import { hasTopicSubject, isNumberSize, SchemaIdFinder } from '../../formats/decoders/schemas/schema-ids.ts'
+import { formatList } from '../../contract/text/lists.ts'
 
 export interface SchemaCollector {
   /** Collects the schema ids that the records reference. */
@@ -86,10 +87,7 @@ function noteNoRegistry({ note }: SliceContext, named: ReadonlyMap<string, reado
 function noteProblems({ note }: SliceContext, part: SchemaUsage, problems: FetchedSchemas['problems']): void {
   const names = new Map(part.all())
   const own = problems.filter(({ key }) => names.has(key))
-  const listed = (some: typeof own) => {
-    const first = some.slice(0, 3).map(({ key }) => names.get(key))
-    return `${first.join(', ')}${some.length > first.length ? ` and ${some.length - first.length} more` : ''}`
-  }
+  const listed = (some: typeof own) => formatList(some.flatMap(({ key }) => names.get(key) ?? []))
   const missing = own.filter(it => it.isMissing)
   const failed = own.filter(it => !it.isMissing)
   if (missing.length > 0) note(`The registry does not have what records seem to name for ${part.subject}: ${listed(missing)}.`)

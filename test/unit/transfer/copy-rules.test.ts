@@ -40,6 +40,6 @@ describe('the position of a copy', () => {
   })
 
   it('is rejected if the target has more records than were in flight', () => {
-    expect(() => withCounts(position, new Map([[0, 13]]))).toThrow('the copy went on after this position')
+    expect(() => withCounts(position, new Map([[0, 13]]))).toThrow('the copy continued past this position')
   })
 })

@@ -6,6 +6,7 @@ import { crc32 } from '../../../../broker-core/kafka/env/node/checksum.ts'
 import { badInput, notFound } from '../../../base/failures.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import { contentsPath, piecesMax, unpackedBytesAlwaysAllowed } from './table-of-contents.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** The zip file that contains a bundle's table of contents. */
 export interface Archive {
@@ -116,10 +117,7 @@ async function readInnerBundle({ path, depth }: Layer, zip: ZipFile, files: read
   return await orDamaged(path, entry.fileName, () => readEntry(zip, entry))
 }
 
-function listed(names: readonly string[]): string {
-  const first = names.slice(0, 3).map(name => JSON.stringify(name.slice(0, 200)))
-  return first.join(', ') + (names.length > first.length ? ` and ${names.length - first.length} more` : '')
-}
+const listed = (names: readonly string[]): string => formatList(names.map(name => JSON.stringify(name.slice(0, 200))))
 
 function archiveFailure(path: string, error: unknown): FailureError {
   if (error instanceof FailureError) return error
