@@ -1,4 +1,3 @@
-import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AnyHandler, Write } from '../base/calls/dispatcher.ts'
 import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'
@@ -7,6 +6,7 @@ import { once, oncePer } from '../base/once.ts'
 import type { Transport } from '../contract/calls/common.ts'
 import type { ApiContext, ApiOptions, Workbench } from './workbench.ts'
 import type { CallName } from '../contract/contract.ts'
+import { removeLocalHistory } from '../local-cluster/local-history.ts'
 
 /** The implementation of the contract, shared by all transports. Nothing is loaded before the first operation that needs it. */
 export interface Api {
@@ -100,7 +100,8 @@ export function openApi(options: ApiOptions): Api {
     context.state.emptiedGroups = new Set()
     // In this order and in one step: the old monitor writes when it stops, and a window may start a new one at any moment.
     context.state.onReplaced?.(event)
-    removeLocalHistory(context)
+    // Also needed without a workbench, because the files may be from an earlier run with a UI.
+    removeLocalHistory(context.dataDirectory, context.reportProblem)
   })
   return {
     dispatcher: transport =>
@@ -126,15 +127,6 @@ export function openApi(options: ApiOptions): Api {
     get workbench() {
       return context.workbench.started
     },
-  }
-}
-
-/** Also needed without a workbench, because the files may be from an earlier run with a UI. */
-function removeLocalHistory({ dataDirectory, reportProblem }: ApiContext): void {
-  try {
-    for (const kind of ['lag-history', 'timeline']) rmSync(join(dataDirectory, kind, 'local'), { recursive: true, force: true })
-  } catch (error) {
-    reportProblem(`could not delete the history of the previous cluster: ${(error as Error).message}`)
   }
 }
 

@@ -37,7 +37,7 @@ const anyCertificate: TlsOptions = { rejectUnauthorized: false }
 
 const sentences: Readonly<Partial<Record<NetworkErrorKind, string>>> = {
   refused: 'refuses connections: nothing is listening there, or a firewall rejects them',
-  timeout: `did not answer within ${probeTimeoutMs / 1_000} s: a firewall may be blocking it`,
+  timeout: `did not respond within ${probeTimeoutMs / 1_000} s: a firewall may be blocking it`,
   unreachable: 'cannot be reached from this network',
   'not-found': 'cannot be found: check the host name',
   reset: 'closed the connection immediately',

@@ -39,7 +39,7 @@ const partitionOf = ({ topic, partition }: Fields): string => (topic === undefin
 
 function deadLetterObstacle({ reason, to }: Fields): string {
   const texts: Readonly<Record<string, string>> = {
-    unnamed: 'the group no longer names a topic for them',
+    unnamed: 'the group no longer has a dead-letter topic',
     internal: `the name ${to} is reserved, because it begins with __`,
     prefix: `the name ${to} does not begin with the value of errors.deadletterqueue.topic.name.prefix`,
     missing: `the topic ${to} does not exist; create it with errors.deadletterqueue.group.enable=true`,
@@ -52,16 +52,16 @@ function deadLetterObstacle({ reason, to }: Fields): string {
 const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
   'access.refused': ({ client, clientId, operation, resource, resourceType, user }) =>
     `refused ${user}${clientId ? ` (client ${clientId})` : ''} at ${client}: no permission for ${operation} on the ${String(resourceType).toLowerCase()} ${resource}`,
-  'certificate.refused': ({ error, listener }) => `keeps the old certificate of listener ${listener}: ${error}`,
-  'broker.controller-unavailable': ({ error }) => `cannot reach the controller and keeps trying: ${error}`,
+  'certificate.refused': ({ error, listener }) => `is still using the old certificate of listener ${listener}: ${error}`,
+  'broker.controller-unavailable': ({ error }) => `cannot reach the controller and is retrying: ${error}`,
   'broker.failed': ({ error, message }) => `has failed: ${message ?? error}`,
   'broker.heartbeat-refused': ({ error }) => `the controller rejected its heartbeat: ${error}`,
   'broker.kill-failed': ({ error }) => `did not shut down cleanly: ${error}`,
   'broker.registration-refused': ({ error }) => `could not register with the controller: ${error}`,
   'connection.peer-failed': ({ address, error, listener, node, role }) =>
-    `cannot connect to ${node === undefined ? `a ${role}` : `${role} ${node}`}${address ? ` at ${address}` : ''} on listener ${listener}, and keeps trying: ${error}`,
+    `cannot connect to ${node === undefined ? `a ${role}` : `${role} ${node}`}${address ? ` at ${address}` : ''} on listener ${listener}, and is retrying: ${error}`,
   'controller.failed': ({ error }) => `its controller has failed: ${error}`,
-  'controller.registration-failed': ({ error }) => `its controller could not register and keeps trying: ${error}`,
+  'controller.registration-failed': ({ error }) => `its controller could not register and is retrying: ${error}`,
   'coordinator.append-failed': fields => `could not write to ${partitionOf(fields)}: ${fields['error']}`,
   'coordinator.unknown-records': fields =>
     `skipped ${fields['count']} records of an unknown kind in ${partitionOf(fields)}; a newer version may have written them`,
@@ -71,7 +71,7 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     `wrote no dead letters for the records that the share group ${fields['group']} gave up in offsets ${fields['firstOffset']} to ${fields['lastOffset']} of ${partitionOf(fields)}: ${deadLetterObstacle(fields)}`,
   'replica-directories.refused': ({ error }) => `the controller rejected its choice of log directories: ${error}`,
   'follower.corrupt-records': fields =>
-    `received damaged records of ${partitionOf(fields)}, and fetches them again: ${fields['error']}`,
+    `received damaged records of ${partitionOf(fields)}, and is fetching them again: ${fields['error']}`,
   'follower.out-of-range': fields => `its replica of ${partitionOf(fields)} did not match the leader’s and was corrected`,
   'log-directory.close-failed': ({ directory, error }) => `could not close the log directory ${directory} cleanly: ${error}`,
   'log-directory.open-failed': ({ directory, error }) => `cannot open the log directory ${directory}: ${error}`,
@@ -83,11 +83,11 @@ const sentences: Readonly<Record<string, (fields: Fields) => string>> = {
     `found damage at the end of ${partition} and removed everything from offset ${offset} on`,
   'log.uncleanable': ({ partition, error }) => `cannot compact ${partition}: ${error}`,
   'producer-ids.refused': ({ error }) => `the controller assigned no producer ids: ${error}`,
-  'metadata-log.truncated': ({ file, to }) => `found damage at the end of the metadata log and cut ${file} to ${to} bytes`,
+  'metadata-log.truncated': ({ file, to }) => `found damage at the end of the metadata log and truncated ${file} to ${to} bytes`,
   'raft.fetch-refused': ({ from, error }) => `node ${from} did not send the cluster metadata: ${error}`,
   'raft.majority-lost': () => 'can no longer reach a majority of the controllers',
-  'raft.records-damaged': ({ leader }) => `received damaged cluster metadata from node ${leader}, and fetches it again`,
-  'raft.snapshot-damaged': ({ leader }) => `received a damaged metadata snapshot from node ${leader}, and fetches it again`,
+  'raft.records-damaged': ({ leader }) => `received damaged cluster metadata from node ${leader}, and is fetching it again`,
+  'raft.snapshot-damaged': ({ leader }) => `received a damaged metadata snapshot from node ${leader}, and is fetching it again`,
   'replica-move.corrupt-records': fields =>
     `cannot move ${partitionOf(fields)} to another log directory, because its records are damaged: ${fields['error']}`,
   'request.failed': ({ api, peer, error }) => `could not answer a ${api} request from ${peer}: ${error}`,

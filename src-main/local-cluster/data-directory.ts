@@ -227,7 +227,7 @@ function rebuildClusterFile(dataDirectory: string): RebuiltCluster | undefined {
   const foreign = present.find(it => it.clusterId !== first.clusterId)
   if (foreign !== undefined)
     throw new Error(
-      `cluster.json is damaged, and ${first.folder} and ${foreign.folder} belong to different clusters: move one of them to another place`,
+      `cluster.json is damaged, and ${first.folder} and ${foreign.folder} belong to different clusters: move one of them elsewhere`,
     )
   const voters = latestVoters(present.map(it => join(it.folder, '__cluster_metadata-0')))
   const isVoter = (brokerId: number) => voters === undefined || voters.has(brokerId)

@@ -28,6 +28,10 @@ export interface HostEvents {
   startOver(summary: string): void
 }
 
+/** The app names all its clients, so one with a default id is a program that uses `brokerbench/client`. */
+const isOtherClient = ({ software, client }: BrokerEvent['fields']): boolean =>
+  software !== clientSoftware.clientSoftwareName || /^(producer$|consumer-)/.test(String(client))
+
 export function hostEvents(nowMs: () => number): HostEvents {
   let events = feed<HostEvent>(eventsMax)
   let hasOtherClients = false
@@ -35,8 +39,7 @@ export function hostEvents(nowMs: () => number): HostEvents {
   const states = new Map<number, LocalBrokerView['state']>()
   const add = (brokerId: number, event: BrokerEvent) => {
     if (!ignoredEvents.has(event.event)) events.push({ ...event, atMs: nowMs(), brokerId })
-    if (event.event === 'connection.client' && event.fields['software'] !== clientSoftware.clientSoftwareName)
-      hasOtherClients = true
+    if (event.event === 'connection.client' && isOtherClient(event.fields)) hasOtherClients = true
   }
   return {
     get events() {

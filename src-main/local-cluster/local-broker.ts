@@ -181,7 +181,7 @@ async function maintainReplica(
   try {
     return await running.maintain(request)
   } catch (error) {
-    const message = `broker ${brokerId} ended before it was done: ${(error as Error).message}`
+    const message = `broker ${brokerId} exited before it had finished: ${(error as Error).message}`
     throw new FailureError({ code: 'REFUSED', message }, { cause: error })
   }
 }

@@ -34,6 +34,7 @@ import {
 import { realVolume, type Volume } from './snapshots/linked-copy.ts'
 import { removeLeftovers } from './snapshots/saved-snapshots.ts'
 import { finishEarlierRestore } from './snapshots/swap-brokers.ts'
+import { removeLocalHistory } from './local-history.ts'
 
 /** The reason why the cluster cannot be started, as one line for the user. */
 class ClusterRefusal extends Error {
@@ -77,7 +78,7 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
   const directory = openDirectory(request, env)
   try {
     await removeLeftovers(directory.path)
-    if (directory.file.isResetting) await finishReset(directory)
+    if (directory.file.isResetting) await finishReset(directory, env)
     const securing: SecuringParts = {
       directory,
       nowMs: env.nowMs,
@@ -161,7 +162,8 @@ async function takeControllerPorts(remembered: readonly number[], clientPorts: r
   return await chooseControllerPorts(host, count, isAvailable, clientPorts[0] as number)
 }
 
-async function finishReset(directory: DataDirectory): Promise<void> {
+async function finishReset(directory: DataDirectory, env: LocalClusterEnv): Promise<void> {
+  removeLocalHistory(directory.path, problem => env.notice('warning', 'Data directory', problem))
   try {
     await resetDirectory(directory)
   } catch (error) {
@@ -250,7 +252,7 @@ function withCheckedProperties(shape: ClusterShape, env: LocalClusterEnv): Clust
 function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
   try {
     const onProblem = (problem: string) => env.notice('warning', 'Data directory', problem)
-    finishEarlierRestore(request.dataDirectory, env.lock)
+    finishEarlierRestore(request.dataDirectory, env.lock, onProblem)
     return openDataDirectory(request.dataDirectory, { brokers: request.brokers }, env.lock, onProblem)
   } catch (error) {
     throw error instanceof DataDirectoryError ? new ClusterRefusal(error.message) : error

@@ -105,7 +105,7 @@ async function nextFreePorts(host: string, from: number, count: number, isFree: 
     if (taken.length === 0) return consecutive(first, count)
     first = Math.max(...taken) + 1
   }
-  throw new Error(`no ${count} free ports from ${from} upward`)
+  throw new Error(`cannot find ${count} free ports from ${from} upward`)
 }
 
 /**

@@ -53,7 +53,7 @@ export const serverPropertyDocs: Readonly<Record<string, string>> = {
   'log.flush.offset.checkpoint.interval.ms':
     'How often to record up to which offset each log is safely on disk. Recovery starts from there.',
   'replica.lag.time.max.ms': 'A follower that has not caught up for this long is removed from the in-sync replicas.',
-  'replica.fetch.wait.max.ms': 'The longest time that a fetch of a follower waits for new records.',
+  'replica.fetch.wait.max.ms': 'The longest time that a follower’s fetch waits for new records.',
   'replica.fetch.min.bytes': 'The leader answers a follower’s fetch once this many bytes are available or the wait is over.',
   'replica.fetch.max.bytes':
     'Bytes that a follower fetches from one partition at a time. A larger batch is still returned whole.',

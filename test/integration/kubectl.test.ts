@@ -104,7 +104,7 @@ it('says why kubectl does not forward, and passes odd names as values only', asy
   expect(await failure(open(staging, join(folder, 'empty')))).toMatch(/kubectl was not found/)
   expect(await failure(open(), podOf(7).host)).toMatch(/has ended: Error from server \(NotFound\): pods "kafka-7" not found$/)
   expect(await failure(open({ ...staging, context: '--help $HOME; x' }))).toMatch(/context "--help \$HOME; x" does not exist$/)
-  for (const host of ['--help', '10.1.2.3']) expect(await failure(open(), host)).toMatch(/names no pod or service/)
+  for (const host of ['--help', '10.1.2.3']) expect(await failure(open(), host)).toMatch(/does not match a pod or service/)
   expect(starts()).toHaveLength(2)
 })
 

@@ -92,7 +92,7 @@ describe.concurrent('a group that reads', () => {
     const quick = await scene('quick', [3])
     await expect
       .poll(flowing(quick, [quick.join('a')], { written: 5, read: 5 }), calmly)
-      .toMatch(/^The group is keeping up\. It consumes [\d.]+ records\/s, with a lag of \d+ records\.$/)
+      .toMatch(/^The group is keeping up\. It consumes [\d.]+ records\/s\.$/)
     await expect
       .poll(() => saidOfTopic(workbench, quick.name), calmly)
       .toBe('All good. 1 group consumes it, less than a minute behind. All replicas of 1 partition are in sync.')

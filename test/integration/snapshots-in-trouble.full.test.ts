@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { openDataDirectory } from '../../src-main/local-cluster/data-directory.ts'
@@ -57,7 +57,10 @@ it('kill -9 before any step of a restore leaves the old cluster, or the restored
       )
     if (isNoted) expect(open).toThrow('written by a newer version')
 
+    const history = join(folder, 'timeline', 'local', 'from-before')
+    mkdirSync(history, { recursive: true })
     const next = await served(folder)
+    expect(existsSync(history)).toBe(!isNoted)
     outcomes.push(await read(next))
     expect(readdirSync(join(folder, 'snapshots'))).toHaveLength(isNoted ? 2 : 1)
     if (isNoted) await snapshots(next, 'restore', 'Before restore 1')

@@ -12,6 +12,7 @@ import type { ReplicationThrottles } from '../topics/replication-throttles.ts'
 import type { MovingPartition } from '../topics/throttled-replicas.ts'
 import { planDrain } from './drain-plan.ts'
 import type { PartitionMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
+import { formatList } from '../../contract/text/lists.ts'
 
 type PartitionOfTopic = PartitionMetadata & { readonly topic: string }
 
@@ -26,8 +27,7 @@ const partitionLabel = ({ topic, partition }: { readonly topic: string; readonly
 
 /** The names of the first partitions and the number of the others. */
 export function partitionLabels(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
-  const shown = partitions.slice(0, 3).map(partitionLabel).join(', ')
-  return partitions.length > 3 ? `${shown} and ${partitions.length - 3} more` : shown
+  return formatList(partitions.map(partitionLabel))
 }
 
 /** Partitions whose only in-sync replica is on this broker. Their data would be lost with its disk. */

@@ -5,6 +5,7 @@ import type { AuditEntry } from '../../contract/views/app.ts'
 import { toFailure } from '../../base/failures.ts'
 import type { AuditLog } from './audit-log.ts'
 import type { AnyHandler, Write } from '../../base/calls/dispatcher.ts'
+import { formatList } from '../../contract/text/lists.ts'
 
 interface AuditOptions {
   readonly log: Pick<AuditLog, 'add'>
@@ -68,18 +69,12 @@ function findPartialFailure(result: unknown): Problem | undefined {
 type Targets = { readonly [N in CallName | StreamName]?: ((input: ParsedOf<N>) => string | undefined) | null }
 
 const partitionNames = (list: readonly { readonly topic: string; readonly partition: number }[]): string =>
-  shortList([...new Set(list.map(it => `${it.topic}-${it.partition}`))])
+  formatList([...new Set(list.map(it => `${it.topic}-${it.partition}`))])
 
-/** Lists the first three names and counts the rest. */
-function shortList(names: readonly string[]): string {
-  const shown = names.slice(0, 3).join(', ')
-  return names.length <= 3 ? shown : `${shown} and ${names.length - 3} more`
-}
-
-const configs = (names: readonly string[]): string => (names.length === 0 ? '' : `: ${shortList(names)}`)
+const configs = (names: readonly string[]): string => (names.length === 0 ? '' : `: ${formatList(names)}`)
 
 const aclList = (acls: ParsedOf<'access.changeRules'>['add']): string =>
-  shortList(
+  formatList(
     acls.map(
       it =>
         `${it.permission} ${it.principal} ${it.operation} on ${it.resourceType} ${it.resource}${it.pattern === 'PREFIXED' ? '*' : ''}`,
@@ -95,12 +90,12 @@ const targets: Targets = {
   'connect.validate': null,
   'transfer.previewCopy': null,
   'topics.create': input => `topic ${input.topic}, ${input.partitions} partitions`,
-  'topics.delete': input => `topics ${shortList(input.topics)}`,
+  'topics.delete': input => `topics ${formatList(input.topics)}`,
   'topics.addPartitions': input => (input.validateOnly ? undefined : `topic ${input.topic}: ${input.total} partitions`),
   'topics.empty': input => `all records of topic ${input.topic}`,
   'topics.alterConfig': input =>
     input.validateOnly ? undefined : `topic ${input.topic}${configs([...Object.keys(input.set), ...input.reset])}`,
-  'topics.electLeaders': input => (input.topics === null ? 'all topics' : `topics ${shortList(input.topics)}`),
+  'topics.electLeaders': input => (input.topics === null ? 'all topics' : `topics ${formatList(input.topics)}`),
   'topics.reassign': input => `replicas of ${partitionNames(input.moves)}`,
   'topics.cancelReassignment': input =>
     input.partitions === null ? 'all reassignments' : `reassignments of ${partitionNames(input.partitions)}`,

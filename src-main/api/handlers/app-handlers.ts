@@ -216,6 +216,6 @@ function parseTypedPath(text: string): string {
     .trim()
     .replace(/^(["'])(.*)\1$/, '$2')
     .replace(/^~(?=[\\/])/, () => homedir())
-  if (!isAbsolute(path)) throw badInput(`${path} is not an absolute path`, 'Enter the whole path of the JavaScript file.')
+  if (!isAbsolute(path)) throw badInput(`${path} is not an absolute path`, 'Enter the full path of the JavaScript file.')
   return normalize(path)
 }

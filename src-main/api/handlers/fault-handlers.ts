@@ -50,7 +50,7 @@ async function previewFault(given: unknown, faults: Faults | undefined): Promise
   return {
     sentence: describeFault(fault),
     lastsMs: faultDurationMs(fault),
-    restriction: precondition && `As in Kafka, this error hits only ${precondition.requests}.`,
+    restriction: precondition && `As in Kafka, this error affects only ${precondition.requests}.`,
     warning: await faults?.findWarning(fault),
   }
 }

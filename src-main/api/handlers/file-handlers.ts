@@ -89,7 +89,7 @@ function handlersOf({ clusters, nowMs, filesOf, host }: StorageSources): Storage
     (request, { signal }) => {
       const client = clusters.client(request.connection)
       if (host === undefined || request.connection !== localConnection)
-        throw refused('only the brokers of the local cluster can do this on request: Kafka has no such request')
+        throw refused('only the brokers of the local cluster can do this on demand: Kafka has no API for it')
       return maintainPartition(request, task, { host, client, nowMs, signal })
     }
   return {

@@ -50,9 +50,9 @@ export function keyHandlers(workbench: Workbench): HandlersOf<'keys'> {
   }
 }
 
-const closed = () => notFound('this table is closed: read the keys again')
+const closed = () => notFound('this table has expired: refresh the keys')
 const tooMany = () =>
-  refused(`${tablesMax} other tables of keys were opened since, so this one was closed`, 'Read the keys again to see them.')
+  refused(`${tablesMax} other key tables have been opened, so this one was closed`, 'Refresh to see the keys again.')
 
 interface OpenTable {
   /** Aborts when the table is closed. */

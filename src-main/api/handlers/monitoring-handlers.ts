@@ -107,7 +107,7 @@ function timelineHandlers({ monitors, timelines }: Workbench): HandlersOf<'timel
     // The first use of a connection starts its timeline.
     const { stopped } = monitors.of(connection).sampler
     const timeline = timelines.of(connection)
-    if (timeline === undefined) throw notFound(`nothing is recorded about the connection ${connection}`)
+    if (timeline === undefined) throw notFound(`nothing is recorded for the connection ${connection}`)
     return { timeline, stopped }
   }
   return {

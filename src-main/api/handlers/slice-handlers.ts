@@ -135,9 +135,13 @@ function runImport(
     const report = (now: Partial<SliceProgress>) =>
       emit({ ...before, phase: 'placing', recordsTotal, tookMs: performance.now() - startMs, report: null, ...now })
     report({ records: 0, fraction: 0 })
-    const notes = await importSlice(slice, target, { names, signal: both, onProgress: report }).finally(() => slice.close())
+    const sampler = workbench.monitors.find(localConnection)?.sampler
+    const resumeRates = sampler?.ignoreGrowth(topics.map(({ name }) => name))
+    const notes = await importSlice(slice, target, { names, signal: both, onProgress: report })
+      .finally(resumeRates)
+      .finally(() => slice.close())
     // An import slows a poll down, and the sampler then backs off, so the new groups would appear late.
-    workbench.monitors.find(localConnection)?.sampler.sampleNow()
+    sampler?.sampleNow()
     const all = [...(before.report?.notes ?? []), ...notes]
     report({ phase: 'done', records: recordsTotal, fraction: 1, report: { ...summary, topics, bundle: null, notes: all } })
   }

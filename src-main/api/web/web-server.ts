@@ -53,7 +53,7 @@ async function serveFile(
   const refuse = (status: number, text: string) => {
     response.writeHead(status, { 'Content-Type': 'text/plain; charset=utf-8', ...pageHeaders(undefined) }).end(`${text}\n`)
   }
-  if (!isOwnHost(request.headers.host, options.host)) return refuse(421, 'This host name is not served here.')
+  if (!isOwnHost(request.headers.host, options.host)) return refuse(421, 'This host name is not allowed.')
   if (request.method !== 'GET' && request.method !== 'HEAD') return refuse(405, 'Only GET and HEAD are supported.')
   const pathname = (request.url ?? '/').split('?', 1)[0] as string
   const file = await readStaticFile(options.root, pathname)

@@ -19,7 +19,7 @@ export function parentPort(): ParentPort {
       onMessage: listener => utility.on('message', ({ data }) => listener(data)),
     }
   }
-  if (process.send === undefined) throw new Error('this file runs as a process of Brokerbench')
+  if (process.send === undefined) throw new Error('this file runs as a child process of Brokerbench')
   process.once('disconnect', () => process.exit())
   // Ctrl+C in a terminal interrupts all processes. The main process decides when this one exits.
   process.on('SIGINT', () => undefined)

@@ -78,12 +78,12 @@ const trustHint = 'add its CA certificate to the trusted certificates for this a
 const byCode: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused: nothing is listening on this port',
   ENOTFOUND: 'host not found',
-  EAI_AGAIN: 'the host name could not be looked up: the DNS server did not answer',
+  EAI_AGAIN: 'the host name could not be looked up: the DNS server did not respond',
   EHOSTUNREACH: 'this computer has no route to the host',
   ENETUNREACH: 'this computer has no route to the network of the host',
-  ETIMEDOUT: 'the host did not answer',
-  UND_ERR_CONNECT_TIMEOUT: 'the host did not answer',
-  UND_ERR_HEADERS_TIMEOUT: 'it accepted the request but did not answer in time',
+  ETIMEDOUT: 'the host did not respond',
+  UND_ERR_CONNECT_TIMEOUT: 'the host did not respond',
+  UND_ERR_HEADERS_TIMEOUT: 'it accepted the request but did not respond in time',
   UND_ERR_BODY_TIMEOUT: 'its response stopped halfway',
   CERT_HAS_EXPIRED: 'its certificate has expired',
   CERT_NOT_YET_VALID: 'its certificate is not valid yet: check the clock of this computer',
@@ -110,13 +110,13 @@ export function describeRequestError(error: unknown, url: string): string {
   if (known !== undefined) return known
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
     return `its certificate is for another host name (${message.replace(/^.*?altnames: /, '')})`
-  if ((error as Error | undefined)?.name === 'TimeoutError') return 'it did not answer in time'
+  if ((error as Error | undefined)?.name === 'TimeoutError') return 'it did not respond in time'
   const proxyStatus = /Proxy response \((\d+)\)|Proxy Authentication Required \((\d+)\)/.exec(message)
   if (proxyStatus !== null) return describeProxyError(Number(proxyStatus[1] ?? proxyStatus[2]))
   if (['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'].includes(code))
     return url.startsWith('https:')
-      ? 'it closed the connection without an answer: it may require a client certificate'
-      : 'it closed the connection without an answer: it may expect https://'
+      ? 'it closed the connection without responding: it may require a client certificate'
+      : 'it closed the connection without responding: it may expect https://'
   if (/HTTP\/1\.1 protocol|Parse Error/i.test(message) || code.startsWith('HPE_'))
     return 'the program on this port is not a web server'
   return message === '' ? 'the request failed' : message

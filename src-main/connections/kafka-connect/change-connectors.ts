@@ -72,7 +72,7 @@ export async function saveConnector(client: HttpClient, request: ConfigRequest, 
       'Kafka 4 creates such a connector, but can then neither change nor delete it.',
     )
   if (isNew && /[{}]/.test(connector))
-    throw badInput('the name cannot contain { or }', 'The worker creates such a connector, but reports that it has failed to.')
+    throw badInput('the name cannot contain { or }', 'The worker creates such a connector, but reports an error.')
   if (!isNew && initialState !== undefined)
     throw badInput('only a new connector has an initial state', 'Pause, stop or resume the connector instead.')
   const { config, hide } = await prepareConfig(client, request, signal)

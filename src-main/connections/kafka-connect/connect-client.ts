@@ -65,9 +65,8 @@ function workerProblem(response: HttpResponse, url: string, hasCredentials: bool
   if (status >= 502 || status === 429) return new HttpError('outage', `the worker or a proxy is unavailable (${status})`)
   if (status === 400 && workerMessage === undefined && /%(2F|25|5C)/.test(url))
     return new HttpError('refused', 'the worker’s web server refuses names with /, \\ or % (400)')
-  if (workerMessage === undefined)
-    return new HttpError('outage', `what answers here is not Kafka Connect (${status}): check the URL`)
-  if (status === 404) return new HttpError('missing', 'the worker does not know it (404)', errorParts)
+  if (workerMessage === undefined) return new HttpError('outage', `this server is not Kafka Connect (${status}): check the URL`)
+  if (status === 404) return new HttpError('missing', 'it was not found on the worker (404)', errorParts)
   return new HttpError('refused', `the worker refused it (${status})`, errorParts)
 }
 
@@ -83,7 +82,7 @@ function jsonOf(text: string): unknown {
 export function parseConnectResponse<S extends z.ZodType>(text: string, schema: S): z.output<S> {
   const read = schema.safeParse(jsonOf(text))
   if (read.success) return read.data
-  throw new HttpError('refused', 'the answer is not that of Kafka Connect 2.3 or newer: check the URL')
+  throw new HttpError('refused', 'the response is not from Kafka Connect 2.3 or newer: check the URL')
 }
 
 /**

@@ -52,13 +52,13 @@ export async function readSettingsText(pasted: string): Promise<SettingsText> {
     .replace(fence, '')
   const lines = text.split('\n').filter(line => !comment.test(line))
   const eventHubs = /^\s*["']?(Endpoint=sb:\/\/([^/;\s]+)\/?;[^\s"']+)["']?\s*$/i.exec(text)
-  if (eventHubs !== null) return { form: 'a connection string of Azure Event Hubs', settings: settingsOfEventHubs(eventHubs) }
+  if (eventHubs !== null) return { form: 'an Azure Event Hubs connection string', settings: settingsOfEventHubs(eventHubs) }
   const addresses = addressesIn(text)
   if (addresses !== undefined) return { form: 'a list of addresses', settings: [{ name: 'bootstrap.servers', value: addresses }] }
   const calls = settingsInCalls(text)
   if (calls.length > 0) return { form: 'settings in a Java program', settings: calls }
   if (isProgram(text)) return { form: 'settings in a program or JSON', settings: await withNested(settingsInProgram(text)) }
-  if (isCommand(lines)) return { form: 'options of a command', settings: settingsInCommand(text) }
+  if (isCommand(lines)) return { form: 'command-line options', settings: settingsInCommand(text) }
   if (lines.length > 0 && isEnvironment(text)) return { form: 'environment variables', settings: settingsInEnvironment(text) }
   const yaml = isYaml(lines) ? await settingsInYaml(text) : undefined
   if (yaml !== undefined) return { form: 'YAML', settings: await withNested(yaml) }

@@ -105,7 +105,7 @@ const messageCharsMax = 500
 
 /** Amazon's own message about a wrong signature is omitted, because it quotes the request with its session token. */
 const authenticationErrors: Readonly<Record<string, string>> = {
-  UnrecognizedClientException: 'AWS does not know the access key or its session token',
+  UnrecognizedClientException: 'AWS does not recognize the access key or its session token',
   InvalidSignatureException: 'AWS refused the signature: check the secret key, the region and the clock of this computer',
   ExpiredTokenException: 'the AWS session has expired: renew the keys',
 }

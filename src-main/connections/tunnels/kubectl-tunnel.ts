@@ -35,7 +35,7 @@ export function kubectlTunnel(settings: KubectlSettings, bootstrapHosts: readonl
       if (target === undefined)
         throw new NetworkError(
           'not-found',
-          `${endpoint.host} names no pod or service: map it to one, as in ${endpoint.host}=kafka-0`,
+          `${endpoint.host} does not match a pod or service: map it to one, as in ${endpoint.host}=kafka-0`,
         )
       const key = kubectlArguments(null, target, endpoint.port).join(' ')
       if (!forwards.has(key) && forwards.size >= forwardsMax)

@@ -21,9 +21,9 @@ function socksTunnel(settings: SocksSettings, password: string | null): Tunnel {
   return {
     async open(destination) {
       if (username !== null && password === null)
-        throw new TunnelError(`${name} needs the password of ${username}: enter it in the settings of the connection`)
+        throw new TunnelError(`${name} needs the password of ${username}: enter it in the connection settings`)
       if ([destination.host, username, password].some(text => Buffer.byteLength(text ?? '') > textBytesMax))
-        throw new TunnelError(`${name} takes hosts, users and passwords of at most ${textBytesMax} bytes`)
+        throw new TunnelError(`${name} accepts hosts, users and passwords of at most ${textBytesMax} bytes`)
       const { SocksClient } = await import('socks')
       const proxy = { host, port, type: 5 as const, ...(username === null ? {} : { userId: username, password: password ?? '' }) }
       try {
@@ -45,8 +45,9 @@ function socksFailure(message: string, name: string, destination: Endpoint): Net
     return new NetworkError('refused', `${endpointText(destination)} refuses connections from ${name}`)
   if (reason !== undefined)
     return new NetworkError('unreachable', `${name} cannot reach ${endpointText(destination)} (${reason})`)
-  if (/Authentication failed/i.test(message)) return new TunnelError(`${name} refuses the user or the password`)
-  if (/authentication type/i.test(message)) return new TunnelError(`${name} asks for a user and a password, or another sign-in`)
+  if (/Authentication failed/i.test(message)) return new TunnelError(`${name} rejected the user name or password`)
+  if (/authentication type/i.test(message))
+    return new TunnelError(`${name} requires a user name and password, or another authentication method`)
   if (/timed out/i.test(message))
     return new NetworkError('timeout', `${name} did not reach ${endpointText(destination)} within ${timeoutMs / 1_000} s`)
   return new TunnelError(`${name} cannot be used: ${message}`)

@@ -57,7 +57,7 @@ function passwordMethods({ username, host }: SshHost, password: string | null): 
 }
 
 async function privateKey({ keyFile, host }: SshHost, passphrase: string | null, parseKey: typeof utils.parseKey) {
-  if (keyFile === null) throw new TunnelError(`no key file is chosen for ${host}`)
+  if (keyFile === null) throw new TunnelError(`no key file is set for ${host}`)
   const text = await readSshFile(keyFile).catch((error: NodeJS.ErrnoException) => {
     throw new TunnelError(
       `the key file ${keyFile} cannot be read: ${error.code === 'ENOENT' ? 'it does not exist' : error.message}`,
@@ -174,17 +174,17 @@ const knownHostsText = (path: string): Promise<string> =>
 
 function hostKeyError(fingerprint: string, hop: Hop, known: readonly KnownKey[]): TunnelError | undefined {
   const verdict = verifyHostKey(fingerprint, known, hop.host.fingerprint)
-  const changed = `the key of ${nameOf(hop)} has changed to ${fingerprint}. Somebody may be posing as that host. If its administrator confirms the new key,`
+  const changed = `the key of ${nameOf(hop)} has changed to ${fingerprint}. Someone may be impersonating that host. If its administrator confirms the new key,`
   switch (verdict.kind) {
     case 'trusted':
       return undefined
     case 'unknown':
       return new TunnelError(
-        `the key of ${nameOf(hop)} is not known yet. If its fingerprint ${fingerprint} is the right one, accept it in the connection test`,
+        `the key of ${nameOf(hop)} is not known yet. If its fingerprint ${fingerprint} is correct, accept it in the connection test`,
         { offer: { kind: 'host-key', hop: hop.role, fingerprint } },
       )
     case 'not-the-accepted':
-      return new TunnelError(`${changed} forget the old one in the settings of the connection`)
+      return new TunnelError(`${changed} remove the old one in the connection settings`)
     case 'not-the-known':
       return new TunnelError(`${changed} remove line ${verdict.line} of ${hop.knownHostsFile}`)
     case 'revoked':

@@ -42,7 +42,7 @@ export async function secureDirectory(
 }
 
 const lostSecurity = (dataDirectory: string): string =>
-  `${securityFileOf(dataDirectory)} was missing or damaged, so the plain listener is closed. On the page Access, set new passwords for admin and app, and open the plain listener if you need it`
+  `${securityFileOf(dataDirectory)} was missing or damaged, so the plain listener is closed. On the Access page, set new passwords for admin and app, and open the plain listener if you need it`
 
 /** `--override` takes precedence over our properties, so it could leave a listener without authentication. */
 function refuseOpenListeners(overrides: ClusterShape['overrides']): void {

@@ -7,6 +7,7 @@ import { DataDirectoryError, type Lock, takeLock } from '../data-directory.ts'
 import { restoringFormat } from '../directory-format.ts'
 import { brokerFoldersIn } from './linked-copy.ts'
 import { brokersFolderOf, tryReadJson, snapshotsFolderOf } from './saved-snapshots.ts'
+import { removeLocalHistory } from '../local-history.ts'
 
 /** The paths where a restore stages everything that needs disk space. */
 export function restorePaths(dataDirectory: string) {
@@ -62,10 +63,15 @@ export function finishRestore(dataDirectory: string): void {
 }
 
 /** Call this before opening a data directory. Throws DataDirectoryError. */
-export function finishEarlierRestore(dataDirectory: string, lock: (path: string) => Lock | undefined): void {
+export function finishEarlierRestore(
+  dataDirectory: string,
+  lock: (path: string) => Lock | undefined,
+  onProblem: (problem: string) => void,
+): void {
   if (!isHalfRestored(dataDirectory)) return
   const held = takeLock(dataDirectory, lock)
   try {
+    removeLocalHistory(dataDirectory, onProblem)
     finishRestore(dataDirectory)
   } catch (error) {
     throw new DataDirectoryError(`an earlier restore in ${dataDirectory} could not be completed: ${(error as Error).message}`)

@@ -146,7 +146,7 @@ const topicProblem: ProblemOf = (name, value) => topicConfigProblem(name, value)
 
 const serverProblem: ProblemOf = (name, value, all) =>
   brokerConfigEntry(name) === undefined
-    ? 'Kafka does not know it'
+    ? 'Kafka does not recognize it'
     : (brokerValueProblem(name, value) ?? togetherProblems(all).find(problem => problem.name === name)?.message)
 
 function dynamicProblem(name: string, value: string): string | undefined {

@@ -1,15 +1,7 @@
-import { formatCount, formatDuration, plural } from '../../contract/text/numbers.ts'
+import { formatDuration, plural } from '../../contract/text/numbers.ts'
 
-const namedMax = 3
 const headlineMax = 80
 const shortenedWordMin = 12
-
-/** `a`, `a and b`, or `a, b, c and 4 more`. */
-export function formatList(names: readonly (string | number)[]): string {
-  const named =
-    names.length > namedMax + 1 ? [...names.slice(0, namedMax), `${formatCount(names.length - namedMax)} more`] : names
-  return named.length < 2 ? named.join('') : `${named.slice(0, -1).join(', ')} and ${named.at(-1)}`
-}
 
 /** The name if there is only one, and otherwise the count: `orders-1`, or `5 partitions`. */
 export const nameOrCount = (names: readonly string[], noun: string): string =>

@@ -42,6 +42,7 @@ export interface ClusterSampler {
   end(topic: string, partition: number): number | undefined
   topicRate(topic: string): number | null
   readonly topicRates: EndOffsets['topicRates']
+  readonly ignoreGrowth: EndOffsets['ignoreGrowth']
   group(group: string): GroupLagTracker | undefined
   /** Yields the history first, then every new sample. */
   lag(group: string, signal: AbortSignal): AsyncGenerator<LagItem, void>
@@ -89,6 +90,7 @@ export function startSampler(options: SamplerOptions): ClusterSampler {
     end: (topic, partition) => ends.end({ topic, partition }),
     topicRate: topic => ends.topicRate(topic),
     topicRates: () => ends.topicRates(),
+    ignoreGrowth: ends.ignoreGrowth,
     group: group => trackers.get(group),
     lag: (group, signal) =>
       lagItems({ signal: AbortSignal.any([signal, abort.signal]), tracker: () => trackers.get(group), now }),

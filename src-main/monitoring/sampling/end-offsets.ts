@@ -51,6 +51,8 @@ export interface EndOffsets extends Ends {
   topicRate(topic: string): number | null
   topicRates(): TopicRates
   total(): number | null
+  /** Keeps these topics out of all rates until the returned function is called: an imported slice jumps to the offsets of its source. */
+  ignoreGrowth(topics: readonly string[]): () => void
 }
 
 /**
@@ -64,6 +66,23 @@ interface Growth {
 
 const newGrowth = (): Growth => ({ trend: createTrend(3_000), appended: 0 })
 
+function createIgnoredTopics() {
+  let entries: { readonly topics: readonly string[]; pollsLeft: number }[] = []
+  return {
+    add(topics: readonly string[]): () => void {
+      const entry = { topics, pollsLeft: Number.POSITIVE_INFINITY }
+      entries.push(entry)
+      // A poll that is already running may not see the last offsets, so the one after it is skipped too.
+      return () => void (entry.pollsLeft = 2)
+    },
+    nextPoll(): ReadonlySet<string> {
+      entries = entries.filter(it => it.pollsLeft > 0)
+      for (const entry of entries) entry.pollsLeft -= 1
+      return new Set(entries.flatMap(it => it.topics))
+    },
+  }
+}
+
 /** Tracks the end offsets of all partitions and the rates at which they grow. */
 export function createEndOffsets(): EndOffsets {
   const now = new Map<string, number>()
@@ -76,6 +95,7 @@ export function createEndOffsets(): EndOffsets {
   /** Brokers and topics for which the last poll returned no partition. Their rates are unknown. */
   let unreported: ReadonlySet<number | string> = new Set()
   const topicRates = createRateHistories()
+  const ignored = createIgnoredTopics()
   /** The topic ids of the previous poll; undefined during the first. */
   let topicIds: ReadonlySet<string> | undefined
   const removeDeleted = (cluster: ClusterMetadata) => {
@@ -89,6 +109,7 @@ export function createEndOffsets(): EndOffsets {
   return {
     add(atMs, cluster, reported, groups) {
       removeDeleted(cluster)
+      const skipped = ignored.nextPoll()
       lastReported = reported
       topics = cluster.topics
       unreported = findUnreported(cluster, reported)
@@ -104,7 +125,7 @@ export function createEndOffsets(): EndOffsets {
           const before = now.get(key)
           if (endOffset === undefined) continue
           // All records of a new topic are growth. In other topics, the first offset of a partition does not show any growth yet.
-          const grown = before === undefined && !isNew ? 0 : Math.max(0, endOffset - (before ?? 0))
+          const grown = (before === undefined && !isNew) || skipped.has(topic.name) ? 0 : Math.max(0, endOffset - (before ?? 0))
           const broker = brokerTrends.get(leaderId)
           // Offset commits and transaction states are records too, but not application traffic.
           const produced = topic.isInternal ? 0 : grown
@@ -128,13 +149,16 @@ export function createEndOffsets(): EndOffsets {
     topicRate: topic => (unreported.has(topic) ? null : (topicTrends.get(topic)?.trend.perSecond() ?? null)),
     topicRates: topicRates.now,
     total: () => total.trend.perSecond(),
-    byBroker: () =>
-      [...brokerTrends].flatMap(([brokerId, broker]) => {
-        const recordsInPerSecond = unreported.has(brokerId) ? null : broker.trend.perSecond()
-        return recordsInPerSecond === null ? [] : [{ brokerId, recordsInPerSecond, bytesInPerSecond: null }]
-      }),
+    ignoreGrowth: ignored.add,
+    byBroker: () => ratesByBroker(brokerTrends, unreported),
   }
 }
+
+const ratesByBroker = (trends: ReadonlyMap<number, Growth>, unreported: ReadonlySet<number | string>): RateSample['brokers'] =>
+  [...trends].flatMap(([brokerId, broker]) => {
+    const recordsInPerSecond = unreported.has(brokerId) ? null : broker.trend.perSecond()
+    return recordsInPerSecond === null ? [] : [{ brokerId, recordsInPerSecond, bytesInPerSecond: null }]
+  })
 
 function findUnreported(cluster: ClusterMetadata, reported: ReadonlyMap<string, number>): ReadonlySet<number | string> {
   const missing = new Set<number | string>()

@@ -73,7 +73,7 @@ export function createKeyTables({ nowMs, busy }: KeyTablesEnv): KeyTables {
     read: reading => emitted(reading.signal, (emit, signal) => read({ ...reading, signal }, emit), newest),
     async page(request) {
       const page = open.get(request.table)
-      if (page === undefined) throw notFound('this table is closed: read the keys again')
+      if (page === undefined) throw notFound('this table has expired: refresh the keys')
       return await page(request)
     },
   }

@@ -50,7 +50,7 @@ interface Directories {
   readonly reason: string
 }
 
-const elsewhere = 'the log files are on the brokers’ machines, where Brokerbench cannot look into them'
+const elsewhere = 'the log files are on the brokers’ machines, where Brokerbench cannot read them'
 const noDirectories: Directories = { byBroker: new Map(), reason: elsewhere }
 
 async function reportedDirectories(
@@ -75,7 +75,7 @@ function localCopy(files: PartitionFiles | undefined, offset: number): Pick<Reco
   try {
     const found = files.locate(offset)
     const missing =
-      found === undefined ? 'this replica does not have the record: it was deleted, or has not been copied yet' : null
+      found === undefined ? 'this replica does not have the record: it was deleted, or has not been replicated yet' : null
     return { directory, file: found === undefined ? null : filePosition(found), missing }
   } catch (error) {
     return { directory, file: null, missing: (error as Error).message }

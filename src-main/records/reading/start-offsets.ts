@@ -7,6 +7,7 @@ import { badInput, plainReason } from '../../base/failures.ts'
 import { toIsolationLevel, type Isolation, type SourceRange } from './partition-source.ts'
 import { sampleTimestamps, type PartitionPart } from './sampled-times.ts'
 import { lateOffsets, lateOffsetsOfAll } from './time-range.ts'
+import { formatList } from '../../contract/text/lists.ts'
 
 type Start = ParsedOf<'records.open'>['start']
 
@@ -151,7 +152,7 @@ async function findUnorderedPartitions(
 const unorderedNote = (partitions: readonly number[]): string | null =>
   partitions.length === 0
     ? null
-    : `the times of ${partitionsText(partitions)} do not rise, so later records of this time range may be missing`
+    : `the timestamps of ${partitionsText(partitions)} are out of order, so later records in this time range may be missing`
 
 function narrowed(bounds: SessionPartition, range: SourceRange | undefined): SessionPartition {
   if (range === undefined) return bounds
@@ -194,8 +195,7 @@ const listedMax = 8
 /** Truncates the list, because one broker's log directory can lack most partitions of a large topic. */
 function partitionsText(partitions: readonly number[]): string {
   if (partitions.length === 1) return `partition ${partitions[0]}`
-  const listed = partitions.slice(0, listedMax).join(', ')
-  return `partitions ${listed}${partitions.length > listedMax ? ` and ${partitions.length - listedMax} more` : ''}`
+  return `partitions ${formatList(partitions, listedMax)}`
 }
 
 /** Brokers before Kafka 3.0 can't report the maximum timestamp, in which case the note omits it. */

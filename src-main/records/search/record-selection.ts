@@ -113,7 +113,7 @@ async function applyBounds(selection: RecordSelection, start: StartOffsets, sour
     .filter(({ partition }) => !start.unreadable.has(partition))
   const endsAtTime = selection.isContiguous === true && untilMs !== null
   if (endsAtTime && selection.start.kind === 'time' && selection.start.timestampMs > untilMs)
-    throw badInput('the span of time ends before it begins')
+    throw badInput('the end of the time range is before its start')
   const timeEnds = endsAtTime ? await findOffsetsAtTime(source, selection, partitionsOf(logs), untilMs) : []
   const offsetEnd = (partition: number) =>
     typeof untilOffset === 'number' ? untilOffset : untilOffset === null ? Infinity : (untilOffset.get(partition) ?? 0)

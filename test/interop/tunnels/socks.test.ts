@@ -32,9 +32,9 @@ it('distinguishes a wrong or missing password from a refused connection, and sho
   const { ports, input, workbench } = await behindSocks()
   const anonymous = { ...input.route, tunnel: { ...input.route.tunnel, username: null } }
   const cases = [
-    [{ secrets: { socksPassword: 'n0t-this' } }, 'tunnel', /refuses the user or the password$/],
+    [{ secrets: { socksPassword: 'n0t-this' } }, 'tunnel', /rejected the user name or password$/],
     [{ secrets: null }, 'tunnel', /needs the password of sam/],
-    [{ route: anonymous }, 'tunnel', /asks for a user and a password/],
+    [{ route: anonymous }, 'tunnel', /requires a user name and password/],
     [{ bootstrap: [`127.0.0.1:${ports[1]}`] }, 'tcp', /refuses connections from the SOCKS proxy/],
   ] as const
   for (const [patch, step, detail] of cases) {

@@ -9,11 +9,11 @@ it('describes a warning in a sentence', () => {
   expect(warning('follower.corrupt-records', { topic: 'orders', partition: 3, error: 'bad CRC' })).toContain('orders-3')
   const error = 'ControllerUnavailable: BrokerHeartbeat: node 3 is not the active controller'
   expect(warning('broker.controller-unavailable', { error })).toBe(
-    'cannot reach the controller and keeps trying: node 3 is not the active controller',
+    'cannot reach the controller and is retrying: node 3 is not the active controller',
   )
   const peer = { role: 'broker', node: 2, address: 'kafka-2:9093', listener: 'INTERNAL', error: 'tls: not trusted' }
   expect(warning('connection.peer-failed', peer)).toBe(
-    'cannot connect to broker 2 at kafka-2:9093 on listener INTERNAL, and keeps trying: tls: not trusted',
+    'cannot connect to broker 2 at kafka-2:9093 on listener INTERNAL, and is retrying: tls: not trusted',
   )
   expect(warning('something.new', { size: 3 })).toBe('something.new size=3')
 })

@@ -3,8 +3,8 @@ import { hostEvents } from '../../../src-main/local-cluster/host-events.ts'
 
 it('remembers whether an external client has connected, until the cluster is reset', () => {
   const log = hostEvents(() => 0)
-  const connect = (software: string) =>
-    log.add(1, { level: 'info', event: 'connection.client', fields: { software, client: 'c' } })
+  const connect = (software: string, client = 'billing-1') =>
+    log.add(1, { level: 'info', event: 'connection.client', fields: { software, client } })
   connect('brokerbench')
   expect(log.hasOtherClients).toBe(false)
   // Old clients do not send a software name.
@@ -13,5 +13,9 @@ it('remembers whether an external client has connected, until the cluster is res
   log.startOver('the cluster was reset')
   expect(log.hasOtherClients).toBe(false)
   connect('librdkafka')
+  expect(log.hasOtherClients).toBe(true)
+  log.startOver('the cluster was reset')
+  // The program of the tutorial.
+  connect('brokerbench', 'producer')
   expect(log.hasOtherClients).toBe(true)
 })

@@ -50,12 +50,13 @@ export function apiVersionsHandler(deps: ApiVersionsDeps): Handler<typeof apiVer
 
 const softwareMax = 100
 
-/** Logs each client library once, by the name that it gives since v3; older ones have none. */
+/** Logs each kind of client once: by the first word of its id, and by its library, which clients name since v3. */
 function clientLog(logger: Logger | undefined): (request: Request, context: RequestContext) => void {
   const known = new Set<string>()
   return ({ clientSoftwareName: software }, { clientId }) => {
-    if (known.has(software) || known.size >= softwareMax) return
-    known.add(software)
+    const kind = `${software} ${/^[a-z]{0,20}/i.exec(clientId ?? '')?.[0]}`
+    if (known.has(kind) || known.size >= softwareMax) return
+    known.add(kind)
     logger?.write('info', 'connection.client', { software, client: clientId ?? '' })
   }
 }

@@ -4,10 +4,11 @@ import { formatDuration, plural } from '../../../contract/text/numbers.ts'
 import { clientName } from '../libraries.ts'
 import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
-import { distinct, formatList, formatTimes } from '../wording.ts'
+import { distinct, formatTimes } from '../wording.ts'
 import { clientDraft, type Check, type ClientContext, raiseLimit, rowsOfClient, timesOf } from './client-context.ts'
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import type { Draft } from '../finding.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 type Subscriber = ObservedMember & { readonly topics: readonly string[]; readonly subscription: string }
 

@@ -9,7 +9,7 @@ import type { Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
 import { clientName, identifyLibrary, libraryText } from '../libraries.ts'
 import * as settings from '../library-settings.ts'
-import { asSentence, distinct, formatList, formatSeconds, formatTimes, joinSentences, nameOrCount } from '../wording.ts'
+import { asSentence, distinct, formatSeconds, formatTimes, joinSentences, nameOrCount } from '../wording.ts'
 import {
   type Check,
   type ClientContext,
@@ -22,6 +22,7 @@ import {
   sumOf,
   timesOf,
 } from './client-context.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** A retriable error is worth a risk once it has recurred for this long, and for as long as it keeps recurring. */
 const recurringMs = 5_000

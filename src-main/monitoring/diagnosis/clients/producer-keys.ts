@@ -13,8 +13,9 @@ import type { Draft } from '../finding.ts'
 import { clientName, type Library, identifyLibrary, libraryText } from '../libraries.ts'
 import { Harm } from '../harm.ts'
 import * as settings from '../library-settings.ts'
-import { formatList, formatPercent } from '../wording.ts'
+import { formatPercent } from '../wording.ts'
 import { clientDraft, type Check, type ClientContext, sumOf } from './client-context.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** A producer whose partitioner has been identified. */
 interface KeyedProducer {

@@ -3,7 +3,8 @@ import { type ClusterState, type LocalState } from './cluster-state.ts'
 import { findPartitionProblems } from './partitions.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
-import { formatList, asSentence } from '../wording.ts'
+import { asSentence } from '../wording.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 const about = { kind: 'cluster' } as const
 

@@ -3,7 +3,8 @@ import type { Subject } from '../../../contract/views/findings.ts'
 import { type ClusterState, type ReplicaState, type TopicState, brokersWithVerb } from './cluster-state.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
-import { formatList, distinct, countWithVerb } from '../wording.ts'
+import { distinct, countWithVerb } from '../wording.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 interface Partition extends ReplicaState {
   readonly topic: TopicState

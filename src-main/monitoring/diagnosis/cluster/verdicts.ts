@@ -5,7 +5,8 @@ import { type ClusterState, type GroupStatus, type TopicState, brokersWithVerb }
 import { checkCluster, isRunning, detectOutage } from './cluster-findings.ts'
 import { findPartitionProblems } from './partitions.ts'
 import { type Draft, plainVerdict, verdictOf, toFinding, rankDrafts, levelOf, isAdvice } from '../finding.ts'
-import { formatList, countWithVerb } from '../wording.ts'
+import { countWithVerb } from '../wording.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** What the diagnoses of groups and clients have found. */
 export interface OtherFindings {

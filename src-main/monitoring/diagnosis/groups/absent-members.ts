@@ -2,8 +2,9 @@ import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { type MemberContext, type GroupContext, waitingIn, type MemberActivity } from './group-context.ts'
 import { type Draft } from '../finding.ts'
-import { formatList, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
+import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { groupDraft, formatWaiting } from './group-draft.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** A member that is still in its group, but no longer sends requests to the coordinator. */
 export interface Absence {

@@ -6,8 +6,9 @@ import { type PartitionState, type GroupContext, waitingIn } from './group-conte
 import { overdueAfterMs, minStallThresholdMs } from './stalled-partitions.ts'
 import { type Draft } from '../finding.ts'
 import { Harm } from '../harm.ts'
-import { formatList, formatSeconds, nameOrCount, distinct, countWithVerb } from '../wording.ts'
+import { formatSeconds, nameOrCount, distinct, countWithVerb } from '../wording.ts'
 import { groupDraft, formatWaiting } from './group-draft.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** Most transactions end sooner. */
 const transactionMinMs = 5_000

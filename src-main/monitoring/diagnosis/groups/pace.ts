@@ -103,9 +103,10 @@ function keepsUp(context: GroupContext): Verdict | undefined {
   if (!isUsual && !(isRare && partitions.every(it => it.stalledMs <= 2 * commitIntervalMs))) return undefined
   if (waiting === 0 && hasUnknownLag(partitions))
     return plainVerdict('info', 'The lag is partly unknown.', describeUnknownLag(partitions))
+  // The lag of a busy group changes with every commit, so a figure here would contradict the one below it.
   const rest = joinSentences(
     consumeRate !== null && consumeRate > 0
-      ? `It consumes ${formatRecordRate(consumeRate)}, with a lag of ${plural(waiting, 'record')}.`
+      ? `It consumes ${formatRecordRate(consumeRate)}.`
       : waiting === 0
         ? `It has consumed all records of ${plural(partitions.length, 'partition')}.`
         : `Its lag is only ${plural(waiting, 'record')}.`,

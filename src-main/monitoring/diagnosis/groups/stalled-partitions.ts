@@ -10,8 +10,9 @@ import {
   waitingIn,
 } from './group-context.ts'
 import { type Draft } from '../finding.ts'
-import { formatList, formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
+import { formatSeconds, joinSentences, nameOrCount } from '../wording.ts'
 import { groupDraft, formatWaiting, positionOf, formatPosition } from './group-draft.ts'
+import { formatList } from '../../../contract/text/lists.ts'
 
 /** Most clients commit every 5 s, so a shorter pause means nothing. */
 export const minStallThresholdMs = 15_000

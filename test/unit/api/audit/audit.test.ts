@@ -88,7 +88,7 @@ describe('calls that change another cluster', () => {
     expect(await bridge.call('topics.delete', { connection: 'p', topics })).toEqual([{ name: 'x', error: null, message: null }])
     await expect(bridge.call('topics.empty', { connection: 'p', topic: 'x' })).rejects.toThrow()
     expect(recorded).toMatchObject([
-      { call: 'topics.delete', target: 'topics x, y, z and 1 more', outcome: 'done', connectionName: 'Prod', kafkaError: null },
+      { call: 'topics.delete', target: 'topics x, y, z and last', outcome: 'done', connectionName: 'Prod', kafkaError: null },
       { call: 'topics.empty', outcome: 'failed', kafkaError: 'TOPIC_AUTHORIZATION_FAILED' },
     ])
   })

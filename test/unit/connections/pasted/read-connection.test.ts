@@ -183,7 +183,7 @@ KAFKA_SASL_PASSWORD="s3cret"`,
     expect(security.protocol).toBe(protocol)
   })
 
-  it('a connection string of Azure Event Hubs', async () => {
+  it('an Azure Event Hubs connection string', async () => {
     const text = 'Endpoint=sb://shop.servicebus.windows.net/;SharedAccessKeyName=Root;SharedAccessKey=abc='
     expect(await read(text)).toMatchObject({
       bootstrap: ['shop.servicebus.windows.net:9093'],

@@ -93,7 +93,7 @@ describe('a value with a schema in AWS Glue', () => {
   it.each([
     [glueError('EntityNotFoundException'), 'Glue does not have it: check the region and the account'],
     [glueError('com.amazonaws.glue#AccessDeniedException', 'User: ann'), 'lack the permission glue:GetSchemaVersion (User: ann)'],
-    [glueError('UnrecognizedClientException'), 'AWS does not know the access key'],
+    [glueError('UnrecognizedClientException'), 'AWS does not recognize the access key'],
     [glueError('InvalidSignatureException', 'x-amz-security-token:made-up-token'), 'check the secret key'],
     [{ status: 404, body: [] }, 'check the endpoint'],
     [glueVersion('AVRO', '{"type":"recrod"}'), 'the schema is invalid'],

@@ -174,7 +174,7 @@ describe('errors are explained', () => {
 
   it.each([
     ['ENOTFOUND', 'host not found'],
-    ['UND_ERR_CONNECT_TIMEOUT', 'the host did not answer'],
+    ['UND_ERR_CONNECT_TIMEOUT', 'the host did not respond'],
     ['CERT_HAS_EXPIRED', 'its certificate has expired'],
   ])('%s', (code, message) => {
     const inner = Object.assign(new Error('x'), { code })

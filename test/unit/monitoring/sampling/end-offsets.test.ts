@@ -32,6 +32,20 @@ it('an end offset that is reported one round late, or a recreated topic, does no
   expect(book.total()).toBe(10)
 })
 
+it('does not count the offsets that an imported slice skips', () => {
+  const book = createEndOffsets()
+  const round = (second: number, end: number) => book.add(second * 1_000, cluster, new Map([['orders/0', end]]), [])
+  round(0, 0)
+  const resume = book.ignoreGrowth(['orders'])
+  round(1, 1_000_000)
+  resume()
+  round(2, 1_000_000)
+  round(3, 2_000_000)
+  expect(book.total()).toBe(0)
+  round(4, 2_000_030)
+  expect(book.total()).toBe(10)
+})
+
 it('does not count offset commits as produced records', () => {
   const commits = {
     name: '__consumer_offsets',
