@@ -41,7 +41,8 @@ export const produceRate = ({ brokers }: RateSample): number | null =>
 
 function smooth(points: readonly ChartPoint[]): readonly ChartPoint[] {
   return points.map((point, at) => {
-    if (point.value === null) return point
+    // The newest point is the figure beside the chart, which must agree with the status bar and the brokers.
+    if (point.value === null || at === points.length - 1) return point
     const near = points
       .slice(Math.max(0, at - smoothingWindow + 1), at + 1)
       .flatMap(({ value }) => (value === null ? [] : [value]))

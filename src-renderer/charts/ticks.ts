@@ -39,13 +39,13 @@ const adjustForClockChange = (atMs: number, offsetMs: number, timeZone: string):
   atMs + offsetMs - zoneOffsetMs(atMs, timeZone)
 
 /**
- * Formats a tick as briefly as the range allows: with seconds for up to five minutes, and with the date at midnight and in multi-day
+ * Formats a tick as briefly as the range allows: with seconds for up to five minutes and between minutes, and with the date at midnight and in multi-day
  * ranges.
  */
 export function tickText(atMs: number, { fromMs, toMs }: TimeRange, timeZone: string): string {
   const spanMs = toMs - fromMs
   const { month, day: date, hour: hours, minute: minutes } = timeFields(atMs, timeZone)
-  if (spanMs <= 5 * minuteMs) return formatTime(atMs, timeZone, 'time').slice(0, 8)
+  if (spanMs <= 5 * minuteMs || atMs % minuteMs !== 0) return formatTime(atMs, timeZone, 'time').slice(0, 8)
   if (hours === '00' && minutes === '00') return `${month}-${date}`
   return spanMs > 2 * dayMs ? `${month}-${date} ${hours}:${minutes}` : `${hours}:${minutes}`
 }

@@ -59,6 +59,8 @@ useTabs.subscribe(({ activeId }) => {
 })
 
 export const addConnection = (): void => openWithAction({ kind: 'connections' }, 'add-connection')
+/** Continues with the slice dialog once the connection is added. */
+export const addSliceSource = (): void => openWithAction({ kind: 'connections' }, 'add-connection', 'slice')
 export const editConnection = (id: string): void => openWithAction({ kind: 'connections' }, 'edit-connection', id)
 
 /** For a page with several views: switches to the view that handles the requested action. */

@@ -146,7 +146,7 @@ function isToldOnHover(element: Element, text: string): boolean {
 /** In a wide window, the headline of a page is one line. */
 function wrappedHeadlines(root: Element): string[] {
   if (innerWidth < 1_440) return []
-  return [...root.querySelectorAll('[class*="_headline_"][data-small=false]')]
+  return [...root.querySelectorAll('[class*="_headline_"][data-small=false]:not([data-wraps=true])')]
     .filter(headline => headline.clientHeight > 1.5 * Number.parseFloat(getComputedStyle(headline).lineHeight))
     .map(headline => `wrap: the headline ${nameOf(headline)}`)
 }

@@ -43,6 +43,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
     shows: 'Reykjavik',
   },
   inspector: { address: 'local/topic/orders/messages', act: showBytes, shows: '00000000' },
+  statistics: { address: 'local/topic/orders/messages', act: showStatistics, shows: 'Median' },
   wire: { shopSeconds: 45, address: 'local/wire', act: openCommit, shows: 'committed_offset' },
   'share-group': { prepare: sendUnprintable, address: 'local/group/parcel-labels', shows: 'was delivered 4 times' },
   topics: { shopSeconds: 140, address: 'local/topics', shows: 'page-views' },
@@ -97,6 +98,12 @@ async function writeDeadLetters({ bootstrap, call }: Stage): Promise<void> {
 async function showBytes(page: Page): Promise<void> {
   await selectRecord(page)
   await inspector(page).getByRole('button', { name: 'Bytes', exact: true }).click()
+}
+
+async function showStatistics(page: Page): Promise<void> {
+  await page.getByRole('columnheader', { name: 'total' }).hover()
+  await click('Options for total')(page)
+  await page.getByRole('menuitem', { name: 'Statistics' }).click()
 }
 
 async function openCommit(page: Page): Promise<void> {

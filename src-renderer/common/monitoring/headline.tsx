@@ -9,6 +9,8 @@ interface HeadlineProps extends Pick<Sentence, 'tone'> {
   readonly rest: ReactNode
   /** Truncates the text to one line, so that the layout does not shift when it changes. */
   readonly isOneLine?: boolean
+  /** Never truncates the text, which must be read in full, such as the question of a lab. */
+  readonly wraps?: boolean
   /** Renders an `h1`, for pages without another title. */
   readonly isTitle?: boolean
   readonly isSmall?: boolean
@@ -25,6 +27,7 @@ export function Headline({
   isSmall = false,
   isOneLine = false,
   isLive = true,
+  wraps = false,
 }: HeadlineProps) {
   const Heading = isTitle ? 'h1' : 'h2'
   return (
@@ -33,6 +36,7 @@ export function Headline({
         className={classes(styles.headline, isOneLine && styles.oneLine)}
         data-tone={tone}
         data-small={isSmall}
+        data-wraps={wraps}
         title={isOneLine && typeof main === 'string' ? `${main} ${String(rest)}`.trim() : undefined}
       >
         {withWholeDurations(main)} <span className="muted">{withWholeDurations(rest)}</span>

@@ -60,7 +60,7 @@ interface ConnectionDialogProps {
   /** The connection to edit, or undefined to add one. */
   readonly view: ConnectionView | undefined
   readonly startsWithPaste: boolean
-  readonly onSaved: () => void
+  readonly onSaved: (connection: string) => void
   readonly onClose: () => void
 }
 
@@ -71,8 +71,8 @@ export function ConnectionDialog({ view, startsWithPaste, onSaved, onClose }: Co
   const [isPasting, setPasting] = useState(view === undefined)
   const [isExpanded, setExpanded] = useState(view !== undefined)
   const [storePasswords, setStorePasswords] = useState<readonly string[]>([])
-  const saving = useSaving(view, () => {
-    onSaved()
+  const saving = useSaving(view, connection => {
+    onSaved(connection)
     onClose()
   })
   const test = useConnectionTest()
@@ -180,13 +180,13 @@ function Note({ failure, problems }: { readonly failure: Failure | undefined; re
   return count === 0 ? null : <span className="bad">{words.fixFirst}</span>
 }
 
-const useSaving = (view: ConnectionView | undefined, onSaved: () => void) =>
+const useSaving = (view: ConnectionView | undefined, onSaved: (connection: string) => void) =>
   useAction(async (draft: Draft, page?: 'topics') => {
     const { id } = await (view === undefined
       ? bridge.call('connections.add', buildAddInput(draft))
       : bridge.call('connections.update', buildUpdateInput(draft, view)))
     if (view === undefined || page !== undefined) openPage({ kind: page ?? 'overview', connection: id })
-    onSaved()
+    onSaved(id)
   })
 
 const Services = (props: Omit<ComponentProps<typeof ServiceFields>, 'service'>) => (

@@ -9,7 +9,7 @@ import { ClusterReplacedBanner } from '../../common/cluster/cluster-replaced-ban
 import { connectionColour, useConnections } from '../../common/cluster/connections.ts'
 import { useLocalCluster } from '../../common/cluster/local-cluster.ts'
 import { Headline } from '../../common/monitoring/headline.tsx'
-import { usePageAction } from '../../navigation/page-actions.ts'
+import { openWithAction, usePageAction } from '../../navigation/page-actions.ts'
 import { closeTabsOf, openPage } from '../../navigation/tabs.ts'
 import { Button, IconButton } from '../../widgets/button.tsx'
 import { ConfirmDialog } from '../../widgets/confirm.tsx'
@@ -28,8 +28,8 @@ import { dialogTexts } from './dialog-texts.ts'
 import { FailingStep } from './failing-step.tsx'
 import { texts } from './texts.ts'
 
-/** `paste` creates a connection from another client's pasted settings. */
-type Edited = ConnectionView | 'new' | 'paste'
+/** `paste` creates a connection from another client's pasted settings, and `slice` one to take a slice of. */
+type Edited = ConnectionView | 'new' | 'paste' | 'slice'
 
 /** Lists all connections with their health, followed by the audit log. */
 export function ConnectionsPage() {
@@ -37,7 +37,7 @@ export function ConnectionsPage() {
   const [edited, setEdited] = useState<Edited | null>(null)
   const [removed, setRemoved] = useState<ConnectionView | null>(null)
   const [revision, setRevision] = useState(0)
-  usePageAction({ kind: 'connections' }, 'add-connection', () => setEdited('new'))
+  usePageAction({ kind: 'connections' }, 'add-connection', purpose => setEdited(purpose === 'slice' ? purpose : 'new'))
   usePageAction({ kind: 'connections' }, 'paste-connection', () => setEdited('paste'))
   usePageAction({ kind: 'connections' }, 'edit-connection', id => setEdited(connections.find(view => view.id === id) ?? null))
   return (
@@ -60,7 +60,10 @@ export function ConnectionsPage() {
           key={typeof edited === 'string' ? edited : edited.id}
           view={typeof edited === 'string' ? undefined : edited}
           startsWithPaste={edited === 'paste'}
-          onSaved={() => setRevision(revision + 1)}
+          onSaved={connection => {
+            setRevision(revision + 1)
+            if (edited === 'slice') openWithAction({ kind: 'slices', connection }, 'take-slice')
+          }}
           onClose={() => setEdited(null)}
         />
       )}

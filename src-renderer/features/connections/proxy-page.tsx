@@ -8,6 +8,7 @@ import { PageHead } from '../../common/monitoring/headline.tsx'
 import { Page } from '../../widgets/layout.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
 import styles from './connections.module.css'
+import { formatList } from '../../../src-main/contract/text/lists.ts'
 
 const clientsShownMax = 10
 
@@ -43,8 +44,5 @@ function Clients({ connection }: { readonly connection: string }) {
   const clients = useLatest('wire.clients', { connection }).data
   if (clients === undefined) return null
   const names = [...new Set(clients.map(it => it.clientId || '(no client id)'))]
-  const more = names.length > clientsShownMax ? ` and ${names.length - clientsShownMax} more` : ''
-  return (
-    <p>{names.length === 0 ? 'No client has connected yet.' : `Used by ${names.slice(0, clientsShownMax).join(', ')}${more}`}</p>
-  )
+  return <p>{names.length === 0 ? 'No client has connected yet.' : `Used by ${formatList(names, clientsShownMax)}`}</p>
 }

@@ -102,8 +102,8 @@ export const texts = {
   audit: {
     table: { name: 'Audit', rowNoun: 'change' },
     title: 'Audit log',
-    note: (max: string) => `changes to other clusters; the last ${max} are kept`,
-    none: 'No changes to other clusters yet',
+    note: (max: string) => `changes to other clusters, and snapshots and resets of the local one; the last ${max} are kept`,
+    none: 'No changes yet',
     noneDetail: 'Other clusters open read-only. Once you allow changes, each one is listed here.',
     columns: {
       connection: 'Connection',

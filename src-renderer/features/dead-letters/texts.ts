@@ -54,7 +54,8 @@ export const texts = {
     showSent: (count: number) => `Show ${formatCount(count)} replayed`,
     noneListed: 'There are no records to replay.',
     allSent: 'All records with this cause were replayed',
-    send: (count: number, isMarked: boolean) => `Replay ${isMarked ? `${formatCount(count)} selected` : records(count)}…`,
+    send: (count: number, isMarked: boolean) =>
+      count === 0 ? 'Replay…' : `Replay ${isMarked ? `${formatCount(count)} selected` : records(count)}…`,
   },
 
   letter: {

@@ -191,7 +191,8 @@ function withApi(api: string, { draft, suggestions }: FieldProps): Draft {
 }
 
 /** Sets either `group` or `client`. It offers the names that the other pages show, and accepts a client that has not connected yet. */
-function ApplicationField({ draft, suggestions, onChange }: FieldProps) {
+function ApplicationField(props: FieldProps) {
+  const { draft, suggestions, onChange } = props
   const toOption = (field: 'group' | 'client', name: string) => ({
     value: `${field} ${name}`,
     label: name,
@@ -206,7 +207,9 @@ function ApplicationField({ draft, suggestions, onChange }: FieldProps) {
   const chosen = draft.group ? toOption('group', draft.group) : draft.client ? toOption('client', draft.client) : all
   const choose = (value: string) => {
     const [, field, name = ''] = /^(group|client) (.*)$/s.exec(value) ?? []
-    onChange({ group: field === 'group' ? name : '', client: field === 'client' ? name : '' })
+    // Most groups never produce, so the default error would not affect them.
+    const api = field === 'group' && 'error' in draft && draft.api === 'Produce' ? withApi('Fetch', props) : {}
+    onChange({ ...api, group: field === 'group' ? name : '', client: field === 'client' ? name : '' })
   }
   return (
     <div className={styles.choice}>

@@ -13,11 +13,11 @@ export const texts = {
   list: {
     on: 'Active',
     ended: 'Ended',
-    none: 'Add a fault below to see what it hits.',
+    none: 'Add a fault below to see what it affects.',
     end: 'End',
     endOne: (sentence: string) => `End: ${sentence}`,
     hits: (hits: number) => plural(hits, 'hit'),
-    endings: { time: 'Expired', count: 'Hit limit reached', removal: 'Removed' },
+    endings: { time: 'Expired', count: 'Request limit reached', removal: 'Removed' },
     expiredUnused: 'Expired without matching a request',
   },
 
@@ -52,7 +52,7 @@ export const texts = {
       deny: 'Denied operation',
       resource: 'Resource',
       for: 'Duration',
-      count: 'Hit limit',
+      count: 'Request limit',
     },
     placeholders: { topic: 'all', count: 'no limit', for: '5m', cut: 'all, or 1, 3' },
   },

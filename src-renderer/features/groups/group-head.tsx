@@ -10,6 +10,7 @@ import { Menu } from '../../widgets/menu.tsx'
 import { texts as shareTexts } from './share/texts.ts'
 import { texts } from './texts.ts'
 import styles from './groups.module.css'
+import { firstAndRest } from '../../common/monitoring/sentence.ts'
 
 const words = texts.lag
 
@@ -34,7 +35,9 @@ export function GroupHead({ connection, verdict, findings, next, isShareGroup = 
   const records = findings.flatMap(({ about }) => (about.kind === 'group' ? (about.records ?? []) : []))
   const named = isShareGroup ? records[0] : undefined
   const others = findings.slice(1)
-  const note = finding && (
+  // Further sentences would not fit on the headline's line.
+  const details = firstAndRest(rest)
+  const advice = finding && (
     <>
       {rest}
       <br />
@@ -43,7 +46,7 @@ export function GroupHead({ connection, verdict, findings, next, isShareGroup = 
   )
   return (
     <>
-      <PageHead tone={tone} main={main} rest={finding === null ? rest : ''} note={note ?? undefined}>
+      <PageHead tone={tone} main={main} rest={finding === null ? details.main : ''} note={advice ?? (details.rest || undefined)}>
         {finding?.id === 'held-by-transaction' ? (
           <Button tone="primary" onClick={() => openPage({ kind: 'transactions', connection })}>
             {words.showTransactions}

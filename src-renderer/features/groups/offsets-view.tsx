@@ -21,7 +21,7 @@ const words = texts.offsets
 const numberColumn = (id: 'committed' | 'startOffset' | 'endOffset' | 'lag', title: string): Column<GroupPartition> => ({
   id,
   title,
-  widthPx: 130,
+  widthPx: 116,
   align: 'end',
   mono: true,
   value: row => row[id],
@@ -45,6 +45,7 @@ const columns: readonly Column<GroupPartition>[] = [
     id: 'metadata',
     title: words.metadata,
     widthPx: 220,
+    spare: 1,
     mono: true,
     value: ({ metadata }) => metadata,
     hint: words.metadataHint,

@@ -81,13 +81,13 @@ export const glossary: readonly GlossaryEntry[] = [
   {
     term: 'epoch',
     also: ['epochs'],
-    meaning: 'A number that grows with each new leader or producer, so that an older one can be told apart and rejected.',
+    meaning: 'A number that increases with each new leader or producer, so that an older one can be told apart and rejected.',
     basis: ['REPL-10', 'TXN-05'],
   },
   {
     term: 'exactly once',
     meaning:
-      'Each record takes effect one time, whatever fails in between. Kafka can promise this for what is read from it and written to it.',
+      'Each record takes effect exactly once, despite failures. Kafka guarantees this for data that is read from and written to Kafka.',
     basis: ['KIP-98', 'KIP-447'],
   },
   {

@@ -137,7 +137,7 @@ const NextQuestion = ({
   <section className={styles.next} aria-label={breadcrumb}>
     <div className={styles.question}>
       <p className="muted">{breadcrumb}</p>
-      <Headline tone="muted" main={experiment.question} rest="" isTitle />
+      <Headline tone="muted" main={experiment.question} rest="" isTitle wraps />
       <p className={styles.setting}>{experiment.variants[0]?.setting}</p>
       <Prediction choices={experiment.choices} onPredict={choice => onOpen(experiment.name, choice)} />
     </div>

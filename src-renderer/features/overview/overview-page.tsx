@@ -178,9 +178,7 @@ function ClusterDetails({ overview, isStale }: { readonly overview: ClusterOverv
   const [isOpen, setOpen] = useRemembered('overview.details', false, isBoolean)
   return (
     <details className={styles.details} open={isOpen} onToggle={event => setOpen(event.currentTarget.open)}>
-      <summary>
-        {texts.details.title} <span className="muted">{texts.details.what(overview)}</span>
-      </summary>
+      <summary>{texts.details}</summary>
       {isOpen && (
         <div className={styles.halves}>
           <QuorumCard quorum={overview.quorum} />

@@ -70,7 +70,7 @@ function Label({ connection, points, range, onOpen, atMs }: PeakLabelProps & { r
   return (
     <div className={styles.peakPlot} style={{ right: axisPx }}>
       <button type="button" className={styles.peak} style={position} onClick={() => onOpen(atMs)}>
-        <b className="cut">{most.group}</b> <b>fell {formatCount(most.lag)} behind.</b>{' '}
+        <b className="cut">{most.group}</b> <b>reached a lag of {formatCount(most.lag)}.</b>{' '}
         <span className="accent">What happened</span>
         <ChevronRight size={12} className="accent" aria-hidden />
       </button>

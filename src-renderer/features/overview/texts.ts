@@ -26,11 +26,7 @@ export const texts = {
     inGroups: (count: number) => (count === 0 ? 'records' : `records, in ${plural(count, 'group')}`),
   },
 
-  details: {
-    title: 'Quorum and features',
-    what: ({ topicCount, partitionCount }: { readonly topicCount: number; readonly partitionCount: number }) =>
-      `${plural(topicCount, 'topic')}, ${plural(partitionCount, 'partition')}`,
-  },
+  details: 'Quorum and features',
 
   cluster: {
     more: 'More actions for the cluster',

@@ -54,7 +54,7 @@ export function requestColumns(timeZone: string, showsClientColumn: boolean): Co
   const client = {
     id: 'client',
     title: titles.client,
-    widthPx: 124,
+    widthPx: 140,
     mono: true,
     spare: 1,
     value: (it: RecordedRequestView) => it.clientId,

@@ -18,7 +18,7 @@ export const texts = {
   tooLarge: 'This file is too large for a scenario.',
   note: 'Runs on the local cluster, with the applications that are connected to it.',
   guarantee: 'Guarantee',
-  catches: 'Bugs that it finds',
+  catches: 'Bugs it detects',
   faults: 'Faults',
   plan: 'On this cluster',
   source: 'Show YAML',

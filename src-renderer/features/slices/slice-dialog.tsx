@@ -4,7 +4,7 @@ import { bridge } from '../../bridge/bridge.ts'
 import { useCall } from '../../bridge/use-call.ts'
 import { useTopics } from '../../bridge/use-topics.ts'
 import { connectionColour, useConnection, useConnections } from '../../common/cluster/connections.ts'
-import { addConnection } from '../../navigation/page-actions.ts'
+import { addSliceSource } from '../../navigation/page-actions.ts'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
 import { Button } from '../../widgets/button.tsx'
 import { CopyableCode } from '../../widgets/code-block.tsx'
@@ -85,7 +85,7 @@ export function SliceDialog({ page, start, onClose }: SliceDialogProps) {
         onChange={change}
         onAddConnection={() => {
           onClose()
-          addConnection()
+          addSliceSource()
         }}
       />
       <SpanLine form={form} onChange={change} />

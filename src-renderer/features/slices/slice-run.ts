@@ -78,7 +78,7 @@ function notifyIfHidden(run: SliceRun): void {
   if (useTabs.getState().activeId === routeId(route)) return
   const { main, rest, tone } = summarizeRun(run)
   const action = { label: words.show, run: () => openPage(route) }
-  toast({ level: tone === 'bad' ? 'error' : 'info', title: main, detail: rest, action })
+  toast({ level: tone === 'bad' ? 'error' : 'info', title: main, detail: run.failure?.message ?? rest, action })
 }
 
 const sumRecords = (all: readonly { readonly records: number }[]): number => all.reduce((total, it) => total + it.records, 0)

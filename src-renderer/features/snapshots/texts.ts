@@ -29,13 +29,13 @@ export const texts = {
     saveTitle: 'Save snapshot',
     saveText: 'Includes records, offsets, groups, transactions, schemas, users and settings. Applications keep running.',
     save: 'Save',
-    renameTitle: (name: string) => `Rename ${name}`,
+    renameTitle: (name: string) => `Rename “${name}”`,
     rename: 'Rename',
     missing: 'Enter a name',
     proposed: (number: number) => `Snapshot ${number}`,
   },
   restore: {
-    title: (name: string) => `Restore ${name}?`,
+    title: (name: string) => `Restore “${name}”?`,
     what: (when: string) =>
       `This replaces all records, offsets, groups, transactions, schemas, users and settings (saved ${when}).`,
     since: (changes: string) => `Changes since then: ${changes}.`,
@@ -44,11 +44,11 @@ export const texts = {
     applications:
       'The brokers restart. Producers reconnect, and consumers resume from the restored offsets. Restart transactional producers, consumers without a group, and applications with local state.',
     action: 'Restore',
-    done: (name: string) => `Restored ${name}`,
-    replaced: (name: string) => `The previous state is saved as ${name}.`,
+    done: (name: string) => `Restored “${name}”`,
+    replaced: (name: string) => `The previous state is saved as “${name}”.`,
   },
   remove: {
-    title: (name: string) => `Delete ${name}?`,
+    title: (name: string) => `Delete “${name}”?`,
     text: 'You will no longer be able to restore it. The cluster is not affected.',
     action: 'Delete',
   },

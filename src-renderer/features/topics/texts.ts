@@ -289,7 +289,7 @@ export const texts = {
   },
 
   consumers: {
-    table: { name: 'Consumers', rowNoun: 'group' },
+    table: { name: 'Groups', rowNoun: 'group' },
     title: 'Consumers',
     none: 'No group consumes this topic',
     noneDetail: 'A group appears here once it has committed an offset. Consumers that never commit are not shown.',

@@ -1,4 +1,4 @@
-// Field statistics of a topic with millions of records: their cost in CPU time, the first result on screen, and the app's memory.
+// Field statistics of a topic with millions of records: their speed, the first result on screen, and the app's memory.
 import { appCpuSeconds, appMegabytes } from './app-cost.mjs'
 import { openPage, shownAfter } from './browser.mjs'
 import { openTopic, topic } from './records.mjs'
@@ -21,14 +21,18 @@ export async function measureStats(browser, { workbench, processId }, figures, {
   for (const field of fields) {
     await panel.getByRole('button', { name: /^Field: / }).click()
     const cpuBefore = appCpuSeconds(processId)
+    const startMs = performance.now()
     await page.getByRole('option', { name: field, exact: true }).click()
     await page.waitForFunction(footSays, 'so far')
     let megabytes = 0
     const sampling = setInterval(() => (megabytes = Math.max(megabytes, appMegabytes(processId))), 100)
     await page.waitForFunction(isDone, undefined, { timeout: 600_000 })
     clearInterval(sampling)
+    const seconds = (performance.now() - startMs) / 1_000
+    const cpuSeconds = appCpuSeconds(processId) - cpuBefore
     const figure = async name => Number((await panel.getByRole('group', { name, exact: true }).innerText()).replaceAll(/\D/g, ''))
-    figures.atLeast(`${field}: per second of CPU time`, count / (appCpuSeconds(processId) - cpuBefore), 'records/s', 300_000)
+    figures.atLeast(`${field}: per second`, count / seconds, 'records/s', 300_000)
+    figures.plain(`${field}: per second of CPU time, with the brokers`, count / cpuSeconds, 'records/s')
     figures.equal(`${field}: values counted`, await figure('Values'), '', count)
     figures.plain(`${field}: distinct values`, await figure('Distinct'), '')
     figures.plain(`${field}: peak memory of the app`, megabytes, 'MB')

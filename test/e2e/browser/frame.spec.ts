@@ -77,6 +77,9 @@ test('begins the actions of other pages from the palette', async ({ page }) => {
     await fromElsewhere('start shop', 'Start the sample shop')
     await expect(page.getByRole('tree').getByText('billing', { exact: true })).toBeVisible()
     await expect(page.getByRole('treeitem', { name: /^shipping-mail/ })).toBeInViewport({ ratio: 1 })
+    // At its usual rate, the shop would take CPU time from every step below.
+    const workbench = await connectWorkbench(serve.workbench)
+    await workbench.call('sampleShop.rate', { connection: 'local', ordersPerSecond: 1 }).finally(() => workbench.close())
     expect(await page.getByRole('tree').evaluate(tree => tree.scrollHeight - tree.clientHeight)).toBe(0)
     await fromElsewhere('pause', 'Pause the sample shop')
     await expect(page.getByRole('button', { name: 'Resume consumers' })).toBeVisible()

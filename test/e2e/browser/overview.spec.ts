@@ -165,14 +165,12 @@ test('counts the first records of a new topic as written', async ({ page }) => {
 
 test('runs the sample shop next to a topic of the same name, and removes only its own', async ({ page }) => {
   const shop = page.getByRole('region', { name: 'Sample shop' })
-  const counted = page.getByRole('group').filter({ hasText: 'Quorum and features' })
-  await expect(counted).toContainText('1 topic,')
+  const tree = page.getByRole('tree')
+  await expect(tree.getByText('orders', { exact: true })).toBeVisible()
   // There are records of a client already, so the first steps are hidden.
   await expect(page.getByRole('region', { name: 'Get started' })).toHaveCount(0)
   await shop.getByRole('button', { name: 'Start the sample shop' }).click()
   await expect(shop.getByText(/[1-9][\d,]* records produced/)).toBeVisible()
-  await expect(counted).toContainText('8 topics,')
-  const tree = page.getByRole('tree')
   await expect(tree.getByText('payments', { exact: true })).toBeVisible()
   await shop.getByLabel('Orders per second').press('ArrowRight')
   await expect(shop.getByText('50 orders/s')).toBeVisible()
@@ -187,7 +185,7 @@ test('runs the sample shop next to a topic of the same name, and removes only it
   await expectAccessible(page)
   await question.getByRole('button', { name: 'Stop and delete the shop' }).click()
   await expect(shop.getByRole('button', { name: 'Start the sample shop' })).toBeEnabled()
-  await expect(counted).toContainText('1 topic,')
+  await expect(tree.getByText('shop-orders', { exact: true })).toBeHidden()
   await expect(tree.getByText('payments', { exact: true })).toBeHidden()
   await expect(tree.getByText('orders', { exact: true })).toBeVisible()
 })

@@ -139,6 +139,6 @@ function describeRebalance({ isFirst, moved, unread, interrupted, gapMs, pauseMs
   const others =
     interrupted === 0
       ? 'The others were consumed without interruption.'
-      : `${interrupted} more stopped for ${pause}, though they stayed where they were.`
+      : `${interrupted} more stopped for ${pause}, although they kept their owner.`
   return `${plural(moved, 'partition')} moved${gap}. ${others}${rest}`
 }

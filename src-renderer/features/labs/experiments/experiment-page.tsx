@@ -130,6 +130,7 @@ function Head({ experiment, latest, isBusy, predicted, answer }: HeadProps) {
       <PageHead
         tone="muted"
         isTitle
+        wraps
         main={question}
         rest=""
         note={
@@ -144,6 +145,7 @@ function Head({ experiment, latest, isBusy, predicted, answer }: HeadProps) {
     <PageHead
       tone="muted"
       isTitle
+      wraps
       {...firstAndRest(latest.outcome.text)}
       note={
         <>

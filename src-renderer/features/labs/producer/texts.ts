@@ -145,7 +145,7 @@ export const texts = {
     }),
     sender: ({ brokerId, batches, bytes, compression }: Reached<'sent'>, collected: FollowedRecord['collected']) => ({
       title: `A request takes the batch to broker ${brokerId}`,
-      text: 'This broker leads the partition. One request carries a batch of each partition that it leads and that has one due. Kafka’s Java producer also takes along batches that are not due yet: fewer requests, with batches less full.',
+      text: 'This broker leads the partition. One request carries one ready batch for each partition that it leads. Kafka’s Java producer also includes batches that are not ready yet: fewer requests, but emptier batches.',
       representation: [
         `${batches} ${batches === 1 ? 'batch' : 'batches'} in the request`,
         compression === 'none'

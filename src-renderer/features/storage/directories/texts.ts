@@ -33,7 +33,7 @@ const kinds: Readonly<Record<EntryKind, string>> = {
   unknown: 'not a Kafka file',
 }
 
-const percent = (share: number): string => `${Math.round(share * 100)} %`
+const percent = (share: number): string => `${Math.round(share * 100)}%`
 
 /** UI text for the Log directories page. */
 export const texts = {

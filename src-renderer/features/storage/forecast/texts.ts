@@ -1,4 +1,5 @@
 import { formatBytes, formatCount, plural } from '../../../../src-main/contract/text/numbers.ts'
+import { formatList } from '../../../../src-main/contract/text/lists.ts'
 
 const percent = (share: number): string => `${formatCount(Math.round(share * 100))}%`
 
@@ -57,8 +58,7 @@ export const texts = {
       `${plural(segments, 'segment')} · ${plural(records, 'record')} · ${formatBytes(bytes)}`,
     more: (segments: number, bytes: number) => `${formatCount(segments)} more segments · ${formatBytes(bytes)}`,
     or: ', or ',
-    unread: (groups: readonly string[]) =>
-      `not read yet by ${groups.slice(0, 3).join(', ')}${groups.length > 3 ? ` and ${formatCount(groups.length - 3)} more` : ''}`,
+    unread: (groups: readonly string[]) => `not read yet by ${formatList(groups)}`,
     // Basis: RET-02, RET-03, RET-04, RET-05, RET-07
     reasons: {
       age: (limit: string) => `older than ${limit}`,

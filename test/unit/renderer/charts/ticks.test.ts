@@ -10,6 +10,12 @@ describe('timeTicks', () => {
     expect(texts).toEqual(['19:15', '19:20', '19:25', '19:30', '19:35', '19:40'])
   })
 
+  it('have seconds between minutes, so that no label repeats', () => {
+    const range = { fromMs: utc('2026-11-20T13:41:00'), toMs: utc('2026-11-20T13:46:30') }
+    const texts = timeTicks(range, 'UTC', 11).map(atMs => tickText(atMs, range, 'UTC'))
+    expect(texts.slice(0, 3)).toEqual(['13:41', '13:41:30', '13:42'])
+  })
+
   it('stay round when the clocks change, and have the date at midnight', () => {
     const range = { fromMs: utc('2026-10-24T10:30:00'), toMs: utc('2026-10-26T10:00:00') }
     const texts = timeTicks(range, 'Europe/Berlin', 6).map(atMs => tickText(atMs, range, 'Europe/Berlin'))

@@ -91,10 +91,10 @@ it('explains what a rebalance changed, and how long it interrupted consumption',
     '2 partitions moved, and no member consumed them for 6 s. The others were consumed without interruption.',
   )
   expect(describeEvent({ ...shared, moved: 3, interrupted: 5, pauseMs: 20 })).toBe(
-    '3 partitions moved, and no member consumed 2 of them for 6 s. 5 more stopped for less than 0.1 s, though they stayed where they were.',
+    '3 partitions moved, and no member consumed 2 of them for 6 s. 5 more stopped for less than 0.1 s, although they kept their owner.',
   )
   expect(describeEvent({ ...shared, moved: 1, unread: 0, gapMs: 20, interrupted: 4, pauseMs: 340 })).toBe(
-    '1 partition moved. 4 more stopped for 0.3 s, though they stayed where they were.',
+    '1 partition moved. 4 more stopped for 0.3 s, although they kept their owner.',
   )
   expect(describeEvent({ ...shared, moved: 0, interrupted: 6, pauseMs: 50, idle: 1 })).toBe(
     'Nothing moved: 6 partitions stopped for 0.1 s, and resumed with the same member. 1 member got no partition: each partition has only one owner.',

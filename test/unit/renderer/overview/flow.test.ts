@@ -15,6 +15,11 @@ it('sums the produce rates of all brokers, and leaves gaps where they are unknow
   ])
 })
 
+it('smooths the history, but shows the current rate as the status bar does', () => {
+  const samples = [0, 10, 80].map((recordsReadPerSecond, atMs) => ({ atMs, brokers: [], recordsReadPerSecond }))
+  expect(flowOf(samples).read.map(({ value }) => value)).toEqual([0, 5, 80])
+})
+
 it('finds a peak that stands out from the sawtooth between commits, and the group that caused it', () => {
   const teeth = Array.from({ length: 120 }, (_, second) => ({ atMs: second * 1_000, value: (second % 5) * 100 }))
   const withPeak = teeth.with(60, { atMs: 60_000, value: 5_000 })
