@@ -14,7 +14,10 @@ const records = 30
 
 async function lastOf<Item>(stream: AsyncIterable<Item>, onItem?: (item: Item) => void): Promise<Item> {
   const items: Item[] = []
-  for await (const item of stream) onItem?.(items[items.push(item) - 1] as Item)
+  for await (const item of stream) {
+    items.push(item)
+    onItem?.(item)
+  }
   return items.at(-1) as Item
 }
 

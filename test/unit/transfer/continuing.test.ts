@@ -13,6 +13,7 @@ import { importRecords } from '../../../src-main/transfer/import/import.ts'
 import { countWrittenRecords } from '../../../src-main/transfer/arrived-records.ts'
 import { openWriter } from '../../../src-main/transfer/record-writer.ts'
 import { scriptedCluster } from '../client/scripted-cluster.ts'
+import { ScriptedLog } from '../client/scripted-log.ts'
 import { env } from '../kafka/wire/loopback.ts'
 
 interface Partition {
@@ -33,6 +34,8 @@ async function clusterWith(fault: Fault, clusterId = 'first') {
   cluster.clusterId = clusterId
   cluster.topics.set('t', { leaderId: 1, leaderEpoch: 1, others: [2, 1] })
   const partitions: Partition[] = [0, 1, 2].map(() => ({ values: [], written: new Map() }))
+  const logs = partitions.map(() => new ScriptedLog())
+  ScriptedLog.serveAll(cluster, logs)
   let producerId = 100
   let batches = 0
   cluster.answer(initProducerId, () => ({ ...initProducerId.response.zero, producerId: producerId++, producerEpoch: 0 }))
@@ -52,6 +55,7 @@ async function clusterWith(fault: Fault, clusterId = 'first') {
           const header = readBatchHeader(bytes)
           expect(header.baseSequence).toBe(partition.written.get(header.producerId) ?? 0)
           partition.values.push(...values)
+          logs[index]?.append(values, { producerId: header.producerId, producerEpoch: 0, baseSequence: header.baseSequence })
           partition.written.set(header.producerId, header.baseSequence + values.length)
         }
         return {

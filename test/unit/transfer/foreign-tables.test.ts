@@ -90,7 +90,7 @@ describe('tables without records', () => {
 
   it('are rejected unless the user makes each row a value', async () => {
     expect((await readText(text, 'csv')).refusal).toBe(
-      'there is no column “value” (line 1 has “id”, “customer”, “total”, “paid” and 1 more)',
+      'there is no column “value” (line 1 has “id”, “customer”, “total”, “paid” and “zip”)',
     )
     // Twice, as an import does: the first pass determines the types of the columns.
     const read = await readText(text, 'csv', fields('id', 'whole'))

@@ -26,6 +26,6 @@ it("LEAD-06: the data of a broker's disk is lost for partitions without another 
 
 it('names a few partitions and counts the rest', () => {
   const partitions = [0, 1, 2, 3, 4].map(number => ({ topic: 't', partition: number }))
-  expect(partitionLabels(partitions.slice(0, 2))).toBe('t-0, t-1')
+  expect(partitionLabels(partitions.slice(0, 2))).toBe('t-0 and t-1')
   expect(partitionLabels(partitions)).toBe('t-0, t-1, t-2 and 2 more')
 })

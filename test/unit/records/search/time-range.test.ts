@@ -146,7 +146,7 @@ describe('a time range selects the same records in the table, a search, an expor
 })
 
 describe('records that were written long after the end of their time range', () => {
-  const unordered = 'the times of partition 0 are out of order, so later records in this time range may be missing'
+  const unordered = 'the timestamps of partition 0 are out of order, so later records in this time range may be missing'
 
   it.each([
     ['are found in a short rest', ['11:30', 20_000, '11:40', '10:30', '12:00'], null],

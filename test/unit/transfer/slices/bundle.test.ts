@@ -159,8 +159,8 @@ describe('a bundle inside another archive', () => {
   })
 
   it.each<[string, Pack, string]>([
-    ['two bundles', bundle => zipOf({ 'a.bundle': bundle, 'b.bundle': bundle }), 'several bundles: "a.bundle", "b.bundle"'],
-    ['two folders', () => zipOf({ 'a/contents.json': {}, 'b/contents.json': {} }), 'several bundles: "a/", "b/"'],
+    ['two bundles', bundle => zipOf({ 'a.bundle': bundle, 'b.bundle': bundle }), 'several bundles: "a.bundle" and "b.bundle"'],
+    ['two folders', () => zipOf({ 'a/contents.json': {}, 'b/contents.json': {} }), 'several bundles: "a/" and "b/"'],
     ['a tar archive', async () => gzipSync(tar), 'is a tar archive'],
     ['too many layers', async bundle => gzipSync(gzipSync(await zipOf({ 'a.bundle': bundle }))), 'with "a.bundle" in it'],
     ['a cut gzip file', async bundle => gzipSync(bundle).subarray(0, -20), 'its gzip data is cut short'],

@@ -67,10 +67,10 @@ describe('log directories at a glance', () => {
 })
 
 it.each([
-  [0.5, 'good', /^orders uses 40\s%.* The fullest disk has .* free\.$/],
-  [0.8, 'warn', /^A disk is 80\s% full, with .* left\. orders uses/],
-  [0.95, 'bad', /^A disk is 95\s% full/],
-  [undefined, 'muted', /^orders uses 40\s% of the log directories\. $/],
+  [0.5, 'good', /^orders uses 40%.* The fullest disk has .* free\.$/],
+  [0.8, 'warn', /^A disk is 80% full, with .* left\. orders uses/],
+  [0.95, 'bad', /^A disk is 95% full/],
+  [undefined, 'muted', /^orders uses 40% of the log directories\. $/],
 ])('mentions a disk that is %s full before the largest topic only if it is nearly full', (usedShare, tone, text) => {
   const fullest = usedShare === undefined ? undefined : { directory: 0, usedShare, freeBytes: 1e9 }
   const sentence = describeSpace({ largest: { topic: 'orders', sizeBytes: 400, share: 0.4 }, fullest })

@@ -32,7 +32,7 @@ describe('what happens next', () => {
     const segments = [1, 2, 3].map(index => segment(index - 1, { dueMs: nowMs + index * hour }))
     expect(listNextSteps(forecastOf(segments, { readers }), nowMs, null).map(it => it.unread)).toEqual([
       'not read yet by billing',
-      'not read yet by billing, reports',
+      'not read yet by billing and reports',
       '',
     ])
   })
