@@ -61,7 +61,7 @@ const networkFailure =
   /Connection (refused|reset)|timed out|Could not resolve|No route to host|is unreachable|kex_exchange_identification|banner exchange/i
 
 /** Only a failure that is known to precede authentication is retried. With a jump host, the output has both hops' failures. */
-export function explainSshFailure(destination: string, reason: string, stderr: string): TunnelError {
+function explainSshFailure(destination: string, reason: string, stderr: string): TunnelError {
   const name = `ssh ${destination}`
   const tryIt = `Check that "${name}" works in a terminal without a prompt`
   if (/IDENTIFICATION HAS CHANGED|REVOKED HOST KEY/.test(stderr))
