@@ -11,11 +11,12 @@ import { partitionName, type TopicPartition } from '../../../broker-core/kafka/m
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
 import type { ObservedMember } from '../../../broker-core/traffic/members.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
+import { formatList } from '../../contract/text/lists.ts'
 import { plural } from '../../contract/text/numbers.ts'
 import type { MemberAssignment } from '../../contract/views/test-cluster.ts'
 import { kafkaSource } from '../../records/reading/kafka-source.ts'
 import type { PartitionSource } from '../../records/reading/partition-source.ts'
-import { type Check, formatSome, waitUntil, type WaitContext } from './wait.ts'
+import { type Check, listedMax, waitUntil, type WaitContext } from './wait.ts'
 import { describeMissingTopic } from './wait-for-records.ts'
 
 /** A member that has not fetched this long after its assignment has paused the partition. */
@@ -47,7 +48,7 @@ async function checkAssignment(
   if (partitions.length === 0) return { state: () => describeMissingTopic(client, firstTopic) }
   const assigned = new Set(members.flatMap(it => it.assignment.map(nameOf)))
   const unassigned = partitions.filter(name => !assigned.has(name))
-  if (unassigned.length > 0) return { state: `${describeMembers(group)} Not assigned: ${formatSome(unassigned)}.` }
+  if (unassigned.length > 0) return { state: `${describeMembers(group)} Not assigned: ${formatList(unassigned, listedMax)}.` }
 
   const [activity, offsets] = await Promise.all([host.traffic.activity('all'), readOffsets(client, group, signal)])
   for (const { memberId, clientId, assignment } of members) {
@@ -59,7 +60,8 @@ async function checkAssignment(
       }
     // With `auto.offset.reset=latest`, a member would skip records that are produced before it has looked up its position.
     const pending = assignment.filter(it => !offsets.has(nameOf(it)) && !hasPosition(activity, observed, it))
-    if (pending.length > 0) return { state: `${clientId} has not started to fetch ${formatSome(pending.map(nameOf))}.` }
+    if (pending.length > 0)
+      return { state: `${clientId} has not started to fetch ${formatList(pending.map(nameOf), listedMax)}.` }
   }
   return { result: members.map(({ memberId, clientId, assignment }) => ({ memberId, clientId, partitions: assignment })) }
 }
@@ -116,7 +118,12 @@ async function checkConsumed(
     logEnds.map(end => describeLag(sources.get(end.topic) as PartitionSource, end, offsets.get(nameOf(end))?.offset, signal)),
   )
   const lagging = lags.filter(it => it !== undefined)
-  return lagging.length === 0 ? { result: null } : { state: `${describeMembers(group)} ${formatSome(lagging, '; ')}.` }
+  if (lagging.length === 0) return { result: null }
+  const rest =
+    lagging.length > listedMax
+      ? [`${plural(lagging.length - listedMax, 'more partition has', 'more partitions have')} a lag`]
+      : []
+  return { state: `${describeMembers(group)} ${[...lagging.slice(0, listedMax), ...rest].join('; ')}.` }
 }
 
 /**
@@ -164,12 +171,13 @@ async function readOffsets(client: KafkaClient, { groupId, type }: GroupDescript
 
 async function describeMissingGroup(client: KafkaClient): Promise<string> {
   const names = (await listGroups(client)).groups.map(it => it.groupId)
-  return `The group does not exist. ${names.length === 0 ? 'No consumer has joined any group.' : `Groups: ${formatSome(names)}.`}`
+  return `The group does not exist. ${names.length === 0 ? 'No consumer has joined any group.' : `Groups: ${formatList(names, listedMax)}.`}`
 }
 
 function describeMembers({ members }: GroupDescription): string {
   if (members.length === 0) return 'The group has no members.'
-  return `The group has ${plural(members.length, 'member')} (${formatSome(members.map(it => it.clientId))}).`
+  const clientIds = members.map(it => it.clientId)
+  return `The group has ${plural(members.length, 'member')} (${formatList(clientIds, listedMax)}).`
 }
 
 const subscribedTopicsOf = ({ members }: GroupDescription): string[] => [

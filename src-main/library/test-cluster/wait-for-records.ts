@@ -4,6 +4,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import { badInput, refused } from '../../base/failures.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
+import { formatList } from '../../contract/text/lists.ts'
 import { formatCount, plural } from '../../contract/text/numbers.ts'
 import type { TopicRecord } from '../../contract/views/test-cluster.ts'
 import { type LogRecord, sizeOf } from '../../formats/log-record.ts'
@@ -11,7 +12,7 @@ import { kafkaSource } from '../../records/reading/kafka-source.ts'
 import { mergeByTime, type MergedRecord } from '../../records/reading/merge.ts'
 import type { Isolation, PartitionSource } from '../../records/reading/partition-source.ts'
 import { listApplicationTopics } from './topics.ts'
-import { formatSome, waitUntil, type WaitContext } from './wait.ts'
+import { listedMax, waitUntil, type WaitContext } from './wait.ts'
 
 type Request = ParsedOf<'testCluster.waitForRecords'>
 
@@ -85,7 +86,7 @@ class TopicReader {
 
 export async function describeMissingTopic(client: KafkaClient, topic: string): Promise<string> {
   const names = (await listApplicationTopics(client)).map(it => it.name)
-  return `Topic ${topic} does not exist. ${names.length === 0 ? 'There are no topics.' : `Topics: ${formatSome(names)}.`}`
+  return `Topic ${topic} does not exist. ${names.length === 0 ? 'There are no topics.' : `Topics: ${formatList(names, listedMax)}.`}`
 }
 
 async function describeRecords({ client, signal }: WaitContext, topic: TopicMetadata, count: number, isolation: Isolation) {

@@ -93,10 +93,5 @@ async function explainTimeout(
   return new FailureError({ code: 'TIMEOUT', message: message.trimEnd() })
 }
 
-const listedMax = 10
-
-/** Lists the first items and counts the rest. */
-export function formatSome(items: readonly string[], separator = ', '): string {
-  const listed = items.slice(0, listedMax).join(separator)
-  return items.length > listedMax ? `${listed} and ${items.length - listedMax} more` : listed
-}
+/** A timeout is explained in a terminal, which has room for more names than a headline. */
+export const listedMax = 10

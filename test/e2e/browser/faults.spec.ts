@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { expect, type Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { createTopics, createTestKafka } from '../kafka-client.ts'
+import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
 import { forgetSettings, test } from '../shared-serve.ts'
 import { goTo, openWorkbench, typeToFind } from '../workbench.ts'
 
@@ -52,6 +52,22 @@ test('adds a fault that hits a client, shows it on every page, and ends it', { t
   await expect(band(page)).toBeHidden()
   await send()
   await Promise.all([admin.disconnect(), producer.disconnect()])
+})
+
+test('proposes an error on Fetch when a group is chosen', async ({ page, serve }) => {
+  const kafka = createTestKafka(serve.bootstrap)
+  const admin = kafka.admin()
+  await admin.connect()
+  await createTopics(admin, [{ topic: 'faulty-invoices', numPartitions: 1, replicationFactor: 3 }])
+  await admin.disconnect()
+  await commitOffsets(kafka, 'faulty-accounting', 'faulty-invoices', [{ partition: 0, offset: '0' }])
+  await expect(page.getByRole('tree').getByText('faulty-accounting')).toBeAttached()
+  await goTo(page, 'Faults')
+  await page.getByRole('button', { name: /^Error/ }).click()
+  const dialog = page.getByRole('dialog')
+  await dialog.getByRole('button', { name: /^Application:/ }).click()
+  await page.getByRole('option', { name: /^faulty-accounting/ }).click()
+  await expect(dialog.getByRole('status')).toContainText(/^Fetch requests .*faulty-accounting/)
 })
 
 test('shows faults added elsewhere, reports invalid input inline, and ends all faults from the palette', async ({
