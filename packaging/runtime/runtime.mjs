@@ -93,5 +93,5 @@ export function listFiles(directory) {
   return readdirSync(directory, { recursive: true })
     .filter(path => statSync(join(directory, path)).isFile())
     .map(path => path.replaceAll('\\', '/'))
-    .sort()
+    .sort((a, b) => (a < b ? -1 : 1))
 }

@@ -3,6 +3,7 @@ import { readdir, rm, rmdir, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { lockFile } from '../../broker-core/kafka/env/node/disk-lock.ts'
+import { hasReason } from '../base/failures.ts'
 import { temporaryClusterPrefix as prefix } from '../settings/directories.ts'
 
 export interface TemporaryData {
@@ -23,6 +24,26 @@ export function temporaryData(): TemporaryData {
         // On some systems, the files of a thread that has just ended stay locked for a moment.
       }
     },
+  }
+}
+
+/** Another program may take a port between the check that it is free and the start of the broker. */
+const attemptsMax = 5
+
+/** Brokers report a taken port as a failure, and the HTTP servers as Node's own error. */
+const isPortTaken = (error: unknown): boolean =>
+  hasReason(error, 'PORT_UNAVAILABLE') || (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
+
+/** Starts a cluster in a new directory, and again in another one if it has lost a port. The directory of a failed start is removed. */
+export async function startInTemporaryData<Cluster>(start: (data: TemporaryData) => Promise<Cluster>): Promise<Cluster> {
+  for (let attempt = 1; ; attempt += 1) {
+    const data = temporaryData()
+    try {
+      return await start(data)
+    } catch (error) {
+      data.remove()
+      if (attempt === attemptsMax || !isPortTaken(error)) throw error
+    }
   }
 }
 

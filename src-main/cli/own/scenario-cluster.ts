@@ -1,6 +1,6 @@
 import { versionOf } from '../../base/installation.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import { removeOrphanedData, temporaryData } from '../../local-cluster/temporary-data.ts'
+import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
 import { startGuard } from '../../base/child-processes.ts'
 import { ApplicationRun } from '../../chaos/scenarios/application-run.ts'
 import { type Report, reportedFinding, type SuiteReport, summarizeSuite, toOneLine } from '../../chaos/scenarios/report.ts'
@@ -45,17 +45,15 @@ export async function runScenarios(
   )
 }
 
-/** Runs a scenario on a temporary cluster, and cleans up afterwards. */
-async function runWithApplication(named: NamedScenario, { mainFolder, options, input, signal }: Session): Promise<Report> {
-  const data = temporaryData()
+async function startScenarioCluster({ scenario }: NamedScenario, mainFolder: string, data: TemporaryData) {
   const guard = startGuard(data.folder)
   const version = versionOf(mainFolder)
   const app = await openApp({
-    brokers: named.scenario.brokers,
+    brokers: scenario.brokers,
     port: 0,
     registryPort: 0,
     dataDirectory: data.folder,
-    overrides: { ...propertiesForTests, ...named.scenario.properties },
+    overrides: { ...propertiesForTests, ...scenario.properties },
     open: undefined,
     door: 'browser',
     version,
@@ -64,8 +62,28 @@ async function runWithApplication(named: NamedScenario, { mainFolder, options, i
     secrets: sessionSecrets(),
   })
   const brokers = app.cluster?.host as ClusterHost
+  const close = async () => {
+    // The data is discarded, so the brokers need no clean shutdown.
+    await brokers.kill()
+    await app.close()
+    data.remove()
+    guard.close()
+  }
   try {
     await app.startCluster()
+  } catch (error) {
+    await close()
+    throw error
+  }
+  return { app, brokers, guard, version, folder: data.folder, close }
+}
+
+/** Runs a scenario on a temporary cluster, and cleans up afterwards. */
+async function runWithApplication(named: NamedScenario, { mainFolder, options, input, signal }: Session): Promise<Report> {
+  const { app, brokers, guard, version, folder, close } = await startInTemporaryData(data =>
+    startScenarioCluster(named, mainFolder, data),
+  )
+  try {
     void removeOrphanedData()
     const variables = {
       KAFKA_BOOTSTRAP_SERVERS: brokers.bootstrap,
@@ -76,16 +94,12 @@ async function runWithApplication(named: NamedScenario, { mainFolder, options, i
     const write = (line: string) => void process.stderr.write(`${toOneLine(line)}\n`)
     write(`${named.scenario.title}: the cluster is at ${brokers.bootstrap}.`)
     const registry = addressInUrl(app.registryUrl ?? '')
-    await input?.registerSchemas(registry, data.folder)
+    await input?.registerSchemas(registry, folder)
     const loadSource = input && (() => input.createSource(registry, named.scenario.link))
     const run = new ApplicationRun({ ...named, ...options, brokers, guard, variables, write, registry, loadSource })
     return { ...(await outcomeOf(run, app, signal)), about: named.scenario.about, version }
   } finally {
-    // The data is discarded, so the brokers need no clean shutdown.
-    await brokers.kill()
-    await app.close()
-    data.remove()
-    guard.close()
+    await close()
   }
 }
 

@@ -7,7 +7,7 @@ import { createFaultInjector } from '../../chaos/faults/cluster-faults.ts'
 import { openLocalCluster, type LocalCluster } from '../../local-cluster/open-local-cluster.ts'
 import type { PracticeClusterView } from '../../contract/views/labs.ts'
 import { messageOf } from '../../base/process-end.ts'
-import { removeOrphanedData, temporaryData } from '../../local-cluster/temporary-data.ts'
+import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
 
 /** Three, so that a majority remains if one fails. */
 export const practiceBrokers = 3
@@ -69,9 +69,12 @@ interface Running {
 
 const end = (running: Running): Promise<void> => running.end()
 
-async function start(mainFolder: string, view: Watched<PracticeClusterView>): Promise<Running> {
+function start(mainFolder: string, view: Watched<PracticeClusterView>): Promise<Running> {
   view.set({ ...off, state: 'starting' })
-  const data = temporaryData()
+  return startInTemporaryData(data => startIn(data, mainFolder, view))
+}
+
+async function startIn(data: TemporaryData, mainFolder: string, view: Watched<PracticeClusterView>): Promise<Running> {
   const threads = brokersInThreads(join(mainFolder, brokerThreadEntry))
   const stopWatching = new AbortController()
   try {
@@ -99,9 +102,6 @@ async function start(mainFolder: string, view: Watched<PracticeClusterView>): Pr
     void showBrokers(cluster.host, view, stopWatching.signal)
     void removeOrphanedData()
     return { cluster, end: close }
-  } catch (error) {
-    data.remove()
-    throw error
   } finally {
     threads.discard()
   }

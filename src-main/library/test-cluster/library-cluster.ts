@@ -77,7 +77,7 @@ function parseOptions(options: ClusterOptions): TestClusterOptions {
     overrides: toTexts(options.properties ?? {}),
     security: securityOf(options),
     from,
-    hasRegistry: schemaRegistry === undefined ? undefined : schemaRegistry === true,
+    hasRegistry: schemaRegistry,
     ui: true,
   }
 }

@@ -6,12 +6,11 @@ import type { WebServer } from '../../api/web/web-server.ts'
 import { openApp, type RunningApp } from '../../app/running-app.ts'
 import type { ServeOptions } from '../../app/serve-options.ts'
 import { openWebServer } from '../../app/web-server.ts'
-import { hasReason } from '../../base/failures.ts'
 import { versionOf } from '../../base/installation.ts'
 import { brokersInThreads, brokerThreadEntry } from '../../local-cluster/broker-thread.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { InternalConnections } from '../../local-cluster/security/internal-connections.ts'
-import { removeOrphanedData, temporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
+import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
 import { sessionSecrets } from '../../settings/secret-store.ts'
 import { type ExtraListener, withExtraListeners } from './extra-listeners.ts'
 import { testHandlers } from './test-handlers.ts'
@@ -45,30 +44,15 @@ export interface TestCluster {
   stop(): Promise<void>
 }
 
-/** Another program may take a port between the check that it is free and the start of the broker. */
-const attemptsMax = 5
-
 /**
- * Starts the cluster of `startCluster` or `serve --ephemeral`, in a temporary directory and a thread of its own. Rejects with a one-sentence error for the
- * user.
+ * Starts the cluster of `startCluster` or `serve --ephemeral`, in a temporary directory and a thread of its own. Rejects with a
+ * one-sentence error for the user.
  */
 export async function startTestCluster(options: TestClusterOptions, runtime: TestRuntime): Promise<TestCluster> {
   skipDiskSyncs()
   const bundle = options.from === undefined ? undefined : await loadBundle(options.from)
-  for (let attempt = 1; ; attempt += 1) {
-    const data = temporaryData()
-    try {
-      return await startOnce(options, runtime, data, bundle)
-    } catch (error) {
-      data.remove()
-      if (attempt === attemptsMax || !isPortTaken(error)) throw error
-    }
-  }
+  return await startInTemporaryData(data => startOnce(options, runtime, data, bundle))
 }
-
-/** Brokers report a taken port as a failure, and the HTTP servers as Node's own error. */
-const isPortTaken = (error: unknown): boolean =>
-  hasReason(error, 'PORT_UNAVAILABLE') || (error as NodeJS.ErrnoException).code === 'EADDRINUSE'
 
 async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data: TemporaryData, bundle: TestBundle | undefined) {
   const { mainFolder, signal, exit } = runtime

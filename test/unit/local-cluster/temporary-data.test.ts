@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { expect, it, onTestFinished } from 'vitest'
 import { lockFile } from '../../../broker-core/kafka/env/node/disk-lock.ts'
-import { removeOrphanedData } from '../../../src-main/local-cluster/temporary-data.ts'
+import { refused } from '../../../src-main/base/failures.ts'
+import { removeOrphanedData, startInTemporaryData } from '../../../src-main/local-cluster/temporary-data.ts'
 
 function folder(): string {
   const made = mkdtempSync(join(tmpdir(), 'temporary-data-'))
@@ -48,4 +49,17 @@ it('a new cluster gets its locks while another process cleans up', async () => {
   }
   await removing
   expect(refused).toEqual([])
+})
+
+it.each([
+  ['a taken port', refused('in use', undefined, 'PORT_UNAVAILABLE'), 5],
+  ['another failure', new Error('no space'), 1],
+])('a cluster that fails to start because of %s gets its attempts, and leaves no directory', async (_, failure, attempts) => {
+  const folders = new Set<string>()
+  const starting = startInTemporaryData(({ folder: used }) => {
+    folders.add(used)
+    return Promise.reject(failure)
+  })
+  await expect(starting).rejects.toBe(failure)
+  expect([folders.size, [...folders].filter(used => existsSync(used))]).toEqual([attempts, []])
 })
