@@ -25,6 +25,7 @@ const examples: Readonly<Record<string, string>> = {
   TIME: '5s',
   FIELD: 'value.id',
   GUARANTEE: 'exactly-once',
+  'NAME:key=value': 'orders:a=b',
   'A=B': 'a=b',
   'name=level': 'group.version=1',
 }
@@ -34,8 +35,16 @@ const written = (flags: Flags): string[][] =>
 /** `--for` has only one value. */
 const { for: _, ...flagsOfExport } = ownCommands.export.flags
 
+/** These need a test cluster. */
+const { topic, 'topic-config': topicConfig, from, ...flagsOfServe } = ownCommands.serve.flags
+
 const parsers: readonly [string, Flags, (args: readonly string[]) => unknown][] = [
-  ['serve', ownCommands.serve.flags, parseServeOptions],
+  ['serve', flagsOfServe, parseServeOptions],
+  [
+    'serve --ephemeral',
+    { topic, 'topic-config': topicConfig, from },
+    args => parseServeOptions(['--ephemeral', '--topic', 'orders', ...args]),
+  ],
   ['open', ownCommands.open.flags, args => parseServeOptions(args, ownCommands.open)],
   ['proxy', ownCommands.proxy.flags, args => parseProxyOptions(['--command-config', 'file', ...args])],
   ['scenario', ownCommands.scenario.flags, args => parseScenarioOptions(['file', '--schema', 'subject', ...args, '--', 'app'])],
