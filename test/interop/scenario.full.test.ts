@@ -125,7 +125,8 @@ it('the UI runs a scenario on its cluster with the connected application, and au
   await workbench.call('local.closePlain', { isClosed: true })
   const fed = `${scenario(kill, '{ writable: payments, within: 1m }', '10s')}feed: [{ topic: payments, rate: 50, for: 10s }]`
   await workbench.call('scenarios.run', { text: fed })
-  await expect.poll(view).toMatchObject({ phase: 'ended' })
+  // The run waits 40 s for the application to work.
+  await expect.poll(view, { timeout: 150_000 }).toMatchObject({ phase: 'ended' })
   // The payer cannot authenticate, and the feed's own records are no evidence.
   expect((await view()).report).toContain('The application produced no records to payments')
 })

@@ -27,7 +27,7 @@ import { matchesClient } from '../faults/fault.ts'
 import { ClosedByFault, type PendingReply, tryDecodeRequest } from '../faults/matched-request.ts'
 import { tryDecode } from '../members.ts'
 import { tryReadHeader } from '../recording/recorded-request.ts'
-import { checksumOf, emptyEntry, entryKinds, Journal, type JournalEntry, recordChecksum } from './journal.ts'
+import { checksumOf, emptyEntry, entryKinds, Journal, type JournalEntry, producerOf, recordChecksum } from './journal.ts'
 import { RequestHold } from './request-hold.ts'
 
 type WriterEnv = Pick<Env, 'clock' | 'timers' | 'compression'>
@@ -54,7 +54,6 @@ interface Observation<Response> {
 
 type Observer<A extends Api> = (request: RequestOf<A>, recorder: Recorder) => Observation<ResponseOf<A>>
 
-const producerOf = (id: number, epoch: number): number => id * 2 ** 16 + epoch
 const isSameTopic = (a: { name: string; topicId: string }, b: { name: string; topicId: string }): boolean =>
   a.name === '' ? a.topicId === b.topicId : a.name === b.name
 

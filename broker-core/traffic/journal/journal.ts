@@ -69,6 +69,9 @@ const entriesAt = holdBytes + cellsBytes + namesBytes
 export const journalBytes = (entriesMax: number): number => entriesAt + entriesMax * fields.length * 8
 export const nameHash = (name: string): number => murmur2(new TextEncoder().encode(name))
 
+export const producerOf = (id: number, epoch: number): number => id * 2 ** 16 + epoch
+export const producerIdOf = (producer: number): number => Math.floor(producer / 2 ** 16)
+
 /** A 53-bit hash. */
 export const checksumOf = (bytes: Uint8Array): number => (crc32(bytes) >>> 0) * 2 ** 21 + (murmur2(bytes) >>> 11)
 

@@ -37,3 +37,20 @@ test('offers address mappings for a cluster behind Docker, and opens its topics 
     await broker.close()
   }
 })
+
+test('rejects options in the destination of an OpenSSH tunnel', async ({ page, serve }) => {
+  await forgetSettings(serve)
+  await openWorkbench(page, serve.workbench)
+  await page.evaluate(() => location.assign('#/connections'))
+  await page.getByRole('button', { name: 'Add connection' }).click()
+  const dialog = page.getByRole('dialog', { name: 'Add connection' })
+  await dialog.getByLabel('Bootstrap servers').fill('kafka:9092')
+  await dialog.getByText('More options').click()
+  await dialog.getByText('Behind Docker, SSH').click()
+  await dialog.getByRole('combobox', { name: 'Tunnel' }).click()
+  await page.getByRole('option', { name: /^OpenSSH/ }).click()
+  await dialog.getByLabel('SSH destination').fill('ssh -oProxyCommand=x bastion')
+  await dialog.getByRole('button', { name: 'Test' }).click()
+  await expect(dialog.getByText('Options belong in ~/.ssh/config.')).toBeVisible()
+  await expectAccessible(page)
+})

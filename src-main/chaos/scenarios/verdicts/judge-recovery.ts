@@ -1,5 +1,5 @@
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
-import { nameHash } from '../../../../broker-core/traffic/journal/journal.ts'
+import { nameHash, producerIdOf } from '../../../../broker-core/traffic/journal/journal.ts'
 import { durationText } from '../../../contract/text/amounts.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
 import type { ExpectationOf } from '../scenario.ts'
@@ -19,6 +19,20 @@ function findCommitInterval(commits: readonly ClientEvent[]): number {
   return gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? slowCommitMs
 }
 
+/** Kafka's default `transaction.timeout.ms`, plus the interval at which the coordinator checks it. */
+const transactionTimeoutMs = 70_000
+
+/**
+ * Returns how long the group waited for an open transaction of a producer that later came back with the same transactional id. Spring
+ * creates its producer only once it has records, so it cannot abort the transaction that withholds them.
+ */
+function findTransactionWait(requests: readonly ClientEvent[], calmMs: number): number {
+  const transactional = requests.filter(it => it.producer >= 0)
+  const open = transactional.filter(it => it.end === undefined && it.atMs < calmMs).map(it => producerIdOf(it.producer))
+  const resumed = transactional.find(it => it.atMs >= calmMs && open.includes(producerIdOf(it.producer)))
+  return resumed === undefined ? 0 : Math.min(resumed.atMs - calmMs, transactionTimeoutMs)
+}
+
 /**
  * The lag has to stay below its limit until the end, because a stuck group has no lag yet right after a poison record. Lag is measured by
  * committed offsets, so the deadline is extended by one commit interval.
@@ -30,7 +44,8 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
   const commits = evidence.history.commits.filter(it => it.group === nameHash(group))
   const hasMembers = evidence.history.assignments.some(it => it.group === nameHash(group))
   const mayCommit = !isApplicationGone && (hasMembers || commits.length > 0)
-  const dueMs = calmMs + withinMs + (mayCommit ? findCommitInterval(commits) : 0)
+  const requests = evidence.history.commitRequests.filter(it => it.group === nameHash(group))
+  const dueMs = calmMs + withinMs + (mayCommit ? findCommitInterval(commits) : 0) + findTransactionWait(requests, calmMs)
   const unlessDue = nowMs < dueMs ? waiting : inconclusive
   const last = lags.at(-1)
   if (last === undefined || commits.length === 0) return unlessDue(`${group} has committed no offset in this run.`)

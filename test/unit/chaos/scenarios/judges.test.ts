@@ -5,6 +5,7 @@ import {
   entryKinds,
   type JournalEntry,
   nameHash,
+  producerOf,
   unanswered,
 } from '../../../../broker-core/traffic/journal/journal.ts'
 import { parseLink } from '../../../../src-main/chaos/scenarios/link-field.ts'
@@ -311,4 +312,30 @@ it.each([
 ])('acknowledged, or rejected if negative, at seconds %j', (seconds, topics, wanted) => {
   const entries = seconds.map(second => sent('a', 0, Math.abs(second), second < 0 ? rejected : {}))
   expect(told(run({ kind: 'writable', topics, withinMs: 8_000 }, 'a', entries))).toContain(wanted)
+})
+
+it.each([
+  ['the same transactional id', producerOf(1, 2), 'met'],
+  ['a new transactional id', producerOf(2, 0), 'missed'],
+])('a group that waits for an open transaction, and then continues with %s', (_, producer, state) => {
+  const entries = [
+    fetched(0, 5),
+    commit(1, 9, { producer: producerOf(1, 0) }),
+    fetched(0, 75),
+    ...[76, 77].flatMap(second => [
+      commit(second - 75, second, { producer }),
+      entry(second, { kind: entryKinds.commitTransaction, producer }),
+    ]),
+  ]
+  const lags = new Map([
+    [
+      'billing',
+      [
+        { atMs: 70_000, lag: 50 },
+        { atMs: 78_000, lag: 0 },
+      ],
+    ],
+  ])
+  const expectation = { kind: 'group', group: 'billing', under: 10, withinMs: 40_000 } as const
+  expect(run(expectation, 'ab', entries, { lags, endMs: 78_000 }).state).toBe(state)
 })
