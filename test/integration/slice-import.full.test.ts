@@ -153,7 +153,9 @@ describe('the schemas of a slice', () => {
   const asked = async (path: string): Promise<unknown> => JSON.parse(await registry.request(path))
 
   it('keep their ids unless those are taken, and follow a renamed topic', async () => {
-    await registry.request('/subjects/address/versions', { method: 'POST', body: { schema: avro('Local') } })
+    // The registry may still be reconnecting to the brokers that were killed above.
+    const register = () => registry.request('/subjects/address/versions', { method: 'POST', body: { schema: avro('Local') } })
+    await vi.waitFor(register, 60_000)
     const references = [{ name: 'Address', subject: 'address', version: 1 }]
     const schemas = [
       schemaOf(1, 'address', avro('Address')),

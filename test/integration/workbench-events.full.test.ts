@@ -107,7 +107,7 @@ describe('events that the sampler found', () => {
     expect(entries.slice(-3)).toEqual([
       'topics.create topic laid-out, 3 partitions: done',
       `topics.alterConfig topic ${topic}: retention.ms: done`,
-      'topics.delete topics laid-out, never-there: failed UNKNOWN_TOPIC_OR_PARTITION',
+      'topics.delete topics laid-out and never-there: failed UNKNOWN_TOPIC_OR_PARTITION',
     ])
   })
 })
