@@ -35,16 +35,16 @@ const written = (flags: Flags): string[][] =>
 /** `--for` has only one value. */
 const { for: _, ...flagsOfExport } = ownCommands.export.flags
 
-/** These need a test cluster. */
-const { topic, 'topic-config': topicConfig, from, ...flagsOfServe } = ownCommands.serve.flags
+const selectFlagsOfServe = (needsTestCluster: boolean): Flags =>
+  Object.fromEntries(
+    Object.entries(ownCommands.serve.flags).filter(
+      ([name]) => ['topic', 'topic-config', 'from'].includes(name) === needsTestCluster,
+    ),
+  )
 
 const parsers: readonly [string, Flags, (args: readonly string[]) => unknown][] = [
-  ['serve', flagsOfServe, parseServeOptions],
-  [
-    'serve --ephemeral',
-    { topic, 'topic-config': topicConfig, from },
-    args => parseServeOptions(['--ephemeral', '--topic', 'orders', ...args]),
-  ],
+  ['serve', selectFlagsOfServe(false), parseServeOptions],
+  ['serve --ephemeral', selectFlagsOfServe(true), args => parseServeOptions(['--ephemeral', '--topic', 'orders', ...args])],
   ['open', ownCommands.open.flags, args => parseServeOptions(args, ownCommands.open)],
   ['proxy', ownCommands.proxy.flags, args => parseProxyOptions(['--command-config', 'file', ...args])],
   ['scenario', ownCommands.scenario.flags, args => parseScenarioOptions(['file', '--schema', 'subject', ...args, '--', 'app'])],
