@@ -53,7 +53,9 @@ export const scenes: Readonly<Record<string, Scene>> = {
     prepare: stage => stage.call('local.killBroker', { brokerId: 2 }),
     shopSeconds: 165,
     address: 'local/overview',
-    act: click('Hide these steps'),
+    // The first steps hide themselves once earlier scenes have completed them.
+    act: async page =>
+      void (await Promise.all((await page.getByRole('button', { name: 'Hide these steps' }).all()).map(it => it.click()))),
     shows: 'killed',
   },
   timeline: {
