@@ -52,7 +52,8 @@ def test_a_run_ends_although_a_test_has_forked(pytester):
 def test_the_cluster_ends_with_a_killed_runner_whose_child_lives_on():
     with subprocess.Popen([sys.executable, "-c", RUNNER], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as runner:
         directory = Path(runner.stdout.readline().decode().strip())
-        assert directory.name.startswith("brokerbench-") and directory.is_dir()  # noqa: PT018
+        assert directory.name.startswith("brokerbench-")
+        assert directory.is_dir()
         runner.kill()
         runner.wait()
         deadline = time.monotonic() + 60

@@ -24,9 +24,9 @@ names = ['shop/all.proto', 'shop/old.proto', 'shop/new.proto', 'shop/common/mone
 subprocess.run([sys.executable, '-m', 'grpc_tools.protoc', '-I.', f'-I{site}', f'--python_out={made}', *names], cwd=fixtures, check=True)
 sys.path.insert(0, made)
 
-from google.protobuf import duration_pb2, timestamp_pb2, wrappers_pb2  # noqa: E402
-from google.type import money_pb2  # noqa: E402
-from shop import all_pb2, new_pb2, old_pb2  # noqa: E402
+from google.protobuf import duration_pb2, timestamp_pb2, wrappers_pb2  # noqa: E402 - must follow the generation above
+from google.type import money_pb2  # noqa: E402 - must follow the generation above
+from shop import all_pb2, new_pb2, old_pb2  # noqa: E402 - must follow the generation above
 
 chance = random.Random(int(sys.argv[1]))
 texts = ['', 'a', 'KB-1', 'Grüße 🎉', '"quoted"\\', '\n\t\x00\x7f', 'x' * 40, '\u2028', '12', '0xff']

@@ -73,7 +73,7 @@ with open(os.path.join(folder, 'plant.proto'), 'w') as file:
     file.write(plant)
 subprocess.run([sys.executable, '-m', 'grpc_tools.protoc', f'-I{folder}', f'--python_out={folder}', 'plant.proto'], cwd=folder, check=True)
 sys.path.insert(0, folder)
-import plant_pb2  # noqa: E402
+import plant_pb2  # noqa: E402 - must follow the generation above
 
 Motor = plant_pb2.Motor
 
