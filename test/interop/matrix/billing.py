@@ -158,9 +158,10 @@ class ExactlyOnce:
 
     def __init__(self):
         instance = uuid.uuid4() if bug == "random-transactional-id" else os.environ.get("BROKERBENCH_INSTANCE", "1")
-        # Closing idle connections frees send_offsets_to_transaction, which can otherwise wait forever for a coordinator that has left
-        # (librdkafka issues 5456 and 5511).
-        self.producer = create_producer({"transactional.id": f"billing-{instance}", "connections.max.idle.ms": 10_000})
+        # send_offsets_to_transaction can wait forever for a coordinator that librdkafka has decommissioned (its issues 5456 and 5511).
+        # Closing idle connections frees it after a broker has left. Re-bootstrapping would decommission brokers that are still there.
+        workarounds = {"connections.max.idle.ms": 10_000, "metadata.recovery.strategy": "none"}
+        self.producer = create_producer({"transactional.id": f"billing-{instance}", **workarounds})
         retry(self.producer.init_transactions)
 
     def process(self, orders):
