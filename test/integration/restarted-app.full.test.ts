@@ -47,8 +47,9 @@ it('shows after a restart what was there before: the shop, its schema, rebalance
     rmSync(folder, { recursive: true, force: true })
   })
   await app.host.start()
-  // The shop does without a registry that is slow to answer, as it is while it loads its code and connects.
-  await expect.poll(() => fetch(`${app.registryUrl}/subjects`).then(({ status }) => status), patience).toBe(200)
+  // The shop does without a registry that is slow to respond, as it is during its first write, which creates two topics.
+  const firstWrite = { method: 'PUT', headers: { 'Content-Type': 'application/json' }, body: '{"compatibility":"BACKWARD"}' }
+  await expect.poll(() => fetch(`${app.registryUrl}/config`, firstWrite).then(({ status }) => status), patience).toBe(200)
   await app.call('sampleShop.start', { connection, ordersPerSecond: 50 })
   await expect.poll(async () => (await topicNamed(app, 'payments'))?.records, patience).toBeGreaterThan(0)
   await expect.poll(() => topicNamed(app, '_schemas'), patience).toMatchObject({ internal: true })

@@ -12,6 +12,10 @@ const retryAfterMs = 500
 const deleteWithinMs = 5_000
 const versions = z.array(z.number().int())
 
+/** The registry starts after the brokers, and cannot write until they have loaded its topic. */
+const isTemporary = (error: unknown): boolean =>
+  error instanceof HttpError && (error.kind === 'outage' || error.response?.status === 500)
+
 /** Registers and removes the schemas of demo data. */
 export function demoSchemas(clientOf: () => RegistryClient | undefined) {
   const client = (): RegistryClient => {
@@ -24,8 +28,7 @@ export function demoSchemas(clientOf: () => RegistryClient | undefined) {
       try {
         return (await registerSchema(client(), { subject, type: 'AVRO', schema, references: [] }, signal)).id
       } catch (error) {
-        // Retry while the registry is unreachable, because it starts after the brokers.
-        if (signal.aborted || !(error instanceof HttpError) || error.kind !== 'outage') throw error
+        if (signal.aborted || !isTemporary(error)) throw error
         await setTimeout(retryAfterMs)
       }
   }
