@@ -25,16 +25,16 @@ function newClusterId(): string {
 export { kafkaToolsMissing as apacheKafkaMissing } from '../interop/java/kafka-jars.mjs'
 
 /**
- * A real Apache Kafka with `brokers` combined nodes on free ports; `close` removes it. With `at` it starts on existing data in
- * `<folder>/node-<id>/data`, and the folder is kept.
+ * A real Apache Kafka with `brokers` combined nodes on free ports; `close` removes it. With a `folder` it starts on existing
+ * data in `<folder>/node-<id>/data`, and the folder is kept.
  */
 export async function startApacheKafka(
   brokers: number,
-  at?: { readonly folder: string; readonly port: number; readonly overrides?: readonly string[]; readonly release?: string },
+  at?: { readonly folder?: string; readonly port?: number; readonly overrides?: readonly string[]; readonly release?: string },
 ): Promise<ApacheKafka> {
   const folder = at?.folder ?? mkdtempSync(join(tmpdir(), 'brokerbench-kafka-'))
   const port = at?.port ?? (await freePortRun(brokers))
-  if (at === undefined) writeFileSync(join(folder, 'cluster-id'), newClusterId())
+  if (at?.folder === undefined) writeFileSync(join(folder, 'cluster-id'), newClusterId())
   const args = ['--brokers', String(brokers), '--port', String(port), '--dir', folder, '--heap', '256m']
   for (const override of at?.overrides ?? []) args.push('--override', override)
   const env = at?.release === undefined ? process.env : { ...process.env, KAFKA_VERSION: at.release }
@@ -50,7 +50,7 @@ export async function startApacheKafka(
     bootstrap,
     close() {
       spawnSync(join(peers, 'stop'), [folder])
-      if (at === undefined) rmSync(folder, { recursive: true, force: true })
+      if (at?.folder === undefined) rmSync(folder, { recursive: true, force: true })
     },
   }
 }

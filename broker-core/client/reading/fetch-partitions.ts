@@ -1,5 +1,5 @@
 import { zeroUuid } from '../../kafka/base/bytes/uuid.ts'
-import type { TopicPartition } from '../../kafka/model/ids.ts'
+import { partitionName, type TopicPartition } from '../../kafka/model/ids.ts'
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -82,7 +82,17 @@ export async function fetchPartitions(
     return name === undefined ? [] : topic.partitions.map(it => ({ at: { topic: name, partition: it.partitionIndex }, data: it }))
   })
   for (const { at, data } of partitions) client.noteLeader(at, data.currentLeader, reply.nodeEndpoints)
-  return partitions.map(({ at, data }) => fetchedPartition(at, data, options.isolation))
+  const fetched = partitions.map(({ at, data }) => fetchedPartition(at, data, options.isolation))
+  return reply.throttleTimeMs > 0 ? omitWithheld(fetched, positions) : fetched
+}
+
+/** Some brokers list the partitions of a throttled response without their records, which a reader would take for a gap in the log. */
+function omitWithheld(fetched: readonly FetchedPartition[], positions: readonly FetchPosition[]): readonly FetchedPartition[] {
+  const offsets = new Map(positions.map(({ topic, partition, offset }) => [partitionName(topic, partition), offset]))
+  return fetched.filter(({ topic, partition, error, records, isolation, lastStableOffset, highWatermark }) => {
+    const endOffset = isolation === 'read_committed' ? lastStableOffset : highWatermark
+    return error !== 'NONE' || records.length > 0 || (offsets.get(partitionName(topic, partition)) ?? 0) >= endOffset
+  })
 }
 
 function fetchRequest(
