@@ -5,6 +5,8 @@ export interface WorkbenchCalls {
   call(name: string, input?: unknown): Promise<unknown>
   /** The first item of a stream. */
   first(name: string, input?: unknown): Promise<unknown>
+  /** The first hundred items of a stream, in an array that grows as they arrive. */
+  follow<Item>(name: string, input?: unknown): readonly Item[]
   close(): void
 }
 
@@ -37,6 +39,13 @@ export async function connectWorkbench(address: string): Promise<WorkbenchCalls>
       const item = await asked
       socket.send(JSON.stringify({ kind: 'cancel', id: opened } satisfies ToMain))
       return item
+    },
+    follow<Item>(name: string, input?: unknown) {
+      const items: Item[] = []
+      id += 1
+      answers.set(id, message => void (message.kind === 'item' && items.push(message.value as Item)))
+      socket.send(JSON.stringify({ kind: 'open', id, name, input, credits: 100 } satisfies ToMain))
+      return items
     },
     close: () => socket.close(),
   }

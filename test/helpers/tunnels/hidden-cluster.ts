@@ -19,6 +19,8 @@ interface HiddenOptions {
   readonly advertises: (nodeId: number, port: number) => string
   /** With SASL, the user is zoe and her password s3cret, for PLAIN. The certificate is for localhost and *.kafka.example. */
   readonly protocol?: 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT'
+  /** Further broker configs. */
+  readonly overrides?: Readonly<Record<string, string>>
 }
 
 const security = {
@@ -32,7 +34,7 @@ const security = {
 }
 
 /** Brokers in this thread that advertise other addresses than those at which they listen. One more can be added. */
-export async function hiddenCluster({ brokers = 1, advertises, protocol = 'PLAINTEXT' }: HiddenOptions) {
+export async function hiddenCluster({ brokers = 1, advertises, protocol = 'PLAINTEXT', overrides }: HiddenOptions) {
   const [controllerPort, ...free] = await freePorts(2 * brokers + 3)
   const [ports, inside] = [free.slice(0, brokers + 1), free.slice(brokers + 1)]
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-test-'))
@@ -54,6 +56,7 @@ export async function hiddenCluster({ brokers = 1, advertises, protocol = 'PLAIN
       'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
       'log.dirs': join(folder, `broker-${id}`),
       ...security,
+      ...overrides,
     }
     const config = brokerConfig(new Map(Object.entries(properties)), () => {})
     const broker = await startBroker(config, steadyEnv({ write: () => {} }))

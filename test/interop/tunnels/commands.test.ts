@@ -1,8 +1,9 @@
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { promisify } from 'node:util'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { expect, it, onTestFinished } from 'vitest'
@@ -13,21 +14,27 @@ import { projectFolder } from '../../helpers/serve-process.ts'
 import { addScramUsers } from '../../helpers/sign-in/play.ts'
 import { hiddenCluster } from '../../helpers/tunnels/hidden-cluster.ts'
 import { scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
+import { describeHost, useSshConfig } from '../../helpers/tunnels/ssh-config.ts'
 
 const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
 const count = (text: string, part: string) => text.split(part).length - 1
 
 /** A user whose saved connection `far` leads through SSH to two brokers that want SCRAM. */
-async function userOfFarCluster() {
+async function userOfFarCluster(kind: 'ssh' | 'openssh') {
   const advertises = (id: number, port: number) => `b${id}.kafka.example:${port}`
   const cluster = await hiddenCluster({ brokers: 2, advertises, protocol: 'SASL_PLAINTEXT' })
   await addScramUsers(cluster.insidePorts[0] ?? 0)
   await cluster.caughtUp()
   const [sshd, home] = [await startSshd(), scratchFolder()]
-  const env = { HOME: home, XDG_DATA_HOME: home, TMPDIR: home, BROKERBENCH_SSH_PASSPHRASE: 'open sesame' }
+  const openssh = kind === 'openssh' ? useSshConfig(describeHost('bastion', sshd)) : undefined
+  const PATH = process.env['PATH'] ?? ''
+  const env = { PATH, HOME: home, XDG_DATA_HOME: home, TMPDIR: home, BROKERBENCH_SSH_PASSPHRASE: 'open sesame' }
   const data = defaultDataDirectory({ platform: process.platform, home, environment: env })
   mkdirSync(data, { recursive: true })
-  const tunnel = { kind: 'ssh', server: sshd.host, jump: null, knownHostsFile: sshd.knownHostsFile } as const
+  const tunnel =
+    kind === 'openssh'
+      ? { kind, destination: 'bastion' }
+      : { kind, server: sshd.host, jump: null, knownHostsFile: sshd.knownHostsFile }
   const route = { mappings: ['b1.kafka.example=localhost', 'b2.kafka.example=localhost'], tunnel }
   const saved = { id: 'f', name: 'far', readOnly: false, colour: null, security: null, registry: null, route }
   openSettings(join(data, 'settings.json'), () => {}).changeProfiles(() => [
@@ -39,7 +46,7 @@ async function userOfFarCluster() {
     writeFileSync(file, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=SCRAM-SHA-256\nsasl.jaas.config=${login}\n`)
     return ['-c', 'far', '--command-config', file]
   }
-  return { ports: cluster.ports, sshd, env, signedInWith }
+  return { ports: cluster.ports, sshd, openssh, env, signedInWith }
 }
 
 function startProxy(args: readonly string[], env: Record<string, string>) {
@@ -52,8 +59,8 @@ function startProxy(args: readonly string[], env: Record<string, string>) {
   return { child, ended, firstLine: Promise.race([ready, ended.then(() => stderr)]) }
 }
 
-it('takes the proxy and MCP through SSH to brokers that want SCRAM', async () => {
-  const { ports, sshd, env, signedInWith } = await userOfFarCluster()
+it.each(['ssh', 'openssh'] as const)('takes the proxy, MCP and the CLI through a tunnel of kind %s', async kind => {
+  const { ports, sshd, openssh, env, signedInWith } = await userOfFarCluster(kind)
   const refusal = await startProxy(signedInWith('not-this'), env).ended
   expect(refusal).toEqual({ status: 1, stderr: expect.stringMatching(/password|credentials/i) as string })
   expect(refusal.stderr).not.toContain('not-this')
@@ -80,6 +87,11 @@ it('takes the proxy and MCP through SSH to brokers that want SCRAM', async () =>
   expect(content).toMatchObject([{ text: expect.stringContaining('from afar') as string }])
   await agent.close()
 
-  // One session for each of the three programs, and none is left.
-  await expect.poll(() => ['Accepted publickey', 'Disconnected from user'].map(it => count(sshd.log(), it))).toEqual([3, 3])
+  const list = [program('kafka-commands'), 'topics', '--list', ...signedInWith('alice-secret')]
+  expect(await promisify(execFile)(process.execPath, list, { env })).toEqual({ stdout: 'parcels\n', stderr: '' })
+
+  // One session for each of the four programs, and none is left.
+  expect(count(sshd.log(), 'Accepted publickey')).toBe(4)
+  if (openssh) await expect.poll(openssh.leftOver).toEqual([])
+  else await expect.poll(() => count(sshd.log(), 'Disconnected from user')).toBe(4)
 })

@@ -1,51 +1,19 @@
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { noSecrets } from '../../../src-main/connections/connection-secrets.ts'
 import { tunneledNetwork } from '../../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../../src-main/connections/tunnels/open-tunnel.ts'
 import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/tunnels/hidden-cluster.ts'
-import { isAlive, newKey, scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
+import { newKey, scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
+import { describeHost, type Sshd, useSshConfig } from '../../helpers/tunnels/ssh-config.ts'
 
-type Sshd = Awaited<ReturnType<typeof startSshd>>
-const realSsh = execFileSync('sh', ['-c', 'command -v ssh'], { encoding: 'utf8' }).trim()
 const tunnel = { kind: 'openssh', destination: 'bastion' } as const
 const count = (text: string, part: string) => text.split(part).length - 1
-
-/** Returns a `Host` block for the server, whose key is known and whose user key has no passphrase. */
-function describeHost(alias: string, { host, ecdsa, knownHostsFile }: Sshd, ...more: string[]): string {
-  newKey(host.keyFile)
-  writeFileSync(knownHostsFile, `[127.0.0.1]:${host.port} ${ecdsa.publicKey}\n`)
-  const lines = [
-    ...more,
-    'HostName 127.0.0.1',
-    `Port ${host.port}`,
-    `IdentityFile ${host.keyFile}`,
-    `UserKnownHostsFile ${knownHostsFile}`,
-  ]
-  return [`Host ${alias}`, ...lines, 'IdentitiesOnly yes', 'IdentityAgent none', 'UpdateHostKeys no', ''].join('\n')
-}
-
-/** ssh ignores HOME, so a script on the PATH points it at a configuration that includes `hosts`. */
-function useSshConfig(hosts: string) {
-  const folder = scratchFolder()
-  const temporary = scratchFolder()
-  writeFileSync(join(folder, 'hosts'), hosts)
-  writeFileSync(join(folder, 'config'), `Include ${folder}/hosts\n`)
-  writeFileSync(join(folder, 'pids'), '')
-  writeFileSync(join(folder, 'ssh'), `#!/bin/sh\necho $$ >> ${folder}/pids\nexec ${realSsh} -F ${folder}/config "$@"\n`, {
-    mode: 0o755,
-  })
-  vi.stubEnv('PATH', `${folder}${delimiter}${process.env['PATH']}`)
-  vi.stubEnv('TMPDIR', temporary)
-  onTestFinished(() => void vi.unstubAllEnvs())
-  const pids = () => readFileSync(join(folder, 'pids'), 'utf8').split('\n').filter(Boolean).map(Number)
-  return { leftOver: () => [...pids().filter(isAlive), ...readdirSync(temporary)] }
-}
 
 async function behindBastion() {
   const cluster = await hiddenCluster({ advertises: (id, port) => `b${id}.kafka.example:${port}` })
