@@ -20,6 +20,8 @@ export interface SettingsText {
   /** For example `a Java properties file`. */
   readonly form: string
   readonly settings: readonly Setting[]
+  /** Why the text may have been misread. */
+  readonly problem?: string | undefined
 }
 
 type Changeable<T> = { -readonly [Field in keyof T]?: T[Field] }

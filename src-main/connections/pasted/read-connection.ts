@@ -117,12 +117,13 @@ export async function readConnection(
   chosen?: string,
   isOneFile = false,
 ): Promise<PastedConnection> {
-  const { form, settings: all } = await readSettingsText(text)
+  const { form, settings: all, problem: syntaxProblem } = await readSettingsText(text)
   const clusters = splitByCluster(
     withoutOverridden(isOneFile ? all : inSectionsByAddress(all, it => isAddress(lookUpSetting(it.name)?.take))),
   )
   const { name: cluster, settings } = clusters.find(({ name }) => name === chosen) ?? (clusters[0] as ClusterSettings)
   const draft = emptyDraft()
+  if (syntaxProblem !== undefined) draft.problems.push(syntaxProblem)
   const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)
   if (others.length > 0 && chosen === undefined)
     draft.problems.push(`These are the settings of ${cluster} only. The text also has ${others.join(', ')}.`)

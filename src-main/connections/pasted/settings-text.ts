@@ -53,8 +53,9 @@ export async function readSettingsText(pasted: string): Promise<SettingsText> {
     .replace(fence, '')
   const java = extractJavaOptions(text)
   if (java.settings.length === 0) return await readOneFormat(text)
-  const { form, settings } = await readOneFormat(java.rest)
-  return { form: settings.length === 0 ? 'JAAS settings' : form, settings: [...java.settings, ...settings] }
+  const read = await readOneFormat(java.rest)
+  const { form, settings } = read
+  return { ...read, form: settings.length === 0 ? 'JAAS settings' : form, settings: [...java.settings, ...settings] }
 }
 
 async function readOneFormat(text: string): Promise<SettingsText> {
@@ -74,7 +75,17 @@ async function readOneFormat(text: string): Promise<SettingsText> {
   if (yaml !== undefined) return { form: 'YAML', settings: await withNested(yaml) }
   const isQuoted = hasQuotedValues(lines)
   const settings = sectionsOf(text).flatMap(part => settingsInProperties(part, isQuoted))
-  return { form: isQuoted ? 'settings with values in quotation marks' : 'a Java properties file', settings }
+  const problem = isYaml(lines) ? await findYamlError(text) : undefined
+  return { form: isQuoted ? 'settings with values in quotation marks' : 'a Java properties file', settings, problem }
+}
+
+/** Only for nested keys, because flat `key: value` lines are valid properties. The parser's message may quote a secret. */
+async function findYamlError(text: string): Promise<string | undefined> {
+  if (!/^[\w.-]+:[ \t]*\n[ \t]+(?:- )?[\w.-]+:/m.test(text)) return undefined
+  const { parseAllDocuments } = await import('yaml')
+  const [error] = parseAllDocuments(text, { uniqueKeys: false }).flatMap(({ errors }) => errors)
+  const line = error?.linePos?.[0].line
+  return line === undefined ? undefined : `Line ${line} is not valid YAML. Check its quotes, and indent it with spaces.`
 }
 
 /** Separates the sections of an ini file, and the documents of a properties file of Spring. */

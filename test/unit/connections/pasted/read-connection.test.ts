@@ -390,3 +390,13 @@ it.each([
 ])('treats quotes as syntax, except in the password of a Java properties file: %j', async (text, password) => {
   expect(await read(text)).toMatchObject({ bootstrap: ['a:1', 'b:2'], secrets: { password } })
 })
+
+it.each([
+  ['a tab', 'kafka:\n  clusters:\n\t- bootstrapServers: broker1:9092\n      name: local', ['Line 3 is not valid YAML']],
+  ['an open quote', 'kafka:\n  password: "s3cret', ['Line 2 is not valid YAML']],
+  ['properties with colons', 'bootstrap.servers: broker1:9092\nclient.id: @a: b', []],
+])('names the line of a YAML error: %s', async (_name, text, expected) => {
+  const { problems } = await read(text)
+  expect(problems.flatMap(problem => /^Line \d+ is not valid YAML/.exec(problem) ?? [])).toEqual(expected)
+  expect(problems.join()).not.toContain('s3cret')
+})
