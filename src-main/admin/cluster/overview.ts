@@ -6,7 +6,7 @@ import { isElsewhere, type PartitionMetadata, type TopicMetadata } from '../../.
 import type { ConnectionView } from '../../contract/views/app.ts'
 import type { BrokerView, ClusterHealth, ClusterOverview, QuorumView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
-import { hasNoQuorum } from '../../monitoring/sampling/kafka-probe.ts'
+import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
 import type { TopicDetailsCache } from '../../monitoring/sampling/topic-details-cache.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 
@@ -29,8 +29,9 @@ export async function fetchClusterOverview(sources: OverviewSources): Promise<Cl
     client.refresh(null, { signal, timeoutMs: 10_000 }),
     describeCluster(client, { signal, timeoutMs: 10_000 }),
     describeQuorum(client, { signal, timeoutMs: 3_000 }).catch((error: unknown) => {
-      if (sources.connection.kind !== 'directory' && !hasNoQuorum(error)) missing.push(`quorum (${reasonOf(error)})`)
-      isControllerIdReliable ||= hasNoQuorum(error)
+      if (sources.connection.kind !== 'directory' && !isUnsupported(error)) missing.push(`quorum (${reasonOf(error)})`)
+      // Only a cluster with ZooKeeper names the real controller in its metadata.
+      isControllerIdReliable ||= isUnsupported(error)
       return null
     }),
   ])

@@ -35,7 +35,7 @@ export function createKafkaProbe(baseClient: () => KafkaClient, denials: DenialC
       try {
         leaderId = (await describeQuorum(client(), within(1_500, signal))).leaderId
       } catch (error) {
-        if (hasNoQuorum(error)) return undefined
+        if (isUnsupported(error)) return undefined
         // After other errors, keep the last leader so that the next response can be compared with it.
         if (isDenial(error)) leaderId = -1
       }
@@ -57,9 +57,6 @@ export function createKafkaProbe(baseClient: () => KafkaClient, denials: DenialC
     },
   }
 }
-
-/** Whether DescribeQuorum failed because the cluster uses ZooKeeper. Only then does its metadata name the real controller. */
-export const hasNoQuorum = (error: unknown): boolean => isUnsupported(error)
 
 async function offsetsAt(
   at: 'earliest' | 'latest',

@@ -64,14 +64,14 @@ export const hasOptionalClient = ({ mechanism, tokenFrom }: Draft): boolean =>
 
 export function buildOauthSettings(draft: OauthDraft): OauthSettings {
   const { tokenFrom: source } = draft
-  const forEndpoint = (text: string) => (usesEndpoint(source) ? orNull(text) : null)
-  const audience = usesScope(source) ? orNull(draft.tokenAudience) : null
-  const file = usesFile(source) ? orNull(draft.oauthFile) : null
+  const forEndpoint = (text: string) => (usesEndpoint(source) ? text.trim() || null : null)
+  const audience = usesScope(source) ? draft.tokenAudience.trim() || null : null
+  const file = usesFile(source) ? draft.oauthFile.trim() || null : null
   return {
     tokenUrl: forEndpoint(draft.tokenUrl),
-    scope: usesScope(source) ? orNull(draft.scope) : null,
+    scope: usesScope(source) ? draft.scope.trim() || null : null,
     caPem: forEndpoint(draft.tokenCaPem),
-    command: source === 'command' ? orNull(draft.command) : null,
+    command: source === 'command' ? draft.command.trim() || null : null,
     extensions: Object.fromEntries(parseExtensions(draft.extensions)),
     ...(source === 'endpoint' || source === 'command' ? {} : { method: source }),
     ...(audience === null ? {} : { audience }),
@@ -104,5 +104,3 @@ export function validateOauth(draft: OauthDraft, isSecretStored: boolean): Draft
     problems.extensions = words.extensionsError
   return problems
 }
-
-export const orNull = (text: string): string | null => (text.trim() === '' ? null : text.trim())

@@ -2,7 +2,7 @@ import type { AwsSettings, ConnectionSecurity } from '../../../src-main/contract
 import { dialogTexts } from './dialog-texts.ts'
 import type { Draft, DraftProblems } from './draft.ts'
 import { buildKerberosSettings, createKerberosDraft, type KerberosDraft, validateKerberos } from './kerberos-draft.ts'
-import { buildOauthSettings, createOauthDraft, hasOptionalClient, type OauthDraft, orNull, validateOauth } from './oauth-draft.ts'
+import { buildOauthSettings, createOauthDraft, hasOptionalClient, type OauthDraft, validateOauth } from './oauth-draft.ts'
 
 const words = dialogTexts.signIn
 
@@ -41,8 +41,8 @@ export function buildSaslSettings(draft: Draft): Stored {
     return {
       aws: {
         credentials: draft.awsCredentials,
-        profile: draft.awsCredentials === 'profile' ? orNull(draft.awsProfile) : null,
-        region: orNull(draft.awsRegion),
+        profile: draft.awsCredentials === 'profile' ? draft.awsProfile.trim() || null : null,
+        region: draft.awsRegion.trim() || null,
       },
     }
   return draft.mechanism === 'OAUTHBEARER' ? { oauth: buildOauthSettings(draft) } : {}
