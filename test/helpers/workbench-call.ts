@@ -5,7 +5,7 @@ export interface WorkbenchCalls {
   call(name: string, input?: unknown): Promise<unknown>
   /** The first item of a stream. */
   first(name: string, input?: unknown): Promise<unknown>
-  /** The first hundred items of a stream, in an array that grows as they arrive. */
+  /** The first thousand items of a stream, in an array that grows as they arrive. */
   follow<Item>(name: string, input?: unknown): readonly Item[]
   close(): void
 }
@@ -44,7 +44,7 @@ export async function connectWorkbench(address: string): Promise<WorkbenchCalls>
       const items: Item[] = []
       id += 1
       answers.set(id, message => void (message.kind === 'item' && items.push(message.value as Item)))
-      socket.send(JSON.stringify({ kind: 'open', id, name, input, credits: 100 } satisfies ToMain))
+      socket.send(JSON.stringify({ kind: 'open', id, name, input, credits: 1000 } satisfies ToMain))
       return items
     },
     close: () => socket.close(),

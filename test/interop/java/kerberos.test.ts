@@ -141,7 +141,7 @@ it('outlasts its tickets with a keytab, and recovers from an expired ticket cach
   kdc.kinit('zoe', userKeytab, cache, '-l', '8s')
   const byCache = followEvents(workbench, await add('cache', {}))
   await expect.poll(() => byCache[0]).toBe('after three tickets')
-  await expect.poll(() => byCache.at(-1)).toMatch(/the Kerberos ticket has expired: run kinit/)
+  await expect.poll(() => byCache.at(-1)).toMatch(/the Kerberos ticket has expired: run kinit \([^)]*expired/i)
   produce('without a ticket')
   kdc.kinit('zoe', userKeytab, cache)
   await expect.poll(() => byCache.at(-1)).toBe('without a ticket')

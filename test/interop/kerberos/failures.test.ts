@@ -36,7 +36,7 @@ describe.each(['system', 'connection'] as const)('with the krb5.conf of the %s, 
 
     kdc.kinit('zoe', keytab, cache, '-l', '2s')
     await expect.poll(() => kdc.isValid(cache), { interval: 200 }).toBe(false)
-    expect(await test()).toMatch(/^sasl: the Kerberos ticket has expired: run kinit \(/)
+    expect(await test()).toMatch(/^sasl: the Kerberos ticket has expired: run kinit \(.*expired/i)
 
     kdc.kinit('zoe', keytab, cache)
     expect(await test({ serviceName: 'kafak' })).toMatch(/^sasl: the KDC does not know the service principal kafak\/localhost: /)

@@ -94,6 +94,7 @@ const contextFlags = { mutual: 2, sequence: 8, integrity: 32 }
 const requestedFlags = contextFlags.mutual | contextFlags.sequence | contextFlags.integrity
 /** The lower bits of a major status are only supplementary, such as "continue needed". */
 const errorBits = 0xffff_0000
+const credentialsExpired = 11 << 16
 
 let bound: ReturnType<typeof bind> | undefined
 const gss = () => (bound ??= bind())
@@ -116,7 +117,9 @@ function statusText(status: number, type: number): string {
 
 function checkStatus(major: number, [minor]: Out<number>): number {
   if ((major & errorBits) === 0) return major
-  const text = (minor === 0 ? '' : statusText(minor, statusType.minor)) || statusText(major, statusType.major)
+  // For expired credentials, MIT Kerberos can return a minor status that reads "Success".
+  const hasDetail = minor !== 0 && (major & errorBits) !== credentialsExpired
+  const text = (hasDetail ? statusText(minor, statusType.minor) : '') || statusText(major, statusType.major)
   throw new KerberosError(text, [minor, major & errorBits])
 }
 
