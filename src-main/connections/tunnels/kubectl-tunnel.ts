@@ -104,7 +104,11 @@ async function startForward(args: readonly string[], { resource }: KubernetesTar
 export function findForwardingError(stderr: string): string | undefined {
   const lines = stderr.split('\n').slice(0, -1)
   const errors = lines.flatMap(
-    line => /(?:error creating (?:error|forwarding) stream|an error occurred forwarding).*/.exec(line)?.[0] ?? [],
+    line =>
+      /(?:error creating (?:error|forwarding) stream|an error occurred forwarding).*/.exec(extractLogMessage(line))?.[0] ?? [],
   )
   return errors.find(error => !/reset by peer|broken pipe/.test(error))?.slice(0, 500)
 }
+
+/** Newer releases write structured logs, in which the error is a quoted field. */
+const extractLogMessage = (line: string): string => / err="((?:\\.|[^"\\])*)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line

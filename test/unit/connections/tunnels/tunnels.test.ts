@@ -120,6 +120,11 @@ it.each([
   )
 })
 
+it("takes kubectl's error out of a structured log line", () => {
+  const line = String.raw`E0101 00:00:00.000000 1 portforward.go:424] "Unhandled Error" err="an error occurred forwarding 1 -> 2: no \"pod\"" logger="UnhandledError"`
+  expect(findForwardingError(`${line}\n`)).toBe('an error occurred forwarding 1 -> 2: no "pod"')
+})
+
 it('starts one shared tunnel, restarts it after it ends, and backs off after a failure', async () => {
   let [nowMs, failure] = [0, undefined as Error | undefined]
   const lives: AbortController[] = []
