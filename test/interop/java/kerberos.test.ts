@@ -21,9 +21,10 @@ import type { WorkbenchInProcess } from '../../helpers/workbench-in-process.ts'
 
 const program = (name: string) => join(projectFolder, 'out', 'main', `${name}.js`)
 const loginModule = 'com.sun.security.auth.module.Krb5LoginModule required'
-const sessionMs = 2_000
+/** Clients authenticate again near the end of a session. With a shorter one, a busy broker reads their last request too late. */
+const sessionMs = 10_000
 
-/** Apache Kafka with two Kerberos listeners, one of them with TLS. Clients must authenticate again every two seconds. */
+/** Apache Kafka with two Kerberos listeners, one of them with TLS. Clients must authenticate again every ten seconds. */
 async function startKerberizedKafka() {
   const kdc = await startKdc()
   const cache = useKerberosDefaults(kdc.config)

@@ -34,9 +34,9 @@ export function startKafkaTools() {
   ]
   const child = spawn('java', [...jvm, ...settings, '-cp', path, 'RunTools'], { stdio: ['pipe', 'pipe', 'ignore'] })
   const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
-  const mains = new Map(
-    [...readFileSync(join(peers, 'tool'), 'utf8').matchAll(/\[([\w-]+)\]=(\S+)/g)].map(([, name, main]) => [name, main]),
-  )
+  // The script has a second table, for releases before Kafka 4.
+  const [, table = ''] = /^declare -A mains=\(([^)]*)\)/m.exec(readFileSync(join(peers, 'tool'), 'utf8')) ?? []
+  const mains = new Map([...table.matchAll(/\[([\w-]+)\]=(\S+)/g)].map(([, name, main]) => [name, main]))
   return {
     async run([name = '', ...words]: readonly string[], input: string): Promise<Answer> {
       child.stdin.write(`${[mains.get(name) ?? name, input, ...words].map(encoded).join(' ')}\n`)
