@@ -149,6 +149,8 @@ export const brokenApplications: readonly BrokenApplication[] = [
     report: 'https://github.com/robinhood/faust/issues/367',
     cause: 'Two applications have the same transactional.id, and fence each other.',
     explainedBy: /^shared-transactional-id/,
+    // Until the second producer has written, a timeout would explain the first error too.
+    symptoms: ['request-rejected'],
     run: startInTurn(
       0,
       ['aiokafka', 'shared_transactional_id', produced],

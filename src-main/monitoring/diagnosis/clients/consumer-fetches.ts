@@ -120,9 +120,7 @@ export const poisonRecord: Check = context =>
     if (first === undefined) return []
     const { groupId, harm, partition, repeat } = first
     const client = context.clientOf(consumed)
-    const joined = rowsOfGroup(context.activity.members, groupId).filter(
-      it => it.firstMs >= repeat.sinceMs - commitDelayMs && it.end === null && it.disconnectedMs === null && it.assigned !== null,
-    )
+    const joined = findAccumulatedMembers(rowsOfGroup(context.activity.members, groupId), repeat.sinceMs - commitDelayMs)
     if (joined.length >= Math.max(repeatsMin, repeat.times)) return describeGrowingGroup(context, consumed, joined)
     const others = stuck.length > 1 ? ` It is also stuck on ${plural(stuck.length - 1, 'other partition')}.` : ''
     return clientDraft([client], {
@@ -141,6 +139,13 @@ export const poisonRecord: Check = context =>
       occurrences: repeat.times,
     })
   })
+
+/** The members that joined since `sinceMs` and were still connected when the newest one joined, which those of a crash loop are not. */
+function findAccumulatedMembers(members: readonly ObservedMember[], sinceMs: number): readonly ObservedMember[] {
+  const recent = members.filter(it => it.firstMs >= sinceMs && it.end === null && it.assigned !== null)
+  const newestMs = recent.reduce((latest, it) => Math.max(latest, it.firstMs), sinceMs)
+  return recent.filter(it => it.disconnectedMs === null || it.disconnectedMs > newestMs)
+}
 
 /** Every new member causes a rebalance, after which uncommitted records are delivered again. No record is to blame for that. */
 function describeGrowingGroup({ clientOf }: ClientContext, { topic }: ConsumedTopic, joined: readonly ObservedMember[]): Draft {
