@@ -69,8 +69,10 @@ const jvmSuites = [
   vitest('jvm', ['kafka']),
   vitest('matrix', ['kafka', 'librdkafka']),
   script('java-programs', 'test/interop/java/run.mjs --programs-only', ['kafka']),
-  script('corpus-live', 'test/corpus/run.mjs --live', ['kafka', 'go-applications', 'python-clients']),
 ]
+
+/** Runs last, because some findings depend on timing to within 100 ms, which the suites above distort. */
+const liveCorpus = script('corpus-live', 'test/corpus/run.mjs --live', ['kafka', 'go-applications', 'python-clients'])
 
 /** Any change to the brokers gives every seed another course, so the search for planted bugs is as random as the suites that choose new seeds. */
 const randomSuites = [
@@ -95,7 +97,7 @@ const longSuites = [
 export const suitesByTier = {
   quick: [vitest('integration'), unit, browser('browser'), lint, interop, ...shortSplitSuites, ...shortQuickSuites],
   extended: [...longSuites, ...shortExtendedSuites],
-  all: [...jvmSuites, ...longSuites, ...randomSuites, lint, ...shortExtendedSuites, ...shortQuickSuites],
+  all: [...jvmSuites, ...longSuites, ...randomSuites, lint, ...shortExtendedSuites, ...shortQuickSuites, liveCorpus],
 }
 
 async function runWindowTests(output, { electron, display }) {
