@@ -123,7 +123,8 @@ export async function readConnection(
   )
   const { name: cluster, settings } = clusters.find(({ name }) => name === chosen) ?? (clusters[0] as ClusterSettings)
   const draft = emptyDraft()
-  if (syntaxProblem !== undefined) draft.problems.push(syntaxProblem)
+  // Commands stop at any problem, and Kafka's tools accept such a file as properties.
+  if (syntaxProblem !== undefined && !isOneFile) draft.problems.push(syntaxProblem)
   const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)
   if (others.length > 0 && chosen === undefined)
     draft.problems.push(`These are the settings of ${cluster} only. The text also has ${others.join(', ')}.`)

@@ -400,3 +400,9 @@ it.each([
   expect(problems.flatMap(problem => /^Line \d+ is not valid YAML/.exec(problem) ?? [])).toEqual(expected)
   expect(problems.join()).not.toContain('s3cret')
 })
+
+it("reads a command's file as properties if it is not valid YAML", async () => {
+  const text = 'kafka:\n\tsecurity.protocol: SSL\n'
+  const file = await readConnection(text, () => Promise.reject(new Error('no file')), undefined, true)
+  expect(file).toMatchObject({ security: { protocol: 'tls' }, problems: [] })
+})
