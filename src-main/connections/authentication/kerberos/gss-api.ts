@@ -2,7 +2,7 @@
 import { promisify } from 'node:util'
 import koffi, { type LibraryHandle } from 'koffi'
 import type { SecurityContext } from '../../../../broker-core/kafka/wire/gssapi.ts'
-import { KerberosError } from './kerberos-error.ts'
+import { gssStatus, KerberosError } from './kerberos-error.ts'
 
 type TypeSpec = Parameters<typeof koffi.alloc>[0]
 type NativeFunction = ReturnType<LibraryHandle['func']>
@@ -94,7 +94,6 @@ const contextFlags = { mutual: 2, sequence: 8, integrity: 32 }
 const requestedFlags = contextFlags.mutual | contextFlags.sequence | contextFlags.integrity
 /** The lower bits of a major status are only supplementary, such as "continue needed". */
 const errorBits = 0xffff_0000
-const credentialsExpired = 11 << 16
 
 let bound: ReturnType<typeof bind> | undefined
 const gss = () => (bound ??= bind())
@@ -118,7 +117,7 @@ function statusText(status: number, type: number): string {
 function checkStatus(major: number, [minor]: Out<number>): number {
   if ((major & errorBits) === 0) return major
   // For expired credentials, MIT Kerberos can return a minor status that reads "Success".
-  const hasDetail = minor !== 0 && (major & errorBits) !== credentialsExpired
+  const hasDetail = minor !== 0 && (major & errorBits) !== gssStatus.credentialsExpired
   const text = (hasDetail ? statusText(minor, statusType.minor) : '') || statusText(major, statusType.major)
   throw new KerberosError(text, [minor, major & errorBits])
 }

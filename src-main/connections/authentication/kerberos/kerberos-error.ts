@@ -25,7 +25,7 @@ export class KerberosError extends Error {
 
 /** The codes of krb5_err.et. The first 128 are the protocol's (RFC 4120, section 7.5.9). */
 const krb5 = (index: number): number => (-1_765_328_384 + index) >>> 0
-const gss = { noCredentials: 7 << 16, credentialsExpired: 11 << 16 }
+export const gssStatus = { noCredentials: 7 << 16, credentialsExpired: 11 << 16 }
 const sspi = {
   targetUnknown: 0x8009_0303,
   noCredentials: 0x8009_030e,
@@ -38,7 +38,7 @@ const signatures: readonly { readonly problem: KerberosProblem; readonly codes: 
   { problem: 'clock-skew', codes: [krb5(33), krb5(37), krb5(148), sspi.timeSkew], text: /clock skew|time skew|not yet valid/i },
   {
     problem: 'ticket-expired',
-    codes: [krb5(32), gss.credentialsExpired, sspi.contextExpired],
+    codes: [krb5(32), gssStatus.credentialsExpired, sspi.contextExpired],
     text: /ticket (has )?expired/i,
   },
   {
@@ -60,7 +60,7 @@ const signatures: readonly { readonly problem: KerberosProblem; readonly codes: 
   },
   {
     problem: 'no-ticket',
-    codes: [krb5(141), krb5(195), gss.noCredentials, sspi.noCredentials],
+    codes: [krb5(141), krb5(195), gssStatus.noCredentials, sspi.noCredentials],
     text: /no credentials cache|no kerberos credentials|matching credential not found|no ticket file|get.principal/i,
   },
 ]
