@@ -35,5 +35,5 @@ export function useSshConfig(hosts: string) {
   vi.stubEnv('TMPDIR', temporary)
   onTestFinished(() => void vi.unstubAllEnvs())
   const pids = () => readFileSync(join(folder, 'pids'), 'utf8').split('\n').filter(Boolean).map(Number)
-  return { leftOver: () => [...pids().filter(isAlive), ...readdirSync(temporary)] }
+  return { temporary, leftOver: () => [...pids().filter(isAlive), ...readdirSync(temporary)] }
 }

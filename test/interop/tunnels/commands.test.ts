@@ -28,7 +28,13 @@ async function userOfFarCluster(kind: 'ssh' | 'openssh') {
   const [sshd, home] = [await startSshd(), scratchFolder()]
   const openssh = kind === 'openssh' ? useSshConfig(describeHost('bastion', sshd)) : undefined
   const PATH = process.env['PATH'] ?? ''
-  const env = { PATH, HOME: home, XDG_DATA_HOME: home, TMPDIR: home, BROKERBENCH_SSH_PASSPHRASE: 'open sesame' }
+  const env = {
+    PATH,
+    HOME: home,
+    XDG_DATA_HOME: home,
+    TMPDIR: openssh?.temporary ?? home,
+    BROKERBENCH_SSH_PASSPHRASE: 'open sesame',
+  }
   const data = defaultDataDirectory({ platform: process.platform, home, environment: env })
   mkdirSync(data, { recursive: true })
   const tunnel =
