@@ -1,7 +1,7 @@
 import { isElsewhere, type ClusterMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { LocalClusterView } from '../../contract/views/local-cluster.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
-import type { ConnectionMonitor } from '../../monitoring/sampling/connection-monitor.ts'
+import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { electPreferred } from '../topics/reassignments.ts'
 
 /**

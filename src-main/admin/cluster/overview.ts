@@ -7,7 +7,7 @@ import type { ConnectionView } from '../../contract/views/app.ts'
 import type { BrokerView, ClusterHealth, ClusterOverview, QuorumView } from '../../contract/views/cluster.ts'
 import { reasonOf } from '../../base/failures.ts'
 import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
-import type { TopicDetailsCache } from '../../monitoring/sampling/topic-details-cache.ts'
+import type { TopicDetailsCache } from '../../sampling/topic-details-cache.ts'
 import { isInternal } from '../../base/internal-topics.ts'
 
 const cacheMaxAgeMs = 5_000

@@ -5,9 +5,9 @@ import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafk
 import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
 import { reasonOf, brokerFailure } from '../../base/failures.ts'
-import { knownLag, pastEndOf, type GroupLagTracker } from '../../monitoring/sampling/group-lag.ts'
-import { fetchShareOffsets } from '../../monitoring/sampling/kafka-probe.ts'
-import { keyOf, type Committed, type DescribedMember, type SampledGroup } from '../../monitoring/sampling/probe.ts'
+import { knownLag, pastEndOf, type GroupLagTracker } from '../../sampling/group-lag.ts'
+import { fetchShareOffsets } from '../../sampling/kafka-probe.ts'
+import { keyOf, type Committed, type DescribedMember, type SampledGroup } from '../../sampling/probe.ts'
 import { alterConfigs, type ConfigChange, describeConfigs } from '../../../broker-core/client/admin/configs.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 

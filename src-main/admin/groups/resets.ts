@@ -10,8 +10,8 @@ import { mapConcurrently } from '../../base/async.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { DeletedOffsets, ResetPlan, ResetResult, ResetRow } from '../../contract/views/resets.ts'
 import { nextRecordTime } from '../../records/reading/next-record-time.ts'
-import { fetchShareOffsets } from '../../monitoring/sampling/kafka-probe.ts'
-import { keyOf } from '../../monitoring/sampling/probe.ts'
+import { fetchShareOffsets } from '../../sampling/kafka-probe.ts'
+import { keyOf } from '../../sampling/probe.ts'
 import { fetchResetPartitions, planResetRow } from './reset-plan.ts'
 
 /** The number of rows whose target record is read to show its time. Further rows have no time. */

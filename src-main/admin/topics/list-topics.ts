@@ -1,8 +1,8 @@
 import { isElsewhere, type PartitionMetadata, type TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { TopicSummary, TopicListPart } from '../../contract/views/topics.ts'
-import type { TopicDetailsCache } from '../../monitoring/sampling/topic-details-cache.ts'
+import type { TopicDetailsCache } from '../../sampling/topic-details-cache.ts'
 import { isInternal } from '../../base/internal-topics.ts'
-import type { ConnectionMonitor } from '../../monitoring/sampling/connection-monitor.ts'
+import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 
 /** The number of topics per chunk, small enough for the UI to process quickly. */
 export const topicsPerPart = 500

@@ -1,8 +1,8 @@
 import type { RecordClients } from '../../contract/views/applications.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { TopicConsumer, TopicLags, TopicReader } from '../../contract/views/topics.ts'
-import { type GroupLag, type GroupLagTracker, knownLag, type PartitionLag } from '../../monitoring/sampling/group-lag.ts'
-import type { SampledGroup } from '../../monitoring/sampling/probe.ts'
+import { type GroupLag, type GroupLagTracker, knownLag, type PartitionLag } from '../../sampling/group-lag.ts'
+import type { SampledGroup } from '../../sampling/probe.ts'
 
 export interface ConsumersSample {
   readonly groups: readonly SampledGroup[]

@@ -12,7 +12,7 @@ import type { ClusterMetadata } from '../../../broker-core/client/metadata/clust
 import { isUnsupported } from '../../../broker-core/client/unsupported-api.ts'
 import type { TransactionList, HeldPartition, TransactionRow } from '../../contract/views/transactions.ts'
 import { reasonOf, notFound } from '../../base/failures.ts'
-import type { SampledGroup } from '../../monitoring/sampling/probe.ts'
+import type { SampledGroup } from '../../sampling/probe.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'

@@ -1,13 +1,13 @@
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
 import type { TopicSummary } from '../../contract/views/topics.ts'
-import type { ConnectionMonitor } from '../../monitoring/sampling/connection-monitor.ts'
+import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
 import { fetchClusterFeatures } from '../../admin/cluster/features.ts'
 import { fetchClusterOverview, computeClusterHealth } from '../../admin/cluster/overview.ts'
 import { securedTarget } from '../../admin/brokers/secured-clients.ts'
 import { clientSnippets } from '../../local-cluster/snippets/client-snippets.ts'
-import { totalsOf } from '../../monitoring/sampling/sampler-round.ts'
+import { totalsOf } from '../../sampling/sampler-round.ts'
 import {
   addPartitions,
   alterTopicConfig,

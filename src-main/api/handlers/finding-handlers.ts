@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
-import type { ConnectionMonitor } from '../../monitoring/sampling/connection-monitor.ts'
+import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import { localConnection } from '../../connections/connections.ts'
 import { ConnectionFindings } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
 import type { Workbench } from '../workbench.ts'

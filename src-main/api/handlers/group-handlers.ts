@@ -2,7 +2,7 @@ import { applyReset, deleteGroup, deleteOffsets, planReset } from '../../admin/g
 import { fetchGroupDetail, summarizeGroup, changeGroupSetting, fetchGroupSettings } from '../../admin/groups/group-views.ts'
 import { localConnection } from '../../connections/connections.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
-import { createLagCollector } from '../../monitoring/sampling/lag-series.ts'
+import { createLagCollector } from '../../sampling/lag-series.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
 import { loadStoredRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { Workbench } from '../workbench.ts'

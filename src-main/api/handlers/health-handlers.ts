@@ -9,12 +9,12 @@ import { listedBrief } from '../../monitoring/diagnosis/cluster/brief.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { computeClusterHealth } from '../../admin/cluster/overview.ts'
 import type { Clusters } from '../../connections/clusters.ts'
-import type { ConnectionMonitor, ConnectionMonitors } from '../../monitoring/sampling/connection-monitor.ts'
+import type { ConnectionMonitor, ConnectionMonitors } from '../../sampling/connection-monitor.ts'
 import { localConnection } from '../../connections/connections.ts'
 import type { ConnectionFindings } from '../../monitoring/diagnosis/collectors/connection-findings.ts'
 import { summarizeGroup } from '../../admin/groups/group-views.ts'
 import { isInternal } from '../../base/internal-topics.ts'
-import { describePollFailure } from '../../monitoring/sampling/sampler-round.ts'
+import { describePollFailure } from '../../sampling/sampler-round.ts'
 
 const everyMs = 5_000
 const timeoutMs = 8_000

@@ -1,10 +1,10 @@
 import { matchesClient } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Guard } from '../../base/child-processes.ts'
+import { waitFor } from '../../base/wait-for.ts'
 import { durationText } from '../../contract/text/amounts.ts'
 import { plural } from '../../contract/text/numbers.ts'
 import type { ExpectationView } from '../../contract/views/scenarios.ts'
-import { waitFor } from '../../learning/labs/experiments/on-brokers.ts'
-import type { LabTools } from '../../learning/labs/lab-tools.ts'
+import type { RunTools } from '../../local-cluster/run-tools.ts'
 import { Application, type ApplicationExit } from './application.ts'
 import { clockText, type Report, withOutcome } from './report.ts'
 import { type RunOptions, ScenarioRun } from './scenario-run.ts'
@@ -78,7 +78,7 @@ export class ApplicationRun {
     this.#options.write(`${clockText(this.#run.view().elapsedMs)}  ${line}`)
   }
 
-  async #start(tools: LabTools): Promise<void> {
+  async #start(tools: RunTools): Promise<void> {
     const { brokers, startTimeoutMs, scenario } = this.#options
     const unsupported = scenario.faults.find(it => it.application === 'freeze' || it.application === 'stop')
     if (process.platform === 'win32' && unsupported !== undefined)

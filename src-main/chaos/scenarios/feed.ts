@@ -4,7 +4,7 @@ import type { ProducerRecord } from '../../../broker-core/client/producer/produc
 import { feedingClient } from '../../../broker-core/traffic/faults/fault.ts'
 import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import { messageOf } from '../../base/process-end.ts'
-import type { LabTools } from '../../learning/labs/lab-tools.ts'
+import type { RunTools } from '../../local-cluster/run-tools.ts'
 import type { PoisonFeed, SteadyFeed } from './scenario.ts'
 
 export type InputRecord = Pick<ProducerRecord, 'key' | 'value' | 'headers'>
@@ -48,7 +48,7 @@ export function chooseRate(feed: Pick<SteadyFeed, 'rate' | 'backlog'>, { left, b
 
 /** Produces the records of a scenario's feeds. */
 export class Feeder {
-  readonly #tools: LabTools
+  readonly #tools: RunTools
   readonly #source: InputSource | undefined
   readonly #producer: Producer
   readonly #journal: Pick<Journal, 'produced'>
@@ -57,7 +57,7 @@ export class Feeder {
   #acknowledgedCount = 0
   #transactionalIds = 0
 
-  constructor(tools: LabTools, source: InputSource | undefined, journal: Pick<Journal, 'produced'>) {
+  constructor(tools: RunTools, source: InputSource | undefined, journal: Pick<Journal, 'produced'>) {
     this.#tools = tools
     this.#journal = journal
     this.#source = source

@@ -5,7 +5,7 @@ import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { partitionName } from '../../../broker-core/kafka/model/ids.ts'
 import type { Journal } from '../../../broker-core/traffic/journal/journal.ts'
 import type { ScenarioSample } from '../../contract/views/scenarios.ts'
-import type { LabTools } from '../../learning/labs/lab-tools.ts'
+import type { RunTools } from '../../local-cluster/run-tools.ts'
 import { endsOf, type Offsets } from './read-logs.ts'
 import type { GroupLag } from './verdicts/verdict.ts'
 
@@ -18,7 +18,7 @@ const groupsMax = 20
 const freshMs = 2_500
 
 interface Parts {
-  readonly tools: LabTools
+  readonly tools: RunTools
   readonly client: KafkaClient
   readonly journal: Journal
   readonly starts: Offsets

@@ -7,11 +7,11 @@ import { partitionName, type TopicPartition } from '../../../broker-core/kafka/m
 import { Journal, journalBytes } from '../../../broker-core/traffic/journal/journal.ts'
 import { RequestHold } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { messageOf } from '../../base/process-end.ts'
+import { waitFor } from '../../base/wait-for.ts'
 import type { HttpAddress } from '../../connections/http/http-address.ts'
 import { formatCount, plural } from '../../contract/text/numbers.ts'
 import type { ScenarioRunView } from '../../contract/views/scenarios.ts'
-import { waitFor } from '../../learning/labs/experiments/on-brokers.ts'
-import { type LabTools, type OpenTools, openLabTools } from '../../learning/labs/lab-tools.ts'
+import { type RunTools, type OpenTools, openRunTools } from '../../local-cluster/run-tools.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
 import { type ApplicationControl, expireSessions } from './application-faults.ts'
@@ -39,7 +39,7 @@ export interface RunOptions {
   /** Why the faults may have less effect than intended. If set, no expectation passes. */
   readonly doubt?: string | undefined
   /** Called when the topics exist. The timeline begins when it resolves. */
-  readonly prepared?: (tools: LabTools) => Promise<void>
+  readonly prepared?: (tools: RunTools) => Promise<void>
   /** Called after `prepared`, for records that replace the generated ones. */
   readonly loadSource?: (() => Promise<InputSource>) | undefined
   /** Receives a log line for each event. */
@@ -71,7 +71,7 @@ export class ScenarioRun {
 
   constructor(options: RunOptions) {
     this.#options = options
-    this.#tools = openLabTools(options.brokers, this.#abort.signal)
+    this.#tools = openRunTools(options.brokers, this.#abort.signal)
     this.#client = clientOf(this.#tools)
     this.ended = this.#run()
       .catch((error: unknown) => this.stop(messageOf(error)))
@@ -218,7 +218,7 @@ export class ScenarioRun {
 }
 
 /** Creates a client whose client id is exempt from faults. */
-function clientOf({ brokers, bootstrap, atEnd }: LabTools): KafkaClient {
+function clientOf({ brokers, bootstrap, atEnd }: RunTools): KafkaClient {
   const sasl = localSaslCredentials(brokers.shape.security)
   const options = { bootstrap, clientId: 'brokerbench', requestTimeoutMs: 5_000, ...(sasl && { sasl }) }
   const client = createClient(options, nodeEnv({ logger: { write: () => undefined } }))
@@ -240,7 +240,7 @@ async function createMissing(client: KafkaClient, topics: readonly ScenarioTopic
 }
 
 /** A log that is compared before its replicas are in sync may still be truncated. */
-function untilInSync(tools: LabTools, client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<true> {
+function untilInSync(tools: RunTools, client: KafkaClient, topics: readonly ScenarioTopic[]): Promise<true> {
   return waitFor(tools, 'a cluster with all replicas in sync', async () => {
     const partitions = await allPartitions(client).catch(() => undefined)
     const hasAll = topics.every(({ name }) => partitions?.some(it => it.topic === name))

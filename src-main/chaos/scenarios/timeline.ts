@@ -6,7 +6,7 @@ import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import { type Journal, nameHash } from '../../../broker-core/traffic/journal/journal.ts'
 import type { RequestHold } from '../../../broker-core/traffic/journal/request-hold.ts'
 import type { ScenarioFaultView } from '../../contract/views/scenarios.ts'
-import type { LabTools } from '../../learning/labs/lab-tools.ts'
+import type { RunTools } from '../../local-cluster/run-tools.ts'
 import { type ApplicationControl, describeApplicationFault, playApplicationFault, withMoment } from './application-faults.ts'
 import { Feeder, type InputSource } from './feed.ts'
 import type { ApplicationFault, PlannedFault, PoisonFeed, Scenario, Trigger } from './scenario.ts'
@@ -18,7 +18,7 @@ import { findWork } from './verdicts/work.ts'
 
 interface TimelineParts {
   readonly scenario: Scenario
-  readonly tools: LabTools
+  readonly tools: RunTools
   readonly client: KafkaClient
   readonly journal: Journal
   readonly hold: RequestHold

@@ -4,11 +4,11 @@ import { FailureError } from '../../contract/failure.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { emptyCluster } from '../../local-cluster/cluster-content.ts'
 import { createBoundedQueue, type BoundedQueue } from './bounded-queue.ts'
-import { openLabTools, type LabTools } from './lab-tools.ts'
+import { openRunTools, type RunTools } from '../../local-cluster/run-tools.ts'
 import { practiceBrokers, type PracticeCluster } from './practice-cluster.ts'
 
 /** Yields what happens in a lab, until the lab ends or the signal of its tools aborts. */
-export type Lab<Item> = (tools: LabTools) => AsyncIterable<Item>
+export type Lab<Item> = (tools: RunTools) => AsyncIterable<Item>
 
 export interface LabRoom {
   /** Runs a lab on the practice cluster. Only one runs at a time: a new run cancels the previous one, with a reason. */
@@ -94,7 +94,7 @@ async function runOnce<Item>(
   try {
     signal.throwIfAborted()
     const brokers = await cluster.open()
-    const tools = openLabTools(brokers, signal)
+    const tools = openRunTools(brokers, signal)
     try {
       for await (const item of lab(tools)) {
         await items.push(item, signal)

@@ -1,6 +1,6 @@
-import type { NoticedRebalance } from '../sampling/rebalance-tracker.ts'
+import type { NoticedRebalance } from '../../sampling/rebalance-tracker.ts'
 import { newEvent, type ReportedEvent, countOf, timesText } from './reported-event.ts'
-import type { NoticedReset } from '../sampling/offset-resets.ts'
+import type { NoticedReset } from '../../sampling/offset-resets.ts'
 import type { RebalanceEvent } from '../../contract/views/groups.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import type { TimelineView } from './timeline.ts'

@@ -1,5 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { ClusterSampler } from '../sampling/cluster-sampler.ts'
+import type { ClusterSampler } from '../../sampling/cluster-sampler.ts'
 import {
   detectMissedElections,
   type ClusterSnapshot,

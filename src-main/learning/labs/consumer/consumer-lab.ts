@@ -3,7 +3,7 @@ import { FailureError } from '../../../contract/failure.ts'
 import type { ConsumerLabItem } from '../../../contract/views/lab-consumer.ts'
 import type { LabHandlers } from '../lab-handlers.ts'
 import type { LabRoom } from '../lab-room.ts'
-import type { LabTools } from '../lab-tools.ts'
+import type { RunTools } from '../../../local-cluster/run-tools.ts'
 import { type GroupLimits, LabGroup, type ConsumerLabSettings } from './lab-group.ts'
 import type { Producer } from '../../../../broker-core/client/node/index.ts'
 
@@ -21,7 +21,7 @@ type Handlers = Pick<LabHandlers, 'labs.consumer' | 'labs.consumerAct'>
 export function consumerLabHandlers(room: LabRoom, limits: GroupLimits = defaultLimits): Handlers {
   let current: LabGroup | undefined
   let runs = 0
-  async function* run(settings: ConsumerLabSettings, tools: LabTools): AsyncGenerator<ConsumerLabItem, void> {
+  async function* run(settings: ConsumerLabSettings, tools: RunTools): AsyncGenerator<ConsumerLabItem, void> {
     runs += 1
     const groupId = `${topic}-${runs}`
     const group = await openGroup(
@@ -60,7 +60,7 @@ export function consumerLabHandlers(room: LabRoom, limits: GroupLimits = default
 async function openGroup(
   settings: ConsumerLabSettings,
   limits: GroupLimits,
-  { admin, bootstrap }: LabTools,
+  { admin, bootstrap }: RunTools,
   groupId: string,
 ): Promise<LabGroup> {
   await admin.createTopics([{ name: topic, numPartitions: settings.partitions, replicationFactor: 1 }])
@@ -74,7 +74,7 @@ async function openGroup(
 const memberPollIntervalMs = 250
 
 /** Polls the coordinator for the group's members while it may still list some that are gone. */
-async function followMembers(group: LabGroup, groupId: string, { admin, signal }: LabTools): Promise<void> {
+async function followMembers(group: LabGroup, groupId: string, { admin, signal }: RunTools): Promise<void> {
   while (!signal.aborted) {
     if (group.hasGhosts) {
       const found = await admin.describeConsumerGroup(groupId).catch(() => undefined)

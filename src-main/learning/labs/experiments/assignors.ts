@@ -1,7 +1,7 @@
 import type { ConsumerProperties } from '../../../../broker-core/client/node/index.ts'
+import { waitFor } from '../../../base/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinGroup, membersPicture } from './members.ts'
-import { waitFor } from './on-brokers.ts'
 
 const topic = 'orders'
 const partitionCount = 8

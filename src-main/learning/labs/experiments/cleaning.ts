@@ -1,7 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { logEntries, type LogEntry, waitFor } from './on-brokers.ts'
+import { logEntries, type LogEntry } from './on-brokers.ts'
 
 const topic = 'addresses'
 const segmentMs = 300

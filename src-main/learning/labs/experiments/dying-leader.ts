@@ -1,3 +1,4 @@
+import { waitFor } from '../../../base/wait-for.ts'
 import type { ExperimentStep, Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import {
@@ -8,7 +9,6 @@ import {
   replicaEnds,
   slowDownFollowers,
   storedRecords,
-  waitFor,
 } from './on-brokers.ts'
 
 const topic = 'orders'

@@ -1,10 +1,10 @@
 import type { ExperimentItem, ExperimentOutcome, ExperimentStep, ExperimentView, Picture } from '../../../contract/views/labs.ts'
 import { createBoundedQueue } from '../bounded-queue.ts'
 import type { Lab } from '../lab-room.ts'
-import { within, type LabTools } from '../lab-tools.ts'
+import { within, type RunTools } from '../../../local-cluster/run-tools.ts'
 
 /** The environment of a running experiment. */
-export interface Stage extends LabTools {
+export interface Stage extends RunTools {
   /** Reports a step that has just happened. Throws if the run was cancelled, which ends the experiment. */
   report(step: ExperimentStep): void
   /** Reports a step whose picture has to be read from the brokers first. The step keeps the time of this call. */
@@ -61,7 +61,7 @@ const stepsMax = 500
 const cancelTimeoutMs = 5_000
 
 async function* itemsOf(
-  tools: LabTools,
+  tools: RunTools,
   run: (stage: Stage) => Promise<ExperimentOutcome>,
 ): AsyncGenerator<ExperimentItem, void> {
   const items = createBoundedQueue<ExperimentItem>(stepsMax + 1)

@@ -1,7 +1,7 @@
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinGroup } from './members.ts'
-import { waitFor } from './on-brokers.ts'
 import {
   accept,
   waitForMembers,

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinGroup, type Member } from './members.ts'
-import { waitFor } from './on-brokers.ts'
 
 const topic = 'orders'
 const arrivals = 24

@@ -1,3 +1,4 @@
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import {
@@ -9,7 +10,6 @@ import {
   slowDownFollowers,
   restartBroker,
   storedRecords,
-  waitFor,
 } from './on-brokers.ts'
 
 const topic = 'orders'

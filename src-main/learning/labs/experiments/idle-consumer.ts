@@ -1,6 +1,6 @@
+import { waitFor } from '../../../base/wait-for.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { isSettled, joinGroup, membersPicture, type Member } from './members.ts'
-import { waitFor } from './on-brokers.ts'
 
 const topic = 'orders'
 const names = ['Ada', 'Ben', 'Cleo', 'Dan'] as const

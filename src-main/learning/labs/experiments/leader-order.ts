@@ -1,7 +1,8 @@
 import { electLeaders } from '../../../../broker-core/client/admin/reassignments.ts'
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { brokerName, kafkaClient, killBroker, partitionState, restartBroker, waitFor } from './on-brokers.ts'
+import { brokerName, kafkaClient, killBroker, partitionState, restartBroker } from './on-brokers.ts'
 
 const topic = 'orders'
 

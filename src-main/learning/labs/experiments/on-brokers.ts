@@ -1,10 +1,9 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { KafkaClientError, type TopicDescription } from '../../../../broker-core/client/node/index.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { listOffsets } from '../../../../broker-core/kafka/protocol/messages/02-list-offsets.ts'
-import { FailureError } from '../../../contract/failure.ts'
+import { waitFor } from '../../../base/wait-for.ts'
 import { recreateBrokers } from '../lab-room.ts'
 import type { Stage } from './experiment.ts'
 import { isDamaged, type FetchedBatch } from '../../../../broker-core/client/reading/fetched-batch.ts'
@@ -72,34 +71,6 @@ export const markerTile = ({ record }: LogEntry): PictureTile => ({
   tone: record.transaction === 'aborted' ? 'bad' : 'good',
   record,
 })
-
-/** Far longer than any step takes. A run that waits longer fails, and says what it was waiting for. */
-const defaultTimeoutMs = 60_000
-const pollIntervalMs = 30
-
-/** Polls until there is a result. On timeout, throws an error that names `what`. */
-export async function waitFor<T>(
-  { signal }: Pick<Stage, 'signal'>,
-  what: string,
-  check: () => Promise<T | undefined> | T | undefined,
-  limitMs = defaultTimeoutMs,
-): Promise<T> {
-  const untilMs = performance.now() + limitMs
-  for (;;) {
-    signal.throwIfAborted()
-    const result = await check()
-    if (result !== undefined) return result
-    if (performance.now() > untilMs) throw timeoutError(what, limitMs)
-    await pause(pollIntervalMs)
-  }
-}
-
-const timeoutError = (what: string, limitMs: number): FailureError =>
-  new FailureError({
-    code: 'REFUSED',
-    message: `Timed out after ${limitMs / 1000} seconds while waiting for ${what}.`,
-    hint: 'This machine may be busy. Run it again.',
-  })
 
 type PartitionState = TopicDescription['partitions'][number]
 

@@ -1,6 +1,7 @@
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { logEntries, waitFor } from './on-brokers.ts'
+import { logEntries } from './on-brokers.ts'
 import {
   accept,
   setUpShareGroup,

@@ -1,7 +1,8 @@
 import { alterReassignments } from '../../../../broker-core/client/admin/reassignments.ts'
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { brokerName, kafkaClient, killBroker, partitionState, storedRecords, waitFor } from './on-brokers.ts'
+import { brokerName, kafkaClient, killBroker, partitionState, storedRecords } from './on-brokers.ts'
 
 const topic = 'orders'
 const orders: readonly string[] = ['Order 1', 'Order 2', 'Order 3']

@@ -3,10 +3,11 @@ import { createClient } from '../../../../broker-core/client/connect-cluster.ts'
 import { ShareReader } from '../../../../broker-core/client/share/share-reader.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import type { PartitionInFlight } from '../../../../broker-core/kafka/model/records-in-flight.ts'
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture, PictureTile } from '../../../contract/views/labs.ts'
 import { killableEnv } from '../consumer/killable-env.ts'
 import type { Stage } from './experiment.ts'
-import { logEntries, kafkaClient, waitFor } from './on-brokers.ts'
+import { logEntries, kafkaClient } from './on-brokers.ts'
 
 /** The topic that the share group consumes. It has one partition. */
 export const sharedTopic = 'orders'

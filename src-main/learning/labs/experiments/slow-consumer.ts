@@ -1,8 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
 import { joinGroup, membersPicture, type Member } from './members.ts'
-import { errorCodeOf, waitFor } from './on-brokers.ts'
+import { errorCodeOf } from './on-brokers.ts'
 
 const topic = 'orders'
 /** Longer than the short limit, and much shorter than the long one. */

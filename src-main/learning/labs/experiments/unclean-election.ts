@@ -1,6 +1,7 @@
+import { waitFor } from '../../../base/wait-for.ts'
 import type { Picture } from '../../../contract/views/labs.ts'
 import { experiment, type Stage } from './experiment.ts'
-import { logEntries, brokerName, killBroker, partitionState, restartBroker, storedRecords, waitFor } from './on-brokers.ts'
+import { logEntries, brokerName, killBroker, partitionState, restartBroker, storedRecords } from './on-brokers.ts'
 
 const topic = 'orders'
 const orders = ['Order 1', 'Order 2'] as const

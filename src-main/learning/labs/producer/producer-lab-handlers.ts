@@ -12,13 +12,13 @@ import type { Handlers } from '../../../base/calls/handlers.ts'
 import { FailureError } from '../../../contract/failure.ts'
 import type { FollowedRecord, ProducerLabItem } from '../../../contract/views/lab-producer.ts'
 import type { Lab, LabRoom } from '../lab-room.ts'
-import type { LabTools } from '../lab-tools.ts'
+import type { RunTools } from '../../../local-cluster/run-tools.ts'
 import { createOrderGenerator, LoadPace, type Order, type ProducerLabSettings } from './load.ts'
 import { PipelineTracker, type TrackedProducer } from './pipeline-tracker.ts'
 import { ProducerMeter } from './producer-meter.ts'
 import { isDone, RecordFollower } from './record-follower.ts'
 
-type Faults = LabTools['brokers']['faults']
+type Faults = RunTools['brokers']['faults']
 
 /** Simulates distant brokers with a fault that delays produce responses. */
 class NetworkLatency {
@@ -117,7 +117,7 @@ function producerLab(settings: ProducerLabSettings, begun: (run: ProducerRun) =>
 }
 
 /** Resolves with the leader of each partition. */
-async function createTopic({ admin, signal }: LabTools): Promise<readonly number[]> {
+async function createTopic({ admin, signal }: RunTools): Promise<readonly number[]> {
   await admin.createTopics([{ name: topic, numPartitions: partitions, replicationFactor: 3, configs }])
   for (;;) {
     const [described] = await admin.describeTopics([topic])
@@ -164,7 +164,7 @@ class ProducerRun {
   #isHeldBack = false
 
   constructor(
-    tools: Pick<LabTools, 'bootstrap' | 'brokers' | 'atEnd'>,
+    tools: Pick<RunTools, 'bootstrap' | 'brokers' | 'atEnd'>,
     topic: { readonly name: string; readonly leaders: readonly number[] },
     settings: ProducerLabSettings,
   ) {

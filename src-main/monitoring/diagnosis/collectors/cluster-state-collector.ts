@@ -10,11 +10,11 @@ import { rejectionWindowMs } from '../cluster/access.ts'
 import type { ClusterState, TopicState } from '../cluster/cluster-state.ts'
 import type { TopicUse } from '../cluster/verdicts.ts'
 import type { ClusterHost } from '../../../local-cluster/cluster-host.ts'
-import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
+import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { summarizeGroup } from '../../../admin/groups/group-views.ts'
 import { findSecurityFault } from '../../../../broker-core/traffic/faults/fault-list.ts'
 import { toLocalPermissions } from '../../../admin/brokers/permissions.ts'
-import { keyOf } from '../../sampling/probe.ts'
+import { keyOf } from '../../../sampling/probe.ts'
 import { listTopicConsumers } from '../../../admin/topics/topic-consumers.ts'
 
 /** The data sources for one connection. */

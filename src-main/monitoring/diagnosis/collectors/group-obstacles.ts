@@ -3,8 +3,8 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { findHeldPartitions, hasRecordsFrom, type HeldPartitions } from '../../../admin/transactions/open-transactions.ts'
 import { mapConcurrently } from '../../../base/async.ts'
 import type { HeldPartition } from '../../../contract/views/transactions.ts'
-import type { DenialCache } from '../../sampling/denial-cache.ts'
-import type { ClusterSample } from '../../sampling/sampler-round.ts'
+import type { DenialCache } from '../../../sampling/denial-cache.ts'
+import type { ClusterSample } from '../../../sampling/sampler-round.ts'
 
 type Offset = TopicPartition & { readonly offset: number }
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { GroupLag, PartitionLag } from '../../../../src-main/monitoring/sampling/group-lag.ts'
-import type { SampledGroup } from '../../../../src-main/monitoring/sampling/probe.ts'
+import type { GroupLag, PartitionLag } from '../../../../src-main/sampling/group-lag.ts'
+import type { SampledGroup } from '../../../../src-main/sampling/probe.ts'
 import { leastLoadedFirst, newTopicLayout } from '../../../../src-main/admin/topics/change-topics.ts'
 import { commitsOfRecord, listTopicConsumers, computeTopicLags } from '../../../../src-main/admin/topics/topic-consumers.ts'
 

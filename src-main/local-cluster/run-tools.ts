@@ -1,0 +1,121 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { Admin, Consumer, KafkaClientError, Producer } from '../../broker-core/client/node/index.ts'
+import type {
+  ConsumerProperties,
+  NewTopic,
+  ProducerProperties,
+  SecurityProperties,
+  TopicDescription,
+} from '../../broker-core/client/node/index.ts'
+import type { ClusterHost } from './cluster-host.ts'
+import { localSaslCredentials } from './security/secured-properties.ts'
+
+/** What a lab or a scenario may use during a run. Everything created through it is closed and removed when the run ends. */
+export interface RunTools {
+  /** The brokers, which a lab may stop, kill, add and restart. */
+  readonly brokers: ClusterHost
+  readonly bootstrap: string
+  readonly admin: Admin
+  /** Aborts when the user leaves, stops the run or starts another one. */
+  readonly signal: AbortSignal
+  producer<K = string, V = string>(properties?: Partial<ProducerProperties<K, V>>): Producer<K, V>
+  consumer<K = Uint8Array, V = Uint8Array>(properties?: Partial<ConsumerProperties<K, V>>): Consumer<K, V>
+  /** Registers an action for the end of the run. The latest runs first, and errors are ignored. */
+  atEnd(action: () => Promise<unknown>): void
+}
+
+export interface OpenTools extends RunTools {
+  /** Closes all clients, with a timeout, since a broker may be dead. */
+  close(): Promise<void>
+}
+
+export function openRunTools(brokers: ClusterHost, signal: AbortSignal): OpenTools {
+  const { bootstrap } = brokers
+  const actions: (() => Promise<unknown>)[] = []
+  const closeAtEnd = <T extends { close(): Promise<void> }>(client: T): T => {
+    actions.push(() => client.close())
+    return client
+  }
+  let closing: Promise<void> | undefined
+  const close = () => (closing ??= runAll(actions))
+  // Pending calls of the lab then fail, so that it ends.
+  signal.addEventListener('abort', () => void close(), { once: true })
+  const address = { 'bootstrap.servers': bootstrap, ...securityProperties(brokers) }
+  return {
+    brokers,
+    bootstrap,
+    signal,
+    admin: closeAtEnd(new RunAdmin(address)),
+    producer(properties) {
+      signal.throwIfAborted()
+      return closeAtEnd(new Producer({ ...address, ...properties }))
+    },
+    consumer(properties) {
+      signal.throwIfAborted()
+      return closeAtEnd(new Consumer({ ...address, ...properties }))
+    },
+    atEnd: action => void actions.push(action),
+    close,
+  }
+}
+
+/** Scenarios also run on the local cluster, which may require authentication. */
+function securityProperties({ shape }: ClusterHost): SecurityProperties {
+  const { mechanism, username = '', password = '' } = localSaslCredentials(shape.security) ?? {}
+  if (mechanism === undefined) return {}
+  return {
+    'security.protocol': 'SASL_PLAINTEXT',
+    'sasl.mechanism': mechanism,
+    'sasl.username': username,
+    'sasl.password': password,
+  }
+}
+
+const closeTimeoutMs = 3_000
+
+async function runAll(actions: readonly (() => Promise<unknown>)[]): Promise<void> {
+  for (const action of actions.toReversed())
+    await within(
+      closeTimeoutMs,
+      action().catch(() => undefined),
+    )
+}
+
+/** Resolves when the action has finished, or after the timeout. The action must not reject. */
+export async function within(limitMs: number, action: Promise<unknown>): Promise<void> {
+  let timer: NodeJS.Timeout | undefined
+  const limit = new Promise(resolve => {
+    timer = setTimeout(resolve, limitMs)
+  })
+  await Promise.race([action, limit])
+  clearTimeout(timer)
+}
+
+const describeAttemptsMax = 200
+const describeEveryMs = 50
+
+class RunAdmin extends Admin {
+  /** Replaces existing topics. A run that was cancelled while its CreateTopics request was in flight may have left one behind. */
+  override async createTopics(topics: readonly NewTopic[]): Promise<void> {
+    try {
+      await super.createTopics(topics)
+    } catch (error) {
+      if (!(error instanceof KafkaClientError) || error.code !== 'TOPIC_ALREADY_EXISTS') throw error
+      const existing = await this.listTopics()
+      await this.deleteTopics(topics.map(({ name }) => name).filter(name => existing.includes(name)))
+      await super.createTopics(topics)
+    }
+  }
+
+  /** Retries, because labs describe topics right after creating them, when a broker may not know them yet. */
+  override async describeTopics(names: readonly string[]): Promise<readonly TopicDescription[]> {
+    for (let attempt = 1; ; attempt += 1)
+      try {
+        return await super.describeTopics(names)
+      } catch (error) {
+        const isUnknown = error instanceof KafkaClientError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION'
+        if (!isUnknown || attempt === describeAttemptsMax) throw error
+        await pause(describeEveryMs)
+      }
+  }
+}

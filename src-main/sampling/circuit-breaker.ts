@@ -1,0 +1,81 @@
+import { KafkaClientError } from '../../broker-core/client/client-error.ts'
+import type { Destination, KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import { connectionFor, withSend } from './polling-client.ts'
+
+/** The timeout is this plus twice the broker's last response time, so that a slow broker does not count as unresponsive. */
+const baseTimeoutMs = 1_000
+const unsettledMs = 15_000
+const unsettledRetryMs = 300
+
+interface BrokerState {
+  /** The last response time, by API. */
+  readonly tookMs: Map<string, number>
+  open: number
+  isSilent: boolean
+  silentAtMs?: number
+}
+
+export interface CircuitBreaker {
+  /**
+   * Wraps the client so that requests to an unresponsive broker fail immediately with TIMED_OUT. One request stays in flight, and its
+   * response marks the broker as responsive again.
+   */
+  skipping(client: KafkaClient): KafkaClient
+  /** Whether this broker is not responding to group requests. */
+  hasCoordinator(brokerId: number): boolean
+  /**
+   * Shortens the retry period after a broker was unresponsive. Leaders and coordinators are moving then, and the next poll retries
+   * anyway.
+   */
+  retryForMs(client: KafkaClient, usualMs: number): number
+}
+
+/** A circuit breaker that keeps one stalled broker from delaying the responses of the others. */
+export function createCircuitBreaker(): CircuitBreaker {
+  const all = new Map<string, BrokerState>()
+  const keyOf = (to: Destination, api: string) => `${to.to === 'broker' ? to.nodeId : to.to} ${connectionFor(api) ?? ''}`
+  function stateOf(key: string): BrokerState {
+    const state: BrokerState = all.get(key) ?? { tookMs: new Map(), open: 0, isSilent: false }
+    all.set(key, state)
+    return state
+  }
+  return {
+    hasCoordinator: nodeId => stateOf(keyOf({ to: 'broker', nodeId }, 'OffsetFetch')).isSilent,
+    retryForMs({ env }, usualMs) {
+      const sinceMs = env.clock.monotonicMs() - unsettledMs
+      return [...all.values()].some(it => it.silentAtMs !== undefined && it.silentAtMs > sinceMs) ? unsettledRetryMs : usualMs
+    },
+    skipping: client =>
+      withSend(client, (api, body, to, options) => {
+        const send = () => client.send(api, body, to, options)
+        return client.cluster().brokers.size < 2 ? send() : sendWithTimeout(client, stateOf(keyOf(to, api.name)), api.name, send)
+      }),
+  }
+}
+
+function sendWithTimeout<T>({ env }: KafkaClient, state: BrokerState, api: string, send: () => Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => {
+      state.isSilent = true
+      state.silentAtMs = env.clock.monotonicMs()
+      reject(new KafkaClientError('TIMED_OUT', { api }, 'it is silent'))
+    }
+    if (state.isSilent) giveUp()
+    if (state.isSilent && state.open > 0) return
+    const sentAtMs = env.clock.monotonicMs()
+    const cancelTimer = env.timers.after(baseTimeoutMs + 2 * (state.tookMs.get(api) ?? 0), giveUp)
+    const end = (isSilent: boolean) => {
+      cancelTimer()
+      state.open--
+      state.isSilent &&= isSilent
+      if (!isSilent) state.tookMs.set(api, env.clock.monotonicMs() - sentAtMs)
+    }
+    state.open++
+    const result = send()
+    result.then(resolve, reject)
+    result.then(
+      () => end(false),
+      (error: unknown) => end(error instanceof KafkaClientError && error.retriable),
+    )
+  })
+}

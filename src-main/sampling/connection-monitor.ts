@@ -1,0 +1,86 @@
+import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import type { Clusters } from '../connections/clusters.ts'
+import { startSampler, type ClusterSampler } from './cluster-sampler.ts'
+import { createKafkaProbe } from './kafka-probe.ts'
+import type { LagStore } from './lag-store.ts'
+import { createPollingClient } from './polling-client.ts'
+import { createDenialCache, type DenialCache } from './denial-cache.ts'
+import { createTopicDetailsCache, type TopicDetailsCache } from './topic-details-cache.ts'
+
+/** The clients, sampler and caches of a connection that is in use. */
+export interface ConnectionMonitor {
+  readonly client: KafkaClient
+  /** The client for repeated requests that may be partly denied. It caches denials instead of repeating them. */
+  readonly polling: KafkaClient
+  readonly refusals: DenialCache
+  readonly sampler: ClusterSampler
+  readonly facts: TopicDetailsCache
+  readonly lagStore: LagStore
+}
+
+export interface ConnectionMonitors {
+  /** Starts sampling at the first call for a connection. Throws NOT_FOUND. */
+  of(connection: string): ConnectionMonitor
+  /** Returns the monitor if it is already running. */
+  find(connection: string): ConnectionMonitor | undefined
+  /** Clears the cached denials of all connections, because several may point to the same cluster. */
+  forgetRefusals(): void
+  close(): void
+}
+
+interface MonitorOptions {
+  readonly clusters: Clusters
+  readonly nowMs: () => number
+  readonly lagStoreOf: (connection: string) => LagStore
+  /** True while the user has stopped the cluster of this connection. */
+  readonly isStopped: (connection: string) => boolean
+  readonly hasFaults: (connection: string) => boolean
+  /** Whether it is a log directory, which has no configurations. */
+  readonly isDirectory: (connection: string) => boolean
+  /** Called when sampling starts for a connection. */
+  readonly onBegin: (connection: string, monitor: ConnectionMonitor) => void
+}
+
+export function createConnectionMonitors(options: MonitorOptions): ConnectionMonitors {
+  const { clusters, nowMs, lagStoreOf, isStopped, hasFaults, isDirectory, onBegin } = options
+  const monitors = new Map<string, ConnectionMonitor>()
+  const leave = (connection: string) => {
+    monitors.get(connection)?.sampler.stop()
+    monitors.delete(connection)
+  }
+  clusters.onClosed(leave)
+  return {
+    of(connection) {
+      const known = monitors.get(connection)
+      if (known !== undefined) return known
+      const client = clusters.client(connection)
+      const refusals = createDenialCache(nowMs)
+      const polling = createPollingClient(client, refusals)
+      const probe = createKafkaProbe(() => polling, refusals)
+      const sampler = startSampler({
+        probe,
+        nowMs,
+        isStopped: () => isStopped(connection),
+        hasFaults: () => hasFaults(connection),
+      })
+      const lagStore = lagStoreOf(connection)
+      sampler.onSample(lagStore.add)
+      const facts = createTopicDetailsCache(() => polling, nowMs, !isDirectory(connection))
+      const monitor = { client, polling, refusals, sampler, facts, lagStore }
+      monitors.set(connection, monitor)
+      onBegin(connection, monitor)
+      return monitor
+    },
+    find: connection => monitors.get(connection),
+    forgetRefusals() {
+      for (const { refusals, facts, sampler } of monitors.values()) {
+        refusals.forget()
+        facts.expire()
+        sampler.sampleNow()
+      }
+    },
+    close() {
+      for (const connection of [...monitors.keys()]) leave(connection)
+    },
+  }
+}

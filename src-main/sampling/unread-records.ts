@@ -1,0 +1,74 @@
+import { mapConcurrently } from '../base/async.ts'
+import { findUncommitted } from './group-lag.ts'
+import { keyOf, type Committed, type PartitionKey, type Probe, type SampledGroup } from './probe.ts'
+
+/** Fetches what end offsets cannot provide: start offsets, and the age of records that were produced before the app started. */
+export interface UnreadRecords {
+  /** The log start offset. Undefined while unknown. */
+  startOffset(at: PartitionKey): number | undefined
+  /** The time of the record at this offset, if it has been read. */
+  timestampMs(at: PartitionKey, offset: number): number | undefined
+  /** The offset itself, or a later one if only transaction markers are known to lie between them. */
+  pastMarkers(at: PartitionKey, offset: number): number
+  /** Fetches the start offsets of the partitions in which some group has lag, or no commit. */
+  fetchStarts(round: Round): Promise<void>
+  /** Fetches the timestamps of the records that groups consume next, a few per poll. */
+  readTimes(round: Round): Promise<void>
+}
+
+interface Round {
+  readonly atMs: number
+  readonly groups: readonly SampledGroup[]
+  readonly end: (at: PartitionKey) => number | undefined
+  readonly partitionCount?: ((topic: string) => number) | undefined
+  readonly probe: Probe
+  readonly signal: AbortSignal
+}
+
+const startsMaxAgeMs = 10_000
+const partitionsMax = 5_000
+const readsPerRound = 32
+const readsAtOnce = 8
+
+export function createUnreadRecords(): UnreadRecords {
+  let starts: ReadonlyMap<string, number> = new Map()
+  let requestedKeys: ReadonlySet<string> = new Set()
+  let requestedAtMs = Number.NEGATIVE_INFINITY
+  /** What follows an offset, by partition and offset. Empty if it could not be read. */
+  let times = new Map<string, { readonly timestampMs?: number; readonly markersUpTo?: number }>()
+  const recordKey = (at: PartitionKey, offset: number) => `${keyOf(at.topic, at.partition)} ${offset}`
+  const nextOf = (at: Committed) => Math.max(at.offset, starts.get(keyOf(at.topic, at.partition)) ?? 0)
+  return {
+    startOffset: at => starts.get(keyOf(at.topic, at.partition)),
+    timestampMs: (at, offset) => times.get(recordKey(at, offset))?.timestampMs,
+    pastMarkers: (at, offset) => times.get(recordKey(at, offset))?.markersUpTo ?? offset,
+    async fetchStarts(round) {
+      const uncommitted = round.groups.flatMap(it => findUncommitted(it.committed, round)).slice(0, partitionsMax)
+      const partitions = new Map([...unreadIn(round), ...uncommitted].map(at => [keyOf(at.topic, at.partition), at]))
+      const isNew = [...partitions.keys()].some(key => !requestedKeys.has(key))
+      if (partitions.size === 0 || (!isNew && round.atMs - requestedAtMs < startsMaxAgeMs)) return
+      requestedKeys = new Set(partitions.keys())
+      requestedAtMs = round.atMs
+      const found = await round.probe.starts([...partitions.values()], round.signal).catch(() => undefined)
+      if (found !== undefined) starts = found
+    },
+    async readTimes(round) {
+      const unread = new Map(unreadIn(round).map(at => [recordKey(at, nextOf(at)), at]))
+      // Keep only the entries for the groups' current offsets.
+      times = new Map([...times].filter(([key]) => unread.has(key)))
+      const unknown = [...unread].filter(([key]) => !times.has(key)).slice(0, readsPerRound)
+      await mapConcurrently(unknown, readsAtOnce, async ([key, at]) => {
+        const position = { ...at, offset: nextOf(at), endOffset: round.end(at) ?? 0 }
+        const time = await round.probe.timeOfNext(position, round.signal).catch(() => null)
+        times.set(key, time === null ? {} : time === 'no record' ? { markersUpTo: position.endOffset } : { timestampMs: time })
+      })
+    },
+  }
+}
+
+function unreadIn({ groups, end }: Round): readonly Committed[] {
+  const unread: Committed[] = []
+  for (const { committed } of groups)
+    for (const at of committed) if (unread.length < partitionsMax && at.offset < (end(at) ?? 0)) unread.push(at)
+  return unread
+}

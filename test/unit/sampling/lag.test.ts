@@ -1,0 +1,129 @@
+import * as fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { createGroupLagTracker, secondsToCatchUp, createTrend } from '../../../src-main/sampling/group-lag.ts'
+import { createOffsetHistory } from '../../../src-main/sampling/offset-history.ts'
+
+describe('the age of an offset', () => {
+  it('is interpolated between two samples', () => {
+    const history = createOffsetHistory()
+    history.add(1_000, 0)
+    history.add(2_000, 100)
+    history.add(3_000, 100)
+    history.add(9_000, 100)
+    history.add(10_000, 110)
+    expect(history.appendedAtMs(0)).toBeCloseTo(1_010)
+    expect(history.appendedAtMs(99)).toBe(2_000)
+    // No records for 7 s: the next record is not older than the end of the pause.
+    expect(history.appendedAtMs(100)).toBeCloseTo(9_100)
+    expect(history.appendedAtMs(110)).toBeUndefined()
+  })
+
+  it('is unknown for older records than the history, and after a topic was recreated', () => {
+    const history = createOffsetHistory()
+    history.add(1_000, 50)
+    history.add(2_000, 60)
+    expect(history.appendedAtMs(49)).toBeUndefined()
+    history.add(3_000, 0)
+    expect(history.appendedAtMs(55)).toBeUndefined()
+  })
+
+  it('has a bounded history and never returns a time outside of it', () => {
+    fc.assert(
+      fc.property(fc.array(fc.nat(100), { minLength: 2, maxLength: 2_000 }), fc.nat(1_000), (steps, ask) => {
+        const history = createOffsetHistory()
+        let end = 0
+        for (const [index, step] of steps.entries()) history.add(index * 1_000, (end += step))
+        expect(history.length).toBeLessThanOrEqual(257)
+        const atMs = history.appendedAtMs(ask)
+        if (atMs !== undefined) {
+          expect(atMs).toBeGreaterThanOrEqual(0)
+          expect(atMs).toBeLessThanOrEqual((steps.length - 1) * 1_000)
+        }
+      }),
+    )
+  })
+})
+
+describe('a trend', () => {
+  it('is an average over its window, and unknown during the first half second', () => {
+    const rate = createTrend(10_000)
+    rate.add(0, 0)
+    rate.add(400, 40)
+    expect(rate.perSecond()).toBeNull()
+    for (let second = 1; second <= 60; second += 1)
+      rate.add(second * 1_000, second < 50 ? second * 100 : 5_000 + (second - 50) * 10)
+    expect(rate.perSecond()).toBeCloseTo(10)
+  })
+})
+
+describe('lag of a group', () => {
+  it('does not grow when an end offset is reported late', () => {
+    const book = createGroupLagTracker('g', 10)
+    const committed = [0, 1].map(partition => ({ topic: 't', partition, offset: 50, metadata: null }))
+    let ends: readonly (number | undefined)[] = [60, undefined]
+    const lateEnds = { end: ({ partition }: { readonly partition: number }) => ends[partition], history: () => undefined }
+    book.add(0, committed, lateEnds)
+    ends = [60, 1_000_000]
+    book.add(1_000, committed, lateEnds)
+    expect(book.now).toMatchObject({ totalLag: 999_960, growthPerSecond: null })
+    ends = [70, 1_000_000]
+    book.add(2_000, committed, lateEnds)
+    expect(book.now.growthPerSecond).toBe(10)
+  })
+
+  const ends = (end: number) => ({ end: () => end, history: () => undefined })
+  const committed = (offset: number, partition = 0) => ({ topic: 'orders', partition, offset, metadata: null })
+
+  it('counts records after the committed offsets and estimates when the group will have caught up', () => {
+    const book = createGroupLagTracker('g', 100)
+    for (let second = 0; second <= 10; second += 1) book.add(second * 1_000, [committed(second * 30)], ends(1_000 + second * 10))
+    expect(book.now).toMatchObject({ totalLag: 800, committedPerSecond: 30, appendedPerSecond: 10, growthPerSecond: -20 })
+    expect(book.now.secondsToCatchUp).toBe(40)
+    expect(book.history.samples).toHaveLength(11)
+  })
+
+  it('reports commits past the end, unless the end offset is outdated', () => {
+    const book = createGroupLagTracker('g', 5)
+    book.add(0, [committed(90), committed(7, 1), committed(12, 2)], ends(10))
+    expect(book.now).toMatchObject({
+      totalLag: 3,
+      pastEnd: { topic: 'orders', partition: 0, records: 80, partitionCount: 2 },
+    })
+    expect(book.history.samples[0]?.lags).toEqual([0, 3, 0])
+    book.add(1_000, [committed(90)], { ...ends(10), isCurrent: () => false })
+    expect(book.now.pastEnd).toBeNull()
+  })
+
+  it('has no estimate while the group falls behind', () => {
+    expect(secondsToCatchUp(10, 5)).toBeNull()
+    expect(secondsToCatchUp(10, 0)).toBeNull()
+    expect(secondsToCatchUp(0, 5)).toBe(0)
+    expect(secondsToCatchUp(null, -5)).toBeNull()
+  })
+
+  it('keeps the history of a partition when others are added, and reports that the list has changed', () => {
+    const book = createGroupLagTracker('g', 100)
+    expect(book.add(0, [committed(0, 1)], ends(5))).toBeUndefined()
+    expect(book.add(1_000, [committed(1, 1)], ends(5))).toMatchObject({ lags: [4] })
+    expect(book.add(2_000, [committed(2, 1), committed(0, 0)], ends(5))).toBeUndefined()
+    expect(book.history.partitions.map(it => it.partition)).toEqual([0, 1])
+    expect(book.history.samples.map(sample => sample.lags)).toEqual([
+      [null, 5],
+      [null, 4],
+      [5, 3],
+    ])
+  })
+
+  it('keeps a limited number of samples', () => {
+    const book = createGroupLagTracker('g', 5)
+    for (let second = 0; second < 50; second += 1) book.add(second * 1_000, [committed(0)], ends(second))
+    expect(book.history.samples.map(sample => sample.totalLag)).toEqual([45, 46, 47, 48, 49])
+  })
+
+  it('is unknown for a partition without an end offset', () => {
+    const book = createGroupLagTracker('g', 5)
+    book.add(0, [committed(0)], { end: () => undefined, history: () => undefined })
+    expect(book.now.totalLag).toBeNull()
+    expect(book.history.samples[0]?.lags).toEqual([null])
+  })
+})

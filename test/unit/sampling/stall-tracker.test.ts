@@ -1,0 +1,73 @@
+import { expect, it } from 'vitest'
+import { createGroupLagTracker } from '../../../src-main/sampling/group-lag.ts'
+import { createLagCollector } from '../../../src-main/sampling/lag-series.ts'
+import { createStallTracker } from '../../../src-main/sampling/stall-tracker.ts'
+
+const second = 1_000
+
+/** Second, committed offset and end offset. */
+type Sample = readonly [number, number, number]
+
+/** One sample per second while 5 records/s are produced. `offsetAt` returns the committed offset. */
+const seconds = (from: number, to: number, offsetAt: (atS: number) => number): Sample[] =>
+  Array.from({ length: to - from + 1 }, (_, index) => [from + index, offsetAt(from + index), 5 * (from + index) + 5])
+const commitsEvery = (everyS: number) => (atS: number) => 5 * (atS - (atS % everyS))
+const quick = seconds(0, 20, commitsEvery(1))
+
+function stopsIn(samples: readonly Sample[]) {
+  const [tracker, stands] = [createGroupLagTracker('g', 10), createStallTracker()]
+  const ended = samples.flatMap(([atS, offset, end]) => {
+    const committed = [{ topic: 'orders', partition: 4, offset, metadata: null }]
+    tracker.add(atS * second, committed, { end: () => end, history: () => undefined })
+    return stands.add(new Map([['g', tracker]]))
+  })
+  return [...ended, ...stands.stalls('g')].map(it => `${it.offset}: ${it.fromMs / second}–${it.untilMs / second}`)
+}
+
+it.each<[string, readonly Sample[], readonly string[]]>([
+  ['a stop, to the last sample that shows it', [...quick, ...seconds(21, 50, () => 100), [55, 270, 280]], ['100: 20–50']],
+  ['a stop that goes on', [...quick, ...seconds(21, 40, () => 100)], ['100: 20–40']],
+  ['a short wait', [...quick, ...seconds(21, 28, () => 100), [29, 145, 150]], []],
+  ['commits between two distant samples', [...quick, [32, 160, 165], [48, 240, 245], [64, 320, 325]], []],
+  ['the same offset before and after a sleep', [...quick, [3_600, 100, 105], [3_601, 105, 105]], []],
+  [
+    'a stop on both sides of a gap',
+    [...quick, ...seconds(21, 35, () => 100), ...seconds(300, 320, () => 100)],
+    ['100: 20–35', '100: 300–320'],
+  ],
+  ['a group that commits once a minute', seconds(50, 600, commitsEvery(60)), []],
+  ['the same, when it stops', [...seconds(50, 300, commitsEvery(60)), ...seconds(301, 430, () => 1_500)], ['1500: 300–430']],
+  ['a group that was never seen to commit', seconds(0, 200, () => 0), ['0: 0–200']],
+  ['nothing to read', [...quick, ...seconds(21, 200, () => 105).map(([atS]): Sample => [atS, 105, 105])], []],
+])('detects stalls: %s', (_, samples, stalls) => {
+  expect(stopsIn(samples)).toEqual(stalls)
+})
+
+it('keeps the peaks of each group, the zeros that were not stored, and gaps in the sampling', () => {
+  const lines = createLagCollector({ fromMs: 0, toMs: 1_000 * second, max: 100 })
+  const add = (atS: number, lag: number) => lines.add('g', { atMs: atS * second, lag, lagMs: null })
+  for (const [atS, lag] of [
+    [0, 5],
+    [3, 9],
+    [6, 7],
+    [20, 0],
+    [120, 4],
+    [500, 3],
+    [510, 0],
+  ] as const)
+    add(atS, lag)
+  lines.add('quiet', { atMs: 0, lag: 0, lagMs: 0 })
+  const [first, second_] = lines.lines(9)
+  expect(first?.atMs.map((atMs, at) => [atMs / second, first.lags[at]])).toEqual([
+    [3, 9],
+    [20, 0],
+    [105, 0],
+    [120, 4],
+    [120.001, null],
+    [500, 3],
+    [510, 0],
+    [1_000, 0],
+  ])
+  expect(second_?.group).toBe('quiet')
+  expect(lines.lines(1)).toHaveLength(1)
+})
