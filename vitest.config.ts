@@ -1,9 +1,4 @@
 import { defineConfig } from 'vitest/config'
-import { tier } from './test/setup/tier.ts'
-import { findExcludedFiles } from './test/setup/tier-files.ts'
-import { sourceFiles } from './test/tidy/source-files.ts'
-
-const excludedFiles = findExcludedFiles(tier, sourceFiles(['test']))
 
 /**
  * One project per kind of test, so that each can be run and counted alone: `npx vitest run --project unit`. Time limits are for what
@@ -15,7 +10,7 @@ const project = (name: string, options: { folder?: string; exclude?: string[]; t
     name,
     include: [`test/${options.folder ?? name}/**/*.test.{ts,tsx}`],
     setupFiles: ['test/setup/property-seed.ts'],
-    exclude: [...(options.exclude ?? []), ...excludedFiles],
+    exclude: options.exclude ?? [],
     testTimeout: options.timeoutMs ?? 30_000,
     hookTimeout: options.timeoutMs ?? 30_000,
     // By itself, Vitest would wait for a second only.
@@ -34,6 +29,8 @@ export default defineConfig({
     projects: [
       project('unit', { timeoutMs: 60_000 }),
       project('protocol', { timeoutMs: 60_000 }),
+      project('guards', { timeoutMs: 60_000 }),
+      project('smoke', { timeoutMs: 60_000 }),
       project('compliance', { timeoutMs: 60_000 }),
       project('simulation', { exclude: ['test/simulation/planted/**'], timeoutMs: 300_000 }),
       project('corpus', { timeoutMs: 120_000 }),

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { recordingNames } from './application.ts'
 import { brokenApplications } from './broken.ts'
 import { healthyApplications } from './healthy.ts'
@@ -7,20 +6,16 @@ import { acceptedOutcomes, describeSighting, findProblems, judge } from './judge
 import { readRecording, storedRecordings } from './recording.ts'
 import { replay } from './replay/replay.ts'
 
-const replayStored = (name: string) => replay(readRecording(storedRecordings, name), { includesUi: !isQuick })
-
-/** Replaying everything takes about 40 s of CPU time, so the quick tier takes a sample and leaves the rest to the extended tier. */
-const healthy = healthyApplications.filter(it => !isQuick || it.name === 'streams')
-const broken = brokenApplications.filter((_, index) => !isQuick || index % 6 === 0)
+const replayStored = (name: string) => replay(readRecording(storedRecordings, name))
 
 describe('a healthy application never has a problem', () => {
-  it.each(healthy.flatMap(recordingNames))('%s', async name => {
+  it.each(healthyApplications.flatMap(recordingNames))('%s', async name => {
     expect(findProblems(await replayStored(name))).toEqual([])
   })
 })
 
 describe('the top finding states the cause of a broken application', () => {
-  it.each(broken)('$name', async application => {
+  it.each(brokenApplications)('$name', async application => {
     const result = await replayStored(application.name)
 
     const details = [application.cause, ...result.sightings.map(describeSighting)].join('\n')

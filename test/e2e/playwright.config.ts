@@ -1,5 +1,4 @@
 import { defineConfig } from '@playwright/test'
-import { isQuick } from '../setup/depth.ts'
 
 /**
  * One worker with a cluster for all its files, so that they always run in the same order, and no second window takes the keyboard focus.
@@ -12,8 +11,6 @@ export default defineConfig({
   timeout: 600_000,
   expect: { timeout: 45_000 },
   reporter: 'line',
-  // The extended tier repeats the few quick tests, because the other tests of their files may build on them.
-  ...(isQuick && { grep: /@quick/ }),
   projects: [
     {
       name: 'browser',

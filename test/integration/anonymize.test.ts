@@ -13,7 +13,6 @@ import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts
 import { readAllRecords } from '../helpers/read-records.ts'
 import { startCanaryCluster, type CanaryCluster } from '../helpers/canary-cluster.ts'
 import { canaryShapes } from '../helpers/canary-records.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 
 const recordsPerTopic = 40
 const topics = Object.keys(canaryShapes)
@@ -84,7 +83,7 @@ describe('slice --anonymize', () => {
     })
   })
 
-  itInFullRun('writes nothing if the registry goes away after the first topic', async () => {
+  it('writes nothing if the registry goes away after the first topic', async () => {
     const server = createServer((request, response) => {
       if (!request.url?.startsWith('/schemas/ids/1')) return void request.socket.destroy()
       void fetch(cluster.registryUrl + request.url).then(async it => response.writeHead(it.status).end(await it.text()))
@@ -107,7 +106,7 @@ describe('slice --anonymize', () => {
     })
   })
 
-  itInFullRun('leaves no original and no valid bundle when it is killed', async () => {
+  it('leaves no original and no valid bundle when it is killed', async () => {
     const path = join(cluster.folder, 'killed.bundle')
     const program = fileURLToPath(new URL('../../out/main/kafka-commands.js', import.meta.url))
     const options = ['-b', cluster.bootstrap, '--registry', cluster.registryUrl, '--data', cluster.folder, '--out', path]

@@ -13,7 +13,6 @@ import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { shareWorker } from '../helpers/share-worker.ts'
 import { topicsOn } from '../helpers/topics-on.ts'
 import { openLocalWorkbench, openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 
 let cluster: Awaited<ReturnType<typeof startCluster>>
 let bootstrap: string
@@ -132,7 +131,7 @@ it("holds back a record of Spring's retry topics that has inherited the origin o
   expect(plan).toMatchObject({ targets: [{ topic: 'heir', letters: 1 }], leftOut: { 'no-origin': 1 } })
 })
 
-itInFullRun('refuses a read-only connection, and lists the sending in the audit', async () => {
+it('refuses a read-only connection, and lists the sending in the audit', async () => {
   const { page } = await failedIn('audited', 1)
   const { workbench, at } = page
   const { ids: letters } = await page.read()
@@ -147,7 +146,7 @@ itInFullRun('refuses a read-only connection, and lists the sending in the audit'
   )
 })
 
-itInFullRun('knows after a cancellation which records were replayed, and replays the rest', async () => {
+it('knows after a cancellation which records were replayed, and replays the rest', async () => {
   const { topics, page } = await failedIn('stopped', 1_200)
   const { ids: letters } = await page.read()
   const stop = new AbortController()
@@ -165,7 +164,7 @@ itInFullRun('knows after a cancellation which records were replayed, and replays
   expect([values.length, new Set(values).size]).toEqual([1_200, 1_200])
 })
 
-itInFullRun('reads the newest 50,000 records, then the older ones, and lists 200 causes', async () => {
+it('reads the newest 50,000 records, then the older ones, and lists 200 causes', async () => {
   const topics = topicsOn(bootstrap)
   await topics.create('many', 2)
   const word = (number: number) => String(number % 300).replace(/\d/g, digit => 'abcdefghij'[Number(digit)] ?? '')
@@ -187,7 +186,7 @@ itInFullRun('reads the newest 50,000 records, then the older ones, and lists 200
   expect(new Set([...newest.ids, ...older.ids]).size).toBe(51_000)
 })
 
-itInFullRun('treats a different record at the same offset as not replayed after a restore', async () => {
+it('treats a different record at the same offset as not replayed after a restore', async () => {
   const [folder, port] = [newDataFolder(), await freePortRun(4)]
   const local = await openLocalWorkbench(folder, { brokers: 1, port })
   onTestFinished(async () => {
@@ -236,30 +235,27 @@ async function rejectedIn(topic: string, copies: boolean) {
 }
 
 for (const copies of [false, true])
-  itInFullRun(
-    `sends the original of a share group’s letter ${copies ? 'with' : 'without'} a copy, while it is there`,
-    async () => {
-      const topic = `queue-${copies}`
-      const { topics, page } = await rejectedIn(topic, copies)
-      const { causes, ids: letters } = await page.read()
-      const detail = () => page.workbench.call('deadLetters.detail', { ...page.at, letter: letters[0] ?? '' })
-      expect(causes).toMatchObject([{ writer: 'Share group', reader: topic, message: 'Offset rejected by client.' }])
-      expect(await detail()).toMatchObject({
-        original: copies ? 'same' : 'there',
-        sends: 'original',
-        facts: [['Deliveries', '1']],
-      })
-      await page.send({ letters })
-      const [, again] = (await topics.read(topic)).map(shown)
-      expect(again).toEqual([1, 'C-7', 'order 4711', ['trace=abc', 'nothing=null', expect.stringContaining('brokerbench.')]])
+  it(`sends the original of a share group’s letter ${copies ? 'with' : 'without'} a copy, while it is there`, async () => {
+    const topic = `queue-${copies}`
+    const { topics, page } = await rejectedIn(topic, copies)
+    const { causes, ids: letters } = await page.read()
+    const detail = () => page.workbench.call('deadLetters.detail', { ...page.at, letter: letters[0] ?? '' })
+    expect(causes).toMatchObject([{ writer: 'Share group', reader: topic, message: 'Offset rejected by client.' }])
+    expect(await detail()).toMatchObject({
+      original: copies ? 'same' : 'there',
+      sends: 'original',
+      facts: [['Deliveries', '1']],
+    })
+    await page.send({ letters })
+    const [, again] = (await topics.read(topic)).map(shown)
+    expect(again).toEqual([1, 'C-7', 'order 4711', ['trace=abc', 'nothing=null', expect.stringContaining('brokerbench.')]])
 
-      await page.workbench.call('topics.empty', { ...page.at, topic })
-      expect(await detail()).toMatchObject({ original: 'gone', sends: copies ? 'letter' : null })
-      expect(await page.plan({ letters, again: ['sent'] })).toMatchObject(
-        copies ? { targets: [{ letters: 1 }], withoutHeaders: 1 } : { targets: [], leftOut: { 'original-gone': 1 } },
-      )
-    },
-  )
+    await page.workbench.call('topics.empty', { ...page.at, topic })
+    expect(await detail()).toMatchObject({ original: 'gone', sends: copies ? 'letter' : null })
+    expect(await page.plan({ letters, again: ['sent'] })).toMatchObject(
+      copies ? { targets: [{ letters: 1 }], withoutHeaders: 1 } : { targets: [], leftOut: { 'original-gone': 1 } },
+    )
+  })
 
 it('marks a replay that the application has dead-lettered again', async () => {
   const [first] = springLetters([{ topic: 'orders', offset: 1 }])
@@ -270,19 +266,16 @@ it('marks a replay that the application has dead-lettered again', async () => {
   expect(letters.map(it => it.replayOf)).toEqual([undefined, '0:0:0000abcd'])
 })
 
-itInFullRun(
-  'marks a replay that a share group has rejected again, although its record has no headers of the original',
-  async () => {
-    const { topics, page } = await rejectedIn('twice', true)
-    const { ids } = await page.read()
-    await page.send({ letters: ids })
-    const worker = shareWorker(bootstrap, 'twice', 'twice')
-    await eventually(async () => {
-      for (const { end } of await worker.poll(200)) end('reject')
-      await worker.commit()
-      return (await topics.read('dlq.twice'))[1]
-    }, 'the group has rejected the replay')
-    await worker.close()
-    expect((await page.read()).letters.map(it => it.replayOf)).toEqual([undefined, ids[0]])
-  },
-)
+it('marks a replay that a share group has rejected again, although its record has no headers of the original', async () => {
+  const { topics, page } = await rejectedIn('twice', true)
+  const { ids } = await page.read()
+  await page.send({ letters: ids })
+  const worker = shareWorker(bootstrap, 'twice', 'twice')
+  await eventually(async () => {
+    for (const { end } of await worker.poll(200)) end('reject')
+    await worker.commit()
+    return (await topics.read('dlq.twice'))[1]
+  }, 'the group has rejected the replay')
+  await worker.close()
+  expect((await page.read()).letters.map(it => it.replayOf)).toEqual([undefined, ids[0]])
+})

@@ -11,7 +11,6 @@ import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
 import type { Finding } from '../../src-main/library/test-cluster/index.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
 import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { startProxiedBroker } from '../helpers/proxied-broker.ts'
 import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
@@ -69,7 +68,7 @@ async function askedAsAgent(address: readonly string[]): Promise<unknown> {
   return answer?.type === 'text' ? JSON.parse(answer.text) : answer
 }
 
-itInFullRun('does not hold against an application what a reset did to it', async () => {
+it('does not hold against an application what a reset did to it', async () => {
   const cluster = await clusterOfLibrary({ topics: [{ name: 'orders', partitions: 3 }, 'unread'] })
   const servers = { 'bootstrap.servers': cluster.bootstrap, logger: null }
   const producer = new Producer({ ...servers, 'client.id': 'shop' })

@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
 import { disturb } from '../helpers/disturbed-cluster.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import type { LocalWorkbench } from '../helpers/workbench-in-process.ts'
 
 // Each test is one row of the table in docs/guides/clusters.md: one disturbance, while seven activities are running.
@@ -41,7 +40,7 @@ it('a restore', async () => {
   expect(ids).toEqual([...new Set(ids)])
 })
 
-itInFullRun('a reset', async () => {
+it('a reset', async () => {
   const { bench, outcomes } = await disturb(1, ({ call, folder }) => call('local.reset', { confirm: folder }))
   const stopped = 'Stopped because the cluster was reset.'
   expect(outcomes).toEqual({
@@ -63,7 +62,7 @@ itInFullRun('a reset', async () => {
   }
 })
 
-itInFullRun('securing the cluster, and then requiring authentication', async () => {
+it('securing the cluster, and then requiring authentication', async () => {
   const { outcomes } = await disturb(1, async ({ call }) => {
     await call('local.secure', {})
     await call('local.closePlain', { isClosed: true })
@@ -72,7 +71,7 @@ itInFullRun('securing the cluster, and then requiring authentication', async () 
   expect(outcomes).toEqual({ ...allContinue, proxy: expect.stringMatching(/^cannot reach the cluster/) })
 })
 
-itInFullRun('a killed broker', async () => {
+it('a killed broker', async () => {
   const { outcomes } = await disturb(3, async ({ call }) => {
     const { partitions } = await call('topics.detail', { connection, topic: 'copied' })
     await call('local.killBroker', { brokerId: partitions[0]?.leader ?? 1 })
@@ -80,13 +79,13 @@ itInFullRun('a killed broker', async () => {
   expect(outcomes).toEqual(allContinue)
 })
 
-itInFullRun('an active fault', async () => {
+it('an active fault', async () => {
   const fault = { api: 'Produce', delay: '200ms' } as const
   const { outcomes } = await disturb(1, ({ call }) => call('faults.add', { connection, fault }))
   expect(outcomes).toEqual(allContinue)
 })
 
-itInFullRun('an imported slice', async () => {
+it('an imported slice', async () => {
   const { outcomes, endOffsetOf } = await disturb(1, async ({ stream }) => {
     const request = { connection, topics: ['seeded'], target: { kind: 'local', names: { seeded: 'imported' } } as const }
     for await (const _ of stream('slices.take', request, new AbortController().signal));

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { ConfigResourceTypes, Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { serveEphemeral } from '../helpers/http-api.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { httpOperations } from '../openapi/document.ts'
 
@@ -75,7 +74,7 @@ it('serve --ephemeral offers every call as the OpenAPI file describes it', async
   expect(untried.map(([name]) => name)).toEqual([])
 })
 
-itInFullRun('the HTTP API says what is wrong with a request, and changes nothing', async () => {
+it('the HTTP API says what is wrong with a request, and changes nothing', async () => {
   const { api, token, call, post } = await serveEphemeral(['--topic', 'orders', '--override', 'auto.create.topics.enable=false'])
   const produce = (record: object, encoding = 'utf8') => ({ topic: 'orders', encoding, records: [{ value: 'AA==' }, record] })
   const cases: [name: string, input: object, status: number, error: RegExp][] = [
@@ -100,7 +99,7 @@ itInFullRun('the HTTP API says what is wrong with a request, and changes nothing
   expect(await call('testCluster.waitForRecords', { topic: 'orders', count: 0 })).toEqual({ records: [] })
 })
 
-itInFullRun('waits end with their connections, and do not use up the API', async () => {
+it('waits end with their connections, and do not use up the API', async () => {
   const { call, post } = await serveEphemeral([])
   // More than the server has connections for.
   for (let round = 0; round < 3; round += 1) {

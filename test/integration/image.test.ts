@@ -8,7 +8,6 @@ import { expect, it, onTestFinished } from 'vitest'
 import { serverProperties } from '../../packaging/image/settings.mjs'
 import { parseJavaProperties } from '../../src-main/contract/java-properties.ts'
 import { createApiClient } from '../helpers/http-api.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
 
@@ -64,7 +63,7 @@ it('the image listens on all addresses by default, says what Testcontainers wait
 
 const token = 'a-token-of-this-test'
 
-itInFullRun('with a token, the image offers the HTTP API on all addresses, beside its usual listener', async context => {
+it('with a token, the image offers the HTTP API on all addresses, beside its usual listener', async context => {
   const address = otherOwnAddress() ?? context.skip('this machine has no second loopback address')
   const port = await freePortRun(3)
   const variables = [`BROKERBENCH_API_TOKEN=${token}`, `BROKERBENCH_API_PORT=${port + 2}`, 'KAFKA_NUM_PARTITIONS=2']
@@ -86,7 +85,7 @@ itInFullRun('with a token, the image offers the HTTP API on all addresses, besid
   expect(await closed).toEqual([0, null])
 })
 
-itInFullRun('the image does not start with an API that it cannot offer safely', async () => {
+it('the image does not start with an API that it cannot offer safely', async () => {
   const port = await freePortRun(2)
   const sasl = 'KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,USERS:SASL_PLAINTEXT'
   const listeners = `KAFKA_LISTENERS=PLAINTEXT://:${port},CONTROLLER://:${port + 1},USERS://:${port + 2}`

@@ -8,7 +8,6 @@ import { pathToFileURL } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions, startCluster } from '../../src-main/library/test-cluster/index.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 
 const library = (await import(join(projectFolder, 'out', 'main', 'library.js'))) as { startCluster: typeof startCluster }
@@ -73,7 +72,7 @@ it('leaves a running application working: after each reset, it writes and reads 
 
 const transactional = { transactionalId: 'shop', idempotent: true, maxInFlightRequests: 1 }
 
-itInFullRun('a killed member does not block its group after a reset', async () => {
+it('a killed member does not block its group after a reset', async () => {
   const { cluster, kafka } = await start({ topics: ['orders'] })
   const member = spawn(process.execPath, ['-e', killedMember, cluster.bootstrap], {
     cwd: projectFolder,
@@ -100,7 +99,7 @@ const killedMember = `
   consumer.on('consumer.group_join', () => console.log('joined'))
   consumer.connect().then(() => consumer.subscribe({ topic: 'orders' })).then(() => consumer.run({ eachMessage: async () => {} }))`
 
-itInFullRun('a test that fails before it stops its cluster does not keep node:test waiting', async () => {
+it('a test that fails before it stops its cluster does not keep node:test waiting', async () => {
   const script = `
     import { test } from 'node:test'
     import { startCluster } from ${JSON.stringify(pathToFileURL(join(projectFolder, 'out', 'main', 'library.js')).href)}
@@ -124,7 +123,7 @@ it('starts a schema registry on request, whose schemas survive a reset', async (
   expect(await ask(`/schemas/ids/${id}`)).toMatchObject({ schema: '"string"' })
 })
 
-itInFullRun('stops, kills and restarts single brokers', async () => {
+it('stops, kills and restarts single brokers', async () => {
   const { cluster } = await start({ brokers: 3 })
   const second = cluster.bootstrap.split(',')[1] as string
   for (const end of [cluster.stopBroker, cluster.killBroker]) {
@@ -136,12 +135,12 @@ itInFullRun('stops, kills and restarts single brokers', async () => {
   await expect(cluster.stopBroker(4)).rejects.toThrow(/4/)
 })
 
-itInFullRun('says what is wrong with an option', async () => {
+it('says what is wrong with an option', async () => {
   await expect(library.startCluster({ properties: { 'num.partitions': 'many' } })).rejects.toThrow(/num\.partitions/)
   await expect(library.startCluster({ topics: ['a b'] })).rejects.toThrow('could not create topic a b')
 })
 
-itInFullRun('warns of an option that it does not know, and starts', async () => {
+it('warns of an option that it does not know, and starts', async () => {
   const warned = once(process, 'warning')
   await start({ brokers: 1, onDone: () => undefined } as ClusterOptions)
   expect(String(await warned)).toContain('startCluster ignores "onDone"')

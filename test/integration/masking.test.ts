@@ -14,7 +14,6 @@ import { openRecords } from '../../broker-core/kafka/records/record-reader.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { readAllRecords } from '../helpers/read-records.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { steadyEnv } from '../helpers/steady-env.ts'
@@ -205,7 +204,7 @@ describe('masked data', () => {
     if (process.platform !== 'win32') expect(statSync(secretFile).mode & 0o777).toBe(0o600)
   })
 
-  itInFullRun('has the same customers in keys, values and headers of all topics, each in its partition', async () => {
+  it('has the same customers in keys, values and headers of all topics, each in its partition', async () => {
     const customers = new Set<string>()
     for (const topic of topics)
       for (const { key, value, headers, partition } of await recordsOf(topic, partitionsOf(topic))) {
@@ -217,7 +216,7 @@ describe('masked data', () => {
     expect(customers.size).toBe(5)
   })
 
-  itInFullRun('is refused, with nothing written, if a rule matches nothing', async () => {
+  it('is refused, with nothing written, if a rule matches nothing', async () => {
     const refused = (rules: { field: string; topic?: string }[]) =>
       allOf(take({ masking: { rules }, topics: ['json'], target: { kind: 'local', names: { json: 'typo' } } }))
     await expect(refused([{ field: 'key' }, { field: 'value.emial' }])).rejects.toThrow('no record has the field value.emial')
@@ -232,7 +231,7 @@ describe('masked data', () => {
     expect(await filesWith(local.folder, canary)).toEqual([])
   })
 
-  itInFullRun('is proposed from the chosen span, whose fields the newest records may lack', async () => {
+  it('is proposed from the chosen span, whose fields the newest records may lack', async () => {
     await createTopics(there, [{ name: 'changed', partitions: 1 }])
     const producer = new KafkaProducer({}, there)
     const valueAt = (offset: number) => json(offset >= 500 && offset < 510 ? { email: 'ada@shop.example' } : { total: 1 })
@@ -244,7 +243,7 @@ describe('masked data', () => {
     expect((await command(['slice', '--topic', 'changed', ...words])).stdout).toContain('value.email')
   })
 
-  itInFullRun('is copied as the preview showed it', async () => {
+  it('is copied as the preview showed it', async () => {
     const { fields: found, unread } = await local.call('masking.propose', { connection, topic: 'protobuf' })
     expect(found.filter(it => it.privateBecause !== null).map(it => it.field)).toEqual(fields)
     expect(unread).toHaveLength(2)
@@ -263,7 +262,7 @@ describe('masked data', () => {
     expect(await filesWith(local.folder, canary)).toEqual([])
   })
 
-  itInFullRun('works in the CLI too, with the same pseudonyms for the same secret', async () => {
+  it('works in the CLI too, with the same pseudonyms for the same secret', async () => {
     const [rules, secretFile] = [join(folder, 'rules.json'), join(folder, 'team-secret')]
     expect((await command(['mask', 'avro', '--out', rules])).stdout).toMatch(/value\.email .* its name suggests an email address/)
     const emailsIn = async (name: string, words: readonly string[], environment = {}) => {

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { clusterOfLibrary } from '../helpers/built-library.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
 
 /**
@@ -42,14 +41,14 @@ it('starts a test cluster from a bundle of format 1, and comes back to it with e
   expect(await admin.listTopics()).toContain('invoices')
 })
 
-itInFullRun('refuses to start from a bundle that is cut short', async () => {
+it('refuses to start from a bundle that is cut short', async () => {
   const folder = newDataFolder()
   onTestFinished(() => removeDataFolder(folder))
   writeFileSync(join(folder, 'cut.bundle'), readFileSync(from).subarray(0, 700))
   await expect(clusterOfLibrary({ from: join(folder, 'cut.bundle') })).rejects.toThrow(/cut\.bundle is cut short.*Download/)
 })
 
-itInFullRun('is ready with `brokerbench open` only when the bundle is in the cluster', async () => {
+it('is ready with `brokerbench open` only when the bundle is in the cluster', async () => {
   const serve = await startServe({ open: from, args: ['--brokers', '1', '--ui-port', '0', '--registry-port', '0'] })
   onTestFinished(async () => {
     await serve.stop()

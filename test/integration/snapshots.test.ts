@@ -6,7 +6,6 @@ import { realVolume } from '../../src-main/local-cluster/snapshots/linked-copy.t
 import { snapshotFolder } from '../../src-main/local-cluster/snapshots/snapshot-check.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { kcat } from '../helpers/kcat.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 
@@ -104,7 +103,7 @@ it('every reader of a snapshot gets the saved records of a segment that has grow
   await expect(call('snapshots.restore', { name: 'sliced' })).rejects.toThrow(damage)
 })
 
-itInFullRun('names are checked, and only the newest automatic snapshots stay', async () => {
+it('names are checked, and only the newest automatic snapshots stay', async () => {
   const { call, names, stream } = await started()
   await call('snapshots.save', { name: 'one' })
   await expect(call('snapshots.save', { name: ' one ' })).rejects.toThrow('a snapshot named “one” already exists')
@@ -125,7 +124,7 @@ itInFullRun('names are checked, and only the newest automatic snapshots stay', a
   expect(audited).toEqual(expect.arrayContaining(['snapshot one deleted', 'the whole cluster, from snapshot one']))
 })
 
-itInFullRun('added brokers come and go, also across a reset, and the ports stay', async () => {
+it('added brokers come and go, also across a reset, and the ports stay', async () => {
   const { call, host, folder, topics } = await started()
   const alone = host.bootstrap
   await call('snapshots.save', { name: 'alone' })
@@ -144,7 +143,7 @@ itInFullRun('added brokers come and go, also across a reset, and the ports stay'
   ])
 })
 
-itInFullRun('a restored cluster still requires authentication, with the current passwords of its built-in users', async () => {
+it('a restored cluster still requires authentication, with the current passwords of its built-in users', async () => {
   const { call, host, topics } = await started()
   await call('snapshots.save', { name: 'open' })
   await call('local.secure', {})
@@ -168,7 +167,7 @@ itInFullRun('a restored cluster still requires authentication, with the current 
   }
 })
 
-itInFullRun('without links it copies, and without space it changes nothing', async () => {
+it('without links it copies, and without space it changes nothing', async () => {
   const volume = {
     ...realVolume,
     link: (): void => {
@@ -194,7 +193,7 @@ itInFullRun('without links it copies, and without space it changes nothing', asy
   expect(await write('again')).toBe(3)
 })
 
-itInFullRun('a snapshot that was changed, or saved by a newer release, is refused and can be removed', async () => {
+it('a snapshot that was changed, or saved by a newer release, is refused and can be removed', async () => {
   const { call, folder, write, names } = await started()
   for (const name of ['cut', 'newer']) await call('snapshots.save', { name })
   const description = join(dirname(snapshotFolder(folder, 'newer')), 'snapshot.json')

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build } from 'vite'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { batchCrcIsValid, batchLastOffset } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
@@ -99,7 +98,7 @@ describe('storage on the real disk', () => {
   afterAll(() => fs.rmSync(root, { recursive: true, force: true }))
 
   it('DISK-30, DISK-31, DISK-37: kill -9 at any moment of appending, rolling and compacting loses nothing that was reported', async () => {
-    const early = isQuick ? [appends(300)] : [appends(30), appends(300), appends(700)]
+    const early = [appends(30), appends(300), appends(700)]
     for (const isEnough of [...early, isCompacted, appends(200), appends(1)]) {
       const reported = await appendAndKill(isEnough)
       const directory = openLogDirectory({ path: dataFolder, clusterId: 'kill', nodeId: 1, configOf: () => ({}) }, env)

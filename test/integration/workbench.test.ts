@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
 import { openWorkbenchOn, type WorkbenchInProcess } from '../helpers/workbench-in-process.ts'
 import { walkSampleShop, walkSearchAndGroups, walkTopicsAndRecords } from '../helpers/workbench-walk.ts'
@@ -61,7 +60,7 @@ describe('the workbench on the local cluster', () => {
     await walkSearchAndGroups(workbench, bootstrap)
   })
 
-  itInFullRun('runs the sample shop and shows its lag', async () => {
+  it('runs the sample shop and shows its lag', async () => {
     await walkSampleShop(workbench)
   })
 

@@ -4,7 +4,6 @@ import { promisify } from 'node:util'
 import { expect, it } from 'vitest'
 import { clusterForFaults } from '../helpers/faulty-cluster.ts'
 import { kcat } from '../helpers/kcat.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { connectWorkbench } from '../helpers/workbench-call.ts'
 
@@ -37,7 +36,7 @@ it('faults hit the requests of the chosen client and topic, and nothing else', a
   expect((await faults.list()).map(({ ended }) => ended?.by)).toEqual(['removal', 'count', 'count', 'count', 'count', 'removal'])
 })
 
-itInFullRun('retries after a lost response write twice, unless the producer is idempotent', async () => {
+it('retries after a lost response write twice, unless the producer is idempotent', async () => {
   const { faults, read, sender, write } = await clusterForFaults({ topics: ['orders'] })
   for (const isIdempotent of [false, true]) {
     await faults.add({ api: 'Produce', lose: 'response', count: 1 })
@@ -49,7 +48,7 @@ itInFullRun('retries after a lost response write twice, unless the producer is i
   expect(await read()).toEqual(['idempotent: false', 'idempotent: false', 'idempotent: true'])
 })
 
-itInFullRun('consumers get the errors of Fetch and OffsetCommit, and then recover', async () => {
+it('consumers get the errors of Fetch and OffsetCommit, and then recover', async () => {
   const { cluster, connected, faults, kafka, write } = await clusterForFaults({ topics: ['orders'] })
   await write('one')
   await faults.add({ client: 'rdkafka', api: 'Fetch', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' })

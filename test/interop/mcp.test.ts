@@ -3,7 +3,6 @@ import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { versionOf } from '../../src-main/base/installation.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { type ProxiedBroker, startProxiedBroker } from '../helpers/proxied-broker.ts'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { runOurs } from './kafka-commands/run-ours.ts'
@@ -84,7 +83,7 @@ describe.each(versions)('an agent that speaks the protocol of %s', (version, mod
     expect(await call('read_records', { topic, filter: 'value.total > 2' })).toMatchObject({ records: [{ offset: 2 }] })
   })
 
-  itInFullRun('can cancel a call, which then stops its work', async () => {
+  it('can cancel a call, which then stops its work', async () => {
     const load = ['--topic', topic, '--num-records', '30000', '--record-size', '1000', '--throughput', '-1']
     await runOurs(['producer-perf-test', ...server, ...load])
     const fetches = () => broker.proxy.seen.filter(it => it.api === 'Fetch').length

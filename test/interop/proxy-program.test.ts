@@ -10,7 +10,6 @@ import { openClusterIds } from '../../src-main/settings/cluster-ids.ts'
 import { conversation, createTopic, describeTopic } from '../helpers/broker-conversation.ts'
 import { startCluster } from '../helpers/in-process-cluster.ts'
 import { kcat, kcatPath } from '../helpers/kcat.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { rawClient, scriptedBroker } from '../helpers/proxy-scene.ts'
 import { newDataFolder, projectFolder, removeDataFolder } from '../helpers/serve-process.ts'
 
@@ -80,7 +79,7 @@ it('serves kcat, the doctor and faults, takes a new broker, and leaves nothing b
   expect(readdirSync(user.temporary)).toEqual([])
 })
 
-itInFullRun('keeps a saved connection read-only, and follows its switch', async ({ skip }) => {
+it('keeps a saved connection read-only, and follows its switch', async ({ skip }) => {
   skip(kcatPath === undefined || process.platform !== 'linux', 'needs kcat and Linux')
   const { address, talk, port } = await clusterWithOrders({ brokers: 1, properties: { 'auto.create.topics.enable': 'true' } })
   const user = newUser()
@@ -102,7 +101,7 @@ itInFullRun('keeps a saved connection read-only, and follows its switch', async 
   expect((await kcat(['-b', bootstrap, '-C', '-t', 'orders', '-e'])).stdout).toBe('x\n')
 })
 
-itInFullRun('stays on the cluster of a saved connection, also after a restart, until another is accepted', async ({ skip }) => {
+it('stays on the cluster of a saved connection, also after a restart, until another is accepted', async ({ skip }) => {
   skip(process.platform !== 'linux', 'needs Linux')
   const [user, broker] = [newUser(), await scriptedBroker()]
   broker.script = ({ answer }) => answer(heartbeat, {})
@@ -120,7 +119,7 @@ itInFullRun('stays on the cluster of a saved connection, also after a restart, u
   await expect.poll(call).toBe('served')
 })
 
-itInFullRun('says in one line why it cannot start', async () => {
+it('says in one line why it cannot start', async () => {
   const [user, broker, gone] = [newUser(), await scriptedBroker(), await scriptedBroker()]
   await gone.close()
   const to = ['--to', `127.0.0.1:${broker.port}`]
@@ -138,7 +137,7 @@ itInFullRun('says in one line why it cannot start', async () => {
   expect(readdirSync(user.temporary)).toEqual([])
 })
 
-itInFullRun('serves 5,000 connections at once, and closes those to the broker with them', async () => {
+it('serves 5,000 connections at once, and closes those to the broker with them', async () => {
   const broker = await scriptedBroker()
   broker.script = ({ answer }) => answer(heartbeat, {})
   const { ports } = await newUser().proxy('--to', `127.0.0.1:${broker.port}`)
@@ -153,7 +152,7 @@ itInFullRun('serves 5,000 connections at once, and closes those to the broker wi
   await expect.poll(() => broker.sockets.size).toBe(0)
 })
 
-itInFullRun('takes only two responses of 100 MB from the broker while nobody reads, and then delivers all', async () => {
+it('takes only two responses of 100 MB from the broker while nobody reads, and then delivers all', async () => {
   const broker = await scriptedBroker()
   const assignment = new Uint8Array(100_000_000)
   broker.script = ({ answer }) => answer(syncGroup, { assignment })

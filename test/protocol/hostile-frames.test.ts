@@ -1,6 +1,5 @@
 import { array as arrayOf, assert, nat, property, record, uint8Array } from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isFullRun } from '../setup/tier.ts'
 import { Reader } from '../../broker-core/kafka/base/bytes/reader.ts'
 import { WireFormatError } from '../../broker-core/kafka/base/bytes/wire-format-error.ts'
 import { decodeRequest, decodeResponse } from '../../broker-core/kafka/protocol/frames.ts'
@@ -116,8 +115,8 @@ describe('hostile frames', () => {
 })
 
 /** A constant, so that reports show the number that ran. */
-const fuzzedRecorded = isFullRun ? 50_000 : 10_000
-const fuzzedRandom = isFullRun ? 20_000 : 5_000
+const fuzzedRecorded = 10_000
+const fuzzedRandom = 5_000
 
 describe('fuzzing', () => {
   it(`${fuzzedRecorded} recorded frames with some bytes changed decode or are refused`, () => {

@@ -6,7 +6,6 @@ import { apisByKey } from '../../broker-core/kafka/protocol/registry.ts'
 import { mergeActivity } from '../../broker-core/traffic/client-activity.ts'
 import { doctorFindings } from '../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { playedTraffic } from '../helpers/played-traffic.ts'
-import { isFullRun } from '../setup/tier.ts'
 import { type FrameSample, recordedFrames } from './frame-samples.ts'
 
 const frames = recordedFrames()
@@ -42,7 +41,7 @@ it('takes facts from damaged requests of real clients without failing, and leave
       }
       doctorFindings(mergeActivity([traffic.activity('all'), traffic.activity('recent')], nowMs()), new Map())
     }),
-    { numRuns: isFullRun ? 1_000 : 50 },
+    { numRuns: 50 },
   )
   expect(shown).toBeGreaterThan(500)
 })

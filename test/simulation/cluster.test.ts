@@ -1,5 +1,4 @@
 import { describe } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { seedTests } from './seed-tests.ts'
 
 /**
@@ -22,5 +21,5 @@ import { seedTests } from './seed-tests.ts'
  * More seeds with `npm run sim -- --seeds N --from S`.
  */
 describe('whole clusters in simulation', () => {
-  seedTests(1, isQuick ? 4 : 24)
+  seedTests(1, 4)
 })

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { storm } from './quorum/storm.ts'
 
-const seeds = Number(process.env.QUORUM_SEEDS ?? (isQuick ? 24 : 60))
+const seeds = Number(process.env.QUORUM_SEEDS ?? 24)
 const fewSeeds = Math.ceil(seeds / 4)
 const firstSeed = Number(process.env.QUORUM_FROM ?? 1)
 

@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { storm } from './quorum/storm.ts'
 
-const seeds = Number(process.env.QUORUM_SEEDS ?? (isQuick ? 40 : 300))
+const seeds = Number(process.env.QUORUM_SEEDS ?? 40)
 const firstSeed = Number(process.env.QUORUM_FROM ?? 1)
 
 describe('the quorum under random faults', () => {

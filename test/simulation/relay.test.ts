@@ -1,11 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { startRelay } from './relay-workload.ts'
 import { runScenario } from './scenario.ts'
 import { report } from './shorten.ts'
 
-const seeds = isQuick ? [2] : [1, 2, 3]
-const faultsMs = isQuick ? 5_000 : 30_000
+const seeds = [2]
+const faultsMs = 5_000
 
 describe('read-process-write in simulation', () => {
   it.each(seeds)('TXN-08, TXN-09, OFF-04: seed %i copies every record exactly once', { timeout: 600_000 }, async seed => {

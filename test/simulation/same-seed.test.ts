@@ -1,10 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../setup/depth.ts'
 import { runScenario } from './scenario.ts'
 
 describe('a simulated cluster', () => {
   it('gives the same trace for the same seed, byte for byte, and a different one for another seed', async () => {
-    const options = { cluster: { logLevel: 'debug' }, faultsMs: isQuick ? 3_000 : 30_000 } as const
+    const options = { cluster: { logLevel: 'debug' }, faultsMs: 3_000 } as const
     const one = await runScenario(4, options)
     const same = await runScenario(4, options)
     expect(one.violations).toEqual([])

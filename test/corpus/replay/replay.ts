@@ -51,8 +51,8 @@ const timers: Timers = {
   },
 }
 
-/** Plays a recording to the production traffic observer, sampler and diagnosis in virtual time. The UI's findings cost as much again. */
-export async function replay(recording: Recording, { includesUi = true } = {}): Promise<ReplayResult> {
+/** Plays a recording to the production traffic observer, sampler and diagnosis in virtual time. */
+export async function replay(recording: Recording): Promise<ReplayResult> {
   const clock = createVirtualClock(recording[0]?.[0] ?? 0)
   const startMs = clock.nowMs()
   const cluster = new RecordedCluster()
@@ -76,7 +76,7 @@ export async function replay(recording: Recording, { includesUi = true } = {}): 
     else {
       doctor ??= startDoctor(cluster, traffic, clock, 1)
       last = await doctor.all()
-      for (const finding of [...last, ...(includesUi ? await doctor.recent() : [])]) {
+      for (const finding of [...last, ...(await doctor.recent())]) {
         const key = `${finding.level} ${finding.key}`
         if (!sightings.has(key)) sightings.set(key, { finding, phase, second: Math.round((atMs - startMs) / 1_000) })
       }

@@ -49,7 +49,7 @@ async function produce(settings: string): Promise<void> {
 
 let settings = ''
 
-test('one click secures the cluster, and the copied settings work', { tag: '@quick' }, async () => {
+test('one click secures the cluster, and the copied settings work', async () => {
   await expect(page.getByText('Access control is off')).toBeVisible()
   await page.getByRole('button', { name: 'Secure this cluster' }).click()
   const secured = page.getByRole('region', { name: 'Connect with TLS and SASL' })
@@ -68,7 +68,7 @@ test('one click secures the cluster, and the copied settings work', { tag: '@qui
   expect(page.url()).not.toContain(passwordIn(settings))
 })
 
-test('an ACL is deleted, the refusal is shown, and one click is enough', { tag: '@quick' }, async () => {
+test('an ACL is deleted, the refusal is shown, and one click is enough', async () => {
   await page.getByRole('tab', { name: /^ACLs/ }).click()
   const rules = page.getByRole('grid', { name: 'ACLs' })
   await rules.getByRole('row').filter({ hasText: 'topic' }).click({ button: 'right' })

@@ -54,7 +54,7 @@ async function kill(page: Page, brokerId: number): Promise<void> {
   await question.getByRole('button', { name: `Kill broker ${brokerId}` }).click()
 }
 
-test('shows a killed broker as killed while the others keep running', { tag: '@quick' }, async ({ page }) => {
+test('shows a killed broker as killed while the others keep running', async ({ page }) => {
   await kill(page, 2)
   await expect(row(page, 2)).toContainText('killed')
   await expect(row(page, 2)).toContainText('127.0.0.1')

@@ -107,7 +107,7 @@ test('fills the fields from pasted settings, and lists what it did not understan
   await expectAccessible(page)
 })
 
-test('tests and adds a foreign cluster, opens it read-only, and removes it', { tag: '@quick' }, async ({ page }) => {
+test('tests and adds a foreign cluster, opens it read-only, and removes it', async ({ page }) => {
   const dialog = await openDialog(page)
   await dialog.getByLabel('Name', { exact: true }).fill('neighbour')
   await dialog.getByLabel('Bootstrap servers').fill(other.bootstrap)

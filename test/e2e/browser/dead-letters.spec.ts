@@ -26,10 +26,7 @@ async function fail(serve: ServeProcess, topic: string, count: number): Promise<
   await writeSamples(serve.bootstrap, `${topic}-dlt`, letters)
 }
 
-test('groups records by cause, replays them, and asks before replaying them again', { tag: '@quick' }, async ({
-  page,
-  serve,
-}) => {
+test('groups records by cause, replays them, and asks before replaying them again', async ({ page, serve }) => {
   await forgetSettings(serve)
   await fail(serve, 'invoices', 20)
   await openWorkbench(page, serve.workbench)

@@ -13,7 +13,7 @@ test.beforeEach(async ({ page, serve }) => {
   await openWorkbench(page, serve.workbench)
 })
 
-test('adds a fault that hits a client, shows it on every page, and ends it', { tag: '@quick' }, async ({ page, serve }) => {
+test('adds a fault that hits a client, shows it on every page, and ends it', async ({ page, serve }) => {
   const [topic, clientId] = ['faulty-parcels', 'faulty-<b>scanner</b>']
   const kafka = createTestKafka(serve.bootstrap, { clientId })
   const [admin, producer] = [kafka.admin(), kafka.producer()]

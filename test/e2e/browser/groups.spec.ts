@@ -65,9 +65,7 @@ const choose = async (page: Page, name: string, option: string) => {
   await page.getByRole('option', { name: option, exact: true }).click()
 }
 
-test('lists groups with finding, lag and trend, and shows a group id with markup as text', { tag: '@quick' }, async ({
-  page,
-}) => {
+test('lists groups with finding, lag and trend, and shows a group id with markup as text', async ({ page }) => {
   await openWorkbench(page, server.workbench)
   await page.getByRole('tree').getByText('Groups', { exact: true }).first().click()
   const grid = page.getByRole('grid', { name: 'Groups' })

@@ -54,7 +54,7 @@ async function inspect(offset: number): Promise<void> {
 
 const shownText = () => inspector(page).locator('.view-lines')
 
-test('shows formatted JSON with all digits, and why it was decoded as JSON', { tag: '@quick' }, async () => {
+test('shows formatted JSON with all digits, and why it was decoded as JSON', async () => {
   await inspect(0)
   await expect(shownText()).toContainText('9007199254740993')
   await expect(shownText()).toContainText('129.90')
@@ -74,7 +74,7 @@ test('copies the value as it was written, and the record as JSON with all digits
   await expect.poll(clipboard).toContain('"value": {"id":"A-1","ledger":9007199254740993,"total":129.90')
 })
 
-test('decodes the value differently on request, and shows the bytes if that fails', { tag: '@quick' }, async () => {
+test('decodes the value differently on request, and shows the bytes if that fails', async () => {
   await inspector(page).getByRole('combobox', { name: 'Decoder for the value' }).click()
   await page.getByRole('option', { name: 'MessagePack' }).click()
   await expect(inspector(page).getByText(/MessagePack cannot decode this/)).toBeVisible()
@@ -115,7 +115,7 @@ test('highlights the bytes of a field chosen in the text, and the field of chose
   await bytes.click()
 })
 
-test('shows in which file a record is, and how a broker finds it', { tag: '@quick' }, async () => {
+test('shows in which file a record is, and how a broker finds it', async () => {
   await inspect(0)
   await inspector(page).getByRole('tab', { name: 'Disk' }).click()
   const copies = inspector(page).getByRole('grid', { name: 'Replicas of the record' })

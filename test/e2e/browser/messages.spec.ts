@@ -53,14 +53,14 @@ const message = (number: number) => ({
 
 const keyOf = (number: number) => page.getByRole('gridcell', { name: `K-${number}`, exact: true })
 
-test('opens at the newest records, and starts at the first with Oldest', { tag: '@quick' }, async () => {
+test('opens at the newest records, and starts at the first with Oldest', async () => {
   await expect(keyOf(count - 1)).toBeVisible()
   await workbench(page).startAt('Oldest')
   await expect(keyOf(0)).toBeVisible()
   await expect(keyOf(count - 1)).toBeHidden()
 })
 
-test('starts exactly at the first record at or after a time', { tag: '@quick' }, async () => {
+test('starts exactly at the first record at or after a time', async () => {
   const bench = workbench(page)
   await bench.startAt('At time', '2026-01-01 00:50:09.001')
   await expect(keyOf(3_010)).toBeVisible()
@@ -72,7 +72,7 @@ test('starts exactly at the first record at or after a time', { tag: '@quick' },
   ).toBeVisible()
 })
 
-test('shows a payload with markup as text everywhere', { tag: '@quick' }, async () => {
+test('shows a payload with markup as text everywhere', async () => {
   await workbench(page).startAt('At time', '2026-01-01 00:50:10')
   await expect(messagesTable(page).getByText('<img src=x onerror=').first()).toBeVisible()
   await keyOf(3_010).click()
@@ -197,7 +197,7 @@ test('reads the time range that was selected on the histogram', async () => {
   ).toBeVisible()
 })
 
-test('shows new records live, and keeps receiving them while paused', { tag: '@quick' }, async () => {
+test('shows new records live, and keeps receiving them while paused', async () => {
   await workbench(page).startAt('Live')
   const bar = page.getByRole('group', { name: 'Live tail' })
   await expect(bar.getByText('live', { exact: true })).toBeVisible()

@@ -33,7 +33,7 @@ test('copies the address of the cluster, and example code', async ({ page }) => 
   await expectAccessible(page)
 })
 
-test('leads in three steps from the sample shop to the code for a client', { tag: '@quick' }, async ({ page }) => {
+test('leads in three steps from the sample shop to the code for a client', async ({ page }) => {
   const steps = page.getByRole('region', { name: 'Get started' })
   await expect(steps.getByRole('button', { name: 'Open orders' })).toBeDisabled()
   await steps.getByRole('button', { name: 'Start the shop' }).click()

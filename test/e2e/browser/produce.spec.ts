@@ -33,7 +33,7 @@ const choose = async (list: string, option: RegExp) => {
   await page.getByRole('option', { name: option }).click()
 }
 
-test('sends a record to a chosen partition with a header and a timestamp, and shows its offset', { tag: '@quick' }, async () => {
+test('sends a record to a chosen partition with a header and a timestamp, and shows its offset', async () => {
   // The plain field can be filled in one step.
   await page.getByRole('button', { name: 'Code editor', pressed: true }).click()
   await page.getByRole('button', { name: 'Partition 2' }).click()
@@ -47,7 +47,7 @@ test('sends a record to a chosen partition with a header and a timestamp, and sh
   await expect(lastSend()).toContainText(/partition 2 · offset 0 · [\d,.]+ ms/)
 })
 
-test('opens the record that it sent', { tag: '@quick' }, async () => {
+test('opens the record that it sent', async () => {
   await lastSend().getByRole('button', { name: 'Show record' }).click()
   await expect(messagesTable(page)).toBeVisible()
   await recordRows(page).filter({ hasText: 'A-1' }).first().click()

@@ -90,7 +90,7 @@ const keysFound = async (page: Page): Promise<string[]> => {
   return rows.flatMap(text => /K-\d+/.exec(text)?.[0] ?? []).toSorted()
 }
 
-test('finds exactly the matching records with every kind of filter', { tag: '@quick' }, async ({ page }) => {
+test('finds exactly the matching records with every kind of filter', async ({ page }) => {
   await open(page, 'sales')
   const opens = ['K-1007', 'K-207', 'K-407', 'K-607', 'K-7', 'K-807'].filter(key => Number(key.slice(2)) % 400 === 7)
   const cases: readonly (readonly [string, () => Promise<void>, readonly string[]])[] = [

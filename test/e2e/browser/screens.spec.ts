@@ -283,9 +283,7 @@ test('can be used with the keyboard only: create a topic, reset a group', async 
   await expect(dialog).toBeHidden()
 })
 
-test('can be used with the keyboard only: zoom from a topic down to the bytes of a record, and back', {
-  tag: '@quick',
-}, async () => {
+test('can be used with the keyboard only: zoom from a topic down to the bytes of a record, and back', async () => {
   await open('local', 'topic', plain, 'storage')
   await tabTo(panel().getByRole('slider', { name: 'Partitions of the topic' }))
   await page.keyboard.press('Enter')

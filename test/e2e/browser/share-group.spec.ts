@@ -28,7 +28,7 @@ async function openGroup(page: Page, serve: ServeProcess, group: string): Promis
   await page.evaluate(hash => (location.hash = hash), `#/local/group/${group}`)
 }
 
-test('names the record that keeps coming back, and opens it by keyboard', { tag: '@quick' }, async ({ page, serve }) => {
+test('names the record that keeps coming back, and opens it by keyboard', async ({ page, serve }) => {
   await fill(serve, 'labels-to-print', 1, 10)
   await using queue = await openQueue(serve.bootstrap, { group: 'printers', topic: 'labels-to-print' })
   const worker = queue.worker('printer-1')

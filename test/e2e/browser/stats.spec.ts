@@ -40,11 +40,7 @@ async function open(page: Page, address: string): Promise<void> {
 const panel = (page: Page) => page.getByRole('region', { name: 'Field statistics' })
 const found = (page: Page) => searchField(page).getByRole('status')
 
-test('counts a field from its column, and filters by a bar, with the keyboard', { tag: '@quick' }, async ({
-  page,
-  context,
-  serve,
-}) => {
+test('counts a field from its column, and filters by a bar, with the keyboard', async ({ page, context, serve }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write'])
   await open(page, serve.workbench)
   await messagesTable(page).focus()
@@ -116,7 +112,7 @@ test('starts over after a lost connection, without counting anything twice', asy
   await expect(panel(page).getByRole('group', { name: 'Values', exact: true })).toHaveText('Values1,001')
 })
 
-test('gives the same figures on the command line, through the app and by address', { tag: '@quick' }, async ({ serve }) => {
+test('gives the same figures on the command line, through the app and by address', async ({ serve }) => {
   const program = [
     join(projectFolder, 'src-main/setup/brokerbench.mjs'),
     'stats',

@@ -224,9 +224,7 @@ test('says that no group reads a topic', async () => {
   await expect(page.getByText('No group consumes this topic')).toBeVisible()
 })
 
-test('tries another retention on the real files, and then deletes exactly what it forecast', { tag: '@quick' }, async ({
-  serve,
-}) => {
+test('tries another retention on the real files, and then deletes exactly what it forecast', async ({ serve }) => {
   const aged = { connection: 'local', topic: 'aged' }
   const calls = await connectWorkbench(serve.workbench)
   await calls.call('topics.create', { ...aged, partitions: 1, replicationFactor: 3, configs: { 'segment.bytes': '1048576' } })

@@ -8,7 +8,7 @@ import { goTo, openWorkbench } from '../workbench.ts'
 const topic = 'wired'
 const clientId = '<b>careless</b>'
 
-test('shows the findings and requests of a client, opens one, and saves them', { tag: '@quick' }, async ({ page, serve }) => {
+test('shows the findings and requests of a client, opens one, and saves them', async ({ page, serve }) => {
   await forgetSettings(serve)
   const kafka = createTestKafka(serve.bootstrap, { clientId })
   const [admin, producer] = [kafka.admin(), kafka.producer()]

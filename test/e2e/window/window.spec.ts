@@ -14,7 +14,7 @@ test.beforeAll(async () => {
 })
 test.afterAll(() => desktop.close())
 
-test('opens on three running brokers', { tag: '@quick' }, async () => {
+test('opens on three running brokers', async () => {
   await expect(brokerRows(desktop.page)).toHaveCount(3)
 })
 
@@ -36,7 +36,7 @@ test('has a schema registry without any settings', async () => {
   await page.getByRole('tree').getByText('Overview', { exact: true }).click()
 })
 
-test('creates a topic, produces, seeks by time and shows the record in Electron', { tag: '@quick' }, async () => {
+test('creates a topic, produces, seeks by time and shows the record in Electron', async () => {
   const bench = workbench(desktop.page)
   await bench.createTopic('window-orders', 3)
   await bench.produce('window-orders', { key: 'A-1', value: '{"id":"A-1","total":9007199254740993}' })
@@ -64,7 +64,7 @@ test('copies the link to a page, and opens a link that is pasted into the palett
   expect(await page.evaluate(() => location.hash)).toBe(await copied())
 })
 
-test('has no access to Node, and neither navigates away nor opens a window', { tag: '@quick' }, async () => {
+test('has no access to Node, and neither navigates away nor opens a window', async () => {
   const { app, page } = desktop
   const globals = await page.evaluate(() =>
     ['require', 'process', 'module', 'global', 'Buffer'].filter(name => name in globalThis),

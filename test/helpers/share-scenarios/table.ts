@@ -19,8 +19,6 @@ export interface Step {
 
 export interface Scenario {
   readonly title: string
-  /** It waits for a lock to run out or for the cleaner. */
-  readonly isSlow: boolean
   readonly steps: readonly Step[]
 }
 
@@ -30,7 +28,7 @@ export function readScenarios(file = tableFile): Scenario[] {
     if (text.startsWith('  ')) scenarios.at(-1)?.steps.push(stepOf(text, line))
     else if (/^\w/.test(text)) scenarios.push({ title: text, steps: [] })
   }
-  return scenarios.map(one => ({ ...one, isSlow: one.steps.some(step => /lock\.duration|^compacted/.test(step.text)) }))
+  return scenarios
 }
 
 export const stepsOf = (rows: string): Step[] => rows.split('\n').map(stepOf)

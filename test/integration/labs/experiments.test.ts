@@ -1,7 +1,5 @@
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
-import { itInFullRun } from '../../helpers/long-test.ts'
-import { isQuick } from '../../setup/depth.ts'
 import type { ExperimentItem, ExperimentView } from '../../../src-main/contract/views/labs.ts'
 import { experiments } from '../../../src-main/learning/labs/experiments/all-experiments.ts'
 import { createLabRoom } from '../../../src-main/learning/labs/lab-room.ts'
@@ -119,12 +117,11 @@ describe('experiments, on one practice cluster', () => {
   const room = createLabRoom(createPracticeCluster(join(projectFolder, 'out', 'main')))
   afterAll(() => room.close())
 
-  const firstOfChapters = new Set(experiments.map(({ view }) => experiments.find(other => other.view.area === view.area)?.view))
   for (const { view, lab } of experiments)
-    (firstOfChapters.has(view) || view.name === 'dying-leader' ? it : itInFullRun)(view.title, async () => {
+    it(view.title, async () => {
       expect(expected[view.name], `${view.name} has a row above`).toBeDefined()
       const variants = expected[view.name] ?? []
-      for (const [variant, choice, measured = ''] of isQuick ? variants.slice(0, 1) : variants) {
+      for (const [variant, choice, measured = ''] of variants) {
         const items = await itemsOf(lab(variant))
         expect(strangers(view, items)).toEqual([])
         if (view.name === 'dying-leader' && variant === 0) expect(stepsAbout('Order 2', items)).toEqual(lifeOfOrder)

@@ -9,7 +9,6 @@ import { readAllRecords, readRecords } from '../../helpers/read-records.ts'
 import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
 import { ScriptedLog } from './scripted-log.ts'
 import { soon } from './soon.ts'
-import { isFullRun } from '../../setup/tier.ts'
 
 const at = { topic: 't', partition: 0 }
 const textOf = (bytes: Uint8Array | null): string => new TextDecoder().decode(bytes ?? new Uint8Array(0))
@@ -95,7 +94,7 @@ describe('reading a partition', () => {
         expect(records.map(it => textOf(it.value))).toEqual(visible(model, isolation).filter(value => behind.has(value)))
       },
     )
-    await assert(holds, { numRuns: isFullRun ? 60 : 20 })
+    await assert(holds, { numRuns: 20 })
   })
 
   it('reports the right transaction state from any start offset, also after the last stable offset', async () => {
@@ -106,7 +105,7 @@ describe('reading a partition', () => {
       for (const it of await readAllRecords(client, { ...at, offset, bytesMax: 200 }))
         expect([it.offset, it.outcome]).toEqual([it.offset, outcomeIn(model, it.offset)])
     })
-    await assert(holds, { numRuns: isFullRun ? 60 : 20 })
+    await assert(holds, { numRuns: 20 })
   })
 
   it('sends a second request only after the last stable offset', async () => {

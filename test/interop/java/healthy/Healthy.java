@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Healthy BOOTSTRAP GROUP INSTANCE: see healthy-clients.full.test.ts. */
+/** Healthy BOOTSTRAP GROUP INSTANCE: see healthy-clients.test.ts. */
 public class Healthy {
   static volatile boolean isRunning = true;
 

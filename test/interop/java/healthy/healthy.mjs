@@ -1,4 +1,4 @@
-// healthy.mjs BOOTSTRAP GROUP INSTANCE: see healthy-clients.full.test.ts.
+// healthy.mjs BOOTSTRAP GROUP INSTANCE: see healthy-clients.test.ts.
 import { setTimeout as sleep } from 'node:timers/promises'
 import kafkajs from 'kafkajs'
 

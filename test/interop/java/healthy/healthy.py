@@ -1,4 +1,4 @@
-"""healthy.py BOOTSTRAP GROUP INSTANCE: see healthy-clients.full.test.ts."""
+"""healthy.py BOOTSTRAP GROUP INSTANCE: see healthy-clients.test.ts."""
 import itertools
 import signal
 import sys

@@ -5,7 +5,7 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.*;
 
-/** See restored-clients.full.test.ts. */
+/** See restored-clients.test.ts. */
 public class Restored {
   public static void main(String[] args) {
     String bootstrap = args[0], name = args[1];

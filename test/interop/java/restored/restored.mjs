@@ -1,4 +1,4 @@
-// See restored-clients.full.test.ts.
+// See restored-clients.test.ts.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'
 

@@ -1,4 +1,4 @@
-"""See restored-clients.full.test.ts."""
+"""See restored-clients.test.ts."""
 import sys
 import threading
 import time

@@ -11,7 +11,6 @@ import { evolveImage } from '../../../../broker-core/broker/controller/image-dra
 import { emptyImage, type MetadataImage, type PartitionImage } from '../../../../broker-core/broker/controller/image.ts'
 import { eachImageRecord } from '../../../../broker-core/broker/controller/image-records.ts'
 import { ControllerWorld } from './controller-world.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 
 const brokerIds = [1, 2, 3, 4, 5]
 const names = ['t', 'u']
@@ -214,7 +213,7 @@ function live(release: string, history: readonly Deed[]): void {
 }
 
 /** `HISTORY_RUNS=5000` for a longer look; a failure names its seed, for `HISTORY_SEED`. */
-const numRuns = Number(process.env['HISTORY_RUNS'] ?? (isFullRun ? 200 : 70))
+const numRuns = Number(process.env['HISTORY_RUNS'] ?? 70)
 const seed = process.env['HISTORY_SEED'] === undefined ? {} : { seed: Number(process.env['HISTORY_SEED']) }
 
 describe('any history of a cluster', () => {

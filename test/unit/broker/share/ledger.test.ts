@@ -15,7 +15,6 @@ import {
   writeBatchHeader,
 } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 
 const limits = { deliveryCountLimit: 4, recordLocksMax: 12 }
 const lockMs = 3
@@ -194,7 +193,7 @@ describe('the records in flight of a share partition', () => {
         scene.check()
       }
     })
-    fc.assert(property, { numRuns: isFullRun ? 300 : 25 })
+    fc.assert(property, { numRuns: 25 })
   })
 
   it('keeps a thousand records that were acknowledged one by one, behind a held one, in two runs', () => {

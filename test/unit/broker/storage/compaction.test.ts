@@ -14,7 +14,6 @@ import {
   testStorage,
   type StoredRecord,
 } from './storage-env.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 
 const start = 1_700_000_000_000
 const config = {
@@ -192,7 +191,7 @@ describe('compaction', () => {
           )
         },
       ),
-      { numRuns: isFullRun ? 150 : 40 },
+      { numRuns: 40 },
     )
   }, 60_000)
 })

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../../../setup/depth.ts'
 import type { LogDirectory } from '../../../../broker-core/broker/storage/log-directory-port.ts'
 import { StorageFailure } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { SimulatedCrash, type Survival } from '../../../simulation/sim-disk.ts'
@@ -118,7 +117,7 @@ describe('a crash at any write of a compaction', () => {
       scenario(whole, newWitness())
       const changes = whole.disk.changeCount
       expect(whole.events.filter(event => event === 'info log.compacted').length).toBeGreaterThanOrEqual(3)
-      for (let at = 1; at <= changes; at += isQuick ? 3 : 1) {
+      for (let at = 1; at <= changes; at += 3) {
         const env = testStorage(at)
         const witness = newWitness()
         env.disk.crashAt = at

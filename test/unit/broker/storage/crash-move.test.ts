@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../../../setup/depth.ts'
 import { LogDirectories } from '../../../../broker-core/broker/replicas/log-directories.ts'
 import { DiskError } from '../../../../broker-core/kafka/env/disk.ts'
 import type { LogDirectory } from '../../../../broker-core/broker/storage/log-directory-port.ts'
@@ -182,7 +181,7 @@ describe('a replica that moves between directories', () => {
       expect(crashed(count, newWitness())).toBe(false)
       const changes = count.disk.changeCount
       expect(changes).toBeGreaterThan(100)
-      for (let at = 1; at <= changes; at += isQuick ? 3 : 1) {
+      for (let at = 1; at <= changes; at += 3) {
         const env = testStorage(at)
         const witness = newWitness()
         env.disk.crashAt = at

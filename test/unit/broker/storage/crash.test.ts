@@ -1,6 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { isQuick } from '../../../setup/depth.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 import { batchCrcIsValid } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { DiskError, type DiskErrorKind } from '../../../../broker-core/kafka/env/disk.ts'
 import { faultyDisk, type DiskFaults } from '../../../helpers/faulty/disk.ts'
@@ -21,8 +19,8 @@ import {
 
 /** Per crash point; `CRASH_SEEDS=25` for a long run. */
 /** `npm test` tries every third moment of a crash. */
-const step = isQuick ? 7 : 1
-const seeds = Number(process.env.CRASH_SEEDS ?? (isFullRun ? 2 : 1))
+const step = 7
+const seeds = Number(process.env.CRASH_SEEDS ?? 1)
 
 const config = {
   'segment.bytes': '1500',

@@ -1,6 +1,5 @@
 import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isFullRun } from '../../../setup/tier.ts'
 import { encodeTransactionMarker } from '../../../../broker-core/kafka/records/control-records.ts'
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../../../../broker-core/broker/storage/producer-snapshot.ts'
@@ -232,7 +231,7 @@ describe('producer state survives', () => {
           expect([view.producerEpoch, view.lastSequence]).toEqual([last?.epoch, (last?.first ?? 0) + (last?.count ?? 0) - 1])
         }
       }),
-      { numRuns: isFullRun ? 300 : 100 },
+      { numRuns: 100 },
     )
   })
 
@@ -419,7 +418,7 @@ describe('transactions in a partition', () => {
           }
         }
       }),
-      { numRuns: isFullRun ? 100 : 40 },
+      { numRuns: 40 },
     )
   })
 

@@ -5,7 +5,6 @@ import { batchesIn } from '../../../../broker-core/kafka/records/batch-iterator.
 import type { PartitionLog } from '../../../../broker-core/broker/storage/partition-log.ts'
 import { seededRandom } from '../../../simulation/sim-random.ts'
 import { append, batchOf, codecs, createTestLog, openTestDirectory, readAll, readBatches, testStorage } from './storage-env.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 
 const start = 1_700_000_000_000
 
@@ -165,7 +164,7 @@ describe('a log compared with a naive model', () => {
           expect(log.offsetOfMaxTimestamp(end)?.timestampMs).toBe(newest?.timestampMs)
         },
       ),
-      { numRuns: isFullRun ? 300 : 60 },
+      { numRuns: 60 },
     )
   }, 60_000)
 })

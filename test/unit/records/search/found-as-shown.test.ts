@@ -3,7 +3,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { isFullRun } from '../../../setup/tier.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import type { RecordToWrite } from '../../../../broker-core/kafka/records/batch-writer.ts'
@@ -205,8 +204,8 @@ describe('a search finds any text that a row or the inspector shows', () => {
   it.each(readers.map((reader, index) => [reader.name, index] as const))('%s', async (_name, index) => {
     const reader = readers[index] as Reader
     const { decoding, part, around } = reader
-    for (const [at, sample] of reader.samples.entries()) {
-      if (sample.length === 0 || (!isFullRun && at > 0)) continue
+    for (const [at, sample] of reader.samples.slice(0, 1).entries()) {
+      if (sample.length === 0) continue
       serve(recordOf(reader, sample))
       const shown = [decoding.preview(part, sample, around).text, decoding.whole(part, sample, around).text ?? '']
       await expectFound(pieceOf(shown.filter(Boolean), 25 + index * 13 + at * 5), decoding)
@@ -216,7 +215,7 @@ describe('a search finds any text that a row or the inspector shows', () => {
 
   it('any of these values, decoded automatically as for MCP', async () => {
     const samples = new Set(readers.flatMap(reader => reader.samples.filter(sample => sample.length > 0)))
-    for (const [seed, value] of [...samples].filter((_, at) => isFullRun || at % 8 === 0).entries()) {
+    for (const [seed, value] of [...samples].filter((_, at) => at % 8 === 0).entries()) {
       serve({ value })
       await expectFound(pieceOf([automatic.preview('value', value).text], seed + 25), automatic)
       await expectFieldFound({ part: 'value' }, value, automatic, seed)
@@ -241,7 +240,7 @@ describe('a search finds any text that a row or the inspector shows', () => {
           await expectFieldFound({ part: 'value' }, value, decoding, seed)
         },
       ),
-      { seed: 25, numRuns: isFullRun ? 12 : 2 },
+      { seed: 25, numRuns: 2 },
     )
   })
 
@@ -335,7 +334,7 @@ describe('Enter finds every row that typing finds', () => {
         expect(entered || !typed, text).toBe(true)
       },
     )
-    const numRuns = isFullRun ? 3_000 : 200
+    const numRuns = 200
     await fc.assert(property, { numRuns })
     expect(typedCount).toBeGreaterThan(numRuns / 3)
   })

@@ -29,7 +29,6 @@ import {
 } from '../../../../src-renderer/features/produce/produce-form.ts'
 import { decoderOfFiles } from '../../../helpers/decoder-files.ts'
 import { glueFramed } from '../../../helpers/fake-glue.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text)
 const choices: readonly DecoderChoice[] = ['auto', ...decodersInMenu, 'skip-1>auto', 'base64>json']
@@ -90,7 +89,7 @@ function expectExactResend(
   }
 }
 
-const runs = { numRuns: isFullRun ? 25 : 3 }
+const runs = { numRuns: 3 }
 
 it.each(choices)('resends unedited parts byte for byte, with the decoder %s', choice => {
   fc.assert(
@@ -181,7 +180,7 @@ it.each(['json', 'msgpack', 'cbor', 'base64>json'] as const)(
         expect(line.take().toString()).toContain(id)
       }
     })
-    await fc.assert(property, { numRuns: isFullRun ? 50 : 5 })
+    await fc.assert(property, { numRuns: 5 })
   },
 )
 

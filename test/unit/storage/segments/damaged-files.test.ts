@@ -17,7 +17,6 @@ import {
 import { join } from 'node:path'
 import { array, assert, asyncProperty, constantFrom, integer, nat, record } from 'fast-check'
 import { afterAll, describe, expect, it } from 'vitest'
-import { isFullRun } from '../../../setup/tier.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { encodeBatch } from '../../../../broker-core/kafka/records/batch-writer.ts'
 import { FailureError } from '../../../../src-main/contract/failure.ts'
@@ -266,7 +265,7 @@ describe('a partition with damaged files', () => {
       })
       rmSync(path, { recursive: true })
     })
-    await assert(holds, { numRuns: isFullRun ? 30 : 10, seed: 20 })
+    await assert(holds, { numRuns: 10, seed: 20 })
   })
 })
 

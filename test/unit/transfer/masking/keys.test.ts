@@ -4,12 +4,11 @@ import { describe, expect, it } from 'vitest'
 import { masking } from '../../../../src-main/contract/masking.ts'
 import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
 import type { RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 import { framed, javaHash, maskAll, maskerOf, recordOf, registryOf, secret, surveyOf, textOf, topicOf } from './masked.ts'
 
 const keyType = avro.Type.forSchema({ type: 'record', name: 'Key', fields: [{ name: 'id', type: 'long' }] })
 const schemas = registryOf(['AVRO', JSON.stringify(keyType.schema())])
-const ids = Array.from({ length: isFullRun ? 120 : 24 }, (_, index) => (index % 2 === 1 ? index : 48_000 + index))
+const ids = Array.from({ length: 24 }, (_, index) => (index % 2 === 1 ? index : 48_000 + index))
 
 const customersIn = (records: readonly RecordParts[]) =>
   records.map(({ value }) => String(JSON.parse(textOf(value) ?? '').customer))

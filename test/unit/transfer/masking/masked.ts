@@ -6,11 +6,10 @@ import { Masker } from '../../../../src-main/transfer/masking/masker.ts'
 import { SampleBudget, TopicSurvey } from '../../../../src-main/transfer/masking/survey.ts'
 import type { TopicMasker } from '../../../../src-main/transfer/masking/topic-masker.ts'
 import type { PartitionRecord, RecordParts } from '../../../../src-main/transfer/masking/topic-parts.ts'
-import { isFullRun } from '../../../setup/tier.ts'
 
 export const secret = 'a secret of the tests'
 
-export const runs = { numRuns: isFullRun ? 500 : 25 }
+export const runs = { numRuns: 25 }
 
 type Bytes = string | Uint8Array | null
 

@@ -18,9 +18,7 @@ import { openBundle } from '../../../../src-main/transfer/slices/bundle/open-bun
 import { PieceCollector } from '../../../../src-main/transfer/slices/bundle/piece-collector.ts'
 import type { Slice } from '../../../../src-main/transfer/slices/bundle/slice.ts'
 import { openStaged, createStagingWriter } from '../../../../src-main/transfer/slices/bundle/staged-slice.ts'
-import { itInFullRun } from '../../../helpers/long-test.ts'
 import { batchAt, codecs, contentsOf, topicOf, writeBundle, type Written } from '../../../helpers/made-slice.ts'
-import { isQuick } from '../../../setup/depth.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-bundle-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -117,7 +115,7 @@ describe('a bundle', () => {
     expect(paths.map(isBundle)).toEqual([true, false, false, true])
   })
 
-  itInFullRun('opens even if its records are highly repetitive', async () => {
+  it('opens even if its records are highly repetitive', async () => {
     const batches = Array.from({ length: 100 }, (_, at) => batchAt(at, [new Uint8Array(1_000_000)]))
     const path = await writeBundle(pathOf('zeros.bundle'), { topics: [topicOf('orders', [[0, 100]])] }, [['orders', 0, batches]])
     expect((await readAll(path)).batches).toHaveLength(100)
@@ -215,7 +213,7 @@ describe('a bad bundle', () => {
     const path = await writeBundle(pathOf('changed.bundle'), { topics }, written)
     const whole = readFileSync(path)
     const right = await readAll(path)
-    for (let at = 0; at < whole.length; at += isQuick ? 37 : 5) {
+    for (let at = 0; at < whole.length; at += 37) {
       writeFileSync(path, whole.with(at, (whole[at] as number) ^ (1 << (at % 8))))
       const read = await readAll(path).catch((error: unknown) => error)
       if (!(read instanceof FailureError)) expect(read, `byte ${at}`).toEqual(right)

@@ -13,7 +13,6 @@ import type { MetadataState } from '../../src-main/contract/views/metadata.ts'
 import type { TopicDetail } from '../../src-main/contract/views/topics.ts'
 import { freePortRun } from '../helpers/free-ports.ts'
 import { canListPorts, listeningPorts } from '../helpers/listening-ports.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { newDataFolder, removeDataFolder, type ServeProcess, startServe } from '../helpers/serve-process.ts'
 import { connectWorkbench, type WorkbenchCalls } from '../helpers/workbench-call.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
@@ -160,7 +159,7 @@ describe('the ports of a secured cluster', () => {
     ).toEqual(['admin', 'app', 'reporting'])
   })
 
-  itInFullRun('keep the sample shop going while they are opened and closed', async () => {
+  it('keep the sample shop going while they are opened and closed', async () => {
     const local = { connection: 'local' }
     const written = async () =>
       ((await bench.call('topics.detail', { ...local, topic: 'orders' })) as TopicDetail).partitions.reduce(

@@ -19,7 +19,6 @@ import { listImportJournals } from '../../src-main/settings/directories.ts'
 import { type ImportOptions, importSlice } from '../../src-main/transfer/slices/import/import-slice.ts'
 import { recoverImport } from '../../src-main/transfer/slices/import/recover-import.ts'
 import { registryClient, type RegistryClient } from '../../src-main/connections/registry/client.ts'
-import { itInFullRun } from '../helpers/long-test.ts'
 import { batchAt, codecs, longAgoMs, topicOf, writeBundle, type Written } from '../helpers/made-slice.ts'
 import { readAllRecords } from '../helpers/read-records.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
@@ -124,7 +123,7 @@ describe('a placed slice', () => {
     expect(await produce('slow')).toBe(5)
   })
 
-  itInFullRun('is on every replica, also after a crash', async () => {
+  it('is on every replica, also after a crash', async () => {
     const batches = [batchAt(900, ['first']), batchAt(3_000_000_000, ['far'])]
     await place({ topics: [topicOf('copies', [[900, 3_000_000_005]])] }, [['copies', 0, batches]])
     for (const brokerId of [1, 2, 3]) {
