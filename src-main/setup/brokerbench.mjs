@@ -6,15 +6,17 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describeMissingBuild } from './entries/missing-build.cjs'
 import { commandHelp, ownCommands } from './flags.mjs'
-import { areCommandsBuilt, ensureBuild, ensureDependencies, fail, projectFolder, requireNode } from './steps.mjs'
+import { areCommandsBuilt, ensureBuild, ensureDependencies, fail, printProgress, projectFolder, requireNode } from './steps.mjs'
 
 requireNode()
 const [command, ...args] = process.argv.slice(2)
-const isOurs = Object.hasOwn(ownCommands, command)
+const own = Object.entries(ownCommands).find(([name]) => name === command)?.[1]
+const isOurs = own !== undefined
+/** @param {string} word */
 const isHelp = word => word === '--help' || word === '-h'
 // What follows `--` belongs to the application of a scenario.
 if (isOurs && args.slice(0, [...args, '--'].indexOf('--')).some(isHelp)) {
-  process.stdout.write(commandHelp(ownCommands[command]))
+  process.stdout.write(commandHelp(own))
   process.exit(0)
 }
 if (command === '--version' || command === '-v') {
@@ -22,11 +24,10 @@ if (command === '--version' || command === '-v') {
   process.exit(0)
 }
 
-const say = text => process.stderr.write(`Brokerbench: ${text}\n`)
 const needsBroker = isOurs || command === 'storage' || command === 'server-start'
 if (needsBroker || !areCommandsBuilt()) {
-  ensureDependencies(say)
-  ensureBuild(say)
+  ensureDependencies(printProgress)
+  ensureBuild(printProgress)
 }
 const missingBuild = describeMissingBuild()
 if (missingBuild !== undefined) fail(missingBuild)

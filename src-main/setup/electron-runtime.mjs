@@ -5,14 +5,21 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { projectFolder } from './steps.mjs'
 
+/** @import { Say } from './steps.mjs' */
+/** @typedef {{ path: string, reason?: undefined } | { path?: undefined, reason: string, isInstalled?: boolean }} Runtime */
+
 const cacheFile = join(projectFolder, 'node_modules', '.brokerbench-electron.json')
 const downloadTimeoutMs = 300_000
-const executableName = { darwin: 'Electron.app/Contents/MacOS/Electron', win32: 'electron.exe' }[process.platform] ?? 'electron'
+/** @type {Partial<Record<NodeJS.Platform, string>>} */
+const executableNames = { darwin: 'Electron.app/Contents/MacOS/Electron', win32: 'electron.exe' }
+const executableName = executableNames[process.platform] ?? 'electron'
 const ownExecutable = join(projectFolder, 'node_modules', 'electron', 'dist', executableName)
 
 /**
  * Returns the `{ path }` of an executable that runs here, or a `{ reason }`, with `isInstalled` if one exists but does not start. Only
  * `ELECTRON_OVERRIDE_DIST_PATH` can name a runtime outside the project.
+ * @param {{ say: Say, again?: boolean }} options
+ * @returns {Runtime}
  */
 export function findElectron({ say, again = false }) {
   const override = process.env.ELECTRON_OVERRIDE_DIST_PATH
@@ -23,13 +30,18 @@ export function findElectron({ say, again = false }) {
   return writeCache(existsSync(ownExecutable) ? probe(ownExecutable) : { reason: 'the Electron runtime could not be downloaded' })
 }
 
+/** @param {Say} say */
 function download(say) {
   say('Downloading the Electron runtime (about 115 MB) …')
   const installer = join(projectFolder, 'node_modules', 'electron', 'install.js')
   spawnSync(process.execPath, [installer], { stdio: 'ignore', timeout: downloadTimeoutMs })
 }
 
-/** Runs the executable once, so that a missing system library is noticed before the window opens. */
+/**
+ * Runs the executable once, so that a missing system library is noticed before the window opens.
+ * @param {string} path
+ * @returns {Runtime}
+ */
 function probe(path) {
   if (!existsSync(path)) return { reason: `there is no Electron runtime at ${path}` }
   const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' }
@@ -39,6 +51,7 @@ function probe(path) {
   return { reason: `the Electron runtime does not start: ${detail}`, isInstalled: true }
 }
 
+/** @returns {Runtime | undefined} */
 function readCache() {
   try {
     return JSON.parse(readFileSync(cacheFile, 'utf8'))
@@ -47,6 +60,7 @@ function readCache() {
   }
 }
 
+/** @param {Runtime} result */
 function writeCache(result) {
   writeFileSync(cacheFile, JSON.stringify(result))
   return result

@@ -2,12 +2,11 @@
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ensureBuild, fail, isCheckout, projectFolder } from './steps.mjs'
+import { ensureBuild, fail, isCheckout, printProgress, projectFolder } from './steps.mjs'
 
-const say = text => process.stderr.write(`Brokerbench: ${text}\n`)
 // After `npm ci` in a checkout, `npm start` and `npm test` build what they need.
 if (isCheckout && process.env.npm_command !== 'ci') {
-  ensureBuild(say)
+  ensureBuild(printProgress)
   writeTypes()
 }
 
@@ -29,19 +28,20 @@ function writeTypes() {
   rmSync(all, { recursive: true })
 }
 
+/** @param {string} folder */
 function compile(folder) {
   const compiler = join(projectFolder, 'node_modules', 'typescript', 'bin', 'tsc')
-  const options = { cwd: projectFolder, stdio: ['ignore', 2, 2] }
   // `npm run typecheck` checks these sources. The declarations are the same without a second check.
-  const { status } = spawnSync(
-    process.execPath,
-    [compiler, '-p', join(folder, 'tsconfig.declarations.json'), '--noCheck'],
-    options,
-  )
+  const args = [compiler, '-p', join(folder, 'tsconfig.declarations.json'), '--noCheck']
+  const { status } = spawnSync(process.execPath, args, { cwd: projectFolder, stdio: ['ignore', 2, 2] })
   if (status !== 0) fail(`The type declarations of ${folder} could not be written; see the message above.`)
 }
 
-/** The declaration file and all those that it imports, directly or indirectly. */
+/**
+ * The declaration file and all those that it imports, directly or indirectly.
+ * @param {string} entry
+ * @param {string} folder
+ */
 function declarationsFrom(entry, folder) {
   const found = new Set([entry])
   for (const file of found) {

@@ -8,7 +8,13 @@ const pollIntervalMs = 100
 /** Far longer than an installation takes. It ends the wait if an unrelated process has been given a dead owner's id. */
 const lockTimeoutMs = 20 * 60_000
 
-/** Runs `work` while holding the lock at `path`. Calls `onWait` once, with the owner's process id, if it has to wait. */
+/**
+ * Runs `work` while holding the lock at `path`. Calls `onWait` once, with the owner's process id, if it has to wait.
+ * @template T
+ * @param {string} path
+ * @param {(pid: number) => void} onWait
+ * @param {() => T} work
+ */
 export function withLock(path, onWait, work) {
   acquire(path, onWait)
   try {
@@ -18,6 +24,10 @@ export function withLock(path, onWait, work) {
   }
 }
 
+/**
+ * @param {string} path
+ * @param {(pid: number) => void} onWait
+ */
 function acquire(path, onWait) {
   const deadline = Date.now() + lockTimeoutMs
   let hasWaited = false
@@ -35,6 +45,7 @@ function acquire(path, onWait) {
   }
 }
 
+/** @param {string} path */
 function tryAcquire(path) {
   const candidate = `${path}.${process.pid}`
   mkdirSync(candidate, { recursive: true })
@@ -45,11 +56,15 @@ function tryAcquire(path) {
   } catch (error) {
     rmSync(candidate, { recursive: true })
     // Windows reports an existing target as EPERM.
-    if (['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(error.code)) return false
+    if (['ENOTEMPTY', 'EEXIST', 'EPERM'].includes(readErrorCode(error))) return false
     throw error
   }
 }
 
+/**
+ * @param {string} path
+ * @param {number | undefined} owner
+ */
 function release(path, owner) {
   if (owner !== undefined) rmSync(join(path, String(owner)), { force: true })
   try {
@@ -59,6 +74,7 @@ function release(path, owner) {
   }
 }
 
+/** @param {string} path */
 function readOwner(path) {
   try {
     return readdirSync(path).map(Number).find(Number.isInteger)
@@ -67,11 +83,17 @@ function readOwner(path) {
   }
 }
 
+/** @param {number} pid */
 function isRunning(pid) {
   try {
     process.kill(pid, 0)
     return true
   } catch (error) {
-    return error.code === 'EPERM'
+    return readErrorCode(error) === 'EPERM'
   }
+}
+
+/** @param {unknown} error */
+function readErrorCode(error) {
+  return /** @type {NodeJS.ErrnoException} */ (error).code ?? ''
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { findElectron } from './electron-runtime.mjs'
 import { commandHelp, serverOnlyFlags, startCommand, startScriptFlags } from './flags.mjs'
-import { ensureBuild, ensureDependencies, projectFolder, requireNode } from './steps.mjs'
+import { ensureBuild, ensureDependencies, printProgress, projectFolder, requireNode } from './steps.mjs'
 
 const parentPollMs = 500
 
@@ -18,31 +18,33 @@ if (given.includes('--help') || given.includes('-h')) {
   process.exit(0)
 }
 
-const say = text => process.stderr.write(`Brokerbench: ${text}\n`)
-ensureDependencies(text => say(`[1/3] ${text}`))
-ensureBuild(text => say(`[2/3] ${text}`))
+ensureDependencies(text => printProgress(`[1/3] ${text}`))
+ensureBuild(text => printProgress(`[2/3] ${text}`))
 const electron = windowRuntime()
-if (electron.path) openWindow(electron.path)
+if (electron.path !== undefined) openWindow(electron.path)
 else serveForBrowser(electron.reason)
 
+/** @returns {import('./electron-runtime.mjs').Runtime} */
 function windowRuntime() {
   const names = given.map(argument => argument.split('=')[0])
   const withoutWindow = ['browser', ...serverOnlyFlags].find(name => names.includes(`--${name}`))
   if (withoutWindow !== undefined) return { reason: `--${withoutWindow} was given` }
   const isLinux = process.platform === 'linux'
   if (isLinux && !process.env.DISPLAY && !process.env.WAYLAND_DISPLAY) return { reason: 'no display was found' }
-  return findElectron({ say: text => say(`[3/3] ${text}`), again: given.includes('--setup') })
+  return findElectron({ say: text => printProgress(`[3/3] ${text}`), again: given.includes('--setup') })
 }
 
+/** @param {string} electronPath */
 function openWindow(electronPath) {
   const args = [projectFolder, ...forwarded]
   if (process.platform === 'linux' && process.getuid?.() === 0) {
-    say("running as root, so the window opens without Chromium's sandbox.")
+    printProgress("running as root, so the window opens without Chromium's sandbox.")
     args.unshift('--no-sandbox')
   }
   follow(spawn(electronPath, args, { cwd: projectFolder, stdio: ['ignore', 'inherit', 'inherit'] }))
 }
 
+/** @param {string} reason */
 function serveForBrowser(reason) {
   const entry = join(projectFolder, 'out', 'main', 'serve.js')
   const child = spawn(process.execPath, [entry, '--registry', ...forwarded], {
@@ -52,7 +54,7 @@ function serveForBrowser(reason) {
   createInterface({ input: child.stdout }).on('line', line => {
     process.stdout.write(`${line}\n`)
     const address = /^ready .*workbench=(http\S+)/.exec(line)?.[1]
-    if (address) say(`no window (${reason}). Open ${address} in your browser.`)
+    if (address) printProgress(`no window (${reason}). Open ${address} in your browser.`)
   })
   follow(child)
 }
@@ -60,15 +62,16 @@ function serveForBrowser(reason) {
 /**
  * Exits when the app exits. Stops the app when this process gets a signal, or when npm exits, because npm's shell does not forward
  * signals.
+ * @param {import('node:child_process').ChildProcess} child
  */
 function follow(child) {
   const parent = process.ppid
   if (process.env.npm_lifecycle_event === 'start')
     setInterval(() => process.ppid !== parent && child.kill('SIGTERM'), parentPollMs).unref()
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'])
+  for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
     process.on(signal, () => child.kill(signal === 'SIGHUP' ? 'SIGTERM' : signal))
   child.on('error', error => {
-    say(`could not start: ${error.message}`)
+    printProgress(`could not start: ${error.message}`)
     process.exit(1)
   })
   child.on('exit', (code, signal) => process.exit(code ?? (signal === 'SIGINT' || signal === 'SIGTERM' ? 0 : 1)))

@@ -8,11 +8,13 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { withLock } from './setup-lock.mjs'
 
+/** @typedef {(text: string) => void} Say Reports progress to the user. */
+
 export const projectFolder = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 /** A checkout has the sources and can build; an installed package has only the build. */
 export const isCheckout = existsSync(join(projectFolder, 'electron.config.ts'))
 
-const nodeVersionMin = [20, 19]
+const nodeVersionMin = { major: 20, minor: 19 }
 const dependencyStamp = join(projectFolder, 'node_modules', '.brokerbench-dependencies')
 const buildStamp = join(projectFolder, 'out', '.build-stamp')
 /** Not in node_modules, which `npm ci` deletes. */
@@ -30,20 +32,32 @@ const commandInputs = ['src-main/cli', 'src-main/setup', 'broker-core/client', '
 
 /** Exits with an error message if this version of Node is too old. */
 export function requireNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number)
-  if (major > nodeVersionMin[0] || (major === nodeVersionMin[0] && minor >= nodeVersionMin[1])) return
-  fail(`Brokerbench needs Node ${nodeVersionMin.join('.')} or later; you have ${process.versions.node}.`)
+  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
+  if (major > nodeVersionMin.major || (major === nodeVersionMin.major && minor >= nodeVersionMin.minor)) return
+  fail(`Brokerbench needs Node ${nodeVersionMin.major}.${nodeVersionMin.minor} or later; you have ${process.versions.node}.`)
 }
 
+/** @type {Say} */
+export const printProgress = text => void process.stderr.write(`Brokerbench: ${text}\n`)
+
+/**
+ * @param {string} message
+ * @returns {never}
+ */
 export function fail(message) {
   process.stderr.write(`${message}\n`)
   process.exit(1)
 }
 
-/** Runs `npm ci` unless the installed packages match the lock file. */
+/**
+ * Runs `npm ci` unless the installed packages match the lock file.
+ * @param {Say} say
+ */
 export function ensureDependencies(say) {
   if (!isCheckout) return
-  const expected = hashOf(readFileSync(join(projectFolder, 'package-lock.json')))
+  const expected = createHash('sha256')
+    .update(readFileSync(join(projectFolder, 'package-lock.json')))
+    .digest('hex')
   updateStamp(dependencyStamp, expected, say, () => {
     say('Installing dependencies (npm ci; this can take a minute or two the first time) …')
     const npm = process.env.npm_execpath
@@ -56,7 +70,10 @@ export function ensureDependencies(say) {
   })
 }
 
-/** Builds the main process, the preload script and the renderer unless `out/` was built from the current sources. */
+/**
+ * Builds the main process, the preload script and the renderer unless `out/` was built from the current sources.
+ * @param {Say} say
+ */
 export function ensureBuild(say) {
   if (!isCheckout) return
   const checkedAt = new Date()
@@ -69,7 +86,10 @@ export function ensureBuild(say) {
   if (hasBuilt || !areCommandsBuilt()) markBuildChecked(checkedAt)
 }
 
-/** The stamp's time tells `areCommandsBuilt` when the sources last matched the build, so a file edited during the build counts as changed. */
+/**
+ * The stamp's time tells `areCommandsBuilt` when the sources last matched the build, so a file edited during the build counts as changed.
+ * @param {Date} time
+ */
 function markBuildChecked(time) {
   try {
     utimesSync(buildStamp, time, time)
@@ -78,9 +98,16 @@ function markBuildChecked(time) {
   }
 }
 
-/** Runs `step` and writes the stamp, unless the stamp already has the wanted content. Returns true if the step ran. */
+/**
+ * Runs `step` and writes the stamp, unless the stamp already has the wanted content. Returns true if the step ran.
+ * @param {string} stamp
+ * @param {string} expected
+ * @param {Say} say
+ * @param {() => void} step
+ */
 function updateStamp(stamp, expected, say, step) {
   if (readStamp(stamp) === expected) return false
+  /** @param {number} pid */
   const onWait = pid => say(`Waiting for process ${pid}, which is installing or building …`)
   try {
     return withLock(setupLock, onWait, () => {
@@ -92,10 +119,11 @@ function updateStamp(stamp, expected, say, step) {
       return true
     })
   } catch (error) {
-    return fail(error.message)
+    return fail(error instanceof Error ? error.message : String(error))
   }
 }
 
+/** @param {string} path */
 function readStamp(path) {
   try {
     return readFileSync(path, 'utf8')
@@ -104,6 +132,12 @@ function readStamp(path) {
   }
 }
 
+/**
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {string} failure
+ * @param {NodeJS.ProcessEnv} env
+ */
 function run(command, args, failure, env = {}) {
   const result = spawnSync(command, args, {
     cwd: projectFolder,
@@ -123,6 +157,7 @@ export function areCommandsBuilt() {
   if (!isCheckout) return true
   const builtAt = statSync(buildStamp, { throwIfNoEntry: false })?.mtimeMs
   if (builtAt === undefined) return false
+  /** @type {(path: string) => boolean} */
   const isOlder = path => {
     const entry = statSync(path, { throwIfNoEntry: false })
     if (entry === undefined || entry.ctimeMs >= builtAt) return false
@@ -143,6 +178,10 @@ function hashOfSources() {
   return hash.digest('hex')
 }
 
+/**
+ * @param {string} path
+ * @returns {string[]}
+ */
 function filesBelow(path) {
   if (!existsSync(path)) return []
   if (!statSync(path).isDirectory()) return [path]
@@ -150,5 +189,3 @@ function filesBelow(path) {
     .sort()
     .flatMap(name => filesBelow(join(path, name)))
 }
-
-const hashOf = bytes => createHash('sha256').update(bytes).digest('hex')
