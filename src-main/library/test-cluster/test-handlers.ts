@@ -1,4 +1,6 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { nodeClock } from '../../../broker-core/kafka/env/node/clock.ts'
+import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
 import type { RunningApp } from '../../app/running-app.ts'
 import { bridgeTo, type CallContext, type HandlersOf } from '../../base/calls/handlers.ts'
 import { refused } from '../../base/failures.ts'
@@ -25,7 +27,12 @@ export function testHandlers({ app, host, state, exit }: HandlerParts): Handlers
   const bridge = bridgeTo(app.api.dispatcher('library'), 'test-cluster')
   const findings = async () => (await bridge.call('findings.all', { connection: 'local' })).map(toPublicFinding)
   const wait = <Result>({ signal }: CallContext, run: (context: WaitContext) => Promise<Result>) =>
-    state.untilReset(signal, either => state.withClient(client => run({ client, host, findings, signal: either })))
+    state.untilReset(signal, either =>
+      state.withClient(async client => {
+        const cluster = (await import('./cluster-reader.ts')).createClusterReader(client, host)
+        return await run({ cluster, clock: nodeClock, timers: nodeTimers, findings, signal: either })
+      }),
+    )
   const change = (run: (client: KafkaClient) => Promise<unknown>) => state.withClient(run).then(() => null)
   return {
     'testCluster.reset': ({ restartOffsets, topics }) =>

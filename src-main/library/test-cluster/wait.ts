@@ -1,19 +1,18 @@
-import { setTimeout as sleep } from 'node:timers/promises'
-import { orCancelled } from '../../../broker-core/client/cancel.ts'
+import { orCancelled, pause } from '../../../broker-core/client/cancel.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
-import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { Clock, Timers } from '../../../broker-core/kafka/env/clock.ts'
 import { cancelled, reasonOf } from '../../base/failures.ts'
-import { resultWithin } from '../../base/thread-rpc.ts'
 import { FailureError } from '../../contract/failure.ts'
 import { formatFinding } from '../../contract/text/findings-text.ts'
 import { formatDuration } from '../../contract/text/numbers.ts'
 import { withoutControls } from '../../contract/text/shell-text.ts'
 import type { PublicFinding } from '../../contract/views/findings.ts'
-import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
+import type { ClusterReader } from './cluster-reader.ts'
 
 export interface WaitContext {
-  readonly client: KafkaClient
-  readonly host: Pick<ClusterHost, 'view' | 'traffic' | 'faults'>
+  readonly cluster: ClusterReader
+  readonly clock: Clock
+  readonly timers: Timers
   /** Aborts when the caller disconnects, or when the cluster is reset, restored or stopped. */
   readonly signal: AbortSignal
   findings(): Promise<readonly PublicFinding[]>
@@ -38,19 +37,24 @@ const findingsMax = 3
 
 /** Polls the brokers until the condition holds. Throws TIMEOUT with the last state and the relevant findings, or CANCELLED. */
 export async function waitUntil<Result>(context: WaitContext, condition: Condition<Result>): Promise<Result> {
-  const deadlineMs = performance.now() + condition.timeoutMs
+  const { clock, timers } = context
+  const deadlineMs = clock.monotonicMs() + condition.timeoutMs
   for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, pauseMaxMs)) {
-    const check = await checkOnce(context.signal, condition, Math.max(checkMinMs, deadlineMs - performance.now()))
+    const check = await checkOnce(context, condition, Math.max(checkMinMs, deadlineMs - clock.monotonicMs()))
     if ('result' in check) return check.result
-    if (performance.now() >= deadlineMs) throw await explainTimeout(context, condition, check.state)
-    await sleep(pauseMs)
+    if (clock.monotonicMs() >= deadlineMs) throw await explainTimeout(context, condition, check.state)
+    await pause(timers, pauseMs)
   }
 }
 
-async function checkOnce<Result>(caller: AbortSignal, { check }: Condition<Result>, timeoutMs: number): Promise<Check<Result>> {
+async function checkOnce<Result>(
+  { signal: caller, timers }: WaitContext,
+  { check }: Condition<Result>,
+  timeoutMs: number,
+): Promise<Check<Result>> {
   const ended = new AbortController()
   const abort = () => ended.abort()
-  const timer = setTimeout(abort, timeoutMs)
+  const cancelTimer = timers.after(timeoutMs, abort)
   caller.addEventListener('abort', abort)
   try {
     caller.throwIfAborted()
@@ -64,25 +68,25 @@ async function checkOnce<Result>(caller: AbortSignal, { check }: Condition<Resul
     // The test may be restarting a broker.
     return { state: ended.signal.aborted ? 'The cluster did not respond.' : `The cluster could not be read: ${reasonOf(error)}.` }
   } finally {
-    clearTimeout(timer)
+    cancelTimer()
     caller.removeEventListener('abort', abort)
   }
 }
 
 async function explainTimeout(
-  { host, findings }: WaitContext,
+  { cluster, timers, findings }: WaitContext,
   { describe, timeoutMs, isRelevant }: Condition<unknown>,
   state: string | (() => Promise<string>),
 ): Promise<FailureError> {
   const [found = 'The cluster did not respond.', all] = await Promise.all([
-    typeof state === 'string' ? state : resultWithin(explanationTimeoutMs, state()),
-    resultWithin(explanationTimeoutMs, findings()),
+    typeof state === 'string' ? state : readExplanation(timers, state()),
+    readExplanation(timers, findings()),
   ])
-  const down = host.view.value.brokers.filter(it => it.state !== 'running')
+  const down = cluster.listBrokers().filter(it => it.state !== 'running')
   const lines = [
     `Timed out after ${formatDuration(timeoutMs)} waiting for ${describe()}. ${found}`,
     ...down.map(it => `Broker ${it.brokerId} is not running.`),
-    ...host.faults.list().flatMap(it => (it.ended === null ? [`Active fault: ${it.sentence}`] : [])),
+    ...cluster.describeActiveFaults().map(it => `Active fault: ${it}`),
     ...(all === undefined ? ['The findings could not be read.'] : []),
   ]
   // A problem elsewhere can be the cause too, such as the stuck consumer that should have produced the records.
@@ -91,6 +95,14 @@ async function explainTimeout(
     '\n',
   )
   return new FailureError({ code: 'TIMEOUT', message: message.trimEnd() })
+}
+
+/** Resolves with undefined if the read fails or hangs, because the timeout must be reported anyway. */
+function readExplanation<Part>(timers: Timers, read: Promise<Part>): Promise<Part | undefined> {
+  return new Promise(resolve => {
+    const giveUp = () => resolve(undefined)
+    void read.then(resolve, giveUp).finally(timers.after(explanationTimeoutMs, giveUp))
+  })
 }
 
 /** A timeout is explained in a terminal, which has room for more names than a headline. */
