@@ -112,7 +112,9 @@ describe('waitForConsumed', () => {
     [10, /orders-9 [^;]*$/],
     [12, /orders-9 [^;]*; 2 more partitions have a lag\.$/],
   ])('lists ten of %i partitions with a lag', async (count, ending) => {
-    expect(await readTimeout(waitUntilConsumed(createCluster(Array<Entry[]>(count).fill(['record']))))).toMatch(ending)
+    expect(await readTimeout(waitUntilConsumed(createCluster(Array.from({ length: count }, (): Entry[] => ['record']))))).toMatch(
+      ending,
+    )
   })
 
   it('covers the topics that are subscribed to, assigned or committed, unless the caller names them', async () => {

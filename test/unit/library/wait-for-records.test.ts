@@ -145,7 +145,7 @@ it('keeps binary data, nulls and empty values apart', async () => {
 
 it.each<[string, Entry[], string]>([
   ['a damaged record', ['record', { damage: { lastOffset: 1, reason: 'bad checksum' } }], 'damaged at offset 1: bad checksum'],
-  ['more than 32 MB', Array<Entry>(33).fill({ value: new Uint8Array(2 ** 20) }), 'read it with a consumer'],
+  ['more than 32 MB', Array.from({ length: 33 }, () => ({ value: new Uint8Array(2 ** 20) })), 'read it with a consumer'],
 ])('rejects %s without waiting', async (_, log, message) => {
   const cluster = new FakeCluster({ orders: [log] })
   await expect(wait(cluster, 1)).rejects.toMatchObject({
