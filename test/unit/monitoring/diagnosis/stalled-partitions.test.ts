@@ -1,0 +1,55 @@
+import { expect, it } from 'vitest'
+import type {
+  GroupContext,
+  MemberContext,
+  PartitionState,
+} from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import { findStalledPartitions } from '../../../../src-main/monitoring/diagnosis/groups/stalled-partitions.ts'
+
+const nowMs = 10_000_000
+
+interface Situation {
+  /** Undefined if the commit interval is unknown. */
+  readonly intervalMs?: number
+  readonly partition?: object
+  /** Overrides the position of a member that has just fetched the waiting records once. */
+  readonly fetched?: object
+}
+
+function isStalled({ intervalMs, partition, fetched }: Situation, stalledMs: number): boolean {
+  const state = { committed: 100, nextOffset: 100, waiting: 50, stalledMs, ...partition } as PartitionState
+  const position = () => ({ offset: 100, deliveries: 1, requestedMs: nowMs, ...fetched })
+  const member = {
+    partitions: [state],
+    commitIntervalMs: intervalMs ?? null,
+    isCommitIntervalKnown: intervalMs !== undefined,
+    activity: fetched && { position },
+  }
+  return findStalledPartitions({ nowMs } as GroupContext, member as unknown as MemberContext).length > 0
+}
+
+const stopped = { requestedMs: nowMs - 15_000 }
+
+it.each<[string, number, Situation]>([
+  ['commits often', 15_000, { intervalMs: 1_000 }],
+  ['may miss one commit', 65_000, { intervalMs: 30_000 }],
+  ['has an unknown commit interval', 150_000, {}],
+  ['still fetches', 150_000, { fetched: { requestedMs: nowMs - 14_999 } }],
+  ['has stopped fetching', 30_000, { fetched: stopped }],
+  ['commits often, and has stopped fetching', 15_000, { intervalMs: 1_000, fetched: stopped }],
+  ['commits rarely, and has stopped fetching', 120_000, { intervalMs: 60_000, fetched: stopped }],
+  ['has never committed, and has stopped fetching', 30_000, { partition: { committed: null }, fetched: stopped }],
+  ['keeps fetching the same records', 15_000, { partition: { committed: null }, fetched: { deliveries: 4 } }],
+  ['has fetched the same records three times', 150_000, { fetched: { deliveries: 3 } }],
+  ['keeps fetching later records', 150_000, { fetched: { deliveries: 4, offset: 120 } }],
+])('a member that %s is stalled after %i ms', (_, thresholdMs, situation) => {
+  expect([isStalled(situation, thresholdMs - 1), isStalled(situation, thresholdMs)]).toEqual([false, true])
+})
+
+it.each<[string, Situation]>([
+  ['waits for an open transaction', { partition: { heldBy: { producerId: 7 } } }],
+  ['keeps fetching without ever committing', { partition: { committed: null }, fetched: {} }],
+  ['is working off a backlog', { intervalMs: 1_000, partition: { progress: { workedOffMs: nowMs - 14_999 } } }],
+])('a member that %s is not stalled', (_, situation) => {
+  expect(isStalled(situation, 3_600_000)).toBe(false)
+})
