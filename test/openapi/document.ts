@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import { z } from 'zod'
+import { version } from '../helpers/version.ts'
 import { statusCodes } from '../../src-main/api/control/http-api.ts'
 import type { Operation } from '../../src-main/contract/calls/common.ts'
 import { contract } from '../../src-main/contract/contract.ts'
@@ -49,7 +50,7 @@ export function generateOpenApi(): string {
   const statuses = Object.entries(statusCodes).map(([code, status]) => `${code} ${status}`)
   const document = {
     openapi: '3.1.0',
-    info: { title: 'Brokerbench', version: '1', description: 'Controls a Kafka cluster for tests.' },
+    info: { title: 'Brokerbench', version, description: 'Controls a Kafka cluster for tests.' },
     servers: [
       { url: 'http://127.0.0.1:{port}/api', variables: { port: { default: '9090', description: 'From the ready line.' } } },
     ],

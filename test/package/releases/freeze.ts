@@ -57,6 +57,7 @@ async function describe(release: Installation, work: string, target: string): Pr
   const commands = { ...own, ...(hasKafkaCommands ? await kafkaCommandWords(release) : {}) }
   const { contract } = await source<{ contract: Contract }>(join(folder, 'src-main', 'contract', 'contract.ts'))
   return {
+    manifest: { version: (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Frozen['manifest']).version },
     examples: examplesIn(folder, 'ts'),
     'test-files': readFiles(join(folder, 'test', 'package', 'examples')),
     types: await archiveTypes(folder, target),

@@ -30,6 +30,7 @@ export interface Frozen {
   readonly contract: Readonly<Record<string, JsonSchema>>
   /** What it read from `data.tar.gz`: records, offsets, settings, connections, schemas and names of properties. */
   readonly stored: Readonly<Record<string, unknown>>
+  readonly manifest: { readonly version: string }
   readonly commit?: { readonly timeMs: number }
   /** What it read after restoring the snapshot in `data.tar.gz`. */
   readonly snapshot?: Readonly<Record<string, unknown>>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { z } from 'zod'
-import { inputSchema } from './interfaces.ts'
-import { narrowings } from './narrowings.ts'
+import { inputSchema } from '../../package/releases/interfaces.ts'
+import { narrowings } from '../../package/releases/narrowings.ts'
 
 const text = z.string()
 const kinds = (limit: number) =>
