@@ -1,8 +1,28 @@
-import { defineConfig } from '@playwright/test'
+import { defineConfig, type Project } from '@playwright/test'
+
+const chromium: NonNullable<Project['use']> = {
+  browserName: 'chromium',
+  viewport: { width: 1440, height: 900 },
+  // Every transition is drawn without a graphics card, and a click waits for its end.
+  reducedMotion: 'reduce',
+  screenshot: 'only-on-failure',
+  actionTimeout: 60_000,
+  launchOptions: {
+    ...(process.env.CHROME_PATH === undefined ? {} : { executablePath: process.env.CHROME_PATH }),
+    args: [
+      ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--disable-sync',
+      '--disable-gpu',
+      '--disable-gpu-rasterization',
+    ],
+  },
+}
 
 /**
- * One worker with a cluster for all its files, so that they always run in the same order, and no second window takes the keyboard focus.
- * The timeouts are only for tests that hang, because other suites run at the same time.
+ * One worker, so that no second window takes the keyboard focus. The timeouts are only for tests that hang, because other suites run at the
+ * same time.
  */
 export default defineConfig({
   testDir: '.',
@@ -12,30 +32,8 @@ export default defineConfig({
   expect: { timeout: 45_000 },
   reporter: 'line',
   projects: [
-    {
-      name: 'browser',
-      outputDir: '../../test-results/browser',
-      testMatch: 'browser/**/*.spec.ts',
-      use: {
-        browserName: 'chromium',
-        viewport: { width: 1440, height: 900 },
-        // Every transition is drawn without a graphics card, and a click waits for its end.
-        reducedMotion: 'reduce',
-        screenshot: 'only-on-failure',
-        actionTimeout: 60_000,
-        launchOptions: {
-          ...(process.env.CHROME_PATH === undefined ? {} : { executablePath: process.env.CHROME_PATH }),
-          args: [
-            ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
-            '--disable-background-networking',
-            '--disable-component-update',
-            '--disable-sync',
-            '--disable-gpu',
-            '--disable-gpu-rasterization',
-          ],
-        },
-      },
-    },
+    { name: 'smoke', outputDir: '../../test-results/smoke', testMatch: 'smoke/**/*.spec.ts', use: chromium },
+    { name: 'browser', outputDir: '../../test-results/browser', testMatch: 'browser/**/*.spec.ts', use: chromium },
     { name: 'window', outputDir: '../../test-results/window', testMatch: 'window/**/*.spec.ts' },
   ],
 })
