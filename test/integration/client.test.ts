@@ -204,7 +204,7 @@ describe(`the client on ${foreign ?? 'our cluster'}`, () => {
     await expect(first.send({ topic, partition: 0, key: null, value: text('late') })).rejects.toMatchObject({
       code: expect.stringMatching(/PRODUCER_FENCED|INVALID_PRODUCER_EPOCH/),
     })
-    expect(() => first.beginTransaction()).toThrow()
+    expect(() => first.beginTransaction()).toThrow(/can only be aborted|newer producer/)
     await second.commitTransaction()
     await Promise.all([first.close(), second.close()])
   })

@@ -53,7 +53,7 @@ describe('the connections to the other voters', () => {
     const voter = await startVoter()
     const peers = peersOf([await freePortRun(1), voter.port])
     open.push(voter)
-    await expect(peers.vote(1, ballot)).rejects.toThrow()
+    await expect(peers.vote(1, ballot)).rejects.toThrow('ECONNREFUSED')
     await peers.fetchSnapshot(1, part)
     await peers.vote(1, ballot)
     expect(voter.requestCount()).toBe(2)

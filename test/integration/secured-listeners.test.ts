@@ -79,6 +79,9 @@ const open = (kind: 'sasl' | 'ssl' | 'open', options: Partial<ConnectionOptions>
   openConnection({ host: '127.0.0.1', port: port(1, kind) }, { clientId: 'test', requestTimeoutMs: 10_000, ...options }, env)
 const trusting = () => ({ caPem: authority.certificatePem })
 
+/** The broker closes the connection without a TLS alert. The client notices that during its handshake or just after it. */
+const closedByBroker = /reset|closed/
+
 /** The first complaint of the brokers that contains this text. */
 const complaint = (part: string) => expect.poll(() => cluster.complaints.find(line => line.includes(part))).toBeDefined()
 
@@ -159,7 +162,8 @@ describe('a clear refusal, which leaves others alone:', () => {
     const expired = await newServerCertificate(authority, ['late'], Date.now() - 900 * dayMs)
     const early = await newServerCertificate(authority, ['early'], Date.now() + 9 * dayMs)
     const foreign = await newServerCertificate(await newAuthority(Date.now()), ['stranger'], Date.now())
-    for (const own of [expired, early, foreign]) await expect(open('ssl', { tls: { ...trusting(), ...own } })).rejects.toThrow()
+    for (const own of [expired, early, foreign])
+      await expect(open('ssl', { tls: { ...trusting(), ...own } })).rejects.toThrow(closedByBroker)
     await complaint("client's certificate CN=late expired on")
     await complaint("client's certificate CN=early is not valid before")
     await complaint("client's certificate CN=stranger is not trusted")
@@ -168,7 +172,7 @@ describe('a clear refusal, which leaves others alone:', () => {
 
   it('a certificate that no rule fits', async () => {
     const own = await newServerCertificate(authority, ['guest'], Date.now())
-    await expect(open('ssl', { tls: { ...trusting(), ...own } })).rejects.toThrow()
+    await expect(open('ssl', { tls: { ...trusting(), ...own } })).rejects.toThrow(closedByBroker)
     await complaint("no rule of ssl.principal.mapping.rules fits the client's certificate CN=guest")
   })
 

@@ -151,7 +151,7 @@ describe('records of a topic', () => {
     it('at a rate, until cancelled', async () => {
       const abort = new AbortController()
       const cancelled = run({ count: 1_000_000, ratePerSecond: 50 }, item => item.acked >= 10 && abort.abort(), abort.signal)
-      await expect(cancelled).rejects.toThrow()
+      await expect(cancelled).rejects.toThrow('cancelled')
       const { length } = await shown('read-committed')
       expect(length).toBeGreaterThanOrEqual(10)
       expect(length).toBeLessThan(1_000)
@@ -195,7 +195,7 @@ describe('records of a topic', () => {
         ({ state }) => state === 'waiting' && abort.abort(),
         abort.signal,
       )
-      await expect(waits).rejects.toThrow()
+      await expect(waits).rejects.toThrow('cancelled')
       await expect
         .poll(async () => (await shown('read-uncommitted')).map(row => row.transaction).filter(it => it !== null))
         .toEqual(Array.from({ length: 7 }, () => 'aborted'))

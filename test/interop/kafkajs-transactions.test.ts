@@ -55,7 +55,7 @@ describe('kafkajs transactions', () => {
     const kept = await successor.transaction()
     await kept.send({ topic: 'fenced', messages: [{ value: 'kept', partition: 0 }] })
     await kept.commit()
-    await expect(lost.commit()).rejects.toThrow()
+    await expect(lost.commit()).rejects.toThrow('old epoch')
     expect(await read(kafka.consumer({ groupId: 'survivors' }), 'fenced', 1)).toEqual(['kept'])
     await zombie.disconnect()
     await successor.disconnect()

@@ -95,7 +95,7 @@ describe.each(versions)('an agent that speaks the protocol of %s', (version, mod
     reading.catch(() => undefined)
     await expect.poll(fetches).toBeGreaterThan(before)
     cancelled.abort()
-    await expect(reading).rejects.toThrow()
+    await expect(reading).rejects.toThrow('aborted')
     await call('list_topics', {})
     const then = fetches()
     for (let count = 0; count < 20; count++) await call('list_topics', {})

@@ -27,7 +27,7 @@ test('shows the findings and requests of a client, opens one, and saves them', a
   await expect(wire.getByText('No requests yet')).toBeVisible()
 
   await send('a', 'b')
-  await expect(send('x'.repeat(2_000_000))).rejects.toThrow()
+  await expect(send('x'.repeat(2_000_000))).rejects.toThrow('larger than the max message size')
   await expect(wire.getByRole('row', { name: 'MESSAGE_TOO_LARGE' })).toBeVisible()
   await wire.getByRole('gridcell', { name: '2 records to wired-0' }).click()
   await expect(wire.getByRole('table', { name: 'Request' }).getByRole('row', { name: 'acks 1 00 01' })).toBeVisible()

@@ -80,7 +80,7 @@ it('finds what went wrong between and within real producers, and nothing in thei
   ])
   await transact(before).then(() => before.disconnect())
   for (const producer of [after, one, other]) await transact(producer)
-  await expect(transact(one)).rejects.toThrow()
+  await expect(transact(one)).rejects.toThrow('old epoch')
 
   await expectFound([
     'key-in-two-partitions app',

@@ -130,7 +130,7 @@ describe('transactions', () => {
       await producer.send(record('late'))
       await expect(producer.commitTransaction()).rejects.toMatchObject({ code: 'PRODUCER_FENCED', fatal: true })
       await expect(producer.abortTransaction()).rejects.toMatchObject({ code: 'PRODUCER_FENCED' })
-      expect(() => producer.beginTransaction()).toThrow()
+      expect(() => producer.beginTransaction()).toThrow('There is a newer producer')
     },
   )
 })

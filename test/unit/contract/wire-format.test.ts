@@ -51,7 +51,8 @@ describe('messages over the WebSocket', () => {
     expect(() => decodeMessage(frame(json.length, json, 2))).toThrow('blob longer than its frame')
     expect(() => decodeMessage(frame(json.length, json, 4))).toThrow('bytes left over')
     expect(() => decodeMessage(frame(4_000_000_000, json, 3))).toThrow('shorter than its length says')
-    expect(() => decodeMessage(frame(16, '{"a":{"$bytes":-1}}', 0))).toThrow()
+    const negative = '{"a":{"$bytes":-1}}'
+    expect(() => decodeMessage(frame(negative.length, negative, 0))).toThrow('bad blob length')
     expect(() => decodeMessage(Uint8Array.of(0, 0))).toThrow('too short')
   })
 })

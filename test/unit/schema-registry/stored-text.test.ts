@@ -23,10 +23,13 @@ const avro = JSON.parse(fixture('avro-rules.json')) as readonly (readonly [
 ])[]
 const rules = avro.map(([given, stored, normalized]) => ({ given, stored, normalized: normalized ?? stored }))
 
+/** The fixture has only Java's verdict, not our message. A TypeError or RangeError would be a bug instead of a rejection. */
+const rejection = expect.objectContaining({ name: expect.stringMatching(/^(Syntax)?Error$/) })
+
 /** Null means that Java's Avro 1.12.1 rejects the schema. */
 it.each(rules)('accepts the same Avro schemas as Java: $given', ({ given, stored, normalized }) => {
   const read = (isNormalized: boolean) => readSchema('AVRO', given, [], { isNew: true, isNormalized }).text
-  if (stored === null) expect(() => read(false)).toThrow()
+  if (stored === null) expect(() => read(false)).toThrow(rejection)
   else expect([read(false), read(true)]).toEqual([stored, normalized])
 })
 
@@ -41,19 +44,23 @@ it.each([
   expect(readSchema('JSON', given, []).text).toBe(stored)
 })
 
-it.each(['{"pattern":"("}', '{"title":5}', '{"required":true}', '{"uniqueItems":"x"}', '{"multipleOf":0}', '{"$id":5}'])(
-  'refuses the new JSON schema %s, but reads it if it is in use',
-  schema => {
-    expect(() => readSchema('JSON', schema, [], { isNew: true })).toThrow()
-    expect(readSchema('JSON', schema, []).text).toBe(schema)
-  },
-)
+it.each([
+  ['{"pattern":"("}', '"pattern" is not a regular expression'],
+  ['{"title":5}', '"title" must be a text'],
+  ['{"required":true}', '"required" must be a list'],
+  ['{"uniqueItems":"x"}', '"uniqueItems" must be true or false'],
+  ['{"multipleOf":0}', '"multipleOf" must not be 0'],
+  ['{"$id":5}', '"$id" must be a text'],
+])('rejects the new JSON schema %s, but reads it if it is in use', (schema, message) => {
+  expect(() => readSchema('JSON', schema, [], { isNew: true })).toThrow(message)
+  expect(readSchema('JSON', schema, []).text).toBe(schema)
+})
 
 it.each([
-  'syntax = "proto3"; message A { required string a = 1; }',
-  'syntax = "proto3"; message A { repeated map<string, string> a = 1; }',
-  'syntax = "proto3"; message A { oneof o { repeated string a = 1; } }',
-  'syntax = "proto3"; message A {} enum A { B = 0; }',
-])('rejects the new .proto file %s', schema => {
-  expect(() => readSchema('PROTOBUF', schema, [], { isNew: true })).toThrow()
+  ['message A { required string a = 1; }', 'A.a is required'],
+  ['message A { repeated map<string, string> a = 1; }', 'A.a is a map, which cannot be repeated'],
+  ['message A { oneof o { repeated string a = 1; } }', 'A.a is a choice of o, which cannot be repeated'],
+  ['message A {} enum A { B = 0; }', 'A is defined twice'],
+])('rejects the new .proto file %s', (definitions, message) => {
+  expect(() => readSchema('PROTOBUF', `syntax = "proto3"; ${definitions}`, [], { isNew: true })).toThrow(message)
 })

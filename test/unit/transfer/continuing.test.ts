@@ -160,7 +160,9 @@ describe('an import that fails halfway', () => {
     const path = fileWith(lines)
     const reports: TransferProgress[] = []
     const importing = { path, signal: new AbortController().signal, emit: (it: TransferProgress) => void reports.push(it) }
-    await expect(importRecords({ ...importing, client, request: { ...order, path } })).rejects.toThrow()
+    await expect(importRecords({ ...importing, client, request: { ...order, path } })).rejects.toThrow(
+      'is the first that may be missing',
+    )
     const other = await clusterWith({ atBatch: -1, isWritten: false }, 'other')
     const request = { ...order, path, continueFrom: reports.at(-1)?.position as ImportPosition }
     await expect(importRecords({ ...importing, client: other.client, request })).rejects.toThrow('but is now cluster other')
@@ -173,7 +175,9 @@ describe('an import that fails halfway', () => {
     const reports: TransferProgress[] = []
     const { signal } = new AbortController()
     const emit = (progress: TransferProgress) => void reports.push(progress)
-    await expect(importRecords({ client, request: { ...order, path }, path, signal, emit })).rejects.toThrow()
+    await expect(importRecords({ client, request: { ...order, path }, path, signal, emit })).rejects.toThrow(
+      'is the first that may be missing',
+    )
     const before = partitions.map(it => it.values.length)
     const continueFrom = reports.at(-1)?.position as ImportPosition
     for (const changed of [lines.with(1, lineOf(5)), lines.slice(0, 10)]) {

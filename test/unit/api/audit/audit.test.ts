@@ -86,7 +86,7 @@ describe('calls that change another cluster', () => {
     })
     const topics = ['x', 'y', 'z', 'last']
     expect(await bridge.call('topics.delete', { connection: 'p', topics })).toEqual([{ name: 'x', error: null, message: null }])
-    await expect(bridge.call('topics.empty', { connection: 'p', topic: 'x' })).rejects.toThrow()
+    await expect(bridge.call('topics.empty', { connection: 'p', topic: 'x' })).rejects.toThrow('Topic authorization failed')
     expect(recorded).toMatchObject([
       { call: 'topics.delete', target: 'topics x, y, z and last', outcome: 'done', connectionName: 'Prod', kafkaError: null },
       { call: 'topics.empty', outcome: 'failed', kafkaError: 'TOPIC_AUTHORIZATION_FAILED' },

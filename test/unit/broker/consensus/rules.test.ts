@@ -85,7 +85,7 @@ describe('moves between roles', () => {
       for (const to of roles) {
         const isListed = moves[from.kind].includes(to.kind)
         if (!isListed) expect(() => move(from, { ...to, epoch: 5 }, self)).toThrow('no move')
-        if (isListed) expect(() => move(from, { ...to, epoch: 3 }, self)).toThrow()
+        if (isListed) expect(() => move(from, { ...to, epoch: 3 }, self)).toThrow('epoch goes back from 4 to 3')
       }
     }
     expect(() => move({ ...unattached, voted: key(2) }, unattached, self)).toThrow('changed or forgotten')

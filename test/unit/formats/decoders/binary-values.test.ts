@@ -42,7 +42,17 @@ describe('CBOR as written by Python’s cbor2, and the examples of its specifica
     ['its own tag', 'd9d9f7 a10102', '{"1":2}'],
   ])('%s', (_, hex, text) => expect(shown('cbor', hex)).toBe(text))
 
-  it.each(['ff', '1c', '7f01ff', '5f6161ff', '7f7f6161ffff', '0102', 'a1', 'bf01ff', 'df00'])('rejects %s', hex => {
-    expect(() => shown('cbor', hex)).toThrow()
+  it.each([
+    ['ff', 'an unexpected break byte'],
+    ['bf01ff', 'an unexpected break byte'],
+    ['1c', 'no value can begin with the byte 1c'],
+    ['df00', 'no value can begin with the byte df'],
+    ['7f01ff', 'part of a string has the wrong type'],
+    ['5f6161ff', 'part of a string has the wrong type'],
+    ['7f7f6161ffff', 'part of a string has the wrong type'],
+    ['0102', 'follow the value'],
+    ['a1', 'claims 2 elements'],
+  ])('rejects %s', (hex, message) => {
+    expect(() => shown('cbor', hex)).toThrow(message)
   })
 })

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { WireFormatError } from '../../../../broker-core/kafka/base/bytes/wire-format-error.ts'
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,
@@ -56,7 +57,7 @@ describe("the consumer's embedded protocol", () => {
   it('incomplete bytes are refused', () => {
     const whole = bytesOf(...subscriptionHex)
     for (let length = 0; length < whole.length; length++) {
-      expect(() => decodeVersioned(consumerProtocolSubscription, whole.subarray(0, length))).toThrow()
+      expect(() => decodeVersioned(consumerProtocolSubscription, whole.subarray(0, length))).toThrow(WireFormatError)
     }
   })
 })

@@ -82,7 +82,7 @@ describe('frame splitter', () => {
   it('frames before an invalid one are returned', () => {
     const seen: Uint8Array[] = []
     const stream = joined([framed(Uint8Array.of(1)), sizeField(-1)])
-    expect(() => createFrameSplitter().push(stream, frame => seen.push(frame))).toThrow()
+    expect(() => createFrameSplitter().push(stream, frame => seen.push(frame))).toThrow('a frame of -1 bytes')
     expect(seen).toEqual([Uint8Array.of(1)])
   })
 

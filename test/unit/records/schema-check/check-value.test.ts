@@ -91,7 +91,7 @@ it('a Protobuf value by the schema that it was written with', () => {
 })
 
 it('rejects what is not a schema, and reports when a value was written with another type of schema', () => {
-  expect(() => createValueCheck(schemaOf('AVRO', '{'))).toThrow()
+  expect(() => createValueCheck(schemaOf('AVRO', '{'))).toThrow(SyntaxError)
   expect(createValueCheck(order())(schemaOf('JSON', {}), Uint8Array.of())).toMatchObject([
     { problem: 'it was written with a schema of the type JSON' },
   ])
