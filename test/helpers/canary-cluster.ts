@@ -1,8 +1,12 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
+import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
+import { openRecords } from '../../broker-core/kafka/records/record-reader.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
+import { openBundle } from '../../src-main/transfer/slices/bundle/open-bundle.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
 import { Canaries, canarySchemas, canaryShapes, createCanaryRecords } from './canary-records.ts'
 import { newDataFolder, removeDataFolder } from './serve-process.ts'
@@ -67,4 +71,28 @@ export async function startCanaryCluster(recordsPerTopic: number) {
       removeDataFolder(folder)
     },
   }
+}
+
+const decompress = (cluster: CanaryCluster, piece: Uint8Array): string[] =>
+  Array.from(batchesIn(piece), batch =>
+    Buffer.from(openRecords(batch, 0, cluster.client.env.compression).bytes).toString('latin1'),
+  )
+
+/** Takes a slice into an empty folder. `text` has the unpacked bundle, every other file in the folder, and all output. */
+export async function takeSlice(
+  cluster: CanaryCluster,
+  words: readonly string[],
+  environment: Readonly<Record<string, string>> = {},
+) {
+  const folder = mkdtempSync(join(cluster.folder, 'out-'))
+  const path = join(folder, 'slice.bundle')
+  const result = await cluster.command(['slice', '--out', path, ...words], environment)
+  const files = readdirSync(folder)
+  const parts = [result.stdout, result.stderr, ...files.map(name => readFileSync(join(folder, name), 'latin1'))]
+  const bundle = existsSync(path) ? await openBundle(path) : undefined
+  for (const { name, partitions } of bundle?.contents.topics ?? [])
+    for (const partition of partitions.keys())
+      for await (const piece of bundle?.batchesOf(name, partition) ?? []) parts.push(...decompress(cluster, piece))
+  await bundle?.close()
+  return { ...result, files, contents: bundle?.contents, text: [...parts, JSON.stringify(bundle?.contents)].join('\n') }
 }

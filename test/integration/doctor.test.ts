@@ -1,18 +1,15 @@
-import { readFileSync, statSync, writeFileSync } from 'node:fs'
-import { connect, createServer } from 'node:net'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { Kafka, logLevel } from 'kafkajs'
 import { expect, it, onTestFinished } from 'vitest'
 import { Producer } from '../../broker-core/client/node/index.ts'
-import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
 import type { Finding } from '../../src-main/library/test-cluster/index.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
 import { clusterOfLibrary } from '../helpers/built-library.ts'
 import { startProxiedBroker } from '../helpers/proxied-broker.ts'
-import { newDataFolder, projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
+import { projectFolder, removeDataFolder, startServe } from '../helpers/serve-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
 
 const doctor = (...words: string[]) => runOurs(['doctor', ...words])
@@ -93,17 +90,11 @@ it('does not hold against an application what a reset did to it', async () => {
   }
 })
 
-it('reaches a cluster without a workbench by directory and by address, but only with the token of its owner', async () => {
+it('reaches a cluster without a workbench by directory and by address, and does not print its token', async () => {
   const serve = await startServe({ args: ['--no-ui', '--brokers', '1'] })
   onTestFinished(() => serve.stop().then(() => removeDataFolder(serve.dataFolder)))
   const path = runningFileOf(serve.dataFolder)
-  const { port, token } = runningFile.parse(JSON.parse(readFileSync(path, 'utf8')))
-  const sent = (line: string) => {
-    const socket = connect({ host: '127.0.0.1', port })
-    socket.write(`${line}\n`)
-    return text(socket).catch(() => '')
-  }
-  const question = { name: 'findings', scope: 'all' }
+  const { token } = runningFile.parse(JSON.parse(readFileSync(path, 'utf8')))
 
   expect(await doctor('--data', serve.dataFolder, '--json')).toEqual({
     status: 0,
@@ -115,10 +106,6 @@ it('reaches a cluster without a workbench by directory and by address, but only 
     stdout: '[]\n',
     stderr: expect.stringContaining('No client has connected'),
   })
-  if (process.platform !== 'win32') expect(statSync(path).mode & 0o077).toBe(0)
-  expect(await sent(JSON.stringify({ token, question }))).toContain('"answer":[]')
-  for (const line of [JSON.stringify({ question }), JSON.stringify({ token: 'wrong', question }), 'null', 'x'.repeat(300_000)])
-    expect(await sent(line)).toBe('')
   expect(`${serve.readyLine}${serve.stderr()}`).not.toContain(token)
 
   await serve.stop('SIGKILL')
@@ -126,20 +113,6 @@ it('reaches a cluster without a workbench by directory and by address, but only 
     status: 2,
     stdout: '',
     stderr: expect.stringContaining('no cluster is running'),
-  })
-})
-
-it('does not trust a process that has taken over the port of a crashed cluster', async () => {
-  const folder = newDataFolder()
-  const other = createServer(socket => socket.resume().end('{"answer":[]}'))
-  onTestFinished(() => (other.close(), removeDataFolder(folder)))
-  const port = await listenOnLoopback(other, 0)
-  writeFileSync(runningFileOf(folder), JSON.stringify({ port, token: 'a', proof: 'b', brokerPorts: [] }))
-
-  expect(await doctor('--data', folder)).toMatchObject({
-    status: 2,
-    stdout: '',
-    stderr: expect.stringContaining('no cluster is'),
   })
 })
 

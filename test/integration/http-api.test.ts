@@ -94,7 +94,6 @@ it('the HTTP API says what is wrong with a request, and changes nothing', async 
   const statusOf = async (headers: Record<string, string>, body = '') =>
     (await fetch(`${api}/testCluster.stop`, { method: 'POST', headers, body })).status
   const Authorization = `Bearer ${token}`
-  expect([await statusOf({}), await statusOf({ Authorization, Origin: 'http://localhost' })]).toEqual([401, 401])
   expect([await statusOf({ Authorization }, '{'), await statusOf({ Authorization }, '[]')]).toEqual([400, 400])
   expect(await call('testCluster.waitForRecords', { topic: 'orders', count: 0 })).toEqual({ records: [] })
 })

@@ -120,7 +120,6 @@ describe('a log directory', () => {
     await expect(call('records.produce', { connection, topic, value: { encoding: 'text', text: 'x' } })).rejects.toThrow(
       /read-only/,
     )
-    await expect(call('connections.update', { connection, readOnly: false })).rejects.toThrow(/always read-only/)
     await call('topics.detail', { connection, topic })
     expect(filesIn(folder)).toEqual(before)
   })

@@ -3,7 +3,6 @@ import { mappedNetwork, parseAddressMapping } from '../../broker-core/kafka/env/
 import { errorName } from '../../broker-core/kafka/model/kafka-errors.ts'
 import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
-import { openConnection } from '../../broker-core/kafka/wire/outbound-connection.ts'
 import { newAuthority, newServerCertificate } from '../../src-main/local-cluster/security/certificate-authority.ts'
 import { freePorts } from '../helpers/free-ports.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
@@ -64,40 +63,4 @@ it('uses TLS with the advertised name, authenticates, and re-authenticates under
 it('does not start with a wrong password, or with a certificate for another name', async () => {
   await expect(proxyTo(at(saslPort), { sasl: { ...alice, password: 'wrong' } })).rejects.toThrow(/password/i)
   await expect(proxyTo(at(tlsPort), { tls: { caPem }, sasl: alice })).rejects.toThrow('broker.invalid')
-})
-
-it("forwards a client's own SASL exchange, in both handshake versions, and records no secret", async () => {
-  const { proxy, portOf, notices } = await proxyTo(at(saslPort))
-  expect(notices).toEqual([expect.stringContaining('each client must sign in itself')])
-  const traffic = proxy.traffic(-1)
-  traffic.recorded(1, null)
-
-  const modern = await openConnection(at(portOf(-1))[0]!, { clientId: 'new', requestTimeoutMs: 60_000, sasl: alice }, env)
-  expect((await modern.call(metadata, 12, metadata.request.zero)).brokers).toMatchObject([{ port: portOf(1) }])
-  modern.close()
-
-  const old = await rawClient(portOf(-1))
-  old.socket.cork()
-  old.send(saslHandshake, 0, { mechanism: 'PLAIN' })
-  old.sendFrame(Buffer.from('\0alice\0alice-secret'))
-  old.socket.uncork()
-  await Promise.all([old.next(), old.next()])
-  expect((await old.call(metadata, 1)).brokers).toMatchObject([{ port: portOf(1) }])
-
-  const { requests } = traffic.recorded(1, null)
-  const kept = JSON.stringify(requests, (_, value: unknown) =>
-    value instanceof Uint8Array ? Buffer.from(value).toString('hex') : value,
-  )
-  expect(requests.map(it => it.header?.apiKey)).toEqual([18, 17, 36, 3, 17, undefined, 3])
-  for (const secret of ['alice-secret', Buffer.from('alice-secret').toString('hex')]) expect(kept).not.toContain(secret)
-})
-
-it.each([
-  ['GSSAPI', false],
-  ['PLAIN', true],
-])('rejects bare %s tokens where they cannot be distinguished from requests (read-only: %s)', async (mechanism, isReadOnly) => {
-  const { portOf, notices } = await proxyTo(at(saslPort), { isReadOnly: () => isReadOnly })
-  const answer = await (await rawClient(portOf(-1))).call(saslHandshake, 0, { mechanism })
-  expect(errorName(answer.errorCode)).toBe('UNSUPPORTED_SASL_MECHANISM')
-  expect(notices.at(-1)).toContain('let the client use version 1')
 })

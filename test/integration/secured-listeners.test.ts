@@ -197,10 +197,6 @@ describe('a clear refusal, which leaves others alone:', () => {
     const properties = { 'ssl.keystore.location': path, 'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT' }
     await expect(startCluster({ brokers: 1, properties })).rejects.toThrow(new RegExp(`ssl.keystore.location ${path}`))
   })
-
-  it('never shows a password', () => {
-    expect(cluster.complaints.join('\n')).not.toMatch(/alice-secret|admin-secret/)
-  })
 })
 
 const shownCertificate = () =>

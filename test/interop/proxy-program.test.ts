@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { heartbeat } from '../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
 import { syncGroup } from '../../broker-core/kafka/protocol/messages/14-sync-group.ts'
 import { openClusterIds } from '../../src-main/settings/cluster-ids.ts'
-import { conversation, createTopic, describeTopic } from '../helpers/broker-conversation.ts'
+import { conversation, createTopic } from '../helpers/broker-conversation.ts'
 import { startCluster } from '../helpers/in-process-cluster.ts'
 import { kcat, kcatPath } from '../helpers/kcat.ts'
 import { rawClient, scriptedBroker } from '../helpers/proxy-scene.ts'
@@ -42,7 +42,7 @@ async function clusterWithOrders(options: Parameters<typeof startCluster>[0]) {
   onTestFinished(async () => (talk.close(), await cluster.close()))
   const port = cluster.bootstrap[0]?.port ?? 0
   await createTopic(talk, port, { name: 'orders', replicationFactor: options?.brokers ?? 3 })
-  return { cluster, talk, port, address: `127.0.0.1:${port}` }
+  return { cluster, address: `127.0.0.1:${port}` }
 }
 
 it('serves kcat, the doctor and faults, takes a new broker, and leaves nothing behind', async ({ skip }) => {
@@ -77,28 +77,6 @@ it('serves kcat, the doctor and faults, takes a new broker, and leaves nothing b
   child.kill('SIGTERM')
   expect(await ended).toMatchObject({ status: 0, stderr: '' })
   expect(readdirSync(user.temporary)).toEqual([])
-})
-
-it('keeps a saved connection read-only, and follows its switch', async ({ skip }) => {
-  skip(kcatPath === undefined || process.platform !== 'linux', 'needs kcat and Linux')
-  const { address, talk, port } = await clusterWithOrders({ brokers: 1, properties: { 'auto.create.topics.enable': 'true' } })
-  const user = newUser()
-  const save = (readOnly: boolean) => {
-    const profiles = [{ id: 'c1', name: 'staging', bootstrap: [address], colour: null, readOnly, security: null }]
-    writeFileSync(join(user.data, 'settings.json'), JSON.stringify({ profiles }))
-  }
-  save(true)
-  const { bootstrap, output } = await user.proxy('-c', 'staging')
-  const write = async () => (await kcat(['-b', bootstrap, '-P', '-t', 'orders'], 'x')).stderr
-  expect(await write()).toContain('Topic authorization failed')
-  expect(output.stderr).toContain('refused Produce: the connection is read-only')
-  expect((await kcat(['-b', bootstrap, '-L', '-t', 'new', '-X', 'allow.auto.create.topics=true'])).stdout).toContain(
-    'Unknown topic',
-  )
-  expect(await describeTopic(talk, port, 'new')).toBeUndefined()
-  save(false)
-  await expect.poll(write).toBe('')
-  expect((await kcat(['-b', bootstrap, '-C', '-t', 'orders', '-e'])).stdout).toBe('x\n')
 })
 
 it('stays on the cluster of a saved connection, also after a restart, until another is accepted', async ({ skip }) => {

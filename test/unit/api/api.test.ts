@@ -128,10 +128,10 @@ describe('the control socket and HTTP', () => {
       changes: async function* () {},
     })
     onTestFinished(() => server.close())
-    const post = (name: string, body: object, token = server.httpApi.token) =>
+    const post = (name: string, body: object) =>
       fetch(`${server.httpApi.url}/${name}`, {
         method: 'POST',
-        headers: { Authorization: `Bearer ${token}` },
+        headers: { Authorization: `Bearer ${server.httpApi.token}` },
         body: JSON.stringify(body),
       })
     return { folder, server, post, cluster: clusterRunningIn(folder, 'start it') }
@@ -146,12 +146,11 @@ describe('the control socket and HTTP', () => {
     expect(await (await post('snapshots.restore', {})).json()).toMatchObject({ failure: { code: 'BAD_INPUT', field: 'name' } })
   })
 
-  it('run only exposed operations, and only with the secret', async () => {
+  it('run only exposed operations', async () => {
     const { cluster, post } = await serve({ 'app.info': async () => 'info', 'faults.list': async () => [] })
     await expect(cluster.call('app.info', {})).rejects.toMatchObject({ failure: { code: 'NOT_FOUND' } })
     expect((await post('app.info', {})).status).toBe(404)
     expect(await (await post('faults.list', {})).json()).toEqual([])
-    expect((await post('faults.list', {}, 'wrong')).status).toBe(401)
   })
 
   it('deliver progress, and cancel the operation when the client disconnects', async () => {

@@ -46,6 +46,13 @@ describe('connections', () => {
     expect(profiles).toEqual([])
   })
 
+  it('keep a log directory read-only', () => {
+    const opened = { kind: 'directory', path: 'logs' } as const
+    const connections = openConnections({ settings, store, localBootstrap: '127.0.0.1:9092', opened })
+    expect(() => connections.update('opened', { readOnly: false })).toThrow('always read-only')
+    expect(() => connections.writable('opened')).toThrow('read-only')
+  })
+
   it('abort running writes to a cluster when it becomes read-only or is removed', () => {
     const connections = open()
     const { id } = connections.add({ ...foreign, readOnly: false }, null)

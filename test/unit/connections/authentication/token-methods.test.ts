@@ -67,6 +67,17 @@ describe("Strimzi's options", () => {
     expect(provider.requests).toHaveLength(1)
   })
 
+  it.each(['oauth.client.secret', 'oauth.refresh.token', 'oauth.client.assertion'])(
+    'hide the value of %s if the endpoint quotes it',
+    async option => {
+      const provider = await startIdentityProvider()
+      provider.respond = () => [400, { error: 'invalid_grant', error_description: 'a.canary.value was revoked' }]
+      await expect(tokenFor('kafka', strimzi(provider.origin, `${option}="a.canary.value"`))).rejects.toThrow(
+        '400: invalid_grant, [hidden] was revoked',
+      )
+    },
+  )
+
   it('are ignored if they belong to another service of an application that uses PLAIN', async () => {
     const text =
       'security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=zoe\nsasl.password=p\ngithub.oauth.client.secret=x'
