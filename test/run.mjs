@@ -1,7 +1,8 @@
 // `npm test` installs what is missing, runs the quick tier, and ends with the slowest files, with what failed or did not run, and with one
 // line of counts. `npm run test:extended` runs what it leaves out, apart from the suites that need a JVM or random seeds, and
 // `npm run test:full` runs everything. With CI=true or --strict, a suite that cannot run is a failure. `npm test -- unit protocol` runs only
-// these suites.
+// these suites, and `--list` prints their names as JSON, for a CI that gives each its own job.
+import { availableParallelism } from 'node:os'
 import { ensureBuild, ensureDependencies, fail, requireNode } from '../src-main/setup/steps.mjs'
 import { closingLines, countsLine } from './setup/outcomes.mjs'
 import { findRequirements } from './setup/find-requirements.mjs'
@@ -13,12 +14,15 @@ const startedAt = performance.now()
 const words = process.argv.slice(2)
 const tier = words.includes('--full') ? 'all' : words.includes('--extended') ? 'extended' : 'quick'
 const isStrict = words.includes('--strict') || process.env.CI === 'true'
-/** More than a small machine has cores, because suites often wait for their clusters. */
-const suitesAtOnce = 4
-process.env.BROKERBENCH_TEST_TIER = tier
+/** Each suite has one worker. With more workers than cores, the tests would create the load that makes them fail. */
+const suitesAtOnce = availableParallelism()
 
 requireNode()
 const wanted = chosenSuites(suitesByTier[tier])
+if (words.includes('--list')) {
+  say(JSON.stringify(listNames(wanted)))
+  process.exit(0)
+}
 ensureDependencies(say)
 // Downloads mostly wait for the network, so they overlap with the build and the first suites.
 const requirements = findRequirements([...new Set(wanted.flatMap(suite => suite.needs))])
@@ -39,9 +43,16 @@ process.stdout.write('', () => process.exit(total.failed === 0 ? 0 : 1))
 
 function chosenSuites(suites) {
   const chosen = words.filter(word => !word.startsWith('--'))
-  const nameOf = suite => suite.name.split(' ')[0]
-  const names = [...new Set(suites.map(nameOf))]
+  const names = listNames(suites)
   const unknown = chosen.find(name => !names.includes(name))
   if (unknown !== undefined) fail(`There is no suite "${unknown}". The suites are: ${names.join(', ')}.`)
-  return suites.filter(suite => chosen.length === 0 || chosen.includes(nameOf(suite)))
+  return suites.filter(suite => chosen.length === 0 || chosen.includes(withoutShard(suite.name)))
+}
+
+function listNames(suites) {
+  return [...new Set(suites.map(suite => withoutShard(suite.name)))]
+}
+
+function withoutShard(name) {
+  return name.split(' ')[0]
 }

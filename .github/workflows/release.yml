@@ -9,6 +9,10 @@ on:
 permissions:
   contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
+  test-full:
+    uses: ./.github/workflows/test-full.yml
   build:
     strategy:
       fail-fast: false
@@ -147,7 +151,7 @@ jobs:
       - run: jar xf dist/*-maven.zip && mkdir jars && cp org/brokerbench/*/*/*.jar jars
       - run: java -cp 'jars/*' test/jvm/plain/Probe.java
   publish:
-    needs: [install, try-packages]
+    needs: [test, test-full, install, try-packages]
     if: github.ref_type == 'tag'
     runs-on: ubuntu-latest
     permissions:

@@ -3,12 +3,35 @@ on:
   schedule:
     - cron: '17 2 * * *'
   workflow_dispatch:
+  # The release workflow publishes only after this one has passed.
+  workflow_call:
 permissions:
   contents: read
 jobs:
-  test:
+  list:
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 5
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - id: list
+        run: |
+          suites=$(node test/run.mjs --full --list)
+          echo "suites=$suites" >> "$GITHUB_OUTPUT"
+  # Each suite is a job of its own, so that it reports its own result and can be repeated alone.
+  suite:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        suite: ${{ fromJSON(needs.list.outputs.suites) }}
+    name: ${{ matrix.suite }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -22,6 +45,6 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends kcat iproute2 netcat-openbsd procps openssh-server microsocks
+      - run: sudo .ci/install-packages
       # As root, because some tests mount a small disk or create network namespaces.
-      - run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- --strict
+      - run: sudo --preserve-env env "PATH=$PATH" npm run test:full -- --strict ${{ matrix.suite }}

@@ -3,6 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  # The release workflow publishes only after this one has passed.
+  workflow_call:
 permissions:
   contents: read
 jobs:
@@ -19,12 +21,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
-      - if: runner.os == 'Linux'
-        run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends kcat xvfb
       - run: npm test
-        env:
-          # kcat has no package on Windows; there a suite that cannot run is named, not failed.
-          CI: ${{ runner.os == 'Linux' && 'true' || 'false' }}
   extended:
     runs-on: ubuntu-latest
     timeout-minutes: 45
@@ -37,6 +34,6 @@ jobs:
         with:
           go-version: stable
           cache: false
-      - run: sudo apt-get update -q && sudo apt-get install -qy --no-install-recommends kcat xvfb iproute2 netcat-openbsd procps openssh-server microsocks
+      - run: sudo .ci/install-packages
       # As root, because some tests mount a small disk or create network namespaces.
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:extended -- --strict

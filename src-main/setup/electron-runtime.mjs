@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { projectFolder } from './steps.mjs'
 
 /** @import { Say } from './steps.mjs' */
-/** @typedef {{ path: string, reason?: undefined } | { path?: undefined, reason: string, isInstalled?: boolean }} Runtime */
+/** @typedef {{ path: string, reason?: undefined } | { path?: undefined, reason: string }} Runtime */
 
 const cacheFile = join(projectFolder, 'node_modules', '.brokerbench-electron.json')
 const downloadTimeoutMs = 300_000
@@ -16,8 +16,8 @@ const executableName = executableNames[process.platform] ?? 'electron'
 const ownExecutable = join(projectFolder, 'node_modules', 'electron', 'dist', executableName)
 
 /**
- * Returns the `{ path }` of an executable that runs here, or a `{ reason }`, with `isInstalled` if one exists but does not start. Only
- * `ELECTRON_OVERRIDE_DIST_PATH` can name a runtime outside the project.
+ * Returns the `{ path }` of an executable that runs here, or a `{ reason }`. Only `ELECTRON_OVERRIDE_DIST_PATH` can name
+ * a runtime outside the project.
  * @param {{ say: Say, again?: boolean }} options
  * @returns {Runtime}
  */
@@ -48,7 +48,7 @@ function probe(path) {
   const result = spawnSync(path, ['-e', '0'], { env, encoding: 'utf8', timeout: 30_000 })
   if (result.status === 0) return { path }
   const detail = (result.stderr || result.error?.message || `exit status ${result.status}`).trim().split('\n')[0]
-  return { reason: `the Electron runtime does not start: ${detail}`, isInstalled: true }
+  return { reason: `the Electron runtime does not start: ${detail}` }
 }
 
 /** @returns {Runtime | undefined} */

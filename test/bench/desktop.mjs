@@ -8,7 +8,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { chromium } from 'playwright-core'
 import { ensureBuild, ensureDependencies, fail, projectFolder } from '../../src-main/setup/steps.mjs'
-import { findDisplay, findElectronForTests } from '../setup/requirements.mjs'
+import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
+import { findDisplay } from '../setup/requirements.mjs'
 import { startDisplay } from '../setup/suites.mjs'
 import { startProgram } from './desktop/started-program.mjs'
 import { newFigures } from './window/measured.mjs'
@@ -18,7 +19,7 @@ const restMs = 12_000
 const say = text => process.stdout.write(`${text}\n`)
 if (process.platform !== 'linux') fail('This reads memory and processor time from /proc, which only Linux has.')
 const { values } = parseArgs({ options: { program: { type: 'string' } } })
-const xvfb = findDisplay(say)
+const xvfb = findDisplay()
 if (xvfb.reason) fail(xvfb.reason)
 const folder = mkdtempSync(join(tmpdir(), 'brokerbench-bench-'))
 const display = xvfb.path && (await startDisplay(xvfb.path))
@@ -38,7 +39,7 @@ try {
 function packaged() {
   ensureDependencies(say)
   ensureBuild(say)
-  const electron = findElectronForTests(say)
+  const electron = findElectron({ say })
   if (electron.reason) throw new Error(electron.reason)
   const runtime = dirname(electron.path)
   const version = readFileSync(join(runtime, 'version'), 'utf8').trim().replace(/^v/, '')

@@ -1,11 +1,11 @@
 // Finds or installs what the suites need in a child process, because the installers block and the suites that need nothing can already run.
 import { spawn } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
 import { jarFolder, kafkaToolsMissing } from '../interop/java/kafka-jars.mjs'
 import {
   findChromium,
   findDisplay,
-  findElectronForTests,
   findFranzGo,
   findGoApplications,
   findKcat,
@@ -20,7 +20,7 @@ import {
 const finders = {
   chromium: findChromium,
   display: findDisplay,
-  electron: findElectronForTests,
+  electron: say => findElectron({ say }),
   'franz-go': findFranzGo,
   'go-applications': findGoApplications,
   kafka: findKafka,

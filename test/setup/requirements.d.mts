@@ -4,7 +4,7 @@ interface Answer {
 }
 
 export function findFranzGo(say: (text: string) => void): Answer
-export function findKcat(say: (text: string) => void): Answer
+export function findKcat(): Answer
 export function findLibrdkafka(say: (text: string) => void): Answer
 export function findNode(major: number, say: (text: string) => void): Answer
 export function findPythonClients(say: (text: string) => void): Answer

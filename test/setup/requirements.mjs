@@ -1,10 +1,9 @@
-// Finds what the suites need in addition to npm packages: on the machine, otherwise with the tool's own download, otherwise (on Debian, as
-// root) with apt. Each function returns `{ path }` or `{ reason }`; reasons are printed at the end of the run.
+// Finds what the suites need in addition to npm packages: on the machine, otherwise by a download into the user's cache. System
+// packages are left to `.ci/install-packages`. Each function returns `{ path }` or `{ reason }`; reasons are printed at the end of the run.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { findElectron } from '../../src-main/setup/electron-runtime.mjs'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
 
 const downloadTimeoutMs = 300_000
@@ -15,7 +14,6 @@ const pythonClientVersion = '2.16.1'
 const aiokafkaVersion = '0.15.0'
 const kafkaPythonVersion = '3.0.13'
 const pythonTools = ['pytest==9.2.0', 'pytest-xdist==3.9.0', 'ruff==0.17.8', 'mypy==2.5.0']
-let packageListsFresh = false
 
 /** Prefers the headless shell: the same engine without a browser opens a page in less than half of the processor time. */
 export function findChromium(say) {
@@ -26,37 +24,28 @@ export function findChromium(say) {
     const tool = join(projectFolder, 'node_modules', 'playwright-core', 'cli.js')
     spawnSync(process.execPath, [tool, 'install', 'chromium'], { stdio: 'ignore', timeout: downloadTimeoutMs })
   }
-  if (!found()) aptInstall(say, ['chromium-headless-shell', 'fonts-dejavu-core'])
   const path = found()
-  return path ? { path } : { reason: 'no Chromium found, downloaded or installed' }
+  return path ? { path } : { reason: 'no Chromium was found, and none could be downloaded (chromium-headless-shell)' }
 }
 
 /** `path` is undefined on systems that always have a display. */
-export function findDisplay(say) {
+export function findDisplay() {
   if (process.platform !== 'linux' || process.env.DISPLAY || process.env.WAYLAND_DISPLAY) return {}
-  if (!onPath(['Xvfb'])) aptInstall(say, ['xvfb', 'xauth'])
   const path = onPath(['Xvfb'])
   return path ? { path } : { reason: 'no display, and no Xvfb to make one' }
 }
 
-export function findElectronForTests(say) {
-  const found = findElectron({ say })
-  return found.isInstalled && aptInstall(say, electronLibraries) ? findElectron({ say, again: true }) : found
-}
-
-export function findKcat(say) {
-  if (!onPath(['kcat', 'kafkacat'])) aptInstall(say, ['kcat'])
+export function findKcat() {
   const path = onPath(['kcat', 'kafkacat'])
   return path ? { path } : { reason: 'kcat is not on this machine' }
 }
 
-/** Never installed here, because its package starts a server for the whole machine. */
 export function findSshd() {
   const path = process.platform === 'win32' ? undefined : (onPath(['sshd']) ?? ['/usr/sbin/sshd'].find(existsSync))
   return path ? { path } : { reason: 'the server of OpenSSH is not on this machine (openssh-server)' }
 }
 
-/** Never installed here, like sshd. faketime gives the KDC a wrong clock. */
+/** faketime gives the KDC a wrong clock. */
 export function findKdc() {
   const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin']
   const missing = ['krb5kdc', 'kadmin.local', 'kinit', 'faketime'].filter(name => !folders.some(it => existsSync(join(it, name))))
@@ -65,8 +54,7 @@ export function findKdc() {
     : { reason: `${missing.join(', ')} not found (krb5-kdc, krb5-admin-server, krb5-user, faketime, libgssapi3-heimdal)` }
 }
 
-export function findMicrosocks(say) {
-  if (!onPath(['microsocks'])) aptInstall(say, ['microsocks'])
+export function findMicrosocks() {
   const path = onPath(['microsocks'])
   return path ? { path } : { reason: 'microsocks is not on this machine' }
 }
@@ -92,7 +80,7 @@ function findPythonEnvironment(say, name, otherPackages) {
   const folder = join(cacheFolder(), 'brokerbench', name)
   const path = join(folder, ...(process.platform === 'win32' ? ['Scripts', 'python.exe'] : ['bin', 'python']))
   if (loadsLibrdkafka(path)) return { path }
-  const python = pythonWithVenv(say)
+  const python = findPythonWithVenv()
   if (python === undefined) return { reason: 'no Python 3 with venv and pip to load librdkafka with' }
   const packages = [`confluent-kafka==${pythonClientVersion}`, ...otherPackages]
   say(`Installing ${packages.join(', ')} (pip) …`)
@@ -155,13 +143,9 @@ export function findNode(major, say) {
 const loadsLibrdkafka = path => existsSync(path) && succeeds(path, ['-c', 'import confluent_kafka'])
 const succeeds = (path, args) => spawnSync(path, args, { stdio: 'ignore', timeout: downloadTimeoutMs }).status === 0
 
-function pythonWithVenv(say) {
-  const found = () => {
-    const path = onPath(['python3', 'python'])
-    return path && succeeds(path, ['-c', 'import venv, ensurepip']) ? path : undefined
-  }
-  if (!found()) aptInstall(say, ['python3', 'python3-venv'])
-  return found()
+function findPythonWithVenv() {
+  const path = onPath(['python3', 'python'])
+  return path && succeeds(path, ['-c', 'import venv, ensurepip']) ? path : undefined
 }
 
 /** Created under another name and then renamed, so that it is never incomplete. Returns an error message, if any. */
@@ -190,8 +174,6 @@ function cacheFolder() {
   return process.platform === 'darwin' ? join(homedir(), 'Library', 'Caches') : join(homedir(), '.cache')
 }
 
-const electronLibraries = ['libgtk-3-0', 'libnss3', 'libgbm1', 'libasound2', 'libxss1', 'libatk-bridge2.0-0', 'libxkbcommon0']
-
 function playwrightChromium() {
   const script = "import('playwright-core').then(p => process.stdout.write(p.chromium.executablePath()))"
   const answer = spawnSync(process.execPath, ['-e', script], { cwd: projectFolder, encoding: 'utf8' })
@@ -205,17 +187,4 @@ function onPath(names) {
     if (found) return found
   }
   return undefined
-}
-
-function aptInstall(say, packages) {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0 || !onPath(['apt-get'])) return false
-  say(`Installing ${packages.join(', ')} (apt) …`)
-  const apt = args =>
-    spawnSync('apt-get', args, {
-      stdio: 'ignore',
-      timeout: downloadTimeoutMs,
-      env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
-    })
-  if (!packageListsFresh) packageListsFresh = apt(['update', '-q']).status === 0
-  return apt(['install', '-qy', '--no-install-recommends', ...packages]).status === 0
 }

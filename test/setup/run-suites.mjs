@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
+import { countsLine, countsOf } from './outcomes.mjs'
 
 const running = new Set()
 
@@ -43,7 +44,7 @@ async function runSuite(suite, found, say) {
   say(`${suite.name} …`)
   try {
     const outcome = await suite.run(output, found)
-    say(`\n== ${suite.name}\n${readFileSync(path, 'utf8')}`)
+    say(`\n== ${suite.name}: ${countsLine(countsOf(outcome))}\n${readFileSync(path, 'utf8')}`)
     return { outcome, seconds: (performance.now() - startedAt) / 1000 }
   } finally {
     closeSync(output)

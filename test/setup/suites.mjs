@@ -1,4 +1,4 @@
-// The ways to run a suite. Each prints to the open file `output`, and resolves with an outcome as `outcomes.mjs` describes it.
+// The ways to run a suite, with one worker. Each prints to the open file `output`, and resolves with an outcome as `outcomes.mjs` describes it.
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -14,10 +14,11 @@ export async function runCheck([file, ...args], output) {
   return outcomeOfCheck(file, status, (performance.now() - startedAt) / 1000)
 }
 
-export function runVitest(project, output, env, options = []) {
+export function runVitest(projects, output, env, options = []) {
   return withReport(async report => {
     const tool = join(projectFolder, 'node_modules', 'vitest', 'vitest.mjs')
-    const args = ['run', '--project', project, '--reporter=dot', '--reporter=./test/setup/vitest-report.mjs']
+    const reporters = ['--reporter=dot', '--reporter=./test/setup/vitest-report.mjs']
+    const args = ['run', '--maxWorkers=1', '--silent=passed-only', ...reporters, ...projects.map(name => `--project=${name}`)]
     const status = await node([tool, ...args, ...options], output, { ...env, BROKERBENCH_REPORT: report })
     return checkedOutcome(readReport(report), status)
   })
@@ -27,7 +28,9 @@ export function runPlaywright(project, output, env, options = []) {
   return withReport(async report => {
     const tool = join(projectFolder, 'node_modules', '@playwright', 'test', 'cli.js')
     const config = join(projectFolder, 'test', 'e2e', 'playwright.config.ts')
-    const args = ['test', '--config', config, '--project', project, '--reporter=dot,json']
+    // Playwright empties its output folder when it starts, so each shard has its own.
+    const results = join('test-results', [project, ...options].join('').replaceAll(/\W+/g, '-'))
+    const args = ['test', '--config', config, '--project', project, '--workers=1', '--reporter=dot,json', '--output', results]
     const status = await node([tool, ...args, ...options], output, { ...env, PLAYWRIGHT_JSON_OUTPUT_NAME: report })
     const result = readReport(report)
     return checkedOutcome(result && outcomeOfPlaywright(result), status)

@@ -1,5 +1,6 @@
-import { describe } from 'vitest'
-import { seedTests } from './seed-tests.ts'
+import { spawnSync } from 'node:child_process'
+import { fileURLToPath } from 'node:url'
+import { expect, it } from 'vitest'
 
 /**
  * Each seed has three brokers and their clients, with crashes, power losses, stops, pauses, partitions, cut and slow links and
@@ -20,6 +21,14 @@ import { seedTests } from './seed-tests.ts'
  *
  * More seeds with `npm run sim -- --seeds N --from S`.
  */
-describe('whole clusters in simulation', () => {
-  seedTests(1, 4)
+it('whole clusters keep what they acknowledged, with each workload', () => {
+  // The bundle that this script runs is more than twice as fast as the modules that Vitest loads.
+  const script = fileURLToPath(new URL('run.mjs', import.meta.url))
+  const args = [script, '--each', '--faults-seconds', '8', '--seeds', '4']
+  const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' })
+  const lines = stdout.split('\n').filter(line => line.startsWith('{'))
+  const results = lines.map(line => JSON.parse(line) as { acknowledged: number; report?: string })
+  for (const { report } of results) if (report !== undefined) expect.fail(report)
+  expect(status, stderr).toBe(0)
+  expect(results.map(({ acknowledged }) => acknowledged > 0)).toEqual([true, true, true, true])
 })

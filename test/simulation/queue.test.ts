@@ -4,8 +4,8 @@ import { runScenario } from './scenario.ts'
 import { report } from './shorten.ts'
 
 /** `npm run sim -- --queue` runs more seeds. */
-it.for([1])('SH-07 SH-20 SH-22: a share group loses and repeats no record, seed %i', async seed => {
-  const outcome = await runScenario(seed, { workload: startQueue, faultsMs: 6_000 })
+it('SH-07 SH-20 SH-22: a share group loses and repeats no record', async () => {
+  const outcome = await runScenario(1, { workload: startQueue, faultsMs: 6_000 })
   if (outcome.violations.length > 0) expect.fail(report(outcome))
   expect(outcome.acknowledged).toBeGreaterThan(0)
 })

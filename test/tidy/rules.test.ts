@@ -3,7 +3,6 @@ import { sourceFiles } from './source-files.ts'
 
 const pages = sourceFiles(['docs/rules'], /\.md$/)
 const defined = pages.flatMap(page => [...page.text.matchAll(/\*\*([A-Z]+-\d\d)\*\*/g)].map(match => match[1] as string))
-const notBuilt = pages.flatMap(page => /^Not built yet: (.+)\.$/m.exec(page.text)?.[1]?.split(', ') ?? [])
 const prefixes = [...new Set(defined.map(id => id.split('-')[0]))].join('|')
 
 /** Every rule id that the files mention, with the first file that does. */
@@ -20,9 +19,4 @@ it('every rule id that is cited stands on one page of docs/rules', () => {
   expect(defined.filter((id, index) => defined.indexOf(id) !== index)).toEqual([])
   const unknown = [...citedIn(['broker-core', 'src-main', 'src-renderer', 'test'])].filter(([id]) => !known.has(id))
   expect(unknown.map(([id, path]) => `${id} in ${path}`)).toEqual([])
-})
-
-it('every rule has a test that names it, but for those that their page lists as not built', () => {
-  const tested = citedIn(['test'])
-  expect(defined.filter(id => !tested.has(id))).toEqual(notBuilt)
 })

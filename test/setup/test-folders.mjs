@@ -1,0 +1,40 @@
+// @ts-check
+// The folders of `test` that Vitest runs. A test's folder alone decides its suite and its tier; a nested folder is a suite of its own.
+
+/**
+ * @typedef {object} TestFolder
+ * @property {string} name The suite, and its Vitest project.
+ * @property {string} folder Relative to `test`.
+ * @property {'quick' | 'extended' | 'full'} tier
+ * @property {number} timeoutMs Only for tests that hang: speed is measured by benchmarks.
+ * @property {readonly string[]} [needs] What the suite needs besides npm packages; see `find-requirements.mjs`.
+ * @property {number} [shards] A long suite runs in parts, so that no core is left idle at the end of a run.
+ */
+
+const minuteMs = 60_000
+
+/** @type {readonly TestFolder[]} The longest of each tier come first, for the same reason. */
+export const testFolders = [
+  { name: 'unit', folder: 'unit', tier: 'quick', timeoutMs: minuteMs },
+  { name: 'simulation', folder: 'simulation', tier: 'quick', timeoutMs: 5 * minuteMs },
+  { name: 'corpus', folder: 'corpus', tier: 'quick', timeoutMs: 2 * minuteMs },
+  { name: 'guards', folder: 'guards', tier: 'quick', timeoutMs: minuteMs },
+  { name: 'smoke', folder: 'smoke', tier: 'quick', timeoutMs: minuteMs },
+  { name: 'protocol', folder: 'protocol', tier: 'quick', timeoutMs: minuteMs },
+  { name: 'tidy', folder: 'tidy', tier: 'quick', timeoutMs: minuteMs },
+  { name: 'compliance', folder: 'compliance', tier: 'quick', timeoutMs: minuteMs },
+
+  { name: 'integration', folder: 'integration', tier: 'extended', timeoutMs: 2 * minuteMs, needs: ['kcat'], shards: 2 },
+  { name: 'interop', folder: 'interop', tier: 'extended', timeoutMs: 5 * minuteMs, needs: ['kcat'] },
+  { name: 'librdkafka', folder: 'interop/librdkafka', tier: 'extended', timeoutMs: 5 * minuteMs, needs: ['librdkafka'] },
+  { name: 'package', folder: 'package', tier: 'extended', timeoutMs: 5 * minuteMs },
+  { name: 'python', folder: 'python', tier: 'extended', timeoutMs: 10 * minuteMs, needs: ['python-tools'] },
+  { name: 'tunnels', folder: 'interop/tunnels', tier: 'extended', timeoutMs: 2 * minuteMs, needs: ['sshd', 'microsocks'] },
+  { name: 'franz-go', folder: 'interop/franz-go', tier: 'extended', timeoutMs: 5 * minuteMs, needs: ['franz-go'] },
+  { name: 'planted', folder: 'simulation/planted', tier: 'extended', timeoutMs: 5 * minuteMs },
+  { name: 'kerberos', folder: 'interop/kerberos', tier: 'extended', timeoutMs: 2 * minuteMs, needs: ['kdc'] },
+
+  { name: 'java', folder: 'interop/java', tier: 'full', timeoutMs: 5 * minuteMs, needs: ['kafka', 'kcat', 'kdc'] },
+  { name: 'matrix', folder: 'interop/matrix', tier: 'full', timeoutMs: 10 * minuteMs, needs: ['kafka', 'librdkafka'] },
+  { name: 'jvm', folder: 'jvm', tier: 'full', timeoutMs: 15 * minuteMs, needs: ['kafka'] },
+]
