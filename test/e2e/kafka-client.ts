@@ -28,7 +28,7 @@ export async function createTopics(admin: Admin, topics: ITopicConfig[]): Promis
   // A topic of the same name may not be completely deleted yet.
   await expect(async () => {
     const isNew = await admin.createTopics({ topics, waitForLeaders: false, timeout })
-    expect(isNew, 'The topic exists. Does another file of the shared cluster use its name?').toBe(true)
+    expect(isNew, 'The topic exists. Does another test of this file use its name?').toBe(true)
   }).toPass({ timeout })
   await expect(() => admin.fetchTopicMetadata({ topics: topics.map(({ topic }) => topic) })).toPass()
 }

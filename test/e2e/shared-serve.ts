@@ -11,25 +11,50 @@ export const longBrokerTimeouts = ['broker.session.timeout.ms=60000', 'controlle
   property => ['--override', property],
 )
 
+/** Keeps retention from deleting records during a test of its forecast. */
+const noRetentionChecks = ['--override', 'log.retention.check.interval.ms=86400000']
+
+/** The cluster of the spec file that is running. Playwright has no fixture scope for a file, so the worker keeps it. */
+class FileCluster {
+  #running: { readonly file: string; readonly serve: ServeProcess } | undefined
+
+  async open(file: string, brokers: number): Promise<ServeProcess> {
+    if (this.#running?.file === file) return this.#running.serve
+    await this.close()
+    const serve = await startServe({ args: ['--brokers', String(brokers), ...longBrokerTimeouts, ...noRetentionChecks] })
+    this.#running = { file, serve }
+    return serve
+  }
+
+  async close(): Promise<void> {
+    if (this.#running === undefined) return
+    const { file, serve } = this.#running
+    this.#running = undefined
+    const status = await serve.stop()
+    removeDataFolder(serve.dataFolder)
+    expect(status, `the exit status of the cluster of ${file}`).toBe(0)
+  }
+}
+
 /**
- * A cluster that all files of a worker share, because starting three brokers takes longer than most tests. Each file uses its own names for
- * topics and groups. Tests that stop, kill or count brokers start their own cluster.
+ * `serve` is a new cluster with new settings for each spec file, shared by the tests of that file. It has one broker, unless the file asks
+ * for more at its top with `test.use({ brokers: 3 })`.
  */
-export const test = base.extend<object, { serve: ServeProcess }>({
-  serve: [
+export const test = base.extend<{ brokers: number; serve: ServeProcess }, { fileCluster: FileCluster }>({
+  brokers: [1, { option: true }],
+  fileCluster: [
     // oxlint-disable-next-line no-empty-pattern -- Playwright reads the fixtures wanted from the pattern
     async ({}, use) => {
-      // Keeps retention from deleting records during a test of its forecast.
-      const serve = await startServe({ args: [...longBrokerTimeouts, '--override', 'log.retention.check.interval.ms=86400000'] })
-      await use(serve)
-      expect(await serve.stop()).toBe(0)
-      removeDataFolder(serve.dataFolder)
+      const cluster = new FileCluster()
+      await use(cluster)
+      await cluster.close()
     },
     { scope: 'worker', timeout: 90_000 },
   ],
+  serve: async ({ fileCluster, brokers }, use, { file }) => await use(await fileCluster.open(file, brokers)),
 })
 
-/** Removes what an earlier file left open or changed, so that each file starts like a new installation. */
+/** Removes the tabs, preferences and connections that an earlier test of the same file has left. */
 export async function forgetSettings(serve: ServeProcess): Promise<void> {
   const workbench = await connectWorkbench(serve.workbench)
   try {

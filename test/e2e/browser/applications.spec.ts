@@ -1,13 +1,14 @@
 import { expect } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { goTo, inspector, openWorkbench, recordRows } from '../workbench.ts'
+
+test.use({ brokers: 3 })
 
 const [topic, writer, group] = ['mapped-parcels', 'mapped-<b>scanner</b>', 'mapped-sorting']
 
 test('leads from the map to a topic, whose records name their author and the groups past them', async ({ page, serve }) => {
-  await forgetSettings(serve)
   const kafka = createTestKafka(serve.bootstrap, { clientId: writer })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])

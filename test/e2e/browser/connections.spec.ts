@@ -6,12 +6,11 @@ import { recordedWorker, signIn } from '../../helpers/recorded-connect.ts'
 import { removeDataFolder, startServe, type ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { goTo, brokerRows, openWorkbench, typeToFind } from '../workbench.ts'
 
 let other: ServeProcess
-test.beforeAll(async ({ serve }) => {
-  await forgetSettings(serve)
+test.beforeAll(async () => {
   other = await startServe({ args: ['--brokers', '1', '--no-ui'] })
 })
 test.afterAll(async () => {

@@ -6,7 +6,7 @@ import type { Admin } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, deleteTopic, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { inspector, messagesTable, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
 
 const readable = 'mixed-values'
@@ -17,7 +17,6 @@ let server: ServeProcess
 let admin: Admin
 let page: Page
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   server = serve
   await fill()
   page = await browser.newPage()
@@ -34,7 +33,7 @@ async function fill(): Promise<void> {
   admin = kafka.admin()
   const producer = kafka.producer()
   await Promise.all([admin.connect(), producer.connect()])
-  const topics = [readable, doomed, nodes].map(topic => ({ topic, numPartitions: 1, replicationFactor: 3 }))
+  const topics = [readable, doomed, nodes].map(topic => ({ topic, numPartitions: 1, replicationFactor: 1 }))
   await createTopics(admin, topics)
   const messages = [
     { key: 'packed', value: Buffer.from('eyJpZCI6MX0=') },

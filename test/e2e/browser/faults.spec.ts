@@ -6,6 +6,8 @@ import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts
 import { forgetSettings, test } from '../shared-serve.ts'
 import { goTo, openWorkbench, typeToFind } from '../workbench.ts'
 
+test.use({ brokers: 3 })
+
 const band = (page: Page) => page.getByRole('region', { name: 'Active faults' })
 
 test.beforeEach(async ({ page, serve }) => {

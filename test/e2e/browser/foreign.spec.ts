@@ -3,7 +3,7 @@ import type { Consumer } from 'kafkajs'
 import { startProxiedBroker, type ProxiedBroker } from '../../helpers/proxied-broker.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { slowFilter } from '../slow-filter.ts'
 import { brokerRows, inspector, messagesTable, openWorkbench, recordRows, searchProgress, workbench } from '../workbench.ts'
 
@@ -19,7 +19,6 @@ let connection: string
 const problems: string[] = []
 
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   broker = await startProxiedBroker({ requiresPassword: isWorkbench })
   await fill()
   connection = await connect(serve.workbench)
@@ -178,7 +177,7 @@ test('reports a failed authentication, keeps the last data, and recovers when th
 /** The local cluster in the same window is not affected. */
 async function expectLocalClusterUnaffected(): Promise<void> {
   await page.evaluate(() => (location.hash = '#/local/overview'))
-  await expect(brokerRows(page).filter({ hasText: 'running' })).toHaveCount(3)
+  await expect(brokerRows(page).filter({ hasText: 'running' })).toHaveCount(1)
   await expect(panel().getByText(/As of .* ago/)).toHaveCount(0)
 }
 

@@ -4,6 +4,8 @@ import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { forgetSettings, longBrokerTimeouts, test } from '../shared-serve.ts'
 import { copiedText, openWorkbench, typeToFind } from '../workbench.ts'
 
+test.use({ brokers: 3 })
+
 /** Types into the palette, and chooses its best match. */
 async function doByName(page: Page, text: string, best: string): Promise<void> {
   await page.keyboard.press('Control+k')

@@ -5,7 +5,7 @@ import type { Consumer, Kafka, Producer } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { goTo, messagesInCorner, openWorkbench, workbench } from '../workbench.ts'
 
 const topic = 'parcels'
@@ -18,13 +18,12 @@ let kafka: Kafka
 let producer: Producer
 
 test.beforeAll(async ({ serve }) => {
-  await forgetSettings(serve)
   server = serve
   kafka = createTestKafka(server.bootstrap, { clientId: 'spec' })
   const admin = kafka.admin()
   producer = kafka.producer()
   await Promise.all([admin.connect(), producer.connect()])
-  await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 3 }])
+  await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 1 }])
   await append(perPartition)
   for (const groupId of ['shippers', hostile]) await commitOffsets(kafka, groupId, topic, positions('10'))
   await admin.disconnect()

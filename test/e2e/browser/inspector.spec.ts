@@ -2,8 +2,10 @@ import { expect } from '@playwright/test'
 import type { Page } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { copiedText, inspector, openWorkbench, recordRows, typeToFind, workbench } from '../workbench.ts'
+
+test.use({ brokers: 3 })
 
 const markup = '<img src=x onerror="window.hacked=1"><script>window.hacked=1</script>'
 const rowOf = (id: number) => `{"id":${id},"ledger":9007199254740993,"emoji":"🎉","total":129.90}`
@@ -14,7 +16,6 @@ test.describe.configure({ mode: 'serial' })
 let page: Page
 
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   await writeRecords(serve.bootstrap)
   page = await (await browser.newContext({ permissions: ['clipboard-read', 'clipboard-write'] })).newPage()
   await openWorkbench(page, serve.workbench)

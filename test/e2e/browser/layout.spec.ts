@@ -6,8 +6,10 @@ import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/s
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { commitOffsets, createTopics, createTestKafka } from '../kafka-client.ts'
 import { layoutFaults } from '../layout-faults.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { inspector, openWorkbench, recordRows } from '../workbench.ts'
+
+test.use({ brokers: 3 })
 
 const topic = 'com.example.checkout.order-lines.enriched-with-customer-and-warehouse.v2'
 const group = 'warehouse-europe-west.order-lines-to-picking-lists.blue-deployment'
@@ -106,7 +108,6 @@ test('finds controls that overlap, text that is cut, and a bar that wraps', asyn
 })
 
 test('lays out the main pages with long names, two clusters and many tabs', async ({ page, serve }) => {
-  await forgetSettings(serve)
   const other = await crowd(serve)
   await using queue = await openQueue(serve.bootstrap, { group: `${group}.queue`, topic })
   await queue.worker(group).take(60)
@@ -122,7 +123,6 @@ test('lays out the main pages with long names, two clusters and many tabs', asyn
     [['local', 'lag'], group],
     [['local', 'wire'], 'own clients', openRequest],
     [['local', 'applications'], 'Seen by the brokers'],
-    // The creation of this topic may be counted together with those of other specs on this cluster.
     [['local', 'timeline'], /created/],
     [['settings'], 'Local cluster'],
   ])

@@ -3,7 +3,7 @@ import kafkajs from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import {
   copiedText,
   inspector as inspectorOf,
@@ -22,7 +22,6 @@ let server: ServeProcess
 let page: Page
 let kafka: kafkajs.Kafka
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   server = serve
   kafka = createTestKafka(server.bootstrap)
   await fill()

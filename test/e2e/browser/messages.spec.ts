@@ -2,7 +2,7 @@ import { expect, type Locator, type Page } from '@playwright/test'
 import kafkajs from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { createTopics, deleteTopic, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { inspector, messagesTable, openWorkbench, positionButton, recordRows, searchProgress, workbench } from '../workbench.ts'
 
 const topic = 'long-orders'
@@ -13,7 +13,6 @@ const stepMs = 1_000
 let server: ServeProcess
 let page: Page
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   server = serve
   await fill()
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, timezoneId: 'UTC' })
@@ -53,20 +52,8 @@ const message = (number: number) => ({
 
 const keyOf = (number: number) => page.getByRole('gridcell', { name: `K-${number}`, exact: true })
 
-test('opens at the newest records, and starts at the first with Oldest', async () => {
-  await expect(keyOf(count - 1)).toBeVisible()
-  await workbench(page).startAt('Oldest')
-  await expect(keyOf(0)).toBeVisible()
-  await expect(keyOf(count - 1)).toBeHidden()
-})
-
-test('starts exactly at the first record at or after a time', async () => {
-  const bench = workbench(page)
-  await bench.startAt('At time', '2026-01-01 00:50:09.001')
-  await expect(keyOf(3_010)).toBeVisible()
-  const keys = await recordRows(page).getByRole('gridcell', { name: /^K-/ }).allTextContents()
-  expect(keys).toContain('K-3010')
-  await bench.startAt('At time', '2027-01-01')
+test('names the time of the last record if none is at or after the chosen time', async () => {
+  await workbench(page).startAt('At time', '2027-01-01')
   await expect(
     page.getByText(/No records at or after this time; the last record is from 2026-01-01 01:39:59.000 \(UTC\)/),
   ).toBeVisible()

@@ -6,17 +6,16 @@ import type { Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { inspector, messagesTable, openWorkbench, recordRows, workbench } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
 let page: Page
 
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   const admin = createTestKafka(serve.bootstrap).admin()
   await admin.connect()
-  await createTopics(admin, [{ topic: 'sent', numPartitions: 3, replicationFactor: 3 }])
+  await createTopics(admin, [{ topic: 'sent', numPartitions: 3, replicationFactor: 1 }])
   await admin.disconnect()
   page = await (await browser.newContext()).newPage()
   await openWorkbench(page, serve.workbench)

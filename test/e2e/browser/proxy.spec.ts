@@ -4,8 +4,10 @@ import { expect } from '@playwright/test'
 import { removeDataFolder, type ServeProcess, startServe } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { goTo, openWorkbench } from '../workbench.ts'
+
+test.use({ brokers: 3 })
 
 const profileOf = ({ bootstrap }: ServeProcess) => ({
   name: 'staging',
@@ -17,7 +19,6 @@ const profileOf = ({ bootstrap }: ServeProcess) => ({
 })
 
 test('starts the proxy of a connection, shows its client, follows read-only, and ends with it', async ({ page, serve }) => {
-  await forgetSettings(serve)
   const workbench = await connectWorkbench(serve.workbench)
   const profile = profileOf(serve)
   const { id: connection } = (await workbench.call('connections.add', profile)) as { id: string }

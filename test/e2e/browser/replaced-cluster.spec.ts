@@ -2,11 +2,10 @@ import { expect } from '@playwright/test'
 import { clusterIds, replaceableCluster } from '../../helpers/replaceable-cluster.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { openWorkbench } from '../workbench.ts'
 
 test('stops at a replaced cluster, and moves pages and proxy to it after one confirmation', async ({ page, serve }) => {
-  await forgetSettings(serve)
   const remote = await replaceableCluster()
   const workbench = await connectWorkbench(serve.workbench)
   try {

@@ -6,7 +6,7 @@ import type { ServeProcess } from '../../helpers/serve-process.ts'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible, expectContrast, showTheme } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { brokerRows, inspector, openWorkbench, recordRows, typeToFind } from '../workbench.ts'
 
 test.describe.configure({ mode: 'serial' })
@@ -25,7 +25,6 @@ let page: Page
 let member: Consumer
 const dialogs: string[] = []
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   server = serve
   await fill()
   page = await (await browser.newContext({ colorScheme: 'light' })).newPage()
@@ -45,7 +44,7 @@ async function fill(): Promise<void> {
   const kafka = createTestKafka(server.bootstrap, { clientId: markup })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
-  const topics = [topic, plain, 'hostile-letters'].map(name => ({ topic: name, numPartitions: 1, replicationFactor: 3 }))
+  const topics = [topic, plain, 'hostile-letters'].map(name => ({ topic: name, numPartitions: 1, replicationFactor: 1 }))
   await createTopics(admin, topics)
   const messages = hostile.map(text => ({ key: text, value: text, headers: { [text.slice(0, 300)]: text } }))
   await producer.send({

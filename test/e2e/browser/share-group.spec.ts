@@ -14,7 +14,7 @@ const table = (page: Page) => panel(page).getByRole('grid', { name: 'Records in 
 async function fill(serve: ServeProcess, topic: string, partitions: number, records: number): Promise<void> {
   const admin = createTestKafka(serve.bootstrap).admin()
   await admin.connect()
-  await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 3 }])
+  await createTopics(admin, [{ topic, numPartitions: partitions, replicationFactor: 1 }])
   // It is idempotent, so a retry at a new leader adds no records.
   const producer = new Producer({ 'bootstrap.servers': serve.bootstrap })
   const send = (id: number) => producer.send({ topic, key: `P-${id}`, value: `parcel ${id}`, partition: id % partitions })

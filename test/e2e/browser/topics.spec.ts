@@ -2,15 +2,15 @@ import { expect } from '@playwright/test'
 import type { Locator, Page } from '@playwright/test'
 import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { expectNothingCut, openWorkbench, typeToFind, workbench } from '../workbench.ts'
 
+test.use({ brokers: 3 })
 test.describe.configure({ mode: 'serial' })
 
 let page: Page
 
 test.beforeAll(async ({ browser, serve }) => {
-  await forgetSettings(serve)
   page = await browser.newPage()
   await openWorkbench(page, serve.workbench)
 })
@@ -98,7 +98,7 @@ test('explains at once why a name is invalid, and warns about similar names', as
 })
 
 test('creates a topic with the keyboard only, and its 249 characters do not break the layout', async () => {
-  // Sorts before the topics that other files left on this cluster.
+  // Sorts before the other topics, so that Home selects it.
   const long = `-${'n'.repeat(248)}`
   await openTopics()
   await page.getByRole('button', { name: 'Create topic' }).focus()

@@ -2,14 +2,15 @@ import { readFileSync } from 'node:fs'
 import { expect } from '@playwright/test'
 import { expectAccessible } from '../accessibility.ts'
 import { createTopics, createTestKafka } from '../kafka-client.ts'
-import { forgetSettings, test } from '../shared-serve.ts'
+import { test } from '../shared-serve.ts'
 import { goTo, openWorkbench } from '../workbench.ts'
+
+test.use({ brokers: 3 })
 
 const topic = 'wired'
 const clientId = '<b>careless</b>'
 
 test('shows the findings and requests of a client, opens one, and saves them', async ({ page, serve }) => {
-  await forgetSettings(serve)
   const kafka = createTestKafka(serve.bootstrap, { clientId })
   const [admin, producer] = [kafka.admin(), kafka.producer()]
   await Promise.all([admin.connect(), producer.connect()])
