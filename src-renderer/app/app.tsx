@@ -67,6 +67,7 @@ import { TopicPage } from './topic-page.tsx'
 import { isRecentList, recentKey, withRecent } from '../navigation/recent-pages.ts'
 import { useRemembered, isNumber } from '../preferences/use-remembered.ts'
 import { followDrag } from '../widgets/follow-drag.ts'
+import { StableHeight } from '../widgets/stable-height.tsx'
 
 /**
  * The app shell. Only `app` imports the features. Do not keep frequently changing state in this component, since every change
@@ -95,7 +96,9 @@ export function App() {
       {isNarrow ? <SideDrawer /> : <Side widthPx={sideWidthPx} onResize={setSideWidth} />}
       <main className={styles.main}>
         <ReadOnlyBand />
-        <ConnectionLost />
+        <StableHeight>
+          <ConnectionLost />
+        </StableHeight>
         {isReady && <GettingStarted />}
         {isReady && <EntryTabs />}
         {isReady ? <TabContent /> : <Waiting />}

@@ -70,6 +70,7 @@ export function TimeChart(props: TimeChartProps) {
       role="group"
       aria-label={label}
       aria-roledescription="chart"
+      data-chart
       {...handlers}
       {...pointerHandlers}
     >

@@ -7,6 +7,7 @@ import { copyText } from './clipboard.ts'
 import { formatDuration } from '../../src-main/contract/text/numbers.ts'
 import styles from './states.module.css'
 import { texts } from './texts.ts'
+import { StableHeight } from './stable-height.tsx'
 
 /** Grey lines while data is loading. */
 export function Skeleton({ lines = 6 }: { readonly lines?: number }) {
@@ -135,16 +136,19 @@ export function useNow(everyMs: number): number {
 }
 
 /** Shows one of the four states of a call: loading, failed, outdated data under a banner, or data. Calls `children` only with data. */
-export function Loaded<T>({ state, children, lines }: LoadedProps<T>) {
+export function Loaded<T>({ state, children, lines, hasChart = false }: LoadedProps<T>) {
   if (state.data === undefined)
     return state.failure === undefined ? (
       <Skeleton lines={lines ?? 6} />
     ) : (
       <FailureState failure={state.failure} onRetry={state.reload} />
     )
+  const banner = state.failure !== undefined && (
+    <StaleBanner asOfMs={state.asOfMs} failure={state.failure} onRetry={state.reload} />
+  )
   return (
     <>
-      {state.failure !== undefined && <StaleBanner asOfMs={state.asOfMs} failure={state.failure} onRetry={state.reload} />}
+      {hasChart ? <StableHeight>{banner}</StableHeight> : banner}
       {children(state.data)}
     </>
   )
@@ -157,5 +161,7 @@ interface LoadedProps<T> {
     readonly reload: () => void
   }
   readonly children: (data: T) => ReactNode
+  /** Keeps the banner about stale data from moving a chart under the pointer. */
+  readonly hasChart?: boolean
   readonly lines?: number
 }

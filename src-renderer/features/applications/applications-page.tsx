@@ -28,6 +28,7 @@ import { openPage } from '../../navigation/tabs.ts'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import type { Column } from '../../widgets/table/column.ts'
 import { DataTable } from '../../widgets/table/data-table.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 
 interface UsageTableProps {
   readonly connection: string
@@ -156,9 +157,11 @@ function Applications({ connection, map }: MapProps) {
   }
   return (
     <div ref={frame} className={styles.frame}>
-      <Summary connection={connection} map={map} findingsByApp={findingsByApp}>
-        {hasMap && <Segmented label={texts.view} options={texts.views} value={view} onChange={setView} />}
-      </Summary>
+      <StableHeight>
+        <Summary connection={connection} map={map} findingsByApp={findingsByApp}>
+          {hasMap && <Segmented label={texts.view} options={texts.views} value={view} onChange={setView} />}
+        </Summary>
+      </StableHeight>
       {hasMap && view === 'map' ? (
         <>
           <div className={styles.tools}>

@@ -52,7 +52,7 @@ export function MapView(props: MapViewProps) {
   const sides = (['writers', 'topics', 'readers'] as const).slice(map.watchedSinceMs === null ? 1 : 0)
   const columns = buildColumns(widthPx, sides.length === 3)
   return (
-    <div className={styles.map} style={{ height: layout.heightPx, width: widthPx }}>
+    <div className={styles.map} data-chart style={{ height: layout.heightPx, width: widthPx }}>
       <Arrows arrows={layout.arrows} columns={columns} isHighlighted={isHighlighted} nowMs={map.asOfMs} />
       {sides.map(side => (
         <section key={side} aria-label={texts.sides[side]} style={{ left: columns.leftPx[side], width: columns.nodePx }}>

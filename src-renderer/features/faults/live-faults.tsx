@@ -25,6 +25,7 @@ import { PageHead } from '../../common/monitoring/headline.tsx'
 import { Button } from '../../widgets/button.tsx'
 import { Grow, Section, Shelf } from '../../widgets/layout.tsx'
 import { useNow } from '../../widgets/states.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 import { liveChartData } from '../../common/faults/fault-bands.ts'
 import { FaultPanel, PanelList } from '../../common/faults/fault-chart.tsx'
 import type { FaultStart } from './fault-dialog.tsx'
@@ -66,9 +67,11 @@ export function LiveFaults({
   const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (
     <>
-      <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={rest} note={note} isOneLine>
-        {children}
-      </PageHead>
+      <StableHeight>
+        <PageHead tone="muted" main={on.length === 0 ? texts.noneOn : texts.countOn(on.length)} rest={rest} note={note} isOneLine>
+          {children}
+        </PageHead>
+      </StableHeight>
       <FaultPanel data={liveChartData(faults, flow, nowMs)}>
         <Section title={words.on}>
           {on.length === 0 ? <p className="muted">{words.none}</p> : <FaultRows connection={connection} faults={on} />}

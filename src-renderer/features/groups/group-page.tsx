@@ -15,6 +15,7 @@ import { Chip } from '../../widgets/marks.tsx'
 import { Menu, type MenuEntry } from '../../widgets/menu.tsx'
 import { Loaded, MissingBanner, Banner } from '../../widgets/states.tsx'
 import { SubTabs, type TabItem } from '../../widgets/tabs.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 import { DeleteGroupDialog, DeleteOffsetsDialog } from './delete-dialogs.tsx'
 import { formatGroupState } from './lag-text.ts'
 import { LagView } from './lag-view.tsx'
@@ -80,12 +81,14 @@ export function GroupPage({ connection, group, rebalanceMs }: GroupPageProps) {
         />
       </Bar>
       {!hasSentence && <RecentStrip connection={connection} filter={{ group }} />}
-      <Loaded state={state} lines={10}>
+      <Loaded state={state} lines={10} hasChart>
         {detail => (
           <>
-            <MissingBanner missing={detail.missing} onRetry={() => void state.reload()} />
-            <PastEndBanner pastEnd={detail.summary.pastEnd} />
-            <PausedShopBanner connection={connection} group={group} />
+            <StableHeight>
+              <MissingBanner missing={detail.missing} onRetry={() => void state.reload()} />
+              <PastEndBanner pastEnd={detail.summary.pastEnd} />
+              <PausedShopBanner connection={connection} group={group} />
+            </StableHeight>
             {view === 'lag' && isShare && !isLocal && <Banner tone="info">{shareTexts.onlyLocal}</Banner>}
             {view === 'flight' && <FlightView connection={connection} detail={detail} diagnosis={diagnosis} />}
             {view === 'settings' && <SettingsView connection={connection} group={group} />}

@@ -34,6 +34,7 @@ import { texts } from './texts.ts'
 import styles from './groups.module.css'
 import { partitionName } from '../../common/topics/partition-name.ts'
 import { partitionColour } from '../../widgets/marks.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 
 const words = texts.lag
 
@@ -76,27 +77,29 @@ export function LagCard({ connection, group, feed, figures, topic }: LagCardProp
     openPage({ kind: 'topic', connection, topic, view: 'messages', at: { kind: 'time', timestampMs: Math.round(atMs) } })
   return (
     <section className={styles.chart} aria-label={words.card}>
-      <div className={styles.tools}>
-        {figures}
-        <Grow />
-        <RangeTools {...shown} />
-      </div>
-      <div className={styles.tools}>
-        <ChartLegend
-          listed={listed}
-          choice={choice}
-          onChoice={setChoice}
-          all={worstFirst}
-          allCount={allCount}
-          noun={texts.partitions.rowNoun}
-        />
-        <Grow />
-        <Segmented label={words.unit} options={words.units} value={unit} onChange={setUnit} />
-        <PictureButton box={chart} zoom={zoom} title={words.pictureTitle(group)} lines={drawn} />
-        <ExportMenu group={group} merged={merged} />
-      </div>
-      {feed.problem !== null && <Banner tone="warn">{words.noSample(feed.problem.message)}</Banner>}
-      {stored.failure !== undefined && <Banner tone="warn">{words.noHistory(stored.failure.message)}</Banner>}
+      <StableHeight>
+        <div className={styles.tools}>
+          {figures}
+          <Grow />
+          <RangeTools {...shown} />
+        </div>
+        <div className={styles.tools}>
+          <ChartLegend
+            listed={listed}
+            choice={choice}
+            onChoice={setChoice}
+            all={worstFirst}
+            allCount={allCount}
+            noun={texts.partitions.rowNoun}
+          />
+          <Grow />
+          <Segmented label={words.unit} options={words.units} value={unit} onChange={setUnit} />
+          <PictureButton box={chart} zoom={zoom} title={words.pictureTitle(group)} lines={drawn} />
+          <ExportMenu group={group} merged={merged} />
+        </div>
+        {feed.problem !== null && <Banner tone="warn">{words.noSample(feed.problem.message)}</Banner>}
+        {stored.failure !== undefined && <Banner tone="warn">{words.noHistory(stored.failure.message)}</Banner>}
+      </StableHeight>
       {merged.moments.length === 0 || merged.partitions.length === 0 ? (
         <NoLag isWaiting={feed.history === null} />
       ) : (

@@ -6,6 +6,7 @@ import { formatCount, formatRate } from '../../../src-main/contract/text/numbers
 import { Figure, Figures, Scroll } from '../../widgets/layout.tsx'
 import { DataTable } from '../../widgets/table/data-table.tsx'
 import { EmptyState } from '../../widgets/states.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 import { LagTrend } from './group-columns.tsx'
 import { LagCard } from './lag-card.tsx'
 import { computePartitionGrowth, type LagFeed } from './lag-feed.ts'
@@ -39,14 +40,16 @@ export function LagView({ connection, detail, feed, diagnosis }: LagViewProps) {
   const isLong = rows.length > fittedRowsMax
   return (
     <Scroll>
-      {diagnosis !== undefined && (
-        <GroupHead
-          connection={connection}
-          verdict={diagnosis.verdict}
-          findings={diagnosis.findings}
-          next={findNextRecord(detail)}
-        />
-      )}
+      <StableHeight>
+        {diagnosis !== undefined && (
+          <GroupHead
+            connection={connection}
+            verdict={diagnosis.verdict}
+            findings={diagnosis.findings}
+            next={findNextRecord(detail)}
+          />
+        )}
+      </StableHeight>
       <div className={styles.content}>
         <LagCard
           connection={connection}

@@ -16,6 +16,7 @@ import { useRebalanceMarks } from '../../timeline/use-rebalance-marks.ts'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { useLast } from '../../widgets/use-debounced.ts'
 import { Figure, Figures } from '../../widgets/layout.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 import findingStyles from './findings.module.css'
 import styles from './overview.module.css'
 import { PeakLabel } from './peak-label.tsx'
@@ -61,16 +62,18 @@ export function FlowCard({ connection, samples, groups, isCurrent }: FlowCardPro
   const isEmpty = !isLong && isIdle(flow)
   return (
     <section className={styles.flow} aria-label={words.label}>
-      <div className={styles.sectionHead}>
-        <FlowFigures flow={flow} groups={groups} isCurrent={isCurrent} />
-        <div className={styles.chartTools}>
-          <RangeTools {...shown} />
-          {!isEmpty && <PictureButton box={charts} zoom={zoom} title={words.label} lines={isLong ? lag : [...rates, ...lag]} />}
+      <StableHeight>
+        <div className={styles.sectionHead}>
+          <FlowFigures flow={flow} groups={groups} isCurrent={isCurrent} />
+          <div className={styles.chartTools}>
+            <RangeTools {...shown} />
+            {!isEmpty && <PictureButton box={charts} zoom={zoom} title={words.label} lines={isLong ? lag : [...rates, ...lag]} />}
+          </div>
         </div>
-      </div>
+      </StableHeight>
       {newestMs !== undefined && isEmpty && <p className={styles.idle}>{words.idle}</p>}
       {newestMs !== undefined && !isEmpty && (
-        <div ref={charts} className={styles.flow}>
+        <div ref={charts} className={styles.flow} data-chart>
           {isLong ? (
             <p className="muted">{words.onlyLag}</p>
           ) : (

@@ -42,6 +42,7 @@ import { copyText } from '../../widgets/clipboard.ts'
 import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
 import { Menu, type MenuEntry } from '../../widgets/menu.tsx'
 import { toast } from '../../widgets/toasts.ts'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 
 const refreshMs = 2_000
 
@@ -60,14 +61,16 @@ export function OverviewPage({ connection, broker }: { readonly connection: stri
   const isExplained = hasNoController || (local !== undefined && local.state !== 'running')
   return (
     <Page label={texts.title}>
-      {local !== undefined && <LocalBanner local={local} />}
-      <StorageBanner troubles={storageProblems(overview, local)} />
-      {overview !== undefined && failure !== undefined && !isExplained && (
-        <StaleBanner asOfMs={state.asOfMs} failure={failure} onRetry={retry} />
-      )}
-      {overview !== undefined && failure === undefined && !hasNoController && (
-        <MissingBanner missing={overview.missing} onRetry={retry} />
-      )}
+      <StableHeight>
+        {local !== undefined && <LocalBanner local={local} />}
+        <StorageBanner troubles={storageProblems(overview, local)} />
+        {overview !== undefined && failure !== undefined && !isExplained && (
+          <StaleBanner asOfMs={state.asOfMs} failure={failure} onRetry={retry} />
+        )}
+        {overview !== undefined && failure === undefined && !hasNoController && (
+          <MissingBanner missing={overview.missing} onRetry={retry} />
+        )}
+      </StableHeight>
       <Scroll>
         {view !== undefined && (
           <div className={styles.page}>
@@ -125,10 +128,12 @@ function Cluster({ view, overview, local, isStale, broker, reload }: ClusterProp
   if (rows.length === 0) return null
   return (
     <>
-      <ClusterHead connection={view.id}>
-        <ClusterMenu view={view} overview={overview} local={local} reload={reload} />
-      </ClusterHead>
-      {view.kind === 'local' && !isStopped && <FirstStepsCard connection={view.id} />}
+      <StableHeight>
+        <ClusterHead connection={view.id}>
+          <ClusterMenu view={view} overview={overview} local={local} reload={reload} />
+        </ClusterHead>
+        {view.kind === 'local' && !isStopped && <FirstStepsCard connection={view.id} />}
+      </StableHeight>
       {/* The rates would be stale while the cluster is stopped. */}
       {!isStopped && <FlowCard connection={view.id} samples={samples} groups={groups} isCurrent={rates.length > 0} />}
       {local === undefined ? (

@@ -69,7 +69,7 @@ export function TimelineStage(props: StageProps) {
     props.onStep(step)
   }
   return (
-    <div className={styles.stage}>
+    <div className={styles.stage} data-chart>
       <TrackNames trackPx={layout.trackPx} tracks={tracks} kinds={props.kinds} onTrack={props.onTrack} />
       <div
         ref={box}

@@ -17,6 +17,7 @@ import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
 import { useScreenKeys } from '../../widgets/keys.ts'
 import { Bar, Page } from '../../widgets/layout.tsx'
 import { Banner, EmptyState, FailureState, Skeleton, StaleBanner, useNow } from '../../widgets/states.tsx'
+import { StableHeight } from '../../widgets/stable-height.tsx'
 import { EventCard } from './event-card.tsx'
 import { EventList } from './event-list.tsx'
 import { FilterBar } from './filter-bar.tsx'
@@ -154,7 +155,9 @@ function Axis({ connection, view, range, stored, isPast, filter, setFilter, atMs
   if (items.length === 0) return <NoEvents isFiltered={Object.keys(filter).length > 0} onShowAll={() => setFilter(everything)} />
   return (
     <>
-      <TimelineHead connection={connection} view={view} period={sentence} filter={filter} />
+      <StableHeight>
+        <TimelineHead connection={connection} view={view} period={sentence} filter={filter} />
+      </StableHeight>
       <TimelineStage
         view={view}
         tracks={tracks}

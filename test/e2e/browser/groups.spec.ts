@@ -92,9 +92,8 @@ test('updates the lag while records are written, and reads out its values with t
   await expect(behind).toContainText(String(before + 20 * partitions))
   await expect(line).not.toHaveAttribute('d', path ?? '')
   // The values follow the time that moves under a resting pointer.
-  const { width = 0, height = 0 } = (await chart.boundingBox()) ?? {}
-  // Halfway down, so that the pointer stays over the plot when the group's diagnosis appears above the chart and moves it.
-  await chart.hover({ position: { x: width - 62, y: height / 2 } })
+  const { width = 0 } = (await chart.boundingBox()) ?? {}
+  await chart.hover({ position: { x: width - 62, y: 60 } })
   const moment = chart.getByRole('status').getByText(/\d\d:\d\d:\d\d$/)
   await expect(moment).not.toHaveText(await moment.innerText())
   await page.mouse.move(0, 0)

@@ -14,6 +14,7 @@ import { isBoolean, useRemembered } from '../../../preferences/use-remembered.ts
 import { Bar, Grow, Page, Scroll, Title } from '../../../widgets/layout.tsx'
 import { Segmented } from '../../../widgets/segmented.tsx'
 import { EmptyState, Loaded } from '../../../widgets/states.tsx'
+import { StableHeight } from '../../../widgets/stable-height.tsx'
 import { texts } from '../texts.ts'
 import { useGroupColours } from './group-colours.ts'
 import { GroupLegend } from './group-legend.tsx'
@@ -50,8 +51,12 @@ export function LagPage({ connection }: { readonly connection: string }) {
         <RangeTools {...shown} />
         <PictureButton box={charts} zoom={zoom} title={words.title} lines={series} />
       </Bar>
-      {zoom === null && <WorstFinding connection={connection} />}
-      <Loaded state={state} lines={10}>
+      {zoom === null && (
+        <StableHeight>
+          <WorstFinding connection={connection} />
+        </StableHeight>
+      )}
+      <Loaded state={state} lines={10} hasChart>
         {() =>
           lines.length === 0 ? (
             <EmptyState title={mayBeLimited ? texts.groups.noneVisible : texts.groups.none}>

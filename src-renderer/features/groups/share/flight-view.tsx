@@ -7,6 +7,7 @@ import { useCall } from '../../../bridge/use-call.ts'
 import { partitionName } from '../../../common/topics/partition-name.ts'
 import { Stack } from '../../../widgets/layout.tsx'
 import { EmptyState, Loaded } from '../../../widgets/states.tsx'
+import { StableHeight } from '../../../widgets/stable-height.tsx'
 import { GroupHead, openRecord } from '../group-head.tsx'
 import { FlightTable } from './flight-table.tsx'
 import { countByStatus, computeMemberActivity } from './flight.ts'
@@ -28,7 +29,9 @@ export function FlightView({ connection, detail, diagnosis }: FlightViewProps) {
   const state = useCall('groups.inFlight', { connection, group: detail.summary.group }, { refreshMs })
   return (
     <Stack>
-      {diagnosis !== undefined && <GroupHead connection={connection} {...diagnosis} next={undefined} isShareGroup />}
+      <StableHeight>
+        {diagnosis !== undefined && <GroupHead connection={connection} {...diagnosis} next={undefined} isShareGroup />}
+      </StableHeight>
       <Loaded state={state}>{flight => flight && <Flight connection={connection} detail={detail} flight={flight} />}</Loaded>
     </Stack>
   )

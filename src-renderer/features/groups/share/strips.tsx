@@ -35,7 +35,7 @@ export function Strips({ strips, onOpen }: { readonly strips: readonly Partition
   const [showsAll, setShowsAll] = useState(false)
   const busiest = new Set(strips.toSorted((a, b) => rank(b) - rank(a)).slice(0, shownMax))
   return (
-    <section aria-label={texts.strips} className={styles.strips} data-tall={strips.length <= tallMax}>
+    <section aria-label={texts.strips} className={styles.strips} data-chart data-tall={strips.length <= tallMax}>
       {strips.length > shownMax && (
         <div>
           <Button aria-expanded={showsAll} onClick={() => setShowsAll(!showsAll)}>
