@@ -152,9 +152,7 @@ describe('the schemas of a slice', () => {
   const asked = async (path: string): Promise<unknown> => JSON.parse(await registry.request(path))
 
   it('keep their ids unless those are taken, and follow a renamed topic', async () => {
-    // The registry may still be reconnecting to the brokers that were killed above.
-    const register = () => registry.request('/subjects/address/versions', { method: 'POST', body: { schema: avro('Local') } })
-    await vi.waitFor(register, 60_000)
+    await registry.request('/subjects/address/versions', { method: 'POST', body: { schema: avro('Local') } })
     const references = [{ name: 'Address', subject: 'address', version: 1 }]
     const schemas = [
       schemaOf(1, 'address', avro('Address')),

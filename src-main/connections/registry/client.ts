@@ -122,10 +122,18 @@ const schemaRegistry = {
   problemOf: findResponseError,
 }
 
+/**
+ * A registry responds to a write only after Kafka has stored it. That can include a leader election or, for the first write to the
+ * local registry, creating two internal topics.
+ */
+const writeTimeoutMs = 30_000
+
 export function registryClient(address: HttpAddress): RegistryClient {
   const client = httpClient(address, schemaRegistry)
   return {
-    request: (path, { api = 'confluent', ...options } = {}) =>
-      client.request(path, { ...options, baseUrl: url => baseUrl(url, api) }),
+    request(path, { api = 'confluent', ...options } = {}) {
+      const defaults = (options.method ?? 'GET') === 'GET' ? {} : { timeoutMs: writeTimeoutMs }
+      return client.request(path, { ...defaults, ...options, baseUrl: url => baseUrl(url, api) })
+    },
   }
 }

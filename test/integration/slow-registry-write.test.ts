@@ -1,0 +1,26 @@
+import { createServer } from 'node:http'
+import { expect, it, onTestFinished } from 'vitest'
+import { deferred } from '../../src-main/base/async.ts'
+import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
+import { registryClient } from '../../src-main/connections/registry/client.ts'
+
+it('waits longer for a write to a schema registry than for a read', async () => {
+  // The registry responds to the write only after the client has given up on a read that it sent later.
+  const writeReceived = deferred<() => void>()
+  const server = createServer((request, response) => {
+    if (request.method === 'POST') writeReceived.resolve(() => response.end('{"id":1}'))
+  })
+  const port = await listenOnLoopback(server, 0)
+  onTestFinished(() => {
+    server.closeAllConnections()
+    server.close()
+  })
+  const registry = registryClient({ url: `http://127.0.0.1:${port}`, username: null, password: null })
+
+  const write = registry.request('/subjects/orders-value/versions', { method: 'POST', body: { schema: '"string"' } })
+  const outcome = write.catch((error: unknown) => error)
+  const respond = await writeReceived.promise
+  await expect(registry.request('/subjects')).rejects.toThrow('did not respond in time')
+  respond()
+  expect(await outcome).toBe('{"id":1}')
+})
