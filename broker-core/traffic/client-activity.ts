@@ -1,3 +1,4 @@
+import { mergeByKey } from '../kafka/base/grouped-by.ts'
 import type { ClientError } from './client-errors.ts'
 import type { FaultHits } from './fault-hits.ts'
 import type { ObservedClient } from './clients.ts'
@@ -76,16 +77,6 @@ export function mergeActivity(all: readonly ClientActivity[], nowMs: number): Cl
     commits: merge('commits', it => `${it.client} ${it.memberId} ${it.groupId}`, mergeRows),
     transactionalIds: merge('transactionalIds', it => `${it.client} ${it.transactionalId}`, mergeTransactionalIds),
   }
-}
-
-function mergeByKey<Row>(rows: readonly Row[], keyOf: (row: Row) => string, merge: (one: Row, other: Row) => Row): Row[] {
-  const byKey = new Map<string, Row>()
-  for (const row of rows) {
-    const key = keyOf(row)
-    const known = byKey.get(key)
-    byKey.set(key, known === undefined ? row : merge(known, row))
-  }
-  return [...byKey.values()]
 }
 
 interface CountedRow {

@@ -158,7 +158,7 @@ function newestSpan(
   return best
 }
 
-function readIfExists(path: string): Uint8Array {
+export function readIfExists(path: string): Uint8Array {
   try {
     return readFileSync(path)
   } catch {

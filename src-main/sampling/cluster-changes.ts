@@ -1,4 +1,5 @@
 import type { ClusterMetadata, PartitionMetadata, TopicMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
+import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
 import type { Failure } from '../contract/failure.ts'
 import type { ClusterEvent } from '../contract/views/cluster.ts'
 
@@ -149,16 +150,6 @@ function combinedOfOneKind(group: readonly ClusterChange[]): readonly ClusterCha
     eventCount -= (topics[summed]?.length ?? 0) - 1
   if (eventCount > separateEventsMax) return [summaryOf(group)]
   return [...topics.slice(0, summed).map(summaryOf), ...topics.slice(summed).flat()]
-}
-
-function groupedBy<K>(changes: readonly ClusterChange[], keyOf: (one: ClusterChange) => K): Map<K, ClusterChange[]> {
-  const groups = new Map<K, ClusterChange[]>()
-  for (const one of changes) {
-    const known = groups.get(keyOf(one))
-    if (known === undefined) groups.set(keyOf(one), [one])
-    else known.push(one)
-  }
-  return groups
 }
 
 const summaries: Readonly<Partial<Record<ClusterChange['kind'], (count: number, brokerId: number | null) => string>>> = {

@@ -3,6 +3,7 @@ import { Button } from '../widgets/button.tsx'
 import { classes } from '../widgets/classes.ts'
 import { formatCount, plural } from '../../src-main/contract/text/numbers.ts'
 import { Menu, type MenuEntry } from '../widgets/menu.tsx'
+import { toggledMark } from '../widgets/table/row-marks.ts'
 import type { ChartSeries } from './series.ts'
 import styles from './charts.module.css'
 
@@ -47,7 +48,7 @@ export function ChartLegend(props: ChartLegendProps) {
             className={classes(styles.legendButton, !isShown && styles.legendHidden)}
             aria-pressed={isShown}
             title={isShown ? `Hide ${name}` : `Show ${name}`}
-            onClick={() => onChoice({ ...choice, hidden: toggled(choice.hidden, id) })}
+            onClick={() => onChoice({ ...choice, hidden: toggledMark(choice.hidden, id) })}
           >
             <span className={styles.swatch} data-area={isArea} style={{ background: colour }} aria-hidden />
             {name}
@@ -73,7 +74,7 @@ function ChoiceMenu({ noun, listed, all, allCount, choice, onChoice }: ChartLege
         kind: 'check' as const,
         label: one.name,
         checked: shown.has(one.id),
-        run: () => choose(new Set([...toggled(shown, one.id)].slice(-chosenMax))),
+        run: () => choose(new Set([...toggledMark(shown, one.id)].slice(-chosenMax))),
       })),
     ]
   }
@@ -85,10 +86,4 @@ function ChoiceMenu({ noun, listed, all, allCount, choice, onChoice }: ChartLege
       </Button>
     </Menu>
   )
-}
-
-function toggled(set: ReadonlySet<string>, id: string): ReadonlySet<string> {
-  const next = new Set(set)
-  if (!next.delete(id)) next.add(id)
-  return next
 }

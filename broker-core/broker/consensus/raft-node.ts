@@ -7,6 +7,7 @@ import type { vote } from '../../kafka/protocol/messages/52-vote.ts'
 import type { addRaftVoter } from '../../kafka/protocol/messages/80-add-raft-voter.ts'
 import type { removeRaftVoter } from '../../kafka/protocol/messages/81-remove-raft-voter.ts'
 import type { updateRaftVoter } from '../../kafka/protocol/messages/82-update-raft-voter.ts'
+import type { RaftBatch } from './ports.ts'
 import type { ChangeOutcome } from './voter-change-rules.ts'
 import type { Membership } from './voter-history.ts'
 
@@ -67,20 +68,12 @@ export interface RaftListener {
   /** Replaces everything known so far. */
   loadSnapshot(values: readonly Uint8Array[], endOffset: number, epoch: number): void
   /** One committed batch. Control batches have no values and only advance the offset. */
-  commit(batch: CommittedBatch): void
+  commit(batch: RaftBatch): void
   /**
    * A leader became known, or was lost (undefined). For this node itself it is called only when the first record of its epoch is
    * committed and everything before it is delivered: from then on it may decide.
    */
   leaderChanged(leaderId: number | undefined, epoch: number): void
-}
-
-export interface CommittedBatch {
-  readonly values: readonly Uint8Array[]
-  readonly baseOffset: number
-  readonly lastOffset: number
-  readonly epoch: number
-  readonly appendTimeMs: number
 }
 
 export interface QuorumReport {

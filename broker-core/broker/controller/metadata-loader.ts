@@ -1,6 +1,7 @@
 import type { Logger } from '../../kafka/env/logger.ts'
 import type { CancelTimer, Timers } from '../../kafka/env/clock.ts'
-import type { CommittedBatch, RaftListener, RaftNode } from '../consensus/raft-node.ts'
+import type { RaftBatch } from '../consensus/ports.ts'
+import type { RaftListener, RaftNode } from '../consensus/raft-node.ts'
 import { draftImage, type ImageDraft } from './image-draft.ts'
 import { emptyImage, type MetadataDelta, type MetadataImage, type MetadataSubscriber, type MetadataView } from './image.ts'
 import { metadataVersionOf } from './feature-levels.ts'
@@ -114,7 +115,7 @@ class Loader implements MetadataLoader {
     this.#publish(replacement(this.#image, draft.finish(position)))
   }
 
-  #commit(batch: CommittedBatch): void {
+  #commit(batch: RaftBatch): void {
     const draft = draftImage(this.#image)
     applyValues(draft, batch.values)
     for (const value of batch.values) this.#applied.bytes += value.length

@@ -1,3 +1,4 @@
+import { partitionName } from '../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { AskCoordinator, TransactionClaim } from './transaction-claims.ts'
 import { setNewest } from '../../kafka/base/newest-entries.ts'
@@ -49,14 +50,14 @@ export function transactionGate(ask: AskCoordinator, verifies: () => boolean = (
   const awaited = new AwaitedBatches()
 
   function passesAt({ topic, partition, leaderEpoch }: GatePartition): Map<number, Pass> {
-    const name = nameOf(topic, partition)
+    const name = partitionName(topic, partition)
     let present = passes.get(name)
     if (present === undefined) passes.set(name, (present = new Map()))
     for (const [producerId, pass] of present) if (pass.leaderEpoch !== leaderEpoch) present.delete(producerId)
     return present
   }
   function remove(topic: string, partition: number, producerId: number): void {
-    const name = nameOf(topic, partition)
+    const name = partitionName(topic, partition)
     const present = passes.get(name)
     present?.delete(producerId)
     if (present?.size === 0) passes.delete(name)
@@ -75,11 +76,11 @@ export function transactionGate(ask: AskCoordinator, verifies: () => boolean = (
   }
   /** A marker was written meanwhile, so the client must try again. */
   function unlessVoid(target: GatePartition, producerId: number, pass: Pass, error: KafkaErrorName): KafkaErrorName {
-    const isVoid = passes.get(nameOf(target.topic, target.partition))?.get(producerId) !== pass
+    const isVoid = passes.get(partitionName(target.topic, target.partition))?.get(producerId) !== pass
     return isVoid && error === 'NONE' ? 'CONCURRENT_TRANSACTIONS' : error
   }
   function settled(target: GatePartition, producerId: number, pass: Pass, error: KafkaErrorName): KafkaErrorName {
-    if (passes.get(nameOf(target.topic, target.partition))?.get(producerId) === pass) {
+    if (passes.get(partitionName(target.topic, target.partition))?.get(producerId) === pass) {
       if (error === 'NONE') pass.isConfirmed = true
       else remove(target.topic, target.partition, producerId)
     }
@@ -90,7 +91,7 @@ export function transactionGate(ask: AskCoordinator, verifies: () => boolean = (
   return {
     isOpen: ({ producerId, producerEpoch, targets, mode }) =>
       targets.every(target => {
-        const pass = passes.get(nameOf(target.topic, target.partition))?.get(producerId)
+        const pass = passes.get(partitionName(target.topic, target.partition))?.get(producerId)
         if (pass?.isConfirmed !== true || pass.producerEpoch !== producerEpoch) return false
         return pass.leaderEpoch === target.leaderEpoch && !awaited.concerns(comingTo(target, { producerId, producerEpoch }))
       }) || passesUnverified(mode),
@@ -125,8 +126,6 @@ const comingTo = (target: GatePartition, { producerEpoch, producerId }: Pick<Gat
   producerId,
   producerEpoch,
 })
-
-const nameOf = (topic: string, partition: number): string => `${topic}-${partition}`
 
 /** A producer's batch for a partition, with the present epochs. */
 interface ComingBatch {

@@ -71,7 +71,7 @@ const wrongType: ReadonlySet<string> = new Set(['GROUP_ID_NOT_FOUND', 'UNSUPPORT
 
 type Describe = (client: KafkaClient, groupId: string, options: RetryOptions) => Promise<GroupDescription>
 
-const coordinatorOf = (groupId: string) => ({ to: 'coordinator', of: 'group', key: groupId }) as const
+export const coordinatorOf = (groupId: string) => ({ to: 'coordinator', of: 'group', key: groupId }) as const
 
 const describeConsumer: Describe = async (client, groupId, options) => {
   const body = { groupIds: [groupId], includeAuthorizedOperations: false }

@@ -15,7 +15,7 @@ export interface OpenTransaction extends TopicPartition, ActiveProducer {}
 /**
  * Kafka's default for `transaction.max.timeout.ms`: after this time, the coordinator has ended every transaction that it knows.
  */
-const quietMsDefault = 900_000
+export const longestTransactionMs = 900_000
 
 /**
  * Finds open transactions whose coordinator does not know that the partition is part of them. Nobody will ever end them, so the
@@ -29,7 +29,7 @@ export async function findHangingTransactions(
   options: RetryOptions & { readonly quietMs?: number } = {},
 ): Promise<readonly OpenTransaction[]> {
   const open = (await Promise.all(partitions.map(partition => openTransactions(client, partition, options)))).flat()
-  const quietSinceMs = client.env.clock.nowMs() - (options.quietMs ?? quietMsDefault)
+  const quietSinceMs = client.env.clock.nowMs() - (options.quietMs ?? longestTransactionMs)
   const suspects = open.filter(({ lastTimestampMs }) => lastTimestampMs <= quietSinceMs)
   if (suspects.length === 0) return []
   const producerIds = [...new Set(suspects.map(({ producerId }) => producerId))]

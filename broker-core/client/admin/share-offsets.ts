@@ -5,6 +5,7 @@ import { deleteShareGroupOffsets } from '../../kafka/protocol/messages/92-delete
 import { type Outcome, outcomeOf, throwOnError } from '../client-error.ts'
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
+import { coordinatorOf } from './describe-group.ts'
 import { groupByTopic } from './group-by-topic.ts'
 
 /** Where a share group stands in a partition. Each number is -1 if the broker does not know it. */
@@ -14,8 +15,6 @@ export interface ShareOffset extends TopicPartition {
   readonly leaderEpoch: number
   readonly lag: number
 }
-
-const coordinatorOf = (groupId: string) => ({ to: 'coordinator', of: 'group', key: groupId }) as const
 
 export function shareOffsets(client: KafkaClient, groupId: string, options: RetryOptions = {}): Promise<readonly ShareOffset[]> {
   return client.retry(async () => {

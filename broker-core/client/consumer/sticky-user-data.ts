@@ -1,5 +1,5 @@
 import { Reader } from '../../kafka/base/bytes/reader.ts'
-import { WireFormatError } from '../../kafka/base/bytes/wire-format-error.ts'
+import { unlessMalformed } from '../../kafka/base/bytes/wire-format-error.ts'
 import { Writer } from '../../kafka/base/bytes/writer.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { stickyAssignorUserData } from '../../kafka/protocol/embedded/consumer-protocol.ts'
@@ -33,7 +33,7 @@ export function userDataFor(assignor: AssignorName, { owned, generation }: Holdi
 /** Reads the data of any client. Unreadable data counts as empty. */
 export function readStickyUserData(userData: Uint8Array | null): Holdings {
   for (const version of userData === null ? [] : [1, 0]) {
-    const data = attempt(() => messageLayout(stickyAssignorUserData, version).read(new Reader(userData as Uint8Array)))
+    const data = unlessMalformed(() => messageLayout(stickyAssignorUserData, version).read(new Reader(userData as Uint8Array)))
     if (data === undefined) continue
     const owned = data.previousAssignment.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
     return { owned, generation: data.generation }
@@ -43,13 +43,4 @@ export function readStickyUserData(userData: Uint8Array | null): Holdings {
 
 export function readCooperativeGeneration(userData: Uint8Array | null): number {
   return userData === null || userData.length < 4 ? -1 : new Reader(userData).int32()
-}
-
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read()
-  } catch (error) {
-    if (error instanceof WireFormatError) return undefined
-    throw error
-  }
 }

@@ -9,3 +9,14 @@ export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) 
   }
   return groups
 }
+
+/** Combines the rows that have the same key. `merge` gets the earlier row first. */
+export function mergeByKey<Row>(rows: readonly Row[], keyOf: (row: Row) => string, merge: (one: Row, other: Row) => Row): Row[] {
+  const byKey = new Map<string, Row>()
+  for (const row of rows) {
+    const key = keyOf(row)
+    const known = byKey.get(key)
+    byKey.set(key, known === undefined ? row : merge(known, row))
+  }
+  return [...byKey.values()]
+}

@@ -48,7 +48,7 @@ const numbersOf = (monitor: ConnectionMonitor) => ({
   end: monitor.sampler.end,
   topicRate: monitor.sampler.topicRate,
 })
-const byName = (a: Pick<TopicSummary, 'name'>, b: Pick<TopicSummary, 'name'>): number => (a.name < b.name ? -1 : 1)
+export const byName = (a: Pick<TopicSummary, 'name'>, b: Pick<TopicSummary, 'name'>): number => (a.name < b.name ? -1 : 1)
 
 /**
  * Returns the changes since the last poll and adds them to `sent`. If nothing has changed, returns one empty chunk to confirm that the

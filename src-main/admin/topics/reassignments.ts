@@ -1,8 +1,8 @@
-import { setTimeout } from 'node:timers/promises'
 import { describeCluster } from '../../../broker-core/client/admin/cluster.ts'
 import { describeLogDirectories, type DescribedLogDir } from '../../../broker-core/client/admin/log-directories.ts'
 import { alterReassignments, electLeaders, listReassignments } from '../../../broker-core/client/admin/reassignments.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { pauseUnlessAborted } from '../../base/async.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
 import type { ReassignmentMove, ReassignmentPlan, ReassignmentView, NamedOutcome } from '../../contract/views/topics.ts'
 import { badInput, brokerFailure } from '../../base/failures.ts'
@@ -180,6 +180,3 @@ export async function electPreferred(
     return namedOutcome(`${topic}-${partition}`, result, { api: 'ElectLeaders' })
   })
 }
-
-export const pauseUnlessAborted = (ms: number, signal: AbortSignal): Promise<void> =>
-  setTimeout(ms, undefined, { signal }).catch(() => undefined)

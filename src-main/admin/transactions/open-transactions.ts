@@ -1,3 +1,4 @@
+import { longestTransactionMs } from '../../../broker-core/client/admin/hanging-transactions.ts'
 import {
   listTransactions,
   type ListedTransaction,
@@ -53,8 +54,6 @@ async function fetchRowsOfProducers(
   return await describeRows(client, await listTransactions(client, { ...options, producerIds }), options)
 }
 
-/** Kafka's default of `transaction.max.timeout.ms`. By then, a coordinator has ended every transaction that it knows. */
-export const longestTransactionMs = 900_000
 /** At most this many partitions are checked, since their leaders list all producers of each. */
 const checkedPartitionsMax = 5_000
 const concurrency = 16

@@ -1,5 +1,4 @@
 import type { ClusterStatus, RateSample } from '../../contract/views/cluster.ts'
-import type { TopicSummary } from '../../contract/views/topics.ts'
 import type { ConnectionMonitor } from '../../sampling/connection-monitor.ts'
 import type { HandlersOf } from '../../base/calls/handlers.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
@@ -23,7 +22,7 @@ import {
   reassign,
   watchReassignments,
 } from '../../admin/topics/reassignments.ts'
-import { summarizeTopic, watchTopics } from '../../admin/topics/list-topics.ts'
+import { summarizeTopic, watchTopics, byName } from '../../admin/topics/list-topics.ts'
 import { configDefinitions, readTopicConfig } from '../../admin/topics/topic-config.ts'
 import { fetchTopicDetail } from '../../admin/topics/topic-detail.ts'
 import { listTopicConsumers, computeTopicLags, type ConsumersSample } from '../../admin/topics/topic-consumers.ts'
@@ -129,8 +128,6 @@ function untilClosed<T>(
 ): AsyncGenerator<T, void> {
   return watch(monitor, AbortSignal.any([signal, monitor.sampler.stopped]))
 }
-
-const byName = (a: TopicSummary, b: TopicSummary): number => (a.name < b.name ? -1 : 1)
 
 async function* watchStatus(
   connection: string,

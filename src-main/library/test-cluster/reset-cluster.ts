@@ -4,6 +4,7 @@ import { electLeaders } from '../../../broker-core/client/admin/reassignments.ts
 import { deleteTopics, listTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { schemasTopic } from '../../base/internal-topics.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { waitForMetadataSync, pollUntil } from '../../local-cluster/metadata-sync.ts'
 import type { Baseline } from './baseline.ts'
@@ -82,7 +83,7 @@ async function resetTopics({ client, host, topics, continueOffsets, hasRegistry,
     ...(running.length > 0 ? ['__consumer_offsets'] : []),
     ...(running.some(group => group.shares) ? ['__share_group_state'] : []),
     ...(producers.length > 0 ? ['__transaction_state'] : []),
-    ...(hasRegistry ? ['_schemas'] : []),
+    ...(hasRegistry ? [schemasTopic] : []),
   ]
   const candidates = restartOffsets ? [] : (await listTopics(client)).filter(it => !it.isInternal && !inUse.includes(it.name))
   const readersOf = (topic: string, shares: boolean) =>

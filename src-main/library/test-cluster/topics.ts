@@ -4,6 +4,7 @@ import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafk
 import type { TopicMetadata } from '../../../broker-core/client/metadata/cluster-metadata.ts'
 import type { RequestedTopic } from '../../app/serve-options.ts'
 import { badInput, refused } from '../../base/failures.ts'
+import { isInternal } from '../../base/internal-topics.ts'
 
 export const toTexts = (values: RequestedTopic['configs'] = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]))
@@ -48,7 +49,7 @@ export async function createAll(
 
 /** Lists all topics except those of the coordinators and the schema registry. */
 export const listApplicationTopics = async (client: KafkaClient, options?: RetryOptions): Promise<TopicMetadata[]> =>
-  (await listTopics(client, options)).filter(it => !it.isInternal && it.name !== '_schemas')
+  (await listTopics(client, options)).filter(it => !isInternal(it))
 
 /** Returns what is needed to create the application's topics again. */
 export async function describeAll(client: KafkaClient): Promise<TopicToCreate[]> {

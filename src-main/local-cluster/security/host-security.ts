@@ -1,4 +1,5 @@
 import type { SecurityChange } from '../../../broker-core/broker/cluster/security-change.ts'
+import { mergeByKey } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { AccessActivity, ClientAccess, ClientRefusal } from '../../../broker-core/traffic/authentications.ts'
 import type { PermissionReport, RefusedPermission, UsedPermission } from '../../../broker-core/broker/security/usage.ts'
 import { operationNames, resourceNames } from '../../../broker-core/kafka/model/acls.ts'
@@ -147,18 +148,9 @@ const keyOf = ({ operation, principal, resource, resourceType }: UsedPermission)
 const clientKey = ({ clientId, host, refusal, user }: ClientAccess): string =>
   JSON.stringify([host, clientId, user, clientId === '' && user === '' ? refusal?.reason : ''])
 
-function mergeByKey<T>(items: readonly T[], key: (item: T) => string, merge: (one: T, other: T) => T): readonly T[] {
-  const found = new Map<string, T>()
-  for (const one of items) {
-    const other = found.get(key(one))
-    found.set(key(one), other === undefined ? one : merge(one, other))
-  }
-  return [...found.values()]
-}
-
 /** The later of two refusals, with the sum of their counts. */
 const mergeRefusals = <T extends Pick<ClientRefusal, 'count' | 'firstMs' | 'lastMs'>>(one: T, other: T): T => ({
-  ...(one.lastMs >= other.lastMs ? one : other),
+  ...(one.lastMs > other.lastMs ? one : other),
   count: one.count + other.count,
   firstMs: Math.min(one.firstMs, other.firstMs),
 })

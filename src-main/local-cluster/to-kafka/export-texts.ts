@@ -1,4 +1,5 @@
 import { stringify } from 'yaml'
+import { schemasTopic } from '../../base/internal-topics.ts'
 import type { ExportPlan } from './export-plan.ts'
 import { type KafkaNode, nodeFiles, nodeName, nodePorts, publishedBootstrap, publishedHost } from './kafka-nodes.ts'
 
@@ -10,7 +11,7 @@ const mountPoint = '/mnt/node'
 export const clientFolderName = 'clients'
 
 // Confluent's registry does not authenticate its clients, so a secured cluster does not get one.
-const hasSchemas = ({ metadata }: ExportPlan): boolean => metadata.image.topicsByName.has('_schemas')
+const hasSchemas = ({ metadata }: ExportPlan): boolean => metadata.image.topicsByName.has(schemasTopic)
 const hasRegistry = (plan: ExportPlan): boolean => hasSchemas(plan) && plan.security === undefined
 
 const internalBootstrap = ({ nodes }: ExportPlan, prefix = ''): string =>

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { ObservedClient } from '../../../broker-core/traffic/clients.ts'
 import type { ClientActivity } from '../../../broker-core/traffic/client-activity.ts'
+import { pauseUnlessAborted } from '../../base/async.ts'
 import type {
   ObservedClientView,
   RequestsUpdate,
@@ -29,8 +29,6 @@ const requestsEveryMs = 300
 /** Heavy traffic is polled less often: it is too fast to read anyway, and rendering it takes CPU time from the brokers. */
 const heavyTrafficEveryMs = 1_500
 const clientsEveryMs = 2_000
-
-const pause = (ms: number, signal: AbortSignal): Promise<void> => sleep(ms, undefined, { signal }).catch(() => undefined)
 
 /** Streams the requests and clients of the local cluster or of a proxy. Shared by all UI sessions. */
 export class RequestMonitor {
@@ -64,7 +62,7 @@ export class RequestMonitor {
         const dropped = results.reduce((sum, [, result]) => sum + result.dropped, 0)
         const interrupted = isFirst ? [] : results.filter(([, result]) => result.isFirst).map(([brokerId]) => brokerId)
         if (isFirst || requests.length + dropped + interrupted.length > 0) yield { requests, dropped, interrupted }
-        await pause(dropped > 0 ? heavyTrafficEveryMs : requestsEveryMs, signal)
+        await pauseUnlessAborted(dropped > 0 ? heavyTrafficEveryMs : requestsEveryMs, signal)
       }
     } finally {
       void this.#traffic.query<'endRecording'>({ name: 'endRecording', args: [watcherId] })
@@ -77,7 +75,7 @@ export class RequestMonitor {
       const now = await this.#traffic.activity('all')
       yield toClientViews(now, before)
       before = now
-      await pause(clientsEveryMs, signal)
+      await pauseUnlessAborted(clientsEveryMs, signal)
     }
   }
 }

@@ -10,7 +10,13 @@ import { backwardCursor, forwardCursor, type PartitionCursor } from '../reading/
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { ReadLimits } from '../reading/partition-source.ts'
 import { resolvePartitions } from '../reading/start-offsets.ts'
-import { sampledCounts, sampleTimestamps, areTimestampsAscending, type SampledTime } from '../reading/sampled-times.ts'
+import {
+  sampledCounts,
+  sampleTimestamps,
+  areTimestampsAscending,
+  type SampledTime,
+  type Buckets,
+} from '../reading/sampled-times.ts'
 
 /** Limits the offset lookups, one per bucket and partition. A topic with many partitions gets fewer buckets. */
 const lookupsMax = 4_000
@@ -103,12 +109,6 @@ async function countBuckets(
     ...(unordered.length === 0 ? {} : { isEstimate: true }),
     ...(request.withOffsets ? { offsets } : {}),
   }
-}
-
-interface Buckets {
-  readonly fromMs: number
-  readonly bucketMs: number
-  readonly count: number
 }
 
 type TimeSpan = Pick<Range, 'fromMs' | 'toMs'>

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs'
 import { crc32c } from '../../../broker-core/kafka/env/node/checksum.ts'
 import {
   batchCompression,
@@ -14,6 +13,7 @@ import { createYielder } from '../../base/async.ts'
 import type { BatchView, BatchWindow } from '../../contract/views/storage.ts'
 import { batchSpans, fileSizeOf, type BatchSpan, type SegmentFile } from '../../log-files/batch-spans.ts'
 import { findLastValidEntry, offsetEntries, searchEntries, timeEntries, type IndexEntries } from '../../log-files/index-files.ts'
+import { readIfExists } from '../../log-files/partition-files.ts'
 import { oldBatchView } from './old-batch.ts'
 import { bytesAt } from './stored-batch.ts'
 import { CompressionError } from '../../../broker-core/kafka/env/codec.ts'
@@ -152,14 +152,5 @@ function withAborted(batches: readonly BatchView[], segments: readonly SegmentFi
 }
 
 function* transactionIndexes(segments: readonly SegmentFile[]) {
-  for (const { path } of segments) yield decodeTransactionIndex(indexBytes(path.replace(/\.log$/, '.txnindex')))
-}
-
-/** Most segments have no such file, since aborts are rare. */
-function indexBytes(path: string): Uint8Array {
-  try {
-    return readFileSync(path)
-  } catch {
-    return new Uint8Array(0)
-  }
+  for (const { path } of segments) yield decodeTransactionIndex(readIfExists(path.replace(/\.log$/, '.txnindex')))
 }

@@ -1,4 +1,5 @@
 import { badInput, notFound } from '../../base/failures.ts'
+import { schemasTopic } from '../../base/internal-topics.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
 import { type SliceContext, createNotes, type SliceSource } from './slice-source.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -69,8 +70,6 @@ export interface PlannedTopic {
 }
 
 export const offsetsIn = (ranges: readonly PlannedRange[]): number => ranges.reduce((sum, { from, to }) => sum + to - from, 0)
-
-export const schemasTopic = '_schemas'
 
 /** Brokers and the registry interpret the records of these topics, so importing them would corrupt another cluster. */
 const isInternal = (topic: string): boolean =>

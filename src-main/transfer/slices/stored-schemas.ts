@@ -1,6 +1,7 @@
 import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
 import { groupedBy } from '../../../broker-core/kafka/base/grouped-by.ts'
 import { recordsOf } from '../../../broker-core/kafka/records/record-reader.ts'
+import { schemasTopic } from '../../base/internal-topics.ts'
 import type { SlicedSchema } from '../../contract/slice-contents.ts'
 import type { SchemaKey } from '../../formats/decoders/schemas/schema-keys.ts'
 import { parseRegistryRecord, type StoredVersion } from '../../schema-registry/storage/records.ts'
@@ -8,7 +9,7 @@ import { RegistryState } from '../../schema-registry/storage/registry-state.ts'
 import { contextPrefix } from '../../connections/registry/schema-reader.ts'
 import type { FetchedSchemas } from '../../connections/registry/schemas-by-id.ts'
 import { countRecords, readChunks } from './read-topic.ts'
-import { planTopics, schemasTopic } from './plan-slice.ts'
+import { planTopics } from './plan-slice.ts'
 import type { SliceContext } from './slice-source.ts'
 
 /** The schemas of the default context only: other contexts reuse the same ids, and a slice has one schema per id. */

@@ -186,7 +186,6 @@ export const texts = {
     table: { name: 'Partitions', rowNoun: 'partition' },
     title: 'Partitions',
     editReplicas: 'Edit replicas…',
-    editReplicasOf: (partition: number) => `Edit the replicas of partition ${partition}`,
     elect: (count: number) => (count === 0 ? 'Elect preferred leaders' : `Elect preferred leaders (${count})`),
     allPreferred: 'Every partition is on its preferred leader.',
     noneReady: 'The preferred leaders are not in sync yet.',

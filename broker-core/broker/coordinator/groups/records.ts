@@ -1,4 +1,4 @@
-import { WireFormatError } from '../../../kafka/base/bytes/wire-format-error.ts'
+import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import type { RecordValueOf } from '../../../kafka/protocol/persisted/coordinator-record.ts'
 import { groupMetadataRecord } from '../../../kafka/protocol/persisted/group/classic-group.ts'
 import { decodeGroupRecord, type GroupRecord } from '../../../kafka/protocol/persisted/group/group-record.ts'
@@ -104,12 +104,7 @@ export function decodeGroupFact(persisted: PersistedFact, timestampMs: number): 
 }
 
 function readRecord({ key, value }: PersistedRecord): GroupRecord | undefined {
-  try {
-    return decodeGroupRecord(key, value)
-  } catch (error) {
-    if (error instanceof WireFormatError) return undefined
-    throw error
-  }
+  return unlessMalformed(() => decodeGroupRecord(key, value))
 }
 
 function offsetFact(

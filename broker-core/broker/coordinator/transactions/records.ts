@@ -1,4 +1,4 @@
-import { WireFormatError } from '../../../kafka/base/bytes/wire-format-error.ts'
+import { unlessMalformed } from '../../../kafka/base/bytes/wire-format-error.ts'
 import { encodeRecordKey, encodeRecordValue, type RecordValueOf } from '../../../kafka/protocol/persisted/coordinator-record.ts'
 import { transactionLogRecord } from '../../../kafka/protocol/persisted/transaction/transaction-log.ts'
 import {
@@ -47,12 +47,7 @@ export function decodeTransactionFact(persisted: PersistedFact): TransactionFact
 }
 
 function readRecord({ key, value }: PersistedRecord): TransactionRecord | undefined {
-  try {
-    return decodeTransactionRecord(key, value)
-  } catch (error) {
-    if (error instanceof WireFormatError) return undefined
-    throw error
-  }
+  return unlessMalformed(() => decodeTransactionRecord(key, value))
 }
 
 function transactionOf(transactionalId: string, value: RecordValueOf<typeof transactionLogRecord>): Transaction | undefined {

@@ -1,3 +1,4 @@
+import { setInt32 } from './big-endian.ts'
 import { joinBytes } from './join-bytes.ts'
 import { putUuid } from './uuid.ts'
 import { putUnsignedVarint, putVarlong } from './varint.ts'
@@ -60,7 +61,7 @@ export class Writer {
   /** Ends the writer and returns the chunks. */
   finish(): Uint8Array[] {
     this.closeChunk()
-    if (this.frameBuffer !== undefined) putInt32(this.frameBuffer, 0, this.chunkedBytes - 4)
+    if (this.frameBuffer !== undefined) setInt32(this.frameBuffer, 0, this.chunkedBytes - 4)
     giveBackSlab(this.buffer.subarray(this.position))
     return this.chunks
   }
@@ -98,15 +99,15 @@ export class Writer {
   int32(value: number): void {
     if ((value | 0) !== value) refuse('an int32', value)
     const at = this.room(4)
-    putInt32(this.buffer, at, value)
+    setInt32(this.buffer, at, value)
   }
 
   /** Refuses a value that a number cannot hold exactly. */
   int64(value: number): void {
     if (!Number.isSafeInteger(value)) refuse('an exact int64', value)
     const at = this.room(8)
-    putInt32(this.buffer, at, Math.floor(value / 0x1_0000_0000))
-    putInt32(this.buffer, at + 4, value | 0)
+    setInt32(this.buffer, at, Math.floor(value / 0x1_0000_0000))
+    setInt32(this.buffer, at + 4, value | 0)
   }
 
   /** All 64 bits. */
@@ -228,13 +229,6 @@ export class Writer {
     this.chunkedBytes += this.position - this.start
     this.start = this.position
   }
-}
-
-function putInt32(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value >> 24
-  bytes[at + 1] = value >> 16
-  bytes[at + 2] = value >> 8
-  bytes[at + 3] = value
 }
 
 function refuse(wanted: string, value: unknown): never {

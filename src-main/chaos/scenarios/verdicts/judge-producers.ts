@@ -1,8 +1,9 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { errorName } from '../../../../broker-core/kafka/model/kafka-errors.ts'
 import { nameHash, unanswered } from '../../../../broker-core/traffic/journal/journal.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
 import { explainAttempts } from './explain.ts'
-import { type ClientEvent, groupBy, partitionKey } from './history.ts'
+import { type ClientEvent, partitionKey } from './history.ts'
 import {
   checkGaps,
   describePosition,
@@ -23,7 +24,7 @@ const sentIn = ({ history }: Evidence): ClientEvent[] => history.produced.filter
 
 function groupByContent(records: readonly LocatedRecord[], { logs }: Evidence): Map<string, LocatedRecord[]> {
   const hashes = new Map(logs.map(log => [log, nameHash(log.topic)]))
-  return groupBy(records, ({ log, record }) => `${hashes.get(log)} ${record.checksum}`)
+  return groupedBy(records, ({ log, record }) => `${hashes.get(log)} ${record.checksum}`)
 }
 
 export function judgeLost(evidence: Evidence): Verdict {
@@ -82,7 +83,7 @@ function findUnconfirmed(sent: readonly ClientEvent[], evidence: Evidence) {
     evidence,
   )
   const found = { all: 0, pending: [] as ClientEvent[], dropped: [] as ClientEvent[], ambiguous: [] as ClientEvent[] }
-  for (const [content, attempts] of groupBy(sent, contentOfEvent)) {
+  for (const [content, attempts] of groupedBy(sent, contentOfEvent)) {
     const acknowledged = attempts.filter(it => it.code === 0)
     const failures = attempts.filter(it => it.code !== 0 && it.atMs <= endMs)
     const last = failures.at(-1)

@@ -1,10 +1,11 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { partitionName } from '../../../../broker-core/kafka/model/ids.ts'
 import { nameHash, producerIdOf } from '../../../../broker-core/traffic/journal/journal.ts'
 import { durationText } from '../../../contract/text/amounts.ts'
 import { formatCount, plural } from '../../../contract/text/numbers.ts'
 import type { ExpectationOf } from '../scenario.ts'
 import { explainLag } from './explain.ts'
-import { type ClientEvent, groupBy, partitionKey } from './history.ts'
+import { type ClientEvent, partitionKey } from './history.ts'
 import { type Evidence, failed, firstFaultMs, inconclusive, lastFaultEndMs, passed, type Verdict, waiting } from './verdict.ts'
 
 /** Until a group's commit interval is known, allow for twice that of Kafka Streams. */
@@ -13,7 +14,7 @@ const measureTimeoutMs = 10_000
 
 /** The median time between two commits of a partition. */
 function findCommitInterval(commits: readonly ClientEvent[]): number {
-  const gaps = [...groupBy(commits, partitionKey).values()].flatMap(own =>
+  const gaps = [...groupedBy(commits, partitionKey).values()].flatMap(own =>
     own.slice(1).map((it, index) => it.atMs - (own[index]?.atMs ?? 0)),
   )
   return gaps.toSorted((a, b) => a - b)[Math.floor(gaps.length / 2)] ?? slowCommitMs
@@ -72,7 +73,7 @@ export function judgeGroup({ group, under, withinMs }: ExpectationOf<'group'>, e
 /** Based on acknowledgements, since a partition can have a leader and enough replicas in the metadata and still accept nothing. */
 export function judgeWritable({ withinMs, topics }: Omit<ExpectationOf<'writable'>, 'kind'>, evidence: Evidence): Verdict {
   const attempts = evidence.history.produced.filter(it => it.acks !== 0)
-  const byPartition = groupBy(attempts, partitionKey)
+  const byPartition = groupedBy(attempts, partitionKey)
   const pauses = evidence.logs.flatMap(log => {
     const own = byPartition.get(partitionKey(log))
     return own === undefined ? [] : [{ name: partitionName(log.topic, log.partition), ...findLongestPause(own, evidence) }]

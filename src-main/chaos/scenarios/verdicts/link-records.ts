@@ -1,7 +1,8 @@
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { formatPath, type PathStep } from '../../../contract/text/field-path.ts'
 import type { Link } from '../link-field.ts'
 import type { Log } from '../read-logs.ts'
-import { groupBy, type History, partitionKey } from './history.ts'
+import { type History, partitionKey } from './history.ts'
 import { type LocatedRecord, recordsIn } from './verdict.ts'
 
 export interface LinkedInput extends LocatedRecord {
@@ -31,12 +32,14 @@ function idReader(path: readonly PathStep[]): (located: LocatedRecord) => string
 
 /** A copy that a `duplicate` fault or a lost response left in the log is not a new input, and only originals were acknowledged. */
 function withoutCopies(records: readonly LocatedRecord[], { produced }: History): LocatedRecord[] {
-  const originals = groupBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
+  const originals = groupedBy(produced, it => `${partitionKey(it)} ${it.checksum}`)
   const keys = new Map([...new Set(records.map(it => it.log))].map(log => [log, partitionKey(log)]))
-  const copies = [...groupBy(records, ({ log, record }) => `${keys.get(log)} ${record.checksum}`)].flatMap(([content, same]) => {
-    const count = originals.get(content)?.filter(it => it.code === 0 || it.acks === 0).length
-    return count === undefined ? [] : same.slice(Math.max(1, count))
-  })
+  const copies = [...groupedBy(records, ({ log, record }) => `${keys.get(log)} ${record.checksum}`)].flatMap(
+    ([content, same]) => {
+      const count = originals.get(content)?.filter(it => it.code === 0 || it.acks === 0).length
+      return count === undefined ? [] : same.slice(Math.max(1, count))
+    },
+  )
   const excluded = new Set(copies)
   return records.filter(it => !excluded.has(it))
 }
@@ -85,8 +88,8 @@ export function linkRecords({ from, to, link, inputLogs, outputLogs, history, is
   const { input, output } = link ?? keyLink
   const inputId = detected ? ({ record }: LocatedRecord) => record.fields?.get(detected.input) : idReader(input)
   const outputId = detected ? ({ record }: LocatedRecord) => record.fields?.get(detected.output) : idReader(output)
-  const outputsById = groupBy(outputs, outputId)
-  const inputsById = groupBy(originals, inputId)
+  const outputsById = groupedBy(outputs, outputId)
+  const inputsById = groupedBy(originals, inputId)
   inputsById.delete(undefined)
   const inputs = [...inputsById].flatMap(([id, same]) => {
     const own = outputsById.get(id) ?? []

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { firstOpen, describeHolder, longestTransactionMs } from '../../../../src-main/admin/transactions/open-transactions.ts'
+import { longestTransactionMs } from '../../../../broker-core/client/admin/hanging-transactions.ts'
+import { firstOpen, describeHolder } from '../../../../src-main/admin/transactions/open-transactions.ts'
 
 const ends = { topic: 'orders', partition: 1, lastStableOffset: 10, endOffset: 25 }
 const nowMs = () => 10_000_000
