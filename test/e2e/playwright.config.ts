@@ -1,6 +1,6 @@
-import { defineConfig, type Project } from '@playwright/test'
+import { defineConfig, type PlaywrightTestConfig } from '@playwright/test'
 
-const chromium: NonNullable<Project['use']> = {
+const chromium: NonNullable<PlaywrightTestConfig['use']> = {
   browserName: 'chromium',
   viewport: { width: 1440, height: 900 },
   // Every transition is drawn without a graphics card, and a click waits for its end.
