@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { connect } from 'node:net'
-import { expect, it, onTestFinished } from 'vitest'
+import { expect, it } from 'vitest'
 import type { ScenarioRunView } from '../../src-main/contract/views/scenarios.ts'
 import { payingProgram, startScenario } from '../helpers/scenario-command.ts'
 import { startServe } from '../helpers/serve-process.ts'
@@ -16,6 +16,43 @@ expect: [${expectation}]
 const kill = 'broker: 1, kill: true, for: 500ms'
 const refusal = 'api: Produce, error: INVALID_RECORD, count: 2'
 const shell = (script: string) => ['sh', '-c', script, 'sh', ...payingProgram]
+
+// It mostly waits, so it runs beside the table below.
+it.concurrent('the UI runs a scenario on its cluster with the connected application, and authenticates if required', async context => {
+  const { expect } = context
+  const serve = await startServe({ args: ['--brokers', '1', '--ui-port', '0'] })
+  const payer = spawn(process.execPath, payingProgram.slice(1), { env: { KAFKA_BROKERS: serve.bootstrap } })
+  const workbench = await connectWorkbench(serve.workbench)
+  context.onTestFinished(async () => {
+    payer.kill()
+    workbench.close()
+    await serve.stop()
+  })
+  const view = async () => (await workbench.first('scenarios.watch')) as ScenarioRunView
+  await expect(workbench.call('scenarios.run', { name: 'network-split' })).rejects.toThrow('needs 3 brokers')
+  await workbench.call('scenarios.run', { text: scenario('broker: 1, pause: true', 'never: lost', '5m') })
+  await expect(workbench.call('scenarios.run', { name: 'lost-response' })).rejects.toThrow('already running')
+  await expect.poll(view).toMatchObject({ faults: [{ state: 'on' }] })
+  await workbench.call('scenarios.stop')
+  expect(await view()).toMatchObject({ outcome: 'unknown', expectations: [{ state: 'unknown' }] })
+  expect(await workbench.call('faults.list', { connection: 'local' })).toMatchObject([{ ended: { by: 'removal' } }])
+
+  await workbench.call('scenarios.run', { text: scenario(kill, 'never: lost, { writable: payments, within: 1m }') })
+  await expect.poll(view).toMatchObject({ phase: 'ended' })
+  const { outcome, report, samples } = await view()
+  expect(outcome, report ?? '').toBe('met')
+  expect(report).toContain('kept their settings: payments')
+  expect(samples.some(({ writtenPerSecond }) => (writtenPerSecond ?? 0) > 0)).toBe(true)
+
+  await workbench.call('local.secure', {})
+  await workbench.call('local.closePlain', { isClosed: true })
+  const fed = `${scenario(kill, '{ writable: payments, within: 1m }', '10s')}feed: [{ topic: payments, rate: 50, for: 10s }]`
+  await workbench.call('scenarios.run', { text: fed })
+  // The run waits 40 s for the application to work.
+  await expect.poll(view, { timeout: 150_000 }).toMatchObject({ phase: 'ended' })
+  // The payer cannot authenticate, and the feed's own records are no evidence.
+  expect((await view()).report).toContain('The application produced no records to payments')
+})
 
 it.concurrent.for([
   ['a killed broker keeps its journal', scenario(kill), payingProgram, 0, 'The expectation passed.'],
@@ -94,39 +131,4 @@ it.for([
   expect(await run.status).toBe(status)
   await expect.poll(run.leftOver).toEqual([])
   expect(await isOpen(port)).toBe(false)
-})
-
-it('the UI runs a scenario on its cluster with the connected application, and authenticates if required', async () => {
-  const serve = await startServe({ args: ['--brokers', '1', '--ui-port', '0'] })
-  const payer = spawn(process.execPath, payingProgram.slice(1), { env: { KAFKA_BROKERS: serve.bootstrap } })
-  const workbench = await connectWorkbench(serve.workbench)
-  onTestFinished(async () => {
-    payer.kill()
-    workbench.close()
-    await serve.stop()
-  })
-  const view = async () => (await workbench.first('scenarios.watch')) as ScenarioRunView
-  await expect(workbench.call('scenarios.run', { name: 'network-split' })).rejects.toThrow('needs 3 brokers')
-  await workbench.call('scenarios.run', { text: scenario('broker: 1, pause: true', 'never: lost', '5m') })
-  await expect(workbench.call('scenarios.run', { name: 'lost-response' })).rejects.toThrow('already running')
-  await expect.poll(view).toMatchObject({ faults: [{ state: 'on' }] })
-  await workbench.call('scenarios.stop')
-  expect(await view()).toMatchObject({ outcome: 'unknown', expectations: [{ state: 'unknown' }] })
-  expect(await workbench.call('faults.list', { connection: 'local' })).toMatchObject([{ ended: { by: 'removal' } }])
-
-  await workbench.call('scenarios.run', { text: scenario(kill, 'never: lost, { writable: payments, within: 1m }') })
-  await expect.poll(view).toMatchObject({ phase: 'ended' })
-  const { outcome, report, samples } = await view()
-  expect(outcome, report ?? '').toBe('met')
-  expect(report).toContain('kept their settings: payments')
-  expect(samples.some(({ writtenPerSecond }) => (writtenPerSecond ?? 0) > 0)).toBe(true)
-
-  await workbench.call('local.secure', {})
-  await workbench.call('local.closePlain', { isClosed: true })
-  const fed = `${scenario(kill, '{ writable: payments, within: 1m }', '10s')}feed: [{ topic: payments, rate: 50, for: 10s }]`
-  await workbench.call('scenarios.run', { text: fed })
-  // The run waits 40 s for the application to work.
-  await expect.poll(view, { timeout: 150_000 }).toMatchObject({ phase: 'ended' })
-  // The payer cannot authenticate, and the feed's own records are no evidence.
-  expect((await view()).report).toContain('The application produced no records to payments')
 })

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, it, type TestContext } from 'vitest'
+import { afterAll, beforeAll, describe, it, type TestContext, vi } from 'vitest'
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -81,6 +81,9 @@ async function scene({ expect, onTestFinished }: TestContext, name: string) {
 }
 
 const keepsUp = /^The group is keeping up\./
+
+// Each test mostly waits for librdkafka's intervals and timeouts.
+vi.setConfig({ maxConcurrency: 9 })
 
 describe.concurrent('what is said about consumers on librdkafka', () => {
   it('commits once a minute', async context => {
