@@ -77,15 +77,21 @@ describe('the connection test names the cause', () => {
     expect(await failureAt(open)).toBe('none')
     expect(await failureAt(secured, { tls: trusting })).toBe('none')
     expect(await failureAt(both, { tls: trusting, sasl: zoe })).toBe('none')
-    expect(await failureAt(open, { tls: trusting })).toBe(
+    // At the same time, because some of them wait for a timeout.
+    const failures = await Promise.all([
+      failureAt(open, { tls: trusting }),
+      failureAt(secured),
+      failureAt(both, { sasl: zoe }),
+      failureAt(open, { sasl: zoe }),
+      failureAt(guarded),
+    ])
+    expect(failures).toEqual([
       'tls: this port does not use TLS: choose PLAINTEXT as the security protocol',
-    )
-    expect(await failureAt(secured)).toBe('tls: this port uses TLS: choose TLS as the security protocol')
-    expect(await failureAt(both, { sasl: zoe })).toBe('tls: this port uses TLS: choose SASL over TLS as the security protocol')
-    expect(await failureAt(open, { sasl: zoe })).toMatch(/^sasl: this port asks for no authentication/)
-    expect(await failureAt(guarded)).toBe(
+      'tls: this port uses TLS: choose TLS as the security protocol',
+      'tls: this port uses TLS: choose SASL over TLS as the security protocol',
+      expect.stringMatching(/^sasl: this port asks for no authentication/),
       'sasl: the broker requires authentication with PLAIN, SCRAM-SHA-512: choose SASL as the security protocol',
-    )
+    ])
   })
 
   it('for a mechanism that is not offered', async () => {
