@@ -12,7 +12,7 @@ test.beforeAll(async ({ serve }) => {
   const admin = kafka.admin()
   const producer = kafka.producer()
   await Promise.all([admin.connect(), producer.connect()])
-  await createTopics(admin, [{ topic, numPartitions: 1, replicationFactor: 3 }])
+  await createTopics(admin, [{ topic, numPartitions: 1, replicationFactor: 1 }])
   await producer.send({ topic, messages: [{ value: 'first' }, { value: 'second' }] })
   await commitOffsets(kafka, group, topic, [{ partition: 0, offset: '1' }])
   await Promise.all([admin.disconnect(), producer.disconnect()])
