@@ -15,6 +15,9 @@ export const noteCharsMax = 2_000
 /** The length of a snapshot's name. */
 export const snapshotNameMax = 100
 
+/** How long the samples of rates and lag are kept in memory, one per second. */
+export const liveHistoryMs = 900_000
+
 /** The maximum number of dead-letter records that are read or replayed at a time. */
 export const replayRecordsMax = 50_000
 

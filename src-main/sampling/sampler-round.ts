@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import type { ClusterMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import type { Failure } from '../contract/failure.ts'
+import { liveHistoryMs } from '../contract/limits.ts'
 import type { ClusterEvent, RateSample } from '../contract/views/cluster.ts'
 import { toFailure } from '../base/failures.ts'
 import { mapConcurrently } from '../base/async.ts'
@@ -35,8 +36,7 @@ export function describePollFailure(error: unknown): Failure {
 }
 
 export const pollIntervalMs = 1_000
-const historyMs = 900_000
-export const rateSamplesMax = historyMs / pollIntervalMs
+export const rateSamplesMax = liveHistoryMs / pollIntervalMs
 /** Groups described at the same time. */
 const describedAtOnce = 8
 const roundTimeoutMs = 15_000

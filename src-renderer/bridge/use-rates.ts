@@ -1,9 +1,10 @@
 import { useState } from 'react'
+import { liveHistoryMs } from '../../src-main/contract/limits.ts'
 import type { BrokerRate, RateSample } from '../../src-main/contract/views/cluster.ts'
 import { useStream } from './use-stream.ts'
 
-/** 15 minutes with one sample per second. When there are more, the oldest are dropped. */
-const samplesMax = 900
+/** One sample per second. When there are more, the oldest are dropped. */
+const samplesMax = liveHistoryMs / 1_000
 
 /** The throughput of all brokers, starting with the history that the main process has recorded. */
 export function useRates(connection: string): readonly RateSample[] {

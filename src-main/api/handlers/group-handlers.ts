@@ -2,13 +2,13 @@ import { applyReset, deleteGroup, deleteOffsets, planReset } from '../../admin/g
 import { fetchGroupDetail, summarizeGroup, changeGroupSetting, fetchGroupSettings } from '../../admin/groups/group-views.ts'
 import { localConnection } from '../../connections/connections.ts'
 import type { Handlers, HandlersOf } from '../../base/calls/handlers.ts'
+import { liveHistoryMs } from '../../contract/limits.ts'
 import { createLagCollector } from '../../sampling/lag-series.ts'
 import { snapshotThenUpdates } from '../../base/watch.ts'
 import { loadStoredRebalances } from '../../monitoring/timeline/group-events.ts'
 import type { Workbench } from '../workbench.ts'
 
 const linesMax = 50
-const liveMs = 900_000
 
 /** Handlers for consumer groups, their lag and their offsets. Reading joins no group and commits nothing. */
 export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
@@ -42,7 +42,7 @@ export function groupHandlers(sources: Workbench): HandlersOf<'groups'> {
       const now = nowMs()
       if (fromMs !== null || toMs !== null)
         return await lagStore.lines({ fromMs: fromMs ?? 0, toMs: toMs ?? now, max, groupsMax: linesMax })
-      const lines = createLagCollector({ fromMs: now - liveMs, toMs: now, max })
+      const lines = createLagCollector({ fromMs: now - liveHistoryMs, toMs: now, max })
       // Before its first commit, the lag of a group is unknown.
       for (const { group } of sampler.now.value.groups)
         for (const { atMs, totalLag: lag, lagMs, lags, gapSinceMs } of sampler.group(group)?.history.samples ?? [])

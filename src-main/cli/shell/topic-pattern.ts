@@ -21,9 +21,6 @@ export function wholeMatch(pattern: string): (text: string) => boolean {
   }
 }
 
-/** Kafka's internal topics. */
-export const internalTopics: ReadonlySet<string> = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
-
 /** Sorts by topic and then by partition. */
 export const sortPartitions = <T extends TopicPartition>(all: readonly T[]): readonly T[] =>
   all.toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))

@@ -1,3 +1,4 @@
+import { isInternalTopic } from '../../../broker-core/kafka/model/internal-topics.ts'
 import type { ListedSnapshot } from '../../contract/views/snapshots.ts'
 import type { ClusterHost } from '../cluster-host.ts'
 import { brokersFolderOf, type SavedSnapshot, savedSnapshots } from './saved-snapshots.ts'
@@ -59,13 +60,6 @@ const withDamage = (saved: SavedSnapshot, damage: string | undefined): SavedSnap
 const stateOf = async ({ folder, description }: SavedSnapshot): Promise<ClusterState | undefined> =>
   description && (await stateReader(brokersFolderOf(folder))(description.cluster.properties))
 
-const internalTopics: ReadonlySet<string> = new Set([
-  schemasTopic,
-  '__consumer_offsets',
-  '__transaction_state',
-  '__share_group_state',
-])
-
 /** `properties` are the server properties of the settings. Resolves with undefined if the files cannot be read. */
 type StateReader = (properties: Readonly<Record<string, string>>) => Promise<ClusterState | undefined>
 
@@ -84,7 +78,7 @@ function stateReader(folder: string): StateReader {
     const image = log.imageBefore(log.endOffset)
     opened ??= openedIfAny(folder)
     const ranges = await rangesOf(image, opened?.directory)
-    const own = [...image.topicsById.values()].filter(({ name }) => !internalTopics.has(name))
+    const own = [...image.topicsById.values()].filter(({ name }) => !isInternalTopic(name) && name !== schemasTopic)
     return {
       topics: new Map(
         own.map(it => [it.topicId, { name: it.name, ranges: ranges.get(it.name) ?? [], settings: topicSettings(image, it) }]),

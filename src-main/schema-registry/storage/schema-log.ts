@@ -1,8 +1,8 @@
 import { Admin, Consumer, deserializers, type KafkaClientError } from '../../../broker-core/client/node/index.ts'
+import { schemasTopic } from '../../base/internal-topics.ts'
 import { parseRegistryRecord, type RegistryChange } from './records.ts'
 import type { RegistryState } from './registry-state.ts'
 
-export const schemasTopic = '_schemas'
 export const schemasPartition = { topic: schemasTopic, partition: 0 }
 /** Enough for the largest schema with escaped quotes. */
 export const schemaRecordBytesMax = 8_388_608

@@ -1,5 +1,5 @@
 import { badInput, notFound } from '../../base/failures.ts'
-import { schemasTopic } from '../../base/internal-topics.ts'
+import { isReservedTopic } from '../../base/internal-topics.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
 import { type SliceContext, createNotes, type SliceSource } from './slice-source.ts'
 import type { ParsedOf } from '../../contract/contract.ts'
@@ -71,20 +71,16 @@ export interface PlannedTopic {
 
 export const offsetsIn = (ranges: readonly PlannedRange[]): number => ranges.reduce((sum, { from, to }) => sum + to - from, 0)
 
-/** Brokers and the registry interpret the records of these topics, so importing them would corrupt another cluster. */
-const isInternal = (topic: string): boolean =>
-  ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata', schemasTopic].includes(topic)
-
 /** Returns the names of the selected topics. Throws if one is internal or doesn't exist. */
 export async function resolveTopics(
   { client, name, signal }: SliceContext,
   requested: SliceSelection['topics'],
 ): Promise<string[]> {
-  const internal = requested?.find(isInternal)
+  const internal = requested?.find(isReservedTopic)
   if (internal !== undefined)
     throw badInput(`${internal} is an internal topic`, 'A slice takes the positions of groups and the schemas by itself.')
   const { topics } = await client.refresh(requested, { signal })
-  if (requested === null) return [...topics.keys()].filter(topic => !isInternal(topic)).sort()
+  if (requested === null) return [...topics.keys()].filter(topic => !isReservedTopic(topic)).sort()
   const missing = requested.find(
     topic => (topics.get(topic)?.error ?? 'UNKNOWN_TOPIC_OR_PARTITION') === 'UNKNOWN_TOPIC_OR_PARTITION',
   )

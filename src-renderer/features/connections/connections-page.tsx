@@ -1,5 +1,6 @@
 import { Lock, Pencil, Plus, Trash2 } from 'lucide-react'
 import { useMemo, useState, type CSSProperties } from 'react'
+import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import type { ConnectionHealth } from '../../../src-main/contract/views/cluster.ts'
 import { bridge } from '../../bridge/bridge.ts'
@@ -170,7 +171,6 @@ function RemoveDialog({ view, onClose }: { readonly view: ConnectionView; readon
 }
 
 const titles = texts.columns
-const sparklineSpanMs = 900_000
 
 const openCluster = (view: ConnectionView): void => openPage({ kind: 'overview', connection: view.id })
 const removalBlockedReason = (view: ConnectionView): string | undefined => (view.kind === 'local' ? texts.localStays : undefined)
@@ -272,7 +272,7 @@ function Rate({ figures }: ClusterRow) {
         {points.length > 1 && (
           <Sparkline
             points={points}
-            range={{ fromMs: toMs - sparklineSpanMs, toMs }}
+            range={{ fromMs: toMs - liveHistoryMs, toMs }}
             colour="var(--written)"
             heightPx={16}
             isArea

@@ -1,3 +1,4 @@
+import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { Finding } from '../../../src-main/contract/views/findings.ts'
 import type { GroupLagLine, GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { Sparkline } from '../../charts/sparkline.tsx'
@@ -18,8 +19,6 @@ import { alarmTone, levelTones } from '../../common/monitoring/group-findings.ts
 import { texts } from './texts.ts'
 
 const words = texts.groups.columns
-
-const recentMs = 900_000
 
 export interface GroupRow extends GroupSummary {
   /** The most severe finding. Null if there is none, and undefined until the cluster has been diagnosed. */
@@ -45,7 +44,7 @@ export function groupColumns(lines: readonly GroupLagLine[]): readonly Column<Gr
       const points = line?.atMs.map((atMs, at) => ({ atMs, value: line.lags[at] ?? null }))
       return (
         points && (
-          <Sparkline points={points} range={{ fromMs: toMs - recentMs, toMs }} colour="var(--behind)" heightPx={18} isArea />
+          <Sparkline points={points} range={{ fromMs: toMs - liveHistoryMs, toMs }} colour="var(--behind)" heightPx={18} isArea />
         )
       )
     },

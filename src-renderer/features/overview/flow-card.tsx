@@ -1,4 +1,5 @@
 import { useMemo, useRef } from 'react'
+import { liveHistoryMs } from '../../../src-main/contract/limits.ts'
 import type { RateSample } from '../../../src-main/contract/views/cluster.ts'
 import type { GroupSummary } from '../../../src-main/contract/views/groups.ts'
 import { minuteMs } from '../../../src-main/contract/time-units.ts'
@@ -24,8 +25,6 @@ import { texts } from './texts.ts'
 
 const words = texts.flow
 
-/** Broker rates are not persisted, so they never reach back further than this. */
-const rateRetentionMs = 900_000
 /** How much lag history to show on either side of a click. */
 const aroundMs = 45_000
 
@@ -44,7 +43,7 @@ export function FlowCard({ connection, samples, groups, isCurrent }: FlowCardPro
   const newestMs = samples.at(-1)?.atMs
   const firstMs = samples[0]?.atMs ?? 0
   const whole = useMemo(() => newestRange(newestMs ?? 0, spanMs, firstMs), [newestMs, spanMs, firstMs])
-  const isLong = spanMs > rateRetentionMs
+  const isLong = spanMs > liveHistoryMs
   const stored = useStoredLag(connection, isLong && newestMs !== undefined ? whole : null)
   const flow = useMemo(() => flowOf(samples), [samples])
   const [rates, lag] = useMemo(() => flowSeries(isLong ? withStoredLag(flow, stored) : flow), [flow, isLong, stored])

@@ -2,10 +2,11 @@ import { listOffsets, type OffsetSpec, versionForOffsetSpec } from '../../../../
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
 import { unsupportedApi } from '../../../../broker-core/client/unsupported-api.ts'
 import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
+import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { flag, text } from '../../shell/options.ts'
-import { internalTopics, topicMatcher, wholeMatch } from '../../shell/topic-pattern.ts'
+import { topicMatcher, wholeMatch } from '../../shell/topic-pattern.ts'
 
 /** Parses `orders`, `orders:1`, `orders:0-3` (3 is excluded), `orders:5-` and `:-2`. The name is an optional regular expression. */
 export function partitionPattern(input: string): (topicPartition: TopicPartition) => boolean {
@@ -44,7 +45,7 @@ export const getOffsets = command({
     const isSelected = partitionFilter(given)
     const client = await context.connect({ topics: null })
     const partitions = partitionsOf(client).filter(
-      it => isSelected(it) && !(given['exclude-internal-topics'] && internalTopics.has(it.topic)),
+      it => isSelected(it) && !(given['exclude-internal-topics'] && isInternalTopic(it.topic)),
     )
     if (partitions.length === 0) throw new CommandFailure('Could not match any topic-partitions with the specified filters')
     const responses = await listOffsets(

@@ -1,9 +1,10 @@
 import { createPartitions, createTopics, deleteTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { TopicMetadata } from '../../../../broker-core/client/metadata/cluster-metadata.ts'
+import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
 import { command, type CommandContext, chosenAction } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure, expectDone } from '../../shell/failure.ts'
 import { flag, text, texts, integer } from '../../shell/options.ts'
-import { internalTopics, topicMatcher } from '../../shell/topic-pattern.ts'
+import { topicMatcher } from '../../shell/topic-pattern.ts'
 
 const options = {
   list: flag('list the topics'),
@@ -52,7 +53,7 @@ export const topics = command({
 /** The topics selected by `--topic` and `--exclude-internal`, sorted by name. */
 export function selectTopics(all: Iterable<TopicMetadata>, { given }: TopicsContext): readonly TopicMetadata[] {
   const isSelected = given.topic === undefined ? () => true : topicMatcher(given.topic)
-  const isHidden = ({ name }: TopicMetadata) => given['exclude-internal'] && internalTopics.has(name)
+  const isHidden = ({ name }: TopicMetadata) => given['exclude-internal'] && isInternalTopic(name)
   const found = [...all].filter(topic => isSelected(topic.name) && !isHidden(topic))
   return found.sort((a, b) => (a.name < b.name ? -1 : 1))
 }

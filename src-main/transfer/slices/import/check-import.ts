@@ -2,10 +2,9 @@ import { statfs } from 'node:fs/promises'
 import { listGroups } from '../../../../broker-core/client/admin/groups.ts'
 import { describeTopics } from '../../../../broker-core/client/admin/topics.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
-import { isInternalTopic } from '../../../../broker-core/kafka/model/internal-topics.ts'
 import { badInput, refused } from '../../../base/failures.ts'
+import { isReservedTopic } from '../../../base/internal-topics.ts'
 import type { SlicedGroup } from '../../../contract/slice-contents.ts'
-import { schemasTopic } from '../../../schema-registry/storage/schema-log.ts'
 
 /** The topics and groups that an import would add. Topics have their local names. */
 export interface ImportContents {
@@ -20,7 +19,7 @@ export const findExistingTopics = async (client: KafkaClient, names: readonly st
 /** Throws FailureError if a slice conflicts with the cluster's topics or groups. Changes nothing. */
 export async function checkImport(client: KafkaClient, { groups, topics }: ImportContents): Promise<void> {
   const hint = 'Give it another name here.'
-  const reserved = topics.find(name => isInternalTopic(name) || name === schemasTopic || name === '__cluster_metadata')
+  const reserved = topics.find(isReservedTopic)
   if (reserved !== undefined) throw badInput(`the topic ${reserved} belongs to the cluster, so a slice cannot bring it`, hint)
   const twice = topics.find((name, index) => topics.indexOf(name) < index)
   if (twice !== undefined) throw badInput(`two topics would both be named ${twice}`, hint)
