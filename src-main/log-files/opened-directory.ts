@@ -5,6 +5,7 @@ import {
   parsePartitionMetadata,
   partitionMetadataName,
 } from '../../broker-core/broker/storage/meta-properties.ts'
+import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
 import { parsePartitionDirectoryName } from '../../broker-core/kafka/model/file-names.ts'
 import { LogDirectoryError, emptyReason, foldersIn, isPartition, namesIn, findLogRoots, readTextIfPresent } from './log-roots.ts'
 import type { LogRoot } from './log-roots.ts'
@@ -113,12 +114,7 @@ function replicaIn(directory: string, name: string, { starts, isAlone }: Replica
 }
 
 function byTopic(replicas: readonly Replica[]): ReadonlyMap<string, DirectoryTopic> {
-  const topics = new Map<string, Replica[]>()
-  for (const it of replicas) {
-    const some = topics.get(it.topic)
-    if (some === undefined) topics.set(it.topic, [it])
-    else some.push(it)
-  }
+  const topics = groupedBy(replicas, it => it.topic)
   return new Map([...topics].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, some]) => [name, topicOf(name, some)]))
 }
 

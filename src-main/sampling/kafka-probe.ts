@@ -6,6 +6,7 @@ import { listOffsets } from '../../broker-core/client/admin/offsets.ts'
 import { shareOffsets } from '../../broker-core/client/admin/share-offsets.ts'
 import type { KafkaClient, RetryOptions } from '../../broker-core/client/kafka-client.ts'
 import { isUnsupported } from '../../broker-core/client/unsupported-api.ts'
+import { groupValues } from '../../broker-core/kafka/base/grouped-by.ts'
 import { reasonOf } from '../base/failures.ts'
 import { mapConcurrently } from '../base/async.ts'
 import { isDenial } from '../base/missing-permission.ts'
@@ -102,12 +103,12 @@ async function batchedOffsets(
   groups: readonly ListedGroup[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly CommittedOffset[]>> {
-  const byCoordinator = new Map<number, string[]>()
-  for (const { coordinatorId, groupId } of groups.filter(it => it.type !== 'share')) {
-    const ids = byCoordinator.get(coordinatorId)
-    if (ids === undefined) byCoordinator.set(coordinatorId, [groupId])
-    else ids.push(groupId)
-  }
+  const withOffsets = groups.filter(it => it.type !== 'share')
+  const byCoordinator = groupValues(
+    withOffsets,
+    it => it.coordinatorId,
+    it => it.groupId,
+  )
   const found = new Map<string, readonly CommittedOffset[]>()
   const requestAll = async ([coordinatorId, ids]: [number, string[]]) => {
     for (let at = 0; at < ids.length; at += groupsPerRequest) {

@@ -1,3 +1,4 @@
+import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -68,13 +69,8 @@ async function send(options: IsrChannelOptions, sent: readonly Pending[]): Promi
 }
 
 function requestOf(options: IsrChannelOptions, sent: readonly Pending[]): RequestOf<typeof alterPartition> {
-  const byTopic = new Map<string, IsrChange[]>()
-  for (const { change } of sent) {
-    const ofTopic = byTopic.get(change.topicId)
-    if (ofTopic === undefined) byTopic.set(change.topicId, [change])
-    else ofTopic.push(change)
-  }
-  const topics = [...byTopic].map(([topicId, changes]) => ({
+  const changed = sent.map(({ change }) => change)
+  const topics = [...groupedBy(changed, change => change.topicId)].map(([topicId, changes]) => ({
     topicId,
     partitions: changes.map(change => ({
       partitionIndex: change.partition,

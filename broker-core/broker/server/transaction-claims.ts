@@ -1,3 +1,4 @@
+import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import type { TransactionCoordinator } from '../coordinator/transactions/transaction-coordinator.ts'
 import { errorName, type KafkaErrorName } from '../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.ts'
@@ -62,11 +63,6 @@ async function askOther(deps: TransactionClaimDeps, nodeId: number, claim: Trans
 }
 
 function byTopic(claim: TransactionClaim): { readonly topic: string; readonly partitions: number[] }[] {
-  const topics = new Map<string, number[]>()
-  for (const { topic, partition } of claim.partitions) {
-    const partitions = topics.get(topic)
-    if (partitions === undefined) topics.set(topic, [partition])
-    else partitions.push(partition)
-  }
-  return [...topics].map(([topic, partitions]) => ({ topic, partitions }))
+  const topics = groupedBy(claim.partitions, it => it.topic)
+  return [...topics].map(([topic, own]) => ({ topic, partitions: own.map(it => it.partition) }))
 }

@@ -1,3 +1,4 @@
+import { groupedBy } from '../../kafka/base/grouped-by.ts'
 import { describeConfigs as describeConfigsApi } from '../../kafka/protocol/messages/32-describe-configs.ts'
 import { incrementalAlterConfigs } from '../../kafka/protocol/messages/44-incremental-alter-configs.ts'
 import { resourceTypes } from '../../kafka/model/config-values.ts'
@@ -61,13 +62,7 @@ export async function describeConfigs(
   resources: readonly ConfigResource[],
   options: RetryOptions & { readonly documentation?: boolean; readonly names?: readonly string[] } = {},
 ): Promise<readonly DescribedConfigs[]> {
-  const byBroker = new Map<string, ConfigResource[]>()
-  for (const resource of resources) {
-    const brokerId = isOneBroker(resource) ? resource.name : ''
-    const known = byBroker.get(brokerId)
-    if (known === undefined) byBroker.set(brokerId, [resource])
-    else known.push(resource)
-  }
+  const byBroker = groupedBy(resources, resource => (isOneBroker(resource) ? resource.name : ''))
   const requests = [...byBroker].map(async ([brokerId, some]) => {
     const described: DescribedConfigs[] = []
     for (let at = 0; at < some.length; at += resourcesPerRequest)

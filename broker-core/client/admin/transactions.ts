@@ -1,3 +1,4 @@
+import { groupValues } from '../../kafka/base/grouped-by.ts'
 import type { TopicPartition } from '../../kafka/model/ids.ts'
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
@@ -9,6 +10,7 @@ import { listTransactions as listTransactionsApi } from '../../kafka/protocol/me
 import { throwOnError } from '../client-error.ts'
 import type { KafkaClient, RetryOptions } from '../kafka-client.ts'
 import { signalOf } from './controller-call.ts'
+import { groupByTopic } from './group-by-topic.ts'
 
 export interface ListedTransaction {
   readonly transactionalId: string
@@ -78,12 +80,11 @@ export async function describeListedTransactions(
   listed: readonly ListedTransaction[],
   options: RetryOptions = {},
 ): Promise<ReadonlyMap<string, TransactionDescription>> {
-  const byCoordinator = new Map<number, string[]>()
-  for (const { coordinatorId, transactionalId } of listed) {
-    const ids = byCoordinator.get(coordinatorId)
-    if (ids === undefined) byCoordinator.set(coordinatorId, [transactionalId])
-    else ids.push(transactionalId)
-  }
+  const byCoordinator = groupValues(
+    listed,
+    it => it.coordinatorId,
+    it => it.transactionalId,
+  )
   const described = new Map<string, TransactionDescription>()
   const askAll = async (nodeId: number, ids: readonly string[]) => {
     for (let from = 0; from < ids.length; from += describedAtOnce) {
@@ -154,13 +155,9 @@ export async function describeProducersOn(
   partitions: readonly TopicPartition[],
   options: RetryOptions = {},
 ): Promise<readonly (TopicPartition & { readonly producers: readonly ActiveProducer[] })[]> {
-  const byTopic = new Map<string, number[]>()
-  for (const { topic, partition } of partitions) {
-    const indexes = byTopic.get(topic)
-    if (indexes === undefined) byTopic.set(topic, [partition])
-    else indexes.push(partition)
+  const body = {
+    topics: groupByTopic(partitions).map(([name, own]) => ({ name, partitionIndexes: own.map(it => it.partition) })),
   }
-  const body = { topics: [...byTopic].map(([name, partitionIndexes]) => ({ name, partitionIndexes })) }
   const ask = () => client.send(describeProducersApi, body, { to: 'broker', nodeId }, signalOf(options))
   const { topics } = await client.retry(ask, options)
   return topics.flatMap(({ name, partitions: answers }) =>

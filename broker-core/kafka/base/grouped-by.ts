@@ -1,11 +1,19 @@
 /** Like `Map.groupBy`, which is newer than the language level of this project. */
-export function groupedBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>()
+export const groupedBy = <Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> =>
+  groupValues(items, keyOf, item => item)
+
+/** Like `groupedBy`, but collects a value of each item instead of the item itself. */
+export function groupValues<Item, Key, Value>(
+  items: Iterable<Item>,
+  keyOf: (item: Item) => Key,
+  valueOf: (item: Item) => Value,
+): Map<Key, Value[]> {
+  const groups = new Map<Key, Value[]>()
   for (const item of items) {
     const key = keyOf(item)
     const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
+    if (group === undefined) groups.set(key, [valueOf(item)])
+    else group.push(valueOf(item))
   }
   return groups
 }

@@ -1,3 +1,4 @@
+import { groupByTopic } from '../../../broker-core/client/admin/group-by-topic.ts'
 import type { RecordClients } from '../../contract/views/applications.ts'
 import type { PartitionPosition } from '../../contract/views/findings.ts'
 import type { TopicConsumer, TopicLags, TopicReader } from '../../contract/views/topics.ts'
@@ -52,7 +53,7 @@ const topConsumersMax = 3
 export function computeTopicLags({ groups, lagTracker }: ConsumersSample): TopicLags['topics'] {
   const topics = new Map<string, TopicReader[]>()
   for (const { group } of groups) {
-    for (const [topic, lags] of byTopic(lagTracker(group)?.now.partitions ?? [])) {
+    for (const [topic, lags] of groupByTopic(lagTracker(group)?.now.partitions ?? [])) {
       const readers = topics.get(topic) ?? []
       topics.set(topic, readers)
       readers.push({ group, lag: totalOf(lags, lagTracker(group)?.now), lagMs: ageOf(lags) })
@@ -75,7 +76,7 @@ export interface GroupProgress extends TopicReader {
 export const listGroupProgress = ({ groups, lagTracker }: ConsumersSample): GroupProgress[] =>
   groups.flatMap(({ group }) => {
     const now = lagTracker(group)?.now
-    return [...byTopic(now?.partitions ?? [])].map(([topic, lags]) => {
+    return groupByTopic(now?.partitions ?? []).map(([topic, lags]) => {
       const perSecond = now?.committedByTopic.get(topic) ?? null
       return { group, topic, lag: totalOf(lags, now), lagMs: ageOf(lags), perSecond }
     })
@@ -98,14 +99,4 @@ export function commitsOfRecord(
     else if (type !== 'share') notCommittedBy.push(group)
   }
   return { committedBy, notCommittedBy }
-}
-
-function byTopic(partitions: readonly PartitionLag[]): Map<string, PartitionLag[]> {
-  const topics = new Map<string, PartitionLag[]>()
-  for (const partition of partitions) {
-    const lags = topics.get(partition.topic) ?? []
-    topics.set(partition.topic, lags)
-    lags.push(partition)
-  }
-  return topics
 }

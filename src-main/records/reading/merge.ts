@@ -1,3 +1,4 @@
+import { groupValues } from '../../../broker-core/kafka/base/grouped-by.ts'
 import type { PartitionCursor } from './partition-cursor.ts'
 import type { LogRecord } from '../../formats/log-record.ts'
 import type { ReadLimits } from './partition-source.ts'
@@ -95,12 +96,11 @@ function firstOf(heads: readonly Head[]): Head | undefined {
 
 /** Merges records by timestamp, oldest first, regardless of the order in which they were read. */
 export function mergeByTime(taken: readonly MergedRecord[]): MergedRecord[] {
-  const partitions = new Map<number, LogRecord[]>()
-  for (const { partition, record } of taken) {
-    const records = partitions.get(partition)
-    if (records === undefined) partitions.set(partition, [record])
-    else records.push(record)
-  }
+  const partitions = groupValues(
+    taken,
+    it => it.partition,
+    it => it.record,
+  )
   const queues = [...partitions].map(([partition, records]) => {
     records.sort((a, b) => a.offset - b.offset)
     return { partition, records, at: 0, due: sortKeyAt(records, 0, 1) }

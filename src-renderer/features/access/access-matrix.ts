@@ -1,5 +1,6 @@
 import type { AccessRuleView, UserVerdicts, VerdictView } from '../../../src-main/contract/views/access.ts'
 import type { LocalPermissions } from '../../../src-main/contract/views/local-cluster.ts'
+import { groupedBy } from '../../common/grouped-by.ts'
 import { formatResourceName } from './acl-format.ts'
 
 export interface Resource {
@@ -71,13 +72,7 @@ const topicPrefixOf = (name: string): string => {
 /** Builds one column per topic. If there are too many, groups them by prefix and puts the remainder in the last column. */
 export function buildTopicColumns(topics: readonly string[]): readonly TopicColumn[] {
   if (topics.length <= columnsMax) return topics.map(title => ({ title, topics: [title] }))
-  const families = new Map<string, string[]>()
-  for (const name of topics) {
-    const family = families.get(topicPrefixOf(name)) ?? []
-    families.set(topicPrefixOf(name), family)
-    family.push(name)
-  }
-  const ranked = [...families]
+  const ranked = [...groupedBy(topics, topicPrefixOf)]
     .map(([family, names]) => ({ title: names.length === 1 ? (names[0] ?? family) : family, topics: names }))
     .toSorted((a, b) => b.topics.length - a.topics.length || a.title.localeCompare(b.title))
   if (ranked.length <= columnsMax) return ranked

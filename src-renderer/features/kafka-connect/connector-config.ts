@@ -4,6 +4,7 @@ import { isObject } from '../../../src-main/contract/is-object.ts'
 import { parseJavaProperties } from '../../../src-main/contract/java-properties.ts'
 import type { ConnectorConfig, ConnectorField } from '../../../src-main/contract/views/connect.ts'
 import { plainSetting } from '../../common/configs/typed-setting.ts'
+import { groupedBy } from '../../common/grouped-by.ts'
 import { texts } from './texts.ts'
 
 const words = texts.editor
@@ -102,12 +103,8 @@ export function groupFields(fields: readonly ConnectorField[], choice: FieldFilt
     ...fields.filter(({ group }) => group !== null),
     ...[...choice.touched].filter(name => !known.has(name)).map(createUnknownField),
   ]
-  const groups = new Map<string, ConnectorField[]>()
-  for (const field of all.filter(it => !identityFields.includes(it.name) && isShown(it, choice))) {
-    const title = field.group ?? words.ownGroup
-    groups.set(title, [...(groups.get(title) ?? []), field])
-  }
-  return [...groups]
+  const shown = all.filter(it => !identityFields.includes(it.name) && isShown(it, choice))
+  return [...groupedBy(shown, field => field.group ?? words.ownGroup)]
 }
 
 function isShown(field: ConnectorField, { touched, find, showsAll }: FieldFilter): boolean {

@@ -1,6 +1,7 @@
 import type { Histogram } from '../../../src-main/contract/views/search.ts'
 import type { HeldPartition, TransactionList, TransactionRow } from '../../../src-main/contract/views/transactions.ts'
 import type { ChartPoint } from '../../charts/series.ts'
+import { groupedBy } from '../../common/grouped-by.ts'
 
 /** An open transaction that blocks read_committed consumers. */
 export interface BlockingTransaction {
@@ -39,13 +40,7 @@ export function findBlockingTransactions({
   transactions,
   asOfMs,
 }: Omit<TransactionList, 'missing'>): readonly BlockingTransaction[] {
-  const byOwner = new Map<string, HeldPartition[]>()
-  for (const one of held) {
-    const key = `${one.producerId} ${one.transactionalId ?? ''}`
-    const known = byOwner.get(key)
-    if (known === undefined) byOwner.set(key, [one])
-    else known.push(one)
-  }
+  const byOwner = groupedBy(held, it => `${it.producerId} ${it.transactionalId ?? ''}`)
   return [...byOwner]
     .map(([key, own]) => toBlockingTransaction(key, own, transactions))
     .filter(it => asOfMs - (it.row?.startedAtMs ?? it.lastWrittenAtMs) >= blockingMinMs)

@@ -1,3 +1,4 @@
+import { groupedBy } from '../../common/grouped-by.ts'
 import type { TransactionSpan } from './transaction-spans.ts'
 
 export interface LanePeriod {
@@ -59,13 +60,8 @@ export function buildLanes(
   { fromMs, toMs }: LanePeriod,
   selectedId: string | null,
 ): { readonly lanes: readonly Lane[]; readonly hidden: number } {
-  const byId = new Map<string, TransactionSpan[]>()
-  for (const span of spans) {
-    if ((span.endedAtMs !== null && span.endedAtMs < fromMs) || span.startedAtMs > toMs) continue
-    const known = byId.get(span.transactionalId)
-    if (known === undefined) byId.set(span.transactionalId, [span])
-    else known.push(span)
-  }
+  const visible = spans.filter(span => (span.endedAtMs === null || span.endedAtMs >= fromMs) && span.startedAtMs <= toMs)
+  const byId = groupedBy(visible, span => span.transactionalId)
   const openSince = ({ spans: own }: Lane): number => {
     const last = own.at(-1) as TransactionSpan
     return last.endedAtMs === null && toMs - last.startedAtMs > longMs ? last.startedAtMs : Number.POSITIVE_INFINITY

@@ -1,3 +1,4 @@
+import { groupedBy } from '../../../kafka/base/grouped-by.ts'
 import type { MetadataImage, ScramCredential } from '../../controller/image.ts'
 import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../../kafka/protocol/api.ts'
@@ -14,10 +15,7 @@ export function describeUserScramCredentialsHandler(deps: {
   image(): MetadataImage
 }): Handler<typeof describeUserScramCredentials> {
   return handler(describeUserScramCredentials, ({ users }) => {
-    const byUser = new Map<string, ScramCredential[]>()
-    for (const credential of deps.image().scramCredentials.values()) {
-      byUser.set(credential.name, [...(byUser.get(credential.name) ?? []), credential])
-    }
+    const byUser = groupedBy(deps.image().scramCredentials.values(), credential => credential.name)
     const requested = users === null || users.length === 0 ? [...byUser.keys()] : users.map(user => user.name)
     const results = [...new Set(requested)].map(user => {
       const isRepeated = requested.filter(name => name === user).length > 1

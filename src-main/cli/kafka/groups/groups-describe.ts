@@ -3,6 +3,7 @@ import {
   type GroupDescription,
   type DescribedGroupMember,
 } from '../../../../broker-core/client/admin/describe-group.ts'
+import { groupByTopic } from '../../../../broker-core/client/admin/group-by-topic.ts'
 import { committedOffsets } from '../../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
@@ -152,10 +153,10 @@ function membersTable({ groupId, members, type }: GroupDescription, isVerbose: b
 
 /** Returns, for example, `orders:0,1;payments:2`. */
 function assignmentText(assignment: readonly TopicPartition[] | null): string {
-  const topics = new Map<string, number[]>()
-  for (const { topic, partition } of sortPartitions(assignment ?? []))
-    topics.set(topic, [...(topics.get(topic) ?? []), partition])
-  return topics.size === 0 ? missing : [...topics].map(([topic, partitions]) => `${topic}:${partitions.join(',')}`).join(';')
+  const topics = groupByTopic(sortPartitions(assignment ?? []))
+  return topics.length === 0
+    ? missing
+    : topics.map(([topic, own]) => `${topic}:${own.map(it => it.partition).join(',')}`).join(';')
 }
 
 function stateTable(group: GroupDescription, client: KafkaClient, isVerbose: boolean): string {

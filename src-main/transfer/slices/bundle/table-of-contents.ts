@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
 import { type SliceContents, sliceContents } from '../../../contract/slice-contents.ts'
 
 /** Increment it if an earlier release would misread a bundle. All formats must remain readable (docs/reference/file-formats.md). */
@@ -42,11 +43,7 @@ export const bytesOf = (pieces: readonly Piece[]): number => pieces.reduce((sum,
 
 /** Indexes pieces by partition. */
 export function piecesByPartition<T extends Piece>(pieces: readonly T[]): (topic: string, partition: number) => readonly T[] {
-  const found = new Map<string, T[]>()
-  for (const it of pieces) {
-    const key = `${it.topic}/${it.partition}`
-    if (found.get(key)?.push(it) === undefined) found.set(key, [it])
-  }
+  const found = groupedBy(pieces, it => `${it.topic}/${it.partition}`)
   return (topic, partition) => found.get(`${topic}/${partition}`) ?? []
 }
 

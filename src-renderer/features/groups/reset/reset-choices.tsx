@@ -3,6 +3,7 @@ import { decodeText } from '../../../../src-main/contract/text/decode-text.ts'
 import type { GroupDetail, GroupPartition } from '../../../../src-main/contract/views/groups.ts'
 import { useCall } from '../../../bridge/use-call.ts'
 import { FileButton } from '../../../common/files/file-button.tsx'
+import { groupedBy } from '../../../common/grouped-by.ts'
 import { Checkbox, TextArea, TextField } from '../../../widgets/fields.tsx'
 import { PartitionBadge } from '../../../widgets/marks.tsx'
 import { Select } from '../../../widgets/select.tsx'
@@ -90,8 +91,7 @@ const Choices = ({ label, children }: { readonly label: string; readonly childre
 )
 
 function PartitionChoice({ form, onForm, partitions }: ChoiceProps) {
-  const byTopic = new Map<string, GroupPartition[]>()
-  for (const it of partitions) byTopic.set(it.topic, [...(byTopic.get(it.topic) ?? []), it])
+  const byTopic = groupedBy(partitions, it => it.topic)
   const choose = (topicPartitions: readonly GroupPartition[], isSelected: boolean) =>
     onForm({ ...form, partitions: toggleAll(form.partitions, topicPartitions.map(partitionKey), isSelected) })
   return (

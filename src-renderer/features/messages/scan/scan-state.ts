@@ -1,6 +1,7 @@
 import type { Failure } from '../../../../src-main/contract/failure.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 import type { OffsetRange, ScanEnd, ScanItem, ScanProgress } from '../../../../src-main/contract/views/search.ts'
+import { groupedBy } from '../../../common/grouped-by.ts'
 import { texts } from './texts.ts'
 
 const words = texts.scanState
@@ -101,7 +102,7 @@ const inTableOrder = (a: RecordRow, b: RecordRow): number =>
  */
 function withoutRowsIn(rows: readonly RecordRow[], ranges: readonly OffsetRange[] | null): readonly RecordRow[] {
   if (ranges === null) return []
-  const byPartition = groupBy(ranges, range => range.partition)
+  const byPartition = groupedBy(ranges, range => range.partition)
   const isIn = (row: RecordRow) =>
     (byPartition.get(row.partition) ?? []).some(range => row.offset >= range.fromOffset && row.offset < range.toOffset)
   return rows.filter(row => !isIn(row))
@@ -187,8 +188,8 @@ export interface ScannedRange {
 }
 
 export function partitionRanges(state: ScanState): ScannedRange[] {
-  const open = groupBy(state.remaining ?? state.whole, range => range.partition)
-  return [...groupBy(state.whole, range => range.partition)]
+  const open = groupedBy(state.remaining ?? state.whole, range => range.partition)
+  return [...groupedBy(state.whole, range => range.partition)]
     .map(([partition, ranges]) => {
       const left = open.get(partition) ?? []
       const size = (list: readonly OffsetRange[]) => list.reduce((sum, it) => sum + it.toOffset - it.fromOffset, 0)
@@ -201,16 +202,4 @@ export function partitionRanges(state: ScanState): ScannedRange[] {
       }
     })
     .toSorted((a, b) => a.partition - b.partition)
-}
-
-/** Groups items by key, in the order in which the keys first occur. */
-function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    const group = groups.get(key)
-    if (group === undefined) groups.set(key, [item])
-    else group.push(item)
-  }
-  return groups
 }

@@ -1,4 +1,5 @@
 import type { DirectoryEntry, LogDirectoryView } from '../../../../src-main/contract/views/directories.ts'
+import { groupedBy } from '../../../common/grouped-by.ts'
 import { texts } from './texts.ts'
 
 export interface TopicUsage {
@@ -20,28 +21,15 @@ export interface PartitionUsage {
 
 /** Sums the disk usage per topic, largest first. */
 export function computeTopicUsage(entries: readonly DirectoryEntry[]): TopicUsage[] {
-  const byTopic = groupEntries(
+  const byTopic = groupedBy(
     entries.filter(({ kind }) => kind === 'partition'),
     ({ topic }) => topic ?? '',
   )
   return [...byTopic].map(([topic, replicas]) => sumTopicUsage(topic, replicas)).sort((a, b) => b.sizeBytes - a.sizeBytes)
 }
 
-function groupEntries<Key>(
-  entries: readonly DirectoryEntry[],
-  keyOf: (entry: DirectoryEntry) => Key,
-): Map<Key, DirectoryEntry[]> {
-  const groups = new Map<Key, DirectoryEntry[]>()
-  for (const entry of entries) {
-    const group = groups.get(keyOf(entry))
-    if (group === undefined) groups.set(keyOf(entry), [entry])
-    else group.push(entry)
-  }
-  return groups
-}
-
 function sumTopicUsage(topic: string, replicas: readonly DirectoryEntry[]): TopicUsage {
-  const partitions = [...groupEntries(replicas, ({ partition }) => partition ?? 0)]
+  const partitions = [...groupedBy(replicas, ({ partition }) => partition ?? 0)]
     .map(([partition, some]) => ({
       partition,
       sizeBytes: sumOf(some, 'sizeBytes'),
