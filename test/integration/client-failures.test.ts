@@ -6,6 +6,7 @@ import type { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import { connectCluster } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
+import { isDamaged } from '../../broker-core/client/reading/fetched-batch.ts'
 import { tailPartitions } from '../../broker-core/client/reading/topic-tail.ts'
 import { eventually, text, textOf } from '../helpers/broker-conversation.ts'
 import { type InProcessCluster, startCluster } from '../helpers/in-process-cluster.ts'
@@ -52,7 +53,8 @@ describe('the client when brokers fail', () => {
       client,
       { positions: [{ topic, partition: 0, offset: 0 }], connectionName: 'follow', signal: stop.signal, waitMs: 100 },
       ({ batches }) => {
-        for (const batch of batches) followed.push(...Array.from({ length: batch.header.recordCount }, () => topic))
+        for (const batch of batches)
+          if (!isDamaged(batch)) followed.push(...Array.from({ length: batch.header.recordCount }, () => topic))
       },
       error => errors.push(error),
     )

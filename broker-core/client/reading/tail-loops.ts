@@ -5,12 +5,13 @@ import { KafkaClientError } from '../client-error.ts'
 import type { KafkaClient } from '../kafka-client.ts'
 import type { TopicMetadata } from '../metadata/cluster-metadata.ts'
 import { fetchPartitions, type FetchedPartition } from './fetch-partitions.ts'
-import type { AnswerBatch } from './fetched-batch.ts'
+import { type AnswerBatch, readAnswer } from './fetched-batch.ts'
+import { readPartition } from './read-partition.ts'
 import type { OnTailError, Receive, TailOptions } from './topic-tail.ts'
 
 const waitDefaultMs = 500
 const fetchBytesDefault = 4 * 1024 * 1024
-export const partitionBytesMax = 1024 * 1024
+const partitionBytesMax = 1024 * 1024
 const checkLeadersMs = 500
 const retryTopicAfterMs = 5_000
 const newPartitionsEveryMs = 3_000
@@ -25,28 +26,12 @@ interface FollowedPartition extends TopicPartition {
   skippedFrom: number | undefined
 }
 
-interface TailParts<Batch extends AnswerBatch> {
-  readonly client: KafkaClient
-  readonly options: TailOptions
-  readonly receive: Receive<Batch>
-  readonly onError: OnTailError
-  /** Returns the batches of a response from an offset on. */
-  readonly read: (fetched: FetchedPartition, offset: number) => Promise<readonly Batch[]> | readonly Batch[]
-  /**
-   * Whether `read` can handle records that the broker itself cannot read. Otherwise, the tail retries, because another leader may
-   * be able to read them.
-   */
-  readonly skipsDamage: boolean
-}
-
 /** A running tail: its positions, and one loop of requests for each leader. */
-export class Tail<Batch extends AnswerBatch> {
+export class Tail {
   readonly #client: KafkaClient
   readonly #options: TailOptions
-  readonly #receive: Receive<Batch>
+  readonly #receive: Receive
   readonly #onError: OnTailError
-  readonly #read: TailParts<Batch>['read']
-  readonly #skipsDamage: boolean
   /** In the order of the requests, because a broker fills its response from the front. */
   #follows: readonly FollowedPartition[]
   readonly #busy = new Set<string>()
@@ -54,13 +39,11 @@ export class Tail<Batch extends AnswerBatch> {
 
   #partitionsKnownAtMs: number
 
-  constructor({ client, options, receive, onError, read, skipsDamage }: TailParts<Batch>) {
+  constructor(client: KafkaClient, options: TailOptions, receive: Receive, onError: OnTailError) {
     this.#client = client
     this.#options = options
     this.#receive = receive
     this.#onError = onError
-    this.#read = read
-    this.#skipsDamage = skipsDamage
     this.#partitionsKnownAtMs = client.env.clock.monotonicMs()
     this.#follows = options.positions.map(it => ({ ...it, topicId: undefined, skippedFrom: undefined }))
   }
@@ -231,7 +214,7 @@ export class Tail<Batch extends AnswerBatch> {
       const { topic, partition } = one
       const follow = byName.get(partitionName(topic, partition))
       if (follow === undefined) continue
-      if (one.error === 'NONE' || (one.error === 'CORRUPT_MESSAGE' && this.#skipsDamage)) {
+      if (one.error === 'NONE' || one.error === 'CORRUPT_MESSAGE') {
         if (await this.#deliver(follow, one)) served.add(follow)
       } else if (one.error === 'OFFSET_OUT_OF_RANGE') await this.#adjustToLog(follow)
       else failure = new KafkaClientError(one.error, { api: 'Fetch', topic, partition })
@@ -254,6 +237,16 @@ export class Tail<Batch extends AnswerBatch> {
     const skipped = skippedFrom === undefined ? {} : { skippedFrom }
     await this.#receive({ topic, partition, batches, fromOffset, highWatermark: fetched.highWatermark, ...skipped })
     return true
+  }
+
+  /** Returns the batches of a response from an offset on. If they may be damaged, `readPartition` finds out which ones. */
+  async #read(fetched: FetchedPartition, offset: number): Promise<readonly AnswerBatch[]> {
+    const { batches, unclear } = readAnswer(fetched, offset, this.#client.env)
+    if (unclear === undefined && fetched.error === 'NONE') return batches
+    const { topic, partition } = fetched
+    const { isolation = 'read_uncommitted', signal } = this.#options
+    return (await readPartition(this.#client, { topic, partition, offset, isolation, bytesMax: partitionBytesMax, signal }))
+      .batches
   }
 
   /** Continues at the start of the log if records were deleted, or at its end if the log was truncated. */

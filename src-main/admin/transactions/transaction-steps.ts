@@ -1,7 +1,7 @@
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { isDamaged, type AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { tailWithDamage } from '../../../broker-core/client/reading/topic-tail.ts'
+import { tailPartitions } from '../../../broker-core/client/reading/topic-tail.ts'
 import {
   decodeTransactionRecord,
   transactionStatuses,
@@ -91,7 +91,7 @@ export async function* watchTransactionSteps(
     connectionName: `transactions-${readers}`,
   }
   const buffer = createStepBuffer(bufferCapacity)
-  const reading = tailWithDamage(client, options, async ({ batches, fromOffset }) => {
+  const reading = tailPartitions(client, options, async ({ batches, fromOffset }) => {
     buffer.add(stepsOf(client, batches, fromOffset))
     await buffer.room()
   })

@@ -13,8 +13,8 @@ import { resolvePartitions, resolveStart } from '../reading/start-offsets.ts'
 import { recordFilter, type RecordFilter } from './record-filter.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import { replacementOf } from '../../../broker-core/client/connections/cluster-guard.ts'
-import { isDamaged, type AnswerBatch } from '../../../broker-core/client/reading/fetched-batch.ts'
-import { tailWithDamage, type TailBatches } from '../../../broker-core/client/reading/topic-tail.ts'
+import { isDamaged } from '../../../broker-core/client/reading/fetched-batch.ts'
+import { tailPartitions, type TailBatches } from '../../../broker-core/client/reading/topic-tail.ts'
 import { batchIsControl } from '../../../broker-core/kafka/records/batch-header.ts'
 import { recordsOfBatch } from '../reading/batch-records.ts'
 import { toIsolationLevel } from '../reading/partition-source.ts'
@@ -215,7 +215,7 @@ export async function followTopic(context: FollowContext): Promise<void> {
       newPartitions: request.partitions === null,
     }
     try {
-      await tailWithDamage(
+      await tailPartitions(
         client,
         options,
         batches => receive(context, batches),
@@ -233,7 +233,7 @@ export async function followTopic(context: FollowContext): Promise<void> {
 
 const goneErrors: ReadonlySet<string> = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])
 
-async function receive({ client, request, filter, state }: FollowContext, arrived: TailBatches<AnswerBatch>): Promise<void> {
+async function receive({ client, request, filter, state }: FollowContext, arrived: TailBatches): Promise<void> {
   const { partition, batches, fromOffset } = arrived
   const reading = { compression: client.env.compression, from: fromOffset }
   for (const batch of batches) {

@@ -116,8 +116,6 @@ export const texts = {
     produced: 'records produced',
     topics: 'Topics',
     groups: 'Groups',
-    readers: 'Consumers',
-    reading: 'running in all groups',
     pause: 'Pause consumers',
     resume: 'Resume consumers',
     pauseHint: 'The consumers leave their groups, so that you can reset offsets',

@@ -4,7 +4,6 @@ import { plural } from '../../../src-main/contract/text/numbers.ts'
 export const texts = {
   title: 'Settings',
   noCluster: 'This window was opened on another cluster, so there is no local one.',
-  notSet: 'not set',
   empty: 'empty',
 
   appearance: {

@@ -63,13 +63,6 @@ const isOfTransaction = ({ state }: TransactionStep): boolean =>
 
 const spanKey = (transactionalId: string, startedAtMs: number): string => `${transactionalId} ${startedAtMs}`
 
-/** Groups the steps of all transactional ids into transactions, ordered by start time. */
-export function buildTransactionSpans(steps: readonly TransactionStep[]): TransactionSpan[] {
-  const spans = new Map<string, TransactionSpan>()
-  for (const step of steps) addStep(spans, step)
-  return [...spans.values()].sort((a, b) => a.startedAtMs - b.startedAtMs)
-}
-
 /** Adds a step to its transaction. Steps outside of any transaction are ignored. */
 function addStep(spans: Map<string, TransactionSpan>, step: TransactionStep): void {
   if (step.startedAtMs === null || !isOfTransaction(step)) return

@@ -1,7 +1,7 @@
 /**
  * Fixed-width big-endian numbers at a position in a byte array. Nothing is allocated per call, as a DataView would be, because
  * the hot path uses this for every batch header. Positions are not checked; callers check lengths once per batch. Int64 values
- * beyond 2^53 lose their low bits: callers that read untrusted data check with `isSafeInt64`.
+ * beyond 2^53 lose their low bits: callers that read untrusted data check with `Number.isSafeInteger`.
  */
 const twoTo32 = 4294967296
 
@@ -13,9 +13,6 @@ export const getInt32 = (bytes: Uint8Array, at: number): number =>
 export const getUint32 = (bytes: Uint8Array, at: number): number => getInt32(bytes, at) >>> 0
 
 export const getInt64 = (bytes: Uint8Array, at: number): number => getInt32(bytes, at) * twoTo32 + getUint32(bytes, at + 4)
-
-/** Whether a JavaScript number can hold the int64 at `at` exactly. */
-export const isSafeInt64 = (bytes: Uint8Array, at: number): boolean => Number.isSafeInteger(getInt64(bytes, at))
 
 export function setInt16(bytes: Uint8Array, at: number, value: number): void {
   bytes[at] = value >> 8

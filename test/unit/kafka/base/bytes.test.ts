@@ -5,7 +5,6 @@ import {
   getInt32,
   getInt64,
   getUint32,
-  isSafeInt64,
   setInt16,
   setInt32,
   setInt64,
@@ -232,7 +231,6 @@ describe('numbers at a place', () => {
         setInt64(bytes, 1, long)
         expect(view.getBigInt64(1)).toBe(BigInt(long))
         expect(getInt64(bytes, 1)).toBe(long)
-        expect(isSafeInt64(bytes, 1)).toBe(true)
         setInt32(bytes, 3, int)
         expect([view.getInt32(3), getInt32(bytes, 3), getUint32(bytes, 3)]).toEqual([int, int, view.getUint32(3)])
         setInt16(bytes, 5, int)
@@ -240,7 +238,7 @@ describe('numbers at a place', () => {
       }),
     )
     view.setBigInt64(0, 2n ** 60n)
-    expect(isSafeInt64(bytes, 0)).toBe(false)
+    expect(Number.isSafeInteger(getInt64(bytes, 0))).toBe(false)
   })
 })
 

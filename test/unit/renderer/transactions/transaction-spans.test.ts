@@ -5,7 +5,6 @@ import { layoutLaneBars, buildLanes } from '../../../../src-renderer/features/tr
 import {
   noSpans,
   appendSteps,
-  buildTransactionSpans,
   addListedTransactions,
   type TransactionSpan,
 } from '../../../../src-renderer/features/transactions/transaction-spans.ts'
@@ -24,6 +23,7 @@ const step = (state: string, atMs: number, more: Partial<TransactionStep> = {}):
   clientVersion: 1,
   ...more,
 })
+const buildTransactionSpans = (steps: readonly TransactionStep[]) => [...appendSteps(noSpans, steps).byKey.values()]
 const spanOf = (...steps: TransactionStep[]): TransactionSpan => buildTransactionSpans(steps)[0] as TransactionSpan
 
 describe('transactions built from coordinator steps', () => {
