@@ -1,5 +1,6 @@
 import type { ClusterMetadata, PartitionMetadata, TopicMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
 import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
+import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { Failure } from '../contract/failure.ts'
 import type { ClusterEvent } from '../contract/views/cluster.ts'
 
@@ -90,15 +91,10 @@ function partitionChanges(before: TopicMetadata, after: TopicMetadata, brokers: 
   return changes
 }
 
-interface At {
-  readonly topic: string
-  readonly partition: number
-}
-
 function leaderChange(
   was: PartitionMetadata,
   now: PartitionMetadata,
-  about: At & { readonly reason: string | null },
+  about: TopicPartition & { readonly reason: string | null },
 ): ClusterChange {
   const name = `${about.topic}-${about.partition}`
   if (now.leaderId < 0)
@@ -110,7 +106,7 @@ function leaderChange(
 function isrChanges(
   was: PartitionMetadata,
   now: PartitionMetadata,
-  about: At,
+  about: TopicPartition,
   reasonFor: (brokerId: number) => string | null,
 ): ClusterChange[] {
   const left = was.isr.filter(brokerId => !now.isr.includes(brokerId))

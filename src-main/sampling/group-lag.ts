@@ -1,8 +1,9 @@
 import { groupedBy } from '../../broker-core/kafka/base/grouped-by.ts'
+import { type TopicPartition, comparePartitions } from '../../broker-core/kafka/model/ids.ts'
 import type { LagHistory, LagSample, PastEnd } from '../contract/views/groups.ts'
 import type { OffsetHistory } from './offset-history.ts'
 import { type OffsetReset, createResetDetector, type ResetDetector } from './offset-resets.ts'
-import { keyOf, type Committed, type PartitionKey } from './probe.ts'
+import { keyOf, type Committed } from './probe.ts'
 import type { UnreadRecords } from './unread-records.ts'
 
 /** The rate of a growing quantity: `perSecond` is the average over about the last `windowMs`. */
@@ -50,7 +51,7 @@ export interface PartitionLag extends Committed {
 export interface GroupLag {
   readonly partitions: readonly PartitionLag[]
   /** The other partitions of its topics, unless they are empty. Their lag is unknown. */
-  readonly uncommitted: readonly PartitionKey[]
+  readonly uncommitted: readonly TopicPartition[]
   /** The sum of the known lags. */
   readonly totalLag: number | null
   readonly lagMs: number | null
@@ -80,17 +81,17 @@ export interface GroupLagTracker {
 }
 
 export interface Ends {
-  end(at: PartitionKey): number | undefined
-  history(at: PartitionKey): OffsetHistory | undefined
+  end(at: TopicPartition): number | undefined
+  history(at: TopicPartition): OffsetHistory | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
   /** False if the last poll did not return the partition, so that its end offset is stale. */
-  readonly isCurrent?: (at: PartitionKey) => boolean
+  readonly isCurrent?: (at: TopicPartition) => boolean
   readonly unread?: Pick<UnreadRecords, 'startOffset' | 'timestampMs' | 'pastMarkers'>
 }
 
 /** Tracks the lag of one group: the current values, the rates, and the last `samplesMax` samples. */
 export function createGroupLagTracker(group: string, samplesMax: number): GroupLagTracker {
-  let partitions: readonly PartitionKey[] = []
+  let partitions: readonly TopicPartition[] = []
   let samples: LagSample[] = []
   let rates = newRates()
   let knownEnds = 0
@@ -107,7 +108,7 @@ export function createGroupLagTracker(group: string, samplesMax: number): GroupL
       return { group, partitions, samples, restartsAtMs: [] }
     },
     add(atMs, committed, ends) {
-      const lags = committed.map(it => partitionLag(atMs, it, ends)).sort(byPartition)
+      const lags = committed.map(it => partitionLag(atMs, it, ends)).sort(comparePartitions)
       const isChanged = !samePartitions(partitions, lags)
       if (isChanged) {
         samples = samples.map(sample => ({ ...sample, lags: remapped(sample.lags, partitions, lags) }))
@@ -149,9 +150,9 @@ const noLag: GroupLag = {
 
 /** The partitions without a commit in the topics that a group has committed to, unless they are known to be empty. */
 export function findUncommitted(
-  committed: readonly PartitionKey[],
+  committed: readonly TopicPartition[],
   ends: Pick<Ends, 'end' | 'partitionCount' | 'unread'>,
-): PartitionKey[] {
+): TopicPartition[] {
   return [...groupedBy(committed, it => it.topic)].flatMap(([topic, some]) => {
     const length = ends.partitionCount?.(topic) ?? 0
     if (some.length >= length) return []
@@ -219,7 +220,7 @@ function partitionLag(atMs: number, committed: Committed, ends: Ends): Partition
 }
 
 /** Summarizes the committed offsets that are past the end of their partition. */
-export function pastEndOf(partitions: readonly (PartitionKey & { readonly recordsPastEnd: number })[]): PastEnd | null {
+export function pastEndOf(partitions: readonly (TopicPartition & { readonly recordsPastEnd: number })[]): PastEnd | null {
   const past = partitions.filter(it => it.recordsPastEnd > 0)
   const [first, ...others] = past
   if (first === undefined) return null
@@ -276,17 +277,14 @@ const sampleOf = (atMs: number, now: GroupLag): LagSample => ({
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, number) => total + number, 0)
 
-const byPartition = (a: PartitionKey, b: PartitionKey): number =>
-  a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
-
-const samePartitions = (left: readonly PartitionKey[], right: readonly PartitionKey[]): boolean =>
-  left.length === right.length && left.every((it, index) => byPartition(it, right[index] as PartitionKey) === 0)
+const samePartitions = (left: readonly TopicPartition[], right: readonly TopicPartition[]): boolean =>
+  left.length === right.length && left.every((it, index) => comparePartitions(it, right[index] as TopicPartition) === 0)
 
 /** Puts the lags of an old sample into the order of a new list of partitions. Null for partitions that it did not contain. */
 function remapped(
   lags: readonly (number | null)[],
-  before: readonly PartitionKey[],
-  after: readonly PartitionKey[],
+  before: readonly TopicPartition[],
+  after: readonly TopicPartition[],
 ): (number | null)[] {
   const known = new Map(before.map((it, index) => [keyOf(it.topic, it.partition), lags[index] ?? null]))
   return after.map(it => known.get(keyOf(it.topic, it.partition)) ?? null)

@@ -7,11 +7,12 @@ import { shareOffsets } from '../../broker-core/client/admin/share-offsets.ts'
 import type { KafkaClient, RetryOptions } from '../../broker-core/client/kafka-client.ts'
 import { isUnsupported } from '../../broker-core/client/unsupported-api.ts'
 import { groupValues } from '../../broker-core/kafka/base/grouped-by.ts'
+import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { reasonOf } from '../base/failures.ts'
 import { mapConcurrently } from '../base/async.ts'
 import { isDenial } from '../base/missing-permission.ts'
 import { timeOfNextRecord } from '../records/reading/next-record-time.ts'
-import { keyOf, type Committed, type DescribedGroup, type PartitionKey, type Probe, type SampledGroup } from './probe.ts'
+import { keyOf, type Committed, type DescribedGroup, type Probe, type SampledGroup } from './probe.ts'
 import { createDenialCache, type DenialCache } from './denial-cache.ts'
 import { createCircuitBreaker } from './circuit-breaker.ts'
 
@@ -62,7 +63,7 @@ export function createKafkaProbe(baseClient: () => KafkaClient, denials: DenialC
 async function offsetsAt(
   at: 'earliest' | 'latest',
   client: KafkaClient,
-  partitions: readonly PartitionKey[],
+  partitions: readonly TopicPartition[],
   options: RetryOptions,
 ): Promise<ReadonlyMap<string, number>> {
   if (partitions.length === 0) return new Map()

@@ -1,11 +1,13 @@
 import { createReadStream, appendFileSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
+import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
+import { tryParseJson } from '../contract/text/try-parse-json.ts'
 import type { GroupLagLine, LagHistory, LagSample, Stall } from '../contract/views/groups.ts'
 import type { GroupLagTracker } from './group-lag.ts'
 import { createLagCollector, createTotalLagCollector, type TotalLag } from './lag-series.ts'
 import { createStallTracker } from './stall-tracker.ts'
-import { keyOf, type PartitionKey } from './probe.ts'
+import { keyOf } from './probe.ts'
 import { dayMs } from '../contract/time-units.ts'
 
 const writeIntervalMs = 15_000
@@ -212,14 +214,10 @@ const startPrefix = '{"start":'
 const sampleLine = /^\{"t":(\d+),"g":("(?:[^"\\]|\\.)*"),"l":\[([^\]]*)\],"a":(null|[\d.e+]+)(?:,"u":(\d+))?/
 
 function parseStall(text: string): Stall | undefined {
-  try {
-    const parsed = stallLine.safeParse(JSON.parse(text))
-    if (!parsed.success) return undefined
-    const [topic, partition, offset, fromMs, untilMs] = parsed.data.s
-    return { group: parsed.data.g, topic, partition, offset, fromMs, untilMs }
-  } catch {
-    return undefined
-  }
+  const parsed = stallLine.safeParse(tryParseJson(text))
+  if (!parsed.success) return undefined
+  const [topic, partition, offset, fromMs, untilMs] = parsed.data.s
+  return { group: parsed.data.g, topic, partition, offset, fromMs, untilMs }
 }
 
 interface Range {
@@ -250,7 +248,7 @@ async function* linesOf(folder: string, range: Range): AsyncGenerator<readonly s
 /** Collects the lines of one group. Lines of other groups are skipped without parsing them. */
 function historyReader(group: string, range: Range) {
   const groupMarker = `"g":${JSON.stringify(group)}`
-  const partitionList = new Map<string, PartitionKey>()
+  const partitionList = new Map<string, TopicPartition>()
   const samples: { readonly sample: Omit<LagSample, 'lags'>; readonly lags: ReadonlyMap<string, number | null> }[] = []
   const restartsAtMs: number[] = []
   let keys: readonly string[] = []
@@ -289,7 +287,7 @@ function historyReader(group: string, range: Range) {
       )
       return {
         group,
-        partitions: order.map(key => partitionList.get(key) as PartitionKey),
+        partitions: order.map(key => partitionList.get(key) as TopicPartition),
         samples: kept.map(({ sample, lags }) => ({ ...sample, lags: order.map(key => lags.get(key) ?? null) })),
         restartsAtMs,
       }
@@ -298,11 +296,4 @@ function historyReader(group: string, range: Range) {
 }
 
 /** Undefined for an invalid line: a crash may have cut off the last one. */
-function parsedLine(text: string): z.output<typeof line> | undefined {
-  try {
-    const parsed = line.safeParse(JSON.parse(text))
-    return parsed.success ? parsed.data : undefined
-  } catch {
-    return undefined
-  }
-}
+const parsedLine = (text: string): z.output<typeof line> | undefined => line.safeParse(tryParseJson(text)).data

@@ -1,16 +1,17 @@
 import type { ClusterMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
+import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 
 /** The requests that the sampler sends to a cluster about once a second. They join no group and change nothing. */
 export interface Probe {
   /** All topics. */
   metadata(signal: AbortSignal): Promise<ClusterMetadata>
   /** Returns high watermarks. Partitions without a response are missing. */
-  ends(partitions: readonly PartitionKey[], signal: AbortSignal): Promise<ReadonlyMap<string, number>>
+  ends(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<ReadonlyMap<string, number>>
   /** Returns the first offsets. Partitions without a response are missing. */
-  starts(partitions: readonly PartitionKey[], signal: AbortSignal): Promise<ReadonlyMap<string, number>>
+  starts(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<ReadonlyMap<string, number>>
   /** The time of the first record at or after `offset`; null if it is unknown. */
   timeOfNext(
-    position: PartitionKey & { readonly offset: number; readonly endOffset: number },
+    position: TopicPartition & { readonly offset: number; readonly endOffset: number },
     signal: AbortSignal,
   ): Promise<number | null | 'no record'>
   /**
@@ -21,11 +22,6 @@ export interface Probe {
   groups(signal: AbortSignal): Promise<SampledGroups>
   /** Undefined if the coordinator does not respond. */
   describeGroup(group: SampledGroup, signal: AbortSignal): Promise<DescribedGroup | undefined>
-}
-
-export interface PartitionKey {
-  readonly topic: string
-  readonly partition: number
 }
 
 export const keyOf = (topic: string, partition: number): string => `${topic}/${partition}`
@@ -61,10 +57,10 @@ export interface DescribedMember {
   readonly instanceId?: string | null
   readonly clientId: string
   readonly host: string
-  readonly assignment: readonly PartitionKey[]
+  readonly assignment: readonly TopicPartition[]
 }
 
-export interface Committed extends PartitionKey {
+export interface Committed extends TopicPartition {
   readonly offset: number
   readonly metadata: string | null
   /**

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import type { ClusterMetadata } from '../../broker-core/client/metadata/cluster-metadata.ts'
+import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import type { Failure } from '../contract/failure.ts'
 import { liveHistoryMs } from '../contract/limits.ts'
 import type { ClusterEvent, RateSample } from '../contract/views/cluster.ts'
@@ -10,7 +11,7 @@ import { diffCluster, clusterStopped } from './cluster-changes.ts'
 import type { EndOffsets } from './end-offsets.ts'
 import { createGroupLagTracker, type GroupLagTracker } from './group-lag.ts'
 import type { NoticedReset } from './offset-resets.ts'
-import type { PartitionKey, Probe, SampledGroup, SampledGroups } from './probe.ts'
+import type { Probe, SampledGroup, SampledGroups } from './probe.ts'
 import type { RebalanceTracker } from './rebalance-tracker.ts'
 import type { UnreadRecords } from './unread-records.ts'
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
@@ -241,8 +242,8 @@ function samplesFor(groups: readonly SampledGroup[]): number {
   return Math.max(60, Math.min(rateSamplesMax, Math.floor(lagNumbersMax / numbers)))
 }
 
-function partitionsOf(cluster: ClusterMetadata): PartitionKey[] {
-  const all: PartitionKey[] = []
+function partitionsOf(cluster: ClusterMetadata): TopicPartition[] {
+  const all: TopicPartition[] = []
   for (const topic of cluster.topics.values())
     for (const { partition, leaderId } of topic.partitions) if (leaderId >= 0) all.push({ topic: topic.name, partition })
   return all

@@ -1,15 +1,16 @@
+import type { TopicPartition } from '../../broker-core/kafka/model/ids.ts'
 import { mapConcurrently } from '../base/async.ts'
 import { findUncommitted } from './group-lag.ts'
-import { keyOf, type Committed, type PartitionKey, type Probe, type SampledGroup } from './probe.ts'
+import { keyOf, type Committed, type Probe, type SampledGroup } from './probe.ts'
 
 /** Fetches what end offsets cannot provide: start offsets, and the age of records that were produced before the app started. */
 export interface UnreadRecords {
   /** The log start offset. Undefined while unknown. */
-  startOffset(at: PartitionKey): number | undefined
+  startOffset(at: TopicPartition): number | undefined
   /** The time of the record at this offset, if it has been read. */
-  timestampMs(at: PartitionKey, offset: number): number | undefined
+  timestampMs(at: TopicPartition, offset: number): number | undefined
   /** The offset itself, or a later one if only transaction markers are known to lie between them. */
-  pastMarkers(at: PartitionKey, offset: number): number
+  pastMarkers(at: TopicPartition, offset: number): number
   /** Fetches the start offsets of the partitions in which some group has lag, or no commit. */
   fetchStarts(round: Round): Promise<void>
   /** Fetches the timestamps of the records that groups consume next, a few per poll. */
@@ -19,7 +20,7 @@ export interface UnreadRecords {
 interface Round {
   readonly atMs: number
   readonly groups: readonly SampledGroup[]
-  readonly end: (at: PartitionKey) => number | undefined
+  readonly end: (at: TopicPartition) => number | undefined
   readonly partitionCount?: ((topic: string) => number) | undefined
   readonly probe: Probe
   readonly signal: AbortSignal
@@ -36,7 +37,7 @@ export function createUnreadRecords(): UnreadRecords {
   let requestedAtMs = Number.NEGATIVE_INFINITY
   /** What follows an offset, by partition and offset. Empty if it could not be read. */
   let times = new Map<string, { readonly timestampMs?: number; readonly markersUpTo?: number }>()
-  const recordKey = (at: PartitionKey, offset: number) => `${keyOf(at.topic, at.partition)} ${offset}`
+  const recordKey = (at: TopicPartition, offset: number) => `${keyOf(at.topic, at.partition)} ${offset}`
   const nextOf = (at: Committed) => Math.max(at.offset, starts.get(keyOf(at.topic, at.partition)) ?? 0)
   return {
     startOffset: at => starts.get(keyOf(at.topic, at.partition)),

@@ -18,12 +18,7 @@ import { formatDocument } from '../formats/compatibility/protobuf/document-text.
 import { normalizeDocument } from '../formats/compatibility/protobuf/normalize-document.ts'
 import { findProtoProblems } from '../formats/compatibility/protobuf/proto-compatibility.ts'
 import type { SchemaType } from '../contract/views/registry.ts'
-
-/** A referenced schema. In a list, its own references come before it. */
-export interface ReferencedText {
-  readonly name: string
-  readonly schema: string
-}
+import type { ReferencedSchema } from '../formats/decoders/schemas/schema-references.ts'
 
 type Read =
   | { readonly type: 'AVRO'; readonly schema: AvroType }
@@ -53,7 +48,7 @@ export interface ReadingOptions {
 export function readSchema(
   type: SchemaType,
   text: string,
-  references: readonly ReferencedText[],
+  references: readonly ReferencedSchema[],
   options: ReadingOptions = {},
 ): ReadSchema {
   switch (type) {
@@ -72,7 +67,7 @@ export function readSchema(
   }
 }
 
-function readAvro(given: string, references: readonly ReferencedText[], { isNormalized, isNew }: ReadingOptions): ReadSchema {
+function readAvro(given: string, references: readonly ReferencedSchema[], { isNormalized, isNew }: ReadingOptions): ReadSchema {
   const names: AvroNames = new Map()
   for (const { schema } of references) readAvroSchema(parseJson(stripComments(schema)), names)
   const referenced = [...names.keys()]
@@ -86,7 +81,7 @@ function readAvro(given: string, references: readonly ReferencedText[], { isNorm
   }
 }
 
-function readProtobuf(given: string, references: readonly ReferencedText[], options: ReadingOptions): ReadSchema {
+function readProtobuf(given: string, references: readonly ReferencedSchema[], options: ReadingOptions): ReadSchema {
   const schema = readProtoSchema(decompileProto(given), references)
   const { document } = schema
   if (options.isNew === true) checkDocument(document)

@@ -1,6 +1,6 @@
-import type { ReferencedText } from './read-schema.ts'
+import type { SchemaReference, ReferencedSchema } from '../formats/decoders/schemas/schema-references.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
-import type { Reference, StoredVersion } from './storage/records.ts'
+import type { StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
 import { contextOfSubject, inContext } from './subject-name.ts'
 
@@ -8,20 +8,24 @@ const referencesMax = 200
 const charactersMax = 8_388_608
 
 /** Resolves version -1 in references to the latest version. Rejects references that do not exist. */
-export const withVersions = (state: RegistryView, references: readonly Reference[], context: string): readonly Reference[] =>
+export const withVersions = (
+  state: RegistryView,
+  references: readonly SchemaReference[],
+  context: string,
+): readonly SchemaReference[] =>
   references.map(reference => ({ ...reference, version: targetOf(state, reference, context).version }))
 
 /** Returns all directly and indirectly referenced schemas, in dependency order. A new schema may not reference deleted ones. */
 export function referencedTexts(
   state: RegistryView,
-  references: readonly Reference[],
+  references: readonly SchemaReference[],
   context: string,
   isNew = false,
-): readonly ReferencedText[] {
-  const found = new Map<string, ReferencedText>()
+): readonly ReferencedSchema[] {
+  const found = new Map<string, ReferencedSchema>()
   const seen = new Set<StoredVersion>()
   let characters = 0
-  const visit = (list: readonly Reference[], from: string): void => {
+  const visit = (list: readonly SchemaReference[], from: string): void => {
     for (const reference of list) {
       const version = targetOf(state, reference, from, isNew)
       if (seen.has(version)) continue
@@ -37,7 +41,12 @@ export function referencedTexts(
   return [...found.values()]
 }
 
-function targetOf(state: RegistryView, { name, subject, version }: Reference, context: string, isNew = false): StoredVersion {
+function targetOf(
+  state: RegistryView,
+  { name, subject, version }: SchemaReference,
+  context: string,
+  isNew = false,
+): StoredVersion {
   const full = inContext(subject, context)
   const found = version === -1 ? state.versionsOf(full).findLast(it => !it.isDeleted) : state.version(full, version)
   if (found !== undefined && !(isNew && found.isDeleted)) return found
@@ -54,7 +63,7 @@ export function findReferrers(
   { subject, version }: StoredVersion,
   withDeleted = false,
 ): readonly StoredVersion[] {
-  const isSame = (it: Reference, from: string) =>
+  const isSame = (it: SchemaReference, from: string) =>
     it.version === version && inContext(it.subject, contextOfSubject(from)) === subject
   return state
     .subjects()

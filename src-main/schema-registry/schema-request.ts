@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto'
+import type { SchemaReference, ReferencedSchema } from '../formats/decoders/schemas/schema-references.ts'
 import { modeFor } from './find.ts'
 import { checkSize } from './limits.ts'
-import { type ReadingOptions, type ReadSchema, readSchema, type ReferencedText } from './read-schema.ts'
+import { type ReadingOptions, type ReadSchema, readSchema } from './read-schema.ts'
 import { referencedTexts, withVersions } from './references.ts'
 import { registryCodes, RegistryError } from './registry-error.ts'
-import type { Reference, SchemaContent, StoredVersion } from './storage/records.ts'
+import type { SchemaContent, StoredVersion } from './storage/records.ts'
 import type { RegistryView } from './storage/registry-state.ts'
 import { contextOfSubject } from './subject-name.ts'
 
@@ -14,7 +15,7 @@ const charactersMax = 4_194_304
 interface Entry {
   readonly read: ReadSchema
   /** The referenced schemas, which an import may replace. */
-  readonly referenced: readonly ReferencedText[]
+  readonly referenced: readonly ReferencedSchema[]
   readonly identities: Map<boolean, string>
 }
 
@@ -101,7 +102,7 @@ export function parseSchemaRequest(
 }
 
 /** Deduplicates references, and sorts them by subject and version. */
-function sortReferences(references: readonly Reference[]): readonly Reference[] {
+function sortReferences(references: readonly SchemaReference[]): readonly SchemaReference[] {
   const unique = new Map(
     references.map(({ name, subject, version }) => [JSON.stringify([name, subject, version]), { name, subject, version }]),
   )

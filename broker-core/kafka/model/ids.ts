@@ -5,3 +5,7 @@ export interface TopicPartition {
 
 /** The key of a partition in maps, and the name of its directory: `<topic>-<partition>`. */
 export const partitionName = (topic: string, partition: number): string => `${topic}-${partition}`
+
+/** Orders by topic, and then by partition. */
+export const comparePartitions = (a: TopicPartition, b: TopicPartition): number =>
+  a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1

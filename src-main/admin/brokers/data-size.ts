@@ -30,7 +30,7 @@ const blockBytes = 512
  * The space that a file really takes on the disk. Index files are created at full length but are almost empty. Windows does not
  * report blocks.
  */
-const diskBytesOf = ({ blocks, size }: { readonly blocks: number; readonly size: number }): number =>
+export const diskBytesOf = ({ blocks, size }: { readonly blocks: number; readonly size: number }): number =>
   process.platform === 'win32' ? size : Math.min(size, blocks * blockBytes)
 
 interface Walk {

@@ -2,7 +2,7 @@ import { describeGroup, type GroupDescription } from '../../../broker-core/clien
 import { committedOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { KafkaClient, RetryOptions } from '../../../broker-core/client/kafka-client.ts'
-import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import type { GroupDetail, GroupMember, GroupPartition, GroupSummary, Stall, GroupSetting } from '../../contract/views/groups.ts'
 import { reasonOf, brokerFailure } from '../../base/failures.ts'
 import { knownLag, pastEndOf, type GroupLagTracker } from '../../sampling/group-lag.ts'
@@ -191,7 +191,7 @@ const nonNegativeLag = ({ lag }: GroupPartition): number => Math.max(0, lag ?? 0
 function groupPartitions(description: GroupDescription, committed: readonly TopicPartition[]): TopicPartition[] {
   const all = [...committed, ...description.members.flatMap(member => member.assignment)]
   const distinct = new Map(all.map(({ topic, partition }) => [keyOf(topic, partition), { topic, partition }]))
-  return [...distinct.values()].sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+  return [...distinct.values()].sort(comparePartitions)
 }
 
 /** The members of a share group own no partitions. */

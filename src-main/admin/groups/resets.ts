@@ -1,4 +1,4 @@
-import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 import { describeGroup } from '../../../broker-core/client/admin/describe-group.ts'
 import { alterGroupOffsets, committedOffsets, deleteGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { deleteGroups } from '../../../broker-core/client/admin/groups.ts'
@@ -64,7 +64,7 @@ async function partitionsInScope(
 
 function distinct(topicPartitions: readonly TopicPartition[]): TopicPartition[] {
   const byKey = new Map(topicPartitions.map(it => [keyOf(it.topic, it.partition), it]))
-  return [...byKey.values()].sort((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+  return [...byKey.values()].sort(comparePartitions)
 }
 
 interface GroupState {

@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, renameSync, writeFileSync } fr
 import { dirname } from 'node:path'
 import { z } from 'zod'
 import { auditMax } from '../../contract/limits.ts'
+import { tryParseJson } from '../../contract/text/try-parse-json.ts'
 import type { AuditEntry } from '../../contract/views/app.ts'
 import { feed } from '../../base/watch.ts'
 
@@ -77,11 +78,4 @@ function readLines(path: string): string[] {
 }
 
 /** Undefined for an invalid line: a crash may have cut off the last one. */
-function parseLine(line: string): Omit<AuditEntry, 'id'> | undefined {
-  try {
-    const result = entry.safeParse(JSON.parse(line))
-    return result.success ? result.data : undefined
-  } catch {
-    return undefined
-  }
-}
+const parseLine = (line: string): Omit<AuditEntry, 'id'> | undefined => entry.safeParse(tryParseJson(line)).data

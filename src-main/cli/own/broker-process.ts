@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import type { BrokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
+import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { serverConfig } from '../kafka/server/server-properties.ts'
 import { readNamedFile } from '../shell/node-io.ts'
@@ -12,13 +13,12 @@ import { protocolOf } from '../../../broker-core/broker/config/security-protocol
 /** What `brokerbench broker` prints when its node accepts requests. A node that is only a controller has no address for clients. */
 export function nodeReadyLine(config: BrokerConfig, ports: Pick<RunningBroker, 'port' | 'controllerPort'>): string {
   const ready = `ready node.id=${config.nodeId}`
-  if (!config.isBroker)
-    return `${ready} controller=${formatListenerAddress({ ...config.advertised, port: ports.controllerPort })}`
+  if (!config.isBroker) return `${ready} controller=${endpointText({ ...config.advertised, port: ports.controllerPort })}`
   const betweenBrokers = { ...config.advertised, port: config.advertised.port || ports.port }
   const others = config.otherListeners.flatMap(({ advertised }) => (advertised?.port ? [advertised] : []))
-  const bootstrap = `${ready} bootstrap=${formatListenerAddress(forClients(config, others) ?? betweenBrokers)}`
+  const bootstrap = `${ready} bootstrap=${endpointText(forClients(config, others) ?? betweenBrokers)}`
   if (others.length === 0) return bootstrap
-  return `${bootstrap} listeners=${[betweenBrokers, ...others].map(it => `${it.name}://${formatListenerAddress(it)}`).join(',')}`
+  return `${bootstrap} listeners=${[betweenBrokers, ...others].map(it => `${it.name}://${endpointText(it)}`).join(',')}`
 }
 
 /**
@@ -29,9 +29,6 @@ function forClients({ given, listener }: BrokerConfig, others: readonly Listener
   if (!given.has('inter.broker.listener.name')) return undefined
   return others.find(({ name }) => protocolOf(given, name) === protocolOf(given, listener.name))
 }
-
-export const formatListenerAddress = ({ host, port }: ListenerConfig): string =>
-  `${host.includes(':') ? `[${host}]` : host}:${port}`
 
 /**
  * Reads a broker's configuration from a `server.properties` file and the command line. Throws ConfigError for invalid content, and

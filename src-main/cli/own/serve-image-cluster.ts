@@ -1,12 +1,13 @@
 import { networkInterfaces } from 'node:os'
 import type { BrokerConfig } from '../../../broker-core/broker/config/broker-config.ts'
 import { protocolOf } from '../../../broker-core/broker/config/security-protocol.ts'
+import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import type { HttpApiOptions } from '../../api/control/http-api.ts'
 import { printError } from '../../base/process-end.ts'
 import type { TestClusterOptions } from '../../library/test-cluster/test-cluster.ts'
 import { ownProperties } from '../../local-cluster/cluster-shape.ts'
 import { UsageFailure } from '../shell/failure.ts'
-import { formatListenerAddress, kafkaStartLines, nodeReadyLine, readBrokerConfig } from './broker-process.ts'
+import { kafkaStartLines, nodeReadyLine, readBrokerConfig } from './broker-process.ts'
 import type { BrokerOptions } from './program-options.ts'
 import { runTestCluster } from './serve-test-cluster.ts'
 
@@ -53,8 +54,8 @@ function toClusterOptions(config: BrokerConfig, httpApi: HttpApiOptions): TestCl
     if (protocol !== 'PLAINTEXT')
       throw new UsageFailure(`BROKERBENCH_API_TOKEN needs PLAINTEXT listeners, but ${listener.name} uses ${protocol}`)
     return {
-      bound: formatListenerAddress({ ...listener, host: listener.host || wildcardAddress() }),
-      advertised: formatListenerAddress(advertised),
+      bound: endpointText({ ...listener, host: listener.host || wildcardAddress() }),
+      advertised: endpointText(advertised),
     }
   })
   return {

@@ -1,5 +1,5 @@
 import { UsageFailure } from './failure.ts'
-import type { TopicPartition } from '../../../broker-core/kafka/model/ids.ts'
+import { type TopicPartition, comparePartitions } from '../../../broker-core/kafka/model/ids.ts'
 
 /** Parses `--topic` of Kafka's tools: a regular expression for the whole name, or several of them, separated by commas. */
 export function topicMatcher(input: string): (name: string) => boolean {
@@ -22,5 +22,4 @@ export function wholeMatch(pattern: string): (text: string) => boolean {
 }
 
 /** Sorts by topic and then by partition. */
-export const sortPartitions = <T extends TopicPartition>(all: readonly T[]): readonly T[] =>
-  all.toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
+export const sortPartitions = <T extends TopicPartition>(all: readonly T[]): readonly T[] => all.toSorted(comparePartitions)

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
 import { FailureError, type Failure } from '../../contract/failure.ts'
+import { tryParseJson } from '../../contract/text/try-parse-json.ts'
 import type { ConnectionSecurity, ConnectionTestStep, RegistrySettings } from '../../contract/views/app.ts'
 import type { ConnectionSecrets } from '../connection-secrets.ts'
 import { type HttpAddress, httpAddress } from '../http/http-address.ts'
@@ -59,7 +60,7 @@ function workerProblem(response: HttpResponse, url: string, hasCredentials: bool
   if (status < 300 && !/^\s*</.test(text)) return undefined
   if (status >= 300 && status < 400) return redirectError(response, url)
   if (status === 401) return authenticationError(hasCredentials, { status, code: undefined, message: undefined })
-  const workerMessage = workerError.safeParse(jsonOf(text)).data
+  const workerMessage = workerError.safeParse(tryParseJson(text)).data
   const errorParts = { response: { status, code: undefined, message: workerMessage?.message ?? undefined } }
   if (status === 403) return new HttpError('refused', 'this user is not allowed to (403)', errorParts)
   if (status >= 502 || status === 429) return new HttpError('outage', `the worker or a proxy is unavailable (${status})`)
@@ -70,17 +71,9 @@ function workerProblem(response: HttpResponse, url: string, hasCredentials: bool
   return new HttpError('refused', `the worker refused it (${status})`, errorParts)
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
-
 /** The error does not quote the response, which may have secrets. */
 export function parseConnectResponse<S extends z.ZodType>(text: string, schema: S): z.output<S> {
-  const read = schema.safeParse(jsonOf(text))
+  const read = schema.safeParse(tryParseJson(text))
   if (read.success) return read.data
   throw new HttpError('refused', 'the response is not from Kafka Connect 2.3 or newer: check the URL')
 }

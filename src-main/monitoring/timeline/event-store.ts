@@ -1,4 +1,5 @@
 import { z } from 'zod'
+import { tryParseJson } from '../../contract/text/try-parse-json.ts'
 import { dayMs } from '../../contract/time-units.ts'
 import type { TimelineEvent } from '../../contract/views/timeline.ts'
 import { dayOfFile, type DayFiles } from './day-files.ts'
@@ -54,12 +55,7 @@ const positionLineOf = (position: ReadPosition): string => `${JSON.stringify(pos
 
 /** Undefined for an invalid line: a crash may have cut off the last one, and a newer version may write others. */
 export function parsedLine(line: string): StoredEvent | ReadPosition | undefined {
-  let json: unknown
-  try {
-    json = JSON.parse(line)
-  } catch {
-    return undefined
-  }
+  const json = tryParseJson(line)
   // Almost all lines are events, so this saves half of the time.
   if (!line.includes('"i":')) return positionLine.safeParse(json).data
   const { data: it } = eventLine.safeParse(json)

@@ -9,6 +9,7 @@ import { badInput, toFailure } from '../../base/failures.ts'
 import { sizeOf, type LogRecord } from '../../formats/log-record.ts'
 import { recordRow } from '../messages/record-row.ts'
 import { rowColumns } from '../messages/row-columns.ts'
+import type { MergedRecord } from '../reading/merge.ts'
 import { resolvePartitions, resolveStart } from '../reading/start-offsets.ts'
 import { recordFilter, type RecordFilter } from './record-filter.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
@@ -32,11 +33,6 @@ export interface TailContext {
   readonly decoding: Decoding
   /** The offsets at which an earlier tail stopped, or null to start with new records. */
   readonly from?: Cut | null
-}
-
-interface Arrived {
-  readonly partition: number
-  readonly record: LogRecord
 }
 
 /**
@@ -105,7 +101,7 @@ export interface TailState {
 }
 
 interface TailSnapshot {
-  readonly shown: readonly Arrived[]
+  readonly shown: readonly MergedRecord[]
   readonly seen: number
   readonly seenTotal: number
   readonly partitions: readonly number[]
@@ -127,10 +123,10 @@ const detachRecord = (record: LogRecord): LogRecord => ({
 const copyOf = (bytes: Uint8Array | null): Uint8Array | null => (bytes === null ? null : Uint8Array.from(bytes))
 
 /** Returns the newest records that fit into `bytesMax`, but at least one. */
-function lastWithin(arrived: readonly Arrived[], bytesMax: number): Arrived[] {
+function lastWithin(arrived: readonly MergedRecord[], bytesMax: number): MergedRecord[] {
   let from = arrived.length
   for (let bytes = 0; from > 0; from -= 1) {
-    bytes += sizeOf((arrived[from - 1] as Arrived).record)
+    bytes += sizeOf((arrived[from - 1] as MergedRecord).record)
     if (bytes > bytesMax && from < arrived.length) break
   }
   return arrived.slice(from)
@@ -138,7 +134,7 @@ function lastWithin(arrived: readonly Arrived[], bytesMax: number): Arrived[] {
 
 export function newTailState(chosen: readonly number[], anchor: readonly number[], shownMax: number): TailState {
   const next = new Map(chosen.map((partition, index) => [partition, anchor[index] ?? 0]))
-  let shown: Arrived[] = []
+  let shown: MergedRecord[] = []
   let seen = 0
   let seenTotal = 0
   let failure: TailItem | undefined

@@ -1,4 +1,5 @@
 import type { SchemaType } from '../../contract/views/registry.ts'
+import type { SchemaReference } from '../../formats/decoders/schemas/schema-references.ts'
 import { type Association, type AssociationKey, associationKey } from '../associations/association.ts'
 import { md5Of } from '../guid.ts'
 import type { Metadata, RuleSet } from '../metadata.ts'
@@ -91,7 +92,7 @@ const extrasIn = ({ metadata, ruleSet }: Members): Pick<SchemaContent, 'metadata
 const isMd5 = /^[A-Za-z0-9+/]{22}==$/
 
 /** Returns the valid references and ignores everything else. */
-export const parseReferences = (given: unknown): readonly Reference[] =>
+export const parseReferences = (given: unknown): readonly SchemaReference[] =>
   (Array.isArray(given) ? given : []).flatMap((it: unknown) => {
     const { name, subject, version } = (it ?? {}) as Members
     return typeof name === 'string' && typeof subject === 'string' && Number.isInteger(version)
@@ -113,17 +114,11 @@ function membersOf(text: string): Members | undefined {
   }
 }
 
-export interface Reference {
-  readonly name: string
-  readonly subject: string
-  readonly version: number
-}
-
 /** The content of a schema, independent of its subject. */
 export interface SchemaContent {
   readonly type: SchemaType
   readonly schema: string
-  readonly references: readonly Reference[]
+  readonly references: readonly SchemaReference[]
   /** Stored for clients that use them. */
   readonly metadata?: Metadata
   readonly ruleSet?: RuleSet

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
-import { readFileSync, readdirSync, statSync, statfsSync, closeSync, openSync, readSync, type Stats } from 'node:fs'
+import { readFileSync, readdirSync, statSync, statfsSync, closeSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
+import { diskBytesOf } from '../../admin/brokers/data-size.ts'
 import type {
   DirectoriesItem,
   DirectoryEntry,
@@ -180,14 +181,6 @@ function isCheckpoint(text: string): boolean {
   }
 }
 
-const blockBytes = 512
-
-/**
- * Brokers preallocate the index files of the active segment as sparse files, so this counts the blocks in use. Windows does not report
- * them.
- */
-const diskBytes = ({ size, blocks }: Stats): number => (process.platform === 'win32' ? size : Math.min(size, blocks * blockBytes))
-
 const otherFiles: readonly string[] = ['leader-epoch-checkpoint', 'partition.metadata', 'quorum-state']
 
 /** Whether a broker writes files of this name beside its segments. */
@@ -210,7 +203,7 @@ function folderContent(path: string, kind: DirectoryEntry['kind']): Content {
     if (stats === undefined) continue
     const parsed = parseSegmentFileName(name)
     const isLog = parsed?.kind === '.log'
-    const bytes = isLog ? stats.size : diskBytes(stats)
+    const bytes = isLog ? stats.size : diskBytesOf(stats)
     sizeBytes += bytes
     if (parsed === undefined) {
       if (!isExpected(name)) problems.add('unknown-files')

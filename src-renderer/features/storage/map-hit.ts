@@ -1,3 +1,4 @@
+import type { Point } from '../../charts/axis-pointer.ts'
 import type { StoragePart } from '../../navigation/storage-part.ts'
 import { formatCount } from '../../../src-main/contract/text/numbers.ts'
 import { getIndexTicks, partOfTick, findTickAt } from './index-entries.ts'
@@ -25,11 +26,6 @@ export interface RenderedMap {
   readonly view: StripView
   readonly widthPx: number
   readonly timeText: (ms: number) => string
-}
-
-interface Point {
-  readonly x: number
-  readonly y: number
 }
 
 export function hitTest(rendered: RenderedMap, { x, y }: Point): MapHit | undefined {

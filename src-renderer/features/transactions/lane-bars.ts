@@ -1,10 +1,6 @@
+import type { TimeRange } from '../../charts/series.ts'
 import { groupedBy } from '../../common/grouped-by.ts'
 import type { TransactionSpan } from './transaction-spans.ts'
-
-export interface LanePeriod {
-  readonly fromMs: number
-  readonly toMs: number
-}
 
 /** A bar on the timeline: one transaction, or several that are too close together to separate. */
 export interface LaneBar {
@@ -19,7 +15,7 @@ const barMinPx = 4
 const gapMinPx = 1
 const severity = { committed: 0, aborted: 1, open: 2 } as const
 
-export function layoutLaneBars(spans: readonly TransactionSpan[], { fromMs, toMs }: LanePeriod, widthPx: number): LaneBar[] {
+export function layoutLaneBars(spans: readonly TransactionSpan[], { fromMs, toMs }: TimeRange, widthPx: number): LaneBar[] {
   const xOf = (atMs: number) => ((Math.min(Math.max(atMs, fromMs), toMs) - fromMs) / (toMs - fromMs)) * widthPx
   const bars: LaneBar[] = []
   for (const span of spans) {
@@ -57,7 +53,7 @@ const longMs = 5_000
  */
 export function buildLanes(
   spans: readonly TransactionSpan[],
-  { fromMs, toMs }: LanePeriod,
+  { fromMs, toMs }: TimeRange,
   selectedId: string | null,
 ): { readonly lanes: readonly Lane[]; readonly hidden: number } {
   const visible = spans.filter(span => (span.endedAtMs === null || span.endedAtMs >= fromMs) && span.startedAtMs <= toMs)

@@ -1,7 +1,8 @@
 import type { KeyboardEvent, ReactNode } from 'react'
+import type { TimeRange } from '../../charts/series.ts'
 import { useWidth } from '../../widgets/use-width.ts'
 import { formatDuration } from '../../../src-main/contract/text/numbers.ts'
-import { layoutLaneBars, type Lane, type LaneBar, type LanePeriod } from './lane-bars.ts'
+import { layoutLaneBars, type Lane, type LaneBar } from './lane-bars.ts'
 import { texts } from './texts.ts'
 import type { TransactionSpan } from './transaction-spans.ts'
 import styles from './transactions.module.css'
@@ -34,7 +35,7 @@ export const LaneRow = ({ name, note, end, children }: LaneRowProps) => (
 
 interface TransactionLaneProps {
   readonly lane: Lane
-  readonly range: LanePeriod
+  readonly range: TimeRange
   readonly selectedKey: string | null
   readonly onSelect: (key: string) => void
 }

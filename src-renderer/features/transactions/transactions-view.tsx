@@ -4,6 +4,7 @@ import type { Failure } from '../../../src-main/contract/failure.ts'
 import type { TransactionList, TransactionRow } from '../../../src-main/contract/views/transactions.ts'
 import { useStream } from '../../bridge/use-stream.ts'
 import { TimeAxis } from '../../charts/axes.tsx'
+import type { TimeRange } from '../../charts/series.ts'
 import { useConnection } from '../../common/cluster/connections.ts'
 import { PageHead } from '../../common/monitoring/headline.tsx'
 import { useTimeZone } from '../../preferences/use-appearance.ts'
@@ -16,7 +17,7 @@ import { noSpans, appendSteps, type CachedSpans, addListedTransactions, type Tra
 import { HeldLanes } from './held-lanes.tsx'
 import { HeldPartitionList, BlockerHead, OtherBlockers } from './blocker-list.tsx'
 import type { BlockingTransaction } from './blocking-transactions.ts'
-import { buildLanes, type Lane, type LanePeriod } from './lane-bars.ts'
+import { buildLanes, type Lane } from './lane-bars.ts'
 import { TransactionLane } from './lanes.tsx'
 import { SpanPanel } from './span-panel.tsx'
 import { texts } from './texts.ts'
@@ -114,7 +115,7 @@ export function TransactionsView({ connection, list, blockers, choice, onChoose,
   )
 }
 
-function LaneAxis({ range, isPaused }: { readonly range: LanePeriod; readonly isPaused: boolean }) {
+function LaneAxis({ range, isPaused }: { readonly range: TimeRange; readonly isPaused: boolean }) {
   return (
     <div className={styles.axis}>
       <TimeAxis range={range} />
@@ -127,7 +128,7 @@ function NothingBlockedHead({
   spans,
   range,
   isComplete,
-}: Pick<SpansState, 'spans'> & { readonly range: LanePeriod; readonly isComplete: boolean }) {
+}: Pick<SpansState, 'spans'> & { readonly range: TimeRange; readonly isComplete: boolean }) {
   const ended = spans.filter(({ endedAtMs }) => endedAtMs !== null && endedAtMs >= range.fromMs && endedAtMs <= range.toMs)
   const committed = ended.filter(({ outcome }) => outcome === 'committed').length
   const { nothing, partlyKnown, ended: endedText } = texts.held
@@ -179,7 +180,7 @@ const PeriodTools = ({ seconds, setSeconds, isPaused, togglePause }: ReturnType<
 )
 
 /** Explains what the lanes omit, and why. */
-function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: LanePeriod; readonly isEmpty: boolean }) {
+function LaneNotes(props: SpansState & { readonly hidden: number; readonly range: TimeRange; readonly isEmpty: boolean }) {
   const { failure, isLoaded, droppedUntilMs, hidden, range, isEmpty } = props
   const timeZone = useTimeZone()
   return (

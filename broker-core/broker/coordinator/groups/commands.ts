@@ -1,3 +1,4 @@
+import type { TopicPartition } from '../../../kafka/model/ids.ts'
 import type { KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
 import type { FactProducer, Ticket } from '../runtime/machine.ts'
 import type { ClassicProtocol, JoinReply, SyncReply } from './classic/classic-group.ts'
@@ -87,16 +88,11 @@ export interface CommitOffsetsCommand extends MemberIdentity {
 
 export type CommitReply = KafkaErrorName | readonly KafkaErrorName[]
 
-interface OffsetToDelete {
-  readonly topic: string
-  readonly partition: number
-}
-
 export interface DeleteOffsetsCommand {
   readonly kind: 'delete-offsets'
   readonly ticket: Ticket<CommitReply>
   readonly groupId: string
-  readonly partitions: readonly OffsetToDelete[]
+  readonly partitions: readonly TopicPartition[]
 }
 
 export interface DeleteGroupCommand {

@@ -1,8 +1,9 @@
 import { configSource, resourceTypes } from '../../../kafka/model/config-values.ts'
-import { errorCode, type KafkaErrorName } from '../../../kafka/model/kafka-errors.ts'
+import { errorCode } from '../../../kafka/model/kafka-errors.ts'
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.ts'
 import type { describeConfigs } from '../../../kafka/protocol/messages/32-describe-configs.ts'
 import type { incrementalAlterConfigs } from '../../../kafka/protocol/messages/44-incremental-alter-configs.ts'
+import type { Refusal } from '../../controller/decisions/decision.ts'
 import { type BrokerLoggers, loggerLevels, rootLogger } from '../broker-loggers.ts'
 import type { Handler } from '../handler.ts'
 
@@ -13,11 +14,6 @@ type Change = RequestOf<Altering>['resources'][number]['configs'][number]
 interface LoggerDeps {
   readonly nodeId: number
   readonly loggers: BrokerLoggers
-}
-
-interface Refusal {
-  readonly error: KafkaErrorName
-  readonly message: string
 }
 
 /** Splits a request: what is about loggers of this broker is answered here, the rest by `others`; answers keep the order of the request. */

@@ -9,6 +9,7 @@ import { FailureError, type FailureReason } from '../../../contract/failure.ts'
 import { describeMissingRecords } from '../../../contract/text/copy-text.ts'
 import { formatMasking } from '../../../contract/text/mask-report.ts'
 import { formatCount, formatDuration, plural } from '../../../contract/text/numbers.ts'
+import { tryParseJson } from '../../../contract/text/try-parse-json.ts'
 import type { CopyPosition, CopyPreview, CopyProgress } from '../../../contract/views/copy.ts'
 import { openMaskSource } from '../../../transfer/slices/slice-mask.ts'
 import { copyRecords } from '../../../transfer/copy/copy-records.ts'
@@ -253,13 +254,7 @@ function readCopyFile(path: string, choice: string, io: CommandIo): CopyFile | u
   return data
 }
 
-function jsonIn(bytes: Uint8Array): unknown {
-  try {
-    return JSON.parse(Buffer.from(bytes).toString('utf8'))
-  } catch {
-    return undefined
-  }
-}
+const jsonIn = (bytes: Uint8Array): unknown => tryParseJson(Buffer.from(bytes).toString('utf8'))
 
 function writeCopyFile(path: string, content: CopyFile): void {
   try {

@@ -6,7 +6,7 @@ export interface SchemaReference {
   readonly version: number
 }
 
-/** A schema that another schema references. */
+/** A schema that another schema references. In a list, its own references come before it. */
 export interface ReferencedSchema {
   readonly name: string
   readonly schema: string

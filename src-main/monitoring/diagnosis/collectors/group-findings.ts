@@ -1,4 +1,5 @@
 import { groupedBy } from '../../../../broker-core/kafka/base/grouped-by.ts'
+import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { ClientActivity } from '../../../../broker-core/traffic/client-activity.ts'
 import type { GroupDiagnosis } from '../../../contract/views/findings.ts'
 import type { GroupDetail, GroupPartition } from '../../../contract/views/groups.ts'
@@ -8,7 +9,7 @@ import { GroupProgress, isRebalancing } from '../groups/progress.ts'
 import { createTimeSlicer } from './time-slicer.ts'
 import type { ConnectionMonitor } from '../../../sampling/connection-monitor.ts'
 import { summarizeGroup, memberView } from '../../../admin/groups/group-views.ts'
-import { type DescribedMember, keyOf, type PartitionKey, type SampledGroup } from '../../../sampling/probe.ts'
+import { type DescribedMember, keyOf, type SampledGroup } from '../../../sampling/probe.ts'
 import type { ClusterSample } from '../../../sampling/sampler-round.ts'
 import { GroupObstacles } from './group-obstacles.ts'
 import { isTroubled } from './share-group-collector.ts'
@@ -198,7 +199,7 @@ export class GroupFindings {
     if (members === undefined || (members.length === 0 && group.state === 'Stable'))
       return unknown(sample, 'Its members are not known yet.')
     const markers = this.#sources.sampler.group(group.group)?.now.partitions.filter(it => it.lag !== 0 && !it.isBehind) ?? []
-    const hasOnlyMarkers = (at: PartitionKey) => markers.some(it => it.topic === at.topic && it.partition === at.partition)
+    const hasOnlyMarkers = (at: TopicPartition) => markers.some(it => it.topic === at.topic && it.partition === at.partition)
     return examineGroup({
       // A description from the middle of a rebalance names no owners, so the rebalance lasts until the next one.
       detail: this.#detail(isRebalancing(state) ? { ...group, state } : group, members, sample),
@@ -264,7 +265,7 @@ function findTroubledGroups(activity: ClientActivity | undefined): Set<string> {
   return new Set(troubled.map(it => it.groupId))
 }
 
-const hasLeader = ({ cluster }: ClusterSample, { topic, partition }: PartitionKey): boolean =>
+const hasLeader = ({ cluster }: ClusterSample, { topic, partition }: TopicPartition): boolean =>
   (cluster.topics.get(topic)?.partitions[partition]?.leaderId ?? -1) >= 0
 
 const unknown = ({ asOfMs }: ClusterSample, why: string): Examined => ({

@@ -1,3 +1,5 @@
+import type { Point } from '../../../charts/axis-pointer.ts'
+
 /** The scene's width in SVG units. The whole scene, including its text, is scaled to fit the page. */
 export const sceneWidth = 1_200
 
@@ -63,11 +65,6 @@ export function layoutScene(partitions: readonly { readonly partition: number; r
   }
   const bottom = Math.max(y - betweenBrokers, top)
   return { height: bottom + 6, y: (top + bottom) / 2, lanes, brokers }
-}
-
-interface Point {
-  readonly x: number
-  readonly y: number
 }
 
 /** Builds an SVG path for a curve that is horizontal at both ends. */

@@ -2,6 +2,7 @@ import { appendStep, isIdentifier, formatPath } from '../../../../src-main/contr
 import { stepsAt } from '../../../../src-main/contract/text/json-position.ts'
 import { tokenize } from '../../../../src-main/contract/text/json-scanner.ts'
 import { isObject } from '../../../../src-main/contract/is-object.ts'
+import { tryParseJson } from '../../../../src-main/contract/text/try-parse-json.ts'
 import type { RecordRow } from '../../../../src-main/contract/views/records.ts'
 
 const fieldsMax = 200
@@ -10,21 +11,13 @@ const depthMax = 4
 /** Parses JSON, even if its end was cut off. Undefined for other text. */
 export function sampleOf(text: string, isCut: boolean): unknown {
   if (!/^\s*[{[]/.test(text)) return undefined
-  const whole = parsed(text)
+  const whole = tryParseJson(text)
   if (whole !== undefined || !isCut) return whole
   for (let end = text.length; end > 0; end = text.lastIndexOf(',', end - 1)) {
-    const closed = parsed(text.slice(0, end) + closers(text.slice(0, end)))
+    const closed = tryParseJson(text.slice(0, end) + closers(text.slice(0, end)))
     if (closed !== undefined) return closed
   }
   return undefined
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown
-  } catch {
-    return undefined
-  }
 }
 
 /** The brackets that close those still open at the end of the text. */
