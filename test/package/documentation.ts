@@ -7,6 +7,10 @@ export interface Example {
   readonly code: string
 }
 
+/** The examples in one language on one page, such as `testing-jvm`. */
+export const findPageExamples = (checkout: string, page: string, language: string): readonly Example[] =>
+  examplesIn(checkout, language).filter(({ name }) => name.replace(/-\d+$/, '') === page)
+
 /** All examples in one language in the manual of a checkout, in the order of the pages. */
 export function examplesIn(checkout: string, language: string): readonly Example[] {
   const docs = existsSync(join(checkout, 'docs'))

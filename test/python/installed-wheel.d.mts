@@ -8,4 +8,4 @@ export interface InstalledWheel {
   readonly temporary: string
   readonly env: NodeJS.ProcessEnv
 }
-export function installWheel(parent: string, say: (text: string) => void): InstalledWheel
+export function installWheel(parent: string, say: (text: string) => void, checkout?: string): InstalledWheel

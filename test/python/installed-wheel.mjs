@@ -9,12 +9,12 @@ const run = (file, args) => execFileSync(file, args, { encoding: 'utf8', stdio: 
 const findSitePackages = python => run(python, ['-c', 'import sysconfig; print(sysconfig.get_path("purelib"))'])
 
 /** Every path in the result contains a space, and `env` has no Node on its PATH. */
-export function installWheel(parent, say) {
+export function installWheel(parent, say, checkout = projectFolder) {
   const { path: tools, reason } = findPythonTools(say)
   if (tools === undefined) throw new Error(reason)
   const folder = join(parent, 'my project')
   const dist = join(folder, 'dist')
-  run(process.execPath, [join(projectFolder, 'packaging', 'python', 'build.mjs'), '--out', dist])
+  run(process.execPath, [join(checkout, 'packaging', 'python', 'build.mjs'), '--out', dist])
   const wheel = join(dist, readdirSync(dist)[0])
   run(tools, ['-m', 'venv', '--without-pip', join(folder, 'venv')])
   const python = join(folder, 'venv', ...(process.platform === 'win32' ? ['Scripts', 'python.exe'] : ['bin', 'python']))

@@ -1,11 +1,12 @@
 // A small bundle and a masking file. The same functions freeze a release and check today's package.
+import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { loadClient, runCommand, startServer, type Installation, type Served } from '../programs.ts'
 import { readTopic } from './read-topic.ts'
 import { readOrders } from './stored-sample.ts'
 
 const bundleFile = 'sample.bundle'
-const rulesFile = 'masking-rules.json'
+const rulesFiles = { 1: 'masking-rules.json', 2: 'masking-rules-2.json' } as const
 
 const customers = [
   { id: 'C-1044', name: 'Ada Lovelace', email: 'ada@shop.example', phone: '+44 20 7946 0018', born: '1984-03-09' },
@@ -47,7 +48,19 @@ export async function writeBundle(installation: Installation, { bootstrap }: Ser
   await producer.close()
   await runCommand(installation, ['slice', '-b', bootstrap, '--all-topics', '--all-groups', '--out', join(folder, bundleFile)])
   const rules = [...maskedFields.flatMap(field => ['--mask', field]), '--mask-optional', 'value.nickname=name']
-  await runCommand(installation, ['mask', 'customers', '-b', bootstrap, ...rules, '--out', join(folder, rulesFile)])
+  await runCommand(installation, ['mask', 'customers', '-b', bootstrap, ...rules, '--out', join(folder, rulesFiles[1])])
+}
+
+/** Has the installation write a masking file with every property of version 2. */
+export async function writeRulesOfVersion2(installation: Installation, { bootstrap }: Served['ready'], folder: string) {
+  // A domain has no option of its own.
+  const domains = join(folder, 'domains.json')
+  const rules = ['key', 'value.id', 'header.user-id'].map(field => ({ topic: 'customers', field, domain: 'customer' }))
+  writeFileSync(domains, JSON.stringify({ version: 2, rules }))
+  const options = ['--anonymize', '--mask-proposed', '--keep', 'value.plan', '--keep', 'customers:header.trace']
+  const files = ['--mask-file', domains, '--out', join(folder, rulesFiles[2])]
+  await runCommand(installation, ['mask', 'customers', '-b', bootstrap, ...options, ...files])
+  rmSync(domains)
 }
 
 export const openBundle = (installation: Installation, folder: string): Promise<Served> =>
@@ -62,15 +75,17 @@ export async function readBundle(installation: Installation, ready: Served['read
   }
 }
 
-/** Copies the customers of the opened bundle through the masking file in `folder`. Returns the masked records. */
+/** Copies the customers of the opened bundle through a masking file in `folder`. Returns the masked records. */
 export async function maskCustomers(
   installation: Installation,
   { bootstrap }: Served['ready'],
   folder: string,
   secret: string,
+  version: keyof typeof rulesFiles,
 ): Promise<object[]> {
   const withSecret = { ...installation, env: { ...installation.env, BROKERBENCH_MASKING_SECRET: secret } }
-  const options = ['--to-topic', 'masked', '--create', '--mask-file', join(folder, rulesFile)]
+  const topic = `masked-${version}`
+  const options = ['--to-topic', topic, '--create', '--mask-file', join(folder, rulesFiles[version])]
   await runCommand(withSecret, ['copy', 'customers', '-b', bootstrap, ...options])
-  return await readTopic(installation, { 'bootstrap.servers': bootstrap }, 'masked')
+  return await readTopic(installation, { 'bootstrap.servers': bootstrap }, topic)
 }

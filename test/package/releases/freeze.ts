@@ -1,11 +1,14 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { runnerImport } from 'vite'
 import { projectFolder } from '../../helpers/serve-process.ts'
-import { examplesIn } from '../documentation.ts'
+import { readJvmApi } from '../../jvm/public-api.ts'
+import { installWheel } from '../../python/installed-wheel.mjs'
+import { readPythonApi } from '../../python/public-api.ts'
+import { examplesIn, findPageExamples } from '../documentation.ts'
 import { run, runCommand, serve, type Installation } from '../programs.ts'
-import { maskCustomers, openBundle, readBundle, writeBundle } from './bundle-sample.ts'
+import { maskCustomers, openBundle, readBundle, writeBundle, writeRulesOfVersion2 } from './bundle-sample.ts'
 import { readFiles, releasesFolder, type CommandWords, type Frozen } from './frozen.ts'
 import { contractInputs, kafkaCommandWords, readFlagTables, toolInputs, type Contract } from './interfaces.ts'
 import { runScenario, type Verdict } from './scenario-sample.ts'
@@ -56,18 +59,35 @@ async function describe(release: Installation, work: string, target: string): Pr
   const own = hasFlagTables ? readFlagTables(release) : await ownCommandWords(folder)
   const commands = { ...own, ...(hasKafkaCommands ? await kafkaCommandWords(release) : {}) }
   const { contract } = await source<{ contract: Contract }>(join(folder, 'src-main', 'contract', 'contract.ts'))
+  const { version } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Frozen['manifest']
+  const openApi = join(folder, 'docs', 'reference', 'openapi.yaml')
+  if (existsSync(openApi)) copyFileSync(openApi, join(target, 'openapi.yaml'))
   return {
-    manifest: { version: (JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Frozen['manifest']).version },
+    manifest: { version },
     examples: examplesIn(folder, 'ts'),
     'test-files': readFiles(join(folder, 'test', 'package', 'examples')),
     types: await archiveTypes(folder, target),
     commands,
     contract: contractInputs(contract),
     ...(await freezeData(release, commands, join(work, 'data'), target)),
-    ...('slice' in commands && (await describeBundle(release, target))),
+    ...('slice' in commands && (await describeBundle(release, commands, target))),
     ...('scenario' in commands && { verdict: await freezeScenarios(release, target) }),
     ...('local.closePlain' in contract && { secured: await freezeSecured(release, join(work, 'secured'), target) }),
+    ...(existsSync(join(folder, 'packaging', 'python')) && (await describeWheel(folder, work))),
+    ...(existsSync(join(folder, 'packaging', 'jvm')) && (await describeJars(folder, version, work))),
   }
+}
+
+async function describeWheel(checkout: string, work: string): Promise<Partial<Frozen>> {
+  const { offered, required } = await readPythonApi(installWheel(work, console.log, checkout))
+  const examples = findPageExamples(checkout, 'testing-python', 'python')
+  return { 'python-api': offered, 'python-required': required, 'python-examples': examples }
+}
+
+async function describeJars(checkout: string, version: string, work: string): Promise<Partial<Frozen>> {
+  await run(process.execPath, [join(checkout, 'packaging', 'jvm', 'build.mjs'), '--out', work], { timeout: 0 })
+  const jar = join(work, 'maven', 'org', 'brokerbench', 'brokerbench-junit', version, `brokerbench-junit-${version}.jar`)
+  return { 'jvm-api': await readJvmApi(jar), 'jvm-examples': findPageExamples(checkout, 'testing-jvm', 'java') }
 }
 
 /** Writes `data.tar.gz`, and a bundle of it if the release can. */
@@ -93,14 +113,15 @@ async function freezeData(release: Installation, commands: CommandWords, data: s
   }
 }
 
-async function describeBundle(release: Installation, target: string): Promise<Pick<Frozen, 'bundle' | 'masked'>> {
+async function describeBundle(release: Installation, commands: CommandWords, target: string): Promise<Partial<Frozen>> {
   const { ready, stop } = await openBundle(release, target)
   const secret = 'not a secret: only for the frozen sample'
   try {
-    return {
-      bundle: await readBundle(release, ready),
-      masked: { secret, records: await maskCustomers(release, ready, target, secret) },
-    }
+    const bundle = await readBundle(release, ready)
+    const masked = { secret, records: await maskCustomers(release, ready, target, secret, 1) }
+    if (!commands['mask']?.includes('--anonymize')) return { bundle, masked }
+    await writeRulesOfVersion2(release, ready, target)
+    return { bundle, masked, anonymized: await maskCustomers(release, ready, target, secret, 2) }
   } finally {
     await stop()
   }

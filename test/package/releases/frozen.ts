@@ -11,10 +11,17 @@ export type CommandWords = Readonly<Record<string, readonly string[]>>
 
 export type Passwords = Readonly<Record<'admin' | 'app', string>>
 
+export interface PythonApi {
+  /** One line for each name, parameter, default, fixture and pytest option. */
+  readonly offered: readonly string[]
+  /** The parameters without a default, by function or class. */
+  readonly required: Readonly<Record<string, readonly string[]>>
+}
+
 /**
  * What users of one release could write, and what it stored. Each field is a JSON file in the folder of the release; those of features
- * that it lacked are empty or missing. `data.tar.gz` beside them is its data directory, `types.tar.gz` has its type declarations, and
- * `suites` has test suites that pass on it.
+ * that it lacked are empty or missing. `data.tar.gz` beside them is its data directory, `types.tar.gz` has its type declarations,
+ * `openapi.yaml` describes its HTTP API, and `suites` has test suites that pass on it.
  */
 export interface Frozen {
   /** The TypeScript examples of its manual. */
@@ -38,10 +45,20 @@ export interface Frozen {
   readonly bundle?: Readonly<Record<string, unknown>>
   /** What it made of the bundle's customers with `masking-rules.json` and this secret. */
   readonly masked?: { readonly secret: string; readonly records: readonly object[] }
+  /** The same with `masking-rules-2.json`, a file of version 2. */
+  readonly anonymized?: readonly object[]
   /** How it judged a correct application in one of the files in `scenarios`. */
   readonly verdict?: { readonly file: string; readonly outcome: string; readonly states: readonly string[] }
   /** The credentials for `secured.tar.gz`, and what it read with them. */
   readonly secured?: { readonly ca: string; readonly passwords: Passwords; readonly contents: object }
+  readonly 'python-api'?: PythonApi['offered']
+  readonly 'python-required'?: PythonApi['required']
+  /** The examples of its Python guide. */
+  readonly 'python-examples'?: readonly Example[]
+  /** The public signatures of its JUnit library. */
+  readonly 'jvm-api'?: readonly string[]
+  /** The Java examples of its JVM guide. */
+  readonly 'jvm-examples'?: readonly Example[]
 }
 
 export interface Release extends Frozen {
