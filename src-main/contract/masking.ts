@@ -8,8 +8,15 @@ const isField = (text: string): boolean =>
   /^(?:(?:key|value)(?:\[\])*(?:\..+)?|header\..+)$/s.test(text) ||
   (/^(?:key\[|value\[|header\[["'])/.test(text) && typeof tryParsePath(text) !== 'number')
 
+/** Field statistics and links write `headers.NAME`. Masking accepts that too, but stores and reports `header.NAME`. */
+const normalizeHeaderPath = (text: string): string => text.replace(/^headers(?=[.[])/, 'header')
+
 /** `key`, `value` or `header`, then a field path: `key.id`, `value.items[*].note`, `value.contacts.*.phone` or `header.user-id`. */
-const field = z.string().max(1_000).refine(isField, 'must look like key, value.customer.email or header.user-id')
+const field = z
+  .string()
+  .max(1_000)
+  .overwrite(normalizeHeaderPath)
+  .refine(isField, 'must look like key, value.customer.email or header.user-id')
 
 const fieldOfTopic = {
   /** Null means every topic. */

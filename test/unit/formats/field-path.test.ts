@@ -82,7 +82,16 @@ describe('field paths', () => {
     expect(maskedValue([`value.${name}`], JSON.stringify({ [name]: 'secret01' })).toString()).not.toContain('secret01')
   })
 
-  it.each(['items[*].note', 'value[', 'value[x]', 'header', 'header[0]'])('reject the masking rule %s', field => {
+  it.each([
+    ['headers.user-id', 'header.user-id'],
+    ['headers["user id"]', 'header["user id"]'],
+    ['header.headers.x', 'header.headers.x'],
+    ['value.headers.x', 'value.headers.x'],
+  ])('read the masking rule %s as %s', (field, expected) => {
+    expect(maskRule.parse({ field }).field).toBe(expected)
+  })
+
+  it.each(['items[*].note', 'value[', 'value[x]', 'header', 'header[0]', 'headers'])('reject the masking rule %s', field => {
     expect(maskRule.safeParse({ field }).success).toBe(false)
   })
 

@@ -50,7 +50,7 @@ export const proposedRules = (topic: string, { fields, records }: MaskProposal):
   )
 
 function parseRule<Rule>(schema: z.ZodType<Rule>, option: string, written: string): Rule {
-  const [, topic, rest = ''] = /^(?:([\w.-]+):(?=key|value|header[.[]))?(.*)$/s.exec(written) ?? []
+  const [, topic, rest = ''] = /^(?:([\w.-]+):(?=key|value|headers?[.[]))?(.*)$/s.exec(written) ?? []
   const [, field = rest, as] = option === '--keep' ? [] : (/^(.*)=([^=]*)$/s.exec(rest) ?? [])
   const { data, error } = schema.safeParse({ topic, field, ...(as !== undefined && { as }) })
   if (error === undefined) return data
