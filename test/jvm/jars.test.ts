@@ -8,8 +8,10 @@ import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { projectFolder } from '../helpers/serve-process.ts'
 import { fetchJars } from '../interop/java/kafka-jars.mjs'
-import { examplesIn } from '../package/documentation.ts'
+import { examplesIn, type Example } from '../package/documentation.ts'
 import { run, start } from '../package/programs.ts'
+import { releases } from '../package/releases/frozen.ts'
+import { readJvmApi } from './public-api.ts'
 
 const sources = join(projectFolder, 'test', 'jvm')
 const { version } = JSON.parse(fs.readFileSync(join(projectFolder, 'package.json'), 'utf8')) as { version: string }
@@ -72,30 +74,60 @@ function isRunning(pid: number): boolean {
   return state !== '' && !state.startsWith('Z')
 }
 
+/** Runs the test classes among a guide's examples in a Spring Boot project, together with the project's own tests. */
+async function runWithMaven(guide: readonly Example[], mavenOptions: readonly string[] = []): Promise<string> {
+  const project = newDirectory()
+  const tests = join(project, 'src', 'test', 'java', 'shop')
+  fs.cpSync(join(sources, 'spring'), tests, { recursive: true })
+  const pom = fs.readFileSync(join(tests, 'pom.xml'), 'utf8').replace(/<!--.*-->/, examples('xml')[0]?.code ?? '')
+  fs.writeFileSync(join(project, 'pom.xml'), pom)
+  for (const { code } of guide.filter(it => it.code.includes('@Test')))
+    fs.writeFileSync(join(tests, `${/^class (\w+)/m.exec(code)?.[1]}.java`), `package shop;\n${code}`)
+  // A local repository of its own keeps these jars out of the developer's.
+  const local = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'brokerbench-peers', 'maven')
+  fs.cpSync(join(repository, 'org'), join(local, 'org'), { recursive: true })
+
+  const TMPDIR = newDirectory()
+  const options = ['-B', `-Dmaven.repo.local=${local}`, `-DargLine=${quickJvm.join(' ')}`, '-Dlogging.level.root=warn']
+  const output = await run('mvn', [...options, ...mavenOptions, 'test'], {
+    cwd: project,
+    env: { ...cleanEnv, TMPDIR },
+    timeout: 0,
+  })
+  await expect.poll(() => fs.readdirSync(TMPDIR)).toEqual([])
+  return output
+}
+
+/** Runs the example of a guide that has a main method. */
+function runProgram(guide: readonly Example[]): Promise<string> {
+  const file = join(newDirectory(), 'Example.java')
+  fs.writeFileSync(file, guide.find(it => it.code.includes('void main'))?.code ?? '')
+  return java([file])
+}
+
 describe('the manual', () => {
   it('has tests that pass with Maven and Spring Boot, as do cached and dirtied contexts', async () => {
-    const project = newDirectory()
-    const tests = join(project, 'src', 'test', 'java', 'shop')
-    fs.cpSync(join(sources, 'spring'), tests, { recursive: true })
-    const pom = fs.readFileSync(join(tests, 'pom.xml'), 'utf8').replace(/<!--.*-->/, examples('xml')[0]?.code ?? '')
-    fs.writeFileSync(join(project, 'pom.xml'), pom)
-    for (const { code } of examples('java').filter(it => it.code.includes('@Test')))
-      fs.writeFileSync(join(tests, `${/^class (\w+)/m.exec(code)?.[1]}.java`), `package shop;\n${code}`)
-    // A local repository of its own keeps these jars out of the developer's.
-    const local = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'brokerbench-peers', 'maven')
-    fs.cpSync(join(repository, 'org'), join(local, 'org'), { recursive: true })
-
-    const TMPDIR = newDirectory()
-    const options = ['-B', `-Dmaven.repo.local=${local}`, `-DargLine=${quickJvm.join(' ')}`, '-Dlogging.level.root=warn']
-    const output = await run('mvn', [...options, 'test'], { cwd: project, env: { ...cleanEnv, TMPDIR }, timeout: 0 })
-    expect(output).toContain('Tests run: 11, Failures: 0, Errors: 0, Skipped: 0')
-    await expect.poll(() => fs.readdirSync(TMPDIR)).toEqual([])
+    expect(await runWithMaven(examples('java'))).toContain('Tests run: 11, Failures: 0, Errors: 0, Skipped: 0')
   })
 
   it('has a program that runs without JUnit', async () => {
-    const file = join(newDirectory(), 'Example.java')
-    fs.writeFileSync(file, examples('java').find(it => it.code.includes('void main'))?.code ?? '')
-    expect(await java([file])).toContain('key=7 value={"id": 7}')
+    expect(await runProgram(examples('java'))).toContain('key=7 value={"id": 7}')
+  })
+})
+
+describe.for(releases().filter(release => 'jvm-api' in release))('what users of $name have written', release => {
+  const { 'jvm-api': signatures = [], 'jvm-examples': guide = [] } = release
+
+  it('finds all public types, signatures and annotation defaults', async () => {
+    const current = await readJvmApi(library)
+    expect(signatures.filter(signature => !current.includes(signature))).toEqual([])
+  })
+
+  it('passes the examples of its guide', async () => {
+    const testCount = guide.flatMap(({ code }) => code.match(/@Test\b/g) ?? []).length
+    const output = await runWithMaven(guide, ['-Dtest=*Test,!ContextsTest*'])
+    expect(output).toContain(`Tests run: ${testCount}, Failures: 0, Errors: 0, Skipped: 0`)
+    expect(await runProgram(guide)).toContain('key=7 value={"id": 7}')
   })
 })
 

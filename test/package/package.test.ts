@@ -1,12 +1,14 @@
 // The packed package, end to end, and the comparisons with releases that need no cluster of their own.
-import { cpSync, readFileSync } from 'node:fs'
+import { cpSync, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { contract } from '../../src-main/contract/contract.ts'
 import { freePorts } from '../helpers/free-ports.ts'
+import { generateOpenApi } from '../openapi/document.ts'
 import { commandOf, run, runCommand, start } from './programs.ts'
 import { allScripts, checkTypes, suiteScripts, writeTypeChecks } from './releases/compile.ts'
 import { releases, type CommandWords, type Frozen, type Release } from './releases/frozen.ts'
+import { findHttpBreaks } from './releases/http-breaks.ts'
 import { contractInputs, kafkaCommandWords, lostWords, readFlagTables, toolInputs } from './releases/interfaces.ts'
 import { narrowings } from './releases/narrowings.ts'
 import { testFiles } from './releases/on-node.ts'
@@ -122,6 +124,12 @@ describe('what users of a release have written', () => {
       expect(narrowed(release.tools, tools)).toEqual([])
     })
 
+    const openApi = join(release.folder, 'openapi.yaml')
+    if (existsSync(openApi))
+      it('its HTTP calls take all their inputs, and keep their results and error statuses', () => {
+        expect(findHttpBreaks(readFileSync(openApi, 'utf8'), generateOpenApi())).toEqual([])
+      })
+
     if (release.examples.length > 0)
       it('its examples and suites compile, and its exports keep their types', () => {
         // One example declares a variable without a type, which strict compilers have always refused.
@@ -131,7 +139,7 @@ describe('what users of a release have written', () => {
   })
 })
 
-// `package.full.test.ts` has its secured directory, and the data of earlier releases.
+// `programs.test.ts` has its secured directory, and the data of earlier releases.
 describe('what the newest release has stored', () =>
   storedDataOpens(project, releases().at(-1) as Release, () => process.execPath))
 

@@ -1,12 +1,15 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { toPythonVersion } from '../../packaging/python/wheel.mjs'
+import { run } from '../package/programs.ts'
+import { releases } from '../package/releases/frozen.ts'
 import { projectFolder } from '../tidy/source-files.ts'
 import { installWheel, type InstalledWheel } from './installed-wheel.mjs'
+import { findPythonBreaks, readPythonApi } from './public-api.ts'
 
 const config = join('packaging', 'python', 'pyproject.toml')
 let folder: string
@@ -63,4 +66,22 @@ it('passes test_bad_conditions.py', async ({ skip }) => {
 it('passes test_mounts.py', async ({ skip }) => {
   skip(spawnSync('unshare', ['--mount', 'true']).status !== 0, 'mounting a directory needs root on Linux')
   await runPytest('test_mounts.py', { SYSTEM_PATH: process.env['PATH'] })
+})
+
+describe.for(releases().filter(release => 'python-api' in release))('what users of $name have written', release => {
+  const { 'python-api': offered = [], 'python-required': required = {}, 'python-examples': examples = [] } = release
+
+  it('finds all names, parameters, defaults, fixtures and pytest options', async () => {
+    expect(findPythonBreaks({ offered, required }, await readPythonApi(installed))).toEqual([])
+  })
+
+  it('passes the examples of its guide', async () => {
+    const cwd = mkdtempSync(join(folder, 'examples '))
+    // The first line of each example names its file.
+    for (const { code } of examples) writeFileSync(join(cwd, code.slice('# '.length, code.indexOf('\n'))), code)
+    const testCount = examples.flatMap(({ code }) => code.match(/^def test_/gm) ?? []).length
+    const options = { cwd, env: installed.env }
+    expect(await run(installed.python, ['-m', 'pytest', '-q'], options)).toMatch(new RegExp(`^${testCount} passed`, 'm'))
+    expect((await run(installed.python, ['script.py'], options)).trim()).toBe("b'hello'")
+  })
 })

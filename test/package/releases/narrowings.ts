@@ -30,7 +30,7 @@ function includes(now: unknown, before: unknown): boolean {
 }
 
 /** Splits unions, lists of types and enumerations into their members. */
-function choicesOf(schema: JsonSchema): readonly JsonSchema[] {
+export function choicesOf(schema: JsonSchema): readonly JsonSchema[] {
   const { anyOf, oneOf = anyOf, enum: values, ...rest } = schema
   if (oneOf !== undefined) return oneOf.flatMap(choicesOf)
   if (values !== undefined) return values.map(value => ({ ...rest, const: value }))

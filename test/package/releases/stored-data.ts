@@ -39,8 +39,10 @@ function describeMasked(record: object): unknown {
 
 /** Declares the tests of a release's data directory, snapshot, bundle and masking file. */
 export function storedDataOpens(project: UserProject, release: Release, node: () => string): void {
-  const { name, folder, stored, snapshot, bundle, masked } = release
+  const { name, folder, stored, snapshot, bundle, masked, anonymized } = release
   const installation = (): Installation => ({ ...project.brokerbench, node: node() })
+  // The pseudonyms of this release could be reversed, so later ones choose others. Their fields and partitions must not change.
+  const hasOtherPseudonyms = name === '717a54b6'
 
   it(`the data directory of ${name} opens whole${snapshot ? ', and its snapshot restores' : ''}`, async () => {
     const data = await unpack(project, release, 'data.tar.gz')
@@ -51,14 +53,15 @@ export function storedDataOpens(project: UserProject, release: Release, node: ()
   })
 
   if (bundle && masked)
-    it(`the bundle of ${name} opens whole, and its masking file masks the same fields`, async () => {
+    it(`the bundle of ${name} opens whole, and its masking rules ${hasOtherPseudonyms ? 'mask the same fields' : 'give the same pseudonyms'}`, async () => {
       const { ready, stop } = await openBundle(installation(), folder)
       onTestFinished(stop)
       expect(await readBundle(installation(), ready)).toMatchObject(withoutUnlisted(bundle))
-      // The pseudonyms of 717a54b6 could be reversed, so later releases choose others. Their fields and partitions must not change.
-      const records = await maskCustomers(installation(), ready, folder, masked.secret)
-      expect(records.map(describeMasked)).toEqual(masked.records.map(describeMasked))
+      const records = await maskCustomers(installation(), ready, folder, masked.secret, 1)
+      if (hasOtherPseudonyms) expect(records.map(describeMasked)).toEqual(masked.records.map(describeMasked))
+      else expect(records).toEqual(masked.records)
       expect(JSON.stringify(records)).not.toMatch(/C-1044|Lovelace|shop\.example|7946|1984-03-09|447\.9|Mill Lane|Ring twice/)
+      if (anonymized) expect(await maskCustomers(installation(), ready, folder, masked.secret, 2)).toEqual(anonymized)
     })
 }
 
