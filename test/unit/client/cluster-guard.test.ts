@@ -11,6 +11,7 @@ import { memoryPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { connect } from '../../../src-main/cli/connection/connect.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
 import { testConnection } from '../../../src-main/connections/test-connection.ts'
+import { freePorts } from '../../helpers/free-ports.ts'
 import { scriptedCluster, type ScriptedCluster } from './scripted-cluster.ts'
 
 async function clusterNamed(clusterId: string | null, brokers = 1): Promise<ScriptedCluster> {
@@ -145,7 +146,8 @@ describe('a broker of another cluster', () => {
       step: 'metadata',
       detail: expect.stringMatching(namesBoth),
     })
-    expect(await failed(addressOf(staging), '127.0.0.1:1')).toBeUndefined()
+    const [closedPort] = await freePorts(1)
+    expect(await failed(addressOf(staging), `127.0.0.1:${closedPort}`)).toBeUndefined()
   })
 })
 

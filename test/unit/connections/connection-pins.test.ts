@@ -7,15 +7,17 @@ import { connectionPins } from '../../../src-main/connections/connection-pins.ts
 import type { ConnectionView } from '../../../src-main/contract/views/app.ts'
 import { openClusterIds } from '../../../src-main/settings/cluster-ids.ts'
 
-/** One connection, whose address the test can edit. */
+/** A connection whose address the test can edit, listed after an unrelated one. */
 function createPins(id = 'prod', kind = 'foreign') {
   const folder = mkdtempSync(join(tmpdir(), 'brokerbench-pins-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const stored = openClusterIds(folder, problem => expect.unreachable(problem))
   const view = { id, kind, bootstrap: ['old:9092'] }
   const connection = view as unknown as ConnectionView
-  const connections = { get: () => ({ ...connection }), list: watched<readonly ConnectionView[]>([connection]) }
-  return { view, stored, pins: connectionPins({ connections, stored, localClusterId: () => 'own' }) }
+  const other = { id: 'other', kind: 'foreign', bootstrap: ['other:9092'] } as unknown as ConnectionView
+  const list = watched<readonly ConnectionView[]>([other, connection])
+  const connections = { get: () => ({ ...connection }), list }
+  return { view, stored, list, pins: connectionPins({ connections, stored, localClusterId: () => 'own' }) }
 }
 
 it.each(['first', null])('pins and stores the id of the first contact: %s', id => {
@@ -64,6 +66,36 @@ it('uses an id that another process has accepted only after adopting it', () => 
   expect(pins.of('prod').expectedId()).toBe('old')
   expect(pins.adoptStored()).toEqual(['prod'])
   expect(pins.of('prod').expectedId()).toBe('new')
+})
+
+it('keeps the first id of a connection that is not saved', () => {
+  const { pins } = createPins('opened')
+  expect(['first', 'second'].map(id => pins.of('opened').learn(id))).toEqual(['first', 'first'])
+  expect(pins.adoptStored()).toEqual([])
+})
+
+it('does not adopt the id of another address', () => {
+  const { pins, stored, view } = createPins()
+  pins.of('prod').learn('old')
+  view.bootstrap = ['new:9092']
+  stored.accept(view, 'new')
+  expect(pins.adoptStored()).toEqual([])
+})
+
+it('neither adopts nor stores an id for a deleted connection', () => {
+  const { pins, stored, view, list } = createPins()
+  const pin = pins.of('prod')
+  pin.learn('old')
+  list.set([])
+  expect(pins.adoptStored()).toEqual([])
+  pins.remove('prod')
+  expect(pin.learn('late')).toBe('late')
+  expect(stored.read(view)).toBeUndefined()
+})
+
+it('moves running clients only with the local cluster', () => {
+  const { pins } = createPins()
+  expect(['local', 'prod'].map(id => pins.of(id).movesClients === true)).toEqual([true, false])
 })
 
 it('never accepts another cluster as the local one', () => {

@@ -100,6 +100,15 @@ it('neither omits nor repeats records if one partition fails while another is sl
   expect(listPositions(await wait(cluster, 1))).toEqual(['0@0', '1@0'])
 })
 
+it('continues at its previous offset in the next poll', async () => {
+  const cluster = new FakeCluster({ orders: [['record']] })
+  const offsets: number[] = []
+  interceptReads(cluster, (_, offset) => offsets.push(offset))
+  cluster.after(50, () => cluster.log('orders', 0).push('record'))
+  await wait(cluster, 2)
+  expect(offsets.lastIndexOf(0)).toBe(0)
+})
+
 it('reads to the end that it first saw, however fast a producer appends', async () => {
   const cluster = new FakeCluster({ orders: [['record', 'record', 'record']] })
   interceptReads(cluster, (_, offset) => offset < 100 && cluster.log('orders', 0).push('record', 'record', 'record'))
@@ -152,4 +161,16 @@ it.each<[string, Entry[], string]>([
     failure: { code: 'REFUSED', message: expect.stringContaining(message) },
   })
   expect(cluster.time.nowMs()).toBe(0)
+})
+
+it('rejects more than 100,000 records', async () => {
+  const cluster = new FakeCluster({ orders: [['record']] })
+  const source = cluster.reader.openTopic('orders', 'read-committed')
+  cluster.reader.openTopic = () => ({
+    async read(...request) {
+      const read = await source.read(...request)
+      return { ...read, records: read.records.flatMap(record => Array.from({ length: 100_001 }, () => record)) }
+    },
+  })
+  await expect(wait(cluster, 1)).rejects.toThrow('more than 100,000 records')
 })
