@@ -35,6 +35,8 @@ it.each<[string, Partial<RecordSelection>, string[]]>([
     { ranges: [1, 7].map(partition => ({ partition, fromOffset: 2, toOffset: 99 })), untilOffset: 5 },
     ['1: 4..10'],
   ],
+  ['nothing of a range that has been deleted', { ranges: [{ partition: 1, fromOffset: 0, toOffset: 2 }] }, ['1: 4..4']],
+  ['nothing of a range beyond the end of a log', { ranges: [{ partition: 1, fromOffset: 20, toOffset: 30 }] }, ['1: 20..20']],
 ])('selects %s', async (_, fields, expected) => {
   expect(await resolveRanges(fields)).toEqual(expected)
 })
