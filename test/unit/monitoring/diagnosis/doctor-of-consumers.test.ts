@@ -269,8 +269,8 @@ table('the same records again', [
   ],
 ])
 
-function restart(s: Stage, assignor: string, software = 'librdkafka'): void {
-  const [stays, restarts] = [s.start('stays', software).join({ assignor }), s.start().join({ assignor })]
+function restart(s: Stage, assignor: string, clientId = 'stays'): void {
+  const [stays, restarts] = [s.start(clientId).join({ assignor }), s.start().join({ assignor })]
   s.pass(1_000)
   restarts.leave().close()
   stays.join({ assignor })
@@ -281,6 +281,7 @@ function restart(s: Stage, assignor: string, software = 'librdkafka'): void {
 
 table('rebalances', [
   ['that stop everybody', s => restart(s, 'range'), 'eager-rebalances', 'group.protocol=consumer'],
+  ['of a library without an alternative', s => restart(s, 'range', 'kafkajs')],
   ['cooperative ones', s => restart(s, 'cooperative-sticky')],
   ['while a group grows', s => [s.start().join()].map(first => s.repeat(4, 1_000, () => [s.start().join(), first.join()]))],
   ['of tests that restart their consumer', s => s.repeat(5, 1_000, () => s.start().join().leave().close())],
@@ -375,6 +376,12 @@ function closeAt(s: Stage, ...offsets: number[]): void {
   member.leave().close()
 }
 
+/** Receives five records, commits the offset of the last one, and keeps fetching. */
+function idleOneShort(s: Stage, seconds: number): void {
+  const member = s.start().join().fetch(0, batch(5)).commit(4)
+  s.repeat(seconds, 1_000, () => member.fetch(5).beat())
+}
+
 table('committed offsets', [
   ['that end one short in every partition', s => closeAt(s, 4, 4), 'commit-off-by-one', 'offset + 1'],
   ['that end one short in one partition by chance', s => closeAt(s, 4, 2)],
@@ -383,7 +390,13 @@ table('committed offsets', [
   ['that go backwards', s => consume(s, 10, 1).commit(4), 'commits-go-backwards', 'once'],
   ['after a seek back', s => consume(s, 10, 1).fetch(3).commit(4)],
   ['that never come', s => consume(s, 40, null), 'never-commits', 'app consumes for billing'],
-  ['that have not come yet', s => consume(s, 20, null)],
+  ['that have not come yet', s => consume(s, 35, null)],
+  ['that have not come for 35 s', s => consume(s, 36, null), 'never-commits'],
+  ['of the last record, only three times', s => consume(s, 3, 0)],
+  ['that end one short in the only partition', s => closeAt(s, 4)],
+  ['that stay one short while the consumer is idle', s => idleOneShort(s, 8), 'commit-off-by-one'],
+  ['that are one short until the next commit', s => idleOneShort(s, 7)],
+  ['that are one short because the consumer hangs in the last record', s => [idleOneShort(s, 1), s.pass(20_000)]],
 ])
 
 function commits(s: Stage, step: number, perFetch: number, pauseMs = 20): void {
@@ -407,6 +420,9 @@ function fetches(s: Stage, maxWaitMs: number, pauseMs: number, ...chunks: Uint8A
 
 table('fetches', [
   ['that do not wait', s => fetches(s, 0, 10), 'busy-fetches', '"now":100,"cured":2'],
+  ['that wait for 20 ms', s => fetches(s, 20, 20), 'busy-fetches'],
+  ['that wait for 21 ms', s => fetches(s, 21, 20)],
+  ['that do not wait, but are rare', s => fetches(s, 0, 100)],
   ['that wait their time', s => fetches(s, 100, 100)],
   ['that bring records', s => fetches(s, 0, 10, tenRecords)],
 ])

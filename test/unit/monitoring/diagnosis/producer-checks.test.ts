@@ -314,7 +314,34 @@ it.each<[string, readonly Write[], string[]]>([
   expect(at.ids()).toEqual(expected)
 })
 
+it.each([
+  [0, 0, 'risk'],
+  [1, 3_599_999, 'problem'],
+  [1, 3_600_000, 'risk'],
+])('an expired timestamp, with the log starting at %i after %i ms, is a %s', (startOffset, elapsedMs, level) => {
+  const at = scene()
+  at.send(at.connect('app', java), { createdMs: 1_800_000_000 })()
+  at.pass(elapsedMs)
+  const topics = new Map([['orders', { partitions: 1, replicas: 1, retentionMs: 3_600_000, startOffset: () => startOffset }]])
+  expect(doctorFindings(at.facts(), topics)).toMatchObject([{ id: 'timestamps-expired', level }])
+})
+
 describe('costs', () => {
+  const kafkaGo = 'app (github.com/segmentio/kafka-go)'
+  it.each([
+    [kafkaGo, 999, 1, []],
+    [kafkaGo, 1_000, 2, ['batch-timeout']],
+    [kafkaGo, 1_099, 1, ['batch-timeout']],
+    [kafkaGo, 1_100, 1, []],
+    [kafkaGo, 1_000, 3, []],
+    ['app', 1_000, 1, []],
+  ])('%s pauses for %i ms between batches of %i: %j', (clientId, pauseMs, records, expected) => {
+    const at = scene()
+    const connection = at.connect(clientId)
+    times(20, () => (at.send(connection, { keys: times(records, () => null) })(), at.pass(pauseMs)))
+    expect(at.ids()).toEqual(expected)
+  })
+
   it.each<[string, (index: number) => string, string, number, boolean, string[]]>([
     ['a service', () => 'app', rdkafka, 100, false, ['producer-per-record']],
     ['a service whose library numbers its producers', index => `producer-${index}`, java, 100, false, ['producer-per-record']],

@@ -1,0 +1,124 @@
+import { describe, expect, it } from 'vitest'
+import type { GroupSummary } from '../../../../src-main/contract/views/groups.ts'
+import { diagnoseGroup } from '../../../../src-main/monitoring/diagnosis/groups/diagnose-group.ts'
+import { toOffsetSample } from '../../../../src-main/monitoring/diagnosis/groups/group-context.ts'
+import type { GroupInput } from '../../../../src-main/monitoring/diagnosis/groups/group-input.ts'
+import { GroupProgress } from '../../../../src-main/monitoring/diagnosis/groups/progress.ts'
+import { type Given, held, one, reading, startMs, two } from './group-samples.ts'
+
+const listFindings = (input: GroupInput): string[] => diagnoseGroup(input).findings.map(it => `${it.level} ${it.id}`)
+
+/** Samples a group once a second. */
+function sample(seconds: number, partitionsAt: (second: number) => Given[], summary: Partial<GroupSummary> = {}): GroupInput {
+  const progress = new GroupProgress()
+  for (let second = 0; second <= seconds; second++) progress.add(toOffsetSample(reading(second, partitionsAt(second), summary)))
+  return { detail: reading(seconds, partitionsAt(seconds), summary), progress }
+}
+
+const idle: Given = [7, 7, 'a']
+
+it.each<[string, number, (second: number) => Given[], Partial<GroupSummary>?]>([
+  ['risk group-behind', 16, second => [[second * 10, 500 + second * 20, 'a']]],
+  ['hint group-stopped', 15, second => [[0, 50 + second, null]]],
+  ['hint group-stopped', 150, second => [[0, 50 + second, null]], { protocolType: '' }],
+  ['risk partition-unassigned', 10, second => [[0, 50 + second, null], idle]],
+  ['hint partition-unassigned', 10, () => [[0, 50, null], idle]],
+  ['risk rebalance-held-up', 15, () => [idle], { state: 'PreparingRebalance' }],
+])('reports %s after %i s', (finding, seconds, partitionsAt, summary = {}) => {
+  expect([seconds - 1, seconds].map(it => listFindings(sample(it, partitionsAt, summary)))).toEqual([[], [finding]])
+})
+
+it.each<[string, (second: number) => Given[]]>([
+  ['is abandoned', () => [[0, 50, null]]],
+  [
+    'commits without joining',
+    second => [
+      [second * 10, 500 + second * 10, null],
+      [0, 50 + second, null],
+    ],
+  ],
+  ['has consumed everything in an unassigned partition', () => [[50, 50, null], idle]],
+])('does not report a group that %s as stopped or unassigned', (_, partitionsAt) => {
+  expect(listFindings(sample(60, partitionsAt)).filter(it => /stopped|unassigned/.test(it))).toEqual([])
+})
+
+describe('the verdict', () => {
+  it.each<[Given, Given, string]>([
+    [[0, 10, 'a'], [0, 10, 'a'], 'The group is keeping up.'],
+    [[0, 11, 'a'], [0, 11, 'a'], 'No commit was seen for 10 s.'],
+    [[0, 500, 'a'], [1_000, 1_500, 'a'], 'The group is keeping up.'],
+    [[0, 5_000, 'a'], [1_051, 6_000, 'a'], 'The group is catching up.'],
+    [[0, 5_000, 'a'], [1_050, 6_000, 'a'], 'g is not catching up.'],
+    [[0, 5_000, 'a'], [1_000, 6_050, 'a'], 'g is not catching up.'],
+    [[0, 5_000, 'a'], [1_000, 6_051, 'a'], 'g is falling behind.'],
+  ])('from %j to %j in 10 s is: %s', (before, after, expected) => {
+    expect(diagnoseGroup(two(10, [before], [after])).verdict.main).toBe(expected)
+  })
+
+  it.each([
+    [[900, 50, 50, 0], 't-0 has most of the lag of g.'],
+    [[450, 450, 100, 0], 'a has most of the lag of g.'],
+    [[440, 440, 120, 0], 'g is not catching up.'],
+    [[500, 0, 250, 250], 't-0 has most of the lag of g.'],
+    [[499, 0, 251, 250], 'g is not catching up.'],
+  ])('for the lags %j of two members is: %s', (lags, expected) => {
+    const at = (offset: number) => lags.map((lag, partition): Given => [offset, offset + lag, partition < 2 ? 'a' : 'b'])
+    expect(diagnoseGroup(two(10, at(0), at(10))).verdict.main).toBe(expected)
+  })
+})
+
+it.each([
+  [3_239_999, 500, false],
+  [3_240_000, 500, true],
+  [3_240_000, 0, false],
+  [7_800_000, 500, true],
+  [7_800_001, 500, false],
+])('with one hour of retention, an age of %i ms and a lag of %i is a risk: %s', (lagMs, lag, isRisk) => {
+  const { detail } = one([0, lag, 'a'])
+  const partitions = detail.partitions.map(it => ({ ...it, lagMs }))
+  const findings = listFindings({ detail: { ...detail, partitions }, retentionMs: () => 3_600_000 })
+  expect(findings).toEqual(isRisk ? ['risk unread-near-retention'] : [])
+})
+
+it.each([
+  ['t', ['risk deleted-unread']],
+  ['g-counts-repartition', []],
+])('deleted records of %s, in a Kafka Streams application, result in %j', (purgedTopic, expected) => {
+  const detail = reading(0, [idle, idle], { removed: 2 })
+  const partitions = detail.partitions.map((it, index) => {
+    const topic = index === 0 ? 't' : 'g-counts-repartition'
+    return { ...it, topic, startOffset: topic === purgedTopic ? 9 : 7 }
+  })
+  expect(listFindings({ detail: { ...detail, partitions } })).toEqual(expected)
+})
+
+it.each([
+  [{ lastWrittenAtMs: startMs - 4_999 }, []],
+  [{ lastWrittenAtMs: startMs - 5_000 }, ['risk held-by-transaction']],
+  [{ isHanging: true }, ['problem held-by-transaction']],
+  [{ lastStableOffset: 99 }, []],
+  [{ partition: 1 }, []],
+  [{ topic: 'other' }, []],
+])('an open transaction with %j results in %j', (fields, expected) => {
+  expect(listFindings({ ...one([100, 150, 'a']), held: [{ ...held, ...fields }] })).toEqual(expected)
+})
+
+it.each([
+  [3, 1_000, 30_000, true],
+  [2, 1_000, 0, false],
+  [3, 1_000, 30_001, false],
+  [3, 20_000, 40_000, true],
+  [3, 20_000, 40_001, false],
+  [3, 99_999, 0, true],
+  [3, 100_000, 0, false],
+])('%i members that each stayed for %i ms, until %i ms ago, are churn: %s', (count, stayMs, agoMs, isChurn) => {
+  const createMembers = (turn: number) => [{ memberId: `m${turn}`, clientId: 'app', host: '' }]
+  const rebalances = Array.from({ length: count + 1 }, (_, turn) => ({
+    atMs: startMs - agoMs - (count - turn) * stayMs,
+    reason: 'app left',
+    joined: createMembers(turn),
+    left: createMembers(turn - 1),
+    membersAfter: 2,
+  }))
+  expect(listFindings({ ...one(idle), rebalances })).toEqual(isChurn ? ['risk rebalances-repeat'] : [])
+})

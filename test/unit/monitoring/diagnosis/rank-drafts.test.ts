@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest'
+import { type Draft, rankDrafts } from '../../../../src-main/monitoring/diagnosis/finding.ts'
+import { Harm } from '../../../../src-main/monitoring/diagnosis/harm.ts'
+
+const nowMs = 1_000_000
+const problem = { level: undefined, harm: Harm.fromState('records-lost', [{}]) }
+
+function createDraft(id: Draft['id'], fields: object): Draft {
+  const about = { kind: 'clients', keys: ['app'] }
+  return { id, about, level: 'risk', harmless: '', sentence: '', evidence: '', cure: '', clients: ['app'], ...fields } as Draft
+}
+
+it.each<[string, boolean, object, object]>([
+  ['a symptom of the same client', true, {}, {}],
+  ['a symptom of another client', false, {}, { clients: ['other'] }],
+  ['a symptom of another client in its group', false, { groups: ['a'] }, { clients: ['other'], groups: ['a'] }],
+  ['a symptom of its group that names no client', true, { groups: ['a'] }, { clients: [], groups: ['a'] }],
+  ['a symptom of the same client id in another group', false, { groups: ['a'] }, { groups: ['b'] }],
+  ['a symptom in one of its groups', true, { groups: ['a', 'b'] }, { groups: ['b'] }],
+  ['a symptom without a group', true, { groups: ['a'] }, {}],
+  ['a redelivery', true, {}, { role: 'redelivery' }],
+  ['another cause', false, {}, { role: 'cause' }],
+  ['advice', false, {}, { role: 'advice' }],
+  ['a problem, after one occurrence', false, {}, problem],
+  ['a problem, after two occurrences', true, { occurrences: 2 }, problem],
+  ['a harmful cause, if it is an injected fault', true, { role: 'fault' }, { ...problem, role: 'cause' }],
+  ['a symptom that ended before it', false, { sinceMs: 500 }, { lastMs: 499 }],
+  ['a symptom that ended as it began', true, { sinceMs: 500 }, { lastMs: 500 }],
+  ['a symptom one minute later', true, { lastMs: nowMs - 60_000 }, {}],
+  ['a symptom more than a minute later', false, { lastMs: nowMs - 60_001 }, {}],
+])('a cause hides %s: %s', (_, isHidden, cause, effect) => {
+  const drafts = [
+    createDraft('member-stuck', { role: 'symptom', ...effect }),
+    createDraft('late-poll', { role: 'cause', ...cause }),
+  ]
+  const ids = rankDrafts(drafts, nowMs).map(it => it.id)
+  expect(ids.sort()).toEqual(isHidden ? ['late-poll'] : ['late-poll', 'member-stuck'])
+})
+
+it('sorts by level, and then by role', () => {
+  const drafts = [
+    createDraft('group-stopped', { level: 'hint', role: 'outage', clients: [] }),
+    createDraft('group-behind', { role: 'symptom', clients: [] }),
+    createDraft('late-poll', { role: 'cause', clients: [] }),
+    createDraft('member-stuck', { ...problem, role: 'symptom', clients: [] }),
+  ]
+  expect(rankDrafts(drafts, nowMs).map(it => it.id)).toEqual(['member-stuck', 'late-poll', 'group-behind', 'group-stopped'])
+})
