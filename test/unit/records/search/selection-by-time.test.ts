@@ -5,7 +5,7 @@ import { findOffsetsAtTime, findOpenTransactions } from '../../../../src-main/re
 import { resolveStart, type StartRequest } from '../../../../src-main/records/reading/start-offsets.ts'
 import { inTimeRange, lateOffsets } from '../../../../src-main/records/reading/time-range.ts'
 import { type RecordSelection, resolveSelection } from '../../../../src-main/records/search/record-selection.ts'
-import { scriptedCluster } from '../../client/scripted-cluster.ts'
+import { scriptedCluster, zeroTopicId } from '../../client/scripted-cluster.ts'
 import { ScriptedLog } from '../../client/scripted-log.ts'
 
 /** The timestamps of each partition's records. */
@@ -53,11 +53,12 @@ async function serve(timestamps: Timestamps, denied: readonly number[] = []) {
   }))
   const client = cluster.client({ connectTimeoutMs: 30_000, requestTimeoutMs: 30_000, apiTimeoutMs: 30_000 })
   onTestFinished(() => client.close())
-  return { client, signal: new AbortController().signal, logs }
+  return { client, signal: new AbortController().signal, logs, cluster }
 }
 
 describe('resolveSelection', () => {
   const isContiguous = true
+  const topicId = zeroTopicId.replace(/^./, 'B')
   const containing = (text: string) => ({ filter: { kind: 'text', text, in: 'value', caseSensitive: true } }) as const
 
   it.each<[Partial<RecordSelection>, Timestamps, string, { olderOffsets?: number; recordsAbout?: number }]>([
@@ -93,12 +94,38 @@ describe('resolveSelection', () => {
     await expect(resolveSelection({ ...all, ...fields }, await serve(ordered))).rejects.toThrow(message)
   })
 
+  it.each([
+    ['read-committed', 4],
+    ['read-uncommitted', 5],
+  ] as const)('with %s and an open transaction, ends at offset %i', async (isolation, toOffset) => {
+    const source = await serve(ordered)
+    source.logs[0]?.append(['open'], { transactional: true, producerId: 7 })
+    expect((await resolveSelection({ ...all, isolation }, source)).ranges[0]).toMatchObject({ toOffset })
+  })
+
+  it('selects all of a long partition whose records precede the end of the time range', async () => {
+    const source = await serve([[10]])
+    for (const log of source.logs) log.endOffset = 500_000
+    expect(await resolveSelection({ ...all, untilMs: 20 }, source)).toMatchObject({ ranges: [{ toOffset: 500_000 }], notes: [] })
+  })
+
+  it.each([
+    [zeroTopicId, undefined],
+    [topicId, topicId],
+  ])('identifies a topic with the id %s as %s', async (reportedId, id) => {
+    const source = await serve([[10]])
+    source.cluster.topics.set('orders', { leaderId: 1, leaderEpoch: 1, topicId: reportedId })
+    expect((await resolveSelection(all, source)).known).toEqual({ id })
+  })
+
   it('omits an unreadable partition, and fails if all are unreadable', async () => {
     expect(await resolveSelection(all, await serve(ordered, [0]))).toMatchObject({
       ranges: [{ partition: 1 }],
       unreadable: expect.stringContaining('partition 0'),
     })
-    await expect(resolveSelection(all, await serve(ordered, [0, 1]))).rejects.toMatchObject({ code: 'TOPIC_AUTHORIZATION_FAILED' })
+    await expect(resolveSelection(all, await serve(ordered, [0, 1]))).rejects.toMatchObject({
+      code: 'TOPIC_AUTHORIZATION_FAILED',
+    })
   })
 })
 
