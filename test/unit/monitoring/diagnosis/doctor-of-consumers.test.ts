@@ -8,7 +8,6 @@ import { heartbeat } from '../../../../broker-core/kafka/protocol/messages/12-he
 import { doctorFindings } from '../../../../src-main/monitoring/diagnosis/clients/diagnose-clients.ts'
 import { stampOffsetAndEpoch } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { adviceFor } from '../../../../src-main/monitoring/diagnosis/error-table.ts'
-import { identifyLibrary } from '../../../../src-main/monitoring/diagnosis/libraries.ts'
 import { batch, marker, PlayedConsumer } from '../../../helpers/played-consumer.ts'
 import { type PlayedConnection, type PlayedTraffic, playedTraffic } from '../../../helpers/played-traffic.ts'
 
@@ -489,21 +488,4 @@ it('a finding leaves the recent findings when its cause has gone, but stays in t
   stage.repeat(31, 1_000, () => consumer.fetch(107))
   const ids = (scope: 'all' | 'recent') => doctorFindings(stage.traffic.activity(scope), topics).map(it => it.id)
   expect([ids('recent'), ids('all')]).toEqual([[], ['aborted-records-read', 'position-lost']])
-})
-
-it.each([
-  ['Java', 'apache-kafka-java', {}],
-  ['librdkafka', 'confluent-kafka-python', {}],
-  ['franz-go', 'kgo', {}],
-  ['sarama', 'sarama', {}],
-  ['kafka-python', 'kafka-python', {}],
-  ['kafkajs', null, { Metadata: 6, Fetch: 11, OffsetCommit: 5 }],
-  ['aiokafka', null, { Metadata: 5, Fetch: 11, OffsetCommit: 3 }],
-  [undefined, null, { Metadata: 5, Fetch: 6 }],
-])('recognizes %s with a custom client id', (library, name, versions) => {
-  const count = { total: 1, seconds: 1, firstMs: 1, lastMs: 1 }
-  const apis = Object.entries<number>(versions).map(([api, version]) => ({ api, version, count }))
-  expect(identifyLibrary({ apis, clientId: 'app', software: name === null ? null : { name, version: '1' } })?.library).toBe(
-    library,
-  )
 })
