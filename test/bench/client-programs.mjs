@@ -1,4 +1,5 @@
-// What each JavaScript client does for `clients.mjs`. All send and read the same records, each in its fastest way.
+// Measures one JavaScript client for clients.mjs, and prints the figures. All produce and consume the same records, each in its
+// fastest way.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { Kafka, logLevel } from 'kafkajs'
@@ -6,13 +7,13 @@ import { Kafka, logLevel } from 'kafkajs'
 const someAtOnce = 1_000
 const requestsAtOnce = 10
 /** Half of what the producer buffers by default. */
-const onTheirWayBytesMax = 16_000_000
+const inFlightBytesMax = 16_000_000
 
 /**
  * By name. Each connects, and returns `produce`, `consume` and `stop`. `consume` calls `begin` when it gets the first record, so
  * that the time a group takes to form does not count.
  */
-export const programs = {
+const programs = {
   async brokerbench({ bootstrap, topic, group, value, records }) {
     const { Consumer, Producer } = await import('../../out/main/client.js')
     // The other clients make batches of this size themselves, or are given them.
@@ -20,7 +21,7 @@ export const programs = {
     const consumer = new Consumer({ 'bootstrap.servers': bootstrap, 'group.id': group, 'auto.offset.reset': 'earliest' })
     return {
       produce: count =>
-        sendAll(count, onTheirWayBytesMax / (value.length + 100), delivered => producer.send({ topic, value }, delivered)),
+        sendAll(count, inFlightBytesMax / (value.length + 100), delivered => producer.send({ topic, value }, delivered)),
       async consume(begin) {
         consumer.subscribe([topic])
         for (let count = 0; count < records; ) {
@@ -85,21 +86,21 @@ export const programs = {
   },
 }
 
-/** Resolves when all records are delivered. `send` calls back for each. At most `onTheirWayMax` records are in flight. */
-function sendAll(records, onTheirWayMax, send) {
+/** Resolves when all records are delivered. `send` calls back for each. At most `inFlightMax` records are in flight. */
+function sendAll(records, inFlightMax, send) {
   return new Promise((resolve, reject) => {
     let [sent, delivered] = [0, 0]
     let isSending = false
     const sendMore = () => {
       isSending = true
-      for (; sent < records && sent - delivered < onTheirWayMax; sent++) send(onDelivery)
+      for (; sent < records && sent - delivered < inFlightMax; sent++) send(onDelivery)
       isSending = false
     }
     const onDelivery = error => {
       if (error) return reject(error)
       delivered += 1
       if (delivered === records) resolve()
-      else if (!isSending && sent < records && sent - delivered <= onTheirWayMax / 2) sendMore()
+      else if (!isSending && sent < records && sent - delivered <= inFlightMax / 2) sendMore()
     }
     sendMore()
   })
@@ -116,3 +117,25 @@ async function sendByThousands(records, send) {
   }
   await Promise.all(Array.from({ length: requestsAtOnce }, worker))
 }
+
+/** Measures from the start, or from the moment at which `work` calls `begin`. */
+async function measure(records, work) {
+  let startMs
+  let cpuBefore
+  const begin = () => {
+    startMs = performance.now()
+    cpuBefore = process.cpuUsage()
+  }
+  begin()
+  await work(begin)
+  const { user, system } = process.cpuUsage(cpuBefore)
+  return { perSecond: (records * 1000) / (performance.now() - startMs), cpuMicros: (user + system) / records }
+}
+
+const request = JSON.parse(process.argv[2])
+const client = await programs[request.name]({ ...request, value: Buffer.alloc(request.bytes, 'x') })
+await client.produce(request.warmUpRecords)
+const produce = await measure(request.records, () => client.produce(request.records))
+const consume = await measure(request.records, client.consume)
+process.stdout.write(JSON.stringify({ produce, consume }))
+await client.stop()

@@ -1,156 +1,137 @@
-// The two clusters to measure: ours, started as a user would, and Apache Kafka if it is available.
-import { spawn, spawnSync } from 'node:child_process'
+// Starts what is measured: our programs as a user would, and Apache Kafka. CPU time and memory come from Linux's /proc.
+import { execFile, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { once } from 'node:events'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { setTimeout as wait } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { projectFolder } from '../../src-main/setup/steps.mjs'
+import { startBrokerProcesses } from '../helpers/broker-processes.mjs'
+import { freePortRun } from '../helpers/free-ports.mjs'
+import { waitUntil } from './measure.mjs'
 
-const peers = join(projectFolder, 'test', 'peers')
-const startTimeoutMs = 120_000
+const ticksPerSecond = 100
 /** Enough for six JVMs that start one after the other, on a machine that may be busy. */
 const kafkaStartTimeoutMs = 360_000
-const ticksPerSecond = 100
+/** Kafka's controllers listen 100 ports above their brokers. */
+const kafkaPortCount = 103
 
-/**
- * Starts three of our brokers in one process. `startMs` is the time from spawning Node to the ready line. `options` are further
- * arguments of `serve`.
- */
-export async function startOurs(
-  dataFolder = mkdtempSync(join(tmpdir(), 'brokerbench-bench-')),
-  options = [],
-  { hasWorkbench = false, checkout = projectFolder } = {},
-) {
-  const startedAt = performance.now()
-  const serve = join(checkout, 'out', 'main', 'serve.js')
-  const args = [serve, '--brokers', '3', ...(hasWorkbench ? [] : ['--no-ui']), '--data', dataFolder, ...options]
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-  const line = await readyLine(child)
-  const startMs = performance.now() - startedAt
-  const stop = async ({ keepsData = false } = {}) => {
-    const ended = new Promise(resolve => child.once('exit', resolve))
-    child.kill('SIGTERM')
-    await ended
-    if (!keepsData) rmSync(dataFolder, { recursive: true, force: true })
-  }
-  const [bootstrap, registryUrl, workbench] = [/bootstrap=(\S+)/, /registry=(\S+)/, /workbench=(\S+)/].map(
-    address => address.exec(line)?.[1],
-  )
-  return { name: 'brokerbench', startMs, bootstrap, registryUrl, workbench, processIds: [child.pid], stop }
-}
+const formatOverrides = properties => Object.entries(properties).flatMap(([name, value]) => ['--override', `${name}=${value}`])
 
-/** `brokerbench proxy` in front of a cluster. It can be measured like one. */
-export async function startProxyTo(bootstrap) {
-  const args = [join(projectFolder, 'out', 'main', 'proxy.js'), '--to', bootstrap]
-  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] })
-  const line = await readyLine(child)
-  return { bootstrap: /bootstrap=(\S+)/.exec(line)[1], processIds: [child.pid], stop: () => endProcess(child.pid, 'SIGTERM') }
-}
-
-/**
- * Returns undefined and prints the reason if there is no JVM, or no script to start Kafka with. `properties` apply to every node.
- * The brokers listen on `port` (`--kafka-port N`) and the next two ports, their controllers on ports that are 100 higher.
- */
-export function startKafka(properties = {}, port = portAsked()) {
-  const start = join(peers, 'kafka', 'start')
-  const missing = existsSync(start) ? ['java', 'mvn', 'python3'].find(name => spawnSync(name, ['--version']).error) : start
-  if (missing) {
-    process.stdout.write(`Apache Kafka is not measured: ${missing} is not here. Our side alone.\n`)
-    return undefined
-  }
-  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-kafka-'))
-  writeFileSync(join(folder, 'cluster-id'), newClusterId())
-  const overrides = Object.entries(properties).flatMap(([name, value]) => ['--override', `${name}=${value}`])
-  const args = ['--dir', folder, '--port', String(port), ...overrides]
-  const run = () => spawnSync(start, args, { encoding: 'utf8', timeout: kafkaStartTimeoutMs })
-  const answer = run()
-  const ready = /^ready bootstrap=(\S+) startup_ms=(\d+)/m.exec(answer.stdout)
-  if (!ready) {
-    // A start that was cut off leaves nodes running.
-    spawnSync(join(peers, 'kafka', 'stop'), [folder])
-    rmSync(folder, { recursive: true, force: true })
-    throw new Error(`Apache Kafka did not start: ${answer.stdout}${answer.stderr}`)
-  }
-  const nodes = readdirSync(folder).filter(name => name.startsWith('node-'))
-  const idOf = name => Number(readFileSync(join(folder, name, 'pid'), 'utf8'))
-  const processIdsNow = () => nodes.map(idOf)
+/** Starts one of the built programs, and returns the fields of its ready line. */
+export async function startProgram(name, args, checkout = projectFolder) {
+  const entry = join(checkout, 'out', 'main', `${name}.js`)
+  const child = spawn(process.execPath, [entry, ...args], { stdio: ['ignore', 'pipe', 'inherit'] })
+  const exited = once(child, 'exit')
+  const line = await new Promise((resolve, reject) => {
+    createInterface({ input: child.stdout }).on('line', text => text.startsWith('ready') && resolve(text))
+    child.once('exit', status => reject(new Error(`${name} exited with status ${status} before it was ready`)))
+  })
+  const fields = Object.fromEntries([...line.matchAll(/ (\w+)=(\S+)/g)].map(([, field, value]) => [field, value]))
   const stop = async () => {
-    spawnSync(join(peers, 'kafka', 'stop'), [folder])
-    rmSync(folder, { recursive: true, force: true })
+    child.kill('SIGTERM')
+    await exited
   }
+  return { ...fields, ...observeProcesses(() => [child.pid]), stop }
+}
+
+/** Starts three of our brokers in one process. Their data is deleted at the end, unless the caller names its folder. */
+export async function startOurs({ checkout, dataFolder, properties = {}, args = ['--no-ui'] } = {}) {
+  const folder = dataFolder ?? mkdtempSync(join(tmpdir(), 'brokerbench-bench-'))
+  const common = ['--brokers', '3', '--port', '0', '--data', folder, ...formatOverrides(properties)]
+  const program = await startProgram('serve', [...common, ...args], checkout)
+  const stop = async () => {
+    await program.stop()
+    if (dataFolder === undefined) rmSync(folder, { recursive: true, force: true })
+  }
+  return { ...program, name: 'brokerbench', dataFolder: folder, stop }
+}
+
+export async function startOurProcesses(properties) {
+  const { bootstrap, nodes, processIds, stop } = await startBrokerProcesses({ properties })
+  return {
+    bootstrap,
+    ...observeProcesses(processIds),
+    stopBroker: (id, signal) => nodes[id - 1].end(signal),
+    startBroker: id => nodes[id - 1].start(),
+    stop,
+  }
+}
+
+/** Starts three nodes of Apache Kafka. `properties` apply to each of them. */
+export async function startKafka(properties = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-kafka-'))
+  writeFileSync(join(folder, 'cluster-id'), createClusterId())
+  const args = ['--dir', folder, '--port', String(await freePortRun(kafkaPortCount)), ...formatOverrides(properties)]
+  const runScript = (name, words) =>
+    promisify(execFile)(join(projectFolder, 'test', 'peers', 'kafka', name), words, { timeout: kafkaStartTimeoutMs })
+  const stop = () => runScript('stop', [folder]).finally(() => rmSync(folder, { recursive: true, force: true }))
+  const { stdout } = await runScript('start', args).catch(async error => {
+    // A start that timed out leaves nodes running.
+    await Promise.allSettled([stop()])
+    throw error
+  })
+  const readProcessId = id => Number(readFileSync(join(folder, `node-${id}`, 'pid'), 'utf8'))
   return {
     name: 'apache-kafka',
-    startMs: Number(ready[2]),
-    bootstrap: ready[1],
-    processIds: processIdsNow(),
-    processIdsNow,
+    bootstrap: /bootstrap=(\S+)/.exec(stdout)[1],
+    ...observeProcesses(() => [1, 2, 3].map(readProcessId)),
+    async stopBroker(id, signal) {
+      const processId = readProcessId(id)
+      process.kill(processId, signal)
+      await waitUntil(`broker ${id} has exited`, () => readProc(processId, 'cmdline') === '', 20)
+    },
+    // The script restarts whichever node is down.
+    startBroker: () => runScript('start', args),
     stop,
-    end: (id, signal) => endProcess(idOf(`node-${id}`), signal),
-    /** Restarts any node that is down. */
-    start: async () => void run(),
   }
 }
 
-/**
- * Kafka's own tool takes an id that starts with a dash for an option, which would fail one time in 64. Clearing the first bit
- * avoids this.
- */
-function newClusterId() {
+/** Kafka's tool takes an id that starts with a dash for an option. Clearing the first bit avoids this. */
+function createClusterId() {
   const bytes = randomBytes(16)
   bytes[0] &= 0x7f
   return bytes.toString('base64url')
 }
 
-async function endProcess(processId, signal) {
-  process.kill(processId, signal)
-  for (;;) {
-    try {
-      process.kill(processId, 0)
-    } catch {
-      return
-    }
-    await wait(20)
+/** CPU time and memory of processes and their descendants, such as the app's record workers. */
+export function observeProcesses(listRoots) {
+  const processIds = () => listRoots().flatMap(listProcessTree)
+  const sum = read => processIds().reduce((total, id) => total + read(id), 0)
+  return {
+    processIds,
+    // Fields 13 and 14 count the children that have exited.
+    cpuSeconds: () => sum(id => readCpuSeconds(id, [11, 12, 13, 14])),
+    userCpuSeconds: () => sum(id => readCpuSeconds(id, [11, 13])),
+    residentMb: () => sum(id => readKilobytes(id, 'status', 'VmRSS') / 1024),
   }
 }
 
-/** Path of the load generator, a client on librdkafka. Returns undefined and prints a line if it cannot be built. */
-export function findLoad() {
-  const build = join(peers, 'load', 'build')
-  const answer = existsSync(build) ? spawnSync(build, { encoding: 'utf8' }) : undefined
-  if (answer?.status === 0) return answer.stdout.trim()
-  process.stdout.write('Throughput and latency are not measured: the load generator on librdkafka is not here.\n')
-  return undefined
+/** Counts memory that processes share in proportion. */
+export const readProportionalMb = processId => (readKilobytes(processId, 'smaps_rollup', 'Pss') * 1024) / 1e6
+
+function listProcessTree(processId) {
+  const threads = readProc(processId, 'task', readdirSync) || []
+  const children = threads.flatMap(thread => readProc(processId, `task/${thread}/children`).match(/\d+/g) ?? [])
+  return [processId, ...children.map(Number).flatMap(listProcessTree)]
 }
 
-export const cpuSeconds = processIds => userCpuSeconds(processIds) + sum(processIds, id => statSeconds(id, 12))
-
-/** The part of the processor time outside the kernel. */
-export const userCpuSeconds = processIds => sum(processIds, id => statSeconds(id, 11))
-
-const statSeconds = (id, field) =>
-  Number(readFileSync(`/proc/${id}/stat`, 'utf8').split(') ')[1].split(' ')[field]) / ticksPerSecond
-
-export function residentMegabytes(processIds) {
-  return sum(processIds, id => Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${id}/status`, 'utf8'))[1]) / 1024)
+function readCpuSeconds(processId, indexes) {
+  const fields = readProc(processId, 'stat').split(') ')[1]?.split(' ') ?? []
+  return indexes.reduce((ticks, index) => ticks + Number(fields[index] ?? 0), 0) / ticksPerSecond
 }
 
-const sum = (items, of) => items.reduce((total, item) => total + of(item), 0)
+const readKilobytes = (processId, file, name) =>
+  Number(new RegExp(`^${name}:\\s+(\\d+)`, 'm').exec(readProc(processId, file))?.[1] ?? 0)
 
-function readyLine(child) {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('no ready line within two minutes')), startTimeoutMs)
-    createInterface({ input: child.stdout }).on('line', line => {
-      if (!line.startsWith('ready ')) return
-      clearTimeout(timer)
-      resolve(line)
-    })
-    child.once('exit', status => reject(new Error(`ended with status ${status} before it was ready`)))
-  })
-}
-
-function portAsked() {
-  const at = process.argv.indexOf('--kafka-port')
-  return at < 0 ? 19_092 : Number(process.argv[at + 1])
+/** Returns an empty string if the process has exited. */
+export function readProc(processId, file, read = readFileSync) {
+  try {
+    return read(`/proc/${processId}/${file}`, 'utf8')
+  } catch (error) {
+    if (error.code === 'ENOENT' || error.code === 'ESRCH') return ''
+    throw error
+  }
 }

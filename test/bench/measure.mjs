@@ -1,77 +1,88 @@
-// The rows of the benchmark. Each is measured in the same way on any cluster.
-import { spawnSync } from 'node:child_process'
+// Timing and statistics for all benchmarks.
 import { setTimeout as wait } from 'node:timers/promises'
-import kafkajs from 'kafkajs'
-import { cpuSeconds, residentMegabytes, userCpuSeconds } from './cluster.mjs'
 
-/** V8 returns memory in the first minute of rest, with several full garbage collections. */
-const settleMs = 65_000
-const idleWindowMs = 20_000
-export const recordBytes = 1024
+const waitTimeoutMs = 120_000
 
-/** Memory and CPU of a cluster without clients. */
-export async function measureIdle(cluster) {
-  await wait(settleMs)
-  const before = cpuSeconds(cluster.processIds)
-  await wait(idleWindowMs)
-  const used = cpuSeconds(cluster.processIds) - before
-  return { residentMb: residentMegabytes(cluster.processIds), cpuPercent: (used / (idleWindowMs / 1000)) * 100 }
+export const quantile = (values, share) => values.toSorted((a, b) => a - b)[Math.floor(values.length * share)]
+export const median = values => quantile(values, 0.5)
+
+/** The median of each figure over several rounds. */
+export const findMedians = rounds =>
+  Object.fromEntries(Object.keys(rounds[0]).map(label => [label, median(rounds.map(round => round[label]))]))
+
+export const prefixLabels = (prefix, figures) =>
+  Object.fromEntries(Object.entries(figures).map(([label, value]) => [`${prefix}: ${label}`, value]))
+
+export async function timeMs(work) {
+  const startMs = performance.now()
+  await work()
+  return performance.now() - startMs
 }
 
-async function asAdmin(cluster, work) {
-  const { Kafka, logLevel } = kafkajs
-  const admin = new Kafka({ brokers: cluster.bootstrap.split(','), logLevel: logLevel.ERROR }).admin()
-  await admin.connect()
-  await work(admin)
-  await admin.disconnect()
+/** Returns the results of `count` calls, of which `concurrency` run at a time. */
+export async function repeat(count, work, concurrency = 1) {
+  const results = []
+  let next = 0
+  const runLane = async () => {
+    while (next < count) {
+      const index = next++
+      results[index] = await work(index)
+    }
+  }
+  await Promise.all(Array.from({ length: concurrency }, runLane))
+  return results
 }
 
-export const createTopic = (cluster, topic, partitions = 6) =>
-  asAdmin(cluster, admin =>
-    admin.createTopics({ topics: [{ topic, numPartitions: partitions, replicationFactor: 3 }], waitForLeaders: true }),
-  )
-
-export const deleteTopic = (cluster, topic) => asAdmin(cluster, admin => admin.deleteTopics({ topics: [topic] }))
-
-/** With acks=all, replication factor 3 and records of 1 KiB. `cluster.settings` are further settings of librdkafka. */
-export function measureProduce(load, cluster, topic, count) {
-  const [before, userBefore] = [cpuSeconds(cluster.processIds), userCpuSeconds(cluster.processIds)]
-  const row = runLoad(load, [
-    'produce',
-    cluster.bootstrap,
-    topic,
-    count,
-    recordBytes,
-    'acks=all',
-    'linger.ms=5',
-    'batch.size=131072',
-    ...(cluster.settings ?? []),
-  ])
-  const used = cpuSeconds(cluster.processIds) - before
-  const userSecondsPerMillion = ((userCpuSeconds(cluster.processIds) - userBefore) / count) * 1e6
-  return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: (used / count) * 1e6, userSecondsPerMillion }
+/** Calls of `work` per second, while each lane repeats it independently. */
+export async function measureRate(durationMs, lanes, work) {
+  let count = 0
+  const endMs = performance.now() + durationMs
+  const runLane = async lane => {
+    for (; performance.now() < endMs; count++) await work(lane)
+  }
+  const elapsedMs = await timeMs(() => Promise.all(lanes.map(runLane)))
+  return (count * 1000) / elapsedMs
 }
 
-export function measureConsume(load, cluster, topic, count) {
-  const before = cpuSeconds(cluster.processIds)
-  const row = runLoad(load, ['consume', cluster.bootstrap, topic, count, ...(cluster.settings ?? [])])
-  return { recordsPerSecond: row.records_s, cpuSecondsPerMillion: ((cpuSeconds(cluster.processIds) - before) / count) * 1e6 }
+export async function waitUntil(what, isTrue, intervalMs = 2) {
+  const deadlineMs = performance.now() + waitTimeoutMs
+  while (!(await isTrue())) {
+    if (performance.now() > deadlineMs) throw new Error(`Timed out waiting until ${what}`)
+    await wait(intervalMs)
+  }
+}
+
+export async function measureCpuPercent(cluster, durationMs) {
+  const before = cluster.cpuSeconds()
+  await wait(durationMs)
+  return ((cluster.cpuSeconds() - before) * 100_000) / durationMs
+}
+
+/** V8 returns memory during the first idle minute, with several full garbage collections. */
+export async function measureIdle(run, cluster, settleMs = 65_000) {
+  await wait(run.scale(settleMs))
+  return {
+    'idle CPU, % of a core': await measureCpuPercent(cluster, run.scale(20_000)),
+    'idle memory, MB': cluster.residentMb(),
+  }
 }
 
 /**
- * Single records of 100 bytes with acks=all, until they are acknowledged (`latency`) or consumed (`e2e`). librdkafka before 2.12 holds
- * small requests back by default (Nagle's algorithm), for up to 40 ms, which says nothing about a broker.
+ * Measures two named sides in alternating rounds, so that a change in the machine's speed affects them alike. The first round
+ * only warms up. Returns the medians of each side, and of the ratios within a round.
  */
-export function measureLatency(load, cluster, topic, seconds, { mode = 'latency', perSecond = 1000 } = {}) {
-  const before = cpuSeconds(cluster.processIds)
-  const settings = ['acks=all', 'linger.ms=0', 'socket.nagle.disable=true']
-  const row = runLoad(load, [mode, cluster.bootstrap, topic, perSecond, seconds, 100, ...settings])
-  const cpuMsPerRecord = ((cpuSeconds(cluster.processIds) - before) * 1000) / (perSecond * seconds)
-  return { p50Ms: row.p50_ms, p99Ms: row.p99_ms, maxMs: row.max_ms, failed: row.failed, cpuMsPerRecord }
-}
-
-export function runLoad(load, args) {
-  const answer = spawnSync(load, args.map(String), { encoding: 'utf8', timeout: 300_000 })
-  if (answer.status !== 0) throw new Error(`load ${args.join(' ')}: ${answer.stdout}${answer.stderr}`)
-  return JSON.parse(answer.stdout)
+export async function measureAlternately(roundCount, sides, measure) {
+  const [baseline, candidate] = Object.keys(sides)
+  const [, ...rounds] = await repeat(roundCount + 1, async index => {
+    const round = {}
+    for (const name of index % 2 === 0 ? [baseline, candidate] : [candidate, baseline]) round[name] = await measure(sides[name])
+    const figures = {}
+    for (const [label, before] of Object.entries(round[baseline])) {
+      const after = round[candidate][label]
+      const comparison = { [baseline]: before, [candidate]: after, difference: after - before, ratio: after / before }
+      Object.assign(figures, prefixLabels(label, comparison))
+    }
+    return figures
+  })
+  return findMedians(rounds)
 }

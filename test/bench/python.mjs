@@ -1,32 +1,37 @@
-// `npm run bench:python [-- --starts 500] [-- --at-once 8]`: builds and installs the wheel, times its pytest fixture, and checks that
-// many concurrent starts neither fail nor leave a process or file behind.
-import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { parseArgs } from 'node:util'
+// Builds and installs the wheel, times its pytest fixture, and counts what many concurrent starts leave behind.
+import { execFileSync } from 'node:child_process'
+import { readdirSync, statSync } from 'node:fs'
 import { installWheel } from '../python/installed-wheel.mjs'
+import { findMedians, prefixLabels, repeat } from './measure.mjs'
 
-const say = text => process.stdout.write(`${text}\n`)
-const { values } = parseArgs({
-  options: { starts: { type: 'string', default: '40' }, 'at-once': { type: 'string', default: '8' } },
-})
-const folder = mkdtempSync(join(tmpdir(), 'brokerbench-bench-'))
-try {
-  const { wheel, python, temporary, env } = installWheel(folder, say)
-  const run = args => spawnSync(python, ['-B', ...args], { cwd: import.meta.dirname, env, stdio: 'inherit' }).status === 0
-  say(`wheel: ${(statSync(wheel).size / 1e6).toFixed(1)} MB`)
-  const hasPassed = run(['python_wheel.py', values.starts, values['at-once']])
-  const files = readdirSync(temporary)
-  const processes = listProcesses().filter(line => line.includes(folder))
-  say([`left behind: ${files.length} files, ${processes.length} processes`, ...files, ...processes].join('\n'))
-  process.exitCode = hasPassed && files.length + processes.length === 0 ? 0 : 1
-} finally {
-  rmSync(folder, { recursive: true, force: true })
+export const prepare = run => installWheel(run.scratch, text => process.stdout.write(`${text}\n`))
+export const parts = { fixture, starts }
+
+/** Returns the figures that python_wheel.py prints as its first line. */
+function runPython({ python, env }, args) {
+  const output = execFileSync(python, ['-B', ...args], { cwd: import.meta.dirname, env, encoding: 'utf8' })
+  return JSON.parse(output.split('\n')[0])
 }
 
-function listProcesses() {
-  const { status, stdout } = spawnSync('ps', ['-A', '-ww', '-o', 'pid,args'], { encoding: 'utf8' })
-  if (status !== 0) throw new Error('Looking for leftover processes needs ps.')
-  return stdout.split('\n')
+async function fixture(run, installation) {
+  const args = ['-m', 'pytest', '-qs', '-p', 'no:cacheprovider', 'python_wheel.py']
+  const [first, ...later] = await repeat(run.scale(7) + 1, () => runPython(installation, args))
+  return {
+    ...findMedians(later),
+    ...prefixLabels('first run after installing', first),
+    'size of the wheel, MB': statSync(installation.wheel).size / 1e6,
+  }
+}
+
+async function starts(run, installation) {
+  const count = run.scale(500)
+  const { failures } = runPython(installation, ['python_wheel.py', String(count)])
+  const processes = execFileSync('ps', ['-A', '-ww', '-o', 'args'], { encoding: 'utf8' }).split('\n')
+  const problems = {
+    failures,
+    'processes left': processes.filter(line => line.includes(run.scratch)).length,
+    'files left': readdirSync(installation.temporary).length,
+  }
+  if (Object.values(problems).some(Boolean)) process.exitCode = 1
+  return prefixLabels(`${count} starts`, problems)
 }

@@ -2,8 +2,6 @@
 
 import json
 import os
-import statistics
-import subprocess
 import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -13,7 +11,7 @@ from confluent_kafka import Consumer, Producer
 
 from brokerbench import start_cluster
 
-RUNS = 7
+CONCURRENT_STARTS = 8
 
 
 @pytest.mark.kafka(topics=["orders"])
@@ -36,20 +34,12 @@ def test_first_record(request):
     kafka.stop()
     cluster = os.times()
     figures = {
-        "fixture ready": ready - started,
-        "first record consumed in a group": consumed - started,
-        "reset": reset - closed,
-        "CPU time of the cluster, start to stop": cluster.children_user + cluster.children_system,
+        "fixture ready, s": ready - started,
+        "first record consumed in a group, s": consumed - started,
+        "reset(), s": reset - closed,
+        "CPU time of the cluster, start to stop, s": cluster.children_user + cluster.children_system,
     }
     print(json.dumps(figures))
-
-
-def time_fixture():
-    command = [sys.executable, "-B", "-m", "pytest", "-qs", "-p", "no:cacheprovider", __file__]
-    first, *runs = [json.loads(subprocess.check_output(command).splitlines()[0]) for _ in range(RUNS + 1)]
-    for name in first:
-        median = statistics.median(run[name] for run in runs)
-        print(f"{name}: {median:.3f} s (median of {RUNS} runs; the first after installing took {first[name]:.3f} s)")
 
 
 def use_cluster(number):
@@ -58,17 +48,14 @@ def use_cluster(number):
         assert [record.value for record in kafka.wait_for_records("orders", 1)] == [str(number).encode()]
 
 
-def count_failed_starts(starts, at_once):
-    started = time.perf_counter()
-    with ThreadPoolExecutor(at_once) as pool:
+def count_failed_starts(starts):
+    with ThreadPoolExecutor(CONCURRENT_STARTS) as pool:
         futures = [pool.submit(use_cluster, number) for number in range(starts)]
     errors = [future.exception() for future in futures if future.exception() is not None]
-    print(f"{starts} starts, {at_once} at a time: {len(errors)} failed, in {time.perf_counter() - started:.0f} s")
     for error in errors:
-        print(repr(error))
+        print(repr(error), file=sys.stderr)
     return len(errors)
 
 
 if __name__ == "__main__":
-    time_fixture()
-    sys.exit(1 if count_failed_starts(int(sys.argv[1]), int(sys.argv[2])) else 0)
+    print(json.dumps({"failures": count_failed_starts(int(sys.argv[1]))}))

@@ -1,60 +1,97 @@
-// `npm run bench` prints the figures of our cluster. With --vs-kafka (`npm run bench:vs-kafka`), it adds those of Apache Kafka
-// and the ratios. Only one cluster runs at a time, since on two cores an idle neighbour would affect the figures.
-import { ensureBuild, ensureDependencies } from '../../src-main/setup/steps.mjs'
-import { findLoad, startKafka, startOurs } from './cluster.mjs'
-import { measureCoordinators } from './coordinators.mjs'
-import { createTopic, measureConsume, measureIdle, measureLatency, measureProduce } from './measure.mjs'
-import { report } from './report.mjs'
+// `npm run bench -- NAME [options]` measures the figures of docs/reference/performance.md. A benchmark is a module that exports
+// `prepare`, which starts what is measured, and `parts`, each of which returns figures. benchmark.d.ts has the types.
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { ensureBuild, ensureDependencies, fail, projectFolder } from '../../src-main/setup/steps.mjs'
 
-const freshCount = 200_000
-const warmCount = 600_000
-const warmRuns = 5
-const say = text => process.stdout.write(`${text}\n`)
-ensureDependencies(say)
-ensureBuild(say)
-
-const load = findLoad()
-const ours = await measure(await startOurs())
-const kafka = process.argv.includes('--vs-kafka') ? await measureKafka() : undefined
-report('three brokers, 1 KiB, acks=all, RF 3', ours, kafka)
-
-async function measureKafka() {
-  const cluster = startKafka()
-  return cluster && measure(cluster)
+const benchmarks = {
+  throughput: { file: 'throughput.mjs', about: 'start, throughput, latency and idle cost', options: ['vs-kafka', 'vs-release'] },
+  growth: { file: 'growth.mjs', about: 'ten times the usual size; needs 11 GB of disk' },
+  desktop: { file: 'desktop.mjs', about: 'start, memory and exit of the packaged app', options: ['program'] },
+  security: { file: 'security.mjs', about: 'SASL_SSL and ACLs', options: ['vs-kafka'] },
+  failover: { file: 'failover.mjs', about: 'killed and stopped leaders, and many partitions', options: ['vs-kafka'] },
+  groups: { file: 'groups.ts', about: 'consumer groups and transactions', options: ['vs-kafka'] },
+  'share-groups': { file: 'share-groups.ts', about: 'share groups', options: ['vs-kafka'] },
+  proxy: { file: 'proxy.mjs', about: 'the proxy, alternating with a direct connection' },
+  snapshots: { file: 'snapshots.mjs', about: 'saving and restoring; needs 11 GB of disk' },
+  slices: { file: 'slices.mjs', about: 'slices and masking' },
+  clients: { file: 'clients.mjs', about: 'brokerbench/client beside three other clients' },
+  registry: { file: 'registry.mjs', about: 'the schema registry' },
+  storage: { file: 'storage.ts', about: 'the log beside bare system calls' },
+  search: { file: 'search.mjs', about: 'seeking and searching in the UI', options: ['vs-kafka', 'vs-release', 'records'] },
+  ui: { file: 'ui.mjs', about: 'the other pages of the UI', options: ['records'] },
+  'test-cluster': { file: 'test-cluster.mjs', about: 'start and reset of a test cluster', options: ['vs-release'] },
+  python: { file: 'python.mjs', about: 'the pytest fixture' },
+  jvm: { file: 'jvm.mjs', about: '@Brokerbench beside @EmbeddedKafka; needs npm run package:jvm' },
 }
 
-async function measure(cluster) {
-  say(`measuring ${cluster.name} …`)
+const positiveNumber = { expected: 'a positive number', isValid: text => Number(text) > 0, parse: Number }
+const builtRelease = {
+  value: 'DIR',
+  expected: 'the directory of a built release',
+  isValid: text => existsSync(join(text, 'out', 'main', 'serve.js')),
+  parse: resolve,
+}
+const commonOptions = ['only', 'scale']
+const optionTable = {
+  only: { value: 'PARTS', about: 'measure only these parts, separated by commas', parse: text => text.split(',') },
+  scale: { ...positiveNumber, value: 'FACTOR', about: 'multiply sizes and durations; 0.01 shows that a benchmark works' },
+  'vs-kafka': { about: 'then measure Apache Kafka' },
+  'vs-release': { ...builtRelease, about: 'then measure the release that is built in DIR' },
+  records: { ...positiveNumber, value: 'N', about: 'records in the large topic, instead of 5,000,000' },
+  program: { value: 'PATH', about: 'measure an installed app', expected: 'an existing file', isValid: existsSync },
+}
+
+const say = text => process.stdout.write(`${text}\n`)
+const formatOption = name => `--${name} ${optionTable[name].value ?? ''}`.trim()
+
+function formatUsage() {
+  const formatBenchmark = ([name, { about, options = [] }]) =>
+    `  ${name.padEnd(20)}${[about, ...options.map(option => `[${formatOption(option)}]`)].join(' ')}`
+  return [
+    'Usage: npm run bench -- NAME [--only PARTS] [--scale FACTOR] [options]\n',
+    ...Object.entries(benchmarks).map(formatBenchmark),
+    '',
+    ...Object.entries(optionTable).map(([name, { about }]) => `  ${formatOption(name).padEnd(20)}${about}`),
+  ].join('\n')
+}
+
+function parseOptions(names, args) {
+  const types = names.map(name => [name, { type: optionTable[name].value === undefined ? 'boolean' : 'string' }])
+  const { values } = parseArgs({ args, options: Object.fromEntries(types) })
+  for (const name of names) {
+    const { isValid, expected, parse } = optionTable[name]
+    const text = values[name]
+    if (text === undefined) continue
+    if (isValid?.(text) === false) throw new Error(`--${name} must be ${expected}, not "${text}"`)
+    if (parse) values[name] = parse(text)
+  }
+  return values
+}
+
+function readCommandLine([name, ...args]) {
+  if (!Object.hasOwn(benchmarks, name)) fail(`There is no benchmark "${name}".\n${formatUsage()}`)
+  const names = [...commonOptions, ...(benchmarks[name].options ?? [])]
   try {
-    const rows = [['start to ready, ms', cluster.startMs]]
-    const idle = await measureIdle(cluster)
-    rows.push(['idle resident, MB', idle.residentMb], ['idle CPU, % of a core', idle.cpuPercent])
-    rows.push(...(await measureCoordinators(cluster)))
-    if (load) rows.push(...(await measureLoads(cluster)))
-    return new Map(rows)
-  } finally {
-    await cluster.stop()
+    return { file: benchmarks[name].file, options: parseOptions(names, args) }
+  } catch (error) {
+    return fail(`${error.message}\nOptions of ${name}: ${names.map(formatOption).join(', ')}`)
   }
 }
 
-async function measureLoads(cluster) {
-  await createTopic(cluster, 'bench')
-  const fresh = measureProduce(load, cluster, 'bench', freshCount)
-  const latencyFresh = measureLatency(load, cluster, 'bench', 10)
-  const warming = Array.from({ length: warmRuns }, () => measureProduce(load, cluster, 'bench', warmCount))
-  const warm = warming.at(-1)
-  const consumed = measureConsume(load, cluster, 'bench', warmCount * 2)
-  const latency = measureLatency(load, cluster, 'bench', 10)
-  return [
-    ['produce fresh, records/s', fresh.recordsPerSecond],
-    ['produce fresh, CPU s per million', fresh.cpuSecondsPerMillion],
-    ['ack p50 at 1,000/s fresh, ms', latencyFresh.p50Ms],
-    ['ack p99 at 1,000/s fresh, ms', latencyFresh.p99Ms],
-    ['produce warm, records/s', warm.recordsPerSecond],
-    ['produce warm, CPU s per million', warm.cpuSecondsPerMillion],
-    ['consume, records/s', consumed.recordsPerSecond],
-    ['consume, CPU s per million', consumed.cpuSecondsPerMillion],
-    ['ack p50 at 1,000/s warm, ms', latency.p50Ms],
-    ['ack p99 at 1,000/s warm, ms', latency.p99Ms],
-  ]
+const args = process.argv.slice(2)
+if (args.length === 0 || args.includes('--help')) {
+  say(formatUsage())
+} else {
+  const { file, options } = readCommandLine(args)
+  if (process.platform !== 'linux') fail('The benchmarks read CPU time and memory from /proc, which only Linux has.')
+  ensureDependencies(say)
+  ensureBuild(say)
+  const scratch = mkdtempSync(join(tmpdir(), 'brokerbench-bench-'))
+  process.once('exit', () => rmSync(scratch, { recursive: true, force: true }))
+  // Imported only now, because it needs the dependencies.
+  const { runBenchmark } = await import('./runner.mjs')
+  await runBenchmark(join(projectFolder, 'test', 'bench', file), options, scratch)
 }

@@ -1,36 +1,34 @@
 // Three nodes of Apache Kafka with the listeners, the certificate, the user and the authorizer of one of our secured clusters.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+// The script behind `startKafka` cannot give each node a second listener.
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { setTimeout as wait } from 'node:timers/promises'
-import kafkajs from 'kafkajs'
+import { freePortRun } from '../helpers/free-ports.mjs'
 import { runTool, startKafkaNode } from '../interop/java/kafka-jars.mjs'
+import { observeProcesses } from './cluster.mjs'
+import { withAdmin } from './load.mjs'
+import { waitUntil } from './measure.mjs'
 
 const ids = [1, 2, 3]
-const startTimeoutMs = 180_000
 
-/** `port` is the first of nine free ones. Users sign in with PLAIN, because Kafka 4 refuses the SCRAM of librdkafka before 2.6.1. */
-export async function startSecuredKafka({ port, ...secrets }) {
-  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-kafka-'))
+/** Users authenticate with PLAIN, because Kafka 4 rejects the SCRAM of librdkafka before 2.6.1. */
+export async function startSecuredKafka(run, secrets) {
+  const port = await freePortRun(9)
   const address = (id, listener) => `127.0.0.1:${port + listener * ids.length + id - 1}`
-  const nodes = []
-  const stop = async () => {
-    await Promise.all(nodes.map(node => node.end('SIGKILL')))
-    rmSync(folder, { recursive: true, force: true })
+  const files = await Promise.all(ids.map(id => format(join(run.scratch, `kafka-${id}`), formatProperties(id, address, secrets))))
+  const nodes = files.map(startKafkaNode)
+  run.defer(() => Promise.all(nodes.map(node => node.end('SIGKILL'))))
+  const [bootstrap, secure] = [0, 1].map(listener => ids.map(id => address(id, listener)).join())
+  const isComplete = async () => {
+    const exited = nodes.find(node => node.process.exitCode !== null)
+    if (exited) throw new Error(`Apache Kafka did not start: ${exited.lines.slice(-5).join('\n')}${exited.stderr}`)
+    const description = await withAdmin({ bootstrap }, admin => admin.describeCluster()).catch(() => undefined)
+    return description?.brokers.length === ids.length
   }
-  try {
-    const files = await Promise.all(ids.map(id => format(join(folder, `${id}`), propertiesOf(id, address, secrets))))
-    nodes.push(...files.map(startKafkaNode))
-    const [plain, secure] = [0, 1].map(listener => ids.map(id => address(id, listener)).join())
-    await untilComplete(plain, nodes)
-    return { name: 'apache-kafka', bootstrap: plain, secure, processIds: nodes.map(node => node.process.pid), stop }
-  } catch (error) {
-    await stop()
-    throw error
-  }
+  await waitUntil('Apache Kafka has started', isComplete, 500)
+  return { bootstrap, secure, ...observeProcesses(() => nodes.map(node => node.process.pid)) }
 }
 
-const propertiesOf = (id, address, { keyStore, username, password }) => `
+const formatProperties = (id, address, { keyStore, username, password }) => `
 process.roles=broker,controller
 node.id=${id}
 controller.quorum.voters=${ids.map(voter => `${voter}@${address(voter, 2)}`).join()}
@@ -51,26 +49,4 @@ async function format(path, properties) {
   const { status, text } = await runTool('storage', 'format', '--cluster-id', 'YnJva2VyYmVuY2gtdGVzdA', '--config', file)
   if (status !== 0) throw new Error(`Apache Kafka could not be formatted: ${text}`)
   return file
-}
-
-async function untilComplete(bootstrap, nodes) {
-  const admin = new kafkajs.Kafka({
-    brokers: bootstrap.split(','),
-    logLevel: kafkajs.logLevel.NOTHING,
-    retry: { retries: 0 },
-  }).admin()
-  const count = () =>
-    admin
-      .connect()
-      .then(() => admin.describeCluster())
-      .then(
-        ({ brokers }) => brokers.length,
-        () => 0,
-      )
-  for (const deadlineMs = Date.now() + startTimeoutMs; (await count()) < ids.length; await wait(500)) {
-    const ended = nodes.find(node => node.process.exitCode !== null)
-    if (ended !== undefined || Date.now() > deadlineMs)
-      throw new Error(`Apache Kafka did not start: ${ended?.lines.slice(-5).join('\n') ?? ''}${ended?.stderr ?? ''}`)
-  }
-  await admin.disconnect()
 }

@@ -1,11 +1,8 @@
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -20,7 +17,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
 
-/** Runs one of the nested test classes twice, or starts many clusters. Prints each figure as {@code NAME<tab>MILLISECONDS}. */
+/** Runs one of the nested test classes twice. Prints each figure as {@code NAME<tab>MILLISECONDS}. */
 public class Fixtures {
   private static long startedAt;
   private static String round;
@@ -35,9 +32,6 @@ public class Fixtures {
     @Test
     void consumes(KafkaCluster kafka) throws Exception {
       produceAndConsume(kafka.bootstrapServers());
-      startedAt = System.nanoTime();
-      kafka.reset();
-      print("reset");
     }
   }
 
@@ -63,14 +57,10 @@ public class Fixtures {
   }
 
   public static void main(String[] args) throws Exception {
-    if (args[0].equals("starts")) {
-      startMany(Integer.parseInt(args[1]));
-    } else {
-      runTests(Empty.class);
-      for (String name : List.of("first class", "second class")) {
-        round = name;
-        runTests(Class.forName("Fixtures$" + args[0]));
-      }
+    runTests(Empty.class);
+    for (String name : List.of("first class", "second class")) {
+      round = name;
+      runTests(Class.forName("Fixtures$" + args[0]));
     }
     System.exit(0);
   }
@@ -94,17 +84,6 @@ public class Fixtures {
       if (consumer.poll(Duration.ofSeconds(60)).isEmpty()) throw new AssertionError("No record arrived.");
       print("first record consumed");
     }
-  }
-
-  private static void startMany(int count) throws Exception {
-    Callable<Object> start = () -> {
-      try (var kafka = KafkaCluster.builder().topics("orders").start()) {
-        kafka.produce("orders", "7", "order");
-        return kafka.waitForRecords("orders", 1);
-      }
-    };
-    for (var result : Executors.newFixedThreadPool(8).invokeAll(Collections.nCopies(count, start))) result.get();
-    if (ProcessHandle.current().descendants().count() > 0) throw new AssertionError("Processes are left.");
   }
 
   private static void print(String what) {

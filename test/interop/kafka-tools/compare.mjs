@@ -14,14 +14,12 @@ const callTimeoutMs = 60_000
 /** Each call starts a JVM for about a second, which is faster with less compilation. */
 const toolEnvironment = { KAFKA_JVM_OPTS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC', ...process.env }
 const say = text => process.stdout.write(`${text}\n`)
-const only = process.argv
-  .slice(2)
-  .filter((argument, index, all) => !argument.startsWith('--') && all[index - 1] !== '--kafka-port')
+const only = process.argv.slice(2).filter(argument => !argument.startsWith('--'))
 
 ensureDependencies(say)
 ensureBuild(say)
 const chosen = calls.filter(call => only.length === 0 || only.some(word => call.name.includes(word)))
-const theirs = process.argv.includes('--ours-only') ? undefined : await answersOf(startKafka(), chosen)
+const theirs = process.argv.includes('--ours-only') ? undefined : await answersOf(await startKafka(), chosen)
 const ours = [
   ...(await answersOfOurs(startOurs, call => call.hasStaticVoters !== true)),
   ...(await answersOfOurs(startProcesses, call => call.hasStaticVoters === true)),
@@ -38,7 +36,6 @@ async function answersOfOurs(start, isMeant) {
 }
 
 async function answersOf(cluster, some) {
-  if (cluster === undefined) return undefined
   const scratch = mkdtempSync(join(tmpdir(), 'brokerbench-tools-'))
   say(`asking ${cluster.name} …`)
   try {

@@ -1,3 +1,5 @@
+// Fills the clusters that the UI is measured on. It runs as its own process, so that it does not delay the browser's driver:
+// `node fill.mjs TASK BOOTSTRAP …`.
 import { alterGroupOffsets } from '../../../broker-core/client/admin/group-offsets.ts'
 import { createTopics, type TopicToCreate } from '../../../broker-core/client/admin/topics.ts'
 import { connectCluster } from '../../../broker-core/client/connect-cluster.ts'
@@ -6,12 +8,11 @@ import { KafkaProducer } from '../../../broker-core/client/producer/producer.ts'
 import type { ProducerRecord } from '../../../broker-core/client/producer/producer-types.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 
-/** Fills the clusters that the window is measured on. Runs as its own process: `node load.mjs what bootstrap …`. */
 const utf8 = new TextEncoder()
 const firstMs = Date.now() - 86_400_000
 const topicsAtOnce = 500
 const recordsAtOnce = 20_000
-const partitionsUsually = 6
+const partitions = 6
 const states = ['open', 'paid', 'sent', 'back']
 
 const [what, bootstrap, ...rest] = process.argv.slice(2)
@@ -26,12 +27,10 @@ try {
 async function run(cluster: KafkaClient, task: string, args: readonly string[]): Promise<object> {
   const [first = '', second = ''] = args
   if (task === 'lists') return await fillLists(cluster, Number(first), Number(second))
-  if (task === 'records') return await fillRecords(cluster, first, Number(second), Number(args[2] ?? partitionsUsually))
-  if (task === 'group') return await commitAll(cluster, first, second)
-  if (task === 'compacted') return await fillCompacted(cluster, first, Number(second))
+  if (task === 'records') return await fillRecords(cluster, first, Number(second))
   if (task === 'values') return await fillValues(cluster, first, Number(second))
   if (task === 'rate') return await atRate(cluster, first, Number(second), Number(args[2]))
-  throw new Error(`nothing is known about ${task}`)
+  throw new Error(`Unknown task: ${task}`)
 }
 
 async function fillLists(cluster: KafkaClient, topicCount: number, groupCount: number): Promise<object> {
@@ -52,17 +51,6 @@ async function fillLists(cluster: KafkaClient, topicCount: number, groupCount: n
   return { topicCount, groupCount }
 }
 
-/** A group that stands at the start of every partition of the topic. */
-async function commitAll(cluster: KafkaClient, group: string, topic: string): Promise<object> {
-  const { partitions } = await cluster.topic(topic)
-  await alterGroupOffsets(
-    cluster,
-    group,
-    partitions.map(({ partition }) => ({ topic, partition, offset: 0 })),
-  )
-  return {}
-}
-
 async function create(cluster: KafkaClient, topics: readonly TopicToCreate[]): Promise<void> {
   const outcomes = await createTopics(cluster, topics, { timeoutMs: 120_000 })
   const failed = outcomes.find(it => it.error !== 'NONE' && it.error !== 'TOPIC_ALREADY_EXISTS')
@@ -73,12 +61,10 @@ async function create(cluster: KafkaClient, topics: readonly TopicToCreate[]): P
  * JSON records of 200 bytes. One note in 1,000,000 contains `needle`, and so does the very first. Timestamps are spread evenly
  * over the previous day.
  */
-async function fillRecords(cluster: KafkaClient, topic: string, count: number, partitions: number): Promise<object> {
+async function fillRecords(cluster: KafkaClient, topic: string, count: number): Promise<object> {
   await create(cluster, [{ name: topic, partitions, replicationFactor: 1 }])
-  const batchBytes = partitions > partitionsUsually ? 16_384 : 524_288
-  const producer = new KafkaProducer({ acks: 1, 'linger.ms': 20, 'batch.size': batchBytes }, cluster)
+  const producer = new KafkaProducer({ acks: 1, 'linger.ms': 20, 'batch.size': 524_288 }, cluster)
   const stepMs = 86_000_000 / count
-  const startedAt = performance.now()
   await sendAll(producer, count, index => ({
     topic,
     partition: index % partitions,
@@ -86,7 +72,7 @@ async function fillRecords(cluster: KafkaClient, topic: string, count: number, p
     value: utf8.encode(orderText(index)),
     timestamp: Math.floor(firstMs + index * stepMs),
   }))
-  return { count, seconds: (performance.now() - startedAt) / 1_000, fromMs: firstMs, toMs: firstMs + 86_000_000 }
+  return { count, fromMs: firstMs, toMs: firstMs + 86_000_000 }
 }
 
 function orderText(index: number): string {
@@ -111,20 +97,6 @@ async function sendAll(producer: KafkaProducer, count: number, make: (index: num
   await producer.close()
 }
 
-/** Fills a compacted topic with about this many megabytes. Every key occurs once. */
-async function fillCompacted(cluster: KafkaClient, topic: string, megabytes: number): Promise<object> {
-  const configs = { 'cleanup.policy': 'compact' }
-  await create(cluster, [{ name: topic, partitions: 1, replicationFactor: 1, configs }])
-  const count = Math.ceil((megabytes * 1_000_000) / 220)
-  await sendAll(new KafkaProducer({ acks: 1, 'linger.ms': 20 }, cluster), count, index => ({
-    topic,
-    partition: 0,
-    key: utf8.encode(`P-${index}`),
-    value: utf8.encode(orderText(index + 1)),
-  }))
-  return { count }
-}
-
 /** A list to scroll, with a JSON value of this many megabytes near its end. */
 async function fillValues(cluster: KafkaClient, topic: string, megabytes: number): Promise<object> {
   const configs = { 'max.message.bytes': '33554432' }
@@ -146,7 +118,6 @@ async function fillValues(cluster: KafkaClient, topic: string, megabytes: number
  * Sends records at a steady rate. Returns how many were sent and how many failed, and the rate until the last acknowledgement.
  */
 async function atRate(cluster: KafkaClient, topic: string, perSecond: number, seconds: number): Promise<object> {
-  const partitions = partitionsUsually
   await create(cluster, [{ name: topic, partitions, replicationFactor: 1, configs: { 'retention.bytes': '536870912' } }])
   const producer = new KafkaProducer({ acks: 1, 'linger.ms': 10, 'batch.size': 524_288, 'buffer.memory': 536_870_912 }, cluster)
   const value = utf8.encode(orderText(1))

@@ -25,7 +25,7 @@ function drawLive(): (step: number) => void {
   const root = createRoot(box)
   return step => {
     const range = { fromMs: startMs + step * stepMs, toMs: startMs + (step + sampleCount) * stepMs }
-    // Each sample makes new lists, as in the window.
+    // Each sample makes new lists, as in the UI.
     const series = lines.map(line => ({ ...line, points: line.points.slice(step, step + sampleCount) }))
     flushSync(() => root.render(<TimeChart label="Lag" series={series} range={range} formatValue={format} heightPx={320} />))
   }

@@ -1,12 +1,12 @@
-// One start of the packaged program, watched through Chromium's debugging port. The page notes its own times, so that they do not
+// One start of the packaged app, watched through Chromium's debugging port. The page notes its own times, so that they do not
 // depend on how soon this script asks.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as pause } from 'node:timers/promises'
 import { WebSocket } from 'ws'
+import { observeProcesses, readProc, readProportionalMb } from './cluster.mjs'
 
 const withinMs = 120_000
 
@@ -21,8 +21,8 @@ const pageTimes = `new Promise(resolve => {
   look()
 })`
 
-/** `folder` keeps the files of the program between starts. */
-export async function startProgram(program, folder, env) {
+/** `folder` keeps the app's files between starts. */
+export async function startApp(program, folder, env) {
   const args = [
     // Chromium's sandbox cannot run as root.
     ...(process.getuid() === 0 ? ['--no-sandbox'] : []),
@@ -38,17 +38,18 @@ export async function startProgram(program, folder, env) {
   const clickedAtMs = Date.now()
   const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...env } })
   const ended = once(child, 'exit')
+  /** Returns the milliseconds until the app has exited. */
   const quit = async () => {
     const askedAtMs = Date.now()
     child.kill('SIGTERM')
-    const [status] = await ended
-    return { quitMs: Date.now() - askedAtMs, status }
+    await ended
+    return Date.now() - askedAtMs
   }
   try {
     const address = await inTime(debuggerAddress(child))
     const { windowAtMs, brokersAtMs } = await inTime(timesOfPage(address))
     const times = { windowMs: windowAtMs - clickedAtMs, brokersMs: brokersAtMs - clickedAtMs }
-    return { ...times, clickedAtMs, address, processes: () => processTree(child.pid), quit }
+    return { ...times, clickedAtMs, address, readMemory: () => readMemory(child.pid), quit }
   } catch (error) {
     await quit()
     throw error
@@ -89,32 +90,19 @@ async function evaluate(address, expression) {
   return JSON.parse(String(answer)).result?.result.value
 }
 
-/** The process and all below it, each with its processor time and its share of the memory that they use together. */
-function processTree(pid) {
-  const read = name => readFileSync(`/proc/${pid}/${name}`, 'utf8')
-  const megabytesOf = kind => (Number(read('smaps_rollup').split(`\n${kind}:`)[1]?.match(/\d+/) ?? 0) * 1_024) / 1e6
-  try {
-    const [user, system] = read('stat').split(') ')[1].split(' ').slice(11, 13).map(Number)
-    const own = {
-      part: partOf(read('cmdline')),
-      processorMs: (user + system) * 10,
-      megabytes: megabytesOf('Pss'),
-      fileMegabytes: megabytesOf('Pss_File'),
-    }
-    const children = readdirSync(`/proc/${pid}/task`).flatMap(thread => read(`task/${thread}/children`).match(/\d+/g) ?? [])
-    return [own, ...children.flatMap(processTree)]
-  } catch (error) {
-    // It has just ended.
-    if (error.code === 'ENOENT' || error.code === 'ESRCH') return []
-    throw error
-  }
-}
-
-const parts = [
+const roles = [
   [/--type=renderer/, 'the page'],
-  [/--type=gpu-process/, "Chromium's drawing"],
-  [/NodeService/, 'the worker for records'],
-  [/--type=/, "Chromium's other helpers"],
-  [/^/, 'the main process with three brokers'],
+  [/NodeService/, 'the record worker'],
+  [/--type=/, "Chromium's helpers"],
+  [/^/, 'the main process with the brokers'],
 ]
-const partOf = commandLine => parts.find(([pattern]) => pattern.test(commandLine))[1]
+
+function readMemory(mainId) {
+  const figures = {}
+  for (const processId of observeProcesses(() => [mainId]).processIds()) {
+    const [, role] = roles.find(([pattern]) => pattern.test(readProc(processId, 'cmdline')))
+    const megabytes = readProportionalMb(processId)
+    for (const label of ['idle memory, MB', `idle memory of ${role}, MB`]) figures[label] = (figures[label] ?? 0) + megabytes
+  }
+  return figures
+}

@@ -1,10 +1,8 @@
 // Measures a page in a real Chromium: tasks of its main thread, memory, frames, and the time from a user's action until its
 // effect is on the screen.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { chromium } from 'playwright-core'
 import { findChromium } from '../../setup/requirements.mjs'
+import { readProportionalMb } from '../cluster.mjs'
 
 const size = { width: 1440, height: 900 }
 /** Longest wait for the effect of an action. After that, there is no figure. */
@@ -17,17 +15,21 @@ export async function openBrowser() {
   return await chromium.launch({ executablePath: found.path, args })
 }
 
-/** Opens a page as for a new user, with nothing cached or restored. */
-export async function openPage(browser, address) {
+/** Runs `work` on a page as for a new user, with nothing cached. */
+export async function withPage(browser, address, work) {
   const context = await browser.newContext({ viewport: size, timezoneId: 'UTC' })
-  const page = await context.newPage()
-  page.setDefaultTimeout(60_000)
-  if (address !== undefined) await page.goto(address)
-  return page
+  try {
+    const page = await context.newPage()
+    page.setDefaultTimeout(60_000)
+    await page.goto(address)
+    return await work(page)
+  } finally {
+    await context.close()
+  }
 }
 
-/** Tasks of the page's main thread while `act` runs, with their elapsed time and their processor time. */
-export async function traced(page, act) {
+/** CPU time of the page's main thread while `act` runs. */
+export async function measureMainThreadMs(page, act) {
   const browser = page.context().browser()
   await browser.startTracing(page, { categories: ['disabled-by-default-devtools.timeline', '__metadata'] })
   let bytes
@@ -44,7 +46,7 @@ export async function traced(page, act) {
   )
   return traceEvents
     .filter(event => event.ph === 'X' && event.name === 'RunTask' && mains.has(`${event.pid}/${event.tid}`))
-    .map(event => ({ wallMs: event.dur / 1_000, cpuMs: (event.tdur ?? event.dur) / 1_000 }))
+    .reduce((sum, event) => sum + (event.tdur ?? event.dur) / 1_000, 0)
 }
 
 /**
@@ -76,56 +78,32 @@ function watchFor(from, condition, argument, withinMs) {
   globalThis.benchShown.catch(() => undefined)
 }
 
-/** How many frames there were while `act` ran, also per second, and the longest time without one. */
-export async function framesDuring(page, act) {
+/** Frames per second while `act` runs. */
+export async function measureFrameRate(page, act) {
   await page.evaluate(() => {
-    const frames = { times: [], goes: true }
+    const frames = { times: [], isCounting: true }
     globalThis.benchFrames = frames
     const next = now => {
       frames.times.push(now)
-      if (frames.goes) requestAnimationFrame(next)
+      if (frames.isCounting) requestAnimationFrame(next)
     }
     requestAnimationFrame(next)
   })
   await act()
   const times = await page.evaluate(() => {
-    globalThis.benchFrames.goes = false
+    globalThis.benchFrames.isCounting = false
     return globalThis.benchFrames.times
   })
-  const gaps = times.slice(1).map((time, index) => time - times[index])
-  const seconds = (times.at(-1) - times[0]) / 1_000
-  return { count: gaps.length, perSecond: gaps.length / seconds, longestGapMs: Math.max(...gaps) }
+  return ((times.length - 1) * 1_000) / (times.at(-1) - times[0])
 }
 
-/** Heap of the page and memory of its process, after a garbage collection. */
-export async function memoryOf(page) {
+/** Memory of the page's process, after a garbage collection. */
+export async function measurePageMb(page) {
   const session = await page.context().newCDPSession(page)
   await session.send('HeapProfiler.collectGarbage')
-  await session.send('Performance.enable')
-  const { metrics } = await session.send('Performance.getMetrics')
-  const heap = metrics.find(metric => metric.name === 'JSHeapUsedSize').value
   await session.detach()
-  return { heapMb: heap / 1e6, processMb: await processMegabytes(page) }
-}
-
-async function processMegabytes(page) {
   const browser = await page.context().browser().newBrowserCDPSession()
   const { processInfo } = await browser.send('SystemInfo.getProcessInfo')
   await browser.detach()
-  const sizes = processInfo.filter(({ type }) => type === 'renderer').map(({ id }) => privateMegabytes(id))
-  return Math.max(0, ...sizes)
-}
-
-/** Counts shared memory in proportion. Returns 0 if the system does not provide this figure. */
-function privateMegabytes(processId) {
-  try {
-    return Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${processId}/smaps_rollup`, 'utf8'))[1]) / 1_000
-  } catch {
-    return 0
-  }
-}
-
-export function scratchFolder() {
-  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-window-'))
-  return { folder, remove: () => rmSync(folder, { recursive: true, force: true }) }
+  return Math.max(...processInfo.filter(({ type }) => type === 'renderer').map(({ id }) => readProportionalMb(id)))
 }
