@@ -12,12 +12,15 @@ import { suitesByTier } from './setup/suite-list.mjs'
 const say = text => process.stdout.write(`${text}\n`)
 const startedAt = performance.now()
 const words = process.argv.slice(2)
+const flags = ['--extended', '--full', '--strict', '--list']
 const tier = words.includes('--full') ? 'all' : words.includes('--extended') ? 'extended' : 'quick'
 const isStrict = words.includes('--strict') || process.env.CI === 'true'
 /** Each suite has one worker. With more workers than cores, the tests would create the load that makes them fail. */
 const suitesAtOnce = availableParallelism()
 
 requireNode()
+const unknownFlag = words.find(word => word.startsWith('-') && !flags.includes(word))
+if (unknownFlag !== undefined) fail(`There is no option "${unknownFlag}". Give names of suites, or any of: ${flags.join(', ')}.`)
 const wanted = chosenSuites(suitesByTier[tier])
 if (words.includes('--list')) {
   say(JSON.stringify(listNames(wanted)))
@@ -45,8 +48,15 @@ function chosenSuites(suites) {
   const chosen = words.filter(word => !word.startsWith('--'))
   const names = listNames(suites)
   const unknown = chosen.find(name => !names.includes(name))
-  if (unknown !== undefined) fail(`There is no suite "${unknown}". The suites are: ${names.join(', ')}.`)
+  if (unknown !== undefined) fail(describeMissingSuite(unknown, names))
   return suites.filter(suite => chosen.length === 0 || chosen.includes(withoutShard(suite.name)))
+}
+
+function describeMissingSuite(name, names) {
+  const commands = { quick: 'npm test', extended: 'npm run test:extended', all: 'npm run test:full' }
+  const other = Object.keys(commands).find(it => listNames(suitesByTier[it]).includes(name))
+  if (other !== undefined) return `The suite "${name}" is in another tier. Run \`${commands[other]} -- ${name}\`.`
+  return `There is no suite "${name}". The suites are: ${names.join(', ')}.`
 }
 
 function listNames(suites) {

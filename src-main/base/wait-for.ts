@@ -5,26 +5,26 @@ import { FailureError } from '../contract/failure.ts'
 const defaultTimeoutMs = 60_000
 const pollIntervalMs = 30
 
-/** Polls until there is a result. On timeout, throws an error that names `what`. */
+/** Polls until `check` returns anything but undefined. On timeout, throws an error that names `what`. */
 export async function waitFor<T>(
   { signal }: { readonly signal: AbortSignal },
   what: string,
   check: () => Promise<T | undefined> | T | undefined,
-  limitMs = defaultTimeoutMs,
+  timeoutMs = defaultTimeoutMs,
 ): Promise<T> {
-  const untilMs = performance.now() + limitMs
+  const untilMs = performance.now() + timeoutMs
   for (;;) {
     signal.throwIfAborted()
     const result = await check()
     if (result !== undefined) return result
-    if (performance.now() > untilMs) throw timeoutError(what, limitMs)
+    if (performance.now() > untilMs) throw timeoutError(what, timeoutMs)
     await pause(pollIntervalMs)
   }
 }
 
-const timeoutError = (what: string, limitMs: number): FailureError =>
+const timeoutError = (what: string, timeoutMs: number): FailureError =>
   new FailureError({
     code: 'REFUSED',
-    message: `Timed out after ${limitMs / 1000} seconds while waiting for ${what}.`,
+    message: `Timed out after ${timeoutMs / 1000} seconds while waiting for ${what}.`,
     hint: 'This machine may be busy. Run it again.',
   })

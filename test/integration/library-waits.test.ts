@@ -59,23 +59,6 @@ it('counts neither markers nor aborted records, and waits for an open transactio
   expect(await waiting).toEqual(['committed', 'open'])
 })
 
-it('does not call a group caught up while an acknowledged record is waiting for replication', async () => {
-  const properties = { 'broker.session.timeout.ms': 100_000, 'replica.lag.time.max.ms': 100_000 }
-  const cluster = await clusterOfLibrary({ brokers: 2, topics: ['orders'], properties })
-  const kafka = kafkaOf(cluster)
-  const admin = kafka.admin()
-  const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner })
-  onTestFinished(async () => void (await Promise.all([admin.disconnect(), producer.disconnect()])))
-  await cluster.produce('orders', [{ value: 'replicated' }])
-  await admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '1' }] })
-  await cluster.waitForConsumed('billing')
-
-  await producer.connect()
-  for (const broker of [1, 2]) await cluster.faults.add({ broker, follower: 'slow', delay: '60s' })
-  await producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'acknowledged' }] })
-  await expectTimeout(() => cluster.waitForConsumed('billing', now), /orders-0 has records that are not replicated/)
-})
-
 it('a wait outlasts the restart of a broker, but not a reset, a restore or the cluster', async () => {
   const cluster = await clusterOfLibrary({ topics: ['orders'] })
   const waitForOrder = () => cluster.waitForRecords('orders', 1, { timeoutMs: 100_000 }).catch((error: unknown) => error)

@@ -57,12 +57,12 @@ const seed = Date.now() % 1_000_000
 const full = [
   ...vitestSuites('full'),
   script('java-programs', 'test/interop/java/run.mjs --programs-only', ['kafka']),
-  // Any change to the brokers gives every seed another course, so this search is as random as the suites that choose new seeds.
+  // Any change to the brokers changes what every seed does, so this search is as random as the suites that choose new seeds.
   script('planted-in-brokers', 'test/simulation/run-mutants.mjs'),
   script('torture', 'test/torture/run.mjs --rounds 2 --seconds 45'),
   script('torture-copy', 'test/torture/run-copy.mjs --kills 8', ['librdkafka']),
   script('new-seeds', `test/simulation/run.mjs --seeds 24 --from ${seed}`),
-  script('new-queue-seeds', `test/simulation/run.mjs --queue --seeds 3 --from ${seed}`),
+  script('new-share-group-seeds', `test/simulation/run.mjs --queue --seeds 3 --from ${seed}`),
   { name: 'new-inputs', needs: [], run: runWithNewInputs },
   script('fuzzer', 'test/fuzz/run.mjs --seconds 30'),
 ]

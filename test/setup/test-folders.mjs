@@ -13,7 +13,7 @@
 
 const minuteMs = 60_000
 
-/** @type {readonly TestFolder[]} The longest of each tier come first, for the same reason. */
+/** @type {readonly TestFolder[]} The longest of each tier come first, so that the run does not end with one of them alone. */
 export const testFolders = [
   { name: 'unit', folder: 'unit', tier: 'quick', timeoutMs: minuteMs },
   { name: 'simulation', folder: 'simulation', tier: 'quick', timeoutMs: 5 * minuteMs },

@@ -14,7 +14,7 @@ function citedIn(folders: readonly string[]): Map<string, string> {
   return cited
 }
 
-it('every rule id that is cited stands on one page of docs/rules', () => {
+it('every rule id that is cited is defined on exactly one page of docs/rules', () => {
   const known = new Set(defined)
   expect(defined.filter((id, index) => defined.indexOf(id) !== index)).toEqual([])
   const unknown = [...citedIn(['broker-core', 'src-main', 'src-renderer', 'test'])].filter(([id]) => !known.has(id))

@@ -2,11 +2,14 @@ import { expect, it } from 'vitest'
 import { testFolders } from '../setup/test-folders.mjs'
 import { sourceFiles } from './source-files.ts'
 
+const vitestFolders = testFolders.map(({ folder }) => `test/${folder}/`)
+const isVitestFile = (path: string) => /\.test\.tsx?$/.test(path) && vitestFolders.some(folder => path.startsWith(folder))
+const isPlaywrightFile = (path: string) => /^test\/e2e\/(smoke|browser|window)\/.*\.spec\.ts$/.test(path)
+/** The package tests run these as a user's suites. */
+const isExample = (path: string) => path.startsWith('test/fixtures/releases/') || path.startsWith('test/package/examples/')
+
 it('every test file is in the folder of a suite, so that some tier runs it', () => {
-  const folders = testFolders.map(({ folder }) => `test/${folder}/`)
-  const paths = sourceFiles(['broker-core', 'src-main', 'src-renderer', 'test'], /\.test\.[mc]?[jt]sx?$/).map(file => file.path)
-  // The package tests run these as a user's suites.
-  const isExample = (path: string) => path.startsWith('test/fixtures/releases/') || path.startsWith('test/package/examples/')
-  const isRun = (path: string) => /\.tsx?$/.test(path) && folders.some(folder => path.startsWith(folder))
-  expect(paths.filter(path => !isExample(path) && !isRun(path))).toEqual([])
+  const files = sourceFiles(['broker-core', 'packaging', 'src-main', 'src-renderer', 'test'], /\.(test|spec)\.[mc]?[jt]sx?$/)
+  const paths = files.map(file => file.path)
+  expect(paths.filter(path => !isVitestFile(path) && !isPlaywrightFile(path) && !isExample(path))).toEqual([])
 })

@@ -103,6 +103,13 @@ describe('resolveSelection', () => {
     expect((await resolveSelection({ ...all, isolation }, source)).ranges[0]).toMatchObject({ toOffset })
   })
 
+  it('keeps a damaged offset among the newest matches in their range, so that a reader reports it', async () => {
+    const source = await serve([[10, 30, 50, 70]])
+    source.logs[0]?.refuse(2, 2)
+    const { ranges } = await resolveSelection({ ...all, newest: 2, ...containing('0') }, source)
+    expect(ranges).toMatchObject([{ fromOffset: 1, toOffset: 4 }])
+  })
+
   it('selects all of a long partition whose records precede the end of the time range', async () => {
     const source = await serve([[10]])
     for (const log of source.logs) log.endOffset = 500_000

@@ -183,14 +183,18 @@ it('a broker keeps its port when it comes back at another address, and its port 
   expect([first, second, moved].map(it => it.asked.length)).toEqual([0, 1, 1])
 })
 
-it('never forwards requests to another cluster that listens at an advertised address', async () => {
-  const [own, other] = [await scriptedBroker(), await scriptedBroker()]
-  own.brokers = other.brokers
-  other.clusterId = 'other'
-  const { portOf, notices } = await proxyTo([own])
-  await expect((await rawClient(portOf(1))).call(heartbeat, 0)).rejects.toThrow('closed')
-  expect(other.asked).toEqual([])
-  expect(notices.join()).toContain(
-    `broker 1: another cluster answers at 127.0.0.1:${other.port}: cluster other instead of cluster`,
-  )
-})
+it.each([
+  ['other', 'cluster other'],
+  [null, 'a cluster without an id'],
+])(
+  'never forwards requests to another cluster, with the id %s, that listens at an advertised address',
+  async (clusterId, name) => {
+    const [own, other] = [await scriptedBroker(), await scriptedBroker()]
+    own.brokers = other.brokers
+    other.clusterId = clusterId
+    const { portOf, notices } = await proxyTo([own])
+    await expect((await rawClient(portOf(1))).call(heartbeat, 0)).rejects.toThrow('closed')
+    expect(other.asked).toEqual([])
+    expect(notices.join()).toContain(`broker 1: another cluster answers at 127.0.0.1:${other.port}: ${name} instead of cluster`)
+  },
+)
