@@ -126,6 +126,7 @@ const mergeTransactionalIds = (one: TransactionalIdActivity, other: Transactiona
   isConnected: one.isConnected || other.isConnected,
   timeoutMs: one.timeoutMs ?? other.timeoutMs,
   claims: [...one.claims, ...other.claims],
+  abortsMs: [...one.abortsMs, ...other.abortsMs],
   fencings: [...one.fencings, ...other.fencings],
 })
 

@@ -140,7 +140,7 @@ export class FetchTracker {
       row.positions.set(partition, newPosition(offset, isInSession, connection, startedMs))
       return this.table.grew(1)
     }
-    if (position.connection !== connection && position.connection.closedMs === null) markShared(position)
+    if (position.connection !== connection && position.connection.closedMs === null) markShared(position, offset)
     if (offset !== position.offset) movePosition(row, position, offset, connection, startedMs)
     position.requestedMs = startedMs
     position.isInSession = isInSession
@@ -162,7 +162,7 @@ export class FetchTracker {
         if (records === null || records.sizeBytes === 0) continue
         sizeBytes += records.sizeBytes
         isEmpty = false
-        if (row !== undefined) recordDelivery(row, partitionIndex, records, nowMs)
+        if (row !== undefined) recordDelivery(row, partitionIndex, records, connection, nowMs)
       }
       if (row === undefined || sizeBytes === 0) continue
       row.lastMs = nowMs

@@ -68,8 +68,8 @@ export interface PositionRow {
   readonly batches: DeliveredBatches
   /** All records before this offset are known to have been delivered. -1 if none were. */
   reached: number
-  /** The connection of another consumer of this partition with the same client id. */
-  other: Connection | null
+  /** The previous delivery may have gone to another consumer with the same client id, so the next one is no redelivery. */
+  isShared: boolean
   wasReading: boolean
   /** Set after OFFSET_OUT_OF_RANGE, until the consumer requests another offset. */
   lost: { isToEnd: boolean } | null
@@ -105,10 +105,13 @@ export function movePosition(row: TopicRow, position: PositionRow, to: number, c
   position.deliveries = 0
 }
 
-/** Resets the delivery history, because it belongs to another consumer with the same client id. */
-export function markShared(position: PositionRow): void {
-  position.other = position.connection
-  position.repeat = null
+/**
+ * Resets the delivery history, because it belongs to another consumer with the same client id. Redeliveries are kept if the new consumer
+ * starts at the same offset: a rebalance has then handed it the record that the other one failed on.
+ */
+export function markShared(position: PositionRow, offset: number): void {
+  position.isShared = true
+  if (position.repeat?.offset !== offset) position.repeat = null
   position.lost = null
   position.batches.forgetTransactions()
 }
@@ -117,7 +120,7 @@ export function markOutOfRange(position: PositionRow | undefined): void {
   if (position !== undefined) position.lost ??= { isToEnd: false }
 }
 
-export function recordDelivery(row: TopicRow, partition: number, records: Records, nowMs: number): void {
+export function recordDelivery(row: TopicRow, partition: number, records: Records, connection: Connection, nowMs: number): void {
   const position = row.positions.get(partition)
   if (position === undefined) return
   const { batches, offset, repeat } = position
@@ -126,12 +129,14 @@ export function recordDelivery(row: TopicRow, partition: number, records: Record
   if (aborted > 0) row.tallies.aborted.add(nowMs, aborted)
   // After a rewind, the consumer reads on through records that it already had. Only the first such response counts as a repeat.
   const hasComeBack = offset < position.reached && (position.deliveries > 0 || !position.wasReading)
-  const isAlone = position.other === null || (position.other.closedMs ?? nowMs) < nowMs
-  if (hasComeBack && isAlone) {
+  // A fetch session also delivers partitions that its request did not name.
+  const isToOther = connection !== position.connection
+  if (hasComeBack && !position.isShared && !isToOther) {
     const { times, sinceMs } = repeat?.offset === offset ? repeat : { times: 0, sinceMs: nowMs }
     position.repeat = { offset, times: times + 1, sinceMs, lastMs: nowMs }
     row.tallies.repeats.add(nowMs)
   }
+  position.isShared = isToOther
   position.reached = Math.max(position.reached, offset + 1)
   position.deliveries += 1
   position.deliveredMs = nowMs
@@ -174,7 +179,7 @@ export const newPosition = (offset: number, isInSession: boolean, connection: Co
   connection,
   batches: new DeliveredBatches(),
   reached: -1,
-  other: null,
+  isShared: false,
   wasReading: false,
   lost: null,
   repeat: null,

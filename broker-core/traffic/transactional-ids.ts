@@ -24,6 +24,11 @@ export interface TransactionalIdActivity {
   readonly counts: Counts<(typeof countNames)[number]>
   /** The most recent epochs assigned to new instances, regardless of the scope. Epoch bumps of a running instance are not included. */
   readonly claims: readonly EpochUse[]
+  /**
+   * When new instances most recently had to wait for the abort of an open transaction. The coordinator fences its producer then, before it
+   * assigns an epoch to the new instance.
+   */
+  readonly abortsMs: readonly number[]
   /** The most recent epochs that were rejected as fenced. */
   readonly fencings: readonly EpochUse[]
 }
@@ -45,12 +50,14 @@ interface IdRow {
   lastMs: number
   readonly tallies: Tallies<(typeof countNames)[number]>
   claims: readonly EpochUse[]
+  abortsMs: readonly number[]
   fencings: readonly EpochUse[]
 }
 
 const rowsMax = 10_000
 const epochsMax = 8
 const fencedCodes = [errorCode('PRODUCER_FENCED'), errorCode('INVALID_PRODUCER_EPOCH')]
+const concurrentTransactions = errorCode('CONCURRENT_TRANSACTIONS')
 const isFenced = (result: { readonly errorCode: number } | undefined): boolean => fencedCodes.includes(result?.errorCode ?? 0)
 
 export class TransactionalIdTracker {
@@ -83,6 +90,7 @@ export class TransactionalIdTracker {
         timeoutMs: row.timeoutMs,
         counts,
         claims: row.claims,
+        abortsMs: row.abortsMs,
         fencings: counts.fenced.total === 0 ? [] : row.fencings.slice(-counts.fenced.total),
       }
     })
@@ -111,7 +119,11 @@ export class TransactionalIdTracker {
     row.connection = connection
     row.timeoutMs = request.transactionTimeoutMs
     row.tallies.inits.add(nowMs)
-    if (request.producerId < 0 && response?.errorCode === 0) row.claims = withEpoch(row.claims, response, nowMs)
+    if (request.producerId >= 0) return
+    if (response?.errorCode === 0) row.claims = withEpoch(row.claims, response, nowMs)
+    // Keeps the first of the instance's retries.
+    else if (response?.errorCode === concurrentTransactions && !isWaiting(row))
+      row.abortsMs = [...row.abortsMs, nowMs].slice(-epochsMax)
   }
 
   #produced(exchange: Exchange<typeof produce>, response: ResponseOf<typeof produce> | undefined, nowMs: number): void {
@@ -151,6 +163,7 @@ export class TransactionalIdTracker {
 }
 
 const keyOf = (client: Client, transactionalId: string): string => `${client.id} ${transactionalId}`
+const isWaiting = ({ abortsMs, claims }: IdRow): boolean => (abortsMs.at(-1) ?? -1) > (claims.at(-1)?.atMs ?? -1)
 const isConnected = (row: IdRow): boolean => row.connection?.closedMs === null
 
 const withEpoch = (uses: readonly EpochUse[], { producerEpoch, producerId }: Omit<EpochUse, 'atMs'>, atMs: number): EpochUse[] =>
@@ -164,5 +177,6 @@ const newRow = (client: Client, transactionalId: string, lastMs: number): IdRow 
   lastMs,
   tallies: newTallies(countNames),
   claims: [],
+  abortsMs: [],
   fencings: [],
 })

@@ -217,13 +217,20 @@ const fenced: Refinement = ({ error, transactionalId, count, identity }, { activ
 function findSuccessors(rows: readonly TransactionalIdActivity[]): TransactionalIdActivity[] {
   const fencings = rows.flatMap(it => it.fencings)
   const claims = rows.flatMap(row => row.claims.map(claim => ({ ...claim, row }))).sort((one, other) => one.atMs - other.atMs)
-  return claims.flatMap(({ atMs, producerEpoch, producerId, row }, index) => {
+  const claimants = claims.flatMap(({ atMs, producerEpoch, producerId, row }, index) => {
     const untilMs = claims[index + 1]?.atMs ?? Number.POSITIVE_INFINITY
     const hasFenced = fencings.some(
       it => it.producerId === producerId && it.producerEpoch < producerEpoch && it.atMs >= atMs && it.atMs <= untilMs,
     )
     return hasFenced ? [row] : []
   })
+  const waiting = rows.filter(row =>
+    row.abortsMs.some(atMs => {
+      const untilMs = claims.find(it => it.atMs >= atMs)?.atMs ?? Number.POSITIVE_INFINITY
+      return fencings.some(it => it.atMs >= atMs && it.atMs <= untilMs)
+    }),
+  )
+  return [...claimants, ...waiting]
 }
 
 const refinements: Partial<Readonly<Record<KafkaErrorName, Refinement>>> = {

@@ -252,6 +252,15 @@ table('the same records again', [
     s => [s.start().resume(-1)].map(it => s.repeat(4, 300, () => it.fetch(0, tenRecords))),
     'poison-record',
   ],
+  [
+    'by two members with one client id, which take the partition in turn',
+    s => {
+      const members = [s.start().resume(5), s.start().resume(5)]
+      for (const member of [...members, ...members]) again(s, member, 5, 2)
+    },
+    'poison-record',
+    'offset 5 of orders-0',
+  ],
   ['two retries', s => again(s, s.start().resume(5), 5, 3)],
   ['retries that end well', s => again(s, s.start().resume(5), 5, 9).commit(15)],
   ['a replay', s => again(s, s.start().resume(15), 0, 9)],

@@ -245,6 +245,10 @@ describe('a transactional id', () => {
     ['claim second, commit', true],
     ['claim second, write', true],
     ['claim second, commit, claim first', true],
+    ['begin second, commit', true],
+    ['begin second, begin second, write, claim second', true],
+    ['close, begin second, claim second', false],
+    ['commit, begin second, claim second', false],
     ['close, claim second', false],
     ['claim second, abort', false],
     ['claim second, close, write', false],
@@ -261,6 +265,9 @@ describe('a transactional id', () => {
     const steps: Record<string, () => unknown> = {
       'claim first': () => claim(first),
       'claim second': () => claim(second),
+      // The coordinator fences the first producer at once, but assigns an epoch only after it has aborted the open transaction.
+      'begin second': () =>
+        second.ask(initProducerId, 4, { transactionalId, producerId: -1 })({ errorCode: errorCode('CONCURRENT_TRANSACTIONS') }),
       renew: () => claim(first, 7),
       commit: () => end(true),
       abort: () => end(false),
