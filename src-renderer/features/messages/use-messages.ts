@@ -18,7 +18,7 @@ import { useReading } from './reading/use-reading.ts'
 import { combineFilters } from './scan/field-filters.ts'
 import { draftToFilter, highlightOf, type ScanFilter } from './scan/filter-draft.ts'
 import { scanKey, useScanRuns } from './scan/scan-runs.ts'
-import { narrowingText } from './scan/search.ts'
+import { narrowingText, searchToUrlState } from './scan/search.ts'
 import { useSearch } from './scan/use-search.ts'
 import type { StartChoice, StartKind } from './toolbar/start-choice.ts'
 
@@ -67,7 +67,7 @@ export function useMessages(props: MessagesViewProps) {
   const { choice, partitions, isolation, showControl } = reading
   const chosen = { choice, partitions, isolation, showControl, search: searching.search, fieldFilters: searching.fieldFilters }
   const shown = viewToUrlState(chosen, props.at)
-  useUrlSync(shown, props.onShown)
+  useUrlSync(shown, searchToUrlState(searching.search), props.onShown)
   const onTopRow = useSavedView(props, topRow => {
     const isScrolled = !following.isFollowing && topRow !== undefined && session.session !== null
     return {
@@ -131,9 +131,10 @@ function openingView({ shown, ...owner }: MessagesViewProps): SavedView {
 
 const isSame = (a: MessagesShown = {}, b: MessagesShown = {}): boolean => JSON.stringify(a) === JSON.stringify(b)
 
-/** Writes the view state to the URL once the user stops typing. */
-function useUrlSync(shown: MessagesShown | undefined, onShown: MessagesViewProps['onShown']): void {
-  const text = useDebounced(JSON.stringify(shown ?? null), 400)
+/** Writes the view state to the URL at once, so that a copied link is current. Only while the user types a search does it wait. */
+function useUrlSync(shown: MessagesShown | undefined, search: object, onShown: MessagesViewProps['onShown']): void {
+  const isTyping = useDebounced(search, 400) === null
+  const text = isTyping ? null : JSON.stringify(shown ?? null)
   const latest = useLatestValue(onShown)
   const written = useRef(text)
   useEffect(() => {

@@ -52,6 +52,15 @@ const message = (number: number) => ({
 
 const keyOf = (number: number) => page.getByRole('gridcell', { name: `K-${number}`, exact: true })
 
+test('has a new start in its link at once', async ({ page: own, serve }) => {
+  await openWorkbench(own, serve.workbench)
+  await workbench(own).openMessages(topic)
+  // Timers no longer fire, so a debounced update would never arrive.
+  await own.evaluate(() => Object.assign(window, { setTimeout: () => 0 }))
+  await workbench(own).startAt('Oldest')
+  await expect(own).toHaveURL(/\/messages\/start\/oldest$/)
+})
+
 test('names the time of the last record if none is at or after the chosen time', async () => {
   await workbench(page).startAt('At time', '2027-01-01')
   await expect(
