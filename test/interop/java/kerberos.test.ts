@@ -13,6 +13,7 @@ import { draftFromPastedSettings } from '../../../src-renderer/features/connecti
 import { createTestKafka } from '../../e2e/kafka-client.ts'
 import { startApacheKafka } from '../../helpers/apache-kafka.ts'
 import { freePortRun, freePorts } from '../../helpers/free-ports.ts'
+import { kcat } from '../../helpers/kcat.ts'
 import { startKdc, useKerberosDefaults } from '../../helpers/kdc.ts'
 import { projectFolder } from '../../helpers/serve-process.ts'
 import { emptyWorkbench, failedStep, roundTrip, tlsFixture } from '../../helpers/tunnels/hidden-cluster.ts'
@@ -83,8 +84,8 @@ it('logs in at Apache Kafka from the UI, the CLI, MCP and the proxy, like kcat',
   }
 
   const kcatSettings = ['security.protocol=SASL_PLAINTEXT', 'sasl.kerberos.min.time.before.relogin=0'].flatMap(it => ['-X', it])
-  const kcat = ['-b', addresses['sasl-plaintext'], ...kcatSettings, '-C', '-t', 'sasl-tls', '-e', '-q']
-  expect(execFileSync('kcat', kcat, { encoding: 'utf8' })).toBe('for sasl-tls\n')
+  const consume = ['-b', addresses['sasl-plaintext'], ...kcatSettings, '-C', '-t', 'sasl-tls', '-e', '-q']
+  expect(await kcat(consume)).toMatchObject({ status: 0, stdout: 'for sasl-tls\n' })
 
   // From here on, the realm is only known through KAFKA_OPTS, as for a Java client.
   useKerberosDefaults()
@@ -132,10 +133,11 @@ it('outlasts its tickets with a keytab, and recovers from an expired ticket cach
   const withKeytab = await add('keytab', { keytab, principal: 'app' })
   await roundTrip(workbench, withKeytab, 'events')
 
-  const produce = (value: string) => execFileSync('kcat', ['-b', kafka.bootstrap, '-P', '-t', 'events'], { input: value })
+  const produce = async (value: string) =>
+    expect(await kcat(['-b', kafka.bootstrap, '-P', '-t', 'events'], value)).toMatchObject({ status: 0 })
   const byKeytab = followEvents(workbench, withKeytab)
   await expect.poll(() => kdc.countLogins('app'), { interval: 200 }).toBeGreaterThanOrEqual(4)
-  produce('after three tickets')
+  await produce('after three tickets')
   await expect.poll(() => byKeytab).toEqual(['after three tickets'])
 
   const userKeytab = kdc.addPrincipal('zoe')
@@ -143,7 +145,7 @@ it('outlasts its tickets with a keytab, and recovers from an expired ticket cach
   const byCache = followEvents(workbench, await add('cache', {}))
   await expect.poll(() => byCache[0]).toBe('after three tickets')
   await expect.poll(() => byCache.at(-1)).toMatch(/the Kerberos ticket has expired: run kinit \([^)]*expired/i)
-  produce('without a ticket')
+  await produce('without a ticket')
   kdc.kinit('zoe', userKeytab, cache)
   await expect.poll(() => byCache.at(-1)).toBe('without a ticket')
   expect(byKeytab).toEqual(['after three tickets', 'without a ticket'])
