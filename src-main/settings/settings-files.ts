@@ -28,20 +28,22 @@ const tunneledProfile = z
   .object({ id: profile.shape.id, version: z.literal(2), connection: profile.omit({ id: true }).extend({ route }) })
   .transform(({ id, connection }): ConnectionProfile => ({ id, ...connection }))
 
-/** Format 3 does the same for OAuth settings, without which a release that reads format 2 would request the wrong token. */
-const oauthProfile = z
+/** Formats 3 and 4 do the same for login settings, without which a release that reads the format before would log in differently. */
+const loginProfile = z
   .object({
     id: profile.shape.id,
-    version: z.literal(3),
+    version: z.literal([3, 4]),
     connection: profile.omit({ id: true }).extend({ route: route.optional() }),
   })
   .transform(({ id, connection }): ConnectionProfile => ({ id, ...connection }))
 
-const storedProfile = z.union([oauthProfile, tunneledProfile, profile])
+const storedProfile = z.union([loginProfile, tunneledProfile, profile])
 
 function asStored({ id, route: settings, ...others }: ConnectionProfile): object {
-  const oauth = others.security?.oauth
+  const { oauth, kerberos } = others.security ?? {}
   const connection = settings ? { ...others, route: settings } : others
+  if (others.registry?.oauth || oauth?.urlencodesHeader || kerberos?.prefersTicketCache || kerberos?.resolvesAliases)
+    return { id, version: 4, connection }
   if (oauth?.method !== undefined || oauth?.audience !== undefined) return { id, version: 3, connection }
   return settings ? { id, version: 2, connection } : { id, ...others }
 }

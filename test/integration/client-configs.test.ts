@@ -101,8 +101,9 @@ async function pasteIntoDialog(name: string, listener: Listener, origin: string)
   const pasted = await workbench.call('connections.readSettings', { text: textOf(name) })
   expect(pasted.problems).toEqual([])
   const filled: Draft = { ...blankDraft, ...draftFromPastedSettings(pasted), caPem }
-  const needsConfirmation = filled.tokenFrom === 'az' || filled.tokenFrom === 'gcloud'
-  expect(Object.keys(validateDraft(filled, undefined))).toEqual(needsConfirmation ? ['allowedCommand'] : [])
+  const runsCommand = filled.tokenFrom === 'az' || filled.tokenFrom === 'gcloud'
+  const confirmations = [...(runsCommand ? ['allowedCommand'] : []), ...(filled.oauthFile === '' ? [] : ['allowedFiles'])]
+  expect(Object.keys(validateDraft(filled, undefined))).toEqual(confirmations)
   const draft = { ...filled, allowedCommand: filled.tokenFrom, tokenUrl: filled.tokenUrl.replace(/^https?:\/\/[^/]+/, origin) }
   // No test may reach a real identity provider or metadata service.
   expect(draft.tokenUrl.slice(0, 17)).toMatch(/^(http:\/\/127\.0\.0\.1:|$)/)

@@ -8,9 +8,11 @@ import { type ConnectionProfile, savedProfiles } from '../../settings/settings-f
 import { clientSecurity, noSecrets } from '../../connections/connection-secrets.ts'
 import { readConnection } from '../../connections/pasted/read-connection.ts'
 import { type ClientSecurity, securityOptions } from '../../connections/authentication/credentials.ts'
+import { isSecurityName } from '../../connections/pasted/ignored-settings.ts'
+import { oncePer } from '../../base/once.ts'
 import { closest } from '../../../broker-core/kafka/base/closest-name.ts'
 import type { ConnectionChoice } from './connect.ts'
-import { checkCommandAllowed, mergeOauth } from './oauth-overrides.ts'
+import { checkCommandAllowed, checkFilesAllowed, mergeOauth } from './oauth-overrides.ts'
 import { defaultFolder } from './default-folder.ts'
 import { CommandFailure } from '../shell/failure.ts'
 import type { CommandIo } from '../shell/io.ts'
@@ -98,9 +100,10 @@ function loginOfJaasFile(mechanism: string | null, io: CommandIo): string | unde
   const path = jaasFileIn(java)
   if (path === undefined) return undefined
   const requested = moduleOfMechanism[mechanism ?? ''] ?? ''
-  const login = sectionsIn(path, java, io)
-    .get('KafkaClient')
-    ?.find(({ module }) => module.endsWith(requested))
+  const modules = sectionsIn(path, java, io).get('KafkaClient') ?? []
+  const find = (name: string) => modules.find(({ module }) => module.endsWith(name))
+  // Amazon's callback handler for OAUTHBEARER also selects AWS_MSK_IAM.
+  const login = find(requested) ?? (mechanism === 'AWS_MSK_IAM' ? find('OAuthBearerLoginModule') : undefined)
   if (login !== undefined) return loginModuleText(login)
   if (mechanism === 'OAUTHBEARER' || mechanism === 'AWS_MSK_IAM' || mechanism === 'GSSAPI') return undefined
   throw new CommandFailure(
@@ -149,23 +152,47 @@ export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Pr
   const saved = choice.saved === undefined ? undefined : savedConnection(choice.saved, io)
   if (saved?.readOnly === true && choice.writes)
     throw new CommandFailure(`${saved.name} is a read-only connection: allow changes in the app to modify this cluster`)
-  const file = choice.configFile === undefined ? '' : decodeText(io.readFile(choice.configFile)).text
-  const read = await settingsIn([file, ...linesOf(choice.properties)], choice.configFile ?? 'the properties', io)
+  const read = await readProperties(choice, io)
   const given: ConnectionSecurity = {
     ...noSecurity,
-    ...saved?.security,
+    // A saved connection without AWS settings has always meant a profile.
+    ...(saved?.security?.mechanism === 'AWS_MSK_IAM' ? saved.security : { ...saved?.security, aws: defaultAwsChain }),
     ...withoutUndefined(read?.security),
     ...mergeOauth(saved?.security?.oauth, read?.security.oauth),
   }
   const login = hasLogin(read) ? undefined : await loginFromOptions(given, io)
   const security = withKerberosConfig(withLogin(given, login), io)
   checkCommandAllowed(security, saved?.security, io)
+  checkFilesAllowed(security, [saved?.security?.oauth, login?.security.oauth], io)
   const secrets = { ...noSecrets, ...withoutUndefined(login?.secrets), ...withoutUndefined(read?.secrets) }
   const bootstrap = choice.bootstrap ?? read?.bootstrap?.join(',') ?? saved?.bootstrap.join(',')
   // The password of the local cluster must not go to another address, or replace a login that the user chose.
   const isLocalAsIs = saved?.isLocal === true && bootstrap === saved.bootstrap.join(',') && read?.security.protocol === undefined
   const sasl = isLocalAsIs ? await localLogin(io) : undefined
-  return { bootstrap, security: sasl === undefined ? clientSecurity(security, secrets) : { sasl } }
+  return { bootstrap, security: sasl === undefined ? withAwsProperties(clientSecurity(security, secrets), io) : { sasl } }
+}
+
+/** Reads the properties file, followed by the single properties. Undefined if there are no settings. */
+export async function readProperties(
+  { configFile, properties }: Pick<ConnectionChoice, 'configFile' | 'properties'>,
+  io: CommandIo,
+): Promise<PastedConnection | undefined> {
+  const file = configFile === undefined ? '' : decodeText(io.readFile(configFile)).text
+  return await settingsIn([file, ...linesOf(properties)], configFile ?? 'the properties', io)
+}
+
+const defaultAwsChain = { credentials: 'default', profile: null, region: null } as const
+
+/** In Java's default chain, keys in system properties follow those in the environment. */
+function withAwsProperties(security: ClientSecurity, io: CommandIo): ClientSecurity {
+  const { sasl } = security
+  if (sasl?.mechanism !== 'AWS_MSK_IAM' || sasl.credentials !== 'default' || sasl.profile !== null) return security
+  const java = systemProperties(io.environment)
+  const accessKeyId = java.get('aws.accessKeyId')
+  const secretAccessKey = java.get('aws.secretAccessKey') ?? java.get('aws.secretKey')
+  if (!accessKeyId || !secretAccessKey || io.environment('AWS_ACCESS_KEY_ID')) return security
+  const sessionToken = java.get('aws.sessionToken') ?? null
+  return { ...security, sasl: { ...sasl, credentials: 'keys', accessKeyId, secretAccessKey, sessionToken } }
 }
 
 /** The app's own credentials. Undefined unless the local cluster requires authentication. */
@@ -185,7 +212,17 @@ async function settingsIn(lines: readonly string[], origin: string, io: CommandI
   const read = await readConnection(`${text}\n`, async path => io.readFile(path), undefined, true)
   const [problem] = read.problems
   if (problem !== undefined) throw new CommandFailure(`${origin}: ${problem}`)
+  const unknown = read.unknown.filter(isSecurityName).map(name => `${name} is not supported, and was ignored.`)
+  for (const warning of [...(read.warnings ?? []), ...unknown]) warnOnce(`${origin}: ${warning}`, io)
   return read
+}
+
+/** A command reads its settings for each of its clients. */
+const getWarnings = oncePer((_io: CommandIo) => new Set<string>())
+
+export function warnOnce(warning: string, io: CommandIo): void {
+  if (!getWarnings(io).has(warning)) io.printError(`WARNING: ${warning}`)
+  getWarnings(io).add(warning)
 }
 
 const hasLogin = (read: PastedConnection | undefined): boolean =>
@@ -221,8 +258,13 @@ function withLogin(given: ConnectionSecurity, login: PastedConnection | undefine
 
 /** Either the properties or the login module may name the service. */
 function mergeKerberos(given: ConnectionSecurity['kerberos'], login: KerberosSettings): KerberosSettings {
-  const { serviceName, configFile } = given ?? defaultKerberosSettings
-  return { ...login, configFile, ...(serviceName === defaultKerberosSettings.serviceName ? {} : { serviceName }) }
+  const { serviceName, configFile, resolvesAliases } = given ?? defaultKerberosSettings
+  return {
+    ...login,
+    configFile,
+    resolvesAliases,
+    ...(serviceName === defaultKerberosSettings.serviceName ? {} : { serviceName }),
+  }
 }
 
 /** Applies `-Djava.security.krb5.conf` from KAFKA_OPTS, unless the settings name a file of their own. */

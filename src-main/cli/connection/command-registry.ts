@@ -1,20 +1,59 @@
-import { noSecrets } from '../../connections/connection-secrets.ts'
-import type { HttpAddress } from '../../connections/http/http-address.ts'
+import { type HttpAddress, serviceUrls } from '../../connections/http/http-address.ts'
 import { addressInUrl } from '../../connections/registry/client.ts'
-import { registryAddress } from '../../connections/registry/registry-settings.ts'
 import type { CommandContext } from '../shell/command.ts'
+import type { CommandIo } from '../shell/io.ts'
 import type { Options } from '../shell/options.ts'
-import { savedConnection } from './client-settings.ts'
 
-/** The registry at `url`, or else the saved connection's. The CLI cannot read the keychain, so a saved password is not used. */
+type Context = Pick<CommandContext<Options>, 'io' | 'route'> & {
+  readonly given: { readonly 'command-config'?: string | undefined }
+}
+
+/**
+ * The registry at `url`, or else the saved connection's. The CLI cannot read the keychain, so secrets come from the URL or the properties
+ * file.
+ */
 export async function commandRegistry(
-  context: Pick<CommandContext<Options>, 'io' | 'route'>,
+  context: Context,
   url: string | undefined,
   saved: string | undefined,
+  configFile = context.given['command-config'],
 ): Promise<HttpAddress | null> {
   const tunnel = saved === undefined ? undefined : await context.route(saved)
-  if (url !== undefined) return { ...addressInUrl(url), route: tunnel }
-  if (saved === undefined) return null
-  const { registry, security } = savedConnection(saved, context.io)
-  return registryAddress(registry, security, noSecrets, tunnel)
+  const address = url === undefined ? await findSavedRegistry(saved, context.io) : addressInUrl(url)
+  if (address === null) return null
+  const hasOwnLogin = address.password !== null
+  const login = configFile === undefined || hasOwnLogin ? {} : await readLogin(address, configFile, context.io)
+  return { ...address, ...login, route: tunnel }
+}
+
+/** For commands that use a registry only if `--registry` names one. */
+export const namedRegistry = async (
+  context: Context & { readonly given: Readonly<Partial<Record<'registry' | 'connection', string | undefined>>> },
+): Promise<HttpAddress | null> =>
+  context.given.registry === undefined ? null : await commandRegistry(context, context.given.registry, context.given.connection)
+
+// Settings are loaded only when they are used, because reading them needs more code than most commands.
+async function findSavedRegistry(name: string | undefined, io: CommandIo): Promise<HttpAddress | null> {
+  if (name === undefined) return null
+  const { savedConnection } = await import('./client-settings.ts')
+  const { noSecrets } = await import('../../connections/connection-secrets.ts')
+  const { registryAddress } = await import('../../connections/registry/registry-settings.ts')
+  const { registry, security } = savedConnection(name, io)
+  return registryAddress(registry, security, noSecrets)
+}
+
+/** The credentials in a properties file go only to the registry that the file itself names. */
+async function readLogin(address: HttpAddress, configFile: string, io: CommandIo): Promise<Partial<HttpAddress>> {
+  const { readProperties, warnOnce } = await import('./client-settings.ts')
+  const read = await readProperties({ configFile, properties: {} }, io)
+  const { registryPassword: password = null, registryToken: token, registryClientSecret: clientSecret } = read?.secrets ?? {}
+  if (read === undefined || (password ?? token ?? clientSecret) === undefined) return {}
+  const { url = '', username = null, oauth, ...ids } = read.registry
+  if (serviceUrls(address.url).every(it => serviceUrls(url).includes(it)))
+    return { ...ids, username, password, token, oauth, clientSecret }
+  warnOnce(
+    `${configFile}: its registry credentials are not sent to ${address.url}, because schema.registry.url does not name it.`,
+    io,
+  )
+  return {}
 }

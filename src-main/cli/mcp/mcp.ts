@@ -1,4 +1,4 @@
-import { addressInUrl } from '../../connections/registry/client.ts'
+import { namedRegistry } from '../connection/command-registry.ts'
 import { commandDecoders, schemaOptions } from '../own/records/command-decoding.ts'
 import { usesRunningApp } from '../own/records/read-stats.ts'
 import { command } from '../shell/command.ts'
@@ -15,8 +15,8 @@ export const mcp = command({
   async run(context) {
     const { given, io } = context
     const { serveTools } = await import('./mcp-server.ts')
-    const tunnel = given.registry === undefined ? undefined : await context.route()
-    const decoders = commandDecoders(given, io, tunnel)
+    const registry = await namedRegistry(context)
+    const decoders = commandDecoders(given, io, registry)
     for (const path of given.decoder) decoders.addFile(path)
     const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
     const choice = isNamed ? {} : { saved: 'local' }
@@ -26,7 +26,7 @@ export const mcp = command({
         (await import('../connection/running-cluster.ts')).runningCluster({ given, io, connect }, { transport: 'mcp' }),
       usesRunningApp: usesRunningApp(given),
       allowsWrites: given['allow-writes'],
-      registry: given.registry === undefined ? undefined : { ...addressInUrl(given.registry), route: tunnel },
+      registry: registry ?? undefined,
       decoders,
       version: io.version,
       signal: io.signal,

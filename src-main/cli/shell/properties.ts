@@ -20,4 +20,4 @@ export function commandProperties(
 
 /** Selects the client properties for connecting to a cluster. The others are about records and groups. */
 export const connectionProperties = (properties: ReadonlyMap<string, string>): Readonly<Record<string, string>> =>
-  Object.fromEntries([...properties].filter(([name]) => /^(security|ssl|sasl|bootstrap)\./.test(name)))
+  Object.fromEntries([...properties].filter(([name]) => /^(security|ssl|sasl|bootstrap|client\.dns)\./.test(name)))

@@ -30,6 +30,40 @@ export async function loadAwsKeys(settings: AwsCredentials, environment: Environ
       return fromEnvironment(environment)
     case 'profile':
       return await fromProfile(settings.profile ?? environment['AWS_PROFILE'] ?? 'default', settings.region, environment)
+    case 'default':
+      return await fromDefaultChain(settings, environment)
+  }
+}
+
+/**
+ * The order of Amazon's library for MSK (aws-msk-iam-auth), up to the metadata services. That library also moves on when a source fails,
+ * but then an expired session would silently sign as someone else. So the first source that exists decides.
+ */
+async function fromDefaultChain({ profile, region }: AwsCredentials, environment: Environment): Promise<AwsKeys> {
+  const profiles = await readProfiles(environment)
+  if (profile !== null && profile in profiles) return await fromProfile(profile, region, environment)
+  if (environment['AWS_ACCESS_KEY_ID'] && environment['AWS_SECRET_ACCESS_KEY']) return fromEnvironment(environment)
+  if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] && environment['AWS_ROLE_ARN']) return await fromWebIdentity(region, environment)
+  const fallback = environment['AWS_PROFILE'] || 'default'
+  if (fallback in profiles) return await fromProfile(fallback, region, environment)
+  throw new Error(
+    `found no AWS keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or add the profile ${profile ?? fallback} to ~/.aws. Brokerbench does not query metadata services`,
+  )
+}
+
+async function fromWebIdentity(region: string | null, environment: Environment): Promise<AwsKeys> {
+  const { fromTokenFile } = await import('@aws-sdk/credential-provider-web-identity')
+  const { AWS_WEB_IDENTITY_TOKEN_FILE: webIdentityTokenFile = '', AWS_ROLE_ARN: roleArn = '' } = environment
+  const roleSessionName = environment['AWS_ROLE_SESSION_NAME'] || sessionName
+  try {
+    return await fromTokenFile({
+      webIdentityTokenFile,
+      roleArn,
+      roleSessionName,
+      clientConfig: configureSts(region, environment),
+    })()
+  } catch (error) {
+    throw new Error(`cannot get keys with AWS_WEB_IDENTITY_TOKEN_FILE: ${(error as Error).message}`, { cause: error })
   }
 }
 
@@ -62,24 +96,35 @@ function fromEnvironment(environment: Environment): AwsKeys {
 
 /** Supports static keys, SSO, roles and credential processes, as the AWS CLI does with `~/.aws`. */
 async function fromProfile(profile: string, region: string | null, environment: Environment): Promise<AwsKeys> {
-  const [{ fromIni }, { parseKnownFiles }] = await Promise.all([
-    import('@aws-sdk/credential-provider-ini'),
-    import('@smithy/core/config'),
-  ])
-  const filepath = environment['AWS_SHARED_CREDENTIALS_FILE']
-  const configFilepath = environment['AWS_CONFIG_FILE']
-  const files = { profile, ...(filepath ? { filepath } : {}), ...(configFilepath ? { configFilepath } : {}), ignoreCache: true }
+  const { fromIni } = await import('@aws-sdk/credential-provider-ini')
   try {
-    rejectMetadataSource(profile, await parseKnownFiles(files))
-    const endpoint = environment['AWS_ENDPOINT_URL_STS']
-    const sts = { ...(region === null ? {} : { region }), ...(endpoint ? { endpoint } : {}) }
-    const keys = await fromIni({ ...files, clientConfig: sts, clientPlugins: [stableSessionName] })()
+    rejectMetadataSource(profile, await readProfiles(environment))
+    const clientConfig = configureSts(region, environment)
+    const keys = await fromIni({ ...locateFiles(environment), profile, clientConfig, clientPlugins: [stableSessionName] })()
     const { accessKeyId, secretAccessKey, sessionToken, expiration } = keys
     return { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}), ...(expiration ? { expiration } : {}) }
   } catch (error) {
     throw new Error(`cannot get keys from the AWS profile ${profile}: ${(error as Error).message}`, { cause: error })
   }
 }
+
+function locateFiles(environment: Environment): FromIniInit {
+  const filepath = environment['AWS_SHARED_CREDENTIALS_FILE']
+  const configFilepath = environment['AWS_CONFIG_FILE']
+  return { ...(filepath ? { filepath } : {}), ...(configFilepath ? { configFilepath } : {}), ignoreCache: true }
+}
+
+async function readProfiles(environment: Environment): Promise<Profiles> {
+  const { parseKnownFiles } = await import('@smithy/core/config')
+  return await parseKnownFiles(locateFiles(environment))
+}
+
+function configureSts(region: string | null, environment: Environment): { readonly region?: string; readonly endpoint?: string } {
+  const endpoint = environment['AWS_ENDPOINT_URL_STS']
+  return { ...(region === null ? {} : { region }), ...(endpoint ? { endpoint } : {}) }
+}
+
+const sessionName = 'brokerbench'
 
 type ClientPlugin = NonNullable<FromIniInit['clientPlugins']>[number]
 
@@ -92,7 +137,7 @@ const stableSessionName: ClientPlugin = {
     stack.add(
       next => call => {
         const isFromClock = /^aws-sdk-js-(?:session-)?\d+$/.test(call.input.RoleSessionName ?? '')
-        return next(isFromClock ? { ...call, input: { ...call.input, RoleSessionName: 'brokerbench' } } : call)
+        return next(isFromClock ? { ...call, input: { ...call.input, RoleSessionName: sessionName } } : call)
       },
       { step: 'initialize' },
     )

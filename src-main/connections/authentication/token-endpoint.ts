@@ -1,7 +1,7 @@
-import { request as plainRequest } from 'node:http'
-import { request as securedRequest } from 'node:https'
 import { addressTrials } from '../../../broker-core/kafka/env/node/host-addresses.ts'
 import { secureContextOf } from '../../../broker-core/kafka/env/node/tls-connect.ts'
+import { boundedText, describeRequestError } from '../http/http-error.ts'
+import { environmentProxy, isLoopback, type ProxyVariables } from '../http/http-targets.ts'
 import { tokenFromFile } from './credential-file.ts'
 import type { OauthCredentials } from './credentials.ts'
 import { type FreshToken, parseToken } from './token-command.ts'
@@ -26,23 +26,28 @@ interface TokenResponse {
 export async function tokenFromEndpoint(credentials: OauthCredentials, url: URL): Promise<FreshToken> {
   const { method, clientId, clientSecret, scope, audience, caPem } = credentials
   const form = { ...(await buildGrant(credentials)), ...(scope ? { scope } : {}), ...(audience ? { audience } : {}) }
-  const send = (fields: Form, headers: Form = {}) => sendRequest(url, headers, fields, caPem)
+  const send = (fields: Form, headers: Form = {}) => sendThroughProxy(url, { headers, form: fields, caPem })
   const secret = method === 'client-assertion' || method === 'jwt-bearer' ? null : clientSecret
   const id = clientId === null ? {} : { client_id: clientId }
+  const encode = credentials.urlencodesHeader === true ? urlencode : (text: string) => text
+  const basic = Buffer.from(`${encode(clientId ?? '')}:${encode(secret ?? '')}`).toString('base64')
   const first =
     secret === null
       ? await send(method === 'jwt-bearer' ? form : { ...form, ...id })
-      : await send(form, { Authorization: `Basic ${Buffer.from(`${clientId ?? ''}:${secret}`).toString('base64')}` })
+      : await send(form, { Authorization: `Basic ${basic}` })
   // Sending a user's rejected password again would count twice towards a lockout.
   const isClientRejected = [400, 401].includes(first.status) && (!method || /(invalid|unauthorized)_client/.test(first.text))
   const response = secret !== null && isClientRejected ? await send({ ...form, ...id, client_secret: secret }) : first
-  const secrets = [secret, ...secretFields.map(name => (form as Form)[name])]
+  const secrets = [secret, secret && encode(secret), ...secretFields.map(name => (form as Form)[name])]
   return tokenIn(response.status === 200 ? response : first, url, secrets)
 }
 
-/** The URL is that of Azure's instance metadata service. It is only ever queried if the connection's settings name it. */
+/** The encoding of forms (RFC 6749, 2.3.1), as in Java's URLEncoder. */
+const urlencode = (text: string): string => new URLSearchParams({ '': text }).toString().slice(1)
+
+/** The URL is that of Azure's instance metadata service. It is only queried if the connection's settings name it, and never through a proxy. */
 export async function tokenFromManagedIdentity({ caPem }: OauthCredentials, url: URL): Promise<FreshToken> {
-  return tokenIn(await sendRequest(url, { Metadata: 'true' }, undefined, caPem), url, [])
+  return tokenIn(await sendRequest(url, { headers: { Metadata: 'true' }, caPem }), url, [])
 }
 
 function tokenIn(response: TokenResponse, url: URL, secrets: readonly (string | null | undefined)[]): FreshToken {
@@ -93,44 +98,52 @@ function reasonIn(text: string): string {
   }
 }
 
-/** Posts the form, or sends a GET request if there is none. */
-async function sendRequest(url: URL, ownHeaders: Form, form: Form | undefined, caPem: string | null): Promise<TokenResponse> {
-  const body = form && new URLSearchParams(form).toString()
-  const headers = {
-    Accept: 'application/json',
-    ...(body === undefined
-      ? {}
-      : { 'Content-Type': 'application/x-www-form-urlencoded', 'Content-Length': Buffer.byteLength(body) }),
-    ...ownHeaders,
-  }
-  const trust = caPem === null ? {} : { caPem }
-  const connection = url.protocol === 'https:' ? { secureContext: await secureContextOf(trust) } : {}
-  const request = url.protocol === 'https:' ? securedRequest : plainRequest
-  return new Promise((resolve, reject) => {
-    const fail = (error: Error) => {
-      const reason = error.name === 'AbortError' ? `no response within ${timeoutMs / 1_000} s` : error.message
-      reject(new ProviderUnavailable(`cannot reach the token endpoint ${url.host}: ${reason}`, { cause: error }))
-    }
-    const options = {
-      method: body === undefined ? 'GET' : 'POST',
-      headers,
-      agent: false,
-      signal: AbortSignal.timeout(timeoutMs),
-      ...addressTrials(timeoutMs),
-      ...connection,
-    }
-    const sent = request(url, options, response => {
-      const chunks: Buffer[] = []
-      let size = 0
-      response.on('data', (chunk: Buffer) => {
-        size += chunk.length
-        if (size > responseBytesMax) sent.destroy(new Error('its response is larger than 1 MiB'))
-        else chunks.push(chunk)
-      })
-      response.on('error', fail)
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString('utf8') }))
+interface TokenRequest {
+  readonly headers: Form
+  /** Posted. Without a form, the request is a GET. */
+  readonly form?: Form
+  readonly caPem: string | null
+}
+
+/** Tries the proxy from the environment variables first. It is often meant for the internet only, so a direct request follows. */
+async function sendThroughProxy(url: URL, request: TokenRequest): Promise<TokenResponse> {
+  const proxy = isLoopback(url.href) ? undefined : environmentProxy(process.env)
+  if (proxy === undefined) return await sendRequest(url, request)
+  const proxied = await sendRequest(url, request, proxy).catch((error: Error) => error)
+  // A proxy responds to plain HTTP with its own error pages.
+  const isFromProxy =
+    proxied instanceof Error || (url.protocol === 'http:' && proxied.status > 401 && reasonIn(proxied.text) === '')
+  if (!isFromProxy) return proxied
+  return await sendRequest(url, request).catch((error: Error) => {
+    const reason = proxied instanceof Error ? describeRequestError(proxied.cause, url.href) : `status ${proxied.status}`
+    throw new ProviderUnavailable(`${error.message}; through the proxy from the environment variables: ${reason}`, {
+      cause: error,
     })
-    sent.on('error', fail)
-    sent.end(body)
   })
+}
+
+async function sendRequest(url: URL, { headers, form, caPem }: TokenRequest, proxy?: ProxyVariables): Promise<TokenResponse> {
+  const undici = await import('undici')
+  const tls = url.protocol === 'https:' ? { secureContext: await secureContextOf(caPem === null ? {} : { caPem }) } : {}
+  const connect = { ...tls, ...addressTrials(timeoutMs) }
+  const dispatcher =
+    proxy === undefined
+      ? new undici.Agent({ connect })
+      : new undici.EnvHttpProxyAgent({ ...proxy, connect, requestTls: connect, proxyTunnel: false })
+  try {
+    const { statusCode, body } = await undici.request(url, {
+      method: form === undefined ? 'GET' : 'POST',
+      headers: { Accept: 'application/json', ...(form && { 'Content-Type': 'application/x-www-form-urlencoded' }), ...headers },
+      body: form === undefined ? null : new URLSearchParams(form).toString(),
+      signal: AbortSignal.timeout(timeoutMs),
+      dispatcher,
+    })
+    return { status: statusCode, text: await boundedText(body, responseBytesMax) }
+  } catch (error) {
+    const { name, message } = error as Error
+    const reason = name === 'TimeoutError' ? `no response within ${timeoutMs / 1_000} s` : message
+    throw new ProviderUnavailable(`cannot reach the token endpoint ${url.host}: ${reason}`, { cause: error })
+  } finally {
+    await dispatcher.destroy()
+  }
 }

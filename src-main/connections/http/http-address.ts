@@ -9,6 +9,9 @@ export interface HttpAddress {
   readonly password: string | null
   /** Only used without a user name. */
   readonly token?: string | null | undefined
+  /** Takes precedence over the user and the token. */
+  readonly oauth?: RegistrySettings['oauth']
+  readonly clientSecret?: string | null | undefined
   /** Confluent Cloud needs these ids beside a token. */
   readonly logicalCluster?: string | undefined
   readonly identityPool?: string | undefined
@@ -33,7 +36,7 @@ export interface HttpProxy {
 /** Splits a list of addresses. A path may contain commas, so only a comma before another address separates. */
 export const serviceUrls = (url: string): string[] => url.split(/\s*,\s*(?=https?:\/\/)/).map(it => it.trim().replace(/\/+$/, ''))
 
-interface HttpSecrets extends Pick<HttpAddress, 'route'> {
+interface HttpSecrets extends Pick<HttpAddress, 'route' | 'clientSecret'> {
   readonly password: string | null
   readonly token: string | null
   readonly keyPem: string | null

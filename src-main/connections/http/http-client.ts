@@ -1,5 +1,6 @@
 import type { HttpAddress } from './http-address.ts'
-import { describeRequestError, HttpError, type HttpResponse } from './http-error.ts'
+import { authorize } from './http-authorization.ts'
+import { boundedText, describeRequestError, HttpError, type HttpResponse } from './http-error.ts'
 import { httpTargets, type HttpTarget } from './http-targets.ts'
 
 /** Sends requests to a REST service, using the first of its addresses that responds. */
@@ -39,8 +40,13 @@ const requestTimeoutMs = 8_000
 export function httpClient(address: HttpAddress, service: RestService): HttpClient {
   let targets: Promise<readonly HttpTarget[]> | undefined
   let lastWorking: HttpTarget | undefined
-  const headers = { accept: `${service.contentType}, application/json, */*;q=0.1`, ...authorization(address) }
-  const requestFrom = async (target: HttpTarget, path: string, options: RequestOptions) => {
+  const accept = `${service.contentType}, application/json, */*;q=0.1`
+  const requestFrom = async (
+    target: HttpTarget,
+    path: string,
+    headers: Readonly<Record<string, string>>,
+    options: RequestOptions,
+  ) => {
     const url = `${options.baseUrl?.(target.url) ?? target.url}${path}`
     const response = await send(url, target, { ...headers, ...options.headers }, { ...service, ...options })
     const problem = service.problemOf(response, url, 'authorization' in headers)
@@ -50,10 +56,11 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
   return {
     async request(path, options = {}) {
       targets ??= httpTargets(address)
+      const headers = { accept, ...(await authorize(address)) }
       const failures: [HttpTarget, HttpError][] = []
       for (const target of lastWorkingFirst(await targets, lastWorking)) {
         try {
-          const text = await requestFrom(target, path, options)
+          const text = await requestFrom(target, path, headers, options)
           lastWorking = target
           return text
         } catch (error) {
@@ -65,17 +72,6 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
       }
       throw allFailed(failures)
     },
-  }
-}
-
-function authorization(address: HttpAddress): Readonly<Record<string, string>> {
-  const { username, password, token, logicalCluster, identityPool } = address
-  if (username !== null) return { authorization: `Basic ${Buffer.from(`${username}:${password ?? ''}`).toString('base64')}` }
-  if (!token) return {}
-  return {
-    authorization: `Bearer ${token}`,
-    ...(logicalCluster === undefined ? {} : { 'target-sr-cluster': logicalCluster }),
-    ...(identityPool === undefined ? {} : { 'confluent-identity-pool-id': identityPool }),
   }
 }
 
@@ -119,17 +115,6 @@ const isClosed = (error: unknown): boolean =>
 
 const firstOf = (header: string | readonly string[] | undefined): string | undefined =>
   typeof header === 'string' ? header : header?.[0]
-
-async function boundedText(body: AsyncIterable<Uint8Array>, responseBytesMax: number): Promise<string> {
-  const chunks: Uint8Array[] = []
-  let size = 0
-  for await (const chunk of body) {
-    size += chunk.length
-    if (size > responseBytesMax) throw new HttpError('refused', `its response is larger than ${responseBytesMax / 1_048_576} MiB`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString('utf8')
-}
 
 /** Combines the errors of all attempts. If they are all the same, the message appears only once. */
 function allFailed(failures: readonly (readonly [HttpTarget, HttpError])[]): HttpError {

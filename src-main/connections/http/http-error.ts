@@ -126,3 +126,15 @@ const describeProxyError = (status: number): string =>
   status === 407
     ? 'the proxy requires a user name and password, or rejected them'
     : `the proxy rejected the request (status ${status})`
+
+/** Reads the body of a response. Throws HttpError if it is too large. */
+export async function boundedText(body: AsyncIterable<Uint8Array>, responseBytesMax: number): Promise<string> {
+  const chunks: Uint8Array[] = []
+  let size = 0
+  for await (const chunk of body) {
+    size += chunk.length
+    if (size > responseBytesMax) throw new HttpError('refused', `its response is larger than ${responseBytesMax / 1_048_576} MiB`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString('utf8')
+}

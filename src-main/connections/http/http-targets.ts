@@ -89,8 +89,14 @@ export async function httpTargets(address: HttpAddress, environment: Environment
   return urls.flatMap(url => (routed && isTunneled(tunnel, url) ? [{ url, dispatcher: routed, via: '' }] : usual(url)))
 }
 
+export interface ProxyVariables {
+  readonly httpProxy?: string
+  readonly httpsProxy?: string
+  readonly noProxy: string
+}
+
 /** Reads the proxy from the usual environment variables, in lower or upper case. */
-function environmentProxy(environment: Environment) {
+export function environmentProxy(environment: Environment): ProxyVariables | undefined {
   const text = (name: string) => environment[name] || environment[name.toUpperCase()] || undefined
   const read = (name: string) => {
     const proxy = text(name)
@@ -109,7 +115,7 @@ function environmentProxy(environment: Environment) {
   }
 }
 
-const isLoopback = (url: string): boolean => /^(localhost|.*\.localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname)
+export const isLoopback = (url: string): boolean => /^(localhost|.*\.localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname)
 
 function proxyUri({ url, username, password }: HttpProxy): string {
   const uri = new URL(url)
@@ -123,13 +129,14 @@ interface TlsOptions {
   readonly secureContext?: SecureContext
 }
 
-/**
- * The given certificates are trusted in addition to the system's, because the service and the brokers are often run by different people.
- */
+/** The given certificates are trusted in addition to the system's, because the service and the brokers are often run by different people. */
+export const addSystemTrust = async (caPem: string): Promise<string> =>
+  [tidyPem(caPem), ...(await readTrustedCertificates(systemTrust))].join('')
+
 async function tlsOptions({ url, caPem, certificatePem, keyPem, verify }: HttpAddress): Promise<TlsOptions> {
   const rejectUnauthorized = verify !== false
   if (!url.includes('https:')) return { rejectUnauthorized }
-  const given = caPem ? [tidyPem(caPem), ...(await readTrustedCertificates(systemTrust))].join('') : undefined
+  const given = caPem ? await addSystemTrust(caPem) : undefined
   const secureContext = await secureContextOf({
     rejectUnauthorized,
     ...(given === undefined ? {} : { caPem: given }),

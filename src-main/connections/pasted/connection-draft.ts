@@ -1,4 +1,5 @@
 import type { AwsSettings, ConnectionSecurity, KerberosSettings, OauthSettings } from '../../contract/views/app.ts'
+import type { PastedConnection } from '../../contract/views/pasted.ts'
 
 /** One setting of a pasted text. */
 export interface Setting {
@@ -50,6 +51,8 @@ export interface ConnectionDraft {
     /** JAAS ignores a keytab unless this is true. */
     usesKeytab?: boolean
   }
+  /** From `client.dns.lookup`. Unlike the Kerberos settings, it does not select GSSAPI. */
+  resolvesAliases?: boolean
   /** The path of a JAAS file, and its pasted section KafkaClient. They count only if no other setting has a login module. */
   jaasFile?: string
   jaasSection?: string
@@ -61,8 +64,11 @@ export interface ConnectionDraft {
     sessionToken?: string
     registryPassword?: string
     registryToken?: string
+    registryClientSecret?: string
   }
-  readonly registry: { url?: string; username?: string; logicalCluster?: string; identityPool?: string }
+  readonly registry: Changeable<PastedConnection['registry']>
+  /** The registry's login options by name. They may refer to the login at the brokers, so they are resolved last. */
+  readonly registryOptions: Map<string, string>
   readonly trustStore: NamedFile
   readonly tokenTrustStore: NamedFile
   readonly keyStore: NamedFile
@@ -73,6 +79,8 @@ export interface ConnectionDraft {
   isTls?: boolean
   isSasl?: boolean
   readonly problems: string[]
+  /** Problems that do not stop a command, because the login at the brokers may work anyway. */
+  readonly warnings: string[]
 }
 
 export const emptyDraft = (): ConnectionDraft => ({
@@ -84,12 +92,14 @@ export const emptyDraft = (): ConnectionDraft => ({
   kerberos: {},
   secrets: {},
   registry: {},
+  registryOptions: new Map(),
   trustStore: {},
   keyStore: {},
   caFile: {},
   certificateFile: {},
   keyFile: {},
   problems: [],
+  warnings: [],
 })
 
 /** Applies one value to the draft. Returns an error message if the value cannot be used. */

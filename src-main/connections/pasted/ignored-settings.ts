@@ -1,7 +1,7 @@
 /** Settings of Kafka's clients and librdkafka that make no difference for connecting to a cluster and reading it. */
-const names = `
+const unrelatedToLogin = `
 acks allow.auto.create.topics api.version.fallback.ms api.version.request api.version.request.timeout.ms auto.commit.enable
-auto.commit.interval.ms auto.offset.reset batch.num.messages batch.size buffer.memory builtin.features check.crcs client.dns.lookup client.id
+auto.commit.interval.ms auto.offset.reset batch.num.messages batch.size buffer.memory builtin.features check.crcs client.id
 client.rack compression.codec compression.gzip.level compression.level compression.lz4.level compression.type compression.zstd.level
 config.providers connections.max.idle.ms consume.callback.max.messages coordinator.query.interval.ms debug default.api.timeout.ms
 delivery.report.only.error delivery.timeout.ms enable.auto.commit enable.auto.offset.store enable.gapless.guarantee enable.idempotence
@@ -22,19 +22,40 @@ sticky.partitioning.linger.ms topic.blacklist topic.metadata.propagation.max.ms 
 topic.metadata.refresh.fast.interval.ms topic.metadata.refresh.interval.ms topic.metadata.refresh.sparse transaction.timeout.ms
 transaction.two.phase.commit.enable transactional.id value.deserializer value.serializer
 
-topic topics auto.register.schemas use.latest.version specific.avro.reader basic.auth.credentials.source connection.timeout api.version
-
-ssl.protocol ssl.enabled.protocols ssl.cipher.suites ssl.provider ssl.keymanager.algorithm ssl.trustmanager.algorithm
-ssl.secure.random.implementation ssl.curves.list ssl.sigalgs.list ssl.providers security.providers
-sasl.login.class sasl.login.connect.timeout.ms sasl.login.read.timeout.ms sasl.login.refresh.buffer.seconds
-sasl.login.refresh.min.period.seconds sasl.login.refresh.window.factor sasl.login.refresh.window.jitter sasl.login.retry.backoff.max.ms
-sasl.login.retry.backoff.ms sasl.oauthbearer.clock.skew.seconds sasl.oauthbearer.header.urlencode
-sasl.oauthbearer.jwt.validator.class sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name
-oauth.username.claim oauth.access.token.is.jwt oauth.max.token.expiry.seconds oauth.connect.timeout.seconds oauth.read.timeout.seconds
-oauth.http.retries oauth.http.retry.pause.millis oauth.enable.metrics oauth.ssl.truststore.type oauth.ssl.endpoint.identification.algorithm
-sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter sasl.kerberos.ticket.renew.window.factor
-jaas.enabled jaas.control.flag jaas.login.module jaas.options.store.key jaas.options.use.ticket.cache jaas.options.renew.tgt
-security.kerberos.login.contexts security.kerberos.login.use.ticket.cache
+topic topics auto.register.schemas use.latest.version specific.avro.reader connection.timeout api.version
 `
 
-export const namesWithoutEffect: ReadonlySet<string> = new Set(names.split(/\s+/).filter(name => name !== ''))
+/** The only security settings that are ignored, by the reason why they change neither who logs in nor with which credentials. */
+const harmlessByReason: Readonly<Record<string, string>> = {
+  'TLS 1.2 or 1.3 is negotiated, with the ciphers of Node': `ssl.protocol ssl.enabled.protocols ssl.cipher.suites ssl.curves.list
+    ssl.sigalgs.list`,
+  'they select an implementation of the same algorithms': 'ssl.provider ssl.providers ssl.secure.random.implementation',
+  'the type of a store is detected from its content': 'oauth.ssl.truststore.type',
+  'they are timeouts, retries and metrics of token requests': `sasl.login.connect.timeout.ms sasl.login.read.timeout.ms
+    sasl.login.retry.backoff.max.ms sasl.login.retry.backoff.ms oauth.connect.timeout.seconds oauth.read.timeout.seconds
+    oauth.http.retries oauth.http.retry.pause.millis oauth.enable.metrics`,
+  'they only decide when a token or ticket is renewed': `sasl.login.refresh.buffer.seconds sasl.login.refresh.min.period.seconds
+    sasl.login.refresh.window.factor sasl.login.refresh.window.jitter oauth.max.token.expiry.seconds
+    bearer.auth.cache.expiry.buffer.seconds sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.renew.jitter
+    sasl.kerberos.ticket.renew.window.factor jaas.options.renew.tgt`,
+  'the client uses them to inspect a token, which it sends unchanged': `sasl.oauthbearer.clock.skew.seconds
+    sasl.oauthbearer.jwt.validator.class sasl.oauthbearer.scope.claim.name sasl.oauthbearer.sub.claim.name oauth.username.claim
+    oauth.access.token.is.jwt bearer.auth.scope.claim.name bearer.auth.sub.claim.name`,
+  'they matter only to servers, or with several login modules': 'jaas.options.store.key jaas.control.flag',
+  'Flink prefers a keytab to the ticket cache anyway': 'security.kerberos.login.use.ticket.cache',
+  'it names the parts of Flink that share one login': 'security.kerberos.login.contexts',
+}
+
+const splitNames = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/))
+const unrelatedNames = splitNames(unrelatedToLogin)
+const harmlessNames = splitNames(Object.values(harmlessByReason).join(' '))
+
+/** Whether a lower-case name with dots lies in a namespace of TLS or authentication. */
+export const isSecurityName = (name: string): boolean => /(?:^|\.)(?:sasl|ssl|tls|security|auth|oauth|jaas|kerberos)\./.test(name)
+
+/**
+ * Whether a setting is known to make no difference. `ending` is the part of `name` after the application's own prefix. A security setting
+ * has to be listed with a reason, so that `bearer.auth.client.id` can never pass as `client.id`.
+ */
+export const isWithoutEffect = (name: string, ending: string): boolean =>
+  (isSecurityName(name) ? harmlessNames : unrelatedNames).has(ending)

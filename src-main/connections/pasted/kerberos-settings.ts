@@ -16,6 +16,7 @@ const text = (field: 'principal' | 'keytabPrincipal' | 'keytab' | 'ticketCache' 
   })
 
 const useKeyTab = storing(({ kerberos }, value) => (kerberos.usesKeytab = value.toLowerCase() === 'true'))
+const useTicketCache = storing(({ kerberos }, value) => (kerberos.prefersTicketCache = value.toLowerCase() === 'true'))
 
 /** The options of Java's Krb5LoginModule that affect a client. */
 const moduleOptions: Readonly<Record<string, SettingHandler>> = {
@@ -24,6 +25,7 @@ const moduleOptions: Readonly<Record<string, SettingHandler>> = {
   keyTab: text('keytab'),
   ticketCache: text('ticketCache'),
   useKeyTab,
+  useTicketCache,
 }
 
 export function applyKerberosModule({ options }: LoginModule, draft: ConnectionDraft): string | undefined {
@@ -50,6 +52,7 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.kerberos.principal': text('keytabPrincipal'),
   'sasl.kerberos.keytab': text('keytab'),
   'sasl.kerberos.kinit.cmd': applyKinitCommand,
+  'client.dns.lookup': storing((draft, value) => (draft.resolvesAliases = /canonical/i.test(value))),
   'java.security.krb5.conf': text('configFile'),
   // The environment variables of MIT Kerberos.
   'krb5.config': text('configFile'),
@@ -62,6 +65,7 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
   'jaas.options.key.tab': text('keytab'),
   'jaas.options.ticket.cache': text('ticketCache'),
   'jaas.options.use.key.tab': useKeyTab,
+  'jaas.options.use.ticket.cache': useTicketCache,
   // Flink.
   'security.kerberos.login.principal': text('principal'),
   'security.kerberos.login.keytab': text('keytab'),
@@ -72,16 +76,28 @@ export const kerberosSettings: Readonly<Record<string, SettingHandler>> = {
  * Returns the Kerberos settings, if the text has any. GSSAPI is the default mechanism of Java and librdkafka, so they select it unless the
  * text names another mechanism or has a password.
  */
-export function resolveKerberos({ security, secrets, kerberos, problems }: ConnectionDraft): KerberosSettings | undefined {
-  if (Object.keys(kerberos).length === 0) return undefined
+export function resolveKerberos(draft: ConnectionDraft): KerberosSettings | undefined {
+  const { security, secrets, kerberos, problems, resolvesAliases = false } = draft
+  if (resolvesAliases && security.protocol?.endsWith('tls') && security.verifyName !== false)
+    draft.warnings.push('client.dns.lookup does not apply to TLS: the certificates must also name the bootstrap address.')
+  if (Object.keys(kerberos).length === 0 && !(resolvesAliases && security.mechanism === 'GSSAPI')) return undefined
   const usesSasl = security.protocol?.startsWith('sasl') ?? true
   if (usesSasl && secrets.password === undefined) security.mechanism ??= 'GSSAPI'
   if (security.mechanism !== 'GSSAPI') return undefined
-  const { usesKeytab, keytabPrincipal, ...named } = kerberos
-  const keytab = usesKeytab === false ? null : (named.keytab ?? null)
+  const { usesKeytab, keytabPrincipal, prefersTicketCache = false, ...named } = kerberos
+  // Java tries the ticket cache first, and can only fall back on a keytab if it has a principal.
+  const isCacheOnly = usesKeytab === false || (prefersTicketCache && named.principal === undefined)
+  const keytab = isCacheOnly ? null : (named.keytab ?? null)
   const principal = named.principal ?? (keytab === null ? null : (keytabPrincipal ?? null))
-  if (usesKeytab === true && keytab === null)
+  if (usesKeytab === true && keytab === null && !prefersTicketCache)
     problems.push('useKeyTab is true, but there is no keyTab: add the path of the keytab.')
   if (keytab !== null && principal === null) problems.push(`There is no principal for the keytab ${keytab}: add it.`)
-  return { ...defaultKerberosSettings, ...named, keytab, principal }
+  return {
+    ...defaultKerberosSettings,
+    ...named,
+    keytab,
+    principal,
+    ...(prefersTicketCache && keytab !== null ? { prefersTicketCache } : {}),
+    ...(resolvesAliases ? { resolvesAliases } : {}),
+  }
 }

@@ -14,8 +14,8 @@ import { addressSettings } from './address-settings.ts'
 import { javaOptionSettings, readJaasFile } from './java-options.ts'
 import { kerberosSettings, resolveKerberos } from './kerberos-settings.ts'
 import { oauthSettings, resolveOauth } from './oauth-settings.ts'
-import { namesWithoutEffect } from './ignored-settings.ts'
-import { registrySettings } from './registry-settings.ts'
+import { isWithoutEffect } from './ignored-settings.ts'
+import { registrySettings, resolveRegistryLogin } from './registry-settings.ts'
 import { tlsSettings } from './tls-settings.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
 import { readKeyStore, type StoreContents } from '../key-store.ts'
@@ -148,6 +148,8 @@ export async function readConnection(
   const storePasswords = await readNamedFiles(draft, readFile)
   const kerberos = resolveKerberos(draft)
   inferProtocol(draft)
+  resolveRegistryLogin(draft)
+  if (!isOneFile) draft.problems.push(...draft.warnings)
   const { bootstrap = null, security, oauth, aws, secrets, registry, problems } = draft
   return {
     form,
@@ -167,12 +169,13 @@ export async function readConnection(
     withoutEffect: withoutEffect.slice(0, namesMax),
     unknown: unknown.slice(0, namesMax),
     storePasswords,
+    ...(isOneFile ? { warnings: draft.warnings } : {}),
     ...(clusters.length > 1 ? { clusters: clusters.map(({ name }) => name) } : {}),
   }
 }
 
 const noOauth = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null }
-const noAws = { credentials: 'profile', profile: null, region: null } as const
+const noAws = { credentials: 'default', profile: null, region: null } as const
 
 function applySetting(take: SettingHandler, draft: ConnectionDraft, setting: Setting): string | undefined {
   const { name, value } = setting
@@ -376,7 +379,7 @@ function lookUpSetting(name: string): KnownSetting | undefined {
     const end = parts.slice(from).join('.')
     const take = table[end] ?? (isOfRegistry ? undefined : registrySettings[end])
     if (take !== undefined) return { take, from }
-    if (namesWithoutEffect.has(end)) return { take: undefined, from }
+    if (isWithoutEffect(parts.join('.'), end)) return { take: undefined, from }
   }
   return undefined
 }

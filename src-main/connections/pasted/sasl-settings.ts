@@ -1,6 +1,8 @@
 import { type ConnectionDraft, type SettingHandler, storing } from './connection-draft.ts'
 import { type LoginModule, parseJaas } from '../../../broker-core/kafka/model/jaas.ts'
+import { isWithoutEffect } from './ignored-settings.ts'
 import { applyKerberosModule } from './kerberos-settings.ts'
+import { oauthSettings } from './oauth-settings.ts'
 
 const mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER', 'AWS_MSK_IAM', 'GSSAPI'] as const
 
@@ -28,11 +30,30 @@ export function applyJaas(value: string, draft: ConnectionDraft): string | undef
   const kind = jaas.module.split('.').at(-1) ?? ''
   const take = modules[kind]
   if (take === undefined) return `sasl.jaas.config uses ${jaas.module}, which is not supported.`
+  for (const name of Object.keys(jaas.options).filter(option => !isKnownOption(option)))
+    draft.warnings.push(describeIgnored(`The option ${name} of ${kind}`))
   const placeholder = Object.entries(jaas.options).find(([, option]) => isPlaceholder(option))
   return placeholder === undefined
     ? take(jaas, draft)
     : placeholderProblem(`${placeholder[0]} in sasl.jaas.config`, placeholder[1])
 }
+
+const describeIgnored = (subject: string): string => `${subject} is not supported, so the login may differ from your client’s.`
+
+/** The options that the handlers of the login modules apply or reject. */
+const handledOptions = [
+  /^(username|password|tokenauth|clientId|clientSecret|scope|serviceName|principal|keyTab|ticketCache|useKeyTab|useTicketCache)$/,
+  /^(extension_|oauth\.sasl\.extension\.|unsecuredLogin|azure\.|awsRole|awsProfileName$|awsAddDefaultProviders$)/,
+  /^ssl\.truststore\.(location|password|certificates|type)$/,
+]
+/** Options for logging, retries, renewal, prompts and servers, and the STS region, which only matters with `awsRoleArn`. */
+const harmlessOptions =
+  /^(debug|awsDebugCreds|awsMaxRetries|awsMaxBackOffTimeMs|awsStsRegion|renewTGT|renewTicket|refreshKrb5Config|doNotPrompt|storeKey|client|user_.*)$/
+
+const isKnownOption = (name: string): boolean =>
+  [...handledOptions, harmlessOptions].some(names => names.test(name)) ||
+  Object.hasOwn(oauthSettings, name) ||
+  isWithoutEffect(name, name)
 
 /** Whether the value is a placeholder that has to be filled in. */
 export const isPlaceholder = (value: string): boolean => /^\s*(\$?\{\{?[^{}]*\}\}?|<[^<>\n]+>|\$\([^()]+\))\s*$/.test(value)
@@ -53,25 +74,33 @@ const withPassword =
     return undefined
   }
 
-const applyOauthModule: LoginModuleHandler = ({ options }, { security, secrets, oauth, oauthOptions }) => {
+const applyOauthModule: LoginModuleHandler = ({ options }, draft) => {
+  const { security, secrets, oauth, oauthOptions } = draft
   const { clientId, clientSecret, scope } = options
   for (const [name, value] of Object.entries(options)) {
     const extension = /^(?:extension_|oauth\.sasl\.extension\.)(.*)$/.exec(name)?.[1]
     if (extension !== undefined) oauth.extensions = { ...oauth.extensions, [extension]: value }
     else if (/^(oauth|azure)\./.test(name) && value !== '') oauthOptions.set(name.replaceAll('-', '.'), value)
+    else if (name.startsWith('ssl.truststore.') && value !== '') oauthOptions.set(`oauth.${name}`, value)
   }
   if (clientId !== undefined) security.username = clientId
   if (clientSecret !== undefined) secrets.password = clientSecret
   if (scope !== undefined) oauth.scope = scope
   security.mechanism ??= 'OAUTHBEARER'
+  // Amazon's callback handler for OAUTHBEARER reads its options from this module.
+  if (Object.keys(options).some(name => /^aws(Profile|Role)/.test(name))) return applyAwsOptions(options, draft)
   const isUnsecured = Object.keys(options).some(name => name.startsWith('unsecuredLogin'))
   return isUnsecured ? 'sasl.jaas.config creates an unsigned token itself. Enter a command that prints one instead.' : undefined
 }
 
-const applyAwsModule: LoginModuleHandler = ({ options }, { security, aws }) => {
-  security.mechanism = 'AWS_MSK_IAM'
-  aws.credentials = 'profile'
-  const { awsProfileName, awsRoleArn } = options
+const applyAwsModule: LoginModuleHandler = ({ options }, draft) => {
+  draft.security.mechanism = 'AWS_MSK_IAM'
+  return applyAwsOptions(options, draft)
+}
+
+function applyAwsOptions(options: LoginModule['options'], { aws }: ConnectionDraft): string | undefined {
+  const { awsProfileName, awsRoleArn, awsAddDefaultProviders } = options
+  aws.credentials = awsProfileName !== undefined && awsAddDefaultProviders === 'false' ? 'profile' : 'default'
   if (awsProfileName !== undefined) aws.profile = awsProfileName
   return awsRoleArn === undefined
     ? undefined
@@ -109,6 +138,19 @@ const applyExtensions: SettingHandler = (value, { oauth }) => {
 const user = storing(({ security }, value) => (security.username = value))
 const password = storing(({ secrets }, value) => (secrets.password = value))
 
+const applyAccessKey = storing(({ security, aws }, value) => {
+  security.username = value
+  aws.credentials = 'keys'
+})
+
+/** For a setting whose other values change the login in a way that only the original client can. */
+const supportedIf =
+  (supported: RegExp): SettingHandler =>
+  (value, { warnings }, { name }) => {
+    if (value !== 'null' && !supported.test(value)) warnings.push(describeIgnored(`${name}=${value}`))
+    return undefined
+  }
+
 export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.mechanism': applyMechanism,
   'sasl.mechanisms': applyMechanism,
@@ -125,7 +167,7 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'kafka.password': password,
   'api.secret': password,
   pass: password,
-  'sasl.access.key.id': user,
+  'sasl.access.key.id': applyAccessKey,
   'sasl.secret.access.key': password,
   'sasl.session.token': storing(({ secrets }, value) => (secrets.sessionToken = value)),
   'sasl.enabled': storing((draft, value) => (draft.isSasl = value === 'true')),
@@ -140,5 +182,16 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.oauthbearer.extensions': applyExtensions,
   'sasl.oauthbearer.method': value =>
     ['oidc', 'default'].includes(value.toLowerCase()) ? undefined : `sasl.oauthbearer.method ${value} is not supported.`,
+  'sasl.oauthbearer.header.urlencode': storing(({ oauth }, value) => {
+    if (value.toLowerCase() === 'true') oauth.urlencodesHeader = true
+  }),
+  'sasl.login.class': supportedIf(/^$|\.(Default|Kerberos|OAuthBearerRefreshing)Login$/),
+  'jaas.enabled': supportedIf(/^true$/i),
+  'jaas.login.module': supportedIf(/\.Krb5LoginModule$/),
+  // Other providers, such as SPIFFE's, bring their own certificates.
+  'security.providers': supportedIf(/^$/),
+  'ssl.keymanager.algorithm': supportedIf(/^$|X509$|^PKIX$/i),
+  'ssl.trustmanager.algorithm': supportedIf(/^$|X509$|^PKIX$/i),
+  'oauth.ssl.endpoint.identification.algorithm': supportedIf(/^https$/i),
   'https.ca.pem': storing(({ oauth }, value) => (oauth.caPem = value)),
 }

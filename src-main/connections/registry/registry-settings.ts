@@ -12,6 +12,7 @@ export const registryAddress = (
   httpAddress(registry, security, {
     password: secrets.registryPassword,
     token: secrets.registryToken,
+    ...(registry?.oauth && { clientSecret: secrets.registryClientSecret }),
     keyPem: secrets.registryKeyPem,
     proxyPassword: secrets.registryProxyPassword,
     ...(tunnel && { route: tunnel }),

@@ -70,6 +70,7 @@ const secrets = z.object({
   sessionToken: z.string().max(10_000).nullable().optional(),
   registryPassword: z.string().max(10_000).nullable().optional(),
   registryToken: z.string().max(20_000).nullable().optional(),
+  registryClientSecret: z.string().max(10_000).nullable().optional(),
   registryKeyPem: pem.nullable().optional(),
   registryProxyPassword: z.string().max(10_000).nullable().optional(),
   connectPassword: z.string().max(10_000).nullable().optional(),

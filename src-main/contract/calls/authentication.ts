@@ -49,12 +49,16 @@ export const oauth = z.object({
   file: filePath.optional(),
   user: claim.optional(),
   assertion: assertion.optional(),
+  urlencodesHeader: z.boolean().optional(),
 })
 
 /** The source of the keys for AWS_MSK_IAM. The metadata service of the machine is never queried. */
 export const aws = z.object({
-  /** `keys`: the user and password of the connection are the access key and its secret. */
-  credentials: z.enum(['keys', 'environment', 'profile']).default('profile'),
+  /**
+   * `keys`: the user and password of the connection are the access key and its secret. `default`: `profile` if it exists, and otherwise
+   * the default credentials chain of AWS.
+   */
+  credentials: z.enum(['keys', 'environment', 'profile', 'default']).default('profile'),
   /** A profile in `~/.aws`. Null means AWS_PROFILE, or `default`. */
   profile: z.string().min(1).max(200).nullable().default(null),
   /** Null reads the region from the host names of the brokers. */
@@ -82,4 +86,6 @@ export const kerberos = z.object({
   ticketCache: localPath,
   /** A `krb5.conf` to use instead of the system's. */
   configFile: localPath,
+  prefersTicketCache: z.boolean().optional(),
+  resolvesAliases: z.boolean().optional(),
 })

@@ -4,7 +4,7 @@ import { call, onConnection } from './common.ts'
 import { registry } from './registry.ts'
 
 /** The REST address of one or several workers of a Kafka Connect cluster, with the same settings as a registry. */
-export const connectSettings = registry
+export const connectSettings = registry.omit({ oauth: true })
 
 const connector = z
   .string()

@@ -26,6 +26,17 @@ export const registry = z.object({
     .regex(/^https?:\/\/[^\s/?#@]+(\/[^\s?#]*)?$/, 'must look like http://host:port/path, without user name or query'),
   /** Null authenticates with a token, if one is stored. */
   username: z.string().min(1).max(1_000).nullable().default(null),
+  /** Requests tokens with client credentials. Takes precedence over a user and a stored token. */
+  oauth: z
+    .object({
+      tokenUrl: z
+        .string()
+        .max(2_000)
+        .regex(/^https?:\/\/[^\s#]+$/, 'must look like https://host/path'),
+      clientId: z.string().min(1).max(1_000),
+      scope: z.string().min(1).max(2_000).nullable().default(null),
+    })
+    .optional(),
   /** Sent with a token to Confluent Cloud: the ids of the registry and of an identity pool. */
   logicalCluster: cloudId.optional(),
   identityPool: cloudId.optional(),
@@ -51,7 +62,7 @@ export const registry = z.object({
 export const glue = z.object({
   region: z.string().regex(/^[a-z0-9-]{1,50}$/, 'must look like eu-west-1'),
   /** `brokers` uses the keys with which the connection authenticates by AWS_MSK_IAM. */
-  credentials: z.enum(['profile', 'environment', 'brokers']).default('profile'),
+  credentials: z.enum(['profile', 'environment', 'brokers', 'default']).default('profile'),
   /** A profile in `~/.aws`. Null means AWS_PROFILE, or `default`. */
   profile: z.string().min(1).max(200).nullable().default(null),
   /** Null means Amazon's public endpoint in the region. */

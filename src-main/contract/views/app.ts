@@ -114,6 +114,7 @@ export interface ConnectionView {
     readonly key: boolean
     readonly registryPassword: boolean
     readonly registryToken?: boolean
+    readonly registryClientSecret?: boolean
     readonly registryKey?: boolean
     readonly registryProxyPassword?: boolean
     readonly connectPassword?: boolean
@@ -158,7 +159,15 @@ export interface OauthSettings {
   /** For the password grant. */
   readonly user?: string | undefined
   readonly assertion?: AssertionSettings | undefined
+  /** URL-encodes the client id and secret in the Authorization header. */
+  readonly urlencodesHeader?: boolean | undefined
 }
+
+/** The local files from which these settings take a token, or the key and claims to sign one. The user has to allow each of them. */
+export const listTokenFiles = (oauth: OauthSettings | null | undefined): readonly string[] =>
+  [oauth?.tokenUrl?.startsWith('file:') ? oauth.tokenUrl : null, oauth?.file, oauth?.assertion?.templateFile].filter(
+    name => typeof name === 'string',
+  )
 
 export const oauthMethods = [
   'client-assertion',
@@ -197,7 +206,7 @@ export const defaultAssertionSettings: AssertionSettings = {
 }
 
 export interface AwsSettings {
-  readonly credentials: 'keys' | 'environment' | 'profile'
+  readonly credentials: 'keys' | 'environment' | 'profile' | 'default'
   readonly profile: string | null
   readonly region: string | null
 }
@@ -208,6 +217,10 @@ export interface KerberosSettings {
   readonly keytab: string | null
   readonly ticketCache: string | null
   readonly configFile: string | null
+  /** Uses the keytab only if the ticket cache has no valid ticket. */
+  readonly prefersTicketCache?: boolean | undefined
+  /** If the KDC does not know a host, uses its canonical name in the service principal. */
+  readonly resolvesAliases?: boolean | undefined
 }
 
 export const defaultKerberosSettings: KerberosSettings = {
@@ -221,7 +234,7 @@ export const defaultKerberosSettings: KerberosSettings = {
 export interface GlueSettings {
   readonly region: string
   /** `brokers`: reuse the connection's AWS_MSK_IAM credentials. */
-  readonly credentials: 'profile' | 'environment' | 'brokers'
+  readonly credentials: 'profile' | 'environment' | 'brokers' | 'default'
   readonly profile: string | null
   readonly endpoint: string | null
 }
@@ -230,6 +243,8 @@ export interface RegistrySettings {
   /** One or several addresses, separated by commas. */
   readonly url: string
   readonly username: string | null
+  /** Only for a schema registry: requests tokens with these client credentials and the secret `registryClientSecret`. */
+  readonly oauth?: { readonly tokenUrl: string; readonly clientId: string; readonly scope: string | null } | undefined
   /** Sent with a token to Confluent Cloud. */
   readonly logicalCluster?: string | undefined
   readonly identityPool?: string | undefined

@@ -1,4 +1,4 @@
-import type { ConnectionSecurity } from './app.ts'
+import type { ConnectionSecurity, RegistrySettings } from './app.ts'
 
 /** The connection settings found in pasted text. They include secrets, so they are only returned to the UI that sent the text. */
 export interface PastedConnection {
@@ -14,12 +14,16 @@ export interface PastedConnection {
     readonly sessionToken?: string | undefined
     readonly registryPassword?: string | undefined
     readonly registryToken?: string | undefined
+    readonly registryClientSecret?: string | undefined
   }
-  readonly registry: Readonly<Partial<Record<'url' | 'username' | 'logicalCluster' | 'identityPool', string | undefined>>>
+  readonly registry: Readonly<Partial<Record<'url' | 'username' | 'logicalCluster' | 'identityPool', string | undefined>>> &
+    Pick<RegistrySettings, 'oauth'>
   /** The names of the settings that were used. */
   readonly taken: readonly string[]
   /** Connection settings that could not be used, with advice: one sentence each. */
   readonly problems: readonly string[]
+  /** Only for the CLI: the problems that do not stop a command. The UI finds them in `problems`. */
+  readonly warnings?: readonly string[]
   /** The names of settings without effect here, such as those of producers and consumers. */
   readonly withoutEffect: readonly string[]
   /** Unknown names. */

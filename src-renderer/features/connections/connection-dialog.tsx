@@ -201,7 +201,7 @@ const Services = (props: Omit<ComponentProps<typeof ServiceFields>, 'service'>) 
 /** Confluent Cloud accepts a token only together with the ids of the registry and an identity pool. */
 function CloudFields({ draft, change, storedSecrets }: Pick<FieldsProps, 'draft' | 'change' | 'storedSecrets'>) {
   const { logicalCluster, identityPool } = draft
-  const hasToken = draft.registryToken.text !== '' || storedSecrets?.registryToken === true
+  const hasToken = draft.registryToken.text !== '' || draft.registryTokenUrl !== '' || storedSecrets?.registryToken === true
   if (draft.registryUrl === '' || (!hasToken && logicalCluster === '' && identityPool === '')) return null
   return (
     <fieldset className={styles.group}>

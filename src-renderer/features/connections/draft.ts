@@ -1,9 +1,11 @@
 import type { InputOf } from '../../../src-main/contract/contract.ts'
-import type { ConnectionSecurity, ConnectionView } from '../../../src-main/contract/views/app.ts'
+import { type ConnectionSecurity, type ConnectionView, listTokenFiles } from '../../../src-main/contract/views/app.ts'
 import { tunnelSecretNames } from '../../../src-main/contract/views/tunnels.ts'
 import { dialogTexts } from './dialog-texts.ts'
 import {
   type GlueDraft,
+  type RegistryOauthDraft,
+  createRegistryOauthDraft,
   createGlueDraft,
   buildGlueSettings,
   createServiceDraft,
@@ -39,7 +41,7 @@ export type Protocol = ConnectionSecurity['protocol']
 export type Mechanism = NonNullable<ConnectionSecurity['mechanism']>
 
 /** The connection dialog's raw input. */
-export interface Draft extends SaslDraft, ServiceDraft, GlueDraft, TunnelDraft {
+export interface Draft extends SaslDraft, ServiceDraft, RegistryOauthDraft, GlueDraft, TunnelDraft {
   readonly name: string
   readonly bootstrap: string
   readonly protocol: Protocol
@@ -57,6 +59,7 @@ export interface Draft extends SaslDraft, ServiceDraft, GlueDraft, TunnelDraft {
   /** Decrypts the entered private key. Never stored. */
   readonly keyPassword: string
   readonly sessionToken: SecretDraft
+  readonly registryClientSecret: SecretDraft
   /** For a schema registry in Confluent Cloud. */
   readonly logicalCluster: string
   readonly identityPool: string
@@ -76,6 +79,7 @@ const noSecret: SecretDraft = { text: '', isForgotten: false }
 export const blankDraft: Draft = {
   ...blankSaslDraft,
   ...createServiceDraft({}),
+  ...createRegistryOauthDraft(undefined),
   ...createGlueDraft(null),
   ...createTunnelDraft(null),
   name: '',
@@ -94,6 +98,7 @@ export const blankDraft: Draft = {
   keyPem: noSecret,
   keyPassword: '',
   sessionToken: noSecret,
+  registryClientSecret: noSecret,
   logicalCluster: '',
   identityPool: '',
 }
@@ -117,9 +122,13 @@ export function createConnectionDraft(view: ConnectionView): Draft {
     serverName: security?.serverName ?? '',
     verify: security?.verify ?? true,
     verifyName: security?.verifyName ?? true,
+    // A saved connection without AWS settings has always meant a profile.
+    ...(security?.mechanism === 'AWS_MSK_IAM' ? { awsCredentials: 'profile' } : {}),
     ...createSaslDraft(security ?? {}),
     savedTokenFrom,
     allowedCommand: savedTokenFrom,
+    allowedFiles: listTokenFiles(security?.oauth),
+    ...createRegistryOauthDraft(view.registry?.oauth),
     ...createServiceDraft(view),
     ...createGlueDraft(view.glue),
     ...createTunnelDraft(view.route),
@@ -218,6 +227,7 @@ export function buildSecrets(draft: Draft): SecretsInput | null {
     ...Object.fromEntries(
       services.flatMap(it => serviceSecrets(it).map(name => [name, draft[`${it}Url`].trim() !== ''] as const)),
     ),
+    registryClientSecret: draft.registryUrl.trim() !== '' && draft.registryTokenUrl.trim() !== '',
     sessionToken: draft.mechanism === 'AWS_MSK_IAM' && draft.awsCredentials === 'keys',
     ...Object.fromEntries(listUsedTunnelSecrets(draft).map(name => [name, true])),
   }
@@ -226,6 +236,7 @@ export function buildSecrets(draft: Draft): SecretsInput | null {
     'keyPem',
     'sessionToken',
     'oauthSecret',
+    'registryClientSecret',
     ...services.flatMap(serviceSecrets),
     ...tunnelSecretNames,
   ] as const) {

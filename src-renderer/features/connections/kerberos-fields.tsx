@@ -1,4 +1,4 @@
-import { TextField } from '../../widgets/fields.tsx'
+import { Checkbox, TextField } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
@@ -15,10 +15,11 @@ interface KerberosFieldsProps {
 const ticketSources: readonly { readonly value: KerberosDraft['ticketFrom']; readonly label: string; readonly hint: string }[] = [
   { value: 'cache', label: words.fromCache, hint: words.fromCacheHint },
   { value: 'keytab', label: words.fromKeytab, hint: words.fromKeytabHint },
+  { value: 'either', label: words.fromEither, hint: words.fromEitherHint },
 ]
 
 export function KerberosFields({ draft, change, problems }: KerberosFieldsProps) {
-  const field = (name: Exclude<keyof KerberosDraft, 'ticketFrom'>, label: string, placeholder: string) => (
+  const field = (name: Exclude<keyof KerberosDraft, 'ticketFrom' | 'resolvesAliases'>, label: string, placeholder: string) => (
     <TextField
       key={name}
       label={label}
@@ -29,7 +30,7 @@ export function KerberosFields({ draft, change, problems }: KerberosFieldsProps)
       error={problems[name]}
     />
   )
-  const usesKeytab = draft.ticketFrom === 'keytab'
+  const usesKeytab = draft.ticketFrom !== 'cache'
   return (
     <>
       <div className={styles.choices}>
@@ -39,11 +40,15 @@ export function KerberosFields({ draft, change, problems }: KerberosFieldsProps)
           options={ticketSources}
           onChange={ticketFrom => change({ ticketFrom })}
         />
+        <Checkbox
+          label={words.resolvesAliases}
+          checked={draft.resolvesAliases}
+          onChange={resolvesAliases => change({ resolvesAliases })}
+        />
       </div>
       <div className={styles.pair}>
-        {usesKeytab
-          ? field('keytab', words.keytab, '/etc/security/keytabs/app.keytab')
-          : field('ticketCache', words.ticketCache, words.systemDefault)}
+        {draft.ticketFrom !== 'keytab' && field('ticketCache', words.ticketCache, words.systemDefault)}
+        {usesKeytab && field('keytab', words.keytab, '/etc/security/keytabs/app.keytab')}
         {field('principal', words.principal, usesKeytab ? 'app@EXAMPLE.COM' : words.anyPrincipal)}
         {field('serviceName', words.serviceName, 'kafka')}
         {field('kerberosConfigFile', words.configFile, words.systemDefault)}

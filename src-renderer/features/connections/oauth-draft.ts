@@ -1,6 +1,7 @@
 import {
   type AssertionSettings,
   defaultAssertionSettings,
+  listTokenFiles,
   type OauthMethod,
   type OauthSettings,
 } from '../../../src-main/contract/views/app.ts'
@@ -17,7 +18,10 @@ export interface OauthDraft {
   readonly savedTokenFrom: TokenSource | null
   /** The cloud CLI that the user has agreed to run. Pasting never sets this. */
   readonly allowedCommand: TokenSource | null
+  /** The local files that the user has agreed to send. Pasting never sets this. */
+  readonly allowedFiles: readonly string[]
   readonly tokenUrl: string
+  readonly urlencodesHeader: boolean
   readonly scope: string
   readonly tokenAudience: string
   /** Comma-separated `name=value` pairs. */
@@ -31,10 +35,13 @@ export interface OauthDraft {
   readonly assertion: AssertionSettings
 }
 
-export function createOauthDraft(oauth?: OauthSettings): Omit<OauthDraft, 'savedTokenFrom' | 'allowedCommand' | 'oauthSecret'> {
+export function createOauthDraft(
+  oauth?: OauthSettings,
+): Omit<OauthDraft, 'savedTokenFrom' | 'allowedCommand' | 'allowedFiles' | 'oauthSecret'> {
   return {
     tokenFrom: oauth?.method ?? (oauth?.command ? 'command' : 'endpoint'),
     tokenUrl: oauth?.tokenUrl ?? '',
+    urlencodesHeader: oauth?.urlencodesHeader ?? false,
     scope: oauth?.scope ?? '',
     tokenAudience: oauth?.audience ?? '',
     extensions: Object.entries(oauth?.extensions ?? {})
@@ -78,8 +85,12 @@ export function buildOauthSettings(draft: OauthDraft): OauthSettings {
     ...(file === null ? {} : { file }),
     ...(source === 'password' ? { user: draft.oauthUser.trim() } : {}),
     ...(usesAssertion(source) ? { assertion: draft.assertion } : {}),
+    ...(usesScope(source) && draft.urlencodesHeader ? { urlencodesHeader: true } : {}),
   }
 }
+
+export const areFilesAllowed = (draft: OauthDraft): boolean =>
+  listTokenFiles(buildOauthSettings(draft)).every(name => draft.allowedFiles.includes(name))
 
 /** A pair without `=` has an empty value. */
 const parseExtensions = (text: string): (readonly [name: string, value: string])[] =>
@@ -96,6 +107,7 @@ export function validateOauth(draft: OauthDraft, isSecretStored: boolean): Draft
   if (source === 'command' && draft.command.trim() === '') problems.command = words.commandMissing
   if (usesEndpoint(source) && !url.test(draft.tokenUrl.trim())) problems.tokenUrl = words.endpointError
   if (isCloudCli(source) && draft.allowedCommand !== source) problems.allowedCommand = oauthTexts.confirmFirst
+  if (!areFilesAllowed(draft)) problems.allowedFiles = oauthTexts.confirmFilesFirst
   if (source === 'password' && draft.oauthUser.trim() === '') problems.oauthUser = words.required(words.user)
   const hasSecret = oauthSecret.text !== '' || (isSecretStored && !oauthSecret.isForgotten && draft.savedTokenFrom === source)
   if (usesOauthSecret(source) && !hasSecret && !(usesFile(source) && draft.oauthFile.trim() !== ''))

@@ -1,10 +1,19 @@
 import { useState } from 'react'
-import type { AssertionSettings } from '../../../src-main/contract/views/app.ts'
+import { type AssertionSettings, listTokenFiles } from '../../../src-main/contract/views/app.ts'
 import { Checkbox, TextArea, TextField } from '../../widgets/fields.tsx'
 import { Select } from '../../widgets/select.tsx'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
-import { isCloudCli, type TokenSource, usesAssertion, usesEndpoint, usesOauthSecret, usesScope } from './oauth-draft.ts'
+import {
+  areFilesAllowed,
+  buildOauthSettings,
+  isCloudCli,
+  type TokenSource,
+  usesAssertion,
+  usesEndpoint,
+  usesOauthSecret,
+  usesScope,
+} from './oauth-draft.ts'
 import { oauthTexts } from './oauth-texts.ts'
 import { SecretField } from './secret-field.tsx'
 import type { FieldsProps } from './security-fields.tsx'
@@ -70,14 +79,34 @@ export function OauthFields(props: FieldsProps) {
       )}
       {usesOauthSecret(source) && <OauthSecretFields {...props} />}
       {usesAssertion(source) && <AssertionFields {...props} />}
+      <FileConsent {...props} />
       <AdvancedOauthFields draft={draft} change={change} problems={problems} />
+    </>
+  )
+}
+
+function FileConsent({ draft, change, problems }: FieldsProps) {
+  const files = listTokenFiles(buildOauthSettings(draft))
+  if (files.length === 0) return null
+  return (
+    <>
+      <Checkbox
+        label={oauthTexts.allowFiles(files)}
+        checked={areFilesAllowed(draft)}
+        onChange={isAllowed => change({ allowedFiles: isAllowed ? files : [] })}
+      />
+      {problems.allowedFiles !== undefined && (
+        <span className="bad" role="alert">
+          {problems.allowedFiles}
+        </span>
+      )}
     </>
   )
 }
 
 /** Collapsed by default, because these settings are rarely needed. */
 function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'draft' | 'change' | 'problems'>) {
-  const isSet = draft.extensions !== '' || draft.tokenCaPem !== '' || draft.tokenAudience !== ''
+  const isSet = draft.extensions !== '' || draft.tokenCaPem !== '' || draft.tokenAudience !== '' || draft.urlencodesHeader
   const [isOpen, setOpen] = useState(isSet)
   return (
     <details className={styles.more} open={isOpen || isSet} onToggle={event => setOpen(event.currentTarget.open)}>
@@ -107,6 +136,13 @@ function AdvancedOauthFields({ draft, change, problems }: Pick<FieldsProps, 'dra
             value={draft.tokenCaPem}
             onChange={tokenCaPem => change({ tokenCaPem })}
             placeholder={dialogTexts.tls.systemCertificates}
+          />
+        )}
+        {usesScope(draft.tokenFrom) && (
+          <Checkbox
+            label={oauthTexts.urlencode}
+            checked={draft.urlencodesHeader}
+            onChange={urlencodesHeader => change({ urlencodesHeader })}
           />
         )}
       </div>

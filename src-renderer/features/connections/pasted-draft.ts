@@ -1,6 +1,7 @@
 import type { KeyStoreContents, PastedConnection } from '../../../src-main/contract/views/pasted.ts'
 import type { Draft } from './draft.ts'
 import { createSaslDraft } from './sasl-draft.ts'
+import { createRegistryOauthDraft } from './service-draft.ts'
 
 const secret = (text: string) => ({ text, isForgotten: false })
 
@@ -25,6 +26,9 @@ export function draftFromPastedSettings({ bootstrap, security, secrets, registry
     registryUsername: registry.username,
     registryPassword: secrets.registryPassword === undefined ? undefined : secret(secrets.registryPassword),
     registryToken: secrets.registryToken === undefined ? undefined : secret(secrets.registryToken),
+    registryClientSecret: secrets.registryClientSecret === undefined ? undefined : secret(secrets.registryClientSecret),
+    // Another registry must not get the tokens of the previous one.
+    ...((registry.url ?? registry.oauth) && createRegistryOauthDraft(registry.oauth)),
     logicalCluster: registry.logicalCluster,
     identityPool: registry.identityPool,
     ...createSaslDraft({ oauth, aws, kerberos }),

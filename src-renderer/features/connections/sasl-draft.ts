@@ -17,12 +17,15 @@ export const blankSaslDraft: SaslDraft = {
   ...createOauthDraft(),
   savedTokenFrom: null,
   allowedCommand: null,
+  allowedFiles: [],
   oauthSecret: { text: '', isForgotten: false },
-  awsCredentials: 'profile',
+  awsCredentials: 'default',
   awsProfile: '',
   awsRegion: '',
   ...createKerberosDraft(),
 }
+
+export const usesAwsProfile = (source: string): boolean => source === 'profile' || source === 'default'
 
 type Stored = Pick<ConnectionSecurity, 'oauth' | 'aws' | 'kerberos'>
 
@@ -41,7 +44,7 @@ export function buildSaslSettings(draft: Draft): Stored {
     return {
       aws: {
         credentials: draft.awsCredentials,
-        profile: draft.awsCredentials === 'profile' ? draft.awsProfile.trim() || null : null,
+        profile: usesAwsProfile(draft.awsCredentials) ? draft.awsProfile.trim() || null : null,
         region: draft.awsRegion.trim() || null,
       },
     }

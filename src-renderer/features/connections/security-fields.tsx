@@ -16,7 +16,7 @@ import { KerberosFields } from './kerberos-fields.tsx'
 import { hasOptionalClient } from './oauth-draft.ts'
 import { OauthFields } from './oauth-fields.tsx'
 import { SecretField } from './secret-field.tsx'
-import { acceptsPassword, needsPassword, type SaslDraft } from './sasl-draft.ts'
+import { acceptsPassword, needsPassword, type SaslDraft, usesAwsProfile } from './sasl-draft.ts'
 import { texts } from './texts.ts'
 import { TlsFields } from './tls-fields.tsx'
 
@@ -78,6 +78,7 @@ export function SecurityFields(props: FieldsProps) {
 }
 
 const keySources: readonly { readonly value: SaslDraft['awsCredentials']; readonly label: string; readonly hint: string }[] = [
+  { value: 'default', label: dialogTexts.signIn.fromChain, hint: dialogTexts.signIn.fromChainHint },
   { value: 'profile', label: dialogTexts.signIn.fromProfile, hint: dialogTexts.signIn.fromProfileHint },
   { value: 'environment', label: dialogTexts.signIn.fromEnvironment, hint: dialogTexts.signIn.fromEnvironmentHint },
   { value: 'keys', label: dialogTexts.signIn.fromHere, hint: dialogTexts.signIn.fromHereHint },
@@ -137,13 +138,13 @@ function AwsFields({ draft, change, problems }: FieldsProps) {
           options={keySources}
           onChange={awsCredentials => change({ awsCredentials })}
         />
-        {draft.awsCredentials === 'profile' && (
+        {usesAwsProfile(draft.awsCredentials) && (
           <TextField
             label={dialogTexts.signIn.profile}
             hideLabel
             value={draft.awsProfile}
             onChange={awsProfile => change({ awsProfile })}
-            placeholder="default"
+            placeholder={draft.awsCredentials === 'profile' ? 'default' : dialogTexts.signIn.firstProfile}
           />
         )}
       </div>

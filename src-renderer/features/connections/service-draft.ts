@@ -2,6 +2,7 @@ import type { InputOf } from '../../../src-main/contract/contract.ts'
 import type { ConnectionView, RegistrySettings, GlueSettings } from '../../../src-main/contract/views/app.ts'
 import { dialogTexts } from './dialog-texts.ts'
 import type { Draft, DraftProblems, SecretDraft } from './draft.ts'
+import { usesAwsProfile } from './sasl-draft.ts'
 
 /** The raw input for the AWS Glue Schema Registry. An empty region disables it. */
 export interface GlueDraft {
@@ -13,7 +14,7 @@ export interface GlueDraft {
 
 export const createGlueDraft = (glue: GlueSettings | null | undefined): GlueDraft => ({
   glueRegion: glue?.region ?? '',
-  glueCredentials: glue?.credentials ?? 'profile',
+  glueCredentials: glue?.credentials ?? 'default',
   glueProfile: glue?.profile ?? '',
   glueEndpoint: glue?.endpoint ?? '',
 })
@@ -25,7 +26,7 @@ export function buildGlueSettings({
   glueEndpoint,
 }: GlueDraft): GlueSettings | null {
   const region = glueRegion.trim()
-  const profile = credentials === 'profile' ? glueProfile.trim() || null : null
+  const profile = usesAwsProfile(credentials) ? glueProfile.trim() || null : null
   return region === '' ? null : { region, credentials, profile, endpoint: glueEndpoint.trim() || null }
 }
 
@@ -36,6 +37,37 @@ function validateGlue(draft: GlueDraft): Partial<Record<keyof GlueDraft, string>
   return {
     ...(/^[a-z0-9-]{1,50}$/.test(glue.region) ? {} : { glueRegion: dialogTexts.glue.regionError }),
     ...(isEndpoint ? {} : { glueEndpoint: dialogTexts.glue.endpointError }),
+  }
+}
+
+/** The raw input for the registry's OAuth login, except its secret. An empty endpoint disables it. */
+export interface RegistryOauthDraft {
+  readonly registryTokenUrl: string
+  readonly registryClientId: string
+  readonly registryScope: string
+}
+
+export const createRegistryOauthDraft = (oauth: RegistrySettings['oauth']): RegistryOauthDraft => ({
+  registryTokenUrl: oauth?.tokenUrl ?? '',
+  registryClientId: oauth?.clientId ?? '',
+  registryScope: oauth?.scope ?? '',
+})
+
+function buildRegistryOauth(draft: RegistryOauthDraft): RegistrySettings['oauth'] {
+  const tokenUrl = orNull(draft.registryTokenUrl)
+  return tokenUrl === null ? undefined : { tokenUrl, clientId: draft.registryClientId.trim(), scope: orNull(draft.registryScope) }
+}
+
+function validateRegistryOauth(draft: Draft, storedSecrets: StoredSecrets): DraftProblems {
+  const oauth = buildRegistryOauth(draft)
+  if (oauth === undefined || draft.registryUrl.trim() === '') return {}
+  const { required, clientId, clientSecret, endpointError } = dialogTexts.signIn
+  const { text, isForgotten } = draft.registryClientSecret
+  const hasSecret = text !== '' || (storedSecrets?.registryClientSecret === true && !isForgotten)
+  return {
+    ...(/^https?:\/\/[^\s#]+$/.test(oauth.tokenUrl) ? {} : { registryTokenUrl: endpointError }),
+    ...(oauth.clientId === '' ? { registryClientId: required(clientId) } : {}),
+    ...(hasSecret ? {} : { registryClientSecret: required(clientSecret) }),
   }
 }
 
@@ -79,9 +111,11 @@ export function buildServiceSettings(service: Service, draft: Draft): InputOf<'c
   const caPem = draft[`${service}CaPem`]
   const certificatePem = draft[`${service}CertificatePem`]
   const proxy = orNull(draft[`${service}ProxyUrl`])
+  const oauth = service === 'registry' ? buildRegistryOauth(draft) : undefined
   return {
     url: urls.join(','),
     username: orNull(draft[`${service}Username`]),
+    ...(oauth && { oauth }),
     ...(orNull(caPem) === null ? {} : { caPem }),
     ...(orNull(certificatePem) === null ? {} : { certificatePem }),
     ...(service === 'registry' && draft.logicalCluster !== '' ? { logicalCluster: draft.logicalCluster } : {}),
@@ -99,6 +133,7 @@ export const isStored = (storedSecrets: StoredSecrets, service: Service, part: S
 export const validateServices = (draft: Draft, storedSecrets: StoredSecrets): DraftProblems => ({
   ...validateService('registry', draft, storedSecrets),
   ...validateService('connect', draft, storedSecrets),
+  ...validateRegistryOauth(draft, storedSecrets),
   ...validateGlue(draft),
 })
 

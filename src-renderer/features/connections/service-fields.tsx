@@ -2,14 +2,16 @@ import { useState } from 'react'
 import { Checkbox, TextArea, TextField } from '../../widgets/fields.tsx'
 import styles from './connections.module.css'
 import { dialogTexts } from './dialog-texts.ts'
+import { usesAwsProfile } from './sasl-draft.ts'
 import { SecretField } from './secret-field.tsx'
 import type { FieldsProps } from './security-fields.tsx'
-import { isStored, type SecretPart, type Service, type ServiceTextField } from './service-draft.ts'
+import { isStored, type RegistryOauthDraft, type SecretPart, type Service, type ServiceTextField } from './service-draft.ts'
 import { Select } from '../../widgets/select.tsx'
 
 const { glue: words, signIn } = dialogTexts
 
 const keySources = [
+  { value: 'default', label: signIn.fromChain, hint: signIn.fromChainHint },
   { value: 'profile', label: signIn.fromProfile, hint: signIn.fromProfileHint },
   { value: 'environment', label: signIn.fromEnvironment, hint: signIn.fromEnvironmentHint },
   { value: 'brokers', label: words.fromBrokers, hint: words.fromBrokersHint },
@@ -54,13 +56,13 @@ const GlueKeys = ({ draft, change }: Pick<FieldsProps, 'draft' | 'change'>) => (
       options={keySources}
       onChange={glueCredentials => change({ glueCredentials })}
     />
-    {draft.glueCredentials === 'profile' && (
+    {usesAwsProfile(draft.glueCredentials) && (
       <TextField
         label={words.profile}
         hideLabel
         value={draft.glueProfile}
         onChange={glueProfile => change({ glueProfile })}
-        placeholder="default"
+        placeholder={draft.glueCredentials === 'profile' ? 'default' : signIn.firstProfile}
       />
     )}
   </div>
@@ -104,6 +106,7 @@ export function ServiceFields(props: ServiceProps) {
         <details className={styles.more} open={isOpen || hasMore} onToggle={event => setOpen(event.currentTarget.open)}>
           <summary>{shared.more}</summary>
           <TokenAndTrustFields {...props} />
+          {service === 'registry' && <RegistryOauthFields {...props} />}
           <div className={styles.pair}>
             <TextArea {...textField(props, 'CertificatePem')} rows={2} placeholder={shared.certificatePlaceholder} />
             <SecretField {...secretField(props, 'KeyPem')} rows={2} />
@@ -122,7 +125,37 @@ export function ServiceFields(props: ServiceProps) {
 const hasAdvancedSettings = ({ service, draft, storedSecrets }: ServiceProps): boolean =>
   (['CaPem', 'CertificatePem', 'ProxyUrl'] as const).some(part => draft[`${service}${part}`] !== '') ||
   (['Token', 'KeyPem'] as const).some(part => draft[`${service}${part}`].text !== '' || isStored(storedSecrets, service, part)) ||
+  (service === 'registry' && draft.registryTokenUrl !== '') ||
   !draft[`${service}Verify`]
+
+/** The other fields appear once an endpoint is entered. */
+function RegistryOauthFields({ draft, change, problems, storedSecrets }: ServiceProps) {
+  const labels = dialogTexts.registry.oauth
+  const field = (name: keyof RegistryOauthDraft) => ({
+    label: labels[name],
+    value: draft[name],
+    onChange: (text: string) => change({ [name]: text }),
+    error: problems[name],
+  })
+  return (
+    <>
+      <TextField {...field('registryTokenUrl')} mono placeholder={shared.none} hint={labels.hint} />
+      {draft.registryTokenUrl !== '' && (
+        <div className={styles.triple}>
+          <TextField {...field('registryClientId')} />
+          <SecretField
+            label={labels.clientSecret}
+            value={draft.registryClientSecret}
+            isStored={storedSecrets?.registryClientSecret === true}
+            onChange={registryClientSecret => change({ registryClientSecret })}
+            error={problems.registryClientSecret}
+          />
+          <TextField {...field('registryScope')} placeholder={shared.none} />
+        </div>
+      )}
+    </>
+  )
+}
 
 function TokenAndTrustFields(props: ServiceProps) {
   const { service, draft, change } = props

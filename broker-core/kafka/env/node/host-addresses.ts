@@ -1,4 +1,5 @@
 import { lookup, type LookupAddress } from 'node:dns'
+import dns from 'node:dns/promises'
 import type { LookupFunction } from 'node:net'
 import { setNewest } from '../../base/newest-entries.ts'
 
@@ -18,6 +19,20 @@ export function noteAnswer(host: string, address: string | undefined): void {
  */
 export const answeredFirst = (host: string, addresses: readonly LookupAddress[]): LookupAddress[] =>
   [...addresses].sort((one, other) => Number(other.address === answered.get(host)) - Number(one.address === answered.get(host)))
+
+/**
+ * The name of the address that connections to `host` are using, which matters for an alias of several hosts. As in Java, the name counts
+ * only if it resolves to that address again. Undefined if there is no such name.
+ */
+export async function findCanonicalName(host: string): Promise<string | undefined> {
+  try {
+    const address = answeredFirst(host, await dns.lookup(host, { all: true }))[0]?.address ?? ''
+    const { hostname } = await dns.lookupService(address, 0)
+    return (await dns.lookup(hostname, { all: true })).some(it => it.address === address) ? hostname : undefined
+  } catch {
+    return undefined
+  }
+}
 
 const lookUp: LookupFunction = (host, options, done) =>
   lookup(host, { ...options, all: true }, (error, found) => {

@@ -1,4 +1,5 @@
 import { decodeFailures, formatRecord, browseRecords } from './browse-records.ts'
+import { namedRegistry } from '../../connection/command-registry.ts'
 import { commandDecoders, schemaOptions } from './command-decoding.ts'
 import { command } from '../../shell/command.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
@@ -24,7 +25,7 @@ export const browse = command({
     const topic = parseTopic(context)
     const newest = given.newest ?? ((given.from ?? given.offsets) === undefined ? newestDefault : undefined)
     const selection = { topic, ...parseSelection({ ...given, newest }) }
-    const decoding = selectDecoding(given, commandDecoders(given, io, await context.route()), topic)
+    const decoding = selectDecoding(given, commandDecoders(given, io, await namedRegistry(context)), topic)
     const failures = decodeFailures()
     const client = await context.connect({ topics: [topic] })
     const output = new OutputBuffer(io)

@@ -9,10 +9,8 @@ import { type ChosenDecoder, type Decoding, newDecoding } from '../../../formats
 import { decoderFilesName, savedDecoderFiles, withDecoderFile } from '../../../settings/decoder-files.ts'
 import { defaultDataDirectory } from '../../../settings/directories.ts'
 import type { HttpAddress } from '../../../connections/http/http-address.ts'
-import { addressInUrl } from '../../../connections/registry/client.ts'
 import { glueAddress, glueSchemas } from '../../../connections/registry/glue.ts'
 import { registrySchemas } from '../../../connections/registry/registry-schemas.ts'
-import type { ClientTunnel } from '../../../connections/tunnels/client-tunnel.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import type { CommandIo } from '../../shell/io.ts'
 import { text } from '../../shell/options.ts'
@@ -39,11 +37,10 @@ export interface CommandDecoders {
 export function commandDecoders(
   given: SchemaChoice,
   io: Pick<CommandIo, 'environment' | 'readFile'>,
-  tunnel?: ClientTunnel,
-  registry: HttpAddress | null = given.registry === undefined ? null : { ...addressInUrl(given.registry), route: tunnel },
+  registry: HttpAddress | null = null,
 ): CommandDecoders {
   const schemas = registry === null ? undefined : registrySchemas(registry)
-  const glue = glueOf(given, io)
+  const glue = glueOf(given)
   const decoderAt = customDecoders()
   let named: readonly CustomDecoderFile[] = []
   const files = () => [...named, ...addedInUi(io)]
@@ -71,10 +68,9 @@ export function commandDecoders(
   }
 }
 
-function glueOf({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaChoice, io: Pick<CommandIo, 'environment'>) {
+function glueOf({ 'glue-region': region, 'glue-endpoint': endpoint }: SchemaChoice) {
   if (region === undefined && endpoint === undefined) return undefined
-  const credentials = io.environment('AWS_ACCESS_KEY_ID') ? 'environment' : 'profile'
-  const { data, error } = glueSettings.safeParse({ region: region ?? '', endpoint, credentials })
+  const { data, error } = glueSettings.safeParse({ region: region ?? '', endpoint, credentials: 'default' })
   if (data !== undefined) return glueSchemas(glueAddress(data, {}))
   throw new UsageFailure(error.issues.map(({ path, message }) => `--glue-${path.join('')} ${message}`).join('; '))
 }

@@ -122,8 +122,13 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
   if (source.cluster().topics.get(request.topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new CommandFailure(`topic ${request.topic} does not exist`)
   const registry = await commandRegistry(context, given.registry, given.connection)
-  const ofTarget = await commandRegistry(context, given['to-registry'], isOther ? other.saved : given.connection)
-  const decoders = commandDecoders(given, io, await context.route(), registry)
+  const ofTarget = await commandRegistry(
+    context,
+    given['to-registry'],
+    isOther ? other.saved : given.connection,
+    other.configFile,
+  )
+  const decoders = commandDecoders(given, io, registry)
   const decoding = selectDecoding(given, decoders, request.topic)
   setMaxListeners(0, io.signal)
   const copying = {

@@ -14,6 +14,7 @@ import { withoutControls } from '../../../contract/text/shell-text.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
 import { integer, text } from '../../shell/options.ts'
+import { namedRegistry } from '../../connection/command-registry.ts'
 import { commandDecoders, schemaOptions } from './command-decoding.ts'
 import { readStats, usesRunningApp } from './read-stats.ts'
 import { parseSelection, parseTopic, selectDecoding, selectionOptions } from './selection-options.ts'
@@ -48,7 +49,7 @@ async function openSource(context: CommandContext<typeof options>, topic: string
   const { given, io } = context
   if (usesRunningApp(given)) return { app: await runningCluster(context, { data: given.data }) }
   if (given.data !== undefined) throw new UsageFailure('--data cannot be combined with an address, a registry or a decoder file')
-  const decoding = selectDecoding(given, commandDecoders(given, io, await context.route()), topic)
+  const decoding = selectDecoding(given, commandDecoders(given, io, await namedRegistry(context)), topic)
   const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
   return { client: await context.connect({ topics: [topic], ...(isNamed ? {} : { saved: 'local' }) }), decoding }
 }

@@ -49,7 +49,7 @@ async function runSlice(context: SliceCommand, masking: Masking | undefined): Pr
   const request = parseSliceRequest(context)
   const write = (path: string) =>
     withSource(context, async source => {
-      const decoders = commandDecoders(given, io, undefined, source.registry)
+      const decoders = commandDecoders(given, io, source.registry)
       const options: TakeOptions = {
         signal: io.signal,
         onProgress: progressPrinter(io),

@@ -1,12 +1,13 @@
-import { accessSync, constants, mkdtempSync } from 'node:fs'
+import { accessSync, constants, existsSync, mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { findCanonicalName } from '../../../../broker-core/kafka/env/node/host-addresses.ts'
 import { AuthenticationFailed } from '../../../../broker-core/kafka/wire/connection-errors.ts'
 import type { SecurityContext } from '../../../../broker-core/kafka/wire/gssapi.ts'
 import { startGuard } from '../../../base/child-processes.ts'
 import type { KerberosSettings } from '../../../contract/views/app.ts'
 import { localPathOf } from '../../pasted/local-file.ts'
-import { describeKerberosError, KerberosError } from './kerberos-error.ts'
+import { describeKerberosError, KerberosError, type KerberosProblem } from './kerberos-error.ts'
 import { fetchServiceTicket, loginWithKeytab } from './kerberos-programs.ts'
 
 /** As `sasl.kerberos.ticket.renew.window.factor` in Kafka's clients. */
@@ -34,7 +35,7 @@ export async function createKerberosContext(settings: KerberosSettings, host: st
   const turn = login.queue.then(async () => {
     if (login.failure !== undefined && login.failure !== failureBefore) throw login.failure
     try {
-      return await (isWindows ? createWindowsContext(settings, host) : createUnixContext(settings, host, login))
+      return await createContextForAlias(settings, host, login)
     } catch (error) {
       if (!(error instanceof KerberosError)) throw error
       const message = describeKerberosError(error, { service: `${serviceName}/${host}`, principal, keytab, isWindows })
@@ -46,6 +47,34 @@ export async function createKerberosContext(settings: KerberosSettings, host: st
   login.queue = turn.catch(() => undefined)
   return await turn
 }
+
+/** Advertised hosts have their own principals, so DNS is only trusted for a name that the KDC does not know. */
+async function createContextForAlias(settings: KerberosSettings, host: string, login: Login): Promise<SecurityContext> {
+  const create = isWindows ? createWindowsContext : createFromCacheOrKeytab
+  try {
+    return await create(settings, host, login)
+  } catch (error) {
+    const isAlias = settings.resolvesAliases === true && hasProblem(error, 'unknown-service')
+    const canonicalName = isAlias ? await findCanonicalName(host) : undefined
+    if (canonicalName === undefined || canonicalName === host) throw error
+    return await create(settings, canonicalName, login)
+  }
+}
+
+async function createFromCacheOrKeytab(settings: KerberosSettings, host: string, login: Login): Promise<SecurityContext> {
+  const { keytab, prefersTicketCache } = settings
+  if (keytab === null || prefersTicketCache !== true) return await createUnixContext(settings, host, login)
+  try {
+    return await createUnixContext({ ...settings, keytab: null }, host, login)
+  } catch (error) {
+    // Without the keytab, the problem of the cache is the one that the user can fix.
+    if (!existsSync(resolvePath(keytab)) || hasProblem(error, 'kdc-unreachable')) throw error
+    return await createUnixContext(settings, host, login)
+  }
+}
+
+const hasProblem = (error: unknown, problem: KerberosProblem): boolean =>
+  error instanceof KerberosError && error.problem === problem
 
 async function createWindowsContext({ serviceName, ...others }: KerberosSettings, host: string): Promise<SecurityContext> {
   if ([others.principal, others.keytab, others.ticketCache, others.configFile].some(setting => setting !== null))
@@ -105,9 +134,11 @@ async function loadBinding<T>(loading: Promise<T>): Promise<T> {
   }
 }
 
+const resolvePath = (name: string): string => resolve(localPathOf(name.replace(/^FILE:/, '')))
+
 /** Kerberos ignores a configuration file that it cannot read, and then fails for another reason. */
 function readablePath(name: string, subject: string): string {
-  const path = resolve(localPathOf(name.replace(/^FILE:/, '')))
+  const path = resolvePath(name)
   try {
     accessSync(path, constants.R_OK)
     return path

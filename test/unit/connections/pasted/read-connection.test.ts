@@ -334,7 +334,7 @@ sasl.oauthbearer.extensions=logicalCluster=lkc-1`),
     )
     expect(found).toMatchObject({
       problems: [],
-      security: { mechanism: 'AWS_MSK_IAM', aws: { credentials: 'profile', profile: 'dev', region: null } },
+      security: { mechanism: 'AWS_MSK_IAM', aws: { credentials: 'default', profile: 'dev', region: null } },
     })
   })
 })

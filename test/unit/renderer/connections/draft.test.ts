@@ -161,7 +161,7 @@ describe('the connection form', () => {
     expect(validateDraft(msk, undefined)).toEqual({})
     expect(newConnection.parse(buildAddInput(msk)).security).toMatchObject({
       username: null,
-      aws: { credentials: 'profile', profile: null },
+      aws: { credentials: 'default', profile: null },
     })
     expect(Object.keys(validateDraft({ ...msk, awsCredentials: 'keys' }, undefined))).toEqual(['username', 'password'])
   })
