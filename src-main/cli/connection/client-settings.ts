@@ -6,6 +6,7 @@ import { decodeText } from '../../contract/text/decode-text.ts'
 import { localSaslCredentials } from '../../local-cluster/security/secured-properties.ts'
 import { type ConnectionProfile, savedProfiles } from '../../settings/settings-files.ts'
 import { clientSecurity, noSecrets } from '../../connections/connection-secrets.ts'
+import { moduleOfMechanism } from '../../connections/pasted/java-options.ts'
 import { readConnection } from '../../connections/pasted/read-connection.ts'
 import { type ClientSecurity, securityOptions } from '../../connections/authentication/credentials.ts'
 import { isSecurityName } from '../../connections/pasted/ignored-settings.ts'
@@ -80,15 +81,6 @@ function sharesAddress(saved: string, given: string): boolean {
     // Creating the client reports the invalid address.
     return false
   }
-}
-
-const moduleOfMechanism: Readonly<Record<string, string>> = {
-  PLAIN: 'PlainLoginModule',
-  'SCRAM-SHA-256': 'ScramLoginModule',
-  'SCRAM-SHA-512': 'ScramLoginModule',
-  OAUTHBEARER: 'OAuthBearerLoginModule',
-  AWS_MSK_IAM: 'IAMLoginModule',
-  GSSAPI: 'Krb5LoginModule',
 }
 
 /**

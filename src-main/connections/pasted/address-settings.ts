@@ -18,16 +18,13 @@ const applyBootstrap: SettingHandler = (value, draft, { name }) => {
     const [, scheme, rest = ''] = /^(?:([A-Za-z][\w+-]*):\/\/)?(.*?)\/?$/.exec(address) ?? []
     const withPort = rest.includes(':') ? rest.replace(/^(?=:\d+$)/, 'localhost') : `${rest}:9092`
     if (!/^(\[[0-9A-Fa-f:.]+\]|[^\s:,/[\]]+):\d{1,5}$/.test(withPort))
-      return `${name}: “${address}” does not look like host:port.`
+      return `${name}: “${address.replace(/[^/]*@/, '…@')}” does not look like host:port.`
     const protocol = scheme?.toLowerCase() === 'kafka+ssl' ? 'tls' : protocolOf(scheme ?? '')
     if (protocol !== undefined) draft.security.protocol ??= protocol
     found.push(withPort)
   }
-  const first = draft.bootstrap ?? found
-  draft.bootstrap = first
-  return first.join() === found.join()
-    ? undefined
-    : `${name} names other brokers (${found.join(', ')}); using ${first.join(', ')}, which came first.`
+  draft.bootstrap = found
+  return undefined
 }
 
 const applyProtocol: SettingHandler = (value, { security }) => {

@@ -6,6 +6,10 @@ export interface Setting {
   /** The full name, including the names of the surrounding objects, separated by dots. */
   readonly name: string
   readonly value: string
+  /** Where the setting begins in the pasted text, starting at 1. */
+  readonly line?: number | undefined
+  /** True if `$name` has no special meaning in `value`, as in Java properties or between a shell's single quotes. */
+  readonly isVerbatim?: boolean
   /** True if `value` is source code, such as `os.environ['PASSWORD']`. */
   readonly isExpression?: boolean
   /**
@@ -13,6 +17,10 @@ export interface Setting {
    * it has no addresses.
    */
   readonly section?: string
+  /** True if the section is the environment of a container, which other containers do not see. */
+  readonly isContainer?: boolean
+  /** The title of an ini section that names a subject, such as `kafka`. It acts as a prefix of the name. */
+  readonly subject?: string
   /** In properties and variables: equal for settings with no empty line or comment between them. */
   readonly paragraph?: object
 }
@@ -24,6 +32,16 @@ export interface SettingsText {
   /** Why the text may have been misread. */
   readonly problem?: string | undefined
 }
+
+/** Returns a function that converts an offset in the text to a line number. */
+export function createLineFinder(text: string): (offset: number) => number {
+  const lines = new Uint32Array(text.length + 1).fill(1)
+  for (let at = 0; at < text.length; at++) lines[at + 1] = (lines[at] ?? 1) + (text[at] === '\n' ? 1 : 0)
+  return offset => lines[offset] ?? 1
+}
+
+/** Removes everything but the line breaks, so that the lines below keep their numbers. */
+export const blankOut = (text: string): string => text.replace(/[^\n]+/g, '')
 
 type Changeable<T> = { -readonly [Field in keyof T]?: T[Field] }
 

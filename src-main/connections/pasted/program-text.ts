@@ -1,4 +1,4 @@
-import type { Setting } from './connection-draft.ts'
+import { createLineFinder, type Setting } from './connection-draft.ts'
 
 /** An open object, list or call. `items` are values without a name. */
 interface Group {
@@ -9,6 +9,7 @@ interface Group {
   /** The variable or the element of a list that it belongs to. */
   readonly section: string
   readonly isList: boolean
+  readonly line: number
 }
 
 type Token =
@@ -76,7 +77,9 @@ export function settingsInProgram(text: string): Setting[] {
   const settings: Setting[] = []
   /** True inside a call, where unnamed strings are ignored. */
   let isCall = false
-  const groups: Group[] = [{ name: '', prefix: '', items: [], section: '', isList: true }]
+  const groups: Group[] = [{ name: '', prefix: '', items: [], section: '', isList: true, line: 1 }]
+  const findLine = createLineFinder(text)
+  let line = 1
   let count = 0
   const nameIn = (name: string): string => [groups.at(-1)?.prefix ?? '', name].filter(part => part !== '').join('.')
   let pending: string | undefined
@@ -84,7 +87,13 @@ export function settingsInProgram(text: string): Setting[] {
     if (pending === undefined) {
       if (!isExpression) groups.at(-1)?.items.push(value)
     } else
-      settings.push({ name: pending, value, section: groups.at(-1)?.section ?? '', ...(isExpression ? { isExpression } : {}) })
+      settings.push({
+        name: pending,
+        value,
+        line,
+        section: groups.at(-1)?.section ?? '',
+        ...(isExpression ? { isExpression } : {}),
+      })
     pending = undefined
   }
   for (let token = tokenAt(text, 0); token !== undefined; ) {
@@ -92,10 +101,12 @@ export function settingsInProgram(text: string): Setting[] {
     let end = token.end
     if (token.kind !== 'mark' && isAssignment(next)) {
       pending = nameIn(token.value)
+      line = findLine(token.end)
       end = next?.end ?? end
     } else if (token.kind === 'text') {
       const whole = joined(text, token)
-      take(whole.value, token.isFilledIn)
+      // A literal that is followed by an operator or a method call is only a part of the value.
+      take(whole.value, token.isFilledIn || isMark(tokenAt(text, whole.end), '+%.'))
       end = whole.end
     } else if (token.kind === 'word' && (pending !== undefined || groups.length > 1)) {
       // `new Kafka(`, `kafka.ConfigMap{` and `dict(` contain settings. Other calls are expressions.
@@ -111,6 +122,7 @@ export function settingsInProgram(text: string): Setting[] {
           settings.push({
             name: `${pending ?? groups.at(-1)?.name ?? ''}.location`,
             value: file,
+            line,
             section: groups.at(-1)?.section ?? '',
           })
         else take(value, !/^(-?\d[\w.]*|true|false)$/i.test(value))
@@ -121,13 +133,14 @@ export function settingsInProgram(text: string): Setting[] {
       const outer = groups.at(-1) as Group
       const section = outer.isList ? `${groups.length === 1 ? (pending ?? '') : outer.section} ${(count += 1)}` : outer.section
       const prefix = groups.length === 1 ? '' : (pending ?? outer.prefix)
-      groups.push({ name, prefix, items: [], section, isList: token.value === '[' })
+      groups.push({ name, prefix, items: [], section, isList: token.value === '[', line })
       if (isCall && token.value === '(') groups.push({ ...(groups.pop() as Group), name: '' })
       isCall = false
       pending = undefined
     } else if (isMark(token, closers) && groups.length > 1) {
-      const { name, items } = groups.pop() as Group
-      if (items.length > 0 && name !== '') settings.push({ name, value: items.join(','), section: groups.at(-1)?.section ?? '' })
+      const { name, items, line: firstLine } = groups.pop() as Group
+      if (items.length > 0 && name !== '')
+        settings.push({ name, value: items.join(','), line: firstLine, section: groups.at(-1)?.section ?? '' })
     }
     token = tokenAt(text, end)
   }

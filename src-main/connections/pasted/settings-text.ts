@@ -1,7 +1,10 @@
 import { parseJavaProperties } from '../../contract/java-properties.ts'
 import { extractJavaOptions } from './java-options.ts'
 import { settingsInProgram } from './program-text.ts'
-import type { Setting, SettingsText } from './connection-draft.ts'
+import { isCommand, settingsInCommand } from './command-text.ts'
+import { createLineFinder, type Setting, type SettingsText } from './connection-draft.ts'
+import { readManifest } from './deployment-text.ts'
+import { readYamlDocuments } from './yaml-text.ts'
 
 // Lines such as `name = "value" # comment`, as in TOML and many ini files.
 
@@ -52,8 +55,8 @@ export async function readSettingsText(pasted: string): Promise<SettingsText> {
     .replace(/[\u00A0\u2007\u202F]/g, ' ')
     .replace(fence, '')
   const java = extractJavaOptions(text)
-  if (java.settings.length === 0) return await readOneFormat(text)
   const read = await readOneFormat(java.rest)
+  if (java.settings.length === 0) return read
   const { form, settings } = read
   return { ...read, form: settings.length === 0 ? 'JAAS settings' : form, settings: [...java.settings, ...settings] }
 }
@@ -64,24 +67,30 @@ async function readOneFormat(text: string): Promise<SettingsText> {
   if (eventHubs !== null) return { form: 'an Azure Event Hubs connection string', settings: settingsOfEventHubs(eventHubs) }
   const addresses = addressesIn(text)
   if (addresses !== undefined) return { form: 'a list of addresses', settings: [{ name: 'bootstrap.servers', value: addresses }] }
+  // The values of nested YAML may contain commands, brackets and source code.
+  const nested = nestedKeys.test(text) && isYaml(lines) ? await settingsInYaml(text) : undefined
+  if (nested !== undefined) return { form: 'YAML', settings: nested }
   const calls = settingsInCalls(text)
   if (calls.length > 0) return { form: 'settings in a Java program', settings: calls }
   const table = settingsInSql(text)
   if (table.length > 0) return { form: 'options of a table in Flink SQL', settings: table }
-  if (isProgram(text)) return { form: 'settings in a program or JSON', settings: await withNested(settingsInProgram(text)) }
+  if (isProgram(text))
+    return { form: 'settings in a program or JSON', settings: await readManifest(settingsInProgram(text), 1, readSettingsText) }
   if (isCommand(lines)) return { form: 'command-line options', settings: settingsInCommand(text) }
   if (lines.length > 0 && isEnvironment(text)) return { form: 'environment variables', settings: settingsInEnvironment(text) }
   const yaml = isYaml(lines) ? await settingsInYaml(text) : undefined
-  if (yaml !== undefined) return { form: 'YAML', settings: await withNested(yaml) }
+  if (yaml !== undefined) return { form: 'YAML', settings: yaml }
   const isQuoted = hasQuotedValues(lines)
-  const settings = sectionsOf(text).flatMap(part => settingsInProperties(part, isQuoted))
+  const settings = settingsInProperties(text, isQuoted)
   const problem = isYaml(lines) ? await findYamlError(text) : undefined
   return { form: isQuoted ? 'settings with values in quotation marks' : 'a Java properties file', settings, problem }
 }
 
+const nestedKeys = /^[\w.-]+:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*(?:[ \t]+|[ \t]*- )[\w.-]+:/m
+
 /** Only for nested keys, because flat `key: value` lines are valid properties. The parser's message may quote a secret. */
 async function findYamlError(text: string): Promise<string | undefined> {
-  if (!/^[\w.-]+:[ \t]*\n[ \t]+(?:- )?[\w.-]+:/m.test(text)) return undefined
+  if (!nestedKeys.test(text)) return undefined
   const { parseAllDocuments } = await import('yaml')
   const [error] = parseAllDocuments(text, { uniqueKeys: false }).flatMap(({ errors }) => errors)
   const line = error?.linePos?.[0].line
@@ -95,15 +104,21 @@ const sectionsOf = (text: string): string[] => text.split(/^(?=[ \t]*\[[^\]\n=]*
 const linesOf = (text: string): string[] => text.split(/(?<!\\)\n/)
 
 function settingsInProperties(text: string, isQuoted: boolean): Setting[] {
-  let paragraph = {}
-  const settings = linesOf(text.replace(section, '')).flatMap(line => {
-    const quoted = isQuoted ? quotedSetting(line) : undefined
-    const found = quoted === undefined ? [...parseJavaProperties(line)] : [quoted]
-    if (found.length === 0) paragraph = {}
-    return found.map(([name, value]) => ({ name, value, paragraph }))
+  let nextLine = 1
+  return sectionsOf(text).flatMap((part, index) => {
+    let paragraph = {}
+    // Each section begins on the empty line at which the previous one ends.
+    if (index > 0) nextLine--
+    const settings = linesOf(part.replace(section, '')).flatMap(content => {
+      const line = nextLine
+      nextLine += content.split('\n').length
+      const quoted = isQuoted ? quotedSetting(content) : undefined
+      const found = quoted === undefined ? [...parseJavaProperties(content)] : [quoted]
+      if (found.length === 0) paragraph = {}
+      return found.map(([name, value]) => ({ name, value, line, paragraph, isVerbatim: quoted === undefined }))
+    })
+    return inSection(settings, /^[ \t]*\[([^\]\n=]*)\]/.exec(part)?.[1]?.trim() ?? '')
   })
-  const title = /^[ \t]*\[([^\]\n=]*)\]/.exec(text)?.[1]?.trim() ?? ''
-  return inSection(settings, title)
 }
 
 /** Shared access policies of Event Hubs work as users. */
@@ -147,7 +162,11 @@ const opensBracket = (line: string): boolean =>
 function settingsInCalls(text: string): Setting[] {
   const call =
     /(\w*)\.(?:put|setProperty|set)\(\s*(?:"([^"]+)"|[\w.]*?\.?([A-Z][A-Z0-9_]+))\s*,\s*(?:"((?:[^"\\]|\\.)*)"|([^;\n]{0,500}?))\s*\)\s*;?/g
-  return [...text.matchAll(call)].map(([, section = '', name, constant = '', value, expression = '']) => {
+  const findLine = createLineFinder(text)
+  const code = text.replace(/^[ \t]*\/\/.*$/gm, line => ' '.repeat(line.length))
+  return [...code.matchAll(call)].map(match => {
+    const [, section = '', name, constant = '', value, expression = ''] = match
+    const line = findLine(match.index)
     const found =
       name ??
       constant
@@ -155,38 +174,30 @@ function settingsInCalls(text: string): Setting[] {
         .toLowerCase()
         .replaceAll('_', '.')
     return value === undefined
-      ? { name: found, value: expression, isExpression: true, section }
-      : { name: found, value: value.replace(/\\(.)/g, (_all, sign: string) => (sign === 'n' ? '\n' : sign)), section }
+      ? { name: found, value: expression, isExpression: true, section, line }
+      : { name: found, value: value.replace(/\\(.)/g, (_all, sign: string) => (sign === 'n' ? '\n' : sign)), section, line }
   })
 }
 
 /** Finds `'name' = 'value'` after `WITH (`. Each statement is a section, because tables may be in different clusters. */
 function settingsInSql(text: string): Setting[] {
-  const statements = text
-    .replace(/^[ \t]*--.*$/gm, '')
-    .split(/\bWITH\s*\((?=\s*(?:'|\/\*))/i)
-    .slice(1)
-  return statements.flatMap((statement, index) =>
-    [...statement.matchAll(/'([\w.-]{1,200})'\s*=\s*'((?:[^']|'')*)'/g)].map(([, name = '', value = '']) => ({
-      name,
-      value: value.replaceAll("''", "'").replaceAll('\\"', '"'),
-      section: `table ${index + 1}`,
-    })),
-  )
+  const code = text.replace(/^[ \t]*--.*$/gm, '')
+  const findLine = createLineFinder(code)
+  let table = 0
+  return [...code.matchAll(/\bWITH\s*\((?=\s*(?:'|\/\*))|'([\w.-]{1,200})'\s*=\s*'((?:[^']|'')*)'/gi)].flatMap(match => {
+    const [, name, quotedValue = ''] = match
+    if (name === undefined) table++
+    const value = quotedValue.replaceAll("''", "'").replaceAll('\\"', '"')
+    return name === undefined || table === 0 ? [] : [{ name, value, section: `table ${table}`, line: findLine(match.index) }]
+  })
 }
 
-const isCommand = (lines: readonly string[]): boolean =>
-  lines.some(line =>
-    /(?:^|\s|\()(?:-X\s*['"]?[\w.]+=|-b\s*\S+|--(?:bootstrap-servers?|brokers|broker-list|command-config)[ =]|--[\w-]+\.[\w.-]+=)/.test(
-      line,
-    ),
-  ) && !/^\s*[\w.]+\s*[=:]/.test(lines[0] ?? '')
-
 const variable =
-  /^[ \t]*(?:export[ \t]+|set[ \t]+|-e[ \t]+|\$env:)?["']?([A-Z][A-Z0-9_]*)[ \t]*=[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|([^\n]*?))["']?[ \t]*;?(?:[ \t]+#[^\n]*)?(?:\n|$)/gm
+  /^[ \t]*(?:export[ \t]+|set[ \t]+|\$env:)?["']?([A-Za-z_]\w*)[ \t]*=[ \t]*(?:"((?:[^"\\]|\\[\s\S])*)"|'([^']*)'|([^\n]*?))["']?[ \t]*;?(?:[ \t]+#[^\n]*)?(?:\n|$)/gm
 
-/** True if the text consists only of variables and comments. */
+/** True if the text consists only of variables and comments. A few names may be in lower case. */
 const isEnvironment = (text: string): boolean =>
+  [...text.matchAll(variable)].reduce((votes, [, name = '']) => votes + (/[a-z]/.test(name) ? -1 : 1), 0) > 0 &&
   text
     .replace(variable, '\n')
     .split('\n')
@@ -195,11 +206,12 @@ const isEnvironment = (text: string): boolean =>
 function settingsInEnvironment(text: string): Setting[] {
   let paragraph = {}
   let end = 0
+  const findLine = createLineFinder(text)
   return [...text.matchAll(variable)].map(({ 0: whole, 1: name = '', 2: double, 3: single, 4: plain = '', index }) => {
     if (index > end) paragraph = {}
     end = index + whole.length
     const unescaped = double?.replace(/\\([\s\S])/g, (_all, sign: string) => ({ n: '\n', t: '\t' })[sign] ?? sign)
-    return { name, value: unescaped ?? single ?? plain, paragraph }
+    return { name, value: unescaped ?? single ?? plain, paragraph, line: findLine(index), isVerbatim: single !== undefined }
   })
 }
 
@@ -208,124 +220,11 @@ const isYaml = (lines: readonly string[]): boolean =>
   !lines.some(line => /^[\w.-]+\s*=|^\S.*\\$/.test(line)) &&
   lines.some(line => /^\s*(?:-\s+)?["']?[\w./-]+["']?:(?:\s|$)/.test(line) || line.trim() === '---')
 
-/** Kubernetes manifests may contain whole files, and secrets have all values in base64. */
-async function withNested(settings: readonly Setting[]): Promise<readonly Setting[]> {
-  const isSecret = settings.some(({ name, value }) => name === 'kind' && value === 'Secret')
-  const each = settings.map(async setting => {
-    const { name, value } = setting
-    const isData = isSecret && name.startsWith('data.')
-    const text = isData ? Buffer.from(value, 'base64').toString('utf8') : value
-    const isFile = /\.(properties|ya?ml|json|env|conf|cfg|ini)$/.test(name) && text.includes('\n')
-    return isFile
-      ? (await readSettingsText(text)).settings
-      : [{ ...setting, name: isData ? name.slice('data.'.length) : name, value: text }]
-  })
-  return (await Promise.all(each)).flat()
-}
-
-const piece = /\$?'((?:[^'\\]|\\[\s\S])*)'|"((?:[^"\\]|\\[\s\S])*)"|\\([\s\S])|([^\s'"\\]+)/y
-
-/** Splits a command line into words. Supports the usual shell syntax: quotes, escapes and continued lines. */
-function wordsOf(text: string): string[] {
-  const words: string[] = []
-  let word: string | undefined
-  let at = 0
-  while (at < text.length) {
-    piece.lastIndex = at
-    const found = piece.exec(text)
-    if (found === null) {
-      // A space, or a quote that is never closed.
-      if (word !== undefined) words.push(word)
-      word = undefined
-      at++
-      continue
-    }
-    const [, single, double, escaped, plain] = found
-    const part = single ?? double?.replace(/\\(["\\$`])/g, '$1') ?? (escaped === '\n' ? '' : escaped) ?? plain ?? ''
-    if (!(escaped === '\n' && word === undefined)) word = (word ?? '') + part
-    at = piece.lastIndex
-  }
-  if (word !== undefined) words.push(word)
-  return words
-}
-
-/** Options of Kafka's tools, kcat and rpk that define how to connect to a cluster. */
-const options: Readonly<Record<string, string>> = {
-  '-b': 'bootstrap.servers',
-  '--bootstrap-server': 'bootstrap.servers',
-  '--bootstrap-servers': 'bootstrap.servers',
-  '--broker-list': 'bootstrap.servers',
-  '--brokers': 'bootstrap.servers',
-  '-F': 'command-config',
-  '--command-config': 'command-config',
-  '--producer.config': 'command-config',
-  '--consumer.config': 'command-config',
-}
-const propertyOptions = ['-X', '--producer-property', '--consumer-property', '--command-property']
-
-/** Each line is a separate command, unless the previous line ends with a backslash. */
-function settingsInCommand(text: string): Setting[] {
-  const commands = text.split(/(?<!\\)\n(?=[ \t]*[$>]?[ \t]*\w)/).map(settingsInLine)
-  const several = commands.filter(settings => settings.some(({ name }) => name === 'bootstrap.servers')).length > 1
-  return commands.flatMap((settings, index) =>
-    several ? settings.map(setting => ({ ...setting, section: `command ${index + 1}` })) : settings,
-  )
-}
-
-function settingsInLine(text: string): Setting[] {
-  const words = wordsOf(text)
-  const settings: Setting[] = []
-  const takeProperty = (property: string): void => {
-    const at = property.indexOf('=')
-    if (at > 0) settings.push({ name: property.slice(0, at), value: property.slice(at + 1) })
-  }
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] as string
-    const [option = '', inline] = /^(--[\w.-]+)=([\s\S]*)$/.exec(word)?.slice(1) ?? [word]
-    const name = options[option]
-    if (propertyOptions.includes(option)) takeProperty(inline ?? words[++at] ?? '')
-    else if (name !== undefined) settings.push({ name, value: inline ?? words[++at] ?? '' })
-    // Spring Boot takes any property as an option.
-    else if (inline !== undefined && option.includes('.')) settings.push({ name: option.slice(2), value: inline })
-    else if (/^-X[\w.]+=/.test(word)) takeProperty(word.slice(2))
-    else if (/^-b\S+:\d+/.test(word)) settings.push({ name: 'bootstrap.servers', value: word.slice(2) })
-  }
-  return settings
-}
-
-const settingsMax = 10_000
-
-/** Returns all values with their full names. Undefined if the text is not YAML or is only a plain string. */
+/** Undefined if the text is not YAML or is only a plain string. */
 async function settingsInYaml(text: string): Promise<readonly Setting[] | undefined> {
-  const { parseAllDocuments } = await import('yaml')
-  const settings: Setting[] = []
-  const add = (name: string, value: unknown): void => {
-    if (settings.length >= settingsMax || value === null || value === undefined) return
-    if (Array.isArray(value) && value.every(it => typeof it !== 'object')) addList(name, value.map(String))
-    // `tls: {}` enables TLS.
-    else if (typeof value === 'object' && Object.keys(value).length === 0) settings.push({ name, value: 'true' })
-    else if (typeof value === 'object')
-      for (const [key, inner] of Object.entries(value)) add(name === '' ? key : `${name}.${key}`, inner)
-    else settings.push({ name, value: String(value) })
-  }
-  /** Containers define environment variables as a list of `NAME=value`. */
-  const addList = (name: string, values: readonly string[]): void => {
-    const pairs = values.map(value => /^([A-Z][A-Z0-9_]*)=([\s\S]*)$/.exec(value))
-    if (pairs.every(pair => pair !== null)) for (const pair of pairs) add(pair[1] ?? '', pair[2])
-    else add(name, values.join(','))
-  }
-  try {
-    for (const document of parseAllDocuments(text, { uniqueKeys: false, prettyErrors: false })) {
-      const content: unknown =
-        'errors' in document && document.errors.length === 0 ? document.toJS({ maxAliasCount: 100 }) : undefined
-      if (typeof content !== 'object' || content === null) return undefined
-      const before = settings.splice(0)
-      add('', content)
-      settings.unshift(...before, ...inSection(settings.splice(0), ''))
-    }
-  } catch {
-    return undefined
-  }
+  const documents = (await readYamlDocuments(text)) ?? []
+  const read = documents.map(async (settings, index) => inSection(await readManifest(settings, index + 1, readSettingsText), ''))
+  const settings = (await Promise.all(read)).flat()
   return settings.length === 0 ? undefined : settings
 }
 
@@ -337,5 +236,6 @@ const subjectTitle =
 function inSection(settings: readonly Setting[], title: string): Setting[] {
   const profile = settings.find(({ name }) => /^spring\.(?:config\.activate\.on-profile|profiles)$/.test(name))?.value
   const name = profile ?? title
-  return subjectTitle.test(name) ? [...settings] : settings.map(setting => ({ ...setting, section: `[${name}]` }))
+  const tag = subjectTitle.test(name) ? { subject: name } : { section: `[${name}]` }
+  return settings.map(setting => (name === '' ? setting : { ...setting, ...tag }))
 }

@@ -20,6 +20,8 @@ export interface PastedConnection {
     Pick<RegistrySettings, 'oauth'>
   /** The names of the settings that were used. */
   readonly taken: readonly string[]
+  /** Where each setting that was used came from. */
+  readonly sources: readonly SettingSource[]
   /** Connection settings that could not be used, with advice: one sentence each. */
   readonly problems: readonly string[]
   /** Only for the CLI: the problems that do not stop a command. The UI finds them in `problems`. */
@@ -28,10 +30,20 @@ export interface PastedConnection {
   readonly withoutEffect: readonly string[]
   /** Unknown names. */
   readonly unknown: readonly string[]
+  /** Names such as `SMTP_USER`, which are outside the prefix or object that holds the Kafka address. */
+  readonly outOfScope: readonly string[]
   /** Passwords of key stores that could not be read here. They are tried when the user selects the files. */
   readonly storePasswords: readonly string[]
   /** The names of the clusters, if the text has several. Only the settings of one were used. */
   readonly clusters?: readonly string[]
+}
+
+export interface SettingSource {
+  readonly name: string
+  /** The line of the pasted text, starting at 1. */
+  readonly line: number
+  /** Null if the value may contain a secret. */
+  readonly value: string | null
 }
 
 /** The content of a key store or PEM file. */

@@ -134,20 +134,36 @@ function SettingsFile({ onText, onFailure }: FileButtonProps) {
   )
 }
 
-function Outcome({ pasted: { form, taken, problems, withoutEffect, unknown } }: { readonly pasted: PastedConnection }) {
+function Outcome({ pasted }: { readonly pasted: PastedConnection }) {
+  const { form, sources, problems, withoutEffect, unknown, outOfScope } = pasted
   return (
     <div className={styles.outcome} role="status">
-      <span>{taken.length === 0 ? words.nothing : words.taken(form, formatNames(taken))}</span>
+      <span>{sources.length === 0 ? words.nothing : words.readAs(form)}</span>
+      {sources.length > 0 && <Sources sources={sources} />}
       {problems.map(problem => (
         <span key={problem} className="warn">
           {problem}
         </span>
       ))}
       {unknown.length > 0 && <span className="warn">{words.unknown(formatNames(unknown))}</span>}
+      {outOfScope.length > 0 && <span className="muted">{words.outOfScope(formatNames(outOfScope))}</span>}
       {withoutEffect.length > 0 && <span className="muted">{words.withoutEffect(formatNames(withoutEffect))}</span>}
     </div>
   )
 }
+
+const Sources = ({ sources }: Pick<PastedConnection, 'sources'>) => (
+  <ul className={styles.sources} aria-label={words.sources}>
+    {sources.map(({ name, line, value }) => (
+      <li key={`${line} ${name}`}>
+        <span className="muted">{words.line(line)}</span>
+        <code>
+          {name} = {value ?? <span className="muted">{words.hidden}</span>}
+        </code>
+      </li>
+    ))}
+  </ul>
+)
 
 function formatNames(names: readonly string[]): string {
   const more = names.length - namesShownMax

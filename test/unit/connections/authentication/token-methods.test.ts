@@ -11,8 +11,14 @@ import { readConnection } from '../../../../src-main/connections/pasted/read-con
 import { security } from '../../../../src-main/contract/calls/app.ts'
 import { cloudScripts, fakePrograms, startIdentityProvider, unsignedToken } from '../../../helpers/identity-provider.ts'
 
+/** Reads the lines as a command's file, so that they can override the first two. */
 const paste = (...lines: readonly string[]) =>
-  readConnection(['security.protocol=SASL_SSL', 'sasl.mechanism=OAUTHBEARER', ...lines].join('\n'), readLocalFile)
+  readConnection(
+    ['security.protocol=SASL_SSL', 'sasl.mechanism=OAUTHBEARER', ...lines].join('\n'),
+    readLocalFile,
+    undefined,
+    true,
+  )
 
 async function credentialsFrom(...lines: readonly string[]): Promise<OauthCredentials> {
   const pasted = await paste(...lines)

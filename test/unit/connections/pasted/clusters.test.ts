@@ -115,6 +115,24 @@ PROD_KAFKA_SASL_PASSWORD=prod-secret`,
     ['dev', 'prod'],
   ],
   [
+    'containers',
+    `services:
+  dev:
+    environment: [KAFKA_BROKERS=dev:9092]
+  prod:
+    env:
+      - { name: KAFKA_BROKERS, value: 'prod:9093' }
+      - { name: KAFKA_SECURITY_PROTOCOL, value: SASL_SSL }
+      - { name: KAFKA_SASL_JAAS_CONFIG, value: '${jaas}' }`,
+    ['dev', 'prod'],
+  ],
+  [
+    'docker run',
+    `docker run -e KAFKA_BROKERS=dev:9092 shop
+docker run -e KAFKA_BROKERS=prod:9093 -e KAFKA_SECURITY_PROTOCOL=SASL_SSL --env=KAFKA_SASL_JAAS_CONFIG='${jaas}' shop`,
+    ['dev:9092', 'prod:9093'],
+  ],
+  [
     'commands',
     `kcat -b dev:9092 -L
 kcat -b prod:9093 -L -X security.protocol=SASL_SSL \\

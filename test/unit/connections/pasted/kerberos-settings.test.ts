@@ -74,11 +74,11 @@ describe('Kerberos is selected by', () => {
 })
 
 it.each([
-  ['another mechanism', 'sasl.mechanism=PLAIN\nsasl.username=u\nsasl.password=p'],
-  ['a password', 'sasl.username=u\nsasl.password=p'],
+  ['another mechanism', `${properties}sasl.mechanism=PLAIN\nsasl.username=u\nsasl.password=p`],
+  ['a password', `${properties}sasl.username=u\nsasl.password=p`],
   ['a protocol without SASL', 'security.protocol=SSL'],
 ])('a service name is ignored beside %s', async (_name, settings) => {
-  const { security, problems } = await read(`sasl.kerberos.service.name=kafka\n${properties}${settings}`)
+  const { security, problems } = await read(`sasl.kerberos.service.name=kafka\n${settings}`)
   expect([security.mechanism === 'GSSAPI', security.kerberos, problems]).toEqual([false, undefined, []])
 })
 

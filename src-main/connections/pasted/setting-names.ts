@@ -1,0 +1,87 @@
+import { addressSettings } from './address-settings.ts'
+import { type Setting, type SettingHandler, storing } from './connection-draft.ts'
+import { isWithoutEffect } from './ignored-settings.ts'
+import { javaOptionSettings } from './java-options.ts'
+import { kerberosSettings } from './kerberos-settings.ts'
+import { oauthSettings } from './oauth-settings.ts'
+import { registrySettings } from './registry-settings.ts'
+import { saslSettings } from './sasl-settings.ts'
+import { tlsSettings } from './tls-settings.ts'
+
+/** Longer texts are not setting names. */
+export const nameCharactersMax = 200
+
+const handlers: Readonly<Record<string, SettingHandler>> = {
+  ...saslSettings,
+  ...oauthSettings,
+  ...kerberosSettings,
+  ...javaOptionSettings,
+  ...tlsSettings,
+  ...addressSettings,
+  // The names that the consoles of hosted clusters show.
+  host: storing((draft, value) => (draft.host = value)),
+  port: storing((draft, value) => (draft.port = value)),
+  username: storing(({ security }, value) => (security.username = value)),
+  password: storing(({ secrets }, value) => (secrets.password = value)),
+}
+
+/** Converts the spellings of Spring and of environment variables. */
+const normalizeName = (name: string): string =>
+  name
+    .replace('trust.store', 'truststore')
+    .replace('key.store', 'keystore')
+    .replace('bootstrapservers', 'bootstrap.servers')
+    .replace('schemaregistry', 'schema.registry')
+
+/** Splits a name into its normalized words. */
+export function partsOfName(name: string): readonly string[] {
+  const spaced = name.slice(0, nameCharactersMax).replace(/([a-z0-9])([A-Z])/g, '$1.$2')
+  return normalizeName(spaced.toLowerCase().replace(/[_-]+/g, '.')).split('.')
+}
+
+/** A setting whose name ends with a name that Kafka's clients use. That alone does not mean that it is meant for Kafka. */
+export interface KnownSetting {
+  readonly setting: Setting
+  /** The words before the known name, such as `spring`, `kafka`. */
+  readonly prefix: readonly string[]
+  /** The known name, such as `bootstrap.servers`. */
+  readonly known: string
+  readonly take: SettingHandler
+  readonly kind: 'address' | 'client' | 'registry' | 'without-effect'
+}
+
+/** Other systems that have brokers. */
+const otherBrokers = /^(?:mqtt|amqp|rabbit(?:mq)?|activemq|artemis|jms|celery|redis|pulsar|nats|rocketmq)$/
+
+/**
+ * Looks up a setting; undefined for an unknown one. Spring, environment variables and programs write the same names with hyphens,
+ * underscores and capitals, and with prefixes of their own, so the longest known ending counts. Settings of a schema registry are
+ * never used for the brokers.
+ */
+export function lookUpSetting(setting: Setting): KnownSetting | undefined {
+  if (setting.name.length > nameCharactersMax) return undefined
+  const parts = partsOfName(setting.name)
+  const isOfRegistry = parts.join('.').includes('schema.registry')
+  for (let from = 0; from < parts.length; from++) {
+    const known = parts.slice(from).join('.')
+    const found = { setting, known, prefix: parts.slice(0, parts[from] === 'kafka' ? from + 1 : from) }
+    const take = isOfRegistry || !Object.hasOwn(handlers, known) ? undefined : handlers[known]
+    const takeForRegistry = Object.hasOwn(registrySettings, known) ? registrySettings[known] : undefined
+    if (take === addressSettings['bootstrap.servers'] && take !== undefined)
+      return /^(?:brokers|bootstrap|broker\.list)$/.test(known) &&
+        (otherBrokers.test(parts[from - 1] ?? '') || /^(?:true|false)$/i.test(setting.value))
+        ? undefined
+        : { ...found, take, kind: 'address' }
+    if (take !== undefined) return { ...found, take, kind: 'client' }
+    if (takeForRegistry !== undefined) return { ...found, take: takeForRegistry, kind: 'registry' }
+    if (isWithoutEffect(parts.join('.'), known)) return { ...found, take: () => undefined, kind: 'without-effect' }
+  }
+  return undefined
+}
+
+/** True for a name that is spelled exactly as Java and librdkafka spell it, without a prefix. */
+export const isJavaProperty = (setting: Setting): boolean =>
+  setting.name.includes('.') && lookUpSetting(setting)?.known === setting.name
+
+/** Names a setting in a message. Never includes the value, which may be a secret. */
+export const describeSetting = ({ name, line }: Setting): string => `${name} (line ${line ?? 1})`
