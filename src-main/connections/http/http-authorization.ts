@@ -1,4 +1,3 @@
-import { toFailure } from '../../base/failures.ts'
 import type { HttpAddress } from './http-address.ts'
 import { HttpError } from './http-error.ts'
 import { addSystemTrust } from './http-targets.ts'
@@ -38,7 +37,7 @@ async function obtainToken(oauth: NonNullable<HttpAddress['oauth']>, { clientSec
   const source = tokenSources.get(key) ?? tokenSource(credentials, requestToken)
   if (tokenSources.size >= tokenSourcesMax) tokenSources.clear()
   tokenSources.set(key, source)
-  return await source().catch((error: unknown) => {
-    throw new HttpError('outage', toFailure(error).message, { cause: error })
+  return await source().catch((error: Error) => {
+    throw new HttpError('outage', error.message, { cause: error })
   })
 }

@@ -20,10 +20,10 @@ async function startRealm(configIn: 'system' | 'connection', settings: readonly 
   const bootstrap = `localhost:${ports[0]}`
   const workbench = emptyWorkbench()
   const configFile = configIn === 'system' ? null : kdc.configFile
-  async function test(given: Partial<KerberosSettings> = {}): Promise<string> {
+  async function test(given: Partial<KerberosSettings> = {}, address = bootstrap): Promise<string> {
     const kerberos = { ...defaultKerberosSettings, configFile, ...given }
     const security = { protocol: 'sasl-plaintext', mechanism: 'GSSAPI', kerberos } as const
-    const failed = await failedStep(workbench, { bootstrap: [bootstrap], security })
+    const failed = await failedStep(workbench, { bootstrap: [address], security })
     return `${failed?.step}: ${failed?.detail}`
   }
   return { kdc, cache, keytab, bootstrap, workbench, test }
@@ -68,6 +68,20 @@ describe.each(['system', 'connection'] as const)('with the krb5.conf of the %s, 
 
     kdc.kadmin('cpw', '-randkey', 'zoe')
     expect(await test({ keytab, principal: 'zoe@EXAMPLE.COM' })).toMatch(/^sasl: the KDC rejected zoe@EXAMPLE.COM: /)
+  })
+
+  it('tries the ticket cache before the keytab, and the canonical name after an alias, if the settings say so', async () => {
+    const { kdc, cache, keytab, bootstrap, test } = await startRealm(configIn)
+    const either = { keytab, principal: 'zoe', prefersTicketCache: true }
+    const absent = { ...either, keytab: `${keytab}.old` }
+    expect(await test(absent)).toMatch(/^sasl: there is no valid Kerberos ticket: run kinit zoe/)
+    expect(await test(either)).toMatch(hasTicket)
+    kdc.kinit('zoe', keytab, cache)
+    expect(await test(absent)).toMatch(hasTicket)
+
+    const alias = bootstrap.replace('localhost', '127.0.0.1')
+    expect(await test({}, alias)).toMatch(/does not know the service principal kafka\/127\.0\.0\.1/)
+    expect(await test({ resolvesAliases: true }, alias)).toMatch(hasTicket)
   })
 
   it('reports clock skew', async () => {

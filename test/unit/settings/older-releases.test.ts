@@ -81,3 +81,18 @@ it('stores a connection with newer OAuth settings, and its secret, where older r
   connections.remove(id)
   expect(store.read(`${id}/oauth`)).toBeUndefined()
 })
+
+it.each([
+  { registry: { url: 'https://r', oauth: { tokenUrl: 'https://idp/token', clientId: 'shop' } } },
+  { security: { protocol: 'sasl-tls', mechanism: 'OAUTHBEARER', oauth: { urlencodesHeader: true } } },
+  { security: { protocol: 'sasl-tls', mechanism: 'GSSAPI', kerberos: { prefersTicketCache: true } } },
+  { security: { protocol: 'sasl-tls', mechanism: 'GSSAPI', kerberos: { resolvesAliases: true } } },
+])('stores a login that older releases would change in a format that they cannot read: %j', login => {
+  const { start, folder } = newInstallation()
+  const input = newConnection.parse({ name: 'Staging', bootstrap: ['s:1'], ...login })
+  const { id } = start().connections.add(input, { registryClientSecret: 's3cret' })
+  const stored = readFileSync(join(folder, 'newer-settings.json'), 'utf8')
+  expect(JSON.parse(stored).profiles).toMatchObject([{ id, version: 4 }])
+  expect(stored).not.toContain('s3cret')
+  expect(start().connections.get(id)).toMatchObject({ ...login, secretsKept: { registryClientSecret: true } })
+})

@@ -136,3 +136,41 @@ it('a role is assumed once until its keys expire, and always under the same sess
   await keysOf('named')
   expect(sessions).toEqual(['brokerbench', 'brokerbench', 'zoe'])
 })
+
+it("the default chain has the order of Amazon's library, and a source that fails does not pass the turn", async () => {
+  const sts = createServer(async (request, response) => {
+    const token = new URLSearchParams(await text(request)).get('WebIdentityToken')
+    const keys = `<AccessKeyId>${token}</AccessKeyId><SecretAccessKey>S</SecretAccessKey>`
+    const result = `<AssumeRoleWithWebIdentityResult><Credentials>${keys}</Credentials></AssumeRoleWithWebIdentityResult>`
+    response.setHeader('connection', 'close')
+    response.end(`<AssumeRoleWithWebIdentityResponse>${result}</AssumeRoleWithWebIdentityResponse>`)
+  })
+  await new Promise<void>(resolve => sts.listen(0, '127.0.0.1', resolve))
+  const folder = mkdtempSync(join(tmpdir(), 'brokerbench-aws-'))
+  onTestFinished(() => {
+    sts.close()
+    rmSync(folder, { recursive: true })
+  })
+  const base = {
+    AWS_SHARED_CREDENTIALS_FILE: join(folder, 'credentials'),
+    AWS_CONFIG_FILE: join(folder, 'config'),
+    AWS_ENDPOINT_URL_STS: `http://127.0.0.1:${(sts.address() as AddressInfo).port}`,
+  }
+  const profiles = ['default', 'dev'].map(name => `[${name}]\naws_access_key_id = ${name}\naws_secret_access_key = S\n`)
+  writeFileSync(base.AWS_SHARED_CREDENTIALS_FILE, `${profiles.join('')}[broken]\naws_access_key_id = A\n`)
+  writeFileSync(join(folder, 'token'), 'web')
+  const web = { AWS_PROFILE: 'dev', AWS_WEB_IDENTITY_TOKEN_FILE: join(folder, 'token'), AWS_ROLE_ARN: 'arn:aws:iam::1:role/r' }
+  const all = { ...web, AWS_ACCESS_KEY_ID: 'environment', AWS_SECRET_ACCESS_KEY: 'S' }
+  const findKeyId = async (profile: string | null, variables: object, credentials: AwsCredentials['credentials'] = 'default') =>
+    (await loadAwsKeys({ ...signIn, credentials, profile, region: 'eu-west-1' }, { ...base, ...variables })).accessKeyId
+
+  expect(await findKeyId('dev', all)).toBe('dev')
+  expect(await findKeyId('absent', all)).toBe('environment')
+  expect(await findKeyId(null, all)).toBe('environment')
+  expect(await findKeyId(null, web)).toBe('web')
+  expect(await findKeyId(null, { AWS_PROFILE: 'dev' })).toBe('dev')
+  expect(await findKeyId(null, {})).toBe('default')
+  expect(await findKeyId(null, { ...all, AWS_PROFILE: undefined }, 'profile')).toBe('default')
+  await expect(findKeyId('broken', all)).rejects.toThrow('cannot get keys from the AWS profile broken')
+  await expect(findKeyId(null, { AWS_PROFILE: 'absent' })).rejects.toThrow(/found no AWS keys.*profile absent/)
+})

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { jwtVerify } from 'jose'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type OauthCredentials, securityOptions } from '../../../../src-main/connections/authentication/credentials.ts'
 import { tokenSource } from '../../../../src-main/connections/authentication/token-source.ts'
 import { clientSecurity, mergeSecrets, noSecrets } from '../../../../src-main/connections/connection-secrets.ts'
@@ -243,4 +243,56 @@ it('an outage of the identity provider is bridged by the last token and then ret
   await expect(token()).rejects.toMatchObject({ isTemporary: true, message: expect.stringContaining('returned status 503') })
   provider.respond = () => [401, {}]
   await expect(token()).rejects.not.toHaveProperty('isTemporary')
+})
+
+it.each([
+  [true, 'a%3Ab:p%2B+%7E*%C3%A9'],
+  [false, 'a:b:p+ ~*é'],
+])('sasl.oauthbearer.header.urlencode=%s', async (isOn, basic) => {
+  const { origin, requests } = await startIdentityProvider()
+  const client = ['sasl.oauthbearer.client.id=a:b', 'sasl.oauthbearer.client.secret=p+ ~*é']
+  await tokenFor('kafka', `sasl.oauthbearer.token.endpoint.url=${origin}`, `sasl.oauthbearer.header.urlencode=${isOn}`, ...client)
+  expect(requests).toMatchObject([{ basic }])
+})
+
+describe('with a proxy in the environment', () => {
+  /** The endpoint is on loopback, in a notation that is not exempt from the proxy. */
+  async function startServers(noProxy = '') {
+    const [proxy, endpoint] = await Promise.all([startIdentityProvider(), startIdentityProvider()])
+    vi.stubEnv('http_proxy', proxy.origin)
+    vi.stubEnv('no_proxy', noProxy)
+    vi.stubEnv('NO_PROXY', noProxy)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const url = `${endpoint.origin.replace('127.0.0.1', '[::ffff:7f00:1]')}/token`
+    const countRequests = () => [proxy.requests.length, endpoint.requests.length]
+    return { proxy, url, countRequests, request: () => tokenFor('kafka', strimzi(url, 'oauth.refresh.token="r1"')) }
+  }
+
+  it('a token request goes through it, and directly only if the proxy itself fails', async () => {
+    const { proxy, url, countRequests, request } = await startServers()
+    await request()
+    expect(proxy.requests).toMatchObject([{ path: url, form: { refresh_token: 'r1' } }])
+    proxy.respond = () => [403, { error: 'invalid_grant' }]
+    await expect(request()).rejects.toThrow('403: invalid_grant')
+    expect(countRequests()).toEqual([2, 0])
+    proxy.respond = () => [502, {}]
+    await request()
+    expect(countRequests()).toEqual([3, 1])
+  })
+
+  it('no_proxy bypasses it', async () => {
+    const { countRequests, request } = await startServers('*')
+    await request()
+    expect(countRequests()).toEqual([0, 1])
+  })
+
+  it('a managed identity bypasses it', async () => {
+    const { url, countRequests } = await startServers()
+    await tokenFor(
+      'kafka',
+      'sasl.oauthbearer.metadata.authentication.type=azure_imds',
+      `sasl.oauthbearer.token.endpoint.url=${url}`,
+    )
+    expect(countRequests()).toEqual([0, 1])
+  })
 })

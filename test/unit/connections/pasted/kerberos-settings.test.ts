@@ -17,6 +17,12 @@ const read = (text: string) =>
 describe('Kerberos is selected by', () => {
   it.each<[string, string, object]>([
     ['a login module', `${properties}sasl.jaas.config=${keytabLogin}`, withKeytab],
+    [
+      'a ticket cache before a keytab',
+      `${properties}sasl.jaas.config=${keytabLogin.replace(';', ' useTicketCache=true;')}`,
+      { ...withKeytab, prefersTicketCache: true },
+    ],
+    ['a ticket cache before no keytab', `${properties}sasl.jaas.config=${module} useKeyTab=true useTicketCache=true;`, {}],
     ['only a service name', `${properties}sasl.kerberos.service.name=broker`, { serviceName: 'broker' }],
     ['a JAAS file below the properties', `${properties}\n${jaasFile}`, withKeytab],
     ['a JAAS file with Windows line ends above them', `${jaasFile}${properties}`.replaceAll('\n', '\r\n'), withKeytab],
@@ -94,4 +100,10 @@ it.each([
   [jaasFile, /no security\.protocol that uses them/],
 ])('reports %j', async (text, problem) => {
   expect((await read(text)).problems).toEqual([expect.stringMatching(problem)])
+})
+
+it('client.dns.lookup applies to Kerberos, but does not select it', async () => {
+  const text = 'security.protocol=SASL_PLAINTEXT\nclient.dns.lookup=resolve_canonical_bootstrap_servers_only'
+  expect((await read(text)).security).toEqual({ protocol: 'sasl-plaintext' })
+  expect((await read(`${text}\nsasl.mechanism=GSSAPI`)).security.kerberos).toMatchObject({ resolvesAliases: true })
 })

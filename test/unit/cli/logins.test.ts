@@ -1,0 +1,112 @@
+import { describe, expect, it } from 'vitest'
+import { plainSettingsOf } from '../../../src-main/cli/connection/client-settings.ts'
+import { commandRegistry } from '../../../src-main/cli/connection/command-registry.ts'
+import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
+import { registrySubjects } from '../../../src-main/connections/registry/registry-schemas.ts'
+import { startIdentityProvider } from '../../helpers/identity-provider.ts'
+import { mockRegistry } from '../../helpers/mock-registry.ts'
+
+interface Setup {
+  /** The value of KAFKA_OPTS. */
+  readonly options?: string
+  readonly jaas?: string
+  /** The security settings of the saved connection. */
+  readonly saved?: object
+}
+
+function createIo(config: string, { options, jaas, saved }: Setup = {}) {
+  const profile = { id: 'one', name: 'saved', bootstrap: ['b:1'], readOnly: true, colour: null, security: saved }
+  const files = { 'client.properties': config, 'jaas.conf': jaas, 'newer-settings.json': JSON.stringify({ profiles: [profile] }) }
+  const warnings: string[] = []
+  const io: Pick<CommandIo, 'environment' | 'printError' | 'readFile'> = {
+    environment: name => (name === 'KAFKA_OPTS' ? options : undefined),
+    printError: line => void warnings.push(line),
+    readFile: path => Buffer.from(Object.entries(files).find(([name]) => path.endsWith(name))?.[1] ?? ''),
+  }
+  return { io: io as CommandIo, warnings }
+}
+
+const choice = { bootstrap: 'b:1', configFile: 'client.properties', saved: undefined, writes: false, properties: {} }
+
+async function resolveSasl(config: string, setup: Setup = {}) {
+  const { io } = createIo(`security.protocol=SASL_SSL\n${config}`, setup)
+  return (await plainSettingsOf({ ...choice, saved: setup.saved && 'saved' }, io)).security.sasl
+}
+
+describe('the keys for MSK', () => {
+  const iam = 'sasl.mechanism=AWS_MSK_IAM\n'
+  const bearer = 'sasl.mechanism=OAUTHBEARER\nsasl.login.callback.handler.class=a.IAMOAuthBearerLoginCallbackHandler\n'
+  const saved = { protocol: 'sasl-tls', mechanism: 'AWS_MSK_IAM' }
+  const chain = { credentials: 'default', profile: null }
+  const named = { credentials: 'default', profile: 'dev' }
+  const jaas = 'KafkaClient { a.OAuthBearerLoginModule required awsProfileName="dev"; };'
+
+  it.each<[string, Setup, object]>([
+    [iam, {}, chain],
+    [`${iam}sasl.jaas.config=a.IAMLoginModule required;`, {}, chain],
+    [`${bearer}sasl.jaas.config=a.OAuthBearerLoginModule required;`, {}, chain],
+    [`${bearer}sasl.jaas.config=a.OAuthBearerLoginModule required awsProfileName="dev";`, {}, named],
+    [bearer, { options: '-Djava.security.auth.login.config=/jaas.conf', jaas }, named],
+    [
+      `${iam}sasl.jaas.config=a.IAMLoginModule required awsProfileName="dev" awsAddDefaultProviders="false";`,
+      {},
+      { credentials: 'profile', profile: 'dev' },
+    ],
+    [`${iam}sasl.access.key.id=A\nsasl.secret.access.key=S`, {}, { credentials: 'keys', accessKeyId: 'A' }],
+    [iam, { options: '-Daws.accessKeyId=A -Daws.secretAccessKey=S' }, { credentials: 'keys', accessKeyId: 'A' }],
+    [iam, { saved }, { credentials: 'profile', profile: null }],
+    [iam, { saved: { ...saved, aws: { profile: 'own' } } }, { credentials: 'profile', profile: 'own' }],
+  ])('%j with %j', async (config, setup, expected) => {
+    expect(await resolveSasl(config, setup)).toMatchObject({ mechanism: 'AWS_MSK_IAM', ...expected })
+  })
+})
+
+describe('a local file that becomes a token', () => {
+  const oauth = 'sasl.mechanism=OAUTHBEARER\n'
+  const endpoint = `${oauth}sasl.oauthbearer.token.endpoint.url=https://idp/token\n`
+  const fileUrl = `${oauth}sasl.oauthbearer.token.endpoint.url=file:///run/token`
+
+  it.each([
+    [fileUrl, 'urls=file:///run/token'],
+    [`${oauth}oauth.access.token.location=/run/my, token`, 'files="/run/my, token"'],
+    [`${endpoint}oauth.refresh.token.location=/run/token`, 'files=/run/token'],
+    [`${endpoint}oauth.client.assertion.location=/run/token`, 'files=/run/token'],
+    [`${endpoint}sasl.oauthbearer.assertion.file=/run/token`, 'files=/run/token'],
+    [
+      `${endpoint}sasl.oauthbearer.assertion.private.key.file=/run/key\nsasl.oauthbearer.assertion.template.file=/run/claims`,
+      'files=/run/key,/run/claims',
+    ],
+  ])("needs Kafka's system property, as the error says: %j", async (config, property) => {
+    const options = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.${property}`
+    await expect(resolveSasl(config)).rejects.toThrow(options)
+    await expect(resolveSasl(config, { options: options.replace('/run/', '/other/') })).rejects.toThrow(options)
+    expect(await resolveSasl(config, { options })).toMatchObject({ mechanism: 'OAUTHBEARER' })
+  })
+
+  it('is allowed by the saved connection that names it', async () => {
+    const saved = { protocol: 'sasl-tls', mechanism: 'OAUTHBEARER', oauth: { tokenUrl: 'file:///run/token' } }
+    expect(await resolveSasl('', { saved })).toMatchObject({ tokenUrl: 'file:///run/token' })
+    await expect(resolveSasl(`${fileUrl}-2`, { saved })).rejects.toThrow('these settings read file:///run/token-2')
+  })
+})
+
+it('warns once about each login setting that it cannot honour, and continues', async () => {
+  const { io, warnings } = createIo('ssl.engine.factory.class=a.B\nbearer.auth.credentials.source=CUSTOM\nmy.setting=1')
+  await plainSettingsOf(choice, io)
+  await plainSettingsOf(choice, io)
+  expect(warnings).toEqual([
+    expect.stringMatching(/^WARNING: client\.properties: .*CUSTOM is not supported/),
+    expect.stringContaining('ssl.engine.factory.class is not supported'),
+  ])
+})
+
+it('logs in to the registry that the properties file names, and to no other', async () => {
+  const [provider, own, other] = await Promise.all([startIdentityProvider(), mockRegistry(), mockRegistry()])
+  provider.respond = () => [200, { access_token: 'fresh' }]
+  const { io, warnings } = createIo(`schema.registry.url=${own.url}/
+bearer.auth.issuer.endpoint.url=${provider.origin}\nbearer.auth.client.id=shop\nbearer.auth.client.secret=s3`)
+  const context = { io, given: { 'command-config': 'client.properties' }, route: () => Promise.resolve(undefined) }
+  for (const { url } of [own, other]) await registrySubjects((await commandRegistry(context, url, undefined)) ?? expect.fail())
+  expect([own, other].map(it => it.requests[0]?.headers.authorization)).toEqual(['Bearer fresh', undefined])
+  expect(warnings).toEqual([expect.stringContaining(`are not sent to ${other.url}`)])
+})
