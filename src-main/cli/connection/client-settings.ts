@@ -169,8 +169,17 @@ export async function readProperties(
   { configFile, properties }: Pick<ConnectionChoice, 'configFile' | 'properties'>,
   io: CommandIo,
 ): Promise<PastedConnection | undefined> {
-  const file = configFile === undefined ? '' : decodeText(io.readFile(configFile)).text
+  const file = configFile === undefined ? '' : readConfigFile(configFile, io)
   return await settingsIn([file, ...linesOf(properties)], configFile ?? 'the properties', io)
+}
+
+const getConfigTexts = oncePer((_io: CommandIo) => new Map<string, string>())
+
+/** Both the brokers and the registry need the file, but a pipe, as from `<(…)`, is empty after the first read. */
+function readConfigFile(path: string, io: CommandIo): string {
+  const text = decodeText(io.readFile(path)).text || (getConfigTexts(io).get(path) ?? '')
+  getConfigTexts(io).set(path, text)
+  return text
 }
 
 const defaultAwsChain = { credentials: 'default', profile: null, region: null } as const

@@ -52,7 +52,7 @@ const harmlessOptions =
 
 const isKnownOption = (name: string): boolean =>
   [...handledOptions, harmlessOptions].some(names => names.test(name)) ||
-  Object.hasOwn(oauthSettings, name) ||
+  Object.hasOwn(oauthSettings, name.replaceAll('-', '.')) ||
   isWithoutEffect(name, name)
 
 /** Whether the value is a placeholder that has to be filled in. */

@@ -222,3 +222,22 @@ test('saves the Kerberos settings of a pasted JAAS file', async ({ page }) => {
   await openConnections(page)
   await expect(list(page).getByRole('row').filter({ hasText: other.bootstrap }).last()).toContainText('cannot be read')
 })
+
+test('asks before it reads a token file, and shows the OAuth login of the registry', async ({ page }) => {
+  const dialog = await openDialog(page, false)
+  await dialog.getByLabel('Client settings').fill(`bootstrap.servers=${other.bootstrap}
+security.protocol=SASL_PLAINTEXT
+sasl.mechanism=OAUTHBEARER
+sasl.oauthbearer.token.endpoint.url=file:///no/token
+schema.registry.url=http://${other.bootstrap}
+bearer.auth.issuer.endpoint.url=http://${other.bootstrap}/token
+bearer.auth.client.id=shop
+bearer.auth.client.secret=s3cret`)
+  await dialog.getByRole('button', { name: 'Fill in the fields' }).click()
+  await expect(dialog.getByLabel('Registry client ID')).toHaveValue('shop')
+  await dialog.getByRole('button', { name: 'Test' }).click()
+  await expect(dialog.getByText('Allow reading the file')).toBeVisible()
+  await expectAccessible(page)
+  await dialog.getByLabel('Read file:///no/token on this computer').check()
+  await expect(dialog.getByText('Allow reading the file')).toBeHidden()
+})

@@ -110,3 +110,11 @@ bearer.auth.issuer.endpoint.url=${provider.origin}\nbearer.auth.client.id=shop\n
   expect([own, other].map(it => it.requests[0]?.headers.authorization)).toEqual(['Bearer fresh', undefined])
   expect(warnings).toEqual([expect.stringContaining(`are not sent to ${other.url}`)])
 })
+
+it('gives the brokers their settings after the registry has read them from a pipe', async () => {
+  const chunks = ['security.protocol=SSL']
+  const io = { ...createIo('').io, readFile: () => Buffer.from(chunks.shift() ?? '') }
+  const context = { io, given: { 'command-config': choice.configFile }, route: () => Promise.resolve(undefined) }
+  await commandRegistry(context, 'https://r', undefined)
+  expect((await plainSettingsOf(choice, io)).security).toHaveProperty('tls')
+})
