@@ -85,6 +85,7 @@ export const texts = {
     socksPassword: 'SOCKS password',
     registryPassword: 'registry password',
     registryToken: 'registry token',
+    registryClientSecret: 'registry client secret',
     registryKey: 'registry key',
     registryProxyPassword: 'proxy password',
     connectPassword: 'Connect password',
