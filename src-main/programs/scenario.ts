@@ -70,6 +70,7 @@ function selectShipped({ guarantee }: ScenarioOptions) {
 function parse({ name, text }: ReturnType<typeof textOf>, { file, guarantee, link }: ScenarioOptions): NamedScenario | undefined {
   const { scenario, problems } = readScenario(text, basename(file), guarantee)
   for (const { line, message } of problems) printError(`${name ?? file}:${line}: ${toOneLine(message)}`)
+  for (const { warning } of scenario?.faults ?? []) if (warning !== undefined) printError(`${name ?? file}: warning: ${warning}`)
   return scenario && { name, scenario: { ...scenario, link: link ?? scenario.link } }
 }
 

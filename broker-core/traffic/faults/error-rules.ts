@@ -4,6 +4,7 @@ import type { RequestOf } from '../../kafka/protocol/api.ts'
 import type { produce } from '../../kafka/protocol/messages/00-produce.ts'
 import { batchCompression, batchHeaderBytes, batchProducerId } from '../../kafka/records/batch-header.ts'
 import { acknowledgementErrors } from './api-errors.ts'
+import type { Fault } from './fault.ts'
 import type { Body } from './topic-parts.ts'
 
 // Which requests Kafka can fail with an error, and whether they have taken effect by then.
@@ -171,8 +172,21 @@ const ambiguousErrors: readonly KafkaErrorName[] = [
 
 export const isAlwaysApplied = (api: string, error: string): boolean => alwaysApplied[api]?.some(it => it === error) === true
 
-export const canBeApplied = (api: string, error: string): boolean =>
-  isAlwaysApplied(api, error) || ambiguousErrors.some(it => it === error)
+export interface NormalizedFault {
+  readonly fault: Fault
+  /** Set if Kafka never behaves as the given fault asks. */
+  readonly warning?: string | undefined
+}
+
+/** `applied` is accepted with every error, because released tests rely on it. Where Kafka has an error for that case, it is used. */
+export function normalizeFault(fault: Fault): NormalizedFault {
+  const { api = '', error = '', applied } = fault
+  if (applied !== true || isAlwaysApplied(api, error) || ambiguousErrors.some(it => it === error)) return { fault }
+  const rule = `Kafka never applies a request that fails with ${error}`
+  if (error !== 'NOT_ENOUGH_REPLICAS') return { fault, warning: `${rule}. Remove "applied" to get Kafka's behaviour.` }
+  const substitute = 'NOT_ENOUGH_REPLICAS_AFTER_APPEND'
+  return { fault: { ...fault, error: substitute }, warning: `${rule}, so ${substitute} is injected instead.` }
+}
 
 export const findPrecondition = (api: string, error: string): Precondition | undefined =>
   ({ ...preconditions, ...preconditionsByApi[api] })[error as KafkaErrorName] ?? undefined

@@ -17,7 +17,7 @@ export interface FaultStatus {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
-  /** Set if no known client matched the fault when it was added, until its first hit. */
+  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves as it asks. */
   readonly warning?: string
 }
 
@@ -25,7 +25,7 @@ export interface FaultStatus {
 export interface Faults {
   /** Resolves when the fault is in effect everywhere. Rejects with FaultRefused. */
   add(fault: unknown): Promise<FaultStatus>
-  /** Returns the warning that `add` would give for a valid fault, if any. */
+  /** Returns a warning if no known client matches a valid fault. */
   findWarning(fault: Fault): Promise<string | undefined>
   /** Returns the active and the most recently ended faults, oldest first. */
   list(): FaultStatus[]
@@ -87,7 +87,8 @@ export class FaultList implements Faults {
   }
 
   async add(given: unknown): Promise<FaultStatus> {
-    const entry = this.#createEntry(validateFault(given))
+    const { fault, warning } = validateFault(given)
+    const entry: Entry = { ...this.#createEntry(fault), warning }
     this.#entries.push(entry)
     this.#notify(entry)
     this.#endExpired()
@@ -132,7 +133,7 @@ export class FaultList implements Faults {
     const { fault } = entry.active
     if (!selectsClients(fault)) return
     const activity = await this.#options.activity()
-    entry.warning = explainMismatch(fault, activity)
+    entry.warning = joinWarnings(entry.warning, explainMismatch(fault, activity))
     if (fault.group === undefined) return
     for (const clientId of findGroupClients(activity).get(fault.group) ?? []) addGroupClient(entry.active, clientId)
   }
@@ -195,6 +196,9 @@ export class FaultList implements Faults {
     return warning !== undefined && hits === 0 ? { ...status, warning } : status
   }
 }
+
+export const joinWarnings = (...warnings: readonly (string | undefined)[]): string | undefined =>
+  warnings.filter(it => it !== undefined).join(' ') || undefined
 
 const selectsClients = ({ client, group }: Fault): boolean => client !== undefined || group !== undefined
 

@@ -2,7 +2,7 @@ import { closest, closestName } from '../../kafka/base/closest-name.ts'
 import { operationNames, resourceNames } from '../../kafka/model/acls.ts'
 import { allApis } from '../../kafka/protocol/registry.ts'
 import { apisWithErrors, errorsOfApi } from './api-errors.ts'
-import { canBeApplied } from './error-rules.ts'
+import { type NormalizedFault, normalizeFault } from './error-rules.ts'
 import {
   type Fault,
   type FaultKind,
@@ -95,8 +95,8 @@ const fieldsByKind: Readonly<Record<FaultKind, { readonly needs?: readonly Name[
   deny: { needs: ['user', 'resource'] },
 }
 
-/** Returns a copy without the fields that are undefined, null or false. Throws FaultRefused for an invalid fault. */
-export function validateFault(given: unknown): Fault {
+/** Returns a normalized copy without the fields that are undefined, null or false. Throws FaultRefused for an invalid fault. */
+export function validateFault(given: unknown): NormalizedFault {
   if (typeof given !== 'object' || given === null || Array.isArray(given))
     refuse('a fault is an object, such as { "api": "Produce", "delay": "200ms" }')
   const entries = Object.entries(given).filter(([, value]) => value !== undefined && value !== null && value !== false)
@@ -104,9 +104,9 @@ export function validateFault(given: unknown): Fault {
   const fault: Fault = Object.fromEntries(entries.map(([name, value]) => [name, Array.isArray(value) ? [...value] : value]))
   checkKind(fault)
   if (fault.api !== undefined) checkApi(fault.api, fault)
-  if (fault.error !== undefined) checkError(fault.api ?? '', fault.error, fault.applied === true)
+  if (fault.error !== undefined) checkError(fault.api ?? '', fault.error)
   if (fault.cut !== 'all' && fault.cut?.includes(fault.broker ?? -1)) refuse(`broker ${fault.broker} cannot be cut from itself`)
-  return fault
+  return normalizeFault(fault)
 }
 
 function refuse(message: string, field?: string): never {
@@ -153,7 +153,7 @@ function checkApi(api: string, fault: Fault): void {
     refuse(`a topic cannot be chosen in ${api}, only in ${Object.keys(topicLists).join(', ')}`)
 }
 
-function checkError(api: string, error: string, isApplied: boolean): void {
+function checkError(api: string, error: string): void {
   const errors: readonly string[] = errorsOfApi(api)
   if (errors.length === 0) refuse(`errors cannot be injected into ${api}, only into ${apisWithErrors.join(', ')}`)
   if (!errors.includes(error))
@@ -161,8 +161,6 @@ function checkError(api: string, error: string, isApplied: boolean): void {
       `${api} cannot have the error "${error}".${didYouMean(closestName(error, errors))} It can have ${errors.join(', ')}.`,
       'error',
     )
-  if (isApplied && !canBeApplied(api, error))
-    refuse(`Kafka never applies a request that fails with ${error}: remove "applied"`, 'applied')
 }
 
 /** Throws FaultRefused unless a proxy with these addresses supports the fault. */

@@ -1,6 +1,6 @@
 import { errorsOfApi } from '../../../broker-core/traffic/faults/api-errors.ts'
 import { clientApiNames, validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
-import type { Faults, FaultStatus } from '../../../broker-core/traffic/faults/fault-list.ts'
+import { type Faults, type FaultStatus, joinWarnings } from '../../../broker-core/traffic/faults/fault-list.ts'
 import { describeFault } from '../../../broker-core/traffic/faults/describe-fault.ts'
 import { findPrecondition } from '../../../broker-core/traffic/faults/error-rules.ts'
 import { FaultRefused, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
@@ -45,13 +45,13 @@ export function faultHandlers(findFaults: (connection: string) => Promise<Faults
 const viewOf = (status: FaultStatus): FaultView => ({ ...status, fault: { ...status.fault } })
 
 async function previewFault(given: unknown, faults: Faults | undefined): Promise<FaultPreview> {
-  const fault = validateFault(given)
+  const { fault, warning } = validateFault(given)
   const precondition = findPrecondition(fault.api ?? '', fault.error ?? '')
   return {
     sentence: describeFault(fault),
     lastsMs: faultDurationMs(fault),
     restriction: precondition && `As in Kafka, this error affects only ${precondition.requests}.`,
-    warning: await faults?.findWarning(fault),
+    warning: joinWarnings(warning, await faults?.findWarning(fault)),
   }
 }
 

@@ -199,7 +199,7 @@ function securityHandlers({ requireHost: host, host: known, runExclusively, work
 
 /** If the new fault is rejected, the old one stays active. Both change in one step, so that no client can connect in between. */
 async function replaceSecurityFault({ faults, shape }: ClusterHost, next: Fault | null): Promise<void> {
-  if (next !== null) validateSecurityFault(validateFault(next), shape.security)
+  if (next !== null) validateSecurityFault(validateFault(next).fault, shape.security)
   const old = findSecurityFault(faults)
   await Promise.all([old && faults.remove(old.id), next && faults.add(next)])
 }

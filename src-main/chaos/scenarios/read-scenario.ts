@@ -1,8 +1,9 @@
 import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
 import { topicConfigProblem } from '../../../broker-core/kafka/model/topic-config-checks.ts'
 import { topicConfigs } from '../../../broker-core/kafka/model/topic-configs.ts'
+import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
 import { validateFault } from '../../../broker-core/traffic/faults/validate-fault.ts'
-import { type Fault, faultMaxMs, FaultRefused, kindOf, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
+import { faultMaxMs, FaultRefused, kindOf, faultDurationMs } from '../../../broker-core/traffic/faults/fault.ts'
 import { protocolEvents } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { messageOf } from '../../base/process-end.ts'
 import { topicName } from '../../contract/calls/common.ts'
@@ -248,7 +249,7 @@ function faultOf(entry: Fields, declared: Declared): PlannedFault {
     entry.only(['at', 'application', 'when', ...(trigger ? ['topic'] : []), ...(application === 'start' ? [] : ['for'])])
     return { atMs, untilMs: atMs + entry.timeMs('for', 0), trigger, application }
   }
-  const fault = checkedAt(entry)
+  const { fault, warning } = checkedAt(entry)
   if (fault.topic !== undefined) topicAt(entry, 'topic', declared)
   if (fault.broker !== undefined) entry.whole('broker', 1, declared.brokers)
   if (fault.cut !== 'all' && fault.cut?.some(id => id < 1 || id > declared.brokers) === true)
@@ -256,7 +257,7 @@ function faultOf(entry: Fields, declared: Declared): PlannedFault {
   const kind = kindOf(fault)
   if (declared.brokers === 1 && ['cut', 'follower', 'coordinator'].includes(kind))
     entry.refuse(kind, `"${kind}" needs a cluster with several brokers.`)
-  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault }
+  return { atMs, untilMs: atMs + (fault.for === undefined ? 0 : faultDurationMs(fault)), trigger, fault, warning }
 }
 
 function triggerOf(entry: Fields, declared: Declared): Trigger | undefined {
@@ -268,7 +269,7 @@ function triggerOf(entry: Fields, declared: Declared): Trigger | undefined {
   return { event, topic: isSelective ? topicAt(entry, 'topic', declared) : undefined }
 }
 
-function checkedAt(entry: Fields): Fault {
+function checkedAt(entry: Fields): NormalizedFault {
   const { at: _, when: __, ...given } = entry.values
   try {
     return validateFault(given)

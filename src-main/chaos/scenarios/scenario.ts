@@ -1,4 +1,4 @@
-import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
+import type { NormalizedFault } from '../../../broker-core/traffic/faults/error-rules.ts'
 import type { ProtocolEvent } from '../../../broker-core/traffic/journal/request-hold.ts'
 import { durationText } from '../../contract/text/amounts.ts'
 import { formatCount } from '../../contract/text/numbers.ts'
@@ -72,8 +72,8 @@ export interface Trigger {
 }
 
 export type PlannedFault = { readonly atMs: number; readonly untilMs: number; readonly trigger: Trigger | undefined } & (
-  | { readonly fault: Fault; readonly application?: undefined }
-  | { readonly application: ApplicationFault; readonly fault?: undefined }
+  | (NormalizedFault & { readonly application?: undefined })
+  | { readonly application: ApplicationFault; readonly fault?: undefined; readonly warning?: undefined }
 )
 
 export const recordHarms = ['lost', 'dropped', 'duplicated'] as const

@@ -209,14 +209,15 @@ export interface FaultStatus {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
-  /** Set if no known client matched the fault when it was added, until its first hit. */
+  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves as it asks. */
   readonly warning?: string
 }
 
 export interface ClusterFaults {
   /**
    * Resolves when the fault is active on every broker. Rejects with the reason if it is invalid. If no known client matches, the result
-   * has a `warning`, which is also emitted as a process warning if the fault is removed without a hit.
+   * has a `warning`, which is also emitted as a process warning if the fault is removed without a hit. The warning about
+   * an error that rules out `applied` is emitted at once.
    */
   add(fault: Fault): Promise<FaultStatus>
   /** The active faults and the 50 that ended last, oldest first. */
@@ -317,7 +318,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   return {
     ...addresses,
     faults: {
-      add: async fault => unmatched.track(await call('faults.add', { connection, fault: fault as FaultFields })),
+      add: async fault => unmatched.track(fault, await call('faults.add', { connection, fault: fault as FaultFields })),
       list: async () => [...(await call('faults.list', { connection }))],
       remove: id => call('faults.remove', { connection, id }).then(unmatched.warnOfEnded),
       clear: () => call('faults.clear', { connection }).then(unmatched.warnOfEnded),

@@ -1,8 +1,10 @@
+import { normalizeFault } from '../../../broker-core/traffic/faults/error-rules.ts'
+import type { Fault } from '../../../broker-core/traffic/faults/fault.ts'
 import type { FaultView } from '../../contract/views/faults.ts'
 
 /**
  * Emits a process warning for each fault that matched no client. Tests often add a fault before they start their application, so this
- * waits until the fault is over.
+ * waits until the fault is over. A fault that Kafka could not produce is reported at once.
  */
 export function trackUnmatchedFaults(list: () => Promise<readonly FaultView[]>) {
   const ids = new Set<number>()
@@ -15,9 +17,11 @@ export function trackUnmatchedFaults(list: () => Promise<readonly FaultView[]>) 
         process.emitWarning(`A fault hit no request: ${sentence} ${warning}`, 'BrokerbenchWarning')
   }
   return {
-    track(fault: FaultView): FaultView {
-      if (fault.warning !== undefined) ids.add(fault.id)
-      return fault
+    track(given: Fault, added: FaultView): FaultView {
+      const { warning } = normalizeFault(given)
+      if (warning !== undefined) process.emitWarning(warning, 'BrokerbenchWarning')
+      if (added.warning !== warning) ids.add(added.id)
+      return added
     },
     warnOfEnded: () => warn(({ ended }) => ended !== null),
     warnOfAll: () => warn(() => true),

@@ -62,7 +62,8 @@ export function LiveFaults({
   const isOutdated = on.length > 0 && nowMs - (samples.at(-1)?.atMs ?? 0) > outdatedAfterMs
   // The clients of a proxy may fail while nothing is wrong in the cluster.
   const good = isProxied && on.length > 0 ? texts.clusterIsUntouched : verdict
-  const healthy = on.some(({ warning }) => warning !== undefined) ? texts.unmatched : good
+  const isUnmatched = on.some(({ warning, fault }) => warning !== undefined && (fault['client'] ?? fault['group']) !== undefined)
+  const healthy = isUnmatched ? texts.unmatched : good
   const rest = isGood ? (isOutdated ? texts.waiting : healthy) : verdict
   const ended = faults.filter(fault => !isOn(fault)).sort((a, b) => (b.ended?.atMs ?? 0) - (a.ended?.atMs ?? 0))
   return (

@@ -12,8 +12,9 @@ import {
 } from '../../../src-renderer/features/faults/fault-forms.ts'
 
 const firstFaults = (isLocal: boolean) =>
-  formsFor(isLocal).map(name =>
-    validateFault(draftToFault(faultForms[name], fillDraft(faultForms[name], {}, { broker: '2', group: 'billing' }))),
+  formsFor(isLocal).map(
+    name =>
+      validateFault(draftToFault(faultForms[name], fillDraft(faultForms[name], {}, { broker: '2', group: 'billing' }))).fault,
   )
 
 it('has a form with valid defaults for every kind of fault', () => {

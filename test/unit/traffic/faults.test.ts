@@ -145,6 +145,18 @@ describe('an error fault', () => {
     expect(faults.list()[0]?.hits).toBe(code === 0 ? 0 : 1)
   })
 
+  it.each([
+    ['NOT_ENOUGH_REPLICAS', 20, expect.stringContaining('NOT_ENOUGH_REPLICAS_AFTER_APPEND is injected instead')],
+    ['MESSAGE_TOO_LARGE', 10, expect.stringContaining('Kafka never applies a request that fails with MESSAGE_TOO_LARGE')],
+    ['NOT_LEADER_OR_FOLLOWER', 6, undefined],
+  ])('appends the records and fails if %s is applied, and warns unless Kafka can do that', async (error, code, warning) => {
+    const { faults, ask } = setUp()
+    expect((await faults.add({ api: 'Produce', error, applied: true })).warning).toEqual(warning)
+    const written: number[] = []
+    const { responses } = await ask(produce, 9, twoTopics(-1), broker(9, written))
+    expect([responses[0].partitionResponses[0].errorCode, written.length]).toEqual([code, 1])
+  })
+
   it('keeps the real error of a request that was not appended', async () => {
     const { faults, ask } = setUp()
     await faults.add({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND' })
@@ -246,7 +258,6 @@ it.each([
   [{ api: 'Heartbeat', error: 'NOT_ENOUGH_REPLICAS' }, 'It can have COORDINATOR_LOAD_IN_PROGRESS, '],
   [{ error: 'NOT_ENOUGH_REPLICAS' }, 'also needs "api"'],
   [{ api: 'Heartbeat', topic: 'a', silent: true }, 'a topic cannot be chosen in Heartbeat'],
-  [{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', applied: true }, 'Kafka never applies'],
   [{ delay: 200 }, 'a time with its unit'],
   [{ delay: '1s', for: '2h' }, 'at most "1h"'],
   [{ delay: '1s', lose: 'request' }, 'two faults'],
@@ -266,7 +277,7 @@ it.each([
   ],
   [{ topic: 'orders', lose: 'response', count: 1 }, 'Requests for orders lose their connection after they took effect, once.'],
   [{ broker: 2, disk: 'slow', delay: '50ms' }, 'The disk of broker 2 takes 50 ms for each write.'],
-])('describes %j', (fault, sentence) => expect(describeFault(validateFault(fault))).toBe(sentence))
+])('describes %j', (fault, sentence) => expect(describeFault(validateFault(fault).fault)).toBe(sentence))
 
 it.each([
   [undefined, 'billing', true],

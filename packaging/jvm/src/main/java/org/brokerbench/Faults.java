@@ -18,7 +18,7 @@ public final class Faults {
    * @param sentence what the fault does
    * @param hits the number of affected requests or writes; null for a fault that is a state, such as a pause
    * @param isActive false once the fault has ended
-   * @param warning set if no known client matched the fault when it was added, until its first hit; otherwise null
+   * @param warning set until the first hit if no known client matched, or if Kafka never behaves as the fault asks; otherwise null
    */
   public record Status(long id, String sentence, Long hits, boolean isActive, String warning) {}
 
