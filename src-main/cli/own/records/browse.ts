@@ -24,7 +24,7 @@ export const browse = command({
     const { given, io } = context
     const topic = parseTopic(context)
     const newest = given.newest ?? ((given.from ?? given.offsets) === undefined ? newestDefault : undefined)
-    const selection = { topic, ...parseSelection({ ...given, newest }) }
+    const selection = { topic, ...parseSelection({ ...given, newest }, { newestMin: 0 }) }
     const decoding = selectDecoding(given, commandDecoders(given, io, await namedRegistry(context)), topic)
     const failures = decodeFailures()
     const client = await context.connect({ topics: [topic] })

@@ -42,10 +42,10 @@ export function parseTopic(context: Context, advice = ''): string {
 }
 
 /** Parses everything but the topics. Throws UsageFailure. */
-export function parseSelection(given: Given) {
+export function parseSelection(given: Given, { newestMin = 1 } = {}) {
   const { from, until, offsets, newest = null, partition = [] } = given
   if (offsets !== undefined && from !== undefined) throw new UsageFailure('give --offsets or --from, not both')
-  if (newest !== null && newest < 1) throw new UsageFailure('--newest must be at least 1')
+  if (newest !== null && newest < newestMin) throw new UsageFailure(`--newest must be at least ${newestMin}`)
   const fromMs = parseTimeOption(from)
   const start: RecordSelection['start'] = fromMs === null ? { kind: 'oldest' } : { kind: 'time', timestampMs: fromMs }
   return {
