@@ -44,6 +44,8 @@ const rulesMax = 1_000
 /** The masking option of slices and copies. Omit it to mask nothing. */
 export const masking = z
   .strictObject({
+    /** Set if the rules come from a file of version 1, which joins all fields of the same kind. */
+    version: z.literal(1).optional(),
     /** Masks every key, value field and header value. */
     anonymize: z.boolean().optional(),
     /** Masks every field that looks private. */

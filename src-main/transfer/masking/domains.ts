@@ -1,3 +1,5 @@
+import type { Masking, MaskRule } from '../../contract/masking.ts'
+import type { PseudonymKind } from '../../contract/views/masking.ts'
 import { normalizeName, type FieldNode } from './field-node.ts'
 import type { FieldStats } from './field-stats.ts'
 import { hasIdName, kindOfField, rangeOfField } from './private-fields.ts'
@@ -30,42 +32,79 @@ export class Domains {
   readonly #byName = new Map<string, Domain>()
 
   /** `earlierJoins` are those of an interrupted run, whose pseudonyms this run must match. */
-  constructor(surveys: readonly TopicSurvey[], earlierJoins?: ReadonlyMap<string, string>) {
+  constructor(surveys: readonly TopicSurvey[], masking: Masking, earlierJoins?: ReadonlyMap<string, string>) {
     const repeated = surveys.flatMap(findRepeatedFields)
     maskRepetitions(repeated)
     const fields = surveys.flatMap(it => [...it.tree.root.descendants()]).filter(it => it.isMasked && it.stats.values > 0)
     const { joined, doubtful } = compareFields(fields)
     this.doubtful = doubtful
-    this.joins = earlierJoins ?? nameJoins(fields, [...repeated.filter(pair => pair.every(it => it.isMasked)), ...joined])
-    const members = new Map<string, FieldNode[]>()
-    for (const node of fields) members.set(this.#nameOf(node), [...(members.get(this.#nameOf(node)) ?? []), node])
-    for (const [name, nodes] of members) this.#byName.set(name, this.#create(name, nodes))
+    const found = nameJoins(fields, [...repeated.filter(pair => pair.every(it => it.isMasked)), ...joined])
+    this.joins = earlierJoins ?? (masking.version === 1 ? joinByKind(fields, found, masking.rules) : found)
+    for (const [name, nodes] of groupByDomain(fields, this.joins)) this.#byName.set(name, this.#create(name, nodes))
   }
 
   of(node: FieldNode): Domain {
     if (node.domain !== undefined) return node.domain
-    const name = this.#nameOf(node)
+    const name = findDomainName(node, this.joins)
     node.domain = this.#byName.get(name) ?? this.#create(name, [node])
     this.#byName.set(name, node.domain)
     return node.domain
   }
 
-  #nameOf(node: FieldNode): string {
-    const own = ownDomainName(node)
-    return this.joins.get(own) ?? own
-  }
-
   #create(name: string, nodes: readonly FieldNode[]): Domain {
-    const kinds = new Set(nodes.map(it => it.rule?.kind ?? kindOfField(it.path)))
-    // Keys must not merge, so they never get invented words. A declared domain may be a key in another run.
-    const isKey = name.startsWith('domain ') || /^[^:]+:key/.test(name) || nodes.some(it => isInKey(it) || it.isEntryKey)
-    const kind = kinds.size === 1 && !(isKey && !kinds.has('date')) ? [...kinds][0]! : 'id'
+    const { kind, isKey, range } = describeDomain(name, nodes)
     const isNamed = (it: FieldNode) => it.rule !== undefined && normalizeName(it.rule.field) === normalizeName(it.path)
     const isId = this.joins.has(name) || nodes.some(it => isNamed(it) || isIdentifier(it))
     const isDistinct = isKey || (isId && (kind === 'id' || kind === 'number' || kind === 'phone'))
-    const range = isKey ? undefined : rangeOfField(nodes[0]?.path ?? '')
     return { name, kind, isDistinct, isBounded: nodes.some(it => it.stats.isBounded), range }
   }
+}
+
+type Joins = ReadonlyMap<string, string>
+
+function findDomainName(node: FieldNode, joins: Joins): string {
+  const own = ownDomainName(node)
+  return joins.get(own) ?? own
+}
+
+function groupByDomain(fields: readonly FieldNode[], joins: Joins): Map<string, FieldNode[]> {
+  const members = new Map<string, FieldNode[]>()
+  for (const node of fields) {
+    const name = findDomainName(node, joins)
+    members.set(name, [...(members.get(name) ?? []), node])
+  }
+  return members
+}
+
+function describeDomain(name: string, nodes: readonly FieldNode[]) {
+  const kinds = new Set(nodes.map(it => it.rule?.kind ?? kindOfField(it.path)))
+  // Keys must not merge, so they never get invented words. A declared domain may be a key in another run.
+  const isKey = name.startsWith('domain ') || /^[^:]+:key/.test(name) || nodes.some(it => isInKey(it) || it.isEntryKey)
+  const kind = kinds.size === 1 && !(isKey && !kinds.has('date')) ? [...kinds][0]! : 'id'
+  return { kind, isKey, range: isKey ? undefined : rangeOfField(nodes[0]?.path ?? '') }
+}
+
+/**
+ * A file of version 1 can't declare domains. It promises that equal values of the same kind get equal pseudonyms in every run, so all
+ * fields of a kind share one domain. Its name depends only on the rules: it is the own domain of the first one, or of the first key.
+ */
+function joinByKind(fields: readonly FieldNode[], found: Joins, rules: readonly MaskRule[]): Joins {
+  const getKind = (rule: MaskRule) => rule.as ?? kindOfField(rule.field)
+  const keyRules = rules.filter(it => it.field.startsWith('key'))
+  // Keys are masked like ids. Without keys, whose pseudonyms must fit a partition, numbers are masked like ids too.
+  const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getKind) : ['number', 'phone']
+  const widen = (kind: PseudonymKind) => (kind !== 'date' && idKinds.includes(kind) ? 'id' : kind)
+  const candidates = [...keyRules, ...rules.filter(it => rangeOfField(it.field) === undefined)]
+  const joins = new Map(found)
+  for (const [name, nodes] of groupByDomain(fields, found)) {
+    const { kind, range } = describeDomain(name, nodes)
+    if (range !== undefined || nodes.every(it => it.rule === undefined)) continue
+    const first = candidates.find(rule => widen(getKind(rule)) === widen(kind))
+    const shared = first === undefined ? `kind ${widen(kind)}` : `${first.topic ?? '*'}:${normalizeName(first.field)}`
+    if (!joins.has(shared)) joins.set(shared, shared)
+    for (const node of nodes) joins.set(ownDomainName(node), shared)
+  }
+  return joins
 }
 
 type Pair = readonly [FieldNode, FieldNode]

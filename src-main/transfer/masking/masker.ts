@@ -41,9 +41,10 @@ export class Masker {
   constructor({ masking, secret, surveys, keyedElsewhere = [], earlier }: MaskerOptions) {
     const all = [...surveys, ...keyedElsewhere].sort((left, right) => (left.name < right.name ? -1 : 1))
     for (const survey of all) survey.finish(new Set(earlier?.maps))
-    const domains = new Domains(all, earlier && new Map(earlier.joins))
+    const domains = new Domains(all, masking, earlier && new Map(earlier.joins))
     const keyed = new Map(all.map(survey => [survey, describeKeys(survey, domains)]))
-    const pseudonyms = new Pseudonyms(secret, placementsOf([...keyed.values()]))
+    const fitted = [...keyed].filter(([survey]) => mayFitKeys(masking, survey.name)).map(([, keys]) => keys)
+    const pseudonyms = new Pseudonyms(secret, placementsOf(fitted))
     this.topics = new Map(surveys.map(it => [it.name, new TopicMasker(it, domains, pseudonyms, keyed.get(it)?.hashes ?? [])]))
     this.#masking = masking
     this.#domains = domains
@@ -115,6 +116,15 @@ export class Masker {
         ),
     ]
   }
+}
+
+/**
+ * A key that repeats a masked field is masked too, and fitting it to its partition changes the pseudonyms of that field. With a file of
+ * version 1, that would break the joins with runs that don't know this topic.
+ */
+function mayFitKeys({ version, anonymize, proposed, rules }: Masking, topic: string): boolean {
+  if (version !== 1 || anonymize === true || proposed === true) return true
+  return rules.some(rule => rule.topic === topic || (rule.topic === null && rule.field.startsWith('key')))
 }
 
 /** A visitor that replaces the masked values of a key, and leaves all else. */

@@ -94,7 +94,8 @@ export async function createMasker(source: MaskSource, request: MaskRequest, top
   for (const name of new Set(others.map(it => it.topic as string))) {
     const rules = others.filter(it => it.topic === name)
     try {
-      if (rules.some(rule => 'as' in rule && rule.field.startsWith('key')))
+      // A key without a rule is masked too if it repeats a masked field.
+      if (masking.version === 1 || rules.some(rule => 'as' in rule && rule.field.startsWith('key')))
         keyedElsewhere.push(await surveyTopic(source, name, { masking, scan: scanNewest(source), budget }))
       else await source.client.topic(name, { signal: source.signal })
     } catch (error) {

@@ -35,7 +35,7 @@ export function readMaskingOptions({ given, io }: MaskContext): Masking | undefi
   const anonymize = given.anonymize || file?.anonymize === true
   const proposed = given['mask-proposed'] || file?.proposed === true
   if (anonymize || proposed || rules.length > 0)
-    return { ...(anonymize && { anonymize }), ...(proposed && { proposed }), ...(keep.length > 0 && { keep }), rules }
+    return { ...file, ...(anonymize && { anonymize }), ...(proposed && { proposed }), ...(keep.length > 0 && { keep }), rules }
   if (keep.length > 0) throw new UsageFailure('--keep needs --anonymize: without it, nothing is masked')
   return undefined
 }
@@ -63,6 +63,10 @@ const fileVersion = 2
 const needsVersion = ({ anonymize, proposed, keep, rules }: Masking): boolean =>
   (anonymize ?? proposed ?? keep) !== undefined || rules.some(it => it.domain !== undefined)
 
+/** Rules for a single topic need no shared pseudonyms, because each run finds the joins within that topic. */
+const spansTopics = (rules: readonly MaskRule[]): boolean =>
+  rules.some(({ topic }) => topic === null || topic !== rules[0]?.topic)
+
 function readRulesFile(path: string, io: CommandIo): Masking {
   const { version = 1, ...content } = readJsonObject(io, path) as { readonly version?: unknown }
   if (version !== 1 && version !== fileVersion)
@@ -71,11 +75,13 @@ function readRulesFile(path: string, io: CommandIo): Masking {
   if (data === undefined) throw new CommandFailure(`${path}: ${describeProblem(error)}`)
   if (version === 1 && needsVersion(data))
     throw new CommandFailure(`${path}: anonymize, proposed, keep and domain need "version": ${fileVersion}`)
-  return data
+  if (version !== 1 || !spansTopics(data.rules)) return data
+  io.printError(`Note: ${path} has version 1, so its fields of the same kind share their pseudonyms. Version 2 separates them.`)
+  return { ...data, version }
 }
 
 /** Uses version 1 if possible, so that earlier releases can read the file. */
-export function formatRulesFile(content: Masking): string {
+export function formatRulesFile({ version: _, ...content }: Masking): string {
   const format = (value: unknown) =>
     Array.isArray(value) && value.length > 0
       ? `[\n${value.map(it => `    ${JSON.stringify(it)}`).join(',\n')}\n  ]`
