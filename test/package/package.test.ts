@@ -12,6 +12,8 @@ import { findHttpBreaks } from './releases/http-breaks.ts'
 import { contractInputs, kafkaCommandWords, lostWords, readFlagTables, toolInputs } from './releases/interfaces.ts'
 import { narrowings } from './releases/narrowings.ts'
 import { testFiles } from './releases/on-node.ts'
+import { resultDifferences } from './releases/result-differences.ts'
+import { runResultPrograms } from './releases/result-programs.ts'
 import { storedDataOpens } from './releases/stored-data.ts'
 import { typedProgram } from './typed-program.ts'
 import { installByLinks, userProject } from './user-project.ts'
@@ -136,6 +138,20 @@ describe('what users of a release have written', () => {
         const errors = typeErrors.filter(error => error.startsWith(`scripts/${release.name}/`) && !/TS70(05|34)/.test(error))
         expect(errors).toEqual([])
       })
+  })
+})
+
+describe('the programs of a release', () => {
+  let results: Record<string, unknown>
+  beforeAll(async () => {
+    results = await runResultPrograms(brokerbench)
+  })
+
+  it.for(releases().filter(it => it.results !== undefined))('give the results that they gave on $name', release => {
+    const differences = Object.entries(resultDifferences[release.name] ?? {})
+    const expected = { ...release.results, ...Object.fromEntries(differences.map(([name, { now }]) => [name, now])) }
+    expect(Object.fromEntries(Object.keys(expected).map(name => [name, results[name]]))).toEqual(expected)
+    for (const [name, { now }] of differences) expect(release.results?.[name] ?? now, `${name} must differ`).not.toEqual(now)
   })
 })
 

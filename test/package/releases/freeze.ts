@@ -9,8 +9,9 @@ import { readPythonApi } from '../../python/public-api.ts'
 import { examplesIn, findPageExamples } from '../documentation.ts'
 import { run, runCommand, serve, type Installation } from '../programs.ts'
 import { maskCustomers, openBundle, readBundle, writeBundle, writeRulesOfVersion2 } from './bundle-sample.ts'
-import { readFiles, releasesFolder, type CommandWords, type Frozen } from './frozen.ts'
+import { readFiles, releases, releasesFolder, type CommandWords, type Frozen } from './frozen.ts'
 import { contractInputs, kafkaCommandWords, readFlagTables, toolInputs, type Contract } from './interfaces.ts'
+import { findFaultErrors, runResultPrograms } from './result-programs.ts'
 import { runScenario, type Verdict } from './scenario-sample.ts'
 import { readSecured, writeSecured } from './secured-sample.ts'
 import { readSample, readSnapshot, saveSnapshot, writeSample } from './stored-sample.ts'
@@ -35,6 +36,20 @@ export async function freeze(commit: string, checkout?: string): Promise<string>
     rmSync(work, { recursive: true, force: true })
   }
 }
+
+/** Adds the results of new programs to a frozen release, which must be built in `folder`. Recorded results never change. */
+export async function addResults(name: string, folder: string): Promise<string> {
+  const release = releases().find(it => it.name === name)
+  if (release === undefined) throw new Error(`${name} is not among the folders in ${releasesFolder}`)
+  for (const [part, content] of Object.entries(await describeResults({ folder, node: process.execPath, env: process.env })))
+    writeFileSync(join(release.folder, `${part}.json`), inLines({ ...content, ...(release[part as keyof Frozen] as object) }))
+  return release.folder
+}
+
+const describeResults = async (release: Installation) => ({
+  results: await runResultPrograms(release),
+  'fault-errors': await findFaultErrors(release),
+})
 
 async function exported(commit: string, work: string): Promise<string> {
   await run('git', ['archive', '--prefix=checkout/', '-o', join(work, 'sources.tar'), commit], { cwd: projectFolder })
@@ -72,6 +87,7 @@ async function describe(release: Installation, work: string, target: string): Pr
     ...(await freezeData(release, commands, join(work, 'data'), target)),
     ...('slice' in commands && (await describeBundle(release, commands, target))),
     ...('scenario' in commands && { verdict: await freezeScenarios(release, target) }),
+    ...('faults' in commands && (await describeResults(release))),
     ...('local.closePlain' in contract && { secured: await freezeSecured(release, join(work, 'secured'), target) }),
     ...(existsSync(join(folder, 'packaging', 'python')) && (await describeWheel(folder, work))),
     ...(existsSync(join(folder, 'packaging', 'jvm')) && (await describeJars(folder, version, work))),

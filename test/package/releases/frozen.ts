@@ -51,6 +51,10 @@ export interface Frozen {
   readonly verdict?: { readonly file: string; readonly outcome: string; readonly states: readonly string[] }
   /** The credentials for `secured.tar.gz`, and what it read with them. */
   readonly secured?: { readonly ca: string; readonly passwords: Passwords; readonly contents: object }
+  /** What the programs in `result-programs.ts` returned, by their names. */
+  readonly results?: Readonly<Record<string, unknown>>
+  /** By API: the errors that it injected, with or without `applied`. */
+  readonly 'fault-errors'?: Readonly<Record<string, Readonly<Record<'plain' | 'applied', readonly string[]>>>>
   readonly 'python-api'?: PythonApi['offered']
   readonly 'python-required'?: PythonApi['required']
   /** The examples of its Python guide. */
