@@ -57,7 +57,7 @@ async function produceSample({ installation, cluster }: Context): Promise<void> 
 }
 
 /** Sends one record without retries. Returns the code of its error, or null. */
-async function trySend({ installation, cluster }: Context, topic: string, acks: '1' | 'all'): Promise<unknown> {
+async function trySend({ installation, cluster }: Context, topic: string, acks: 1 | 'all'): Promise<unknown> {
   const settings = { 'bootstrap.servers': cluster.bootstrap, acks, retries: 0, 'enable.idempotence': false }
   const producer = new (loadClient(installation).Producer)(settings)
   try {
@@ -74,7 +74,7 @@ const postFault = (cluster: Cluster, fault: object) => fetch(cluster.faults.url,
 
 /** Returns what a producer sees of a fault, and what the fault does to the topic. */
 const produceWithFault =
-  (effect: library.Fault, { acks = 'all', overHttp = false }: { acks?: '1' | 'all'; overHttp?: boolean } = {}): Program =>
+  (effect: library.Fault, { acks = 'all', overHttp = false }: { acks?: 1 | 'all'; overHttp?: boolean } = {}): Program =>
   async context => {
     const { installation, cluster } = context
     const admin = new (loadClient(installation).Admin)({ 'bootstrap.servers': cluster.bootstrap })
@@ -159,7 +159,7 @@ const programs: Readonly<Record<string, Program>> = {
     { topic: 'orders', field: 'key' },
   ]),
   'fault: NOT_ENOUGH_REPLICAS': produceWithFault({ error: 'NOT_ENOUGH_REPLICAS' }),
-  'fault: NOT_ENOUGH_REPLICAS with acks=1': produceWithFault({ error: 'NOT_ENOUGH_REPLICAS' }, { acks: '1' }),
+  'fault: NOT_ENOUGH_REPLICAS with acks=1': produceWithFault({ error: 'NOT_ENOUGH_REPLICAS' }, { acks: 1 }),
   'fault: NOT_ENOUGH_REPLICAS, applied': produceWithFault({ error: 'NOT_ENOUGH_REPLICAS', applied: true }),
   'fault: INVALID_RECORD, applied, over HTTP': produceWithFault({ error: 'INVALID_RECORD', applied: true }, { overHttp: true }),
   'fault: REQUEST_TIMED_OUT': produceWithFault({ error: 'REQUEST_TIMED_OUT' }),

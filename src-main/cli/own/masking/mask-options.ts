@@ -81,7 +81,8 @@ function readRulesFile(path: string, io: CommandIo): Masking {
 }
 
 /** Uses version 1 if possible, so that earlier releases can read the file. */
-export function formatRulesFile({ version: _, ...content }: Masking): string {
+export function formatRulesFile(options: Masking): string {
+  const { version: _, ...content } = options
   const format = (value: unknown) =>
     Array.isArray(value) && value.length > 0
       ? `[\n${value.map(it => `    ${JSON.stringify(it)}`).join(',\n')}\n  ]`
