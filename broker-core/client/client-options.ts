@@ -4,6 +4,7 @@ import { type ClusterId, type ClusterPin, memoryPin } from '../kafka/wire/cluste
 import type { SaslCredentials } from '../kafka/wire/sasl-client.ts'
 import type { Logger } from './warnings.ts'
 import { type Backoff, backoffDefault } from './retry.ts'
+import { allowWrites, type WriteGuard } from './write-guard.ts'
 
 /** What the client needs from its environment. */
 export type ClientEnv = Pick<Env, 'clock' | 'timers' | 'random' | 'network' | 'compression' | 'crc32c' | 'digest'> & {
@@ -52,6 +53,8 @@ export interface ClientOptions {
   readonly logger?: Logger | null
   /** The cluster that the client has to stay on. Default: the cluster of the first bootstrap address that answers. */
   readonly pin?: ClusterPin | undefined
+  /** Sees every request that would change the cluster, and may reject it. Default: all are allowed. */
+  readonly writeGuard?: WriteGuard
 }
 
 export type ClientSettings = Required<Omit<ClientOptions, 'tls' | 'sasl' | 'bootstrap' | 'pin'>> & {
@@ -79,6 +82,7 @@ export function clientSettings(options: ClientOptions): ClientSettings {
     backoff: options.backoff ?? backoffDefault,
     logger: options.logger ?? null,
     pin: options.pin ?? memoryPin('If this is intended, create a new client.'),
+    writeGuard: options.writeGuard ?? allowWrites,
   }
 }
 

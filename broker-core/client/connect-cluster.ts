@@ -2,6 +2,7 @@ import { type Endpoint, isSameEndpoint } from '../kafka/env/network.ts'
 import { type Api, oldestRequestVersion } from '../kafka/protocol/api.ts'
 import { metadata } from '../kafka/protocol/messages/03-metadata.ts'
 import { findCoordinator } from '../kafka/protocol/messages/10-find-coordinator.ts'
+import { isReadRequest } from '../kafka/protocol/read-requests.ts'
 import type { OutboundConnection } from '../kafka/wire/outbound-connection.ts'
 import { orCancelled } from './cancel.ts'
 import { type ErrorContext, KafkaClientError } from './client-error.ts'
@@ -17,6 +18,7 @@ import { retrying } from './retry.ts'
 import { Router } from './router.ts'
 import { unsupportedApi } from './unsupported-api.ts'
 import { type Warn, warnings } from './warnings.ts'
+import { findResponseError, listResources } from './write-guard.ts'
 
 /** Returns the highest version within the limits that client and broker share. Throws UNSUPPORTED_VERSION. */
 function requestVersion(
@@ -191,6 +193,7 @@ class Client implements KafkaClient {
       this.#prepare(api, body, endpoint, contextOf(destination), options),
     )
     call.connection.send(api, call.version, call.request)
+    call.endWrite?.(undefined)
   }
 
   async #request<Req, Res>(
@@ -200,17 +203,20 @@ class Client implements KafkaClient {
     about: ErrorContext,
     options: SendOptions,
   ): Promise<Res> {
-    const { connection, version, request, context } = await this.#prepare(api, body, endpoint, about, options)
+    const { connection, version, request, context, endWrite } = await this.#prepare(api, body, endpoint, about, options)
     const timeoutMs = options.timeoutMs ?? this.settings.requestTimeoutMs
     try {
       const response = (await connection.call(api, version, request, { timeoutMs })) as Res
       this.#pool.answered(endpoint, options.connectionName ?? sharedConnection, throttleTimeOf(response))
+      endWrite?.(findResponseError(response))
       return response
     } catch (error) {
+      endWrite?.({ message: 'no response: the change may have been made', kafkaError: null })
       throw this.#isClosed ? new KafkaClientError('CLOSED') : asClientError(error, context)
     }
   }
 
+  /** Every request passes through here, so none can bypass the write guard. */
   async #prepare<Req>(
     api: Api<Req, unknown>,
     body: RequestBody<Req>,
@@ -223,7 +229,10 @@ class Client implements KafkaClient {
     const version = requestVersion(connection, api, options, context)
     // Requests are plain objects, so a function can only be one that creates the request.
     const request = typeof body === 'function' ? (body as (version: number) => Req)(version) : body
-    return { connection, version, context, request: request as Parameters<OutboundConnection['call']>[2] }
+    const endWrite = isReadRequest(api, request)
+      ? undefined
+      : this.settings.writeGuard.admit({ operation: api.name, listResources: () => listResources(request) })
+    return { connection, version, context, endWrite, request: request as Parameters<OutboundConnection['call']>[2] }
   }
 
   async #connection(endpoint: Endpoint, connectionName: string, context: ErrorContext): Promise<OutboundConnection> {

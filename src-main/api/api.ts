@@ -1,4 +1,3 @@
-import { join } from 'node:path'
 import type { AnyHandler, Write } from '../base/calls/dispatcher.ts'
 import { type Dispatcher, type Handlers, type HandlersOf, lazyDispatcher } from '../base/calls/handlers.ts'
 import { refused } from '../base/failures.ts'
@@ -139,14 +138,21 @@ function withHook(handler: AnyHandler, hook: Hook | undefined): AnyHandler {
   }
 }
 
-/** Rejects a write to a read-only connection, and adds the others to the audit log. The local cluster is always writable. */
+/**
+ * Gives an operation one audit entry for all its requests. On a read-only connection, it is rejected before it starts; the clients'
+ * guard would reject its first write in any case.
+ */
 async function guardWrite(context: ApiContext, write: Write, hook: Hook | undefined) {
-  const { auditHandler, isAudited } = await import('./audit/audit-handler.ts')
+  const { auditHandler, isAudited } = await import('./audit-handler.ts')
   const log = isAudited(write) ? await context.auditLog() : undefined
-  const connectionName =
-    write.connection === 'local' ? 'Local' : (await context.workbench()).connections.writable(write.connection).name
+  const workbench = write.connection === 'local' ? undefined : await context.workbench()
+  const connectionName = workbench?.connections.writable(write.connection).name ?? 'Local'
+  const beginOperation = () => workbench?.writeGuards.beginOperation(write.connection) ?? (() => undefined)
   return (handler: AnyHandler) =>
-    withHook(log === undefined ? handler : auditHandler(handler, write, { log, connectionName, nowMs: Date.now }), hook)
+    withHook(
+      log === undefined ? handler : auditHandler(handler, write, { log, connectionName, nowMs: Date.now, beginOperation }),
+      hook,
+    )
 }
 
 function createApiContext(options: ApiOptions): ApiContext {
@@ -157,8 +163,8 @@ function createApiContext(options: ApiOptions): ApiContext {
     reportProblem: problem => options.notices.add('warning', 'Settings', problem),
     workbench: once(async () => (await import('./workbench.ts')).openWorkbench(context)),
     auditLog: once(async () => {
-      const { openAuditLog } = await import('./audit/audit-log.ts')
-      return openAuditLog(join(options.dataDirectory, 'audit.jsonl'), context.reportProblem)
+      const { openAuditLog } = await import('../connections/audit-log.ts')
+      return openAuditLog(options.dataDirectory, context.reportProblem)
     }),
     requireHost() {
       if (options.host !== undefined) return options.host

@@ -6,7 +6,8 @@ import type { AppInfo, ConnectionView } from '../contract/views/app.ts'
 import type { ClusterHost } from '../local-cluster/cluster-host.ts'
 import { readJsonFile, writeJsonFile } from '../settings/json-file.ts'
 import type { SecretStore } from '../settings/secret-store.ts'
-import type { AuditLog } from './audit/audit-log.ts'
+import type { AuditLog } from '../connections/audit-log.ts'
+import { createWriteGuards } from './write-guards.ts'
 import { localConnection, openConnections, openedConnection, type Connections } from '../connections/connections.ts'
 import type { OpenTarget } from '../connections/open-target.ts'
 import { createReplicationThrottles, type ThrottledResources, type ThrottleStore } from '../admin/topics/replication-throttles.ts'
@@ -94,7 +95,7 @@ export function openWorkbench(context: ApiContext): Workbench {
   const { connections, tunnels, clusters } = clients
   const { timelines, monitors } = watchClusters(context, clients)
   const memory = openThrottleStore(join(dataDirectory, 'replication-throttles.json'), reportProblem)
-  const throttles = createReplicationThrottles({ client: clusters.writableClient, memory })
+  const throttles = createReplicationThrottles({ client: clusters.client, memory })
   const closers: (() => unknown)[] = []
   let isClosed = false
   if (host !== undefined) monitors.of(localConnection)
@@ -184,7 +185,7 @@ export function historyName({ id, kind, name, bootstrap }: Pick<ConnectionView, 
 }
 
 /** Opens the settings, the connections in them and their clients. All three pick up changes that other running instances save. */
-function openClients(options: ApiOptions, reportProblem: (problem: string) => void) {
+function openClients(options: ApiContext, reportProblem: (problem: string) => void) {
   const { host: cluster, dataDirectory, open: opened } = options
   const settings = openSettings(join(dataDirectory, 'settings.json'), reportProblem, appName(opened))
   const local = { localBootstrap: cluster?.bootstrap, localRegistry: options.registryUrl }
@@ -193,7 +194,8 @@ function openClients(options: ApiOptions, reportProblem: (problem: string) => vo
   const tunnels = connectionTunnels(connections)
   const stored = openClusterIds(dataDirectory, reportProblem)
   const pins = connectionPins({ connections, stored, localClusterId: () => cluster?.shape.clusterId })
-  const clusters = openClusters(connections, clientEnvs(opened, tunnels), securityOf, pins)
+  const writeGuards = createWriteGuards(connections, { add: entry => void options.auditLog().then(log => log.add(entry)) })
+  const clusters = openClusters(connections, clientEnvs(opened, tunnels), securityOf, pins, writeGuards.get)
   clusters.onClosed(tunnels.refresh)
   const stopFollowingSettings = settings.follow(() => {
     for (const id of connections.refresh()) void clusters.forget(id)
@@ -204,7 +206,7 @@ function openClients(options: ApiOptions, reportProblem: (problem: string) => vo
     stopFollowingIds()
   }
   const decoders = openDecoderFiles(join(dataDirectory, decoderFilesName), reportProblem)
-  return { settings, decoders, connections, securityOf, tunnels, pins, clusters, stopFollowing }
+  return { settings, decoders, connections, securityOf, tunnels, pins, writeGuards, clusters, stopFollowing }
 }
 
 /** A log directory is read through a simulated network. Throws LogDirectoryError. */

@@ -6,6 +6,7 @@ import { maskingSecretFile } from '../settings/masking-secret.ts'
 import type { Settings } from '../settings/settings.ts'
 import type { Clusters } from '../connections/clusters.ts'
 import { localConnection, openedConnection } from '../connections/connections.ts'
+import type { HttpAddress } from '../connections/http/http-address.ts'
 import { glueAddress } from '../connections/registry/glue.ts'
 import { registryAddress } from '../connections/registry/registry-settings.ts'
 import type { RecordSource } from './workers/messages.ts'
@@ -97,7 +98,8 @@ function recordSources(parts: Workbench, folder: SchemaFolder): (connection: str
     route: parts.tunnels.of(connection),
     directory: connection === openedConnection && opened?.kind === 'directory' ? opened.path : null,
     localData: connection === localConnection ? (cluster?.shape.dataDirectory ?? null) : null,
-    registry: findRegistryAddress(parts, connection),
+    isWritable: parts.writeGuards.mayWorkersWrite(connection),
+    registry: findPlainRegistryAddress(parts, connection),
     glue: glueOf(connection),
     schemaFolder: settings.preferences().schemaFolder,
     maskingSecretFile: maskingSecretFile(parts.dataDirectory),
@@ -109,7 +111,12 @@ function recordSources(parts: Workbench, folder: SchemaFolder): (connection: str
 }
 
 /** Returns null if the connection has no schema registry. Throws NOT_FOUND. */
-export function findRegistryAddress({ connections, tunnels, host }: Workbench, id: string) {
+export function findRegistryAddress(workbench: Workbench, id: string): HttpAddress | null {
+  const address = findPlainRegistryAddress(workbench, id)
+  return address && { ...address, writeGuard: workbench.writeGuards.get(id) }
+}
+
+function findPlainRegistryAddress({ connections, tunnels, host }: Workbench, id: string): HttpAddress | null {
   const { registry, security } = connections.get(id)
   const address = registryAddress(registry, security, connections.secrets(id), tunnels.of(id))
   // The local registry requires credentials while the plain listener is closed, and ignores them otherwise.

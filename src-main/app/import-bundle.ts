@@ -1,3 +1,4 @@
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { nodeEnv } from '../../broker-core/kafka/env/node/node-env.ts'
 import { toFailure } from '../base/failures.ts'
@@ -59,7 +60,7 @@ async function withTarget<T>(
   const sasl = localSaslCredentials(host.shape.security)
   const client = createClient({ bootstrap: host.bootstrap, clientId: 'brokerbench', ...(sasl && { sasl }) }, env)
   const login = { username: sasl?.username ?? null, password: sasl?.password ?? null }
-  const registry = registryUrl === undefined ? undefined : registryClient({ url: registryUrl, ...login })
+  const registry = registryUrl === undefined ? undefined : registryClient({ url: registryUrl, ...login, writeGuard: allowWrites })
   return await use({ host, client, registry }).finally(() => client.close())
 }
 

@@ -21,6 +21,7 @@ const codes: Readonly<Partial<Record<ClientErrorCode, Failure['code']>>> = {
   INCONSISTENT_CLUSTER_ID: 'UNREACHABLE',
   CLOSED: 'UNREACHABLE',
   OVERLOADED: 'REFUSED',
+  READ_ONLY: 'READ_ONLY',
   CANCELLED: 'CANCELLED',
   UNKNOWN_TOPIC_OR_PARTITION: 'NOT_FOUND',
   UNKNOWN_TOPIC_ID: 'NOT_FOUND',
@@ -53,6 +54,7 @@ const clientOnlyCodes: ReadonlySet<ClientErrorCode> = new Set([
   'NOT_KAFKA',
   'CLOSED',
   'OVERLOADED',
+  'READ_ONLY',
   'CANCELLED',
 ])
 

@@ -1,12 +1,13 @@
 import { KafkaClientError } from '../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import { allowWrites, type WriteGuard } from '../../broker-core/client/write-guard.ts'
 import type { ClusterPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import { FailureError } from '../contract/failure.ts'
 import { closest } from '../../broker-core/kafka/base/closest-name.ts'
 import { type Command, type CommandContext, sharedOptions } from './shell/command.ts'
 import { commands } from './commands.ts'
 import { type CommandTunnels, commandTunnels } from './connection/command-tunnels.ts'
-import { connect } from './connection/connect.ts'
+import { type ConnectionChoice, connect } from './connection/connect.ts'
 import { CommandFailure, UsageFailure, permissionNotes } from './shell/failure.ts'
 import { type CommandIo, OutputClosed } from './shell/io.ts'
 import { type Options, parseArguments } from './shell/options.ts'
@@ -55,32 +56,56 @@ async function runLoaded(name: string, command: Command, words: readonly string[
   const parsed = parseArguments(parsesArguments ? words : [], options, { ...removedOptions, ...command.removedOptions })
   const { given } = parsed
   const pins = new Map<string, ClusterPin>()
+  const guards = createCommandGuards(io)
   const context: CommandContext<Options> = {
     ...parsed,
     words,
     io,
     route: (saved = given.connection) => tunnels.of(saved),
-    async connect(choice = {}) {
-      const client = await connect(
-        {
-          bootstrap: given['bootstrap-server'],
-          configFile: given['command-config'],
-          saved: given.connection,
-          clientId: `brokerbench-${name}`,
-          topics: [],
-          writes: false,
-          properties: {},
-          tunnels,
-          pins,
-          ...choice,
-        },
-        io,
-      )
+    loadWriteGuard: guards.load,
+    async connect(overrides = {}) {
+      const choice: ConnectionChoice = {
+        bootstrap: given['bootstrap-server'],
+        configFile: given['command-config'],
+        saved: given.connection,
+        clientId: `brokerbench-${name}`,
+        topics: [],
+        properties: {},
+        tunnels,
+        pins,
+        ...overrides,
+      }
+      const client = await connect(choice, await guards.load(choice.saved), io)
       clients.push(client)
       return client
     },
   }
-  return (await command.run(context)) ?? 0
+  const running = command.run(context)
+  // Like Kafka's tools, many commands print a failed write and carry on, or exit with 0. A rejected write always ends them.
+  return (await (command.isServer === true ? running : Promise.race([guards.rejected, running]))) ?? 0
+}
+
+/** The write guards of a command's connections. `rejected` fails as soon as one of them has rejected a write. */
+function createCommandGuards(io: CommandIo) {
+  let reject: (error: unknown) => void = () => undefined
+  const rejected = new Promise<never>((_, fail) => (reject = fail))
+  rejected.catch(() => undefined)
+  async function load(saved: string | undefined): Promise<WriteGuard> {
+    if (saved === undefined) return allowWrites
+    const guard = (await import('./connection/saved-guard.ts')).createSavedGuard(saved, io)
+    return {
+      ...guard,
+      admit(write) {
+        try {
+          return guard.admit(write)
+        } catch (error) {
+          reject(error)
+          throw error
+        }
+      },
+    }
+  }
+  return { load, rejected }
 }
 
 const removedOptions = {

@@ -1,6 +1,7 @@
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { ClientEnv } from '../../broker-core/client/client-options.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
+import type { WriteGuard } from '../../broker-core/client/write-guard.ts'
 import type { ClusterId } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import { closeQuietly } from '../base/async.ts'
 import type { ConnectionPins } from './connection-pins.ts'
@@ -13,16 +14,14 @@ type CloseListener = (connection: string, replaced: ClusterReplaced | undefined)
 
 /** One Kafka client per connection, created on the first request and then cached. */
 export interface Clusters {
-  /** The client for reading. Throws NOT_FOUND. */
+  /** Throws NOT_FOUND. */
   client(connection: string): KafkaClient
-  /** The client for changes to the cluster. Also throws READ_ONLY. */
-  writableClient(connection: string): KafkaClient
   /**
    * A signal for work that keeps changing the cluster. It aborts when the connection is removed or becomes read-only. Also throws
    * READ_ONLY.
    */
   whileWritable(connection: string): AbortSignal
-  /** A separate client with its own client id, for reading and writing. The caller has to close it. Also throws READ_ONLY. */
+  /** A separate client with its own client id. The caller has to close it. */
   ownClient(connection: string, clientId: string): KafkaClient
   /** Whether any of these clients has used this client id. */
   isOwnClientId(clientId: string): boolean
@@ -65,6 +64,7 @@ export function openClusters(
   envOf: (connection: string) => ClientEnv,
   securityOf: (connection: string) => ClientSecurity,
   pins: ConnectionPins,
+  getWriteGuard: (connection: string) => WriteGuard,
 ): Clusters {
   const clients = new Map<string, KafkaClient>()
   const clientIds = new Set<string>()
@@ -81,7 +81,7 @@ export function openClusters(
     const { kind, bootstrap } = connections.get(id)
     // Errors in a log directory are permanent, so there is no point in retrying.
     const retries = kind !== 'directory'
-    const options = { bootstrap: bootstrap.join(','), clientId, retries, pin: pins.of(id) }
+    const options = { bootstrap: bootstrap.join(','), clientId, retries, pin: pins.of(id), writeGuard: getWriteGuard(id) }
     const security = () => securityOptions(securityOf(id))
     clientIds.add(clientId)
     // Clients of the local cluster survive when its plain listener starts or stops requiring SASL: only their credentials change.
@@ -99,15 +99,8 @@ export function openClusters(
       connections.get(id)
       return clientOf(id)
     },
-    writableClient(id) {
-      connections.writable(id)
-      return clientOf(id)
-    },
     whileWritable: connections.whileWritable,
-    ownClient(id, clientId) {
-      connections.writable(id)
-      return newClient(id, clientId)
-    },
+    ownClient: newClient,
     isOwnClientId: clientId => clientIds.has(clientId),
     onClosed: listener => void listeners.add(listener),
     replace: closeClient,

@@ -44,7 +44,7 @@ try {
 
 async function targetOf(options: ProxyCommandOptions): Promise<ProxyTarget> {
   const { to, connection: saved, configFile, mappings, port } = options
-  const { bootstrap, security } = await plainSettingsOf({ bootstrap: to, saved, configFile, writes: false, properties: {} }, io)
+  const { bootstrap, security } = await plainSettingsOf({ bootstrap: to, saved, configFile, properties: {} }, io)
   if (bootstrap === undefined) throw new UsageFailure(`${configFile} has no bootstrap.servers: add --to HOST:PORT`)
   const own = await tunnels.of(saved)
   const route = { relay: own?.relay ?? null, mappings: [...mappings, ...(own?.mappings ?? [])] }

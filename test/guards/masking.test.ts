@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import avro from 'avsc'
 import protobuf from 'protobufjs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../broker-core/client/kafka-client.ts'
@@ -92,7 +93,7 @@ beforeAll(async () => {
     topics.map(name => ({ name, partitions: partitionsOf(name) })),
   )
   for (const [topic, encode] of Object.entries(formats)) await fill(topic, encode)
-  const registry = registryClient({ url: source.registryUrl ?? '', username: null, password: null })
+  const registry = registryClient({ url: source.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
   const schemas = {
     avro: ['AVRO', JSON.stringify(avroSchema)],
     protobuf: ['PROTOBUF', protoSchema],

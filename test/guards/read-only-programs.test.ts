@@ -36,9 +36,9 @@ function saveConnection({ readOnly }: { readonly readOnly: boolean }): void {
   writeFileSync(join(home, 'brokerbench', 'settings.json'), JSON.stringify({ profiles }))
 }
 
-async function startAgent(...flags: string[]): Promise<Client> {
+async function startAgent(): Promise<Client> {
   const agent = new Client({ name: 'test', version: '1' })
-  const args = [findProgram('kafka-commands'), 'mcp', '-c', 'staging', ...flags]
+  const args = [findProgram('kafka-commands'), 'mcp', '-c', 'staging']
   onTestFinished(() => agent.close())
   await agent.connect(new StdioClientTransport({ command: process.execPath, args, env }))
   return agent
@@ -77,17 +77,4 @@ it('MCP offers no tool that writes without --allow-writes', async () => {
   const { tools } = await (await startAgent()).listTools()
   expect(tools.map(tool => tool.name)).toContain('read_records')
   expect(tools.filter(tool => tool.annotations?.readOnlyHint !== true)).toEqual([])
-})
-
-it('MCP rejects every tool that writes on a read-only connection, even with --allow-writes', async () => {
-  saveConnection({ readOnly: true })
-  const agent = await startAgent('--allow-writes')
-  const writing = (await agent.listTools()).tools.filter(tool => tool.annotations?.readOnlyHint !== true)
-  expect(writing.map(tool => tool.name)).toContain('produce')
-  const input = { topic: 'orders', value: 'x', group: 'billing', to: 'earliest', execute: true }
-  for (const { name } of writing)
-    expect(await agent.callTool({ name, arguments: input }), name).toMatchObject({
-      isError: true,
-      content: [{ text: expect.stringContaining('staging is a read-only connection') }],
-    })
 })

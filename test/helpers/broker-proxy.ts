@@ -41,6 +41,8 @@ export interface ProxyOptions {
   readonly accepts?: (message: string) => boolean
   /** Requests whose connection is closed without a response, as some Kafka-compatible services do. */
   readonly hangsUpOn?: (request: SeenRequest & { readonly version: number; readonly bytes: number }) => boolean
+  /** Receives every request, without its size prefix. */
+  readonly onRequest?: (frame: Uint8Array) => void
   /** Replacements for the broker's responses, by API name. */
   readonly rewrites?: Readonly<Record<string, (response: never) => unknown>>
 }
@@ -78,6 +80,7 @@ export async function openBrokerProxy(options: ProxyOptions): Promise<BrokerProx
       frames.push(bytes, frame => {
         const header = headerOf(frame)
         seen.push(header)
+        options.onRequest?.(frame)
         if (options.hangsUpOn?.({ ...header, bytes: frame.length }) === true) {
           client.resetAndDestroy()
           return

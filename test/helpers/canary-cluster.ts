@@ -1,5 +1,6 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { createTopics } from '../../broker-core/client/admin/topics.ts'
 import { createClient } from '../../broker-core/client/connect-cluster.ts'
 import { KafkaProducer } from '../../broker-core/client/producer/producer.ts'
@@ -43,7 +44,7 @@ export async function startCanaryCluster(recordsPerTopic: number) {
     await Promise.all(records.map(send))
     await producer.close()
   }
-  const registry = registryClient({ url: registryUrl, username: null, password: null })
+  const registry = registryClient({ url: registryUrl, username: null, password: null, writeGuard: allowWrites })
   for (const { topic, type: schemaType, schema } of canarySchemas)
     await registry.request(`/subjects/${topic}-value/versions`, { method: 'POST', body: { schemaType, schema } })
   const canaries = new Canaries(46)

@@ -18,7 +18,7 @@ const acl = '--allow-principal User:anna --operation Read --topic TOUR'
 const anything = /(?:)/
 
 /** Every command that works on another cluster. Later steps use what earlier ones have created. */
-const steps = {
+export const tourSteps = {
   'create topic': ['topics --create --topic TOUR --config retention.ms=86400000', /Created topic/],
   produce: [`console-producer --topic TOUR ${keyed}`, anything, records],
   'describe topic': ['topics --describe --topic TOUR', /PartitionCount: 1\s+ReplicationFactor: 1.*retention.ms=86400000/],
@@ -95,16 +95,20 @@ const steps = {
   'delete topic': ['topics --delete --topic TOUR-copy', anything],
 } as const satisfies Readonly<Record<string, Step>>
 
+export function writeTourFiles(directory: string, topic: string): void {
+  const partition = { topic, partition: 0 }
+  writeFileSync(join(directory, 'delete.json'), JSON.stringify({ version: 1, partitions: [{ ...partition, offset: 1 }] }))
+  writeFileSync(join(directory, 'reassign.json'), JSON.stringify({ version: 1, partitions: [{ ...partition, replicas: [1] }] }))
+}
+
 /**
  * Runs the steps on a cluster, and returns those that did not work: with the API and the release that the command asked for, as
  * `ListOffsets 7, 3.0`, with the requirement that it named in other words, or else with its whole output.
  */
 export async function runCommandTour(bootstrap: string, directory: string, name = 'tour'): Promise<Record<string, string>> {
-  const partition = { topic: name, partition: 0 }
-  writeFileSync(join(directory, 'delete.json'), JSON.stringify({ version: 1, partitions: [{ ...partition, offset: 1 }] }))
-  writeFileSync(join(directory, 'reassign.json'), JSON.stringify({ version: 1, partitions: [{ ...partition, replicas: [1] }] }))
+  writeTourFiles(directory, name)
   const failures: Record<string, string> = {}
-  for (const [step, [line, output, input]] of Object.entries<Step>(steps)) {
+  for (const [step, [line, output, input]] of Object.entries<Step>(tourSteps)) {
     const [command = '', ...words] = line.split(' ').map(word => word.replaceAll('TOUR', name).replace('DIR', directory))
     const { status, stdout, stderr } = await runOurs([command, '--bootstrap-server', bootstrap, ...words], input)
     const text = stdout + stderr

@@ -1,6 +1,7 @@
 import { linkSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { alterConfigs, describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
 import { committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
 import { listGroups } from '../../broker-core/client/admin/groups.ts'
@@ -34,7 +35,7 @@ beforeAll(async () => {
   local = await openLocalWorkbench(join(folder, 'data'), { brokers: 3, port: 0, hasRegistry: true, overrides })
   await local.start()
   client = createClient({ bootstrap: local.host.bootstrap, clientId: 'test' }, nodeEnv())
-  registry = registryClient({ url: local.registryUrl ?? '', username: null, password: null })
+  registry = registryClient({ url: local.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
   await vi.waitFor(() => registry.request('/subjects'), 30_000)
 })
 

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { describeTopicConfigs } from '../../broker-core/client/admin/configs.ts'
 import { deleteRecords } from '../../broker-core/client/admin/delete-records.ts'
 import { alterGroupOffsets, committedOffsets } from '../../broker-core/client/admin/group-offsets.ts'
@@ -111,7 +112,8 @@ describe('a slice', () => {
 
   it('includes schemas, configs and committed offsets, and sends only read requests to a read-only source', async () => {
     await create('payments', { 'message.timestamp.type': 'LogAppendTime' }, 2)
-    const registry = (bench: LocalWorkbench) => registryClient({ url: bench.registryUrl ?? '', username: null, password: null })
+    const registry = (bench: LocalWorkbench) =>
+      registryClient({ url: bench.registryUrl ?? '', username: null, password: null, writeGuard: allowWrites })
     for (const schema of ['"string"', '"int"'])
       await registry(source).request(`/subjects/${schema.length}-value/versions`, { method: 'POST', body: { schema } })
     const producer = producerOf()

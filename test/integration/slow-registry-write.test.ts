@@ -1,5 +1,6 @@
 import { createServer } from 'node:http'
 import { expect, it, onTestFinished } from 'vitest'
+import { allowWrites } from '../../broker-core/client/write-guard.ts'
 import { deferred } from '../../src-main/base/async.ts'
 import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
 import { registryClient } from '../../src-main/connections/registry/client.ts'
@@ -15,7 +16,7 @@ it('waits longer for a write to a schema registry than for a read', async () => 
     server.closeAllConnections()
     server.close()
   })
-  const registry = registryClient({ url: `http://127.0.0.1:${port}`, username: null, password: null })
+  const registry = registryClient({ url: `http://127.0.0.1:${port}`, username: null, password: null, writeGuard: allowWrites })
 
   const write = registry.request('/subjects/orders-value/versions', { method: 'POST', body: { schema: '"string"' } })
   const outcome = write.catch((error: unknown) => error)

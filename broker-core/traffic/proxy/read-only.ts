@@ -4,28 +4,17 @@ import { type DecodedRequest, encodeRequest } from '../../kafka/protocol/frames.
 import type { RequestHeader } from '../../kafka/protocol/headers.ts'
 import { fetch } from '../../kafka/protocol/messages/01-fetch.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
+import { isReadRequest } from '../../kafka/protocol/read-requests.ts'
 import { errorsOfApi } from '../faults/api-errors.ts'
 import { errorResponse } from '../faults/error-responses.ts'
-
-/**
- * An allowlist, so that a new API is rejected until it has been reviewed. Joining a group and committing offsets count as writes.
- * DescribeDelegationToken is excluded, because its response would let a client authenticate without the proxy.
- */
-const readingApis: ReadonlySet<string> = new Set(
-  `ApiVersions SaslHandshake SaslAuthenticate Metadata FindCoordinator Fetch ListOffsets OffsetForLeaderEpoch OffsetFetch
-  ListGroups DescribeGroups ConsumerGroupDescribe ShareGroupDescribe StreamsGroupDescribe DescribeShareGroupOffsets
-  DescribeCluster DescribeQuorum DescribeTopicPartitions DescribeConfigs ListConfigResources DescribeLogDirs
-  ListPartitionReassignments DescribeAcls DescribeClientQuotas DescribeUserScramCredentials
-  DescribeProducers DescribeTransactions ListTransactions`.split(/\s+/),
-)
 
 /** Returns false for any request that could not be decoded. */
 export function onlyReads(decoded: DecodedRequest): boolean {
   if (decoded.kind !== 'request') return decoded.kind === 'unsupported-version' && decoded.api.name === 'ApiVersions'
-  if (decoded.api !== fetch) return readingApis.has(decoded.api.name)
-  // The Fetch of a follower moves the high watermark.
-  const { replicaId, replicaState } = decoded.body as RequestOf<typeof fetch>
-  return replicaId < 0 && replicaState.replicaId < 0
+  // Its response would let a client authenticate without the proxy.
+  if (decoded.api.name === 'DescribeDelegationToken') return false
+  // The proxy forwards Metadata through `withoutAutoCreation`.
+  return decoded.api === metadata || isReadRequest(decoded.api, decoded.body)
 }
 
 const notAllowed: readonly KafkaErrorName[] = [

@@ -18,10 +18,11 @@ import { cachedRegistries } from '../../connections/registry/cached-registries.t
 import type { Workbench } from '../workbench.ts'
 import { oncePer } from '../../base/once.ts'
 
-const getClients = oncePer(({ connections, tunnels }: Workbench) =>
+const getClients = oncePer(({ connections, tunnels, writeGuards }: Workbench) =>
   cachedRegistries(id => {
     const { connect, security } = connections.get(id)
-    return connectAddress(connect ?? null, security, connections.secrets(id), tunnels.of(id))
+    const address = connectAddress(connect ?? null, security, connections.secrets(id), tunnels.of(id))
+    return address && { ...address, writeGuard: writeGuards.get(id) }
   }, connectClient),
 )
 

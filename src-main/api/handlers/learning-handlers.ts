@@ -41,7 +41,7 @@ const getShops = oncePer((workbench: Workbench) => {
     if (known !== undefined) return known
     clusters.client(connection)
     const shop = createSampleShop({
-      client: () => clusters.writableClient(connection),
+      client: () => clusters.client(connection),
       reader: () => clusters.client(connection),
       serviceClient: clientId => clusters.ownClient(connection, clientId),
       // Only the sample shop of the local cluster is remembered across restarts.

@@ -19,6 +19,7 @@ export interface RecordSource {
   /** The cluster that the connection has to stay on. */
   readonly pin: PinSnapshot
   readonly security: ClientSecurity
+  readonly isWritable: boolean
   /** The main process owns the tunnel. */
   readonly route?: ClientTunnel | undefined
   /** The path of a log directory, if that is read instead of a cluster. */

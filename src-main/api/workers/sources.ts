@@ -1,5 +1,6 @@
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import { readOnlyError, type WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { type ClusterPin, remotePin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { closeQuietly } from '../../base/async.ts'
@@ -41,11 +42,12 @@ interface Opened extends Pick<OpenSource, 'client' | 'files'> {
   readonly schemas: Registries
 }
 
+type GuardedSource = RecordSource & { readonly writeGuard: WriteGuard }
 type SaslOptions = ReturnType<typeof securityOptions>['sasl']
 type Registries = Pick<SchemaSources, 'schemas' | 'glue'>
 
 export function openSources(decoderAt: (path: string) => CustomDecoder, send: (message: FromWorker) => void): Sources {
-  const sources = new Map<string, RecordSource>()
+  const sources = new Map<string, GuardedSource>()
   const opened = new Map<string, Opened>()
   let folder: { readonly path: string; readonly edition: number; readonly schemas: Promise<LocalSchemas> } | undefined
   const localSchemas = async ({ schemaFolder: path, schemasEdition: edition }: RecordSource) => {
@@ -64,6 +66,17 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     if (source === undefined) throw notFound('this connection was removed')
     return source
   }
+  const withGuard = (connection: string, source: RecordSource): GuardedSource => {
+    // Looked up for every write, because clients outlive the source that they were created from.
+    const isReadOnly = () => sources.get(connection)?.isWritable !== true
+    const writeGuard: WriteGuard = {
+      isReadOnly,
+      admit() {
+        if (isReadOnly()) throw readOnlyError(source.name)
+      },
+    }
+    return { ...source, writeGuard, registry: source.registry && { ...source.registry, writeGuard } }
+  }
   const schemaSources = async (source: RecordSource, registries: Registries): Promise<SchemaSources> => ({
     ...registries,
     local: await localSchemas(source),
@@ -78,7 +91,7 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
       const hasNewPin = source?.pin.id !== undefined && pin?.learn(source.pin.id) !== source.pin.id
       if (hasNewTunnel || hasNewPin || source?.edition !== opened.get(connection)?.edition) close(connection)
       if (source === null) sources.delete(connection)
-      else sources.set(connection, source)
+      else sources.set(connection, withGuard(connection, source))
     },
     async open(connection) {
       const source = get(connection)
@@ -108,12 +121,12 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
   }
 }
 
-function clientOf(source: RecordSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
-  const { bootstrap, security, directory } = source
+function clientOf(source: GuardedSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {
+  const { bootstrap, security, directory, writeGuard } = source
   const env = nodeEnv()
   const network = directory === null ? tunneledNetwork(source.route) : createDirectoryNetwork(directory, env)
   // Errors in a log directory are permanent, so there is no point in retrying.
-  const options = { bootstrap, clientId, pin, retries: directory === null }
+  const options = { bootstrap, clientId, pin, writeGuard, retries: directory === null }
   return createClient({ ...options, ...securityOptions(security), ...(sasl && { sasl }) }, { ...env, network })
 }
 

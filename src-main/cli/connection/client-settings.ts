@@ -132,7 +132,7 @@ export async function settingsOf(choice: SettingsChoice, io: CommandIo): Promise
   return { bootstrap, ...securityOptions(security) }
 }
 
-type SettingsChoice = Pick<ConnectionChoice, 'bootstrap' | 'configFile' | 'saved' | 'writes' | 'properties'>
+type SettingsChoice = Pick<ConnectionChoice, 'bootstrap' | 'configFile' | 'saved' | 'properties'>
 
 interface PlainSettings {
   readonly bootstrap: string | undefined
@@ -142,8 +142,6 @@ interface PlainSettings {
 /** Like `settingsOf`, but returns plain data that can be sent to another thread. */
 export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Promise<PlainSettings> {
   const saved = choice.saved === undefined ? undefined : savedConnection(choice.saved, io)
-  if (saved?.readOnly === true && choice.writes)
-    throw new CommandFailure(`${saved.name} is a read-only connection: allow changes in the app to modify this cluster`)
   const read = await readProperties(choice, io)
   const given: ConnectionSecurity = {
     ...noSecurity,
@@ -286,11 +284,16 @@ type Saved = Pick<ConnectionProfile, 'id' | 'name' | 'bootstrap' | 'readOnly' | 
   readonly isLocal?: true
 }
 
-/** Finds a connection by the name that it has in the app. Never writes, so an invalid file stays unchanged. */
-export function savedConnection(name: string, io: CommandIo): Saved {
+/** Never writes, so an invalid file stays unchanged. */
+export function listSavedConnections(io: CommandIo): readonly Saved[] {
   const folder = defaultFolder(io)
   const saved = ['settings.json', 'newer-settings.json'].flatMap(file => contentOf(join(folder, file), io, savedProfiles))
-  const connections: readonly Saved[] = [...localCluster(folder, io), ...saved]
+  return [...localCluster(folder, io), ...saved]
+}
+
+/** Finds a connection by the name that it has in the app. */
+export function savedConnection(name: string, io: CommandIo): Saved {
+  const connections = listSavedConnections(io)
   const found = connections.find(it => it.name === name) ?? connections.find(it => it.name.toLowerCase() === name.toLowerCase())
   if (found !== undefined) return found
   const names = connections.map(it => it.name)

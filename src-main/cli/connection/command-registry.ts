@@ -4,7 +4,7 @@ import type { CommandContext } from '../shell/command.ts'
 import type { CommandIo } from '../shell/io.ts'
 import type { Options } from '../shell/options.ts'
 
-type Context = Pick<CommandContext<Options>, 'io' | 'route'> & {
+type Context = Pick<CommandContext<Options>, 'io' | 'route' | 'loadWriteGuard'> & {
   readonly given: { readonly 'command-config'?: string | undefined }
 }
 
@@ -23,7 +23,7 @@ export async function commandRegistry(
   if (address === null) return null
   const hasOwnLogin = address.password !== null
   const login = configFile === undefined || hasOwnLogin ? {} : await readLogin(address, configFile, context.io)
-  return { ...address, ...login, route: tunnel }
+  return { ...address, ...login, route: tunnel, writeGuard: await context.loadWriteGuard(saved) }
 }
 
 /** For commands that use a registry only if `--registry` names one. */

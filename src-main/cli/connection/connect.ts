@@ -3,6 +3,7 @@ import type { ClientEnv, ClientOptions } from '../../../broker-core/client/clien
 import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { type ClusterPin, memoryPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { CommandFailure, UsageFailure } from '../shell/failure.ts'
@@ -18,8 +19,6 @@ export interface ConnectionChoice {
   readonly clientId: string
   /** Topics whose metadata is requested first; null means all. */
   readonly topics: readonly string[] | null
-  /** True if the command changes the cluster, which a read-only connection does not allow. */
-  readonly writes: boolean
   /** Further properties, which take precedence over those of the file. */
   readonly properties: Readonly<Record<string, string>>
   /** Timeouts and backoffs that the user has set. */
@@ -36,10 +35,10 @@ export interface ConnectionChoice {
 const connectTimeoutMs = 9_000
 
 /** Connects to the cluster. Rejects with a CommandFailure that names the address if no broker responds in time. */
-export async function connect(choice: ConnectionChoice, io: CommandIo): Promise<KafkaClient> {
+export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, io: CommandIo): Promise<KafkaClient> {
   const options = { ...(await clientOptions(choice, io)), ...choice.options }
   const pin = options.pin ?? (await pinOf(choice, options.bootstrap, io))
-  const client = clientOf({ ...options, pin }, await clientEnv(choice, io))
+  const client = clientOf({ ...options, pin, writeGuard }, await clientEnv(choice, io))
   try {
     await withTimeout(client.refresh(choice.topics, { timeoutMs: connectTimeoutMs }), options.bootstrap)
     await checkLocalBrokers(client)

@@ -2,7 +2,6 @@ import { z } from 'zod'
 import { McpServer, type ServerContext } from '@modelcontextprotocol/server'
 import { serveStdio } from '@modelcontextprotocol/server/stdio'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
-import type { ConnectionChoice } from '../connection/connect.ts'
 import { formatToolResult, type Tool, type ToolContext, requireTopic, tool } from './mcp-tool.ts'
 import { writingTools } from './mcp-writing.ts'
 import { describeCluster, describeQuorum } from '../../../broker-core/client/admin/cluster.ts'
@@ -20,7 +19,7 @@ import { fieldStats } from './mcp-stats.ts'
 import { topicMatcher } from '../shell/topic-pattern.ts'
 
 export interface McpOptions {
-  connect(choice: Partial<ConnectionChoice>): Promise<KafkaClient>
+  connect(): Promise<KafkaClient>
   running(connect: () => Promise<KafkaClient>): ReturnType<ToolContext['running']>
   readonly allowsWrites: boolean
   readonly usesRunningApp: boolean
@@ -56,17 +55,14 @@ export async function serveTools(options: McpOptions): Promise<void> {
 
 /** Connects to the cluster at the first request, and again after a failure. */
 function toolContext({ connect, running, usesRunningApp, registry, decoders, signal }: McpOptions): ToolContext {
-  const clients = new Map<boolean, Promise<KafkaClient>>()
-  const clientFor = (writes: boolean): Promise<KafkaClient> => {
-    const known = clients.get(writes) ?? connect({ writes })
-    clients.set(writes, known)
-    known.catch(() => clients.delete(writes))
-    return known
+  let connecting: Promise<KafkaClient> | undefined
+  const client = (): Promise<KafkaClient> => {
+    connecting ??= connect()
+    connecting.catch(() => (connecting = undefined))
+    return connecting
   }
-  const client = () => clientFor(false)
   return {
     client,
-    writableClient: () => clientFor(true),
     running: () => running(client),
     usesRunningApp,
     registry,

@@ -8,8 +8,6 @@ import { CommandFailure } from '../shell/failure.ts'
 /** What tools can use. */
 export interface ToolContext {
   client(): Promise<KafkaClient>
-  /** Rejects on read-only connections. */
-  writableClient(): Promise<KafkaClient>
   /** Rejects unless the cluster is a local one that belongs to this user. */
   running(): Promise<RunningCluster>
   /** Whether the command line names no cluster, credentials or decoders of its own. */

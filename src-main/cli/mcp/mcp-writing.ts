@@ -20,7 +20,7 @@ const produce = tool({
   },
   effect: 'adds',
   async run({ topic, key = null, value, partition }, context) {
-    const producer = new KafkaProducer({}, await context.writableClient())
+    const producer = new KafkaProducer({}, await context.client())
     const record = { topic, key: key === null ? null : Buffer.from(key), value: value === null ? null : Buffer.from(value) }
     const sent = producer.send({ ...record, ...(partition === undefined ? {} : { partition }) })
     // Awaited together, because `send` may fail while the producer closes.
@@ -45,9 +45,7 @@ const createTopic = tool({
       ...(partitions === undefined ? {} : { partitions }),
       ...(replicationFactor === undefined ? {} : { replicationFactor }),
     }
-    const [created] = await createTopics(await context.writableClient(), [
-      { ...newTopic, ...(configs === undefined ? {} : { configs }) },
-    ])
+    const [created] = await createTopics(await context.client(), [{ ...newTopic, ...(configs === undefined ? {} : { configs }) }])
     expectDone(created)
     return { about: { ...created } }
   },
@@ -65,7 +63,7 @@ const resetOffsets = tool({
   },
   effect: 'replaces',
   async run({ group, topic, to, execute }, context) {
-    const client = await context.writableClient()
+    const client = await context.client()
     const state = await describeGroup(client, group).then(
       it => it.state,
       (error: unknown) => {

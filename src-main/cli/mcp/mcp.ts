@@ -12,6 +12,7 @@ export const mcp = command({
     ...schemaOptions,
   },
   example: '--allow-writes',
+  isServer: true,
   async run(context) {
     const { given, io } = context
     const { serveTools } = await import('./mcp-server.ts')
@@ -21,7 +22,7 @@ export const mcp = command({
     const isNamed = (given['bootstrap-server'] ?? given.connection ?? given['command-config']) !== undefined
     const choice = isNamed ? {} : { saved: 'local' }
     await serveTools({
-      connect: options => context.connect({ ...choice, ...options, followsAccepted: true }),
+      connect: () => context.connect({ ...choice, followsAccepted: true }),
       running: async connect =>
         (await import('../connection/running-cluster.ts')).runningCluster({ given, io, connect }, { transport: 'mcp' }),
       usesRunningApp: usesRunningApp(given),

@@ -1,3 +1,4 @@
+import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { versionOf } from '../../base/installation.ts'
 import type { ClusterHost } from '../../local-cluster/cluster-host.ts'
 import { removeOrphanedData, startInTemporaryData, type TemporaryData } from '../../local-cluster/temporary-data.ts'
@@ -93,7 +94,7 @@ async function runWithApplication(named: NamedScenario, { mainFolder, options, i
     }
     const write = (line: string) => void process.stderr.write(`${toOneLine(line)}\n`)
     write(`${named.scenario.title}: the cluster is at ${brokers.bootstrap}.`)
-    const registry = addressInUrl(app.registryUrl ?? '')
+    const registry = { ...addressInUrl(app.registryUrl ?? ''), writeGuard: allowWrites }
     await input?.registerSchemas(registry, folder)
     const loadSource = input && (() => input.createSource(registry, named.scenario.link))
     const run = new ApplicationRun({ ...named, ...options, brokers, guard, variables, write, registry, loadSource })

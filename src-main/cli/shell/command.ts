@@ -1,4 +1,5 @@
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
+import type { WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import type { ClientTunnel } from '../../connections/tunnels/client-tunnel.ts'
 import type { ConnectionChoice } from '../connection/connect.ts'
 import { UsageFailure } from './failure.ts'
@@ -18,6 +19,8 @@ export interface Command<O extends Options = Options> {
   readonly isLocal?: boolean
   /** True if the command receives its arguments unparsed, because they belong to another command line. */
   readonly takesWords?: boolean
+  /** True if the command serves requests, so that a rejected write fails only one request and does not end the command. */
+  readonly isServer?: boolean
   /** The text that Kafka prints before an error of this command. */
   readonly errorPrefix?: string
   /** The exit status for errors, if Kafka's tool does not use 1. */
@@ -40,6 +43,8 @@ export interface CommandContext<O extends Options> extends ParsedArguments<O & t
   connect(choice?: Partial<ConnectionChoice>): Promise<KafkaClient>
   /** Opens a saved connection's tunnel for services other than the brokers. Defaults to `--connection`. Undefined if it has none. */
   route(saved?: string): Promise<ClientTunnel | undefined>
+  /** Returns the guard of a saved connection, which services other than the brokers need for writes. */
+  loadWriteGuard(saved: string | undefined): Promise<WriteGuard>
 }
 
 /** Options of every command. */

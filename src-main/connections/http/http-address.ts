@@ -1,7 +1,8 @@
+import type { WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import type { ConnectionSecurity, RegistrySettings } from '../../contract/views/app.ts'
 import type { ClientTunnel } from '../tunnels/client-tunnel.ts'
 
-/** The address and credentials of a REST service. Plain data, so that it can be sent to worker processes. */
+/** The address and credentials of a REST service. Without `writeGuard` it is plain data, which can be sent to worker processes. */
 export interface HttpAddress {
   /** One or several addresses, separated by commas as in Kafka's clients. */
   readonly url: string
@@ -25,6 +26,8 @@ export interface HttpAddress {
   readonly proxy?: HttpProxy | null | undefined
   /** The connection's tunnel and mappings. Ignored for a service that has its own proxy. */
   readonly route?: ClientTunnel | undefined
+  /** Without a guard, all writes are rejected. */
+  readonly writeGuard?: WriteGuard
 }
 
 export interface HttpProxy {

@@ -1,6 +1,8 @@
+import { type EndWrite, readOnlyError } from '../../../broker-core/client/write-guard.ts'
 import type { HttpAddress } from './http-address.ts'
 import { authorize } from './http-authorization.ts'
 import { boundedText, describeRequestError, HttpError, type HttpResponse } from './http-error.ts'
+import { isReadRequest } from './read-requests.ts'
 import { httpTargets, type HttpTarget } from './http-targets.ts'
 
 /** Sends requests to a REST service, using the first of its addresses that responds. */
@@ -53,26 +55,44 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
     if (problem !== undefined) throw problem
     return response.text
   }
+  const requestFromAny = async (path: string, options: RequestOptions) => {
+    targets ??= httpTargets(address)
+    const headers = { accept, ...(await authorize(address)) }
+    const failures: [HttpTarget, HttpError][] = []
+    for (const target of lastWorkingFirst(await targets, lastWorking)) {
+      try {
+        const text = await requestFrom(target, path, headers, options)
+        lastWorking = target
+        return text
+      } catch (error) {
+        const failure = error as HttpError
+        // The service has responded, and another address would respond in the same way.
+        if (failure.kind !== 'outage') throw failure
+        failures.push([target, failure])
+      }
+    }
+    throw allFailed(failures)
+  }
   return {
     async request(path, options = {}) {
-      targets ??= httpTargets(address)
-      const headers = { accept, ...(await authorize(address)) }
-      const failures: [HttpTarget, HttpError][] = []
-      for (const target of lastWorkingFirst(await targets, lastWorking)) {
-        try {
-          const text = await requestFrom(target, path, headers, options)
-          lastWorking = target
-          return text
-        } catch (error) {
-          const failure = error as HttpError
-          // The service has responded, and another address would respond in the same way.
-          if (failure.kind !== 'outage') throw failure
-          failures.push([target, failure])
-        }
+      const endWrite = isReadRequest(path, options) ? undefined : admitWrite(address, path, options)
+      try {
+        const text = await requestFromAny(path, options)
+        endWrite?.(undefined)
+        return text
+      } catch (error) {
+        // The service's own message is left out, because it may quote a secret.
+        const status = (error as HttpError).response?.status
+        endWrite?.({ message: status === undefined ? 'no valid response' : `status ${status}`, kafkaError: null })
+        throw error
       }
-      throw allFailed(failures)
     },
   }
+}
+
+function admitWrite({ url, writeGuard }: HttpAddress, path: string, { method = 'GET' }: RequestOptions): EndWrite | undefined {
+  if (writeGuard === undefined) throw readOnlyError(url)
+  return writeGuard.admit({ operation: method, listResources: () => [path] })
 }
 
 const lastWorkingFirst = (targets: readonly HttpTarget[], lastWorking: HttpTarget | undefined): readonly HttpTarget[] =>

@@ -47,7 +47,7 @@ export interface AuditEntry {
   readonly atMs: number
   readonly connection: string
   readonly connectionName: string
-  /** The name in the contract, such as `topics.delete`. */
+  /** The name in the contract, such as `topics.delete`. For a single request, its Kafka API or HTTP method. */
   readonly call: string
   /** What was changed: `topic orders`, `group billing (3 partitions)`. */
   readonly target: string

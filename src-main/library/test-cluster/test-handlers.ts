@@ -1,3 +1,4 @@
+import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { nodeClock } from '../../../broker-core/kafka/env/node/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
@@ -71,5 +72,5 @@ export function testHandlers({ app, host, state, exit }: HandlerParts): Handlers
 
 function registryOf({ registryUrl }: RunningApp, { shape }: ClusterHost): HttpAddress | null {
   const { username = null, password = null } = localSaslCredentials(shape.security) ?? {}
-  return registryUrl === undefined ? null : { url: registryUrl, username, password }
+  return registryUrl === undefined ? null : { url: registryUrl, username, password, writeGuard: allowWrites }
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { plainSettingsOf } from '../../../src-main/cli/connection/client-settings.ts'
 import { commandRegistry } from '../../../src-main/cli/connection/command-registry.ts'
 import type { CommandIo } from '../../../src-main/cli/shell/io.ts'
@@ -26,7 +27,8 @@ function createIo(config: string, { options, jaas, saved }: Setup = {}) {
   return { io: io as CommandIo, warnings }
 }
 
-const choice = { bootstrap: 'b:1', configFile: 'client.properties', saved: undefined, writes: false, properties: {} }
+const choice = { bootstrap: 'b:1', configFile: 'client.properties', saved: undefined, properties: {} }
+const withoutConnection = { route: () => Promise.resolve(undefined), loadWriteGuard: () => Promise.resolve(allowWrites) }
 
 async function resolveSasl(config: string, setup: Setup = {}) {
   const { io } = createIo(`security.protocol=SASL_SSL\n${config}`, setup)
@@ -105,7 +107,7 @@ it('logs in to the registry that the properties file names, and to no other', as
   provider.respond = () => [200, { access_token: 'fresh' }]
   const { io, warnings } = createIo(`schema.registry.url=${own.url}/
 bearer.auth.issuer.endpoint.url=${provider.origin}\nbearer.auth.client.id=shop\nbearer.auth.client.secret=s3`)
-  const context = { io, given: { 'command-config': 'client.properties' }, route: () => Promise.resolve(undefined) }
+  const context = { io, given: { 'command-config': 'client.properties' }, ...withoutConnection }
   for (const { url } of [own, other]) await registrySubjects((await commandRegistry(context, url, undefined)) ?? expect.fail())
   expect([own, other].map(it => it.requests[0]?.headers.authorization)).toEqual(['Bearer fresh', undefined])
   expect(warnings).toEqual([expect.stringContaining(`are not sent to ${other.url}`)])
@@ -114,7 +116,7 @@ bearer.auth.issuer.endpoint.url=${provider.origin}\nbearer.auth.client.id=shop\n
 it('gives the brokers their settings after the registry has read them from a pipe', async () => {
   const chunks = ['security.protocol=SSL']
   const io = { ...createIo('').io, readFile: () => Buffer.from(chunks.shift() ?? '') }
-  const context = { io, given: { 'command-config': choice.configFile }, route: () => Promise.resolve(undefined) }
+  const context = { io, given: { 'command-config': choice.configFile }, ...withoutConnection }
   await commandRegistry(context, 'https://r', undefined)
   expect((await plainSettingsOf(choice, io)).security).toHaveProperty('tls')
 })

@@ -29,7 +29,7 @@ it('reset_group_offsets fails if the group cannot be described, instead of assum
     coordinators: body.coordinatorKeys.map(key => ({ key, ...coordinator })),
   }))
   const tool = writingTools.find(({ name }) => name === 'reset_group_offsets')
-  const context = { writableClient: async () => client } as ToolContext
+  const context = { client: async () => client } as ToolContext
   await expect(tool?.run({ group: 'g', topic: 'missing', to: 'earliest' }, context)).rejects.toMatchObject({
     code: 'GROUP_AUTHORIZATION_FAILED',
   })

@@ -43,7 +43,6 @@ const settings = (choice: Partial<ConnectionChoice>, options?: string, readFile 
       saved: undefined,
       clientId: 't',
       topics: [],
-      writes: false,
       properties: {},
       ...choice,
     },
@@ -73,10 +72,6 @@ it("uses the app's credentials if the local cluster requires authentication, and
   expect(await signIn(true, { saved: 'Staging' })).toBeUndefined()
   expect(await signIn(true, { bootstrap: 'c:3' })).toBeUndefined()
   expect(await signIn(true, { properties: { 'bootstrap.servers': 'c:3' } })).toBeUndefined()
-})
-
-it('rejects to write on a read-only one', async () => {
-  await expect(settings({ saved: 'Staging', writes: true })).rejects.toThrow('Staging is a read-only connection')
 })
 
 it('takes credentials from a properties file; individual properties override it', async () => {

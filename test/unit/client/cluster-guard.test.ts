@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { listOffsets } from '../../../broker-core/client/admin/offsets.ts'
 import type { ClientOptions } from '../../../broker-core/client/client-options.ts'
 import type { Destination, KafkaClient } from '../../../broker-core/client/kafka-client.ts'
@@ -71,8 +72,8 @@ describe('a broker of another cluster', () => {
     await expect(ends).rejects.toMatchObject(refusal(namesBoth))
     await using admin = new Admin({ 'bootstrap.servers': addressOf(staging) })
     await expect(admin.listTopics()).rejects.toMatchObject(refusal(namesBoth))
-    const choice = { configFile: undefined, saved: undefined, clientId: 'test', topics: null, writes: false, properties: {} }
-    await expect(connect({ ...choice, bootstrap: addressOf(staging) }, {} as CommandIo)).rejects.toThrow(namesBoth)
+    const choice = { configFile: undefined, saved: undefined, clientId: 'test', topics: null, properties: {} }
+    await expect(connect({ ...choice, bootstrap: addressOf(staging) }, allowWrites, {} as CommandIo)).rejects.toThrow(namesBoth)
   })
 
   it('is refused if only FindCoordinator names it', async () => {

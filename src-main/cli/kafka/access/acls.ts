@@ -55,7 +55,7 @@ export const aclsCommand = command({
     if (given.list) return list(context)
     const chosen = buildAcls(given)
     if (given.add) validateAdd(given, chosen)
-    const client = await context.connect({ writes: true })
+    const client = await context.connect()
     if (given.add) for (const one of chosen) await add(context, client, one)
     else await remove(context, client, chosen)
   },

@@ -59,7 +59,7 @@ async function create(context: Context): Promise<void> {
   await io.write(
     `Calling create token operation with renewers :[${given['renewer-principal'].join(', ')}] , max-life-time-period :${maxLifetimeMs}\n`,
   )
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const body = (version: number) => ({ ...ownerFields(owner, version), renewers, maxLifetimeMs })
   const { errorCode, ...token } = await client.send(createDelegationToken, body, { to: 'any' })
   throwOnError(errorCode, { api: createDelegationToken.name })
@@ -74,7 +74,7 @@ async function create(context: Context): Promise<void> {
 async function renew(context: Context): Promise<void> {
   const { hmac = '', 'renew-time-period': renewPeriodMs = -1 } = context.given
   await context.io.write(`Calling renew token operation with hmac :${hmac} , renew-time-period :${renewPeriodMs}\n`)
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const reply = await client.send(renewDelegationToken, { hmac: Buffer.from(hmac, 'base64'), renewPeriodMs }, { to: 'any' })
   throwOnError(reply.errorCode, { api: renewDelegationToken.name })
   await context.io.write(`Completed renew operation. New expiry date : ${minuteOf(reply.expiryTimestampMs)}\n`)
@@ -83,7 +83,7 @@ async function renew(context: Context): Promise<void> {
 async function expire(context: Context): Promise<void> {
   const { hmac = '', 'expiry-time-period': expiryTimePeriodMs = -1 } = context.given
   await context.io.write(`Calling expire token operation with hmac :${hmac} , expire-time-period :${expiryTimePeriodMs}\n`)
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const body = { hmac: Buffer.from(hmac, 'base64'), expiryTimePeriodMs }
   const reply = await client.send(expireDelegationToken, body, { to: 'any' })
   throwOnError(reply.errorCode, { api: expireDelegationToken.name })

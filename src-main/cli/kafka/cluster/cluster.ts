@@ -91,6 +91,6 @@ async function listEndpoints(context: Context): Promise<void> {
 async function unregister(context: Context, role: string, request: typeof unregisterController): Promise<void> {
   const { id } = context.given
   if (id === undefined) throw new UsageFailure('argument --id/-i is required')
-  expectDone(await request(await connected(context, { writes: true }), id))
+  expectDone(await request(await connected(context), id))
   await context.io.write(`${role} ${id} is no longer registered.\n`)
 }

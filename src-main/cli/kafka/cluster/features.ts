@@ -82,7 +82,7 @@ async function change(context: Context, direction: Direction): Promise<void> {
   const { given, io } = context
   const levels = [...requestedLevels(given, direction)].sort(([a], [b]) => (a < b ? -1 : 1))
   if (levels.length === 0) throw new UsageFailure(`You must specify at least one feature to ${direction}`)
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const to = (level: number) => (direction === 'disable' ? '' : ` to ${level}`)
   const upgradeType =
     direction === 'upgrade' ? upgradeTypes.upgrade : given.unsafe ? upgradeTypes.unsafeDowngrade : upgradeTypes.safeDowngrade

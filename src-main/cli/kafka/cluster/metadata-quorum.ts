@@ -117,7 +117,7 @@ async function removeController(context: Context): Promise<void> {
   if (voterId === undefined || voterDirectoryId === undefined)
     throw new UsageFailure('remove-controller needs --controller-id and --controller-directory-id')
   const what = `KRaft controller ${voterId} with directory id ${voterDirectoryId}`
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   if (given['dry-run']) {
     await io.write(`DRY RUN of removing ${what}.\n`)
     if (given.unregister) await io.write(`DRY RUN of unregistering KRaft controller ${voterId}\n`)
@@ -156,7 +156,7 @@ async function addController(context: Context): Promise<void> {
   const { host, name, port, advertisedPort = port } = controllerListener
   const what = `controller ${nodeId} with directory id ${directoryId} and endpoints: ${name}://${host}:${advertisedPort}`
   if (given['dry-run']) return io.write(`DRY RUN of adding ${what}\n`)
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const voter = { voterId: nodeId, voterDirectoryId: directoryId, listeners: [{ name, host, port: advertisedPort }] }
   const body = { clusterId: client.cluster().clusterId, timeoutMs: 30_000, ackWhenCommitted: true, ...voter }
   const reply = await client.send(addRaftVoter, body, { to: 'controller' })

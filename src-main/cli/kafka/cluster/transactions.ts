@@ -187,7 +187,7 @@ async function abort(context: Context): Promise<void> {
     throw new UsageFailure(
       'The transaction to abort must be identified either with --start-offset or with --producer-id, --producer-epoch, and --coordinator-epoch',
     )
-  const client = await context.connect({ topics: [partition.topic], writes: true })
+  const client = await context.connect({ topics: [partition.topic] })
   if (startOffset === undefined) {
     const producer = { producerId: producerId ?? -1, producerEpoch: producerEpoch ?? -1, coordinatorEpoch: coordinatorEpoch ?? 0 }
     return abortHangingTransaction(client, partition, producer)
@@ -204,6 +204,6 @@ async function abort(context: Context): Promise<void> {
 async function terminate(context: Context): Promise<void> {
   const transactionalId = context.given.transactionalId ?? context.given['transactional-id']
   if (transactionalId === undefined) throw new UsageFailure('argument --transactionalId is required')
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   await abortTransaction(client, transactionalId)
 }

@@ -71,14 +71,14 @@ async function alter(context: Context): Promise<void> {
         : { name: settings[option], operation: 'set', value },
     ]
   })
-  expectDone(await alterConfigs(await context.connect({ writes: true }), { type: 'clientMetrics', name }, changes))
+  expectDone(await alterConfigs(await context.connect(), { type: 'clientMetrics', name }, changes))
   await io.write(`Altered client metrics config for ${name}.\n`)
 }
 
 async function remove(context: Context): Promise<void> {
   const { name } = context.given
   if (name === undefined) throw new UsageFailure('A client metrics resource must be specified with --delete: give --name')
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const changes = (await valuesOf(client, name)).map(it => ({ name: it.name, operation: 'remove' as const, value: null }))
   if (changes.length > 0) expectDone(await alterConfigs(client, { type: 'clientMetrics', name }, changes))
   await context.io.write(`Deleted client metrics config for ${name}.\n`)

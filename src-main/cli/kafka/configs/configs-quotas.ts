@@ -91,7 +91,7 @@ export async function alterQuotas(
   }
   if (isAboutScram && (entities.length > 1 || typeof first.name !== 'string'))
     throw new UsageFailure('SCRAM passwords belong to one user: give --user NAME alone')
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   if (isAboutScram) await alterPasswords(client, first.name ?? '', changes)
   else await alterEntry(client, entities, changes)
 }

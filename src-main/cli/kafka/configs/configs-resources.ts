@@ -141,7 +141,7 @@ async function namesWithConfigs(client: KafkaClient, resourceType: number): Prom
 
 export async function alterResource(context: ConfigsContext, entity: Entity, { set, remove }: ConfigAlterations): Promise<void> {
   const isTopic = entity.type === 'topics'
-  const client = await context.connect({ writes: true, topics: isTopic ? [entity.name ?? ''] : [] })
+  const client = await context.connect({ topics: isTopic ? [entity.name ?? ''] : [] })
   const { name } = resourceOf(entity)
   if (isTopic) expectVisible(name, client.cluster().topics.get(name))
   if (isTopic && client.cluster().topics.get(entity.name ?? '')?.error !== 'NONE')

@@ -122,7 +122,7 @@ function parseChoices(input: string | undefined, known: readonly string[], what:
 
 async function remove(context: GroupsContext): Promise<void> {
   const { io } = context
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const outcomes = await deleteGroups(
     client,
     context.given['all-groups'] ? await selectGroups(client, context) : context.given.group,

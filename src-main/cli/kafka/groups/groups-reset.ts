@@ -19,7 +19,7 @@ import type { groupOptions } from './group-tables.ts'
 export async function runDeleteOffsets(context: GroupsContext): Promise<void> {
   const { given } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following option: [topic]')
-  const client = await context.connect({ topics: null, writes: true })
+  const client = await context.connect({ topics: null })
   const partitionsOf = () => Promise.resolve(parsePartitions(client, given.topic))
   await deleteOffsets(client, { groups: await selectGroups(client, context), partitionsOf }, context)
 }
@@ -70,7 +70,7 @@ export async function resetOffsets(context: GroupsContext): Promise<void> {
   const hasScope = given.topic.length > 0 || given['all-topics']
   if (target.kind !== 'file' && !hasScope)
     throw new UsageFailure('One of the reset scopes should be defined: --all-topics, --topic.')
-  const client = await context.connect({ topics: null, writes: given.execute })
+  const client = await context.connect({ topics: null })
   const partitionsOf = async (group: string) =>
     given['all-topics'] ? await partitionsWithOffsets(client, group) : parsePartitions(client, given.topic)
   await resetGroups(client, { groups: await selectGroups(client, context), partitionsOf }, target, context)

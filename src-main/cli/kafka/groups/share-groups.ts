@@ -59,8 +59,8 @@ export const shareGroups = command({
   },
 })
 
-async function connected({ connect }: Context, writes: boolean): Promise<KafkaClient> {
-  const client = await connect({ topics: null, writes })
+async function connected({ connect }: Context): Promise<KafkaClient> {
+  const client = await connect({ topics: null })
   await expectShareGroups(client)
   return client
 }
@@ -68,7 +68,7 @@ async function connected({ connect }: Context, writes: boolean): Promise<KafkaCl
 async function describe(context: Context): Promise<void> {
   const { given, io } = context
   const part = selectView(given)
-  const client = await connected(context, false)
+  const client = await connected(context)
   for (const groupId of await selectGroupsOfType(client, 'share', given)) {
     const group = await describeGroup(client, groupId)
     if (group.type !== 'share') throw new CommandFailure(`Group ${groupId} is not a share group.`)
@@ -138,7 +138,7 @@ function membersText({ groupId, members }: GroupDescription, isVerbose: boolean)
 }
 
 async function remove(context: Context): Promise<void> {
-  const client = await connected(context, true)
+  const client = await connected(context)
   await deleteGroupsOfType(client, 'share', await selectGroupsOfType(client, 'share', context.given), context.io)
 }
 
@@ -150,7 +150,7 @@ async function resetOffsets(context: Context): Promise<void> {
   if (given.topic.length === 0 && !given['all-topics'] && given['from-file'] === undefined)
     throw new UsageFailure('Option [reset-offsets] takes one of these options: [all-topics], [topic]')
   const target = resetTarget(given, Date.now())
-  const client = await connected(context, given.execute)
+  const client = await connected(context)
   if (!['Empty', 'Dead'].includes(await fetchGroupState(client, group)))
     throw new CommandFailure(`Share group '${group}' is not empty.`)
   const planned = await plan(client, group, target, context)
@@ -169,7 +169,7 @@ async function plan(client: KafkaClient, group: string, target: ResetTarget, { g
 async function deleteOffsets(context: Context): Promise<void> {
   const { given, io } = context
   if (given.topic.length === 0) throw new UsageFailure('Option [delete-offsets] takes the following options: [group], [topic]')
-  const outcomes = await deleteShareOffsets(await connected(context, true), given.group[0] ?? '', given.topic)
+  const outcomes = await deleteShareOffsets(await connected(context), given.group[0] ?? '', given.topic)
   const rows = outcomes
     .toSorted((a, b) => (a.topic < b.topic ? -1 : 1))
     .map(it => [it.topic, it.error === 'NONE' ? 'Successful' : `Error: ${it.message}`])

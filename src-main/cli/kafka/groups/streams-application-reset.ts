@@ -44,7 +44,6 @@ export const streamsApplicationReset = command({
     const configFile = given['command-config'] ?? given['config-file']
     const client = await context.connect({
       topics: null,
-      writes: !given['dry-run'],
       ...(given['bootstrap-server'] === undefined && given.connection === undefined ? { bootstrap: 'localhost:9092' } : {}),
       ...(configFile === undefined ? {} : { configFile }),
     })

@@ -71,7 +71,7 @@ async function resetStreamsOffsets(context: StreamsContext): Promise<void> {
   const { given } = context
   validateResetOptions(context)
   const target = resetTarget(given, Date.now())
-  const client = await context.connect({ topics: null, writes: given.execute })
+  const client = await context.connect({ topics: null })
   const groups = await selectGroupsOfType(client, 'streams', given)
   // Everything is checked before the first change.
   const topicsByGroup = new Map<string, readonly string[]>()
@@ -121,7 +121,7 @@ async function deleteStreamsOffsets(context: StreamsContext): Promise<void> {
   const { given } = context
   if (given.group.length !== 1 || (given['input-topic'].length === 0 && !given['all-input-topics']))
     throw new UsageFailure('Option [delete-offsets] takes one [group], and [input-topic] or [all-input-topics]')
-  const client = await context.connect({ topics: null, writes: true })
+  const client = await context.connect({ topics: null })
   const partitionsOf = async (group: string) => {
     // This also rejects a group of another type.
     const described = await describeStreamsGroup(client, group)
@@ -135,7 +135,7 @@ async function deleteStreamsGroups(context: StreamsContext): Promise<void> {
   requireGroups(context, 'delete')
   if (given['delete-internal-topic'].length > 0 || given['input-topic'].length > 0 || given['all-input-topics'])
     throw new UsageFailure('Option [delete] takes no topics, except with [delete-all-internal-topics]')
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   const named = await selectGroupsOfType(client, 'streams', given)
   const known = given['delete-all-internal-topics'] ? await listGroupsOfType(client, 'streams') : []
   // Describe the groups first, because their topology is deleted with them.

@@ -1,4 +1,4 @@
-import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
+import { subscribeConsumer } from '../records/consume-records.ts'
 import { consumerProperties } from '../../connection/client-properties.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { ConsumerMeter, megabytes, meterOptions, type MeterReading, speeds } from './consumer-meter.ts'
@@ -25,12 +25,12 @@ export const consumerPerfTest = command({
   async run(context) {
     const { given, io } = context
     const meter = new ConsumerMeter(context)
-    const { consumer, topics } = await prepare(context)
+    const { client, properties, topics } = await prepare(context)
     const isDetailed = given['show-detailed-stats']
     if (!given['hide-header']) await io.write(`${isDetailed ? 'time, threadId' : 'start.time, end.time'}, ${columns}\n`)
     const start = { atMs: Date.now(), count: 0, bytes: 0 }
     let joinedAtMs: number | undefined
-    consumer.subscribe(topics, { onPartitionsAssigned: () => void (joinedAtMs ??= Date.now()) })
+    const consumer = subscribeConsumer(client, properties, topics, io, () => void (joinedAtMs ??= Date.now()))
     const progress = (before: MeterReading, now: MeterReading) =>
       `${meter.date(now.atMs)}, 0, ${figures(before, now, joinedAtMs)}`
     const end = await meter.read(() => consumer.poll(100), progress).finally(() => consumer.close())
@@ -51,7 +51,7 @@ async function prepare({ given, io, connect }: CommandContext<typeof options>) {
   const isSelected = given.include === undefined ? (name: string) => name === given.topic : topicMatcher(given.include)
   const topics = [...client.cluster().topics.keys()].filter(isSelected)
   if (topics.length === 0) throw new CommandFailure(`there is no topic ${given.topic ?? given.include}`)
-  return { consumer: new KafkaConsumer(properties, client), topics }
+  return { client, properties, topics }
 }
 
 function figures(before: MeterReading, now: MeterReading, joinedAtMs = before.atMs): string {

@@ -30,7 +30,7 @@ export const endToEndLatency = command({
       throw new UsageFailure('Latency testing requires synchronous acknowledgement. Please use either 1 or all')
     if (count < 1) throw new UsageFailure('Value for --num-records must be a positive integer.')
     const headers = headersOf(context)
-    const client = await context.connect({ topics: [topic], writes: true })
+    const client = await context.connect({ topics: [topic] })
     if (client.cluster().topics.get(topic)?.error !== 'NONE') await createMissing(context, client, topic)
     const producer = new KafkaProducer({ acks: acks === 'all' ? 'all' : 1 }, client)
     try {

@@ -96,7 +96,7 @@ export const producerPerfTest = command({
     const durationMs = transactionDurationMs(context, all)
     const { properties, options: connecting } = producerProperties(all, io)
     const connection = { properties: connectionProperties(all), options: connecting }
-    const client = await context.connect({ topics: [topic], writes: true, ...connection })
+    const client = await context.connect({ topics: [topic], ...connection })
     await ensureTopic(client, topic)
     const warmup = given['warmup-records'] ?? 0
     const total = latencies(performance.now())

@@ -35,7 +35,7 @@ export const verifiableProducer = command({
     all.set('acks', given.acks ?? '-1')
     const { properties, options } = producerProperties(all, io)
     const print = (name: string, more: object = {}) => io.write(`${JSON.stringify({ timestamp: Date.now(), name, ...more })}\n`)
-    const client = await context.connect({ topics: [topic], writes: true, properties: connectionProperties(all), options })
+    const client = await context.connect({ topics: [topic], properties: connectionProperties(all), options })
     await ensureTopic(client, topic)
     await print('startup_complete')
     const requested = given['max-messages'] ?? -1

@@ -5,7 +5,7 @@ import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import { consumerProperties, resolveGroupId } from '../../connection/client-properties.ts'
 import { command, type CommandContext } from '../../shell/command.ts'
 import { CommandFailure, UsageFailure } from '../../shell/failure.ts'
-import { follow, type TakeRecords, walkRecords } from './consume-records.ts'
+import { follow, listPartitions, subscribeConsumer, type TakeRecords, walkRecords } from './consume-records.ts'
 import { flag, text, texts, integer } from '../../shell/options.ts'
 import { OutputBuffer } from '../../shell/output-buffer.ts'
 import { connectionProperties, commandProperties } from '../../shell/properties.ts'
@@ -21,7 +21,7 @@ const options = {
   'from-beginning': flag('start at the oldest record if the group has no committed offset'),
   'max-messages': integer('COUNT', 'stop after this many records'),
   'timeout-ms': integer('MS', 'stop after this long without records'),
-  group: text('GROUP', 'read as a member of this group, and commit'),
+  group: text('GROUP', 'read as a member of this group, and commit, unless the connection is read-only'),
   'isolation-level': text('LEVEL', 'read_committed or read_uncommitted'),
   ...formatOptions,
   'command-property': texts('NAME=VALUE', 'a property of a Kafka consumer: group.id, auto.offset.reset, …'),
@@ -113,9 +113,9 @@ async function prepare(context: Context) {
   })
   const topics = pattern === undefined ? [given.topic ?? ''] : matching(client, pattern)
   if (pattern === undefined) await waitForTopic(client, topics[0] ?? '', context)
+  if (usesGroup) return { client, isolation, consumer: subscribeConsumer(client, consuming.properties, topics, io) }
   const consumer = new KafkaConsumer(consuming.properties, client)
-  if (usesGroup) consumer.subscribe(topics)
-  else await assignPartitions(consumer, partitionsOf(client, topics, given.partition), given.offset)
+  await assignPartitions(consumer, selectPartitions(client, topics, given.partition), given.offset)
   return { client, isolation, consumer }
 }
 
@@ -153,12 +153,8 @@ function matching(client: KafkaClient, pattern: string): readonly string[] {
   return found
 }
 
-function partitionsOf(client: KafkaClient, topics: readonly string[], only: number | undefined): readonly TopicPartition[] {
-  const all = topics.flatMap(topic => {
-    const partitions = client.cluster().topics.get(topic)?.partitions ?? []
-    return partitions.map(({ partition }) => ({ topic, partition }))
-  })
-  const requested = all.filter(it => only === undefined || it.partition === only)
+function selectPartitions(client: KafkaClient, topics: readonly string[], only: number | undefined): readonly TopicPartition[] {
+  const requested = listPartitions(client, topics).filter(it => only === undefined || it.partition === only)
   if (requested.length === 0) throw new CommandFailure(`topic ${topics.join()} has no partition ${only}`)
   return requested
 }

@@ -143,7 +143,6 @@ async function run(context: Context): Promise<void> {
   const recordOf = lineRecords(commandProperties(io, given['reader-config'], [...given.property, ...given['reader-property']]))
   const client = await context.connect({
     topics: [topic],
-    writes: true,
     properties: connectionProperties(givenProperties),
     options: connecting,
   })

@@ -1,11 +1,38 @@
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import type { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
+import type { Shareable } from '../../../../broker-core/client/client-source.ts'
+import { KafkaConsumer } from '../../../../broker-core/client/consumer/consumer.ts'
 import type { PolledBatches } from '../../../../broker-core/client/consumer/consumer-types.ts'
 import type { IsolationLevel } from '../../../../broker-core/client/admin/offsets.ts'
+import type { KafkaClient } from '../../../../broker-core/client/kafka-client.ts'
+import type { ConsumerProperties } from '../../../../broker-core/client/properties/consumer-properties.ts'
+import type { TopicPartition } from '../../../../broker-core/kafka/model/ids.ts'
 import type { Compression } from '../../../../broker-core/kafka/env/codec.ts'
 import { batchIsControl, batchIsLogAppendTime } from '../../../../broker-core/kafka/records/batch-header.ts'
 import { openRecords } from '../../../../broker-core/kafka/records/record-reader.ts'
+import type { CommandIo } from '../../shell/io.ts'
 import type { PrintedRecord } from './record-format.ts'
+
+export const listPartitions = (client: KafkaClient, topics: readonly string[]): readonly TopicPartition[] =>
+  topics.flatMap(topic => (client.cluster().topics.get(topic)?.partitions ?? []).map(({ partition }) => ({ topic, partition })))
+
+/** Returns a member of the group. A read-only connection cannot join, so it reads all partitions from the group's committed offsets. */
+export function subscribeConsumer(
+  client: KafkaClient,
+  properties: Shareable<ConsumerProperties>,
+  topics: readonly string[],
+  io: CommandIo,
+  onPartitionsAssigned?: () => void,
+): KafkaConsumer {
+  if (!client.settings.writeGuard.isReadOnly()) {
+    const member = new KafkaConsumer(properties, client)
+    member.subscribe(topics, onPartitionsAssigned && { onPartitionsAssigned })
+    return member
+  }
+  io.printError(`The connection is read-only: reading without joining the group ${properties['group.id']} or committing offsets.`)
+  const consumer = new KafkaConsumer({ ...properties, 'enable.auto.commit': false }, client)
+  consumer.assign(listPartitions(client, topics))
+  return consumer
+}
 
 /** Called for each record, with a reused object. Returns false after the last record that is needed. */
 type VisitRecord = (record: PrintedRecord) => boolean

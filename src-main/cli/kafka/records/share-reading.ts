@@ -30,7 +30,7 @@ export async function connectToShare(
   const { properties, options } = consumerProperties(others, io)
   const values = readConsumerProperties(properties)
   // Consuming acquires records that other members then don't get, so it counts as a write.
-  const client = await connect({ topics: [topic], writes: true, properties: connectionProperties(given), options })
+  const client = await connect({ topics: [topic], properties: connectionProperties(given), options })
   await expectShareGroups(client)
   if (client.cluster().topics.get(topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     io.printError(`topic ${topic} does not exist: waiting for it`)

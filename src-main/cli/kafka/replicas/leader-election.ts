@@ -29,7 +29,7 @@ export const leaderElection = command({
       throw new UsageFailure(`Cannot parse argument '${given['election-type']}' of option election-type`)
     const partitions = partitionsIn(context)
     const configFile = given['command-config'] ?? given['admin.config']
-    const client = await context.connect({ writes: true, ...(configFile === undefined ? {} : { configFile }) })
+    const client = await context.connect(configFile === undefined ? {} : { configFile })
     const outcomes = await electLeaders(client, partitions, { unclean: type === 'UNCLEAN' }).catch((error: unknown) => {
       const isRefused = error instanceof KafkaClientError && error.code === 'CLUSTER_AUTHORIZATION_FAILED'
       if (!isRefused) throw error

@@ -17,7 +17,7 @@ export async function execute(context: ReassignContext): Promise<void> {
   const { throttle, 'replica-alter-log-dirs-throttle': directoryThrottle } = given
   for (const rate of [throttle, directoryThrottle])
     if (rate !== undefined && rate < 1) throw new UsageFailure('a throttle must be greater than 0')
-  const client = await context.connect({ topics: [...new Set(targets.map(it => it.topic))], writes: true })
+  const client = await context.connect({ topics: [...new Set(targets.map(it => it.topic))] })
   await check(client, targets, given)
   await io.write(`Current partition replica assignment\n\n${await currentAssignmentJson(client, targets)}\n\n`)
   await io.write('Save this to use as the --reassignment-json-file option during rollback\n')

@@ -13,7 +13,7 @@ const isSame = (a: TopicPartition, b: TopicPartition): boolean => a.topic === b.
 export async function verify(context: ReassignContext): Promise<void> {
   const { given, io } = context
   const targets = readTargets(context)
-  const client = await context.connect({ topics: null, writes: !given['preserve-throttles'] })
+  const client = await context.connect({ topics: null })
   const moving = await listReassignments(client)
   const states = targets.map(it => ({ ...it, state: stateOf(client, it, moving) }))
   if (given.json) await io.write(`${JSON.stringify(states, null, 2)}\n`)
@@ -52,7 +52,7 @@ async function clearThrottles(
 export async function cancel(context: ReassignContext): Promise<void> {
   const { given, io } = context
   const targets = readTargets(context)
-  const client = await context.connect({ topics: null, writes: true })
+  const client = await context.connect({ topics: null })
   const moving = (await listReassignments(client)).filter(it => targets.some(target => isSame(target, it)))
   for (const outcome of moving.length === 0
     ? []

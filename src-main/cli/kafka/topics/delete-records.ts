@@ -25,7 +25,7 @@ export const deleteRecords = command({
     const duplicates = findDuplicatePartitions(requested)
     if (duplicates.length > 0)
       throw new CommandFailure(`Offset json file contains duplicate topic partitions: ${duplicates.join(',')}`)
-    const client = await context.connect({ topics: [...new Set(requested.map(it => it.topic))], writes: true })
+    const client = await context.connect({ topics: [...new Set(requested.map(it => it.topic))] })
     if (!given.json) await io.write('Executing records delete operation\n')
     const outcomes = await deleteRecordsBefore(client, requested)
     if (given.json) return io.write(`${JSON.stringify(outcomes, null, 2)}\n`)

@@ -100,7 +100,7 @@ async function create(context: TopicsContext): Promise<void> {
     ...(replicationFactor === undefined ? {} : { replicationFactor }),
     ...(assignments === undefined ? {} : { assignments }),
   }
-  const client = await context.connect({ writes: true })
+  const client = await context.connect()
   if (/[._]/.test(name)) io.printError(collisionWarning)
   const [created] = await createTopics(client, [requested])
   if (created?.error === 'TOPIC_ALREADY_EXISTS' && given['if-not-exists']) return
@@ -135,7 +135,7 @@ function parseAssignment(input: string): readonly (readonly number[])[] {
 async function alter(context: TopicsContext): Promise<void> {
   const { given } = context
   if (given.partitions === undefined) throw new UsageFailure('Missing required argument "[partitions]"')
-  const client = await context.connect({ topics: null, writes: true })
+  const client = await context.connect({ topics: null })
   const found = selectTopics(client.cluster().topics.values(), context)
   requireMatch(found, context)
   const assignments = given['replica-assignment'] === undefined ? undefined : parseAssignment(given['replica-assignment'])
@@ -147,7 +147,7 @@ async function alter(context: TopicsContext): Promise<void> {
 }
 
 async function remove(context: TopicsContext): Promise<void> {
-  const client = await context.connect({ topics: null, writes: true })
+  const client = await context.connect({ topics: null })
   const found = selectTopics(client.cluster().topics.values(), context)
   requireMatch(found, context)
   if (found.length === 0) return

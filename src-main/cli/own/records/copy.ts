@@ -117,7 +117,7 @@ async function createCopyContext(context: Context, request: CopyRequest): Promis
   const { given, io } = context
   const isOther = hasOtherCluster(given)
   const other = { bootstrap: given['to-bootstrap-server'], configFile: given['to-command-config'], saved: given['to-connection'] }
-  const target = await context.connect({ ...(isOther && other), writes: true })
+  const target = await context.connect(isOther ? other : {})
   const source = await context.connect({ topics: [request.topic] })
   if (source.cluster().topics.get(request.topic)?.error === 'UNKNOWN_TOPIC_OR_PARTITION')
     throw new CommandFailure(`topic ${request.topic} does not exist`)

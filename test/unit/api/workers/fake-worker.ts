@@ -65,6 +65,7 @@ export const source: RecordSource = {
   bootstrap: 'h:1',
   pin: { advice: '' },
   security: {},
+  isWritable: false,
   directory: null,
   localData: null,
   registry: null,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { allowWrites } from '../../../../broker-core/client/write-guard.ts'
 import type { FailureError } from '../../../../src-main/contract/failure.ts'
 import { offsetsChange, saveConnector, sendChange } from '../../../../src-main/connections/kafka-connect/change-connectors.ts'
 import { connectClient, orConnectFailure } from '../../../../src-main/connections/kafka-connect/connect-client.ts'
@@ -13,7 +14,7 @@ async function clientOf(answer: (count: number) => readonly [status: number, bod
     response.writeHead(status).end(body)
     return true
   })
-  return connectClient({ url: server.url, username: null, password: null })
+  return connectClient({ url: server.url, username: null, password: null, writeGuard: allowWrites })
 }
 
 it.each([

@@ -2,6 +2,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { allowWrites } from '../../../../broker-core/client/write-guard.ts'
 import { isSecret } from '../../../../src-main/contract/connector-secrets.ts'
 import {
   checkConnector,
@@ -73,7 +74,7 @@ async function workerWith(answers: Readonly<Record<string, object | (() => objec
   onTestFinished(() => server.close().closeAllConnections())
   const settings = connectSettings.parse({ url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` })
   const secrets = { password: null, token: null, keyPem: null, proxyPassword: null }
-  return { client: connectClient(httpAddress(settings, null, secrets) as HttpAddress), bodies }
+  return { client: connectClient({ ...(httpAddress(settings, null, secrets) as HttpAddress), writeGuard: allowWrites }), bodies }
 }
 
 describe('the Kafka Connect client', () => {

@@ -100,7 +100,6 @@ async function exported(filter: Filter, decoding: Decoding): Promise<number[]> {
 async function readViaMcp(given: object): Promise<number[]> {
   const context = {
     client: () => Promise.resolve(client),
-    writableClient: () => Promise.reject(new Error('read-only')),
     running: () => Promise.reject(new Error('not local')),
     registry: undefined,
     decoders: commandDecoders({}, { environment: () => undefined, readFile: () => new Uint8Array() }),

@@ -2,13 +2,13 @@ import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { KafkaClientError } from '../../../../broker-core/client/client-error.ts'
-import { auditMax } from '../../../../src-main/contract/limits.ts'
-import type { AuditEntry } from '../../../../src-main/contract/views/app.ts'
-import { openAuditLog } from '../../../../src-main/api/audit/audit-log.ts'
-import { bridgeTo } from '../../../../src-main/base/calls/handlers.ts'
-import { auditHandler, isAudited } from '../../../../src-main/api/audit/audit-handler.ts'
-import { type AnyHandler, createDispatcher, type Write } from '../../../../src-main/base/calls/dispatcher.ts'
+import { KafkaClientError } from '../../../broker-core/client/client-error.ts'
+import { auditMax } from '../../../src-main/contract/limits.ts'
+import type { AuditEntry } from '../../../src-main/contract/views/app.ts'
+import { openAuditLog } from '../../../src-main/connections/audit-log.ts'
+import { bridgeTo } from '../../../src-main/base/calls/handlers.ts'
+import { auditHandler, isAudited } from '../../../src-main/api/audit-handler.ts'
+import { type AnyHandler, createDispatcher, type Write } from '../../../src-main/base/calls/dispatcher.ts'
 
 let folder = ''
 beforeEach(() => {
@@ -38,31 +38,46 @@ async function kept(log: ReturnType<typeof openAuditLog>, count: number, connect
 describe('the audit log', () => {
   it('is kept across a restart, can be read for one connection or for all, and survives an incomplete last line', async () => {
     const path = join(folder, 'audit.jsonl')
-    const first = openAuditLog(path, () => undefined)
+    const first = openAuditLog(folder, () => undefined)
     first.add(entry('one'))
     first.add(entry('two', 'b'))
     appendFileSync(path, '{"atMs":1,"conn')
-    const again = openAuditLog(path, () => undefined)
-    expect((await kept(again, 2)).map(it => it.target)).toEqual(['one', 'two'])
+    const again = openAuditLog(folder, () => undefined)
+    again.add(entry('three'))
+    expect((await kept(again, 3)).map(it => it.target)).toEqual(['one', 'two', 'three'])
     expect((await kept(again, 1, 'b')).map(it => it.target)).toEqual(['two'])
   })
 
   it('keeps the newest 1,000, in memory and on disk', async () => {
     const path = join(folder, 'audit.jsonl')
-    const log = openAuditLog(path, () => undefined)
-    for (let index = 0; index < auditMax * 2 + 5; index += 1) log.add(entry(String(index)))
+    const log = openAuditLog(folder, () => undefined)
+    const earlier = Array.from({ length: auditMax * 2 - 5 }, (_, index) => `${JSON.stringify(entry(String(index)))}\n`)
+    appendFileSync(path, earlier.join(''))
+    for (let index = earlier.length; index < auditMax * 2 + 5; index += 1) log.add(entry(String(index)))
     expect(readFileSync(path, 'utf8').split('\n').length - 1).toBeLessThan(auditMax * 2)
     const entries = await kept(
-      openAuditLog(path, () => undefined),
+      openAuditLog(folder, () => undefined),
       auditMax,
     )
-    expect(entries.at(-1)?.target).toBe(String(auditMax * 2 + 4))
+    expect(entries.map(it => Number(it.target))).toEqual(Array.from({ length: auditMax }, (_, index) => auditMax + 5 + index))
+    expect((await kept(log, auditMax)).map(it => it.target)).toEqual(entries.map(it => it.target))
+  })
+
+  it('shows what another process adds, once each, while it is being read', async () => {
+    const [app, command] = [openAuditLog(folder, () => undefined), openAuditLog(folder, () => undefined)]
+    app.add(entry('one'))
+    command.add(entry('two'))
+    app.add(entry('two'))
+    const reading = kept(app, 4)
+    await kept(app, 3)
+    command.add(entry('three'))
+    expect((await reading).map(it => it.target)).toEqual(['one', 'two', 'two', 'three'])
   })
 
   it('reports once that it cannot be written, and continues', () => {
     const problems: string[] = []
     appendFileSync(join(folder, 'file'), '')
-    const log = openAuditLog(join(folder, 'file', 'audit.jsonl'), problem => problems.push(problem))
+    const log = openAuditLog(join(folder, 'file'), problem => problems.push(problem))
     log.add(entry('one'))
     log.add(entry('two'))
     expect(problems).toHaveLength(1)
@@ -74,7 +89,9 @@ describe('calls that change another cluster', () => {
   const log = { add: (one: Omit<AuditEntry, 'id'>) => void recorded.push(one) }
   const audited = (handlers: object) => {
     const guardWrite = async (write: Write) => (handler: AnyHandler) =>
-      isAudited(write) ? auditHandler(handler, write, { log, nowMs: () => 7, connectionName: 'Prod' }) : handler
+      isAudited(write)
+        ? auditHandler(handler, write, { log, nowMs: () => 7, connectionName: 'Prod', beginOperation: () => () => undefined })
+        : handler
     return bridgeTo(createDispatcher({ transport: 'ui', loadHandlers: () => handlers, guardWrite }), 'test')
   }
   beforeEach(() => void recorded.splice(0))

@@ -1,36 +1,40 @@
-import type { ParsedOf, CallName, StreamName } from '../../contract/contract.ts'
-import type { Failure } from '../../contract/failure.ts'
-import { plural } from '../../contract/text/numbers.ts'
-import type { AuditEntry } from '../../contract/views/app.ts'
-import { toFailure } from '../../base/failures.ts'
-import type { AuditLog } from './audit-log.ts'
-import type { AnyHandler, Write } from '../../base/calls/dispatcher.ts'
-import { formatList } from '../../contract/text/lists.ts'
+import type { ParsedOf, CallName, StreamName } from '../contract/contract.ts'
+import type { Failure } from '../contract/failure.ts'
+import { plural } from '../contract/text/numbers.ts'
+import type { AuditEntry } from '../contract/views/app.ts'
+import { toFailure } from '../base/failures.ts'
+import type { AuditLog } from '../connections/audit-log.ts'
+import type { AnyHandler, Write } from '../base/calls/dispatcher.ts'
+import { formatList } from '../contract/text/lists.ts'
 
 interface AuditOptions {
   readonly log: Pick<AuditLog, 'add'>
   readonly connectionName: string
   readonly nowMs: () => number
+  /** Tells the connection's guard that this entry covers its writes, until the returned function is called. */
+  readonly beginOperation: () => () => void
 }
 
 type Problem = Pick<Failure, 'message' | 'kafkaError'>
 
 /** Every write to another cluster is audited. In the local cluster, only resets and snapshots are, because they destroy data. */
 export const isAudited = ({ name, connection }: Write): boolean =>
-  (connection !== 'local' || name === 'local.reset' || name.startsWith('snapshots.')) && targets[name] !== null
+  connection !== 'local' || name === 'local.reset' || name.startsWith('snapshots.')
 
 /** Wraps the handler so that the write is logged when it ends, whether it succeeded or not. */
-export function auditHandler(handler: AnyHandler, write: Write, { log, connectionName, nowMs }: AuditOptions): AnyHandler {
+export function auditHandler(handler: AnyHandler, write: Write, options: AuditOptions): AnyHandler {
+  const { log, connectionName, nowMs, beginOperation } = options
   const { name, connection } = write
-  const target = (targets[name] ?? (() => name))(write.input as never)
-  if (target === undefined) return handler
+  const target = targets[name] === null ? undefined : (targets[name] ?? (() => name))(write.input as never)
   const atMs = nowMs()
   const record = (outcome: AuditEntry['outcome'], problem?: Problem) => {
+    if (target === undefined) return
     const details = { message: problem?.message ?? null, kafkaError: problem?.kafkaError ?? null }
     log.add({ atMs, connection, connectionName, call: name, target, outcome, ...details, tookMs: Math.max(0, nowMs() - atMs) })
   }
   if (write.kind === 'call')
     return async (input, context) => {
+      const endOperation = beginOperation()
       try {
         const result = await handler(input, context)
         const problem = findPartialFailure(result)
@@ -39,11 +43,14 @@ export function auditHandler(handler: AnyHandler, write: Write, { log, connectio
       } catch (error) {
         record(context.signal.aborted ? 'cancelled' : 'failed', toFailure(error))
         throw error
+      } finally {
+        endOperation()
       }
     }
   return async function* (input, context) {
     let outcome: AuditEntry['outcome'] = 'cancelled'
     let failure: Failure | undefined
+    const endOperation = beginOperation()
     try {
       yield* handler(input, context) as AsyncIterable<unknown>
       if (!context.signal.aborted) outcome = 'done'
@@ -52,6 +59,7 @@ export function auditHandler(handler: AnyHandler, write: Write, { log, connectio
       failure = toFailure(error)
       throw error
     } finally {
+      endOperation()
       record(outcome, failure)
     }
   }

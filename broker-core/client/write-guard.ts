@@ -1,0 +1,62 @@
+import { errorName } from '../kafka/model/kafka-errors.ts'
+import { KafkaClientError } from './client-error.ts'
+
+/** A request that would change a cluster, its schema registry or its connectors. */
+export interface Write {
+  /** The name of a Kafka API, or an HTTP method. */
+  readonly operation: string
+  /** Returns the names of the topics, groups, configs or HTTP resources that the request changes. They never include values. */
+  listResources(): readonly string[]
+}
+
+export interface WriteError {
+  readonly message: string | null
+  readonly kafkaError: string | null
+}
+
+/** Receives the outcome of a write. */
+export type EndWrite = (error: WriteError | undefined) => void
+
+/** Sees every write of a client before it is sent. */
+export interface WriteGuard {
+  isReadOnly(): boolean
+  /** Throws READ_ONLY to reject the write. Returns a function if the guard needs to know the outcome. */
+  admit(write: Write): EndWrite | undefined
+}
+
+/** For the local cluster, and for addresses that belong to no connection. */
+export const allowWrites: WriteGuard = { isReadOnly: () => false, admit: () => undefined }
+
+export const readOnlyError = (connectionName: string): KafkaClientError =>
+  new KafkaClientError(
+    'READ_ONLY',
+    {},
+    `${connectionName} is a read-only connection: allow changes in the app to modify this cluster`,
+  )
+
+/** The fields in which Kafka's requests name what they change. */
+const nameFields: ReadonlySet<string> = new Set(
+  `name topic topicName topicNames groupId groupsNames transactionalId resourceName resourceNameFilter principal principalFilter
+  entityName feature brokerId voterId`.split(/\s+/),
+)
+
+export function listResources(request: unknown): readonly string[] {
+  const names = new Set<string>()
+  for (const [field, value] of walkFields(request)) if (nameFields.has(field) && value !== '') names.add(String(value))
+  return [...names]
+}
+
+/** Returns the first error in a response. Its message is left out, because a broker may quote a config value in it. */
+export function findResponseError(response: unknown): WriteError | undefined {
+  for (const [field, value] of walkFields(response))
+    if (/errorCode$/i.test(field) && value !== 0) return { message: null, kafkaError: errorName(value as number) }
+  return undefined
+}
+
+/** Yields the strings and numbers of a message, each with the name of its field. */
+function* walkFields(value: unknown, field = ''): Generator<readonly [field: string, value: string | number]> {
+  if (typeof value === 'string' || typeof value === 'number') yield [field, value]
+  else if (Array.isArray(value)) for (const item of value) yield* walkFields(item, field)
+  else if (typeof value === 'object' && value !== null && !ArrayBuffer.isView(value))
+    for (const [name, part] of Object.entries(value)) if (name !== 'protocols') yield* walkFields(part, name)
+}

@@ -1,0 +1,42 @@
+import { allowWrites, type WriteGuard } from '../../broker-core/client/write-guard.ts'
+import type { AuditLog } from '../connections/audit-log.ts'
+import { createConnectionGuard } from '../connections/connection-guard.ts'
+import { type Connections, localConnection } from '../connections/connections.ts'
+
+/** The guards of the app's connections. All Kafka and HTTP clients of a connection share one. */
+export interface WriteGuards {
+  get(connection: string): WriteGuard
+  /** Marks the start of an operation that the dispatcher has admitted as a write. Returns a function that marks its end. */
+  beginOperation(connection: string): () => void
+  /** Worker processes have no audit log, so they may write only as part of such an operation. */
+  mayWorkersWrite(connection: string): boolean
+}
+
+export function createWriteGuards(connections: Pick<Connections, 'list'>, log: Pick<AuditLog, 'add'>): WriteGuards {
+  const guards = new Map<string, WriteGuard>([[localConnection, allowWrites]])
+  const operations = new Set<{ readonly connection: string }>()
+  const isInOperation = (connection: string) => [...operations].some(it => it.connection === connection)
+  // A connection that was removed counts as read-only.
+  const getConnection = (id: string) => connections.list.value.find(it => it.id === id) ?? { id, name: id, readOnly: true }
+  return {
+    get(connection) {
+      const guard =
+        guards.get(connection) ??
+        createConnectionGuard({
+          getConnection: () => getConnection(connection),
+          isInOperation: () => isInOperation(connection),
+          log,
+          nowMs: Date.now,
+        })
+      guards.set(connection, guard)
+      return guard
+    },
+    beginOperation(connection) {
+      const operation = { connection }
+      operations.add(operation)
+      return () => void operations.delete(operation)
+    },
+    mayWorkersWrite: connection =>
+      connection === localConnection || (isInOperation(connection) && !getConnection(connection).readOnly),
+  }
+}

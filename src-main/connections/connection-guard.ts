@@ -1,0 +1,64 @@
+import { readOnlyError, type Write, type WriteError, type WriteGuard } from '../../broker-core/client/write-guard.ts'
+import { setNewest } from '../../broker-core/kafka/base/newest-entries.ts'
+import { formatList } from '../contract/text/lists.ts'
+import type { ConnectionView } from '../contract/views/app.ts'
+import type { AuditLog } from './audit-log.ts'
+
+export interface GuardPorts {
+  /** Called for every write, so that making a connection read-only also stops the clients that are already running. */
+  readonly getConnection: () => Pick<ConnectionView, 'id' | 'name' | 'readOnly'>
+  readonly log: Pick<AuditLog, 'add'>
+  readonly nowMs: () => number
+  /** True while an operation of the app is running, whose own audit entry describes these writes better. */
+  readonly isInOperation?: () => boolean
+}
+
+/** These only maintain a group membership or a transaction. The requests that change data are in the log. */
+const upkeepApis: ReadonlySet<string> = new Set(['Heartbeat', 'SyncGroup', 'LeaveGroup', 'AddPartitionsToTxn', 'AddOffsetsToTxn'])
+
+/** A producer or consumer repeats its requests all the time. Only the first of them after a pause of this length is logged. */
+const repeatPauseMs = 60_000
+const rememberedWritesMax = 10_000
+
+/** Rejects the writes of a read-only connection, and adds those of any other connection to the audit log. */
+export function createConnectionGuard({ getConnection, log, nowMs, isInOperation }: GuardPorts): WriteGuard {
+  const isRepeated = createRepeatDetector(nowMs)
+  return {
+    isReadOnly: () => getConnection().readOnly,
+    admit(write) {
+      const { id, name, readOnly } = getConnection()
+      if (readOnly) throw readOnlyError(name)
+      if (isInOperation?.() === true || upkeepApis.has(write.operation)) return undefined
+      const atMs = nowMs()
+      return error => {
+        const resources = write.listResources()
+        // A member's first JoinGroup always gets this error, and is then sent again.
+        if (error?.kafkaError === 'MEMBER_ID_REQUIRED' || isRepeated(write, resources, error)) return
+        log.add({
+          atMs,
+          connection: id,
+          connectionName: name,
+          call: write.operation,
+          target: formatList(resources),
+          outcome: error === undefined ? 'done' : 'failed',
+          message: error?.message ?? null,
+          kafkaError: error?.kafkaError ?? null,
+          tookMs: Math.max(0, nowMs() - atMs),
+        })
+      }
+    },
+  }
+}
+
+function createRepeatDetector(nowMs: () => number) {
+  const sentAtMs = new Map<string, number>()
+  return ({ operation }: Write, resources: readonly string[], error: WriteError | undefined): boolean => {
+    let isRepeated = true
+    for (const resource of resources.length === 0 ? [''] : resources) {
+      const key = JSON.stringify([operation, resource, error?.kafkaError])
+      if (nowMs() - (sentAtMs.get(key) ?? Number.NEGATIVE_INFINITY) >= repeatPauseMs) isRepeated = false
+      setNewest(sentAtMs, key, nowMs(), rememberedWritesMax)
+    }
+    return isRepeated
+  }
+}
