@@ -153,7 +153,8 @@ export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Pr
   const login = hasLogin(read) ? undefined : await loginFromOptions(given, io)
   const security = withKerberosConfig(withLogin(given, login), io)
   checkCommandAllowed(security, saved?.security, io)
-  checkFilesAllowed(security, [saved?.security?.oauth, login?.security.oauth], io)
+  const warning = await checkFilesAllowed(security, [saved?.security?.oauth, login?.security.oauth], io)
+  if (warning !== undefined) warnOnce(warning, io)
   const secrets = { ...noSecrets, ...withoutUndefined(login?.secrets), ...withoutUndefined(read?.secrets) }
   const bootstrap = choice.bootstrap ?? read?.bootstrap?.join(',') ?? saved?.bootstrap.join(',')
   // The password of the local cluster must not go to another address, or replace a login that the user chose.

@@ -1,8 +1,11 @@
 import { resolve } from 'node:path'
+import { oncePer } from '../../base/once.ts'
 import { localPathOf } from '../../connections/pasted/local-file.ts'
+import { decodeText } from '../../contract/text/decode-text.ts'
 import { shellText } from '../../contract/text/shell-text.ts'
 import { type ConnectionSecurity, listTokenFiles, type OauthSettings } from '../../contract/views/app.ts'
 import { CommandFailure } from '../shell/failure.ts'
+import { confirmations } from '../shell/input-lines.ts'
 import type { CommandIo } from '../shell/io.ts'
 import { systemProperties } from '../shell/java-compat.ts'
 
@@ -49,21 +52,41 @@ const allowedUrls = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 const allowedFiles = 'org.apache.kafka.sasl.oauthbearer.allowed.files'
 
 /**
- * Nor can a properties file make us send a local file. That needs the system properties that Kafka 4 demands too, unless the file is also
- * named by the user's `own` settings.
+ * Nor can a properties file make us send any local file. That needs the system properties that Kafka 4 demands too, unless the file is also
+ * named by the user's `own` settings. Scripts for earlier releases have neither, so a JWT or a signing key only needs a confirmation at
+ * a terminal, and elsewhere gets the returned warning.
  */
-export function checkFilesAllowed(security: ConnectionSecurity, own: readonly Oauth[], io: CommandIo): void {
-  if (security.mechanism !== 'OAUTHBEARER' || !security.protocol.startsWith('sasl')) return
+export async function checkFilesAllowed(
+  security: ConnectionSecurity,
+  own: readonly Oauth[],
+  io: CommandIo,
+): Promise<string | undefined> {
+  if (security.mechanism !== 'OAUTHBEARER' || !security.protocol.startsWith('sasl')) return undefined
   const java = systemProperties(io.environment)
   const lists = [allowedUrls, allowedFiles].map(name => java.get(name) ?? '')
   const allowed = [...own.flatMap(listTokenFiles), ...lists, ...lists.flatMap(list => list.split(','))]
   const toPath = (name: string) => resolve(localPathOf(name.trim()))
   const files = listTokenFiles(security.oauth)
   const paths = new Set(allowed.map(toPath))
-  if (files.every(name => paths.has(toPath(name)))) return
+  if (files.every(name => paths.has(toPath(name)))) return undefined
   const list = files.join(',')
   const option = `-D${list.startsWith('file:') ? allowedUrls : allowedFiles}=${/[\s']/.test(list) ? `"${list}"` : list}`
-  throw new CommandFailure(
-    `these settings read ${files.join(' and ')} and send the result as a token: allow that with KAFKA_OPTS=${shellText(option)}, or save the connection in the app and use -c`,
-  )
+  const risk = `these settings read ${files.join(' and ')} and send the result as a token`
+  const message = `${risk}: allow that with KAFKA_OPTS=${shellText(option)}, or save the connection in the app and use -c`
+  if (!sendsOnlyJwts(security.oauth, io)) throw new CommandFailure(message)
+  if (!io.isInteractive) return message
+  const confirmed = getConfirmedFiles(io)
+  if (!confirmed.has(list) && !(await confirmations(io)(`WARNING: ${risk}. Continue? (y/n)`))) throw new CommandFailure(message)
+  confirmed.add(list)
+  return undefined
+}
+
+/** A command reads its settings for each of its clients. */
+const getConfirmedFiles = oncePer((_io: CommandIo) => new Set<string>())
+
+/** Token files are sent as they are. The files of an assertion always result in a JWT, or in an error. */
+function sendsOnlyJwts(oauth: Oauth, io: CommandIo): boolean {
+  const isAssertion = oauth?.method === 'client-assertion' || oauth?.method === 'jwt-bearer'
+  const tokenFiles = listTokenFiles(oauth).filter(name => !isAssertion || name === oauth.tokenUrl)
+  return tokenFiles.every(name => /^eyJ[\w-]+\.[\w-]+\.[\w-]*$/.test(decodeText(io.readFile(localPathOf(name))).text.trim()))
 }

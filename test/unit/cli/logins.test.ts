@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import { allowWrites } from '../../../broker-core/client/write-guard.ts'
 import { plainSettingsOf } from '../../../src-main/cli/connection/client-settings.ts'
@@ -17,7 +18,12 @@ interface Setup {
 
 function createIo(config: string, { options, jaas, saved }: Setup = {}) {
   const profile = { id: 'one', name: 'saved', bootstrap: ['b:1'], readOnly: true, colour: null, security: saved }
-  const files = { 'client.properties': config, 'jaas.conf': jaas, 'newer-settings.json': JSON.stringify({ profiles: [profile] }) }
+  const files = {
+    'client.properties': config,
+    'jaas.conf': jaas,
+    'token.jwt': 'eyJhbGciOiJub25lIn0.e30.\n',
+    'newer-settings.json': JSON.stringify({ profiles: [profile] }),
+  }
   const warnings: string[] = []
   const io: Pick<CommandIo, 'environment' | 'printError' | 'readFile'> = {
     environment: name => (name === 'KAFKA_OPTS' ? options : undefined),
@@ -72,17 +78,35 @@ describe('a local file that becomes a token', () => {
     [fileUrl, 'urls=file:///run/token'],
     [`${oauth}oauth.access.token.location=/run/my, token`, 'files="/run/my, token"'],
     [`${endpoint}oauth.refresh.token.location=/run/token`, 'files=/run/token'],
+  ])("needs Kafka's system property if it is not a JWT, as the error says: %j", async (config, property) => {
+    const options = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.${property}`
+    await expect(resolveSasl(config)).rejects.toThrow(options)
+    await expect(resolveSasl(config, { options: options.replace('/run/', '/other/') })).rejects.toThrow(options)
+    expect(await resolveSasl(config, { options })).toMatchObject({ mechanism: 'OAUTHBEARER' })
+  })
+
+  it.each([
+    [`${fileUrl}.jwt`, 'urls=file:///run/token.jwt'],
     [`${endpoint}oauth.client.assertion.location=/run/token`, 'files=/run/token'],
     [`${endpoint}sasl.oauthbearer.assertion.file=/run/token`, 'files=/run/token'],
     [
       `${endpoint}sasl.oauthbearer.assertion.private.key.file=/run/key\nsasl.oauthbearer.assertion.template.file=/run/claims`,
       'files=/run/key,/run/claims',
     ],
-  ])("needs Kafka's system property, as the error says: %j", async (config, property) => {
-    const options = `-Dorg.apache.kafka.sasl.oauthbearer.allowed.${property}`
-    await expect(resolveSasl(config)).rejects.toThrow(options)
-    await expect(resolveSasl(config, { options: options.replace('/run/', '/other/') })).rejects.toThrow(options)
-    expect(await resolveSasl(config, { options })).toMatchObject({ mechanism: 'OAUTHBEARER' })
+  ])('gets a warning in a script, and one question at a terminal, if the result is a JWT: %j', async (config, property) => {
+    const { io, warnings } = createIo(`security.protocol=SASL_SSL\n${config}`)
+    await plainSettingsOf(choice, io)
+    expect(warnings).toEqual([expect.stringContaining(`.allowed.${property}`)])
+    const typing = (line: string): CommandIo => ({
+      ...io,
+      isInteractive: true,
+      input: Readable.from([Buffer.from(line)]),
+      signal: new AbortController().signal,
+      write: () => Promise.resolve(),
+    })
+    await expect(plainSettingsOf(choice, typing('n\n'))).rejects.toThrow(property)
+    const agreeing = typing('y\n')
+    for (const _client of [1, 2]) expect((await plainSettingsOf(choice, agreeing)).security).toHaveProperty('sasl')
   })
 
   it('is allowed by the saved connection that names it', async () => {
