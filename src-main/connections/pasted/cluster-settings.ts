@@ -1,5 +1,5 @@
 import type { Setting } from './connection-draft.ts'
-import { lookUpSetting, partsOfName } from './setting-names.ts'
+import { lookUpSetting, partsOfName, partsOfSetting } from './setting-names.ts'
 import { isKafkaSetting, startsWith } from './setting-scope.ts'
 
 /**
@@ -8,7 +8,8 @@ import { isKafkaSetting, startsWith } from './setting-scope.ts'
  */
 export function separateRepeatedAddresses(settings: readonly Setting[]): readonly Setting[] {
   const addresses = settings.filter(it => lookUpSetting(it)?.kind === 'address')
-  const same = (one: Setting) => addresses.filter(it => it.name === one.name && it.section === one.section)
+  const same = (one: Setting) =>
+    addresses.filter(it => it.name === one.name && it.section === one.section && it.subject === one.subject)
   const repeated = addresses.map(same).find(some => new Set(some.map(it => it.value.trim())).size > 1)
   if (repeated === undefined) return settings
   const own = settings.filter(it => it.section === repeated[0]?.section)
@@ -50,8 +51,8 @@ interface LocatedSetting {
   readonly known: string | undefined
   readonly isAddress: boolean
   readonly isForKafka: boolean
-  /** True for a setting that marks a cluster: its addresses, or a Kafka login in a profile, whose addresses may be missing. */
-  readonly isAnchor: boolean
+  /** A Kafka login in a profile marks a cluster, even if the profile has no addresses. */
+  readonly isProfileLogin: boolean
 }
 
 /**
@@ -60,7 +61,13 @@ interface LocatedSetting {
  */
 export function splitByCluster(settings: readonly Setting[]): readonly ClusterSettings[] {
   const located = settings.map(locateSetting)
-  const anchors = distinct(located.filter(it => it.isAnchor).map(anchorPathOf))
+  const addresses = located.filter(it => it.isAddress)
+  const withAddress = new Set(addresses.map(({ setting }) => setting.section))
+  const anchors = distinct(
+    located.flatMap(({ isAddress, isProfileLogin, path, setting: { section } }) =>
+      isAddress ? [path] : isProfileLogin && !withAddress.has(section) ? [path.slice(0, 1)] : [],
+    ),
+  )
   const only = [{ name: '', settings }]
   if (anchors.length < 2) return only
   const roots = anchors.map(anchor => rootOf(anchor, anchors))
@@ -95,23 +102,20 @@ function selectInherited(common: readonly LocatedSetting[], group: readonly Loca
 
 function locateSetting(setting: Setting): LocatedSetting {
   const found = lookUpSetting(setting)
-  const around = found?.prefix ?? partsOfName(setting.name).slice(0, -1)
+  const around = found?.prefix ?? partsOfSetting(setting).slice(0, -1)
   const known = found?.kind === 'without-effect' ? undefined : found?.known
-  const isAddress = found?.kind === 'address'
+  const isAddress = found?.kind === 'address' || (known === 'host' && around.at(-1) === 'kafka')
   const isForKafka = known !== undefined && found !== undefined && isKafkaSetting(found)
-  const isAnchor = isAddress || (isForKafka && /^(?:sasl|security)\./.test(known) && setting.section?.startsWith('[') === true)
+  const isProfileLogin = isForKafka && /^(?:sasl|security)\./.test(known) && setting.section?.startsWith('[') === true
   return {
     setting,
     path: setting.section === undefined ? around : [setting.section, ...around],
     known,
     isAddress,
     isForKafka,
-    isAnchor,
+    isProfileLogin,
   }
 }
-
-const anchorPathOf = ({ path, setting: { section } }: LocatedSetting): readonly string[] =>
-  section?.startsWith('[') === true ? [section] : path
 
 const distinct = (paths: readonly (readonly string[])[]): (readonly string[])[] => [
   ...new Map(paths.map(path => [JSON.stringify(path), path])).values(),
@@ -128,7 +132,7 @@ function rootOf(anchor: readonly string[], anchors: readonly (readonly string[])
 
 /** Returns the index of the innermost root that contains a setting. */
 function findInnermostRoot(roots: readonly (readonly string[])[], { path, setting }: LocatedSetting): number | undefined {
-  const whole = setting.section === undefined ? partsOfName(setting.name) : path
+  const whole = setting.section === undefined ? partsOfSetting(setting) : path
   const around = roots.flatMap((root, index) => (startsWith(whole, root) ? [{ index, length: root.length }] : []))
   return around.sort((a, b) => b.length - a.length)[0]?.index
 }

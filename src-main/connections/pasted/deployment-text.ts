@@ -19,6 +19,7 @@ export async function readManifest(
       key === undefined ? wrapped : { ...wrapped, name: key, value, section: `${title} ${number}`, isVerbatim: true }
     if (!/\.(properties|ya?ml|json|env|conf|cfg|ini)$/.test(setting.name) || !value.includes('\n')) return [setting]
     return (await readText(value)).settings.map(inner => ({
+      ...(/^kafka\./i.test(setting.name) ? { subject: 'kafka' } : {}),
       ...inner,
       section: inner.section?.startsWith('[') ? inner.section : `${setting.name}${inner.section ?? ''} ${number}`,
       line: (setting.line ?? 1) + (isEncoded ? 0 : (inner.line ?? 1)),

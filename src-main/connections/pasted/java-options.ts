@@ -26,7 +26,7 @@ const optionsLine = /^[ \t]*(?:(?:export|set)[ \t]+)?(?:[A-Z_]+=)?["']?-D[^\s"']
 /** Takes JAAS sections and -D options out of a text, because they are often pasted together with settings of another format. */
 export function extractJavaOptions(text: string): { readonly settings: readonly Setting[]; readonly rest: string } {
   const findLine = createLineFinder(text)
-  const parts = [...text.matchAll(jaasPart)].filter(([part]) => jaasStart.test(part))
+  const parts = /KafkaClient|LoginModule/.test(text) ? [...text.matchAll(jaasPart)].filter(([part]) => jaasStart.test(part)) : []
   const sections = parts.filter(([, name]) => name === 'KafkaClient')
   const value = sections.map(([section]) => section.replace(/;?$/, ';')).join('\n')
   const section = sections

@@ -25,6 +25,7 @@ const names: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: 
 const openers = '{(['
 const closers = '})]'
 const isNothing = /^(null|none|nil|undefined)$/i
+const blockName = /^(?!(?:try|else|do|finally|return|static|new)$)[a-z][a-z\d_.-]*$/
 const depthMax = 64
 /**
  * The longest expression that is skipped as a whole. Parsing resumes after this length, so that the same text is not rescanned
@@ -83,17 +84,19 @@ export function settingsInProgram(text: string): Setting[] {
   let count = 0
   const nameIn = (name: string): string => [groups.at(-1)?.prefix ?? '', name].filter(part => part !== '').join('.')
   let pending: string | undefined
+  /** True if `pending` is the name of a block, as in HOCON's `kafka {`. Unlike a variable's name, it is a prefix. */
+  let isBlock = false
+  const add = (name: string, value: string, details: Partial<Setting> = {}): void =>
+    void settings.push({ name, value, line, section: groups.at(-1)?.section ?? '', ...details })
   const take = (value: string, isExpression: boolean): void => {
-    if (pending === undefined) {
-      if (!isExpression) groups.at(-1)?.items.push(value)
-    } else
-      settings.push({
-        name: pending,
-        value,
-        line,
-        section: groups.at(-1)?.section ?? '',
-        ...(isExpression ? { isExpression } : {}),
-      })
+    if (pending !== undefined) add(pending, value, { isExpression })
+    else if (!isExpression) groups.at(-1)?.items.push(value)
+    pending = undefined
+  }
+  const takeCode = (value: string): void => {
+    const file = /readFile(?:Sync)?\(\s*(['"])(.+?)\1/.exec(value)?.[2]
+    if (file !== undefined) add(`${pending ?? groups.at(-1)?.name ?? ''}.location`, file)
+    else if (!isNothing.test(value)) take(value, !/^(-?\d[\w.]*|true|false)$/i.test(value))
     pending = undefined
   }
   for (let token = tokenAt(text, 0); token !== undefined; ) {
@@ -103,6 +106,17 @@ export function settingsInProgram(text: string): Setting[] {
       pending = nameIn(token.value)
       line = findLine(token.end)
       end = next?.end ?? end
+    } else if (pending === undefined && token.kind === 'word' && isMark(next, '{') && blockName.test(token.value)) {
+      pending = nameIn(token.value)
+      isBlock = true
+    } else if (groups.length === 1 && token.kind === 'word' && token.value === 'class') {
+      // Python's classes have no brackets.
+      groups[0] = { ...(groups[0] as Group), section: `${next?.value} ${(count += 1)}` }
+    } else if (token.value === '$' && isMark(next, '{')) {
+      // HOCON's `${?NAME}` has no effect while the variable is unset.
+      end = endOfExpression(text, token.end)
+      if (text[token.end + 1] !== '?') take(text.slice(token.end - 1, end).trim(), false)
+      pending = undefined
     } else if (token.kind === 'text') {
       const whole = joined(text, token)
       // A literal that is followed by an operator or a method call is only a part of the value.
@@ -115,32 +129,20 @@ export function settingsInProgram(text: string): Setting[] {
       if (!opens && token.value !== 'new') {
         isCall = false
         end = endOfExpression(text, token.end)
-        const value = text.slice(token.end - token.value.length, end).trim()
-        const file = /readFile(?:Sync)?\(\s*(['"])(.+?)\1/.exec(value)?.[2]
-        if (isNothing.test(value)) pending = undefined
-        else if (file !== undefined)
-          settings.push({
-            name: `${pending ?? groups.at(-1)?.name ?? ''}.location`,
-            value: file,
-            line,
-            section: groups.at(-1)?.section ?? '',
-          })
-        else take(value, !/^(-?\d[\w.]*|true|false)$/i.test(value))
-        if (file !== undefined) pending = undefined
+        takeCode(text.slice(token.end - token.value.length, end).trim())
       }
     } else if (isMark(token, openers) && groups.length < depthMax) {
-      const name = pending ?? groups.at(-1)?.name ?? ''
       const outer = groups.at(-1) as Group
+      const name = isCall && token.value === '(' ? '' : (pending ?? outer.name)
       const section = outer.isList ? `${groups.length === 1 ? (pending ?? '') : outer.section} ${(count += 1)}` : outer.section
-      const prefix = groups.length === 1 ? '' : (pending ?? outer.prefix)
+      const prefix = groups.length === 1 && !isBlock ? '' : (pending ?? outer.prefix)
       groups.push({ name, prefix, items: [], section, isList: token.value === '[', line })
-      if (isCall && token.value === '(') groups.push({ ...(groups.pop() as Group), name: '' })
       isCall = false
+      isBlock = false
       pending = undefined
     } else if (isMark(token, closers) && groups.length > 1) {
       const { name, items, line: firstLine } = groups.pop() as Group
-      if (items.length > 0 && name !== '')
-        settings.push({ name, value: items.join(','), line: firstLine, section: groups.at(-1)?.section ?? '' })
+      if (items.length > 0 && name !== '') add(name, items.join(','), { line: firstLine })
     }
     token = tokenAt(text, end)
   }

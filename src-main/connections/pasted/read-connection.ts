@@ -8,7 +8,7 @@ import { resolveOauth } from './oauth-settings.ts'
 import { resolveRegistryLogin } from './registry-settings.ts'
 import { type ClusterSettings, separateRepeatedAddresses, splitByCluster } from './cluster-settings.ts'
 import { removeConflicts } from './setting-conflicts.ts'
-import { isJavaProperty, nameCharactersMax } from './setting-names.ts'
+import { isJavaProperty, lookUpSetting, nameCharactersMax } from './setting-names.ts'
 import { selectInScope } from './setting-scope.ts'
 import { findUnresolved, resolveVariables } from './variables.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
@@ -61,10 +61,12 @@ async function readNamedFiles(draft: ConnectionDraft, readFile: ReadFile): Promi
 
 /** In a properties file or a list of variables, the last value of a name wins. */
 const withoutOverridden = (settings: readonly Setting[]): readonly Setting[] => [
-  ...new Map(settings.map(it => [it.paragraph === undefined ? it : `${it.section} ${it.name}`, it])).values(),
+  ...new Map(settings.map(it => [it.paragraph === undefined ? it : `${it.section} ${it.subject} ${it.name}`, it])).values(),
 ]
 
 const namesMax = 1_000
+/** Separating clusters compares each with every other. */
+const addressesMax = 200
 
 /**
  * Converts client settings in any common format into a connection. Referenced files are read with `readFile`. If the text describes
@@ -77,7 +79,11 @@ export async function readConnection(
   chosen?: string,
   isOneFile = false,
 ): Promise<PastedConnection> {
-  const { form, settings: all, problem: syntaxProblem } = await readSettingsText(text)
+  const { form, settings: written, problem: syntaxProblem } = await readSettingsText(text)
+  // Invalid YAML has lost its nesting, so any `password` would seem to be next to the address.
+  const all = syntaxProblem === undefined ? written : written.filter(isJavaProperty)
+  if (all.filter(it => lookUpSetting(it)?.kind === 'address').length > addressesMax)
+    throw badInput(`the text has more than ${addressesMax} Kafka addresses: use only the settings of one cluster`)
   const isLiteral = (setting: Setting): boolean => isOneFile && isJavaProperty(setting)
   const clusters = splitByCluster(
     resolveVariables(isOneFile ? withoutOverridden(all) : separateRepeatedAddresses(all), isLiteral),
@@ -159,7 +165,8 @@ const isPublic = (known: string, value: string): boolean =>
  */
 function inferProtocol({ security, secrets, isTls, isSasl, problems }: ConnectionDraft): void {
   const hasUser = security.username !== undefined || secrets.password !== undefined
-  if (security.protocol === undefined && (isTls !== undefined || isSasl !== undefined)) {
+  // If a setting could not be used, it may have been the one that switches TLS on.
+  if (security.protocol === undefined && (isTls !== undefined || (isSasl !== undefined && problems.length === 0))) {
     const usesSasl = isSasl ?? (hasUser || security.mechanism !== undefined)
     security.protocol = usesSasl ? (isTls === true ? 'sasl-tls' : 'sasl-plaintext') : isTls === true ? 'tls' : 'plaintext'
   }

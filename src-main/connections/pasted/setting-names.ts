@@ -1,3 +1,4 @@
+import { oncePer } from '../../base/once.ts'
 import { addressSettings } from './address-settings.ts'
 import { type Setting, type SettingHandler, storing } from './connection-draft.ts'
 import { isWithoutEffect } from './ignored-settings.ts'
@@ -39,6 +40,12 @@ export function partsOfName(name: string): readonly string[] {
   return normalizeName(spaced.toLowerCase().replace(/[_-]+/g, '.')).split('.')
 }
 
+/** The words of a setting's name, after those of its subject. `[ssl]` adds nothing to a name such as `ssl.ca.location`. */
+export function partsOfSetting({ name, subject }: Setting): readonly string[] {
+  const isRedundant = /^(?:security|sasl|ssl|tls) (?:security|sasl|ssl|tls)[._]/i.test(`${subject} ${name}`)
+  return partsOfName(subject === undefined || isRedundant ? name : `${subject.replaceAll(' ', '.')}.${name}`)
+}
+
 /** A setting whose name ends with a name that Kafka's clients use. That alone does not mean that it is meant for Kafka. */
 export interface KnownSetting {
   readonly setting: Setting
@@ -58,9 +65,13 @@ const otherBrokers = /^(?:mqtt|amqp|rabbit(?:mq)?|activemq|artemis|jms|celery|re
  * underscores and capitals, and with prefixes of their own, so the longest known ending counts. Settings of a schema registry are
  * never used for the brokers.
  */
-export function lookUpSetting(setting: Setting): KnownSetting | undefined {
+export const lookUpSetting = (setting: Setting): KnownSetting | undefined => lookUpOnce(setting).found
+
+const lookUpOnce = oncePer((setting: Setting) => ({ found: findKnownEnding(setting) }))
+
+function findKnownEnding(setting: Setting): KnownSetting | undefined {
   if (setting.name.length > nameCharactersMax) return undefined
-  const parts = partsOfName(setting.name)
+  const parts = partsOfSetting(setting)
   const isOfRegistry = parts.join('.').includes('schema.registry')
   for (let from = 0; from < parts.length; from++) {
     const known = parts.slice(from).join('.')

@@ -1,12 +1,12 @@
 // An application's configuration also has the passwords and TLS switches of its database, its mail server and so on. This module
 // alone decides which settings belong to Kafka, by comparing their prefix and section with those of the Kafka address.
 import type { Setting } from './connection-draft.ts'
-import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting, partsOfName } from './setting-names.ts'
+import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
 
 /** Prefixes of frameworks, and words that only group the settings of one client. They do not name a service. */
 const grouping = new RegExp(
   String.raw`(?<=^|\.)(?:spring\.cloud(?:\.stream)?|mp\.messaging\.connector\.smallrye|(?:key|value)\.converter|schema\.registry|spring|quarkus|binder|` +
-    String.raw`connector|properties|props|configuration|config|conf|settings|options|default|common|consumer|producer|streams?|clients?|connection|` +
+    String.raw`connector|properties|props|configuration|config|conf|settings|options|default|common|global|general|main|consumer|producer|streams?|clients?|connection|` +
     String.raw`security|authentication|auth|credentials|sasl|jaas)(?=\.|$)`,
   'g',
 )
@@ -33,12 +33,9 @@ interface Location {
 }
 
 function locate({ setting, prefix, known }: Pick<KnownSetting, 'setting' | 'prefix' | 'known'>): Location {
-  const whole = [
-    ...partsOfName(setting.subject?.replace(/^(?:ssl|tls|global|general|main|registry)$/i, '') ?? ''),
-    ...prefix,
-  ].join('.')
+  const whole = prefix.join('.')
   // Confluent's examples call the cluster's key CLUSTER_API_KEY.
-  const words = (whole === '.cluster' && known.startsWith('api.') ? 'kafka' : whole)
+  const words = (whole === 'cluster' && known.startsWith('api.') ? 'kafka' : whole)
     .replace(/(?<=kafka\.)admin\b/, '')
     .replace(grouping, '')
     .split('.')
@@ -81,19 +78,22 @@ function belongsTo(location: Location, address: Location): boolean {
 }
 
 /** Returns the settings that mark Kafka's scope: the addresses, or in a text without any, the best evidence that there is. */
-function findAnchors(settings: readonly KnownSetting[]): readonly Location[] {
+function findAnchors(settings: readonly KnownSetting[], all: readonly Setting[]): readonly Location[] {
   const clients = settings.filter(({ kind }) => kind === 'client' || kind === 'address')
+  // Bare names such as `host` and `password` are Kafka's only if nothing in the text suggests that they are one service's of several.
+  const isOneService = all.every(({ name, section }) => section === all[0]?.section && !/kafka/i.test(name))
   const candidates = [
     clients.filter(({ kind }) => kind === 'address'),
     clients.filter(it => it.known === 'host' && isKafkaSetting(it)),
     clients.filter(it => isKafkaSetting(it) && locate(it).owner.length === 0),
     clients.filter(isKafkaSetting),
-    clients.filter(({ prefix }) => prefix.length === 0),
+    isOneService ? clients.filter(({ prefix }) => prefix.every(word => word === 'default')) : [],
   ]
   return (candidates.find(found => found.length > 0) ?? []).slice(0, anchorsMax).map(locate)
 }
 
-const anchorsMax = 100
+/** Bounds the work, since each setting is compared with every anchor. */
+const anchorsMax = 200
 
 export interface Scope {
   /** The settings to apply. */
@@ -108,7 +108,7 @@ export interface Scope {
 /** Sorts the settings of one cluster by whether they are meant for Kafka. Outside of sections, one that `isLiteral` always is. */
 export function selectInScope(all: readonly Setting[], isLiteral: (setting: Setting) => boolean): Scope {
   const known = all.flatMap(setting => lookUpSetting(setting) ?? [])
-  const anchors = findAnchors(known)
+  const anchors = findAnchors(known, all)
   const registries = known
     .filter(it => /^schema\.registry(?:\.url)?$/.test(it.known))
     .slice(0, anchorsMax)

@@ -2,7 +2,7 @@ import { parseJavaProperties } from '../../contract/java-properties.ts'
 import { extractJavaOptions } from './java-options.ts'
 import { settingsInProgram } from './program-text.ts'
 import { isCommand, settingsInCommand } from './command-text.ts'
-import { createLineFinder, type Setting, type SettingsText } from './connection-draft.ts'
+import { blankOut, createLineFinder, type Setting, type SettingsText } from './connection-draft.ts'
 import { readManifest } from './deployment-text.ts'
 import { readYamlDocuments } from './yaml-text.ts'
 
@@ -43,8 +43,8 @@ function unquoted(text: string): string {
 const address = /^(?:[A-Za-z][\w+-]*:\/\/)?(?:\[[0-9A-Fa-f:.]+\]|[^\s:,/='"[\]{}()]+)(?::\d{1,5})?\/?$/
 /** A Markdown fence, which may surround text copied from a page or a chat. */
 const fence = /^[ \t]*```[\w-]*[ \t]*$/gm
-/** A section header of an ini file. */
-const section = /^[ \t]*\[[^\]\n=]*\][ \t]*$/gm
+/** A section header of an ini or TOML file. */
+const section = /^[ \t]*\[\[?[^[\]\n=,]*\]\]?[ \t]*(?:#.*)?$/gm
 const comment = /^\s*(?:[#!].*|\/\/.*)?$/
 
 /** Detects the format of the text and reads the settings. Reads no files and runs nothing. */
@@ -74,14 +74,14 @@ async function readOneFormat(text: string): Promise<SettingsText> {
   if (calls.length > 0) return { form: 'settings in a Java program', settings: calls }
   const table = settingsInSql(text)
   if (table.length > 0) return { form: 'options of a table in Flink SQL', settings: table }
-  if (isProgram(text))
+  if (isProgram(text) && !isToml(lines))
     return { form: 'settings in a program or JSON', settings: await readManifest(settingsInProgram(text), 1, readSettingsText) }
   if (isCommand(lines)) return { form: 'command-line options', settings: settingsInCommand(text) }
   if (lines.length > 0 && isEnvironment(text)) return { form: 'environment variables', settings: settingsInEnvironment(text) }
   const yaml = isYaml(lines) ? await settingsInYaml(text) : undefined
   if (yaml !== undefined) return { form: 'YAML', settings: yaml }
-  const isQuoted = hasQuotedValues(lines)
-  const settings = settingsInProperties(text, isQuoted)
+  const isQuoted = hasQuotedValues(joinLists(text).split('\n'))
+  const settings = settingsInProperties(joinLists(text), isQuoted)
   const problem = isYaml(lines) ? await findYamlError(text) : undefined
   return { form: isQuoted ? 'settings with values in quotation marks' : 'a Java properties file', settings, problem }
 }
@@ -98,7 +98,7 @@ async function findYamlError(text: string): Promise<string | undefined> {
 }
 
 /** Separates the sections of an ini file, and the documents of a properties file of Spring. */
-const sectionsOf = (text: string): string[] => text.split(/^(?=[ \t]*\[[^\]\n=]*\][ \t]*$|[#!]---[ \t]*$)/m)
+const sectionsOf = (text: string): string[] => text.split(new RegExp(String.raw`^(?=${section.source}|[#!]---[ \t]*$)`, 'm'))
 
 /** A line that ends with a backslash stays with the next one. */
 const linesOf = (text: string): string[] => text.split(/(?<!\\)\n/)
@@ -117,7 +117,7 @@ function settingsInProperties(text: string, isQuoted: boolean): Setting[] {
       if (found.length === 0) paragraph = {}
       return found.map(([name, value]) => ({ name, value, line, paragraph, isVerbatim: quoted === undefined }))
     })
-    return inSection(settings, /^[ \t]*\[([^\]\n=]*)\]/.exec(part)?.[1]?.trim() ?? '')
+    return inSection(settings, /^[ \t]*\[+([^\]\n=]*)\]/.exec(part)?.[1]?.trim() ?? '')
   })
 }
 
@@ -148,12 +148,21 @@ const isProgram = (text: string): boolean =>
   /^\s*[{[]/.test(text.replace(section, '')) ||
   text.split('\n').some(line => opensBracket(line.trim().slice(0, lineCharactersMax)))
 
+/** TOML has brackets too, but its section headers say whose settings follow. */
+const isToml = (lines: readonly string[]): boolean =>
+  lines.some((line, at) => /^\s*\[\[?[a-z][\w.-]*\]/.test(line) && /^\s*[\w.-]+\s*=/.test(lines[at + 1] ?? ''))
+
+/** Puts each list of TOML on its first line. The lines below keep their numbers. */
+const joinLists = (text: string): string =>
+  text.replace(/=[ \t]*\[[ \t]*\n[^[\]=]*\]/g, found => found.replace(/[ \t]#.*|\n/g, '') + blankOut(found))
+
 /** How much of a line is needed to recognize its format. */
 const lineCharactersMax = 1_000
 
 const opensBracket = (line: string): boolean =>
-  !/^[#!]/.test(line) &&
-  (/^[{(]$/.test(line) ||
+  // A comment, or a password in a properties file, may end with a bracket too.
+  !/^[#!]|^(?:sasl|ssl)\.[\w.]*(?:password|secret)\b/.test(line) &&
+  (/^[{(]$|^return \[$|^[a-z][\w.-]* \{$/.test(line) ||
     /[=:(,] ?(?:new [\w.]+ ?\(? ?|&?[\w.]+)?[{(]$/.test(line) ||
     /^(?:(?:const|let|var) )?\w+(?:, ?\w+)* ?:?= ?(?:new )?&?[\w.]*[({] ?[\w'"{]/.test(line) ||
     /^(?:new )?[A-Za-z_][\w.]* ?[({] ?(?:$|["'{]|\w+ ?=)/.test(line))
@@ -235,7 +244,13 @@ const subjectTitle =
 /** Tags settings with their section or Spring profile, unless the title only names a subject such as "security". */
 function inSection(settings: readonly Setting[], title: string): Setting[] {
   const profile = settings.find(({ name }) => /^spring\.(?:config\.activate\.on-profile|profiles)$/.test(name))?.value
-  const name = profile ?? title
-  const tag = subjectTitle.test(name) ? { subject: name } : { section: `[${name}]` }
-  return settings.map(setting => (name === '' ? setting : { ...setting, ...tag }))
+  // In `[prod.sasl]`, only the first part may name a cluster.
+  const [first = '', ...rest] = profile === undefined ? title.split('.') : [profile]
+  const isSubject = subjectTitle.test(first) || subjectTitle.test(title)
+  const subject = isSubject ? (profile ?? title) : rest.join('.')
+  return settings.map(setting => ({
+    ...setting,
+    ...(isSubject ? {} : { section: `[${first}]` }),
+    ...(subject === '' ? {} : { subject }),
+  }))
 }

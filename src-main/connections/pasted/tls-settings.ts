@@ -36,7 +36,7 @@ const applyVerification: SettingHandler = (value, { security }) => {
 }
 
 const applyTlsSwitch: SettingHandler = (value, draft) => {
-  draft.isTls = !['false', '0', 'no', ''].includes(value.toLowerCase())
+  draft.isTls = !['false', '0', 'no', 'off', 'disable', 'disabled', ''].includes(value.toLowerCase())
   return undefined
 }
 
@@ -50,6 +50,13 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   tls: applyTlsSwitch,
   'ssl.enabled': applyTlsSwitch,
   'tls.enabled': applyTlsSwitch,
+  'ssl.enable': applyTlsSwitch,
+  'tls.enable': applyTlsSwitch,
+  'use.ssl': applyTlsSwitch,
+  'use.tls': applyTlsSwitch,
+  'enable.ssl': applyTlsSwitch,
+  'enable.tls': applyTlsSwitch,
+  'tls.enable.tls': applyTlsSwitch,
   'ssl.truststore.location': file('trustStore'),
   'ssl.truststore.password': file('trustStore', 'password'),
   'ssl.truststore.type': storeType,
@@ -67,6 +74,7 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   'ssl.cafile': authority,
   'tls.ca': authority,
   'tls.ca.filepath': authority,
+  'tls.ca.crt': authority,
   'kafka.trusted.cert': authority,
   'ca.crt': authority,
   'user.crt': certificate,

@@ -28,9 +28,9 @@ export function resolveVariables(settings: readonly Setting[], isLiteral: (setti
       const from = chain.at(-1) as Setting
       if (++substitutions > substitutionsMax || (bare !== undefined && from.isVerbatim)) return whole
       if (operator === '' && isProvider(name)) return whole
-      const named = (byName.get(relaxed(name)) ?? []).filter(
-        it => !chain.includes(it) && (name.includes('.') || it.name === name),
-      )
+      const candidates = byName.get(relaxed(name)) ?? []
+      if (candidates.length > substitutionsMax) return whole
+      const named = candidates.filter(it => !chain.includes(it) && (name.includes('.') || it.name === name))
       const [target, ...rest] = selectVisible(named, chain[0] as Setting)
       if (target?.isExpression || rest.some(({ value }) => value !== target?.value)) return whole
       const hasDefault = fallback !== undefined && operator !== '?'
@@ -69,8 +69,9 @@ const shellVariables = [asValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`
 /** Returns a problem if the value is not the real one yet. The message never quotes it: it may be a password after all. */
 export function findUnresolved(setting: Setting, isLiteral: boolean): string | undefined {
   const { name, value, isExpression, isVerbatim } = setting
-  if (isExpression && !/protocol|mechanism/i.test(name))
-    return `${name} is computed by the program (line ${setting.line ?? 1}): enter its value.`
+  // A constant such as `SecurityProtocol.SaslSsl` names its value.
+  const isConstant = /protocol|mechanism/i.test(name) && !/[([]\s*['"]|\benv\b/.test(value)
+  if (isExpression && !isConstant) return `${name} is computed by the program (line ${setting.line ?? 1}): enter its value.`
   const patterns = isLiteral ? [] : isVerbatim ? templates : [...templates, ...shellVariables]
   const lines = value.split('\n').flatMap(line => line.match(/.{1,2000}/g) ?? [])
   const isUnresolved = isPlaceholder(value) || lines.some(line => patterns.some(pattern => pattern.test(line)))

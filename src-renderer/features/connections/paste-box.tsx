@@ -135,11 +135,12 @@ function SettingsFile({ onText, onFailure }: FileButtonProps) {
 }
 
 function Outcome({ pasted }: { readonly pasted: PastedConnection }) {
-  const { form, sources, problems, withoutEffect, unknown, outOfScope } = pasted
+  const { form, bootstrap, sources, problems, withoutEffect, unknown, outOfScope } = pasted
   return (
     <div className={styles.outcome} role="status">
       <span>{sources.length === 0 ? words.nothing : words.readAs(form)}</span>
       {sources.length > 0 && <Sources sources={sources} />}
+      {sources.length > 0 && bootstrap === null && <span className="warn">{words.noAddress}</span>}
       {problems.map(problem => (
         <span key={problem} className="warn">
           {problem}

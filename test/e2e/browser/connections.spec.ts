@@ -84,6 +84,7 @@ test('fills the fields from pasted settings, and lists what it did not understan
         'sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="anna" password="hunter2";',
         `ssl.truststore.location=${hostile}`,
         'group.id=billing',
+        'spring.mail.password=hunter2',
       ].join('\n'),
     )
   await dialog.getByRole('button', { name: 'Fill in the fields' }).click()
@@ -92,6 +93,10 @@ test('fills the fields from pasted settings, and lists what it did not understan
   await expect(dialog.getByLabel('User', { exact: true })).toHaveValue('anna')
   await expect(dialog.getByLabel('Password', { exact: true })).toHaveAttribute('type', 'password')
   await expect(dialog.getByText(`The file ${hostile} cannot be read`)).toBeVisible()
+  await expect(dialog.getByRole('list', { name: 'Settings used' }).getByRole('listitem').nth(3)).toHaveText(
+    /Line 4.*sasl\.jaas\.config = \(hidden\)/,
+  )
+  await expect(dialog.getByText(/not next to the Kafka address: spring\.mail\.password/)).toBeVisible()
   await expect(dialog.getByText(/Not needed here.*group\.id/)).toBeVisible()
   await expect(dialog.getByText(/(kept in memory|stored in this system’s keychain)/)).toBeVisible()
   expect(await page.getByText('hunter2').count()).toBe(0)

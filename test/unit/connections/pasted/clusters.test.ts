@@ -115,6 +115,24 @@ PROD_KAFKA_SASL_PASSWORD=prod-secret`,
     ['dev', 'prod'],
   ],
   [
+    'tables of TOML with a common first name',
+    `[sinks.dev]
+bootstrap_servers = "dev:9092"
+[sinks.prod]
+bootstrap_servers = "prod:9093"
+tls.enabled = true
+[sinks.prod.sasl]
+mechanism = "PLAIN"
+username = "admin"
+password = "prod-secret"`,
+    ['dev', 'prod'],
+  ],
+  [
+    'hosts and ports',
+    `DEV_KAFKA_HOST=dev\nPROD_KAFKA_HOST=prod\nPROD_KAFKA_PORT=9093\nPROD_KAFKA_SECURITY_PROTOCOL=SASL_SSL\nPROD_KAFKA_SASL_JAAS_CONFIG='${jaas}'`,
+    ['dev', 'prod'],
+  ],
+  [
     'containers',
     `services:
   dev:
@@ -192,6 +210,11 @@ describe('settings of two clusters are never mixed', () => {
       [['dev:9092'], {}],
       [['prod:9093'], { password: 'secret' }],
     ])
+  })
+
+  it('and hundreds of them are rejected', async () => {
+    const text = Array.from({ length: 201 }, (_, index) => `c${index}.brokers=b:${index}`).join('\n')
+    await expect(read(text)).rejects.toThrow('more than 200 Kafka addresses')
   })
 
   it('even if one has no addresses', async () => {

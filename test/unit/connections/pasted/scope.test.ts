@@ -110,6 +110,22 @@ describe('settings of other services', () => {
       'KAFKA_BROKERS=b:1\nKAFKA_SSL=true\nKAFKA_USER=zoe\nOAUTH_CLIENT_SECRET=other\nMQTT_BROKERS=m:1',
     ],
     [
+      'in a block of HOCON',
+      'app {\n  db {\n    password = "other"\n  }\n  kafka {\n    brokers = "b:1"\n    brokers = ${?BROKERS}\n    ssl = true\n    user = "zoe"\n  }\n}',
+    ],
+    [
+      'in a table of TOML',
+      '[db]\npassword = "other"\npool = { size = 2 }\n[kafka]\nbrokers = [\n  "b:1",\n]\nuse_tls = true\n[kafka.sasl]\nusername = "zoe"',
+    ],
+    [
+      'in a class of Python',
+      "class Db:\n  password = 'other'\nclass Events:\n  brokers = 'b:1'\n  ssl = True\n  user = 'zoe'\nx = dict(a=1)",
+    ],
+    [
+      'in another file of a ConfigMap',
+      'kind: ConfigMap\ndata:\n  db.yml: |\n    password: other\n  kafka.yml: |\n    address: [b:1]\n    tls: true\n    user: zoe\n',
+    ],
+    [
       'in another container',
       `services:
   app:
@@ -125,6 +141,14 @@ describe('settings of other services', () => {
       problems: [],
     })
     expect(outOfScope).not.toEqual([])
+  })
+
+  it.each([
+    ['the Kafka address has an unknown name', '[db]\npassword = "other"\n[queue]\nnodes = "b:1"'],
+    ['only an unknown name mentions Kafka', 'HOST=db\nPASSWORD=other\nKAFKA_NODES=b:1'],
+    ['invalid YAML has lost its nesting', 'db:\n  password: other\nkafka:\n\tbrokers: b:1'],
+  ])('are not mistaken for those of Kafka if %s', async (_name, text) => {
+    for (const read of [paste, readCommandConfig]) expect((await read(text)).taken).toEqual([])
   })
 
   it('include the login of a cluster that has no address, which is reported', async () => {
@@ -147,6 +171,11 @@ describe('conflicting values', () => {
     expect(found.problems).toEqual([expect.stringMatching(/\(line 1\) and .* \(line 2\) conflict/)])
     expect(found.taken).toEqual([])
     expect(JSON.stringify(found)).not.toMatch(/first|second/)
+  })
+
+  it('never result in a login without TLS', async () => {
+    const { security } = await paste('KAFKA_SSL=true\nKAFKA_TLS=false\nKAFKA_SASL_ENABLED=true\nKAFKA_USER=zoe')
+    expect(security).toEqual({ username: 'zoe' })
   })
 
   it('do not include synonyms that agree, or what a profile overrides', async () => {
@@ -175,7 +204,7 @@ describe("a command's Java properties file", () => {
     expect(resultOf(await readCommandConfig(text))).toEqual(zoe)
   })
 
-  it.each(['$ecret', '$UPER_SECRET', 'pa$$word', 'a${b:c}d', '%TOP%'])('may have the password %s', async password => {
+  it.each(['$ecret', '$UPER_SECRET', 'pa$$word', 'a${b:c}d', '%TOP%', 'a,{'])('may have the password %s', async password => {
     for (const login of [`sasl.jaas.config=${jaas(password)}`, `sasl.username=zoe\nsasl.password=${password}`])
       expect(await readCommandConfig(file + login)).toMatchObject({ secrets: { password }, problems: [] })
   })
