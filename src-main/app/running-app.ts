@@ -4,6 +4,7 @@ import type { Network } from '../../broker-core/kafka/env/network.ts'
 import { noticeCause, isExpectedRejection, toBrokerNotice } from '../local-cluster/broker-notice.ts'
 import { brokersInThreads, brokerThreadEntry, type BrokerThreads } from '../local-cluster/broker-thread.ts'
 import { defaultBrokers, membersOf } from '../local-cluster/cluster-shape.ts'
+import { refuseForeignFiles } from '../local-cluster/data-directory.ts'
 import { createFaultInjector } from '../chaos/faults/cluster-faults.ts'
 import { openLocalCluster, type LocalCluster } from '../local-cluster/open-local-cluster.ts'
 import { registryAccess } from '../local-cluster/security/registry-access.ts'
@@ -63,6 +64,7 @@ export async function openApp(options: AppOptions): Promise<RunningApp> {
   const startedAtMs = Date.now()
   const notices = newNotices(Date.now, notice => printError(`${notice.title}: ${notice.detail}`))
   const dataDirectory = dataDirectoryOf(options)
+  refuseForeignFiles(dataDirectory)
   createPrivateDirectory(dataDirectory)
   for (const file of ['settings.json', 'newer-settings.json']) rejectNewerFile(join(dataDirectory, file))
   if (options.open?.kind === 'directory') await checkOpenable(options.open.path, notices)

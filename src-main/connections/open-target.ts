@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { parseFileUrl } from '../../broker-core/kafka/env/node/file-url.ts'
 
 /** The target of `brokerbench open`. */
 export type OpenTarget =
@@ -15,7 +15,7 @@ const hostAndPort = /^(\[[0-9A-Fa-f:.]+\]|[^\s:,/\\]+):(\d{1,5})$/
  */
 export function parseOpenTarget(text: string, home = homedir()): OpenTarget {
   if (/^kafka:/i.test(text)) return parseClusterLink(text)
-  if (/^file:/i.test(text)) return { kind: 'directory', path: fileURLToPath(text) }
+  if (/^file:/i.test(text)) return { kind: 'directory', path: parseFileUrl(text) }
   const parts = text.split(',').map(part => part.trim())
   const isCluster = parts.every(part => Number(hostAndPort.exec(part)?.[2] ?? Number.NaN) <= 65_535)
   return isCluster ? { kind: 'cluster', bootstrap: parts } : { kind: 'directory', path: expandHome(text, home) }

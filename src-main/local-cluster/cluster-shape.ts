@@ -113,7 +113,10 @@ export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string,
   const listenersAt = (securedHost: string) =>
     securedPort === undefined ? plain : `${plain},SASL_SSL://${securedHost}:${securedPort}`
   const bound = listenersAt(shape.security === undefined ? host : securedBindHost(shape.security, host))
+  const directory = brokerDirectory(shape.dataDirectory, nodeId)
   return new Map([
+    // With this, `log.dirs` is taken as one path, even if it contains commas.
+    ['metadata.log.dir', directory],
     ...replicationProperties(ports.length),
     ...(shape.security === undefined ? [] : securedProperties(shape.security, shape.fault)),
     ...Object.entries(shape.chosen ?? {}),
@@ -125,6 +128,6 @@ export function nodeProperties(shape: ClusterShape, nodeId: number): Map<string,
     ['advertised.listeners', listenersAt(host)],
     ['controller.listener.names', 'CONTROLLER'],
     quorumProperty(shape),
-    ['log.dirs', brokerDirectory(shape.dataDirectory, nodeId)],
+    ['log.dirs', directory],
   ])
 }

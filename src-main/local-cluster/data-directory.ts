@@ -3,7 +3,8 @@ import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync
 import { join } from 'node:path'
 import { z } from 'zod'
 import { uuidFromRandom } from '../../broker-core/kafka/base/bytes/uuid.ts'
-import { brokersMax, defaultBrokers } from './cluster-shape.ts'
+import { listItemsOf } from '../../broker-core/kafka/model/config-value.ts'
+import { brokerDirectory, brokersMax, defaultBrokers } from './cluster-shape.ts'
 import { readJsonFile, rejectNewerFile, writeJsonFile } from '../settings/json-file.ts'
 import { parseCheckpointFileName, parseSegmentFileName } from '../../broker-core/kafka/model/file-names.ts'
 import { decodeMembership } from '../../broker-core/broker/metadata-log/raft-control-records.ts'
@@ -14,6 +15,7 @@ import { batchIsControl } from '../../broker-core/kafka/records/batch-header.ts'
 import { batchesIn } from '../../broker-core/kafka/records/batch-iterator.ts'
 import { recordsOf } from '../../broker-core/kafka/records/record-reader.ts'
 import { parseMetaProperties } from '../../broker-core/broker/storage/meta-properties.ts'
+import { findForeignEntry } from './foreign-files.ts'
 import { defaultPort } from './port-choice.ts'
 import { isSecured, securityFileOf } from './security/cluster-security.ts'
 import {
@@ -100,6 +102,7 @@ export function openDataDirectory(
 ): DataDirectory {
   checkBrokers(requested.brokers)
   refuseNewerFiles(path)
+  refuseForeignFiles(path)
   const fitsFirstFormat = checkLevels(path)
   makeWritable(path)
   const held = takeLock(path, lock)
@@ -116,6 +119,7 @@ export function openDataDirectory(
     }
     let file = readJsonFile(filePath, clusterFile, newFile, onProblem, secondFormat)
     if (file === newFile) file = rebuildOrCreate(path, newFile, onProblem)
+    refuseSplitBroker(path, file)
     const brokerCount = file.brokers + file.added.length
     if (requested.brokers !== undefined && requested.brokers < brokerCount)
       throw new DataDirectoryError(
@@ -155,6 +159,28 @@ function refuseNewerFiles(path: string): void {
     // A file that cannot be read is reported by the steps that follow.
     if ((error as Error).name === 'NewerFormatError') throw new DataDirectoryError((error as Error).message)
   }
+}
+
+/** Must also run before locking. Throws DataDirectoryError. */
+export function refuseForeignFiles(path: string): void {
+  const name = findForeignEntry(path)
+  if (name !== undefined)
+    throw new DataDirectoryError(
+      `${join(path, name)} was not written by Brokerbench, which needs that name: choose another directory with --data`,
+    )
+}
+
+/** Earlier releases split the path of a broker's folder at its commas. Without those files, the broker would never become ready. */
+function refuseSplitBroker(path: string, { clusterId, isFormatted }: ClusterFile): void {
+  const folder = brokerDirectory(path, 1)
+  if (!isFormatted || existsSync(folder)) return
+  const parts = listItemsOf(folder)
+  const metaPath = `${parts[0]}/meta.properties`
+  if (existsSync(metaPath) && parseMetaProperties(readFileSync(metaPath, 'utf8')).clusterId === clusterId)
+    throw new DataDirectoryError(
+      `an earlier version split ${folder} at its commas, and stored the broker's files in ${parts.join(' and ')}. ` +
+        `Move the partition folders from all of them, and meta.properties from the first, into ${folder}`,
+    )
 }
 
 /** Must also run before locking. Returns whether the feature levels fit the first format. */

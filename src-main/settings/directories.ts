@@ -11,7 +11,7 @@ export const newStagingFolder = (dataDirectory: string): string => join(rootOf(d
 export async function removeAbandonedStaging(dataDirectory: string): Promise<void> {
   const root = rootOf(dataDirectory)
   for (const name of await readdir(root).catch(() => [])) {
-    const owner = /^([1-9]\d*)-/.exec(name)?.[1]
+    const owner = /^([1-9]\d*)-[0-9a-f-]{36}$/.exec(name)?.[1]
     if (owner !== undefined && isGone(Number(owner))) await rm(join(root, name), { recursive: true }).catch(() => undefined)
   }
 }
@@ -24,7 +24,7 @@ export const newImportJournalPath = (dataDirectory: string): string => join(jour
 /** Call this before any import can start, so that every journal belongs to an interrupted import. */
 export async function listImportJournals(dataDirectory: string): Promise<string[]> {
   const names = await readdir(journalsOf(dataDirectory)).catch(() => [])
-  return names.filter(name => name.endsWith('.jsonl')).map(name => join(journalsOf(dataDirectory), name))
+  return names.filter(name => /^[0-9a-f-]{36}\.jsonl$/.test(name)).map(name => join(journalsOf(dataDirectory), name))
 }
 
 /** Our own id counts as gone: this runs before we stage anything, and in a container the previous process had the same id. */

@@ -27,6 +27,15 @@ export function readJsonFile<S extends z.ZodType>(
   }
 }
 
+/** Undefined for a file that is missing or damaged. */
+export function tryReadJson(path: string): unknown {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'))
+  } catch {
+    return undefined
+  }
+}
+
 /** Writes atomically: after a crash the file has either the old or the new content. */
 export function writeJsonFile(path: string, value: unknown): void {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 })

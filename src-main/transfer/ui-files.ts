@@ -1,5 +1,5 @@
 import { mkdir, open, realpath, rm, stat } from 'node:fs/promises'
-import { join, relative } from 'node:path'
+import { join, sep } from 'node:path'
 import type { ParsedOf } from '../contract/contract.ts'
 import type { BytesChunk } from '../contract/views/records.ts'
 import { badInput, refused } from '../base/failures.ts'
@@ -17,7 +17,8 @@ export interface UiFiles {
  * exports can be downloaded.
  */
 export function openUiFiles(dataDirectory: string): UiFiles {
-  const uploads = join(dataDirectory, 'uploads')
+  // The folder is deleted with all its content, so it needs a name that none of the user's folders has.
+  const uploads = join(dataDirectory, 'brokerbench-uploads')
   const exports = join(dataDirectory, 'exports')
   let isReady: Promise<unknown> | undefined
   const prepare = async () => {
@@ -43,8 +44,8 @@ export function openUiFiles(dataDirectory: string): UiFiles {
     },
     async download({ path, from, length }) {
       const real = await realpath(path)
-      const inside = relative(await realpath(exports), real)
-      if (inside === '' || inside.startsWith('..')) throw refused('only files in the exports folder can be downloaded')
+      if (!real.startsWith(join(await realpath(exports), sep)))
+        throw refused('only files in the exports folder can be downloaded')
       const { size } = await stat(real)
       const file = await open(real)
       try {

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { execFile } from 'node:child_process'
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +12,7 @@ const dataFolder = newDataFolder()
 let serve: ServeProcess
 
 beforeAll(async () => {
-  mkdirSync(join(dataFolder, 'staging', '99999999-killed'), { recursive: true })
+  mkdirSync(join(dataFolder, 'staging', `99999999-${randomUUID()}`), { recursive: true })
   serve = await startServe({ dataFolder, args: ['--brokers', '1'] })
 })
 

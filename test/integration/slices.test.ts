@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
@@ -273,7 +274,7 @@ describe('a slice that cannot be finished', () => {
   })
 
   it('is removed later if its process was killed', async () => {
-    const names = [`${process.ppid}-running`, '99999999-killed']
+    const names = [`${process.ppid}-${randomUUID()}`, `99999999-${randomUUID()}`]
     for (const name of names) mkdirSync(join(folder, 'staging', name), { recursive: true })
     await removeAbandonedStaging(folder)
     expect(readdirSync(join(folder, 'staging'))).toEqual([names[0]])

@@ -4,6 +4,7 @@ import { supportedKRaftVersions, type Voter, voterSet } from '../consensus/voter
 import { type RequestedFeatures, featureRecords, newClusterLevels } from '../controller/feature-levels.ts'
 import type { MetadataRecord } from '../controller/metadata-records.ts'
 import type { Env } from '../../kafka/env/env.ts'
+import { claimDirectory } from '../storage/directory-opening.ts'
 import { formatMetaProperties } from '../storage/meta-properties.ts'
 import { writeBootstrapFile } from '../metadata-log/bootstrap-file.ts'
 import { ConfigError, type BrokerConfig } from '../config/broker-config.ts'
@@ -29,7 +30,7 @@ interface FormatOptions {
  * Does what `kafka-storage format` does, with `--initial-controllers` or without. It writes `meta.properties` into every log
  * directory, for a first voter also the snapshot at offset 0 that names the voters, and `bootstrap.checkpoint` when feature
  * levels or records were requested. Returns the directories that it formatted. Throws ConfigError for a directory that is already
- * formatted, and for unknown levels.
+ * formatted, and for unknown levels, and LogDirectoryRefused for a directory with someone else's files.
  */
 export function formatDirectories(config: BrokerConfig, options: FormatOptions, env: Env): readonly string[] {
   const { disk } = env
@@ -47,7 +48,7 @@ export function formatDirectories(config: BrokerConfig, options: FormatOptions, 
   const newId = () => uuidFromRandom(env.random.bytes(16))
   // The directory with the metadata comes last, so that an interrupted format can be repeated.
   const missing = others.filter(path => !isFormatted(path))
-  for (const path of config.logDirectories) disk.makeDirectory(path, { isPrivate: true })
+  for (const path of config.logDirectories) claimDirectory(path, disk)
   for (const path of missing) writeProperties(path, { clusterId, nodeId: config.nodeId, directoryId: newId() }, env)
   if (isFormatted(first)) return missing
   if (own !== undefined) writeVoters(`${first}/__cluster_metadata-0`, initialControllers, env)

@@ -197,6 +197,8 @@ function directoriesOf(given: ReadonlyMap<string, string>): string[] {
 
 function logDirectories(given: ReadonlyMap<string, string>): string[] {
   const text = given.get('log.dirs') ?? textOf(given, 'log.dir') ?? ''
+  // Kafka's lists cannot escape a comma. `metadata.log.dir` is a single path, so if it is the whole text, that is no list.
+  if (text !== '' && text === given.get('metadata.log.dir')) return [text]
   const directories = listItemsOf(text)
   if (directories.length === 0) throw wrongValue('log.dirs', 'log.dirs is empty')
   return directories

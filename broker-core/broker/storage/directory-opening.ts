@@ -1,6 +1,7 @@
 import { uuidFromRandom, zeroUuid } from '../../kafka/base/bytes/uuid.ts'
-import { DiskError, type DiskLock } from '../../kafka/env/disk.ts'
-import { parsePartitionDirectoryName, partitionDirectoryName } from '../../kafka/model/file-names.ts'
+import { type Disk, DiskError, type DiskLock } from '../../kafka/env/disk.ts'
+import { readWhole } from '../../kafka/env/whole-file.ts'
+import { baseOffsetsIn, parsePartitionDirectoryName, partitionDirectoryName } from '../../kafka/model/file-names.ts'
 import { CorruptCheckpoint } from './checkpoints.ts'
 import { DirectoryFiles } from './directory-files.ts'
 import type { LogContext } from './log-context.ts'
@@ -21,10 +22,39 @@ import { RecoveryReport, type PartitionToScan } from './recovery-report.ts'
 export const metadataDirectoryName = '__cluster_metadata-0'
 export const cleanShutdownName = '.kafka_cleanshutdown'
 
+/**
+ * Creates a log directory if it is missing. Formatting and opening both begin here, before they write anything. Throws
+ * LogDirectoryRefused for an unformatted directory with entries that a broker would adopt, rename or delete.
+ */
+export function claimDirectory(path: string, disk: Disk): void {
+  disk.makeDirectory(path, { isPrivate: true })
+  if (isFormatted(path, disk)) return
+  const foreign = disk.list(path).find(name => isReservedEntry(path, name, disk))
+  if (foreign !== undefined)
+    throw new LogDirectoryRefused(
+      `${path} is not a formatted log directory, and a broker would take its ${foreign} for its own: choose an empty directory, or restore its meta.properties`,
+    )
+}
+
+function isFormatted(path: string, disk: Disk): boolean {
+  const file = `${path}/meta.properties`
+  if (!disk.exists(file)) return false
+  const { clusterId, nodeId } = parseMetaProperties(new TextDecoder().decode(readWhole(file, disk)))
+  return clusterId !== undefined || nodeId !== undefined
+}
+
+function isReservedEntry(path: string, name: string, disk: Disk): boolean {
+  const entry = `${path}/${name}`
+  if (!disk.isDirectory(entry)) return name === 'meta.properties'
+  // An interrupted format leaves this directory behind, but without a segment.
+  if (name === metadataDirectoryName) return baseOffsetsIn(disk.list(entry), '.log').length > 0
+  return parsePartitionDirectoryName(name) !== undefined
+}
+
 export function lockDirectory(path: string, env: StorageEnv): DiskLock {
   let lock: DiskLock | undefined
   try {
-    env.disk.makeDirectory(path, { isPrivate: true })
+    claimDirectory(path, env.disk)
     lock = env.disk.lock(`${path}/.lock`)
   } catch (error) {
     if (error instanceof DiskError) throw new StorageFailure(path, error.message, { cause: error })

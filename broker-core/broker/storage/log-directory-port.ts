@@ -131,7 +131,7 @@ export interface MaintenanceIntervals {
   readonly producerExpirationCheckMs: number
 }
 
-/** This node may not use the directory: another process has the lock, or meta.properties names another cluster or node. */
+/** This node may not use the directory: it is locked, belongs to another cluster or node, or has someone else's files. */
 export class LogDirectoryRefused extends Error {
   override readonly name = 'LogDirectoryRefused'
 }

@@ -5,15 +5,19 @@ export const cordonedDirectoriesProperty = 'cordoned.log.dirs'
 
 const every = '*'
 
+/** The path of a broker's only directory may contain commas. */
+const parsePaths = (value: string, directories: readonly string[]): string[] =>
+  directories.includes(value) ? [value] : listItemsOf(value)
+
 /** The `directories` that `value` names. */
 export function cordonedAmong(value: string, directories: readonly string[]): string[] {
-  const items = listItemsOf(value)
+  const items = parsePaths(value, directories)
   return items.includes(every) ? [...directories] : directories.filter(path => items.includes(path))
 }
 
 /** The reason why a broker with these log directories cannot have this value, in Kafka's words. */
 export function cordonProblem(value: string, directories: readonly string[]): string | undefined {
-  const items = listItemsOf(value)
+  const items = parsePaths(value, directories)
   if (items.includes(every))
     return items.length > 1 ? `When ${cordonedDirectoriesProperty} is set to *, it must not contain other values` : undefined
   const missing = items.filter(path => !directories.includes(path))

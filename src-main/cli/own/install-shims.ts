@@ -25,9 +25,12 @@ export const installShims = command({
       throw new CommandFailure(`${join(folder, foreign.file)} was not written by Brokerbench: choose another folder`)
     const absent = commandNames.absent.flatMap(name => absentShimsOf(name, io.program)).filter(shim => !isForeign(shim))
     writeAll(folder, [...files, ...absent])
-    await io.write(`${commandNames.kafka.length} commands are in ${folder}. Put it first: export PATH="${folder}:$PATH"\n`)
+    await io.write(`${commandNames.kafka.length} commands are in ${folder}. Put it first: ${formatPathCommand(folder)}\n`)
   },
 })
+
+export const formatPathCommand = (folder: string, isWindows = process.platform === 'win32'): string =>
+  isWindows ? `set "PATH=${folder};%PATH%"` : `export PATH="${folder.replace(/["$`\\]/g, '\\$&')}:$PATH"`
 
 interface Shim {
   readonly file: string
@@ -41,7 +44,7 @@ const fileNameOf = (name: string): string => (/^(connect-|trogdor$)/.test(name) 
 /** `program` is the executable that runs Brokerbench's commands, followed by its first arguments. */
 export function shimsOf(name: string, program: readonly string[], isWindows = process.platform === 'win32'): readonly Shim[] {
   if (isWindows) {
-    const line = `@${program.map(part => `"${part}"`).join(' ')} ${name} %*`
+    const line = `@${program.map(part => `"${part.replaceAll('%', '%%')}"`).join(' ')} ${name} %*`
     return [{ file: `${fileNameOf(name)}.bat`, content: `@rem ${marker}\r\n${line}\r\n` }]
   }
   const quoted = program.map(shellQuoted).join(' ')

@@ -1,3 +1,4 @@
+import { parseFileUrl } from '../../../broker-core/kafka/env/node/file-url.ts'
 import { UsageFailure } from './failure.ts'
 
 /** The variables whose options reach Kafka's JVM. If two set the same system property, the later one wins. */
@@ -22,8 +23,10 @@ export function systemProperties(environment: (name: string) => string | undefin
 }
 
 /** The path of the JAAS file. Java also accepts a `file:` URL, and a second `=` that disables its other JAAS files. */
-export const jaasFileIn = (properties: ReadonlyMap<string, string>): string | undefined =>
-  properties.get('java.security.auth.login.config')?.replace(/^=?(file:(\/\/)?)?/, '') || undefined
+export function jaasFileIn(properties: ReadonlyMap<string, string>): string | undefined {
+  const name = properties.get('java.security.auth.login.config')?.replace(/^=/, '') ?? ''
+  return /^file:(\/\/)?\/(?!\/)/.test(name) ? parseFileUrl(name) : name.replace(/^file:(\/\/)?/, '') || undefined
+}
 
 /** Formats a number like Java formats a double: always with a fraction, and with an exponent from ten million on. */
 export function javaDouble(value: number): string {

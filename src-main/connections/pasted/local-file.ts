@@ -1,7 +1,7 @@
 import { readFile, stat } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { parseFileUrl } from '../../../broker-core/kafka/env/node/file-url.ts'
 import { badInput } from '../../base/failures.ts'
 
 const bytesMax = 4 * 1024 * 1024
@@ -27,5 +27,5 @@ export async function readLocalFile(name: string): Promise<Uint8Array> {
 export function localPathOf(name: string): string {
   if (/^~[\\/]/.test(name)) return join(homedir(), name.slice(2))
   if (!name.startsWith('file:')) return name
-  return name.startsWith('file:///') ? fileURLToPath(name) : name.slice('file:'.length)
+  return name.startsWith('file:///') ? parseFileUrl(name) : name.slice('file:'.length)
 }

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs'
+import { existsSync, readdirSync, renameSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { badInput, notFound, refused } from '../../base/failures.ts'
 import { snapshotNameMax } from '../../contract/limits.ts'
 import type { SnapshotView } from '../../contract/views/snapshots.ts'
-import { writeJsonFile } from '../../settings/json-file.ts'
+import { tryReadJson, writeJsonFile } from '../../settings/json-file.ts'
 import { clusterFile } from '../data-directory.ts'
 
 /** Increase this when older releases would misread a snapshot. */
@@ -57,15 +57,6 @@ function savedIn(folder: string, id: string): SavedSnapshot {
   return { folder, view, description: whole }
 }
 
-/** Undefined for a file that is missing or damaged. */
-export function tryReadJson(path: string): unknown {
-  try {
-    return JSON.parse(readFileSync(path, 'utf8'))
-  } catch {
-    return undefined
-  }
-}
-
 /** Throws FailureError. */
 export function findSnapshot(dataDirectory: string, name: string): SavedSnapshot {
   const found = savedSnapshots(dataDirectory).find(({ view }) => view.name === name.trim())
@@ -102,6 +93,8 @@ export function discardSnapshot(folder: string): Promise<void> {
 /** Removes what a crash left of a save, a removal, or a restore that had not changed anything yet. */
 export async function removeLeftovers(dataDirectory: string): Promise<void> {
   const root = snapshotsFolderOf(dataDirectory)
-  const names = existsSync(root) ? readdirSync(root).filter(name => /\.(unfinished|removed)$/.test(name)) : []
+  const names = existsSync(root)
+    ? readdirSync(root).filter(name => /^([0-9a-f]{16}|restore)\.(unfinished|removed)$/.test(name))
+    : []
   for (const name of names) await rm(join(root, name), { recursive: true, force: true }).catch(() => undefined)
 }

@@ -5,9 +5,9 @@ import { parseSegmentFileName } from '../../../broker-core/kafka/model/file-name
 import { batchHeaderBytes } from '../../../broker-core/kafka/records/batch-header.ts'
 import { refused } from '../../base/failures.ts'
 import { messageOf } from '../../base/process-end.ts'
-import { writeJsonFile } from '../../settings/json-file.ts'
+import { tryReadJson, writeJsonFile } from '../../settings/json-file.ts'
 import { type BrokerFile, brokerFilesIn, realVolume, requireSpace, type Volume } from './linked-copy.ts'
-import { brokersFolderOf, descriptionOf, tryReadJson, findSnapshot } from './saved-snapshots.ts'
+import { brokersFolderOf, descriptionOf, findSnapshot } from './saved-snapshots.ts'
 
 const sizesName = 'sizes.json'
 

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
 import { nodeDisk } from '../../../broker-core/kafka/env/node/disk.ts'
-import { writeJsonFile } from '../../settings/json-file.ts'
+import { tryReadJson, writeJsonFile } from '../../settings/json-file.ts'
 import { DataDirectoryError, type Lock, takeLock } from '../data-directory.ts'
 import { restoringFormat } from '../directory-format.ts'
 import { brokerFoldersIn } from './linked-copy.ts'
-import { brokersFolderOf, tryReadJson, snapshotsFolderOf } from './saved-snapshots.ts'
+import { brokersFolderOf, snapshotsFolderOf } from './saved-snapshots.ts'
 import { removeLocalHistory } from '../local-history.ts'
 
 /** The paths where a restore stages everything that needs disk space. */

@@ -1,3 +1,4 @@
+import { shellText } from '../../contract/text/shell-text.ts'
 import { type ConnectionSecurity, defaultKerberosSettings, type KerberosSettings } from '../../contract/views/app.ts'
 import type { SnippetTarget } from './client-snippets.ts'
 
@@ -152,7 +153,7 @@ function saslNotes(security: ConnectionSecurity): string[] {
 }
 
 const kerberosNotes = ({ keytab, ticketCache, configFile }: KerberosSettings): string[] => [
-  ...(keytab === null ? [`Run kinit first${ticketCache === null ? '' : `, and set KRB5CCNAME=${ticketCache}`}`] : []),
-  ...(configFile === null ? [] : [`Set KRB5_CONFIG=${configFile}, or -Djava.security.krb5.conf for Java`]),
+  ...(keytab === null ? [`Run kinit first${ticketCache === null ? '' : `, and set KRB5CCNAME=${shellText(ticketCache)}`}`] : []),
+  ...(configFile === null ? [] : [`Set KRB5_CONFIG=${shellText(configFile)}, or -Djava.security.krb5.conf for Java`]),
   'librdkafka must be built with GSSAPI support',
 ]

@@ -3,7 +3,7 @@ import { useCall } from '../../bridge/use-call.ts'
 import { Button } from '../../widgets/button.tsx'
 import { toast } from '../../widgets/toasts.ts'
 import { useAction } from '../../widgets/use-action.ts'
-import { download } from './file-transfer.ts'
+import { download, isInExports } from './file-transfer.ts'
 import { texts } from '../texts.ts'
 
 /** Shown only for files in the exports folder. Any other file is already where the user wanted it. */
@@ -13,7 +13,7 @@ export function DownloadButton({ path }: { readonly path: string }) {
   useEffect(() => {
     if (save.failure !== undefined) toast({ level: 'error', title: texts.file.notDownloaded, detail: save.failure.message })
   }, [save.failure])
-  if (data === undefined || data.dataDirectory === null || !path.startsWith(`${data.dataDirectory}/exports`)) return null
+  if (data === undefined || data.dataDirectory === null || !isInExports(path, data.dataDirectory)) return null
   return (
     <Button disabled={save.isRunning} onClick={() => void save.run()}>
       {texts.file.download}

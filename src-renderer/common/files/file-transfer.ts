@@ -41,3 +41,7 @@ function downloadBlob(name: string, blob: Blob): void {
 /** Builds a safe file name from a group id, which may contain any character. */
 export const fileNameOf = (group: string, what: string, ending: string): string =>
   `${group.replaceAll(/[^A-Za-z0-9._-]+/g, '-').slice(0, 80) || 'group'}-${what}.${ending}`
+
+/** The paths are those of the app's computer, which may use either separator. */
+export const isInExports = (path: string, dataDirectory: string): boolean =>
+  ['/exports/', '\\exports\\'].some(folder => path.startsWith(`${dataDirectory}${folder}`))

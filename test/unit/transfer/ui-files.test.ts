@@ -36,3 +36,14 @@ it('serves only exports, and follows no link out of their folder', async () => {
   for (const path of [join(data, 'secret'), join(data, 'exports', 'link'), join(data, 'exports', '..', 'secret')])
     await expect(files.download({ path, from: 0, length: 9 })).rejects.toThrow('exports folder')
 })
+
+it('serves an export whose name begins with dots, but nothing from a folder with a similar name', async () => {
+  const data = folder()
+  for (const name of ['exports', 'exports-old']) {
+    mkdirSync(join(data, name))
+    writeFileSync(join(data, name, '..orders'), 'abc')
+  }
+  const download = (name: string) => openUiFiles(data).download({ path: join(data, name, '..orders'), from: 0, length: 9 })
+  expect((await download('exports')).totalBytes).toBe(3)
+  await expect(download('exports-old')).rejects.toThrow('exports folder')
+})

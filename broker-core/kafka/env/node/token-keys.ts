@@ -1,12 +1,12 @@
 import { readFile, stat } from 'node:fs/promises'
-import { fileURLToPath } from 'node:url'
 import type { KeySet, TokenKeys } from '../token-keys.ts'
+import { parseFileUrl } from './file-url.ts'
 
 const keySetBytesMax = 1024 * 1024
 
 export const nodeTokenKeys: TokenKeys = {
   load: async (url, timeoutMs) =>
-    keySetIn(/^file:/i.test(url) ? await fromFile(fileURLToPath(url)) : await fetched(url, timeoutMs)),
+    keySetIn(/^file:/i.test(url) ? await fromFile(parseFileUrl(url)) : await fetched(url, timeoutMs)),
   async check(token, keys, expected) {
     // Most brokers never see a token, and do not load the library.
     const { checkedClaims } = await import('./token-claims.ts')

@@ -1,6 +1,6 @@
 import { chmodSync, mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { brokerConfig } from '../../../../broker-core/broker/config/broker-config.ts'
 import { formatDirectories } from '../../../../broker-core/broker/cluster/format-directories.ts'
@@ -8,7 +8,7 @@ import { openStorage } from '../../../../broker-core/broker/cluster/open-storage
 import type { Env } from '../../../../broker-core/kafka/env/env.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
 import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/log-directory-port.ts'
-import { testStorage } from '../storage/storage-env.ts'
+import { testStorage, text } from '../storage/storage-env.ts'
 
 const config = brokerConfig(
   new Map([
@@ -34,6 +34,47 @@ describe('the log directories of a node', () => {
     expect(open).toThrow(/two .*directory\.id .*one/)
     copy.writeAt([before], 0)
     expect(open().previousBrokerEpoch).toBe(5)
+  })
+
+  describe.each([
+    ['start', (env: Env) => openStorage(config, env, { configOf: () => ({}) })],
+    ['format', (env: Env) => formatDirectories(config, { clusterId: 'test-cluster', initialControllers: [] }, env)],
+  ])('at a %s in a directory that is not formatted', (_step, run) => {
+    function storageWith(file: string) {
+      const env = testStorage()
+      env.disk.makeDirectory(dirname(file))
+      env.disk.open(file, 'create').writeAt([text('mine')], 0)
+      return env
+    }
+
+    it.each([
+      'one/taxes-2024/return.txt',
+      `one/taxes-2024.${'a'.repeat(32)}-delete/return.txt`,
+      'one/__cluster_metadata-0/00000000000000000000.log',
+      'two/orders-0/00000000000000000000.log',
+    ])('%s is rejected, and nothing changes beside it', file => {
+      const env = storageWith(file)
+      const [directory = '', entry] = file.split('/')
+      expect(() => run(env as unknown as Env)).toThrow(
+        `${directory} is not a formatted log directory, and a broker would take its ${entry}`,
+      )
+      expect(env.disk.list(directory)).toEqual([entry])
+    })
+
+    it('the meta.properties of another program is not replaced', () => {
+      const env = storageWith('one/meta.properties')
+      expect(() => run(env as unknown as Env)).toThrow(/^one is (not a formatted log directory|already formatted)/)
+      expect(env.disk.bytesOf('one/meta.properties')).toEqual(text('mine'))
+    })
+
+    it.each(['one/lost+found/1', 'one/report-2024', 'one/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint'])(
+      '%s may stay',
+      file => {
+        const env = storageWith(file)
+        run(env as unknown as Env)
+        expect([env.disk.exists('one/meta.properties'), env.disk.bytesOf(file)]).toEqual([true, text('mine')])
+      },
+    )
   })
 
   it.skipIf(process.platform === 'win32').each(['format', 'start'])(

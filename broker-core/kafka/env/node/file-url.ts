@@ -1,0 +1,15 @@
+import { existsSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+
+/**
+ * Returns the path of a `file:` URL. People and scripts often put `file:` before a path without encoding it, so `#`, `?` and `%` are
+ * taken literally if that names a file, or if the text is not a valid URL.
+ */
+export function parseFileUrl(url: string): string {
+  const literal = fileURLToPath(url.replace(/[%#?\t]| $/g, encodeURIComponent))
+  try {
+    return existsSync(literal) ? literal : fileURLToPath(url)
+  } catch {
+    return literal
+  }
+}
