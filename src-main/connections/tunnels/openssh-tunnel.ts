@@ -1,12 +1,21 @@
-import { spawn } from 'node:child_process'
+import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Duplex } from 'node:stream'
 import { endpointText } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { type Endpoint, NetworkError } from '../../../broker-core/kafka/env/network.ts'
-import { type Environment, withUserPath } from '../../base/child-processes.ts'
+import { type Environment, type Guard, hasProcessGroups, startGuard, withUserPath } from '../../base/child-processes.ts'
 import type { OpenSshSettings } from '../../contract/views/tunnels.ts'
+import {
+  escapeTokens,
+  findForegroundOptions,
+  querySsh,
+  readSshConfig,
+  type SshConfig,
+  type SshContext,
+  toOptions,
+} from './openssh-config.ts'
 import { followOutput, lastLine, startTimeoutMs, startTunnelProgram } from './tunnel-program.ts'
 import { rejectedLogin, restartingTunnel, type Tunnel, TunnelError } from './tunnel.ts'
 
@@ -14,8 +23,6 @@ import { rejectedLogin, restartingTunnel, type Tunnel, TunnelError } from './tun
 const streamsMax = 500
 /** OpenSSH for Windows cannot share a session, so there each stream logs in again. */
 const canShareSession = process.platform !== 'win32'
-
-const toOptions = (...settings: string[]): string[] => settings.flatMap(it => ['-o', it])
 
 /** There is no terminal for prompts, and the forwardings in the user's configuration are meant for other sessions. */
 const loginOptions = toOptions(
@@ -31,31 +38,78 @@ const loginOptions = toOptions(
 const readyOptions = toOptions('LogLevel=INFO', 'PermitLocalCommand=yes', 'LocalCommand=echo brokerbench-ready')
 
 /**
- * Runs the user's own `ssh`, so that their configuration applies exactly as in a terminal. One process logs in, and each stream is an
- * `ssh -W` in its session. Unlike `ssh -D` or `-L`, this opens no port that other users of the computer could connect to.
+ * Runs the user's own `ssh`, so that their configuration applies exactly as in a terminal. One process logs in, unless the user has a master
+ * open, and each stream is an `ssh -W` in its session. Unlike `ssh -D` or `-L`, this opens no port that other users could connect to.
  */
 export function openSshTunnel({ destination }: OpenSshSettings, environment: Environment): Tunnel {
   const env = withUserPath(environment)
   return restartingTunnel(async life => {
-    const folder = canShareSession ? createSocketFolder() : undefined
-    const socket = folder === undefined ? 'none' : join(folder, 'ssh').replaceAll('%', '%%')
-    const sharing = folder === undefined ? [] : ['-M', '-S', socket]
-    const args = ['-N', ...sharing, ...loginOptions, ...readyOptions, '--', destination]
-    const toError = (reason: string, stderr: string) => explainSshFailure(destination, reason, stderr)
-    await startTunnelProgram({ program: 'ssh', args, env, folder, ready: /^brokerbench-ready/m, toError }, life)
-    // Without the failing proxy command, ssh would log in by itself if the session has just ended.
-    const session = folder === undefined ? loginOptions : ['-F', '/dev/null', '-S', socket, ...toOptions('ProxyCommand=false')]
-    let streams = 0
+    const context = { destination, env, signal: life.signal }
+    const config = await readSshConfig(['--', destination], context)
+    const userSession = await findUserSession(config, context)
+    const session = userSession ?? (await logIn(config, context, life))
+    throwIfClosed(life)
+    const streams = { processes: new Set<ChildProcess>(), guard: startGuard() }
+    life.signal.addEventListener('abort', () => streams.guard.close())
     return async endpoint => {
-      if (streams >= streamsMax) throw new TunnelError(`ssh already carries ${streamsMax} connections, which is the limit`)
-      streams += 1
-      return await openStream({ destination, session, env, signal: life.signal, onEnd: () => (streams -= 1) }, endpoint)
+      if (streams.processes.size >= streamsMax)
+        throw new TunnelError(`ssh already carries ${streamsMax} connections, which is the limit`)
+      try {
+        return await openStream({ ...context, ...streams, session }, endpoint)
+      } catch (error) {
+        // The user's master is not a child of this process, so only a failed stream shows that it has ended.
+        if (userSession !== undefined && (await findUserSession(config, context)) === undefined) life.abort()
+        throw error
+      }
     }
   })
 }
 
-/** The path of a Unix socket has at most 104 bytes, of which ssh needs 17 for a suffix. */
-const createSocketFolder = (): string => mkdtempSync(join(Buffer.byteLength(tmpdir()) > 60 ? '/tmp' : tmpdir(), 'brokerbench-'))
+/** Nothing would end a process that starts after the abort. */
+function throwIfClosed({ signal }: AbortController): void {
+  if (signal.aborted) throw new TunnelError('the tunnel was closed')
+}
+
+interface TunnelContext extends SshContext {
+  readonly destination: string
+}
+
+/** Without the failing proxy command, ssh would log in by itself if the session has just ended. */
+const selectSession = (path: string): string[] => [
+  '-F',
+  '/dev/null',
+  '-S',
+  escapeTokens(path),
+  ...toOptions('ProxyCommand=false'),
+]
+
+/** Returns the options that select the user's ControlMaster session, if one is open. */
+async function findUserSession(config: SshConfig, context: TunnelContext): Promise<string[] | undefined> {
+  const path = config.get('controlpath')
+  if (path === undefined || !canShareSession) return undefined
+  const session = selectSession(path)
+  return (await querySsh([...session, '-O', 'check', '--', context.destination], context)) === undefined ? undefined : session
+}
+
+/** Starts a session that ends with `life`, and returns the options that select it. */
+async function logIn(config: SshConfig, context: TunnelContext, life: AbortController): Promise<string[]> {
+  const { destination, env } = context
+  const options = [...loginOptions, ...(await findForegroundOptions(config, context))]
+  throwIfClosed(life)
+  const folder = canShareSession ? createSocketFolder() : undefined
+  const socket = folder === undefined ? undefined : join(folder, 'ssh')
+  const sharing = socket === undefined ? [] : ['-M', '-S', escapeTokens(socket)]
+  const args = ['-N', ...sharing, ...options, ...readyOptions, '--', destination]
+  const toError = (reason: string, stderr: string) => explainSshFailure(destination, reason, stderr)
+  await startTunnelProgram({ program: 'ssh', args, env, folder, ready: /^brokerbench-ready/m, toError }, life)
+  return socket === undefined ? options : selectSession(socket)
+}
+
+/** The path of a Unix socket has at most 104 bytes, of which ssh needs 17 for a suffix. ssh also expands `${…}`, which has no escape. */
+function createSocketFolder(): string {
+  const isUsable = Buffer.byteLength(tmpdir()) <= 60 && !tmpdir().includes('${')
+  return mkdtempSync(join(isUsable ? tmpdir() : '/tmp', 'brokerbench-'))
+}
 
 const networkFailure =
   /Connection (refused|reset)|timed out|Could not resolve|No route to host|is unreachable|kex_exchange_identification|banner exchange/i
@@ -79,23 +133,26 @@ function explainSshFailure(destination: string, reason: string, stderr: string):
   return networkFailure.test(stderr) || reason.startsWith('cannot start') ? new TunnelError(detail) : rejectedLogin(detail)
 }
 
-interface Session {
-  readonly destination: string
+interface Session extends TunnelContext {
   /** The options that select the session. */
   readonly session: readonly string[]
-  readonly env: Environment
-  readonly signal: AbortSignal
-  onEnd(): void
+  /** One for each stream. */
+  readonly processes: Set<ChildProcess>
+  /** Ends the streams if this process is killed, because the user's master would keep them running. */
+  readonly guard: Guard
 }
 
 /** ssh reports an open stream only in its debug output: with the first text in a shared session, and with the second in its own. */
 const streamOpened = /master session id|Entering interactive session/
 
-function openStream({ destination, session, env, signal, onEnd }: Session, endpoint: Endpoint): Promise<Duplex> {
+function openStream({ destination, session, env, signal, processes, guard }: Session, endpoint: Endpoint): Promise<Duplex> {
   const where = endpointText(endpoint)
   const args = [...session, ...toOptions('LogLevel=DEBUG1'), '-W', where, '--', destination]
   return new Promise((resolve, reject) => {
-    const child = spawn('ssh', args, { env, windowsHide: true })
+    const child = spawn('ssh', args, { env, detached: hasProcessGroups, windowsHide: true })
+    const updateGuard = () => guard.watch([...processes].flatMap(({ pid }) => pid ?? []))
+    processes.add(child)
+    updateGuard()
     const stop = () => void child.kill('SIGKILL')
     const timer = setTimeout(stop, startTimeoutMs)
     const stream = Duplex.from({ readable: child.stdout, writable: child.stdin })
@@ -112,7 +169,8 @@ function openStream({ destination, session, env, signal, onEnd }: Session, endpo
     child.on('close', () => {
       clearTimeout(timer)
       signal.removeEventListener('abort', stop)
-      onEnd()
+      processes.delete(child)
+      updateGuard()
       const hint = 'nothing is listening there, or the server does not allow it (AllowTcpForwarding, PermitOpen)'
       if (/refused by peer/.test(stderr))
         reject(new NetworkError('unreachable', `ssh ${destination} cannot reach ${where}: ${hint}`))

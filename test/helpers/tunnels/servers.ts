@@ -21,17 +21,21 @@ const accepts = (port: number) =>
 /** A server that can be stopped and started again, with everything that it has printed. */
 export function restartable(program: string, args: readonly string[], port: number, env = process.env) {
   let log = ''
+  let pid = 0
   let stop = () => Promise.resolve()
   onTestFinished(() => stop())
   return {
     log: () => log,
     stop: () => stop(),
+    /** For sshd, which has a child process for each session. */
+    countSessions: () => listProcesses().filter(([, parent]) => parent === pid).length,
     async start() {
       const child = spawn(program, args, { env, stdio: ['ignore', 'ignore', 'pipe'] })
+      pid = child.pid ?? 0
       child.stderr.on('data', (bytes: Buffer) => (log += String(bytes)))
       const closed = once(child, 'close')
       stop = async () => {
-        if (child.exitCode === null && child.signalCode === null) for (const pid of familyOf(child.pid ?? 0)) end(pid)
+        if (child.exitCode === null && child.signalCode === null) for (const member of familyOf(pid)) end(member)
         await closed
       }
       await expect.poll(() => (child.exitCode === null ? accepts(port) : log)).toBe(true)
@@ -39,10 +43,15 @@ export function restartable(program: string, args: readonly string[], port: numb
   }
 }
 
+/** Returns the id and the parent's id of every process. */
+function listProcesses(): number[][] {
+  const rows = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n')
+  return rows.map(row => row.trim().split(/\s+/).map(Number))
+}
+
 /** sshd serves each session in a process of its own, which would outlive it. */
 function familyOf(pid: number): number[] {
-  const rows = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n')
-  const pairs = rows.map(row => row.trim().split(/\s+/).map(Number))
+  const pairs = listProcesses()
   const below = (parent: number): number[] => [parent, ...pairs.flatMap(([own = 0, its]) => (its === parent ? below(own) : []))]
   return below(pid)
 }

@@ -1,13 +1,14 @@
-import { execFileSync } from 'node:child_process'
+import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, createServer } from 'node:net'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { noSecrets } from '../../../src-main/connections/connection-secrets.ts'
 import { tunneledNetwork } from '../../../src-main/connections/tunnels/client-tunnel.ts'
 import { openTunnel } from '../../../src-main/connections/tunnels/open-tunnel.ts'
+import { openSshTunnel } from '../../../src-main/connections/tunnels/openssh-tunnel.ts'
 import { emptyWorkbench, failedStep, hiddenCluster, roundTrip } from '../../helpers/tunnels/hidden-cluster.ts'
 import { newKey, scratchFolder, startSshd } from '../../helpers/tunnels/servers.ts'
 import { describeHost, type Sshd, useSshConfig } from '../../helpers/tunnels/ssh-config.ts'
@@ -116,3 +117,66 @@ it('forwards every byte written before the close, and ends the process of each s
   expect(received.digest('hex')).toBe(createHash('sha256').update(bytes).digest('hex'))
   await expect.poll(() => leftOver().length).toBe(whileOpen - 1)
 })
+
+/** A server that keeps its connections open, and a tunnel to it. */
+async function openTunnelToServer() {
+  const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const route = openSshTunnel(tunnel, process.env)
+  onTestFinished(() => route.close())
+  return {
+    close: () => route.close(),
+    open: () => route.open({ host: '127.0.0.1', port: (server.address() as AddressInfo).port }),
+  }
+}
+
+it("uses the user's open master without ending it, and logs in by itself once that has ended", async () => {
+  const sshd = await startSshd()
+  const sharing = ['ControlMaster auto', `ControlPath "${scratchFolder()}/a, ü=100%% %p"`]
+  const { leftOver } = useSshConfig(describeHost('bastion', sshd, ...sharing))
+  const master = spawn('ssh', ['-N', 'bastion'], { stdio: 'ignore' })
+  onTestFinished(() => void master.kill())
+  const checkMaster = () => spawnSync('ssh', ['-O', 'check', 'bastion']).status
+  await expect.poll(checkMaster).toBe(0)
+
+  const first = await openTunnelToServer()
+  await first.open()
+  first.close()
+  await expect.poll(leftOver).toEqual([master.pid])
+  const second = await openTunnelToServer()
+  await second.open()
+  expect([checkMaster(), count(sshd.log(), 'Accepted publickey')]).toEqual([0, 1])
+
+  master.kill()
+  await once(master, 'exit')
+  await expect(second.open()).rejects.toThrow('did not open a connection')
+  await second.open()
+  expect(count(sshd.log(), 'Accepted publickey')).toBe(2)
+})
+
+it.for(['ForkAfterAuthentication yes', 'ControlPersist 60'])(
+  'ends every session with %s, also at two jump hosts',
+  async setting => {
+    const [sshd, near, far] = [await startSshd(), await startSshd(), await startSshd()]
+    const sockets = scratchFolder()
+    const hosts = [
+      `Host *\n${setting}\nControlMaster auto\nControlPath ${sockets}/%p\n`,
+      describeHost('bastion', sshd, `ProxyJump near,${far.host.username}@far:${far.host.port}`),
+      describeHost('near', near),
+      describeHost('far', far),
+    ]
+    const { leftOver, temporary } = useSshConfig(hosts.join(''))
+    const special = join(temporary, `%h, "ü"#`)
+    mkdirSync(special)
+    vi.stubEnv('TMPDIR', special)
+    const { open, close } = await openTunnelToServer()
+    const countSessions = () => [sshd, near, far].map(server => server.countSessions())
+
+    await open()
+    expect(countSessions()).toEqual([1, 1, 1])
+    close()
+    await expect.poll(countSessions).toEqual([0, 0, 0])
+    await expect.poll(() => [...leftOver(), ...readdirSync(special), ...readdirSync(sockets)]).toEqual([basename(special)])
+  },
+)
