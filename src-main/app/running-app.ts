@@ -20,7 +20,7 @@ import type { ApiOptions } from '../api/workbench.ts'
 import { type Api, openApi } from '../api/api.ts'
 import { once } from '../base/once.ts'
 import { startControlServer } from '../api/control/control-socket.ts'
-import type { HttpApi, HttpApiOptions } from '../api/control/http-api.ts'
+import type { HttpApi, HttpApiSettings } from '../api/control/http-api.ts'
 import { servePort } from '../base/calls/serve-port.ts'
 import { toFailure } from '../base/failures.ts'
 
@@ -34,7 +34,7 @@ export interface AppOptions extends SharedOptions, Pick<ServeOptions, 'brokers' 
   readonly registryPorts?: readonly number[]
   /** The network on which the registry at `registryPort` reaches the brokers. Default: Node's. */
   readonly registryNetwork?: Network
-  readonly httpApi?: HttpApiOptions | undefined
+  readonly httpApi?: HttpApiSettings | undefined
   /** Broker threads, which may already be loading their code. By default they are created here. */
   readonly threads?: BrokerThreads | undefined
 }
@@ -124,7 +124,7 @@ async function cleanUpImports({ host }: LocalCluster, registry: LocalRegistry | 
 }
 
 /** Returns undefined if no port can be opened. The cluster then runs without a control socket. */
-const openControlServer = ({ host }: LocalCluster, api: Api, httpApi: HttpApiOptions | undefined) =>
+const openControlServer = ({ host }: LocalCluster, api: Api, httpApi: HttpApiSettings | undefined) =>
   startControlServer({
     folder: host.shape.dataDirectory,
     dispatcher: api.dispatcher,

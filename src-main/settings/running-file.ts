@@ -15,6 +15,9 @@ export const runningFile = z.object({
   brokerPorts: z.array(z.number()),
   /** The HTTP endpoint for faults, for tests in other languages. Missing in older releases. */
   faultsUrl: z.string().optional(),
+  /** The HTTP API and its token. Missing in older releases. */
+  apiUrl: z.string().optional(),
+  apiToken: z.string().optional(),
   /** The version of the control socket's protocol. Missing in older releases, which speak version 1. */
   protocolVersion: z.number().optional(),
 })

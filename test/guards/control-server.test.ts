@@ -3,20 +3,23 @@ import { connect, createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { startControlServer } from '../../src-main/api/control/control-socket.ts'
+import type { HttpApiSettings } from '../../src-main/api/control/http-api.ts'
 import { createDispatcher } from '../../src-main/base/calls/dispatcher.ts'
 import type { Handlers } from '../../src-main/base/calls/handlers.ts'
 import { listenOnLoopback } from '../../src-main/base/listen-on-loopback.ts'
+import { contract } from '../../src-main/contract/contract.ts'
 import { runningFile, runningFileOf } from '../../src-main/settings/running-file.ts'
 import { newDataFolder, removeDataFolder } from '../helpers/serve-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
 
-async function startServer() {
+async function startServer(httpApi?: HttpApiSettings) {
   const folder = newDataFolder()
   const listFaults = vi.fn<Handlers['faults.list']>(async () => [])
   const handlers: Partial<Handlers> = { 'faults.list': listFaults }
   const server = await startControlServer({
     folder,
     dispatcher: transport => createDispatcher({ transport, loadHandlers: () => handlers as Handlers }),
+    httpApi,
     brokerPorts: () => [],
     changes: async function* () {},
   })
@@ -64,6 +67,8 @@ describe('the control socket', () => {
   })
 })
 
+const parseSecret = (faultsUrl = ''): string => new URL(faultsUrl).pathname.split('/')[1] ?? ''
+
 describe('the HTTP API', () => {
   it('rejects calls without the token, and calls from web pages', async () => {
     const { httpApi, listFaults } = await startServer()
@@ -78,13 +83,51 @@ describe('the HTTP API', () => {
     expect(await post({ Authorization })).toBe(200)
   })
 
-  it('serves the faults only at the URL with the token, and not to web pages', async () => {
+  it('serves the faults only at the URL with its secret, and not to web pages', async () => {
     const { httpApi, listFaults } = await startServer()
-    const { faultsUrl, token } = httpApi
+    const { faultsUrl } = httpApi
 
-    expect((await fetch(faultsUrl.replace(token, 'guessed'))).status).toBe(404)
+    expect((await fetch(faultsUrl.replace(parseSecret(faultsUrl), 'guessed'))).status).toBe(404)
     expect((await fetch(faultsUrl, { headers: { Origin: 'https://example.com' } })).status).toBe(403)
     expect(listFaults).not.toHaveBeenCalled()
     expect((await fetch(faultsUrl)).status).toBe(200)
+  })
+})
+
+describe('the secrets of the HTTP API', () => {
+  const calls = Object.entries(contract).flatMap(([name, { transports }]) => (transports.includes('http') ? [name] : []))
+  const faultsCalls = ['faults.add', 'faults.list', 'faults.watch', 'faults.remove', 'faults.clear']
+  const faultsRoutes = ['GET faults', 'POST faults', 'DELETE faults', 'DELETE faults/1']
+
+  /** Tries every route, and returns those on which the secret gets as far as the dispatcher. */
+  async function findOpenRoutes(apiUrl = '', secret = ''): Promise<Set<string>> {
+    const open = new Set<string>()
+    for (const name of calls) {
+      const response = await fetch(`${apiUrl}/${name}`, { method: 'POST', headers: { Authorization: `Bearer ${secret}` } })
+      if (response.status !== 401) open.add(name)
+    }
+    for (const route of faultsRoutes) {
+      const [method = '', path] = route.split(' ')
+      const response = await fetch(new URL(`/${secret}/${path}`, apiUrl), { method })
+      if (response.status !== 404) open.add(route)
+    }
+    return open
+  }
+
+  it('each open only their own routes on a persistent cluster', async () => {
+    const { path } = await startServer()
+    const { apiUrl, apiToken, faultsUrl, token } = runningFile.parse(JSON.parse(readFileSync(path, 'utf8')))
+
+    expect(calls).toContain('snapshots.remove')
+    expect(await findOpenRoutes(apiUrl, parseSecret(faultsUrl))).toEqual(new Set([...faultsCalls, ...faultsRoutes]))
+    expect(await findOpenRoutes(apiUrl, apiToken)).toEqual(new Set(calls))
+    expect(await findOpenRoutes(apiUrl, token)).toEqual(new Set())
+  })
+
+  it('are the same on a test cluster, as released', async () => {
+    const { httpApi } = await startServer({ isTestCluster: true })
+
+    expect(parseSecret(httpApi.faultsUrl)).toBe(httpApi.token)
+    expect(await findOpenRoutes(httpApi.url, httpApi.token)).toEqual(new Set([...calls, ...faultsRoutes]))
   })
 })

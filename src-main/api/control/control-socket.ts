@@ -13,7 +13,7 @@ import {
   fromLegacyQuestion,
   toLegacyAnswer,
 } from './control-protocol.ts'
-import { type HttpApi, type HttpApiOptions, startHttpApi } from './http-api.ts'
+import { type HttpApi, type HttpApiSettings, startHttpApi } from './http-api.ts'
 import {
   controlConnectionsMax,
   controlRequestTimeoutMs,
@@ -28,7 +28,7 @@ interface ControlTarget {
   /** Where to write `running.json`. */
   readonly folder: string
   dispatcher(transport: Transport): Dispatcher
-  readonly httpApi?: HttpApiOptions | undefined
+  readonly httpApi?: HttpApiSettings | undefined
   brokerPorts(): number[]
   /** Yields whenever the ports may have changed. */
   changes(signal: AbortSignal): AsyncIterable<unknown>
@@ -70,6 +70,8 @@ export async function startControlServer(target: ControlTarget): Promise<Control
       ...secrets,
       brokerPorts: target.brokerPorts(),
       faultsUrl: http.faultsUrl,
+      apiUrl: http.url,
+      apiToken: http.token,
       protocolVersion: controlProtocolVersion,
     }
     const text = JSON.stringify(file)

@@ -24,10 +24,20 @@ export interface HttpApiOptions {
   readonly token: string
 }
 
+export interface HttpApiSettings extends Partial<HttpApiOptions> {
+  /** A test cluster stores nothing that outlives it. Its faults URL contains the API token, which released programs may rely on. */
+  readonly isTestCluster?: boolean
+}
+
+interface Secrets {
+  readonly token: string
+  readonly faultsSecret: string
+}
+
 export interface HttpApi {
   readonly url: string
   readonly token: string
-  /** Contains the token. */
+  /** Contains a secret that can only manage faults, except on a test cluster. */
   readonly faultsUrl: string
   close(): void
 }
@@ -49,26 +59,27 @@ export const statusCodes: Readonly<Partial<Record<Failure['code'], number>>> = {
 }
 
 /**
- * Serves tests in other languages. Every request needs the token, so that neither a web page nor another user can call it.
+ * Serves tests in other languages. Every request needs a secret, so that neither a web page nor another user can call it.
  *
  * - `POST /api/NAME` with `Authorization: Bearer TOKEN` runs an operation of the contract with the JSON body as its input. A stream
  *   responds with one line of JSON per item, `{"item": …}`. An error is `{"error": text, "failure": …}`, which is the last line if items
  *   came before it.
- * - `/TOKEN/faults` is a REST resource for the `faults.*` operations.
+ * - `/SECRET/faults` is a REST resource for the `faults.*` operations. URLs end up in logs, so this secret opens no other operation.
  */
-export async function startHttpApi(dispatcher: Dispatcher, options?: HttpApiOptions): Promise<HttpApi> {
-  const { host = loopback, port = 0, token = createSecret() } = options ?? {}
+export async function startHttpApi(dispatcher: Dispatcher, settings: HttpApiSettings = {}): Promise<HttpApi> {
+  const { host = loopback, port = 0, token = createSecret(), isTestCluster = false } = settings
+  const faultsSecret = isTestCluster ? token : createSecret()
   const timeouts = { requestTimeout: controlRequestTimeoutMs, headersTimeout: controlRequestTimeoutMs }
   const server = createServer(timeouts, (request, response) => {
     const serve = request.url?.startsWith('/api/') ? serveCall : serveFaults
-    void serve(request, token, createRunner(dispatcher, response)).then(reply => send(response, reply))
+    void serve(request, { token, faultsSecret }, createRunner(dispatcher, response)).then(reply => send(response, reply))
   })
   server.maxConnections = controlConnectionsMax
   const origin = `http://${loopback}:${await listenOn(server.unref(), host, port)}`
   return {
     url: `${origin}/api`,
     token,
-    faultsUrl: `${origin}/${token}/faults`,
+    faultsUrl: `${origin}/${faultsSecret}/faults`,
     close: () => void server.close().closeAllConnections(),
   }
 }
@@ -98,13 +109,12 @@ function send(response: ServerResponse, [status, body]: Reply): void {
   response.end(text)
 }
 
-async function serveCall(request: IncomingMessage, token: string, run: Run): Promise<Reply> {
+async function serveCall(request: IncomingMessage, secrets: Secrets, run: Run): Promise<Reply> {
   try {
     const { origin, authorization = '' } = request.headers
     if (origin !== undefined) throw unauthorized('web pages may not use this API')
-    if (!matchesSecret(/^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? '', token))
-      throw unauthorized('send the token of this cluster in the header "Authorization: Bearer TOKEN"')
     const name = /^\/api\/([\w.]{1,100})$/.exec(request.url ?? '')?.[1]
+    authorizeCall(name ?? '', /^Bearer +(\S+)$/i.exec(authorization)?.[1] ?? '', secrets)
     if (name === undefined || request.method !== 'POST') throw notFound('use POST /api/NAME, such as /api/testCluster.reset')
     const input = await readJson(request, bodyBytesMax, '{}')
     if (!isObject(input)) throw badInput('the body must be a JSON object')
@@ -116,13 +126,21 @@ async function serveCall(request: IncomingMessage, token: string, run: Run): Pro
   }
 }
 
+function authorizeCall(name: string, given: string, { token, faultsSecret }: Secrets): void {
+  if (matchesSecret(given, token)) return
+  if (!matchesSecret(given, faultsSecret))
+    throw unauthorized('send the token of this cluster in the header "Authorization: Bearer TOKEN"')
+  if (!name.startsWith('faults.'))
+    throw unauthorized('the secret of the faults URL can only manage faults: send the apiToken from running.json instead')
+}
+
 const unauthorized = (message: string) => new FailureError({ code: 'UNAUTHORIZED', message })
 
-async function serveFaults(request: IncomingMessage, token: string, run: Run): Promise<Reply> {
+async function serveFaults(request: IncomingMessage, { faultsSecret }: Secrets, run: Run): Promise<Reply> {
   const { method, url = '', headers } = request
   const [, given = '', id] = /^\/([^/]+)\/faults(?:\/(\d{1,9}))?\/?$/.exec(url) ?? []
   if (headers.origin !== undefined) return [403, { error: 'web pages may not use this address' }]
-  if (!matchesSecret(given, token))
+  if (!matchesSecret(given, faultsSecret))
     return [404, { error: 'this is not the address of the faults: "brokerbench faults url" prints it' }]
   try {
     if (method === 'GET' && id === undefined) return [200, await run('faults.list', {})]

@@ -71,7 +71,7 @@ async function startOnce(options: TestClusterOptions, runtime: TestRuntime, data
     dataDirectory: data.folder,
     overrides: { ...propertiesForTests, ...options.overrides },
     security: options.security,
-    httpApi: options.httpApi,
+    httpApi: { ...options.httpApi, isTestCluster: true },
     open: undefined,
     door: 'browser',
     version: versionOf(mainFolder),
