@@ -179,7 +179,8 @@ function refuseSplitBroker(path: string, { clusterId, isFormatted }: ClusterFile
   if (existsSync(metaPath) && parseMetaProperties(readFileSync(metaPath, 'utf8')).clusterId === clusterId)
     throw new DataDirectoryError(
       `an earlier version split ${folder} at its commas, and stored the broker's files in ${parts.join(' and ')}. ` +
-        `Move the partition folders from all of them, and meta.properties from the first, into ${folder}`,
+        `Create ${folder}, and move into it meta.properties and __cluster_metadata-0 from the first, and the partition folders from all of them. ` +
+        'After the next start, run: brokerbench leader-election -b HOST:PORT --election-type unclean --all-topic-partitions',
     )
 }
 

@@ -27,6 +27,7 @@ import { javaLines } from '../../src-main/local-cluster/security/client-files.ts
 import { listImportJournals, removeAbandonedStaging } from '../../src-main/settings/directories.ts'
 import { openUiFiles } from '../../src-main/transfer/ui-files.ts'
 import { openLocalWorkbench } from '../helpers/workbench-in-process.ts'
+import { runOurs } from '../interop/kafka-commands/run-ours.ts'
 
 const isWindows = process.platform === 'win32'
 const specialParts = [
@@ -166,4 +167,22 @@ describe("a data directory with the user's files", () => {
       expect(readTree(folder)).toEqual(before)
     },
   )
+})
+
+it("storage format rejects a log directory with the user's folders", async () => {
+  const folder = createFolder(['taxes-2024/return.txt'])
+  const before = readTree(folder)
+  const properties = javaLines({
+    'node.id': '1',
+    'process.roles': 'broker',
+    'controller.listener.names': 'CONTROLLER',
+    'controller.quorum.voters': '2@127.0.0.1:1',
+    'log.dirs': folder,
+  })
+  const config = join(createFolder(['server.properties'], properties), 'server.properties')
+
+  const { status, stderr } = await runOurs(['storage', 'format', '-t', 'A'.repeat(22), '-c', config])
+
+  expect([status, stderr.split(',')[0]]).toEqual([1, `${folder} is not a formatted log directory`])
+  expect(readTree(folder)).toEqual(before)
 })

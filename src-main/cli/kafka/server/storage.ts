@@ -4,6 +4,7 @@ import { kraftFeature, metadataFeature, newClusterLevels } from '../../../../bro
 import type { MetadataRecord } from '../../../../broker-core/broker/controller/metadata-records.ts'
 import { metadataVersions } from '../../../../broker-core/broker/controller/metadata-version.ts'
 import { scramArgument } from '../../../../broker-core/broker/security/scram-argument.ts'
+import { LogDirectoryRefused } from '../../../../broker-core/broker/storage/log-directory-port.ts'
 import { uuidFromRandom } from '../../../../broker-core/kafka/base/bytes/uuid.ts'
 import type { Env } from '../../../../broker-core/kafka/env/env.ts'
 import { nodeEnv } from '../../../../broker-core/kafka/env/node/node-env.ts'
@@ -45,7 +46,10 @@ export const storage = command({
   run: context =>
     runAction(context, {
       'random-uuid': ({ io }) => io.write(`${newUuid()}\n`),
-      format: formatStorage,
+      format: () =>
+        formatStorage(context).catch((error: unknown) => {
+          throw error instanceof LogDirectoryRefused ? new CommandFailure(error.message) : error
+        }),
       info: storageInfo,
       'version-mapping': showMapping,
       'feature-dependencies': showDependencies,
