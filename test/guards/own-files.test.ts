@@ -175,6 +175,7 @@ it("storage format rejects a log directory with the user's folders", async () =>
   const properties = javaLines({
     'node.id': '1',
     'process.roles': 'broker',
+    listeners: 'PLAINTEXT://127.0.0.1:2',
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.voters': '2@127.0.0.1:1',
     'log.dirs': folder,
