@@ -6,7 +6,7 @@ import { refused } from './failures.ts'
  * local cluster it is emitted while no broker is running: work that stops synchronously never touches the new cluster.
  */
 export interface ClusterReplaced {
-  /** `accepted`: the user has confirmed that the address of another cluster leads to a new one. */
+  /** `accepted`: the user has confirmed that the address of another cluster leads to a new one, or to the pinned one again. */
   readonly cause: 'restore' | 'reset' | 'accepted'
   /** A lower-case clause, such as `the snapshot “seeded” was restored`. */
   readonly summary: string

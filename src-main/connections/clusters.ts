@@ -31,8 +31,13 @@ export interface Clusters {
   replace(connection: string, event: ClusterReplaced): Promise<void>
   /** A signal for long-running work. When the cluster is replaced, it aborts with an error for the user. */
   untilReplaced(connection: string): AbortSignal
-  /** Moves a connection to the cluster that the user has confirmed. Running work stays on the previous one, and fails. */
+  /**
+   * Moves a connection to the cluster that the user has confirmed. Running work stays on the previous one, and fails. Confirming the
+   * pinned cluster is a `retry`.
+   */
   accept(connection: string, clusterId: ClusterId): Promise<void>
+  /** Lets a connection log in again after it has reached another cluster. Only the user may cause this. */
+  retry(connection: string): Promise<void>
   /** Like `accept`, for the clusters that the user has confirmed in another process. */
   adoptAccepted(): void
   /** Closes the client of a removed connection, and forgets its cluster id. */
@@ -43,6 +48,7 @@ export interface Clusters {
 }
 
 const accepted: ClusterReplaced = { cause: 'accepted', summary: 'a new cluster was accepted', started: Promise.resolve() }
+const retried: ClusterReplaced = { ...accepted, summary: 'the connection was retried after reaching another cluster' }
 
 function replacementSignals() {
   const controllers = new Map<string, AbortController>()
@@ -59,6 +65,12 @@ function replacementSignals() {
   }
 }
 
+async function closeAll(clients: Map<string, KafkaClient>): Promise<void> {
+  const all = [...clients.values()]
+  clients.clear()
+  await Promise.all(all.map(closeQuietly))
+}
+
 export function openClusters(
   connections: Connections,
   envOf: (connection: string) => ClientEnv,
@@ -73,9 +85,13 @@ export function openClusters(
   const closeClient = async (id: string, replaced?: ClusterReplaced) => {
     const client = clients.get(id)
     clients.delete(id)
+    pins.clearMismatches(id)
     if (replaced !== undefined) replacements.abort(id, replaced)
     for (const listener of listeners) listener(id, replaced)
     await closeQuietly(client)
+  }
+  const retry = async (id: string) => {
+    if (pins.clearMismatches(id)) await closeClient(id, retried)
   }
   const newClient = (id: string, clientId: string): KafkaClient => {
     const { kind, bootstrap } = connections.get(id)
@@ -105,9 +121,8 @@ export function openClusters(
     onClosed: listener => void listeners.add(listener),
     replace: closeClient,
     untilReplaced: replacements.signal,
-    async accept(id, clusterId) {
-      if (pins.accept(id, clusterId)) await closeClient(id, accepted)
-    },
+    accept: async (id, clusterId) => await (pins.accept(id, clusterId) ? closeClient(id, accepted) : retry(id)),
+    retry,
     adoptAccepted() {
       for (const id of pins.adoptStored()) void closeClient(id, accepted)
     },
@@ -116,10 +131,6 @@ export function openClusters(
       return closeClient(id)
     },
     forget: id => closeClient(id),
-    async close() {
-      const all = [...clients.values()]
-      clients.clear()
-      await Promise.all(all.map(closeQuietly))
-    },
+    close: () => closeAll(clients),
   }
 }

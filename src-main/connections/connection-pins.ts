@@ -1,4 +1,4 @@
-import type { ClusterId, ClusterPin } from '../../broker-core/kafka/wire/cluster-pin.ts'
+import { type ClusterId, type ClusterPin, createMismatches, type Mismatches } from '../../broker-core/kafka/wire/cluster-pin.ts'
 import { refused } from '../base/failures.ts'
 import { addressKey, type ClusterIds } from '../settings/cluster-ids.ts'
 import { type Connections, localConnection, openedConnection } from './connections.ts'
@@ -9,6 +9,9 @@ export interface ConnectionPins {
   of(connection: string): ClusterPin
   /** Pins a different cluster, after the user has confirmed it. Returns false if it is pinned already. Throws NOT_FOUND and REFUSED. */
   accept(connection: string, clusterId: ClusterId): boolean
+  /** Allows logins again, after the user has acted. Returns false if there was no mismatch. */
+  clearMismatches(connection: string): boolean
+  onMismatch(listener: (connection: string) => void): void
   remove(connection: string): void
   /** Adopts the ids that the CLI or another instance of the app has accepted. Returns the connections whose cluster has changed. */
   adoptStored(): readonly string[]
@@ -25,6 +28,13 @@ const advice = 'If this is intended, accept the new cluster for this connection.
 export function connectionPins({ connections, stored, localClusterId }: PinSources): ConnectionPins {
   /** The ids that this process uses. They only change together with the clients, so `stored` may be ahead for a moment. */
   const inUse = new Map<string, { readonly address: string; readonly id: ClusterId }>()
+  const mismatchesOf = new Map<string, Mismatches>()
+  const listeners = new Set<(connection: string) => void>()
+  const getMismatches = (connection: string): Mismatches => {
+    const mismatches = mismatchesOf.get(connection) ?? createMismatches([], () => listeners.forEach(notify => notify(connection)))
+    mismatchesOf.set(connection, mismatches)
+    return mismatches
+  }
   const find = (connection: string) => connections.list.value.find(it => it.id === connection)
   const foreignPin = (connection: string): ClusterPin => {
     const view = connections.get(connection)
@@ -50,7 +60,8 @@ export function connectionPins({ connections, stored, localClusterId }: PinSourc
       if (!isCurrent()) return id
       return use(isSaved(connection) ? stored.learn(view, id) : id)
     }
-    return { expectedId, learn, advice }
+    const mismatches: Mismatches = { list: () => getMismatches(connection).list(), add: it => getMismatches(connection).add(it) }
+    return { expectedId, learn, mismatches, advice }
   }
   return {
     of: connection => (connection === localConnection ? localPin(localClusterId) : foreignPin(connection)),
@@ -62,6 +73,8 @@ export function connectionPins({ connections, stored, localClusterId }: PinSourc
       inUse.set(connection, { address: addressKey(view), id })
       return true
     },
+    clearMismatches: connection => getMismatches(connection).list().length > 0 && mismatchesOf.delete(connection),
+    onMismatch: listener => void listeners.add(listener),
     remove(connection) {
       inUse.delete(connection)
       stored.remove(connection)
@@ -84,6 +97,7 @@ const isSaved = (connection: string): boolean => !connection.startsWith(openedCo
 export const localPin = (localClusterId: () => string | undefined): ClusterPin => ({
   expectedId: localClusterId,
   learn: id => localClusterId() ?? id,
+  mismatches: null,
   movesClients: true,
   advice: 'Check whether another program is using the ports of the local cluster.',
 })

@@ -8,6 +8,7 @@ export const texts = {
     title: (name: string) => `${name} now points to a different cluster.`,
     ids: (expected: string | null, found: string | null) => `Expected ID: ${expected ?? 'none'}. Found: ${found ?? 'none'}.`,
     cause: 'The cluster was recreated, or the address or tunnel points elsewhere. All requests to it are blocked.',
+    retry: 'Retry',
     accept: 'Accept new cluster…',
     question: (name: string) => `Use the new cluster for ${name}?`,
     action: 'Accept new cluster',

@@ -3,12 +3,18 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
 import { Admin, Producer } from '../../broker-core/client/node/index.ts'
+import { metadata } from '../../broker-core/kafka/protocol/messages/03-metadata.ts'
+import { heartbeat } from '../../broker-core/kafka/protocol/messages/12-heartbeat.ts'
+import { saslHandshake } from '../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
+import { saslAuthenticate } from '../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { toFailure } from '../../src-main/base/failures.ts'
 import type { InputOf } from '../../src-main/contract/contract.ts'
 import type { CopyProgress } from '../../src-main/contract/views/copy.ts'
+import { rawClient } from '../helpers/proxy-scene.ts'
 import { type ClusterName, clusterIds, replaceableCluster } from '../helpers/replaceable-cluster.ts'
 import { type LocalWorkbench, openLocalWorkbench } from '../helpers/workbench-in-process.ts'
 import { runOurs } from '../interop/kafka-commands/run-ours.ts'
+import { scriptedCluster } from '../unit/client/scripted-cluster.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'brokerbench-replaced-'))
 const topics = ['orders', 'produced', 'copied']
@@ -107,6 +113,48 @@ it('stops a producer, a search and a copy when the cluster is replaced, and resu
 
   expect(await createTopic(connection, 'accepted')).toBeNull()
   expect(await failureOf(bench.call('records.produce', { connection, topic: 'accepted' }))).toBeNull()
+})
+
+it('logs in to another cluster once for the main process, workers and proxy together, until the user acts', async () => {
+  const cluster = await scriptedCluster(1)
+  cluster.answer(saslHandshake, () => ({ errorCode: 0, mechanisms: ['PLAIN'] }))
+  cluster.answer(saslAuthenticate, () => saslAuthenticate.response.zero)
+  cluster.clusterId = clusterIds.staging
+  const bootstrap = [`127.0.0.1:${cluster.advertised[0]}`]
+  const security = { protocol: 'sasl-plaintext', mechanism: 'PLAIN', username: 'app' } as const
+  const profile = { name: 'logins', bootstrap, security, secrets: { password: 'secret' }, readOnly: false }
+  const { id: connection } = await bench.call('connections.add', profile)
+  onTestFinished(async () => void (await bench.call('connections.remove', { connection })))
+  const proxy = await bench.call('proxy.start', { connection })
+  // The proxy also checks the advertised address, in the background.
+  await expect.poll(() => cluster.count(metadata)).toBe(2)
+  const signal = signalOfTest()
+  const tail = () => follow(bench.stream('records.tail', { connection, topic: 'missing' }, signal)).failure
+  const create = () => createTopic(connection, 'orders')
+  /** Uses the connection in every way, beginning with `first`. */
+  const countLogins = async (first: () => Promise<unknown>) => {
+    const before = cluster.count(saslAuthenticate)
+    for (const use of [first, create, tail]) expect(await use()).toMatchObject(refusal)
+    const sampling = new AbortController()
+    const status = bench.stream('cluster.status', { connection }, sampling.signal)
+    await follow(status, it => it.failure?.clusterChange !== undefined).started()
+    sampling.abort()
+    const client = await rawClient(Number(proxy.bootstrap.split(':')[1]))
+    client.send(heartbeat, 0)
+    await client.closed
+    return cluster.count(saslAuthenticate) - before
+  }
+
+  cluster.clusterId = clusterIds.production
+  expect(await countLogins(tail)).toBe(1)
+  expect(await countLogins(create)).toBe(0)
+  await bench.call('connections.acceptCluster', { connection, clusterId: clusterIds.staging })
+  expect(await countLogins(create)).toBe(1)
+
+  cluster.clusterId = clusterIds.staging
+  expect(await tail()).toMatchObject(refusal)
+  await bench.call('connections.test', { connection, bootstrap, security, secrets: null })
+  expect(await tail()).toMatchObject({ code: 'NOT_FOUND' })
 })
 
 it('ends a console producer and a console consumer whose cluster is replaced', async () => {

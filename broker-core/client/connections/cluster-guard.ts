@@ -1,7 +1,7 @@
 import { setNewest } from '../../kafka/base/newest-entries.ts'
 import type { Clock } from '../../kafka/env/clock.ts'
 import { type Endpoint, isSameEndpoint } from '../../kafka/env/network.ts'
-import { type ClusterId, clusterName, ClusterReplaced } from '../../kafka/wire/cluster-pin.ts'
+import { type ClusterId, clusterName, ClusterReplaced, findMismatch, type Mismatch } from '../../kafka/wire/cluster-pin.ts'
 import type { OutboundConnection } from '../../kafka/wire/outbound-connection.ts'
 import { KafkaClientError } from '../client-error.ts'
 import type { ClientSettings, ClusterIdentity } from '../client-options.ts'
@@ -13,6 +13,8 @@ export interface GuardPorts {
   /** The pin has moved the client to another cluster, so what it knows about the old one is out of date. */
   readonly onReplaced: () => void
 }
+
+type GuardSettings = Pick<ClientSettings, 'bootstrap' | 'pin' | 'sasl'>
 
 /** For this long, an address of another cluster is refused without a new connection to it. */
 const refusalValidMs = 1_000
@@ -31,14 +33,15 @@ export const replacementOf = (error: unknown): ClusterReplaced | undefined =>
 /**
  * Keeps a client on the cluster of its pin. The cluster behind an address can be replaced at any time, and a cluster may advertise
  * addresses at which another one listens, so the cluster id of every new connection is checked before the connection is used.
+ * That takes a login, so a client with credentials never checks again after a mismatch.
  */
 export class ClusterGuard {
-  readonly #settings: Pick<ClientSettings, 'bootstrap' | 'pin'>
+  readonly #settings: GuardSettings
   readonly #ports: GuardPorts
   readonly #refusals = new Map<string, { readonly error: KafkaClientError; readonly atMs: number }>()
   #cluster: ClusterIdentity | undefined
 
-  constructor(settings: Pick<ClientSettings, 'bootstrap' | 'pin'>, ports: GuardPorts) {
+  constructor(settings: GuardSettings, ports: GuardPorts) {
     this.#settings = settings
     this.#ports = ports
   }
@@ -60,6 +63,7 @@ export class ClusterGuard {
     if (refusal !== undefined && this.#ports.clock.monotonicMs() - refusal.atMs < refusalValidMs) throw refusal.error
     let connection: OutboundConnection | undefined
     try {
+      this.#checkMismatches(endpoint)
       connection = await this.#ports.open(endpoint)
       this.#admit(endpoint, await clusterIdOf(connection))
       this.#refusals.delete(addressOf(endpoint))
@@ -83,8 +87,15 @@ export class ClusterGuard {
     if (before !== undefined) this.#ports.onReplaced()
   }
 
+  #checkMismatches(endpoint: Endpoint): void {
+    const { pin, sasl } = this.#settings
+    if (sasl === undefined || this.#cluster === undefined) return
+    const mismatch = findMismatch(pin, addressOf(endpoint), this.#cluster.id)
+    if (mismatch !== undefined) throw this.#toError(mismatch, this.#cluster)
+  }
+
   #admit(endpoint: Endpoint, id: ClusterId): void {
-    const { pin, bootstrap } = this.#settings
+    const { pin, bootstrap, sasl } = this.#settings
     this.#cluster ??= { id: pin.learn(id), givenBy: [] }
     const cluster = this.#cluster
     const isBootstrap = bootstrap.some(it => isSameEndpoint(it, endpoint))
@@ -94,14 +105,21 @@ export class ClusterGuard {
         this.#cluster = { id, givenBy: [...cluster.givenBy, { host: endpoint.host, port: endpoint.port }] }
       return
     }
-    const wasReplaced = gaveId || (isBootstrap && cluster.givenBy.length === 0)
-    if (!wasReplaced) throw otherCluster(endpoint, id, cluster, isBootstrap)
-    const replaced = new ClusterReplaced(addressOf(endpoint), cluster.id, id, pin.advice)
+    const isReplacement = gaveId || (isBootstrap && cluster.givenBy.length === 0)
+    const mismatch = { address: addressOf(endpoint), expectedId: cluster.id, foundId: id, isReplacement }
+    if (sasl !== undefined) pin.mismatches?.add(mismatch)
+    throw this.#toError(mismatch, cluster)
+  }
+
+  #toError({ address, foundId, isReplacement }: Mismatch, cluster: ClusterIdentity): KafkaClientError {
+    const { pin, bootstrap } = this.#settings
+    if (!isReplacement) return otherCluster(address, foundId, cluster, bootstrap.map(addressOf).includes(address))
+    const replaced = new ClusterReplaced(address, cluster.id, foundId, pin.advice)
     throw new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replaced.message, replaced)
   }
 }
 
-function otherCluster(endpoint: Endpoint, id: ClusterId, own: ClusterIdentity, isBootstrap: boolean): KafkaClientError {
+function otherCluster(address: string, id: ClusterId, own: ClusterIdentity, isBootstrap: boolean): KafkaClientError {
   const [origin] = own.givenBy
   const expected =
     origin === undefined
@@ -110,6 +128,6 @@ function otherCluster(endpoint: Endpoint, id: ClusterId, own: ClusterIdentity, i
   const advice = isBootstrap
     ? 'Check that the bootstrap addresses and advertised.listeners name only brokers of one cluster.'
     : 'Set advertised.listeners to addresses at which this computer reaches the brokers of that cluster.'
-  const detail = `The broker at ${addressOf(endpoint)} belongs to ${clusterName(id)}, but ${expected}. ${advice}`
+  const detail = `The broker at ${address} belongs to ${clusterName(id)}, but ${expected}. ${advice}`
   return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, detail)
 }

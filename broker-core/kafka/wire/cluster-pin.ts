@@ -1,12 +1,55 @@
 /** Null for a cluster that reports no id. */
 export type ClusterId = string | null
 
+/** An address at which another cluster has answered. */
+export interface Mismatch {
+  readonly address: string
+  readonly expectedId: ClusterId
+  readonly foundId: ClusterId
+  /** Set if the cluster was replaced as a whole, so that none of its addresses can be trusted. */
+  readonly isReplacement: boolean
+}
+
+/** A cluster tells its id only after the login. So the clients of a pin share what they find, and don't log in there again. */
+export interface Mismatches {
+  list(): readonly Mismatch[]
+  add(mismatch: Mismatch): void
+}
+
+/** At this limit, the oldest mismatch is dropped. */
+const mismatchesMax = 1_000
+
+export function createMismatches(initial: readonly Mismatch[] = [], onAdded?: (mismatch: Mismatch) => void): Mismatches {
+  let all = initial
+  return {
+    list: () => all,
+    add(mismatch) {
+      all = [...all.filter(it => it.address !== mismatch.address || it.expectedId !== mismatch.expectedId), mismatch].slice(
+        -mismatchesMax,
+      )
+      onAdded?.(mismatch)
+    },
+  }
+}
+
+/** Returns the reason why a client that expects this cluster must not log in at an address, if there is one. */
+export function findMismatch(
+  { mismatches }: ClusterPin,
+  address: string,
+  expectedId: ClusterId | undefined,
+): Mismatch | undefined {
+  const known = mismatches?.list().filter(it => it.expectedId === expectedId) ?? []
+  return known.find(it => it.isReplacement) ?? known.find(it => it.address === address)
+}
+
 /** The cluster that several clients have to stay on, such as all clients of a saved connection. */
 export interface ClusterPin {
   /** Undefined before the first contact. */
   expectedId(): ClusterId | undefined
   /** Pins the id of the first contact, unless another client was faster. Returns the id that is pinned now. */
   learn(id: ClusterId): ClusterId
+  /** Null for the local cluster, whose id differs for a moment during a reset, and whose passwords are generated. */
+  readonly mismatches: Mismatches | null
   /** Whether a running client moves on when `expectedId` changes. By default, it stays on the cluster where it started. */
   readonly movesClients?: boolean
   /** A sentence that tells the user how to accept a different cluster. */
@@ -18,6 +61,7 @@ export function memoryPin(advice: string, initialId?: ClusterId): ClusterPin {
   let pinnedId = initialId
   return {
     advice,
+    mismatches: createMismatches(),
     expectedId: () => pinnedId,
     learn(id) {
       if (pinnedId === undefined) pinnedId = id
@@ -29,16 +73,26 @@ export function memoryPin(advice: string, initialId?: ClusterId): ClusterPin {
 /** A pin as plain data, for another process or thread. */
 export interface PinSnapshot {
   readonly id?: ClusterId | undefined
+  readonly mismatches?: readonly Mismatch[] | undefined
   readonly advice: string
 }
 
-export const pinSnapshot = (pin: ClusterPin): PinSnapshot => ({ id: pin.expectedId(), advice: pin.advice })
+export const pinSnapshot = (pin: ClusterPin): PinSnapshot => ({
+  id: pin.expectedId(),
+  mismatches: pin.mismatches?.list(),
+  advice: pin.advice,
+})
 
-/** Recreates a pin in another process or thread. `onLearned` has to pass the id of the first contact back to the original. */
-export function remotePin({ id, advice }: PinSnapshot, onLearned: (id: ClusterId) => void): ClusterPin {
+/** Recreates a pin in another process or thread. `onLearned` and `mismatches` have to pass what they get back to the original. */
+export function remotePin(
+  { id, advice }: PinSnapshot,
+  onLearned: (id: ClusterId) => void,
+  mismatches: Mismatches | null,
+): ClusterPin {
   const pin = memoryPin(advice, id)
   return {
     ...pin,
+    mismatches,
     learn(foundId) {
       if (pin.expectedId() === undefined) onLearned(foundId)
       return pin.learn(foundId)

@@ -5,7 +5,14 @@ import { type Endpoint, isSameEndpoint, type TlsOptions } from '../../kafka/env/
 import { errorName } from '../../kafka/model/kafka-errors.ts'
 import type { ResponseOf } from '../../kafka/protocol/api.ts'
 import { metadata } from '../../kafka/protocol/messages/03-metadata.ts'
-import { clusterName, type ClusterPin, ClusterReplaced, memoryPin } from '../../kafka/wire/cluster-pin.ts'
+import {
+  clusterName,
+  type ClusterPin,
+  ClusterReplaced,
+  findMismatch,
+  memoryPin,
+  type Mismatch,
+} from '../../kafka/wire/cluster-pin.ts'
 import { ClosedAtFirstRequest, ConnectionLost } from '../../kafka/wire/connection-errors.ts'
 import { openConnection } from '../../kafka/wire/outbound-connection.ts'
 import type { SaslCredentials } from '../../kafka/wire/sasl-client.ts'
@@ -175,6 +182,7 @@ export class Upstream {
 
   /** Uses the client's handshake, whose errors explain wrong settings. The proxy has no ports yet, so it cannot reach itself. */
   async #discoverAt(endpoint: Endpoint): Promise<Metadata> {
+    this.#checkMismatches(endpoint)
     const { sasl } = this.#options
     const options = { clientId: proxyClientId, requestTimeoutMs: timeoutMs, ...(await this.#tls()), ...(sasl && { sasl }) }
     const connection = await openConnection(endpoint, options, this.#env).catch((error: unknown) => {
@@ -184,7 +192,7 @@ export class Upstream {
     try {
       const version = connection.negotiatedVersion(metadata)
       if (version === undefined) throw new Error(`${endpointText(endpoint)} is a controller: name a broker`)
-      return this.#admit(endpoint, await connection.call(metadata, version, metadataRequest(version, [])))
+      return this.#admit(endpoint, await connection.call(metadata, version, metadataRequest(version, [])), sasl !== undefined)
     } catch (error) {
       throw error instanceof ConnectionLost ? new AuthenticationRequired(error.message, { cause: error }) : error
     } finally {
@@ -212,6 +220,7 @@ export class Upstream {
 
   async #connect(endpoint: Endpoint): Promise<BrokerLink> {
     this.#ownPorts.refuse(endpoint)
+    this.#checkMismatches(endpoint)
     const socket = await this.#env.network.connect(endpoint, { timeoutMs, lendsBytes: 'until-returned', ...(await this.#tls()) })
     return new BrokerLink(socket, endpoint, this.#budget, this.#env)
   }
@@ -235,21 +244,34 @@ export class Upstream {
   }
 
   async #verify(link: BrokerLink, topics: MetadataTopics): Promise<Metadata> {
-    const response = this.#admit(link.endpoint, await link.requestMetadata(topics))
+    const hasLoggedIn = this.#options.sasl !== undefined || !this.#canRequest
+    const response = this.#admit(link.endpoint, await link.requestMetadata(topics), hasLoggedIn)
     this.learn(response.brokers)
     return response
   }
 
   /** Throws unless the response comes from the pinned cluster. */
-  #admit(endpoint: Endpoint, response: Metadata): Metadata {
+  #admit(endpoint: Endpoint, response: Metadata, hasLoggedIn: boolean): Metadata {
     if (response.errorCode !== 0) throw new Error(`Metadata: ${errorName(response.errorCode)}`)
     const foundId = response.clusterId || null
     const expectedId = this.#pin.learn(foundId)
     if (foundId === expectedId) return response
-    const address = endpointText(endpoint)
-    const isBootstrap = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
-    if (isBootstrap) throw new ClusterReplaced(address, expectedId, foundId, this.#pin.advice)
-    throw new OtherCluster(`another cluster answers at ${address}: ${clusterName(foundId)} instead of ${clusterName(expectedId)}`)
+    const isReplacement = this.#options.bootstrap.some(it => isSameEndpoint(it, endpoint))
+    const mismatch = { address: endpointText(endpoint), expectedId, foundId, isReplacement }
+    if (hasLoggedIn) this.#pin.mismatches?.add(mismatch)
+    throw this.#toError(mismatch)
+  }
+
+  #checkMismatches(endpoint: Endpoint): void {
+    const mismatch = findMismatch(this.#pin, endpointText(endpoint), this.#pin.expectedId())
+    if (mismatch !== undefined) throw this.#toError(mismatch)
+  }
+
+  #toError({ address, expectedId, foundId, isReplacement }: Mismatch): Error {
+    if (isReplacement) return new ClusterReplaced(address, expectedId, foundId, this.#pin.advice)
+    return new OtherCluster(
+      `another cluster answers at ${address}: ${clusterName(foundId)} instead of ${clusterName(expectedId)}`,
+    )
   }
 
   async #tls(): Promise<{ readonly tls?: TlsOptions }> {

@@ -72,7 +72,10 @@ export function appHandlers(
     async *'connections.audit'({ connection }, { signal }) {
       yield* (await workbench.auditLog()).read(connection, signal)
     },
-    'connections.test': (input, { signal }) => testAll(input, connections, signal),
+    async 'connections.test'(input, { signal }) {
+      if (input.connection !== null) await clusters.retry(input.connection)
+      return await testAll(input, connections, signal)
+    },
   }
 }
 

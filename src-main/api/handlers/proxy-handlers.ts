@@ -23,6 +23,7 @@ export const getProxies = oncePer((workbench: Workbench) => {
     },
   })
   clusters.onClosed((id, replaced) => void (replaced === undefined ? proxies.stop(id) : proxies.followPin(id)))
+  pins.onMismatch(id => void proxies.followPin(id))
   workbench.onClose(() => proxies.close())
   return proxies
 })

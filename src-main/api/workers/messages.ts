@@ -1,5 +1,5 @@
 import { setNewest } from '../../../broker-core/kafka/base/newest-entries.ts'
-import type { ClusterId, PinSnapshot } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import type { ClusterId, Mismatch, PinSnapshot } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ToMain, ToWindow } from '../../contract/messages.ts'
 import type { CustomDecoderFile } from '../../contract/views/app.ts'
 import type { ClientSecurity } from '../../connections/authentication/credentials.ts'
@@ -64,6 +64,8 @@ export type FromWorker =
   | { readonly kind: 'pong' }
   /** The worker was the first to reach the cluster of this connection. */
   | { readonly kind: 'cluster-id'; readonly connection: string; readonly edition: number; readonly clusterId: ClusterId }
+  /** The worker has logged in to another cluster than that of this connection. */
+  | { readonly kind: 'mismatch'; readonly connection: string; readonly edition: number; readonly mismatch: Mismatch }
   /** The next step may take this long, and the worker cannot respond to pings until it is done. */
   | { readonly kind: 'busy'; readonly forMs: number }
   /** Stores a value for the worker that may replace this one. Null deletes it. */

@@ -2,7 +2,13 @@ import { createClient } from '../../../broker-core/client/connect-cluster.ts'
 import type { KafkaClient } from '../../../broker-core/client/kafka-client.ts'
 import { readOnlyError, type WriteGuard } from '../../../broker-core/client/write-guard.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { type ClusterPin, remotePin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import {
+  type ClusterId,
+  type ClusterPin,
+  type Mismatch,
+  type Mismatches,
+  remotePin,
+} from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { closeQuietly } from '../../base/async.ts'
 import { notFound } from '../../base/failures.ts'
 import { type CustomDecoder, createDecoderLookup } from '../../formats/decoders/custom/custom-decoder.ts'
@@ -55,8 +61,7 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
     if (folder?.path !== path || folder.edition !== edition) folder = { path, edition, schemas: readSchemaFolder(path) }
     return await folder.schemas
   }
-  const pinOf = (connection: string, { pin, edition }: RecordSource) =>
-    remotePin(pin, clusterId => send({ kind: 'cluster-id', connection, edition, clusterId }))
+  const pinOf = (connection: string, source: RecordSource) => createPin(connection, source, sources, send)
   const close = (connection: string) => {
     void closeQuietly(opened.get(connection)?.client)
     opened.delete(connection)
@@ -119,6 +124,25 @@ export function openSources(decoderAt: (path: string) => CustomDecoder, send: (m
       }
     },
   }
+}
+
+/** The main process passes a mismatch on to all other clients, as part of the connection's source. */
+function createPin(
+  connection: string,
+  { pin, edition }: RecordSource,
+  sources: ReadonlyMap<string, RecordSource>,
+  send: (message: FromWorker) => void,
+): ClusterPin {
+  const own: Mismatch[] = []
+  const mismatches: Mismatches = {
+    list: () => [...own, ...(sources.get(connection)?.pin.mismatches ?? [])],
+    add(mismatch) {
+      own.push(mismatch)
+      send({ kind: 'mismatch', connection, edition, mismatch })
+    },
+  }
+  const onLearned = (clusterId: ClusterId) => send({ kind: 'cluster-id', connection, edition, clusterId })
+  return remotePin(pin, onLearned, pin.mismatches === undefined ? null : mismatches)
 }
 
 function clientOf(source: GuardedSource, clientId: string, pin: ClusterPin, sasl?: () => SaslOptions): KafkaClient {

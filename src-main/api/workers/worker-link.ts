@@ -71,9 +71,9 @@ export function workerLink(worker: WorkerProcess, options: LinkOptions): WorkerL
       else if (message.kind === 'json')
         receive(message.port, { kind: 'ok', id: message.id, value: new EncodedJson(message.text) })
       else if (message.kind === 'remember') remember(memory, message.name, message.value)
-      else if (message.kind === 'cluster-id') learnClusterId(message, options)
-      // A busy worker responds to pings, which keeps the credentials of a long run up to date.
-      else if (message.kind === 'pong' && named.has(localConnection)) sendSources({})
+      else if (message.kind === 'cluster-id' || message.kind === 'mismatch') updatePin(message, options)
+      // A busy worker responds to pings, which keeps the credentials and mismatches of a long run up to date.
+      else if (message.kind === 'pong' && [...named].some(it => needsUpdates(it, options))) sendSources({})
     }),
     watchWorker(worker, fail, { limits: options.limits, isBusy: open.isBusy }),
   ]
@@ -173,10 +173,15 @@ function createSourceSender(
   }
 }
 
-/** Ignores the id if the connection was edited or removed after it was sent to the worker. */
-function learnClusterId(message: Extract<FromWorker, { kind: 'cluster-id' }>, { sourceOf, pinOf }: LinkOptions): void {
-  const { connection, edition, clusterId } = message
-  if (sourceIfKnown(connection, sourceOf)?.edition === edition) pinOf?.(connection).learn(clusterId)
+const needsUpdates = (connection: string, { sourceOf }: LinkOptions): boolean =>
+  connection === localConnection || (sourceIfKnown(connection, sourceOf)?.pin.mismatches?.length ?? 0) > 0
+
+/** Ignores the message if the connection was edited or removed after it was sent to the worker. */
+function updatePin(message: Extract<FromWorker, { kind: 'cluster-id' | 'mismatch' }>, { sourceOf, pinOf }: LinkOptions): void {
+  const { connection, edition } = message
+  const pin = sourceIfKnown(connection, sourceOf)?.edition === edition ? pinOf?.(connection) : undefined
+  if (message.kind === 'mismatch') pin?.mismatches?.add(message.mismatch)
+  else pin?.learn(message.clusterId)
 }
 
 function sourceIfKnown(connection: string, sourceOf: LinkOptions['sourceOf']): RecordSource | null {

@@ -2,7 +2,13 @@ import { parentPort } from 'node:worker_threads'
 import { endpointText, reachableEndpoint } from '../../../broker-core/kafka/env/address-mapping.ts'
 import { NetworkError } from '../../../broker-core/kafka/env/network.ts'
 import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
-import { ClusterReplaced, type PinSnapshot, remotePin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import {
+  ClusterReplaced,
+  createMismatches,
+  type Mismatch,
+  type PinSnapshot,
+  remotePin,
+} from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { OwnAddress } from '../../../broker-core/traffic/proxy/own-ports.ts'
 import { KafkaProxy } from '../../../broker-core/traffic/proxy/proxy.ts'
 import { runTrafficQuery } from '../../../broker-core/traffic/traffic.ts'
@@ -20,6 +26,7 @@ const host = rpcClient<ProxyHostMethods>(parentPort)
 
 let proxy: KafkaProxy | undefined
 let isReadOnly = true
+let mismatches = copyMismatches()
 let pin = createPin({ advice: '' })
 
 const methods: ProxyThreadMethods = {
@@ -33,10 +40,15 @@ const methods: ProxyThreadMethods = {
 serveRpc(parentPort, methods, { mayFail: ['start'] })
 
 function createPin(snapshot: PinSnapshot) {
-  return remotePin(snapshot, clusterId => host.notify('learnClusterId', clusterId))
+  return remotePin(snapshot, clusterId => host.notify('learnClusterId', clusterId), null)
+}
+
+function copyMismatches(known?: readonly Mismatch[]) {
+  return createMismatches(known, mismatch => host.notify('addMismatch', mismatch))
 }
 
 function movePin(next: PinSnapshot): void {
+  mismatches = copyMismatches(next.mismatches)
   const previousId = pin.expectedId()
   if (next.id === undefined || next.id === previousId) return
   pin = createPin(next)
@@ -45,13 +57,19 @@ function movePin(next: PinSnapshot): void {
 
 async function start(target: ProxyTarget, snapshot: PinSnapshot): Promise<void> {
   pin = createPin(snapshot)
+  mismatches = copyMismatches(snapshot.mismatches)
   isReadOnly = target.isReadOnly
   proxy = new KafkaProxy(
     {
       bootstrap: target.bootstrap,
       port: target.port,
       ...securityOptions(target.security),
-      pin: { advice: pin.advice, expectedId: () => pin.expectedId(), learn: id => pin.learn(id) },
+      pin: {
+        advice: pin.advice,
+        expectedId: () => pin.expectedId(),
+        learn: id => pin.learn(id),
+        mismatches: { list: () => mismatches.list(), add: it => mismatches.add(it) },
+      },
       dialled: endpoint => (target.route?.relay ? undefined : reachableEndpoint(target.route?.mappings ?? [], endpoint)),
       isReadOnly: () => isReadOnly,
       notice: sentence => host.notify('notice', sentence),

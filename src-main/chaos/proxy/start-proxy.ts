@@ -2,7 +2,13 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { nodeClock } from '../../../broker-core/kafka/env/node/clock.ts'
 import { nodeTimers } from '../../../broker-core/kafka/env/node/timers.ts'
-import { type ClusterId, type ClusterPin, type PinSnapshot, pinSnapshot } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import {
+  type ClusterId,
+  type ClusterPin,
+  type Mismatch,
+  type PinSnapshot,
+  pinSnapshot,
+} from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import type { ActiveFault } from '../../../broker-core/traffic/faults/active-fault.ts'
 import { FaultList, type Faults } from '../../../broker-core/traffic/faults/fault-list.ts'
 import type { KnownTopic } from '../../../broker-core/traffic/proxy/known-topics.ts'
@@ -44,7 +50,7 @@ export interface RunningProxy {
   coverage(): Promise<Coverage>
   /** Resolves when the setting applies to all further requests, including those on open connections. */
   setReadOnly(isReadOnly: boolean): Promise<void>
-  /** Switches to the cluster that the pin now names, if that has changed. The clients then reconnect. */
+  /** Takes over the pin's mismatches, and its cluster. If that has changed, the clients reconnect. */
   followPin(): Promise<void>
   /** Resolves when the proxy has stopped: with the reason if it failed, and with undefined after `close`. */
   readonly ended: Promise<string | undefined>
@@ -78,6 +84,7 @@ export interface ProxyHostMethods {
   notice(sentence: string): void
   listening(addresses: readonly ProxyAddress[]): void
   learnClusterId(clusterId: ClusterId): void
+  addMismatch(mismatch: Mismatch): void
 }
 
 /** Starts a proxy in its own thread. On failure it cleans up, and rejects with a message for the user. */
@@ -108,6 +115,7 @@ class ProxyThread implements RunningProxy {
     serveRpc<ProxyHostMethods>(this.#worker, {
       notice: sentence => host.notice(sentence),
       listening: addresses => this.#onListening(addresses),
+      addMismatch: mismatch => host.pin.mismatches?.add(mismatch),
       learnClusterId: clusterId => {
         if (host.pin.learn(clusterId) !== clusterId) this.followPin().catch(() => undefined)
       },

@@ -20,7 +20,7 @@ import type { CommandIo } from '../shell/io.ts'
 import { JaasError, type JaasSections, loginModuleText, parseJaasFile } from '../../../broker-core/kafka/model/jaas.ts'
 import { jaasFileIn, systemProperties } from '../shell/java-compat.ts'
 import { isSameEndpoint } from '../../../broker-core/kafka/env/network.ts'
-import type { ClusterId, ClusterPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
+import { type ClusterId, type ClusterPin, createMismatches } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { shellText } from '../../contract/text/shell-text.ts'
 import { openClusterIds } from '../../settings/cluster-ids.ts'
 
@@ -46,6 +46,7 @@ export function savedPin(name: string, bootstrap: string, io: CommandIo): Cluste
       if (lastId === undefined) lastId = ids.learn(saved, id)
       return lastId
     },
+    mismatches: createMismatches(),
     advice: `If this is intended, run \`brokerbench cluster accept-id -c ${shellText(saved.name)}\`.`,
   }
 }
@@ -70,6 +71,7 @@ function localPin(io: CommandIo): ClusterPin {
       return lastId
     },
     learn: id => (lastId ??= id),
+    mismatches: null,
     advice: 'If the local cluster was reset, run the command again. Otherwise, check whether another program is using its ports.',
   }
 }

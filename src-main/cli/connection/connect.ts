@@ -51,11 +51,10 @@ export async function connect(choice: ConnectionChoice, writeGuard: WriteGuard, 
 
 async function pinOf({ saved, pins, followsAccepted = false }: ConnectionChoice, bootstrap: string, io: CommandIo) {
   const savedClusterPin = saved === undefined ? undefined : (await import('./client-settings.ts')).savedPin(saved, bootstrap, io)
-  if (savedClusterPin !== undefined) return { ...savedClusterPin, movesClients: followsAccepted }
   const key = JSON.stringify([saved, bootstrap])
-  const pin = pins?.get(key) ?? memoryPin('If this is intended, run the command again.')
+  const pin = pins?.get(key) ?? savedClusterPin ?? memoryPin('If this is intended, run the command again.')
   pins?.set(key, pin)
-  return pin
+  return savedClusterPin === undefined ? pin : { ...savedClusterPin, mismatches: pin.mismatches, movesClients: followsAccepted }
 }
 
 /** Returns an environment whose network uses the saved connection's tunnel. */

@@ -171,7 +171,10 @@ export const appCalls = {
   'connections.watch': stream<readonly ConnectionView[]>()(noInput, { writes: false }),
   'connections.add': call<ConnectionView>()(newConnection, { writes: false }),
   'connections.update': call<ConnectionView>()(changedConnection, { writes: false }),
-  /** Confirms the `foundId` of a failure's `clusterChange`. Work that was running on the previous cluster does not continue. */
+  /**
+   * Confirms the `foundId` of a failure's `clusterChange`, or its `expectedId` to try that cluster again. Work that was running on the
+   * previous cluster does not continue.
+   */
   'connections.acceptCluster': call<null>()(onConnection.extend({ clusterId: z.string().min(1).max(1_000).nullable() }), {
     writes: false,
   }),

@@ -23,9 +23,18 @@ export function ClusterReplacedBanner({ connection: { id, name, bootstrap, readO
     setShown(change)
     setConfirming(true)
   }
+  // If this call fails, the banner stays.
+  const retry = () =>
+    void bridge.call('connections.acceptCluster', { connection: id, clusterId: change.expectedId }).catch(() => undefined)
+  const actions = (
+    <>
+      <Button onClick={retry}>{words.retry}</Button>
+      <Button onClick={confirm}>{words.accept}</Button>
+    </>
+  )
   return (
     <>
-      <Banner tone="bad" actions={<Button onClick={confirm}>{words.accept}</Button>}>
+      <Banner tone="bad" actions={actions}>
         <strong>{words.title(name)}</strong> {words.ids(change.expectedId, change.foundId)} {words.cause}
       </Banner>
       <ConfirmDialog

@@ -31,7 +31,7 @@ test('stops at a replaced cluster, and moves pages and proxy to it after one con
     await expect(page.getByRole('treeitem', { name: /after-accepting/ })).toBeVisible()
 
     remote.leadTo('staging')
-    await expect(banner).toBeVisible()
+    await expect(banner.getByRole('button', { name: 'Retry' })).toBeVisible()
     await page.evaluate(() => location.assign('#/connections'))
     await page
       .getByRole('row', { name: /staging/ })

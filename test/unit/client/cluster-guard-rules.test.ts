@@ -23,7 +23,7 @@ function createGuard(clusterIds: Record<string, string>, pin: ClusterPin = memor
   const time = { nowMs: 5_000 }
   const onReplaced = vi.fn<() => void>()
   const guard = new ClusterGuard(
-    { bootstrap: ['first', 'second'].map(toEndpoint), pin },
+    { bootstrap: ['first', 'second'].map(toEndpoint), pin, sasl: undefined },
     {
       clock: { monotonicMs: () => time.nowMs },
       onReplaced,
@@ -118,7 +118,7 @@ describe('remotePin', () => {
     [null, null, []],
   ])('of a pin with the id %s stays on %s, and reports %j', (initialId, expected, reported) => {
     const learned: unknown[] = []
-    const pin = remotePin(pinSnapshot(memoryPin('', initialId)), id => learned.push(id))
+    const pin = remotePin(pinSnapshot(memoryPin('', initialId)), id => learned.push(id), null)
     expect([pin.learn('first'), pin.learn('second'), pin.expectedId()]).toEqual([expected, expected, expected])
     expect(learned).toEqual(reported)
   })

@@ -7,6 +7,8 @@ import { Admin } from '../../../broker-core/client/node/index.ts'
 import { metadata } from '../../../broker-core/kafka/protocol/messages/03-metadata.ts'
 import { findCoordinator } from '../../../broker-core/kafka/protocol/messages/10-find-coordinator.ts'
 import { listGroups } from '../../../broker-core/kafka/protocol/messages/16-list-groups.ts'
+import { saslHandshake } from '../../../broker-core/kafka/protocol/messages/17-sasl-handshake.ts'
+import { saslAuthenticate } from '../../../broker-core/kafka/protocol/messages/36-sasl-authenticate.ts'
 import { describeCluster } from '../../../broker-core/kafka/protocol/messages/60-describe-cluster.ts'
 import { memoryPin } from '../../../broker-core/kafka/wire/cluster-pin.ts'
 import { connect } from '../../../src-main/cli/connection/connect.ts'
@@ -20,6 +22,8 @@ async function clusterNamed(clusterId: string | null, brokers = 1): Promise<Scri
   cluster.clusterId = clusterId
   cluster.topics.set('orders', { leaderId: 1, leaderEpoch: 0 })
   cluster.answer(listGroups, () => listGroups.response.zero)
+  cluster.answer(saslHandshake, () => ({ errorCode: 0, mechanisms: ['PLAIN'] }))
+  cluster.answer(saslAuthenticate, () => saslAuthenticate.response.zero)
   return cluster
 }
 
@@ -149,6 +153,31 @@ describe('a broker of another cluster', () => {
     })
     const [closedPort] = await freePorts(1)
     expect(await failed(addressOf(staging), `127.0.0.1:${closedPort}`)).toBeUndefined()
+  })
+})
+
+describe('credentials', () => {
+  const sasl = { mechanism: 'PLAIN', username: 'app', password: 'secret' } as const
+
+  it('go to a replaced cluster once, whichever of its addresses the clients of a pin try', async () => {
+    const cluster = await clusterNamed('new', 2)
+    const pin = memoryPin('', 'old')
+    for (const nodeId of [1, 1, 2]) {
+      const client = clientOf(cluster, { bootstrap: addressOf(cluster, nodeId), pin, sasl })
+      await expect(ask(client)).rejects.toMatchObject(refusal(/cluster new instead of cluster old/))
+    }
+    expect(cluster.count(saslAuthenticate)).toBe(1)
+    await ask(clientOf(cluster, { pin: { ...memoryPin('', 'new'), mismatches: pin.mismatches }, sasl }))
+  })
+
+  it('go to an advertised address of another cluster once, and still to the right cluster', async () => {
+    const { staging, local } = await misled()
+    const pin = memoryPin('')
+    for (const client of [clientOf(staging, { pin, sasl }), clientOf(staging, { pin, sasl })])
+      await expect(ask(client, { to: 'broker', nodeId: 1 })).rejects.toMatchObject(refusal(namesBoth))
+    expect(local.count(saslAuthenticate)).toBe(1)
+    staging.advertised[0] = portOf(staging)
+    await ask(clientOf(staging, { pin, sasl }))
   })
 })
 

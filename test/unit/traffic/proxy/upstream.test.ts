@@ -41,13 +41,13 @@ describe('a cluster that is replaced behind the proxy', () => {
     expect(notices).toEqual([expect.stringMatching(namesBoth)])
   })
 
-  it('receives nothing after the SASL exchange, if only the clients can authenticate', async () => {
+  it('receives one SASL exchange and nothing after it, if only the clients can authenticate', async () => {
     const broker = await respondingBroker({ requiresSasl: true })
     const { portOf, notices } = await proxyTo([broker])
     expect(await isServed(portOf(-1), { authenticates: true })).toBe(true)
     broker.clusterId = 'new'
     broker.asked.length = 0
-    expect(await isServed(portOf(-1), { authenticates: true })).toBe(false)
+    for (let attempt = 0; attempt < 3; attempt++) expect(await isServed(portOf(-1), { authenticates: true })).toBe(false)
     expect(broker.asked.map(it => it.header.apiKey)).toEqual([saslAuthenticate.key])
     expect(notices.join()).toMatch(namesBoth)
   })
