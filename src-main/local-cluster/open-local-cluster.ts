@@ -28,6 +28,7 @@ import {
   chooseAddedPorts,
   chooseClientPorts,
   chooseControllerPorts,
+  createPortReservations,
   isPortFree,
   type IsPortFree,
 } from './port-choice.ts'
@@ -76,6 +77,11 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
   const own = Object.keys(request.overrides).find(name => ownProperties.includes(name))
   if (own !== undefined) throw new ClusterRefusal(`--override ${own} is not allowed: Brokerbench sets it for each broker`)
   const directory = openDirectory(request, env)
+  const reservations = createPortReservations()
+  const release = () => {
+    reservations.release()
+    directory.release()
+  }
   try {
     await removeLeftovers(directory.path)
     if (directory.file.isResetting) await finishReset(directory, env)
@@ -84,7 +90,11 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       nowMs: env.nowMs,
       warn: problem => env.notice('warning', 'Data directory', problem),
     }
-    const shape = withCheckedProperties(await withSecurity(await decideShape(request, directory, env), request, securing), env)
+    const isFree = request.port === 0 ? reservations.reserve : isPortFree
+    const shape = withCheckedProperties(
+      await withSecurity(await decideShape(request, directory, isFree, env), request, securing),
+      env,
+    )
     directory.remember({ ports: [...shape.ports], controllerPorts: [...shape.controllerPorts], added: [...shape.added] })
     if (!directory.file.isFormatted) formatVoters(shape, directory)
     const cluster = clusterHost({
@@ -108,11 +118,11 @@ export async function openLocalCluster(request: LocalClusterOptions, env: LocalC
       async close() {
         await cluster.snapshots.settled()
         await cluster.stop()
-        directory.release()
+        release()
       },
     }
   } catch (error) {
-    directory.release()
+    release()
     throw error
   }
 }
@@ -133,13 +143,18 @@ function createFormatGuard(directory: DataDirectory): Parameters<RunBroker>[3] {
   }
 }
 
-async function decideShape(request: LocalClusterOptions, directory: DataDirectory, env: LocalClusterEnv): Promise<ClusterShape> {
+async function decideShape(
+  request: LocalClusterOptions,
+  directory: DataDirectory,
+  isFree: IsPortFree,
+  env: LocalClusterEnv,
+): Promise<ClusterShape> {
   const { clusterId, brokers: count, ports: remembered, voterDirectoryIds } = directory.file
   const { overrides, dataDirectory } = request
-  const clientPorts = await takeClientPorts(request, remembered, count, env)
+  const clientPorts = await takeClientPorts(request, remembered, count, isFree, env)
   const added = await decideAdded(request, directory, clientPorts, env)
   const taken = [...clientPorts, ...added.map(broker => broker.port)]
-  const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isPortFree(address, port))
+  const isAvailable: IsPortFree = async (address, port) => !taken.includes(port) && (await isFree(address, port))
   const controllerPorts =
     request.port === 0
       ? await anyFreePorts(host, count, isAvailable)
@@ -259,8 +274,14 @@ function openDirectory(request: LocalClusterOptions, env: LocalClusterEnv) {
   }
 }
 
-async function takeClientPorts(request: LocalClusterOptions, remembered: readonly number[], count: number, env: LocalClusterEnv) {
-  const choice = await chooseClientPorts({ host, count, port: request.port, remembered }, isPortFree)
+async function takeClientPorts(
+  request: LocalClusterOptions,
+  remembered: readonly number[],
+  count: number,
+  isFree: IsPortFree,
+  env: LocalClusterEnv,
+) {
+  const choice = await chooseClientPorts({ host, count, port: request.port, remembered }, isFree)
   if (!choice.ok)
     throw new ClusterRefusal(
       `port ${choice.taken.join(', ')} on ${host} is already in use: stop the other program, or choose another port with --port`,

@@ -1,4 +1,5 @@
 import { randomInt } from 'node:crypto'
+import { createSocket, type Socket } from 'node:dgram'
 import { connect, createServer } from 'node:net'
 
 export const defaultPort = 9092
@@ -114,6 +115,34 @@ async function nextFreePorts(host: string, from: number, count: number, isFree: 
  */
 export const isPortFree: IsPortFree = async (host, port) =>
   !(await acceptsConnections(host, port)) && (await canListen(host, port))
+
+export interface PortReservations {
+  /** Like `isPortFree`, but also reserves the port, and fails if another cluster has reserved it. */
+  readonly reserve: IsPortFree
+  readonly release: () => void
+}
+
+/**
+ * Keeps clusters that run side by side from taking the ports of each other's stopped brokers. A reservation is the UDP port with the same
+ * number: a TCP listener would accept the clients that a stopped broker must refuse, and the system releases it even after a crash.
+ */
+export function createPortReservations(): PortReservations {
+  const sockets: Socket[] = []
+  const bind = (host: string, port: number) =>
+    new Promise<boolean>(resolve => {
+      const socket = createSocket('udp4').unref()
+      sockets.push(socket)
+      // Where UDP is not allowed at all, ports are used without a reservation.
+      socket.on('error', (error: NodeJS.ErrnoException) => resolve(error.code !== 'EADDRINUSE'))
+      socket.bind({ address: host, port, exclusive: true }, () => resolve(true))
+    })
+  return {
+    reserve: async (host, port) => (await bind(host, port)) && (await isPortFree(host, port)),
+    release() {
+      for (const socket of sockets.splice(0)) socket.close()
+    },
+  }
+}
 
 function acceptsConnections(host: string, port: number): Promise<boolean> {
   return new Promise(resolve => {

@@ -1,10 +1,11 @@
 import { createServer } from 'node:net'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import {
   anyFreePorts,
   chooseAddedPorts,
   chooseClientPorts,
   chooseControllerPorts,
+  createPortReservations,
   isPortFree,
 } from '../../../src-main/local-cluster/port-choice.ts'
 import { freePorts } from '../../helpers/free-ports.ts'
@@ -81,4 +82,15 @@ it('reports a port as free even if the process was too busy to see the refused c
   const longerThanTheTimeout = 600
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, longerThanTheTimeout)
   expect(await answer).toBe(true)
+})
+
+it('a reserved port stays with its cluster while nothing listens on it, until it is released', async () => {
+  const [first, second] = [createPortReservations(), createPortReservations()]
+  onTestFinished(first.release)
+  onTestFinished(second.release)
+  const [port = 0] = await anyFreePorts('127.0.0.1', 1, first.reserve)
+  expect(await isPortFree('127.0.0.1', port)).toBe(true)
+  expect(await second.reserve('127.0.0.1', port)).toBe(false)
+  first.release()
+  await expect.poll(() => second.reserve('127.0.0.1', port)).toBe(true)
 })
