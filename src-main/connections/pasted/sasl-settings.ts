@@ -57,7 +57,7 @@ const isKnownOption = (name: string): boolean =>
 
 /** Whether the value is a placeholder that has to be filled in. */
 export const isPlaceholder = (value: string): boolean => /^\s*(\$?\{\{?[^{}]*\}\}?|<[^<>\n]+>|\$\([^()]+\))\s*$/.test(value)
-export const placeholderProblem = (name: string, value: string): string =>
+const placeholderProblem = (name: string, value: string): string =>
   `${name} is a placeholder (${value.trim()}): enter the actual value.`
 
 type LoginModuleHandler = (jaas: LoginModule, draft: ConnectionDraft) => string | undefined
@@ -67,7 +67,7 @@ const withPassword =
   ({ options }, { security, secrets }) => {
     const { username, password } = options
     if (username === undefined) return 'sasl.jaas.config has no username.'
-    if (options['tokenauth'] === 'true') return 'sasl.jaas.config uses a delegation token, which is not supported.'
+    if (options['tokenauth']?.toLowerCase() === 'true') return 'sasl.jaas.config uses a delegation token, which is not supported.'
     security.username = username
     if (password !== undefined) secrets.password = password
     security.mechanism ??= fallback
@@ -100,7 +100,7 @@ const applyAwsModule: LoginModuleHandler = ({ options }, draft) => {
 
 function applyAwsOptions(options: LoginModule['options'], { aws }: ConnectionDraft): string | undefined {
   const { awsProfileName, awsRoleArn, awsAddDefaultProviders } = options
-  aws.credentials = awsProfileName !== undefined && awsAddDefaultProviders === 'false' ? 'profile' : 'default'
+  aws.credentials = awsProfileName !== undefined && awsAddDefaultProviders?.toLowerCase() === 'false' ? 'profile' : 'default'
   if (awsProfileName !== undefined) aws.profile = awsProfileName
   return awsRoleArn === undefined
     ? undefined
@@ -170,7 +170,7 @@ export const saslSettings: Readonly<Record<string, SettingHandler>> = {
   'sasl.access.key.id': applyAccessKey,
   'sasl.secret.access.key': password,
   'sasl.session.token': storing(({ secrets }, value) => (secrets.sessionToken = value)),
-  'sasl.enabled': storing((draft, value) => (draft.isSasl = value === 'true')),
+  'sasl.enabled': storing((draft, value) => (draft.isSasl = value.toLowerCase() === 'true')),
   'sasl.client.callback.handler.class': applyCallbackHandler,
   'sasl.login.callback.handler.class': applyCallbackHandler,
   'sasl.oauthbearer.token.endpoint.url': applyTokenUrl,

@@ -315,3 +315,8 @@ describe('pasted JAAS text', () => {
     expect({ secrets, problems }).toEqual({ secrets: {}, problems: [expect.stringMatching(problem)] })
   })
 })
+
+it('a switch may be written as in Python', async () => {
+  const { security } = await paste('KAFKA_BROKERS=b:1\nKAFKA_SSL=True\nKAFKA_SASL_ENABLED=True\nKAFKA_USER=zoe')
+  expect(security.protocol).toBe('sasl-tls')
+})
