@@ -115,7 +115,7 @@ export class ClusterGuard {
     const { pin, bootstrap } = this.#settings
     if (!isReplacement) return otherCluster(address, foundId, cluster, bootstrap.map(addressOf).includes(address))
     const replaced = new ClusterReplaced(address, cluster.id, foundId, pin.advice)
-    throw new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replaced.message, replaced)
+    return new KafkaClientError('INCONSISTENT_CLUSTER_ID', {}, replaced.message, replaced)
   }
 }
 
