@@ -12,8 +12,6 @@ type ClientFailure =
   | 'TIMED_OUT'
   /** A limit of the client was reached: too many requests are waiting. */
   | 'OVERLOADED'
-  /** The request was not sent, because it would change the cluster of a read-only connection. */
-  | 'READ_ONLY'
   | 'CANCELLED'
   | 'CLOSED'
 
@@ -36,7 +34,6 @@ const failureTexts: Readonly<Record<ClientFailure, string>> = {
   NOT_KAFKA: 'The answer is not one of the Kafka protocol.',
   TIMED_OUT: 'No answer in time.',
   OVERLOADED: 'Too many requests are waiting for this broker.',
-  READ_ONLY: 'The connection is read-only.',
   CANCELLED: 'Cancelled.',
   CLOSED: 'The client is closed.',
 }
@@ -47,7 +44,7 @@ const retriableFailures: ReadonlySet<ClientErrorCode> = new Set(['CONNECTION_FAI
 const fatalCodes: ReadonlySet<ClientErrorCode> = new Set<ClientErrorCode>([
   ...(['PRODUCER_FENCED', 'INVALID_PRODUCER_ID_MAPPING', 'TRANSACTION_COORDINATOR_FENCED'] as const),
   ...(['TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'FENCED_INSTANCE_ID', 'GROUP_AUTHORIZATION_FAILED'] as const),
-  ...(['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION', 'READ_ONLY', 'CLOSED'] as const),
+  ...(['SASL_AUTHENTICATION_FAILED', 'UNSUPPORTED_VERSION', 'CLOSED'] as const),
 ])
 
 /** Every error that the client throws. Programs check `code`; the text is for people. */

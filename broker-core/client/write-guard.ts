@@ -20,19 +20,22 @@ export type EndWrite = (error: WriteError | undefined) => void
 /** Sees every write of a client before it is sent. */
 export interface WriteGuard {
   isReadOnly(): boolean
-  /** Throws READ_ONLY to reject the write. Returns a function if the guard needs to know the outcome. */
+  /** Throws `readOnlyError` to reject the write. Returns a function if the guard needs to know the outcome. */
   admit(write: Write): EndWrite | undefined
 }
 
 /** For the local cluster, and for addresses that belong to no connection. */
 export const allowWrites: WriteGuard = { isReadOnly: () => false, admit: () => undefined }
 
-export const readOnlyError = (connectionName: string): KafkaClientError =>
-  new KafkaClientError(
-    'READ_ONLY',
-    {},
-    `${connectionName} is a read-only connection: allow changes in the app to modify this cluster`,
-  )
+class ReadOnlyConnection extends Error {}
+
+/** The client's error codes are a released union, so this error has one of Kafka's, and its cause tells it apart. */
+export function readOnlyError(connectionName: string): KafkaClientError {
+  const detail = `${connectionName} is a read-only connection: allow changes in the app to modify this cluster`
+  return new KafkaClientError('POLICY_VIOLATION', {}, detail, new ReadOnlyConnection())
+}
+
+export const isReadOnlyError = (error: KafkaClientError): boolean => error.cause instanceof ReadOnlyConnection
 
 /** The fields in which Kafka's requests name what they change. */
 const nameFields: ReadonlySet<string> = new Set(

@@ -1,5 +1,6 @@
 import { KafkaClientError, type ClientErrorCode, type ErrorContext } from '../../broker-core/client/client-error.ts'
 import { replacementOf } from '../../broker-core/client/connections/cluster-guard.ts'
+import { isReadOnlyError } from '../../broker-core/client/write-guard.ts'
 import { CompressionError } from '../../broker-core/kafka/env/codec.ts'
 import { CorruptRecords } from '../../broker-core/kafka/records/record-varint.ts'
 import { FailureError, type Failure, type FailureReason } from '../contract/failure.ts'
@@ -21,7 +22,6 @@ const codes: Readonly<Partial<Record<ClientErrorCode, Failure['code']>>> = {
   INCONSISTENT_CLUSTER_ID: 'UNREACHABLE',
   CLOSED: 'UNREACHABLE',
   OVERLOADED: 'REFUSED',
-  READ_ONLY: 'READ_ONLY',
   CANCELLED: 'CANCELLED',
   UNKNOWN_TOPIC_OR_PARTITION: 'NOT_FOUND',
   UNKNOWN_TOPIC_ID: 'NOT_FOUND',
@@ -54,11 +54,11 @@ const clientOnlyCodes: ReadonlySet<ClientErrorCode> = new Set([
   'NOT_KAFKA',
   'CLOSED',
   'OVERLOADED',
-  'READ_ONLY',
   'CANCELLED',
 ])
 
 function clientFailure(error: KafkaClientError): Failure {
+  if (isReadOnlyError(error)) return { code: 'READ_ONLY', message: error.detail }
   // The broker's address would only distract: no other broker of the cluster has the API either.
   if (error.code === 'UNSUPPORTED_VERSION')
     return { code: 'BROKER', message: asSentence(error.detail), retriable: false, kafkaError: error.code }

@@ -1,6 +1,6 @@
 import { readOnlyError, type Write, type WriteError, type WriteGuard } from '../../broker-core/client/write-guard.ts'
 import { setNewest } from '../../broker-core/kafka/base/newest-entries.ts'
-import { formatList } from '../contract/text/lists.ts'
+import { formatCount } from '../contract/text/numbers.ts'
 import type { ConnectionView } from '../contract/views/app.ts'
 import type { AuditLog } from './audit-log.ts'
 
@@ -14,11 +14,18 @@ export interface GuardPorts {
 }
 
 /** These only maintain a group membership or a transaction. The requests that change data are in the log. */
-const upkeepApis: ReadonlySet<string> = new Set(['Heartbeat', 'SyncGroup', 'LeaveGroup', 'AddPartitionsToTxn', 'AddOffsetsToTxn'])
+const unloggedApis: ReadonlySet<string> = new Set([
+  'Heartbeat',
+  'SyncGroup',
+  'LeaveGroup',
+  'AddPartitionsToTxn',
+  'AddOffsetsToTxn',
+])
 
 /** A producer or consumer repeats its requests all the time. Only the first of them after a pause of this length is logged. */
 const repeatPauseMs = 60_000
 const rememberedWritesMax = 10_000
+const namedResourcesMax = 10
 
 /** Rejects the writes of a read-only connection, and adds those of any other connection to the audit log. */
 export function createConnectionGuard({ getConnection, log, nowMs, isInOperation }: GuardPorts): WriteGuard {
@@ -28,7 +35,7 @@ export function createConnectionGuard({ getConnection, log, nowMs, isInOperation
     admit(write) {
       const { id, name, readOnly } = getConnection()
       if (readOnly) throw readOnlyError(name)
-      if (isInOperation?.() === true || upkeepApis.has(write.operation)) return undefined
+      if (isInOperation?.() === true || unloggedApis.has(write.operation)) return undefined
       const atMs = nowMs()
       return error => {
         const resources = write.listResources()
@@ -39,7 +46,7 @@ export function createConnectionGuard({ getConnection, log, nowMs, isInOperation
           connection: id,
           connectionName: name,
           call: write.operation,
-          target: formatList(resources),
+          target: formatResources(resources),
           outcome: error === undefined ? 'done' : 'failed',
           message: error?.message ?? null,
           kafkaError: error?.kafkaError ?? null,
@@ -48,6 +55,12 @@ export function createConnectionGuard({ getConnection, log, nowMs, isInOperation
       }
     },
   }
+}
+
+/** The names are of different kinds, such as a topic and its configs, so they do not form a sentence. */
+function formatResources(names: readonly string[]): string {
+  const more = names.length - namedResourcesMax
+  return names.slice(0, namedResourcesMax).join(', ') + (more > 0 ? ` and ${formatCount(more)} more` : '')
 }
 
 function createRepeatDetector(nowMs: () => number) {

@@ -158,15 +158,23 @@ describe("a data directory with the user's files", () => {
     expect(readTree(folder)).toMatchObject({ ...before, 'cluster.json': expect.any(String) })
   })
 
-  it.each(['broker-1/server.properties', 'broker-7/notes.txt', 'security/authority.pem', 'cluster.json', 'settings.json'])(
-    'is rejected without any change if it has %s',
-    async file => {
-      const folder = createFolder([file], '{"name": "mine"}')
-      const before = readTree(folder)
-      await expect(openCluster(folder)).rejects.toThrow(`${file.split('/')[0]} was not written by Brokerbench`)
-      expect(readTree(folder)).toEqual(before)
-    },
-  )
+  it.each([
+    'broker-1/server.properties',
+    'broker-7/notes.txt',
+    'security/authority.pem',
+    'cluster.json',
+    'settings.json',
+    'secrets.json',
+    'running.json',
+    '.lock',
+  ])('is rejected without any change if it has %s', async file => {
+    const folder = createFolder([file], '// Mine.\n{"name": "mine", "version": "1.2.0"}')
+    // Apache Kafka and many other programs leave an empty lock file.
+    writeFileSync(join(folder, '.lock'), '', { flag: 'a' })
+    const before = readTree(folder)
+    await expect(openCluster(folder)).rejects.toThrow(`${file.split('/')[0]} was not written by Brokerbench`)
+    expect(readTree(folder)).toEqual(before)
+  })
 })
 
 it("storage format rejects a log directory with the user's folders", async () => {

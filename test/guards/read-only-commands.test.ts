@@ -1,5 +1,8 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { Client } from '@modelcontextprotocol/client'
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio'
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest'
@@ -16,6 +19,7 @@ const home = newDataFolder()
 const env: Readonly<Record<string, string>> = { XDG_DATA_HOME: home, LOCALAPPDATA: home }
 const settingsFile = join(home, 'brokerbench', 'settings.json')
 const auditFile = join(home, 'brokerbench', 'audit.jsonl')
+const commandsProgram = join(projectFolder, 'out', 'main', 'kafka-commands.js')
 const rejection = 'prod is a read-only connection'
 let cluster: RecordedCluster
 
@@ -111,7 +115,7 @@ it('every command that writes on a writable connection is audited there, and sen
 
 it('the audit log names what a command changed and whether it succeeded, without values', async () => {
   const create = 'topics --create --topic audited --config retention.ms=86400000'
-  const entry = { connection: 'c2', connectionName: 'staging', call: 'CreateTopics', target: 'audited and retention.ms' }
+  const entry = { connection: 'c2', connectionName: 'staging', call: 'CreateTopics', target: 'audited, retention.ms' }
   expect((await run('staging', create)).entries).toMatchObject([{ ...entry, outcome: 'done', kafkaError: null }])
   expect((await run('staging', create)).entries).toMatchObject([
     { ...entry, outcome: 'failed', kafkaError: 'TOPIC_ALREADY_EXISTS' },
@@ -143,6 +147,21 @@ it('a running command stops writing when its connection is made read-only', asyn
   expect([status, stderr]).toEqual([1, expect.stringContaining('staging is a read-only connection')])
 })
 
+it.each([
+  'console-consumer --topic followed --group live --command-property heartbeat.interval.ms=100',
+  'console-share-consumer --topic followed --group live-share',
+])('%s exits when its connection is made read-only', async line => {
+  await run('staging', 'console-producer --topic followed', 'a\n')
+  const args = [commandsProgram, ...line.split(' '), '-c', 'staging']
+  const consumer = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: ['ignore', 'ignore', 'pipe'] })
+  onTestFinished(() => void consumer.kill('SIGKILL'))
+  const [exited, errors] = [once(consumer, 'exit'), text(consumer.stderr)]
+  await expect.poll(() => cluster.takeWrites().some(api => api === 'Heartbeat' || api === 'ShareFetch')).toBe(true)
+  saveConnections(true)
+  expect(await exited).toEqual([1, null])
+  expect(await errors).toContain('staging is a read-only connection')
+})
+
 it('a registry that is named on the command line is as read-only as the connection', async () => {
   const schema = { id: 1, schema: '"string"', subject: 'typed-value', version: 1 }
   const [source, target] = [await mockRegistry([schema]), await mockRegistry()]
@@ -160,7 +179,7 @@ it('a registry that is named on the command line is as read-only as the connecti
 it('replica-verification only reads', async () => {
   await run('staging', 'console-producer --topic verified', 'a\n')
   const stop = new AbortController()
-  const write: CommandIo['write'] = async text => void (String(text).includes('max lag') && stop.abort())
+  const write: CommandIo['write'] = async line => void (String(line).includes('max lag') && stop.abort())
   const line = 'replica-verification --topics-include verified --time -2 --report-interval-ms 10 --max-wait-ms 10'
   expect(await run('prod', line, '', { signal: stop.signal, write })).toMatchObject({ status: 0, writes: [] })
 })
@@ -168,7 +187,7 @@ it('replica-verification only reads', async () => {
 it('no MCP tool writes on a read-only connection, even with --allow-writes', async () => {
   await run('staging', 'console-producer --topic agent', '{"total":1}\n')
   const agent = new Client({ name: 'test', version: '1' })
-  const args = [join(projectFolder, 'out', 'main', 'kafka-commands.js'), 'mcp', '-c', 'prod', '--allow-writes']
+  const args = [commandsProgram, 'mcp', '-c', 'prod', '--allow-writes']
   onTestFinished(() => agent.close())
   await agent.connect(new StdioClientTransport({ command: process.execPath, args, env }))
   cluster.takeWrites()
@@ -177,9 +196,9 @@ it('no MCP tool writes on a read-only connection, even with --allow-writes', asy
   expect(tools.map(tool => tool.name)).toContain('produce')
   for (const { name, annotations, inputSchema } of tools) {
     const given = Object.entries(input).filter(([field]) => field === 'execute' || inputSchema.required?.includes(field))
-    const text = JSON.stringify(await agent.callTool({ name, arguments: Object.fromEntries(given) }))
-    expect.soft(text, name).not.toContain('validation error')
-    expect.soft(text.includes(rejection), `${name}: ${text}`).toBe(annotations?.readOnlyHint !== true)
+    const result = JSON.stringify(await agent.callTool({ name, arguments: Object.fromEntries(given) }))
+    expect.soft(result, name).not.toContain('validation error')
+    expect.soft(result.includes(rejection), `${name}: ${result}`).toBe(annotations?.readOnlyHint !== true)
   }
   expect(cluster.takeWrites()).toEqual([])
 })

@@ -153,11 +153,18 @@ export class Fetcher {
     } catch (error) {
       if (!(error instanceof KafkaClientError))
         this.#callbacks.onError(new KafkaClientError('UNKNOWN_SERVER_ERROR', {}, String(error), error))
-      else if (error.code !== 'CANCELLED' && error.code !== 'CLOSED') this.#failed(readings, error)
+      else if (error.code === 'CLOSED') this.#onClientClosed(error)
+      else if (error.code !== 'CANCELLED') this.#failed(readings, error)
     }
     for (const { reading, turn } of requested) if (reading.requestedInTurn === turn) reading.requestedInTurn = -1
     underWay.delete(number)
     this.fetch()
+  }
+
+  /** The owner of a shared client may close it first. Every further fetch would then fail at once, in an endless loop. */
+  #onClientClosed(error: KafkaClientError): void {
+    if (!this.#cancel.signal.aborted) this.#callbacks.onError(error)
+    this.stop()
   }
 
   #request(brokerId: number, readings: readonly Reading[], number: number): Promise<readonly FetchedPartition[]> {

@@ -174,7 +174,7 @@ export const isAlwaysApplied = (api: string, error: string): boolean => alwaysAp
 
 export interface NormalizedFault {
   readonly fault: Fault
-  /** Set if Kafka never behaves as the given fault asks. */
+  /** Set if Kafka never behaves this way. */
   readonly warning?: string | undefined
 }
 

@@ -17,7 +17,7 @@ export interface FaultStatus {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
-  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves as it asks. */
+  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves this way. */
   readonly warning?: string
 }
 

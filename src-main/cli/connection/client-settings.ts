@@ -162,7 +162,7 @@ export async function plainSettingsOf(choice: SettingsChoice, io: CommandIo): Pr
   // The password of the local cluster must not go to another address, or replace a login that the user chose.
   const isLocalAsIs = saved?.isLocal === true && bootstrap === saved.bootstrap.join(',') && read?.security.protocol === undefined
   const sasl = isLocalAsIs ? await localLogin(io) : undefined
-  return { bootstrap, security: sasl === undefined ? withAwsProperties(clientSecurity(security, secrets), io) : { sasl } }
+  return { bootstrap, security: sasl === undefined ? await withAwsProperties(clientSecurity(security, secrets), io) : { sasl } }
 }
 
 /** Reads the properties file, followed by the single properties. Undefined if there are no settings. */
@@ -185,14 +185,24 @@ function readConfigFile(path: string, io: CommandIo): string {
 
 const defaultAwsChain = { credentials: 'default', profile: null, region: null } as const
 
-/** In Java's default chain, keys in system properties follow those in the environment. */
-function withAwsProperties(security: ClientSecurity, io: CommandIo): ClientSecurity {
+/** Applies the system properties of Java's default chain, whose keys follow those in the environment, and reports a missing profile. */
+async function withAwsProperties(security: ClientSecurity, io: CommandIo): Promise<ClientSecurity> {
   const { sasl } = security
-  if (sasl?.mechanism !== 'AWS_MSK_IAM' || sasl.credentials !== 'default' || sasl.profile !== null) return security
+  if (sasl?.mechanism !== 'AWS_MSK_IAM' || sasl.credentials !== 'default') return security
+  if (sasl.profile !== null) {
+    const { readProfiles } = await import('../../connections/authentication/aws-keys.ts')
+    if (!(sasl.profile in (await readProfiles(process.env))))
+      warnOnce(`there is no AWS profile ${sasl.profile}, so the next source of the default credentials chain is used.`, io)
+    return security
+  }
   const java = systemProperties(io.environment)
   const accessKeyId = java.get('aws.accessKeyId')
   const secretAccessKey = java.get('aws.secretAccessKey') ?? java.get('aws.secretKey')
-  if (!accessKeyId || !secretAccessKey || io.environment('AWS_ACCESS_KEY_ID')) return security
+  if (io.environment('AWS_ACCESS_KEY_ID')) return security
+  if (!accessKeyId || !secretAccessKey) {
+    const profile = io.environment('AWS_WEB_IDENTITY_TOKEN_FILE') ? undefined : java.get('aws.profile')
+    return profile ? { ...security, sasl: { ...sasl, credentials: 'profile', profile } } : security
+  }
   const sessionToken = java.get('aws.sessionToken') ?? null
   return { ...security, sasl: { ...sasl, credentials: 'keys', accessKeyId, secretAccessKey, sessionToken } }
 }

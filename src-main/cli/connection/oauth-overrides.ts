@@ -52,7 +52,7 @@ const allowedUrls = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 const allowedFiles = 'org.apache.kafka.sasl.oauthbearer.allowed.files'
 
 /**
- * Nor can a properties file make us send any local file. That needs the system properties that Kafka 4 demands too, unless the file is also
+ * A properties file must not make us send just any local file. That needs the system properties that Kafka 4 demands too, unless the file is also
  * named by the user's `own` settings. Scripts for earlier releases have neither, so a JWT or a signing key only needs a confirmation at
  * a terminal, and elsewhere gets the returned warning.
  */
@@ -73,7 +73,7 @@ export async function checkFilesAllowed(
   const option = `-D${list.startsWith('file:') ? allowedUrls : allowedFiles}=${/[\s']/.test(list) ? `"${list}"` : list}`
   const risk = `these settings read ${files.join(' and ')} and send the result as a token`
   const message = `${risk}: allow that with KAFKA_OPTS=${shellText(option)}, or save the connection in the app and use -c`
-  if (!sendsOnlyJwts(security.oauth, io)) throw new CommandFailure(message)
+  if (lists.some(list => list !== '') || !sendsOnlyJwts(security.oauth, io)) throw new CommandFailure(message)
   if (!io.isInteractive) return message
   const confirmed = getConfirmedFiles(io)
   if (!confirmed.has(list) && !(await confirmations(io)(`WARNING: ${risk}. Continue? (y/n)`))) throw new CommandFailure(message)

@@ -42,7 +42,7 @@ export async function loadAwsKeys(settings: AwsCredentials, environment: Environ
 async function fromDefaultChain({ profile, region }: AwsCredentials, environment: Environment): Promise<AwsKeys> {
   const profiles = await readProfiles(environment)
   if (profile !== null && profile in profiles) return await fromProfile(profile, region, environment)
-  if (environment['AWS_ACCESS_KEY_ID'] && environment['AWS_SECRET_ACCESS_KEY']) return fromEnvironment(environment)
+  if (environment['AWS_ACCESS_KEY_ID'] && findSecretKey(environment)) return fromEnvironment(environment)
   if (environment['AWS_WEB_IDENTITY_TOKEN_FILE'] && environment['AWS_ROLE_ARN']) return await fromWebIdentity(region, environment)
   const fallback = environment['AWS_PROFILE'] || 'default'
   if (fallback in profiles) return await fromProfile(fallback, region, environment)
@@ -85,9 +85,13 @@ export function cacheUntilExpiry(obtain: () => Promise<AwsKeys>, nowMs: () => nu
   }
 }
 
+/** Version 1 of the Java SDK also accepts the shorter name. */
+const findSecretKey = (environment: Environment): string | undefined =>
+  environment['AWS_SECRET_ACCESS_KEY'] || environment['AWS_SECRET_KEY']
+
 function fromEnvironment(environment: Environment): AwsKeys {
   const accessKeyId = environment['AWS_ACCESS_KEY_ID']
-  const secretAccessKey = environment['AWS_SECRET_ACCESS_KEY']
+  const secretAccessKey = findSecretKey(environment)
   const sessionToken = environment['AWS_SESSION_TOKEN']
   if (!accessKeyId || !secretAccessKey)
     throw new Error('AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not set in the environment in which Brokerbench was started')
@@ -114,7 +118,7 @@ function locateFiles(environment: Environment): FromIniInit {
   return { ...(filepath ? { filepath } : {}), ...(configFilepath ? { configFilepath } : {}), ignoreCache: true }
 }
 
-async function readProfiles(environment: Environment): Promise<Profiles> {
+export async function readProfiles(environment: Environment): Promise<Profiles> {
   const { parseKnownFiles } = await import('@smithy/core/config')
   return await parseKnownFiles(locateFiles(environment))
 }

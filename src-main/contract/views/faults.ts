@@ -12,7 +12,7 @@ export interface FaultView {
   readonly leftMs: number
   /** Null while the fault is active. */
   readonly ended: { readonly atMs: number; readonly by: 'time' | 'count' | 'removal' } | null
-  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves as it asks. */
+  /** Set until the first hit if no known client matched the fault when it was added, or if Kafka never behaves this way. */
   readonly warning?: string
 }
 
@@ -22,7 +22,7 @@ export interface FaultPreview {
   readonly lastsMs: number
   /** Which requests can get the fault's error, if not all can. */
   readonly restriction?: string | undefined
-  /** Set if no known client matches, or if Kafka never behaves as the fault asks. */
+  /** Set if no known client matches, or if Kafka never behaves this way. */
   readonly warning?: string | undefined
 }
 

@@ -93,14 +93,14 @@ function joinByKind(fields: readonly FieldNode[], found: Joins, rules: readonly 
   const keyRules = rules.filter(it => it.field.startsWith('key'))
   // Keys are masked like ids. Without keys, whose pseudonyms must fit a partition, numbers are masked like ids too.
   const idKinds: readonly PseudonymKind[] = keyRules.length > 0 ? keyRules.map(getKind) : ['number', 'phone']
-  const widen = (kind: PseudonymKind) => (kind !== 'date' && idKinds.includes(kind) ? 'id' : kind)
+  const toSharedKind = (kind: PseudonymKind) => (kind !== 'date' && idKinds.includes(kind) ? 'id' : kind)
   const candidates = [...keyRules, ...rules.filter(it => rangeOfField(it.field) === undefined)]
   const joins = new Map(found)
   for (const [name, nodes] of groupByDomain(fields, found)) {
     const { kind, range } = describeDomain(name, nodes)
     if (range !== undefined || nodes.every(it => it.rule === undefined)) continue
-    const first = candidates.find(rule => widen(getKind(rule)) === widen(kind))
-    const shared = first === undefined ? `kind ${widen(kind)}` : `${first.topic ?? '*'}:${normalizeName(first.field)}`
+    const first = candidates.find(rule => toSharedKind(getKind(rule)) === toSharedKind(kind))
+    const shared = first === undefined ? `kind ${toSharedKind(kind)}` : `${first.topic ?? '*'}:${normalizeName(first.field)}`
     if (!joins.has(shared)) joins.set(shared, shared)
     for (const node of nodes) joins.set(ownDomainName(node), shared)
   }

@@ -62,6 +62,7 @@ describe('the keys for MSK', () => {
     ],
     [`${iam}sasl.access.key.id=A\nsasl.secret.access.key=S`, {}, { credentials: 'keys', accessKeyId: 'A' }],
     [iam, { options: '-Daws.accessKeyId=A -Daws.secretAccessKey=S' }, { credentials: 'keys', accessKeyId: 'A' }],
+    [iam, { options: '-Daws.profile=dev' }, { credentials: 'profile', profile: 'dev' }],
     [iam, { saved }, { credentials: 'profile', profile: null }],
     [iam, { saved: { ...saved, aws: { profile: 'own' } } }, { credentials: 'profile', profile: 'own' }],
   ])('%j with %j', async (config, setup, expected) => {
@@ -109,11 +110,25 @@ describe('a local file that becomes a token', () => {
     for (const _client of [1, 2]) expect((await plainSettingsOf(choice, agreeing)).security).toHaveProperty('sasl')
   })
 
+  it('must be among the allowed files, if there is a list of them', async () => {
+    const config = `${endpoint}sasl.oauthbearer.assertion.private.key.file=/run/key\nsasl.oauthbearer.assertion.template.file=/run/claims`
+    const options = '-Dorg.apache.kafka.sasl.oauthbearer.allowed.files=/run/key'
+    await expect(resolveSasl(config, { options })).rejects.toThrow('files=/run/key,/run/claims')
+  })
+
   it('is allowed by the saved connection that names it', async () => {
     const saved = { protocol: 'sasl-tls', mechanism: 'OAUTHBEARER', oauth: { tokenUrl: 'file:///run/token' } }
     expect(await resolveSasl('', { saved })).toMatchObject({ tokenUrl: 'file:///run/token' })
     await expect(resolveSasl(`${fileUrl}-2`, { saved })).rejects.toThrow('these settings read file:///run/token-2')
   })
+})
+
+it('warns if the AWS profile that the settings name does not exist', async () => {
+  const { io, warnings } = createIo(
+    'security.protocol=SASL_SSL\nsasl.jaas.config=a.IAMLoginModule required awsProfileName="no-such-profile";',
+  )
+  await plainSettingsOf(choice, io)
+  expect(warnings).toEqual([expect.stringContaining('there is no AWS profile no-such-profile')])
 })
 
 it('warns once about each login setting that it cannot honour, and continues', async () => {
@@ -135,6 +150,7 @@ bearer.auth.issuer.endpoint.url=${provider.origin}\nbearer.auth.client.id=shop\n
   for (const { url } of [own, other]) await registrySubjects((await commandRegistry(context, url, undefined)) ?? expect.fail())
   expect([own, other].map(it => it.requests[0]?.headers.authorization)).toEqual(['Bearer fresh', undefined])
   expect(warnings).toEqual([expect.stringContaining(`are not sent to ${other.url}`)])
+  expect(await commandRegistry(context, `${own.url},${other.url}`, undefined)).not.toHaveProperty('clientSecret')
 })
 
 it('gives the brokers their settings after the registry has read them from a pipe', async () => {

@@ -40,7 +40,7 @@ describe('what counts as a read', () => {
   it('an HTTP client without a guard sends no write', async () => {
     const { url, requests } = await mockRegistry()
     const deleting = registryClient({ url, username: null, password: null }).request('/subjects/a', { method: 'DELETE' })
-    await expect(deleting).rejects.toMatchObject({ code: 'READ_ONLY' })
+    await expect(deleting).rejects.toThrow('is a read-only connection')
     expect(requests).toEqual([])
   })
 })
@@ -71,7 +71,7 @@ describe('the audit entries of a guard', () => {
     produce(119, ['a', 'b'])
     produce(120, ['b'], { message: null, kafkaError: 'MESSAGE_TOO_LARGE' })
     produce(179, ['a'])
-    expect(targets).toEqual(['0 a done', '119 a and b done', '120 b failed', '179 a done'])
+    expect(targets).toEqual(['0 a done', '119 a, b done', '120 b failed', '179 a done'])
   })
 })
 

@@ -161,8 +161,10 @@ it("the default chain has the order of Amazon's library, and a source that fails
   writeFileSync(join(folder, 'token'), 'web')
   const web = { AWS_PROFILE: 'dev', AWS_WEB_IDENTITY_TOKEN_FILE: join(folder, 'token'), AWS_ROLE_ARN: 'arn:aws:iam::1:role/r' }
   const all = { ...web, AWS_ACCESS_KEY_ID: 'environment', AWS_SECRET_ACCESS_KEY: 'S' }
+  const shortName = { AWS_ACCESS_KEY_ID: 'environment', AWS_SECRET_KEY: 'S' }
   const findKeyId = async (profile: string | null, variables: object, credentials: AwsCredentials['credentials'] = 'default') =>
     (await loadAwsKeys({ ...signIn, credentials, profile, region: 'eu-west-1' }, { ...base, ...variables })).accessKeyId
+  expect(await findKeyId(null, shortName)).toBe('environment')
 
   expect(await findKeyId('dev', all)).toBe('dev')
   expect(await findKeyId('absent', all)).toBe('environment')

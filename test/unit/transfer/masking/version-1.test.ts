@@ -64,6 +64,13 @@ describe('the rules of a version 1 file', () => {
     expect(maskAlone(rules, b, [], 1)).toEqual(expected)
   })
 
+  it('give a masked key the pseudonyms of version 2, even if the rule of a value comes first', () => {
+    const rules = ['a:value.number', 'b:key', 'b:value.id']
+    const toId = (id: number) => `C-${104_400 + 37 * id}`
+    const b = createTopic('b', id => ({ id: toId(id) }), toId)
+    expect(maskAlone(rules, b, [], 1)).toEqual(maskAlone(rules, b, []))
+  })
+
   it('differ from those of version 2 only after the first field of a kind', () => {
     const rules = ['a:value.number', 'a:value.name', 'b:value.referrer']
     const a = createTopic('a', id => ({ number: id, name: `Ada L${id}` }))
