@@ -224,6 +224,9 @@ async function settingsIn(lines: readonly string[], origin: string, io: CommandI
   const read = await readConnection(`${text}\n`, async path => io.readFile(path), undefined, true)
   const [problem] = read.problems
   if (problem !== undefined) throw new CommandFailure(`${origin}: ${problem}`)
+  // Kafka's tools accept such a file too, so this is no error.
+  if (lines[0] !== '' && read.taken.length + read.withoutEffect.length === 0)
+    warnOnce(`${origin}: no Kafka settings were found.`, io)
   const unknown = read.unknown.filter(isSecurityName).map(name => `${name} is not supported, and was ignored.`)
   for (const warning of [...(read.warnings ?? []), ...unknown]) warnOnce(`${origin}: ${warning}`, io)
   return read

@@ -50,7 +50,7 @@ interface LocatedSetting {
   /** The part of the name that is known, such as `bootstrap.servers`. */
   readonly known: string | undefined
   readonly isAddress: boolean
-  readonly isForKafka: boolean
+  readonly belongsToKafka: boolean
   /** A Kafka login in a profile marks a cluster, even if the profile has no addresses. */
   readonly isProfileLogin: boolean
 }
@@ -93,7 +93,7 @@ export function splitByCluster(settings: readonly Setting[]): readonly ClusterSe
 /** A cluster inherits the common settings that it does not override, unless they are in another section. */
 function selectInherited(common: readonly LocatedSetting[], group: readonly LocatedSetting[]): readonly LocatedSetting[] {
   const addresses = group.filter(it => it.isAddress)
-  const overridden = new Set(group.flatMap(({ known, isForKafka }) => (isForKafka ? [known] : [])))
+  const overridden = new Set(group.flatMap(({ known, belongsToKafka }) => (belongsToKafka ? [known] : [])))
   return common.filter(
     ({ known, setting: { section } }) =>
       !overridden.has(known) && (section === undefined || addresses.some(it => it.setting.section === section)),
@@ -105,14 +105,14 @@ function locateSetting(setting: Setting): LocatedSetting {
   const around = found?.prefix ?? partsOfSetting(setting).slice(0, -1)
   const known = found?.kind === 'without-effect' ? undefined : found?.known
   const isAddress = found?.kind === 'address' || (known === 'host' && around.at(-1) === 'kafka')
-  const isForKafka = known !== undefined && found !== undefined && isKafkaSetting(found)
-  const isProfileLogin = isForKafka && /^(?:sasl|security)\./.test(known) && setting.section?.startsWith('[') === true
+  const belongsToKafka = known !== undefined && found !== undefined && isKafkaSetting(found)
+  const isProfileLogin = belongsToKafka && /^(?:sasl|security)\./.test(known) && setting.section?.startsWith('[') === true
   return {
     setting,
     path: setting.section === undefined ? around : [setting.section, ...around],
     known,
     isAddress,
-    isForKafka,
+    belongsToKafka,
     isProfileLogin,
   }
 }

@@ -33,6 +33,13 @@ const itemField = /^(?:(.*?)\.)??(?:\w*(?:[eE]nv|[sS]ecrets)\w*(?:\.\d+)?|\d+)\.
 /** A variable in a mapping. Outside of Compose, only its capitals distinguish it from other settings. */
 const mappedVariable = /^(services\.[^.]+)\.environment\.(.+)$|^(?:(.*)\.)?\w*[eE]nv\w*\.([A-Z][A-Z0-9_]*)$/
 
+/** In Compose, `$$` is a dollar sign. Variables get braces, which tells them from the result. */
+function unescapeDollars(setting: Setting): Setting {
+  if (!/(?:^|\.)environment\./.test(setting.name) || !setting.value.includes('$$')) return setting
+  const value = setting.value.replace(/\$(\$|\w+)/g, (_all, name: string) => (name === '$' ? '$' : `\${${name}}`))
+  return { ...setting, value, isVerbatim: true }
+}
+
 /** Turns the variables of each container into settings with their plain names, in a section of their own. */
 function readVariables(settings: readonly Setting[], number: number, title: string): Setting[] {
   const containers = new Map<string, string>()
@@ -62,6 +69,8 @@ function readVariables(settings: readonly Setting[], number: number, title: stri
     }
     const [, service, composeName, owner = service ?? '', variable = composeName] =
       mappedVariable.exec(setting.name.slice(0, 500)) ?? []
-    return [variable === undefined ? setting : inContainer(setting, variable, owner, `${setting.section} ${owner}`)]
+    return [
+      variable === undefined ? setting : inContainer(unescapeDollars(setting), variable, owner, `${setting.section} ${owner}`),
+    ]
   })
 }

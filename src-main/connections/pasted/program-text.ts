@@ -86,6 +86,7 @@ export function settingsInProgram(text: string): Setting[] {
   let pending: string | undefined
   /** True if `pending` is the name of a block, as in HOCON's `kafka {`. Unlike a variable's name, it is a prefix. */
   let isBlock = false
+  const blockNames = new Set<string>()
   const add = (name: string, value: string, details: Partial<Setting> = {}): void =>
     void settings.push({ name, value, line, section: groups.at(-1)?.section ?? '', ...details })
   const take = (value: string, isExpression: boolean): void => {
@@ -134,7 +135,8 @@ export function settingsInProgram(text: string): Setting[] {
     } else if (isMark(token, openers) && groups.length < depthMax) {
       const outer = groups.at(-1) as Group
       const name = isCall && token.value === '(' ? '' : (pending ?? outer.name)
-      const section = outer.isList ? `${groups.length === 1 ? (pending ?? '') : outer.section} ${(count += 1)}` : outer.section
+      const isSeparate = outer.isList || (isBlock && !addIfNew(blockNames, `${outer.section} ${name}`))
+      const section = isSeparate ? `${groups.length === 1 ? (pending ?? '') : outer.section} ${(count += 1)}` : outer.section
       const prefix = groups.length === 1 && !isBlock ? '' : (pending ?? outer.prefix)
       groups.push({ name, prefix, items: [], section, isList: token.value === '[', line })
       isCall = false
@@ -147,6 +149,13 @@ export function settingsInProgram(text: string): Setting[] {
     token = tokenAt(text, end)
   }
   return settings
+}
+
+/** Returns false if the set already has the name. */
+function addIfNew(seen: Set<string>, name: string): boolean {
+  const isNew = !seen.has(name)
+  seen.add(name)
+  return isNew
 }
 
 /** Joins adjacent string literals, as in Python and C, and those connected with a plus. */

@@ -8,7 +8,8 @@ import { resolveOauth } from './oauth-settings.ts'
 import { resolveRegistryLogin } from './registry-settings.ts'
 import { type ClusterSettings, separateRepeatedAddresses, splitByCluster } from './cluster-settings.ts'
 import { removeConflicts } from './setting-conflicts.ts'
-import { isJavaProperty, lookUpSetting, nameCharactersMax } from './setting-names.ts'
+import { applyTlsSwitch } from './tls-settings.ts'
+import { describeSetting, isJavaProperty, lookUpSetting, nameCharactersMax } from './setting-names.ts'
 import { selectInScope } from './setting-scope.ts'
 import { findUnresolved, resolveVariables } from './variables.ts'
 import { badInput, toFailure } from '../../base/failures.ts'
@@ -64,6 +65,12 @@ const withoutOverridden = (settings: readonly Setting[]): readonly Setting[] => 
   ...new Map(settings.map(it => [it.paragraph === undefined ? it : `${it.section} ${it.subject} ${it.name}`, it])).values(),
 ]
 
+/** In a file without sections, Kafka's tools use `bootstrap.servers` and ignore addresses with a prefix, such as an interceptor's. */
+function findMainCluster(clusters: readonly ClusterSettings[]): string | undefined {
+  const isFlat = clusters.every(({ settings }) => settings.every(it => (it.section ?? it.subject) === undefined))
+  return isFlat ? clusters.find(({ settings }) => settings.some(it => it.name === 'bootstrap.servers'))?.name : undefined
+}
+
 const namesMax = 1_000
 /** Separating clusters compares each with every other. */
 const addressesMax = 200
@@ -84,38 +91,38 @@ export async function readConnection(
   const all = syntaxProblem === undefined ? written : written.filter(isJavaProperty)
   if (all.filter(it => lookUpSetting(it)?.kind === 'address').length > addressesMax)
     throw badInput(`the text has more than ${addressesMax} Kafka addresses: use only the settings of one cluster`)
-  const isLiteral = (setting: Setting): boolean => isOneFile && isJavaProperty(setting)
+  const followsJavaRules = (setting: Setting): boolean => isOneFile && isJavaProperty(setting)
   const clusters = splitByCluster(
-    resolveVariables(isOneFile ? withoutOverridden(all) : separateRepeatedAddresses(all), isLiteral),
+    resolveVariables(isOneFile ? withoutOverridden(all) : separateRepeatedAddresses(all), followsJavaRules),
   )
-  const { name: cluster, settings } = clusters.find(({ name }) => name === chosen) ?? (clusters[0] as ClusterSettings)
+  const wanted = chosen ?? (isOneFile ? findMainCluster(clusters) : undefined)
+  const { name: cluster, settings } = clusters.find(({ name }) => name === wanted) ?? (clusters[0] as ClusterSettings)
   const draft = emptyDraft()
   // Commands stop at any problem, and Kafka's tools accept such a file as properties.
   if (syntaxProblem !== undefined && !isOneFile) draft.problems.push(syntaxProblem)
   const others = clusters.filter(({ name }) => name !== cluster).map(({ name }) => name)
-  if (others.length > 0 && chosen === undefined)
+  if (others.length > 0 && wanted === undefined)
     draft.problems.push(`These are the settings of ${cluster} only. The text also has ${others.join(', ')}.`)
-  const scope = selectInScope(settings, isLiteral)
+  const scope = selectInScope(settings, followsJavaRules)
   draft.problems.push(...scope.problems)
   const resolved = scope.settings.filter(known => {
-    const problem = findUnresolved(known.setting, isLiteral(known.setting))
+    const problem = findUnresolved(known.setting, followsJavaRules(known.setting))
     if (problem !== undefined) draft.problems.push(problem)
     return problem === undefined
   })
   const sources: SettingSource[] = []
-  for (const { setting, known, take } of removeConflicts(resolved, isLiteral, draft.problems)) {
+  for (const { setting, known, take } of removeConflicts(resolved, followsJavaRules, draft.problems)) {
     const value = setting.value.trim()
     const problem = take(value, draft, setting)
     if (problem !== undefined) draft.problems.push(problem)
     else sources.push({ name: setting.name, line: setting.line ?? 1, value: isPublic(known, value) ? value : null })
   }
-  const { host, port } = draft
-  if (draft.bootstrap === undefined && host !== undefined)
-    draft.bootstrap = /:\d+$/.test(host) ? host.split(/\s*,\s*/) : [`${host}:${port ?? 9092}`]
+  applyHostAndPort(draft)
   await readJaasFile(draft, readFile)
   await resolveOauth(draft)
   const storePasswords = await readNamedFiles(draft, readFile)
   const kerberos = resolveKerberos(draft)
+  checkTlsHints(draft, scope.tlsHints)
   inferProtocol(draft)
   resolveRegistryLogin(draft)
   if (!isOneFile) draft.problems.push(...findUnusedTls(draft), ...draft.warnings)
@@ -141,8 +148,13 @@ export async function readConnection(
     outOfScope: listNames(scope.outOfScope),
     storePasswords,
     ...(isOneFile ? { warnings: draft.warnings } : {}),
-    ...(clusters.length > 1 ? { clusters: clusters.map(({ name }) => name) } : {}),
+    ...(clusters.length > 1 && wanted === chosen ? { clusters: clusters.map(({ name }) => name) } : {}),
   }
+}
+
+function applyHostAndPort(draft: ConnectionDraft): void {
+  const { host, port = '9092' } = draft
+  if (host !== undefined) draft.bootstrap ??= /:\d+$/.test(host) ? host.split(/\s*,\s*/) : [`${host}:${port}`]
 }
 
 const noOauth = { tokenUrl: null, scope: null, extensions: {}, caPem: null, command: null }
@@ -153,11 +165,29 @@ const listNames = (settings: readonly Setting[]): string[] =>
 
 /** Only these values appear in the preview, so that a new setting is hidden until it is known not to be a secret. */
 const publicName =
-  /^(?:bootstrap|metadata)|(?:^|\.)(?:brokers?|list|hosts?|port|url|protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type)$/
+  /^(?:bootstrap|metadata)|(?:^|\.)(?:brokers?|list|hosts?|port|url|protocol|mechanisms?|user(?:name)?|ssl|tls|enabled|location|type|source|scope|(?:client|pool)\.id|logical\.cluster)$/
 
 /** A URL may contain a password or a token. */
 const isPublic = (known: string, value: string): boolean =>
   publicName.test(known) && /^[^?\n]{0,200}$/.test(value) && !/:.*@/.test(value)
+
+/** A login is never silently unencrypted if the text suggests TLS. A protocol that the text chooses explicitly is kept. */
+function checkTlsHints(draft: ConnectionDraft, hints: readonly Setting[]): void {
+  const { security, isTls, isSasl, problems, warnings } = draft
+  const tlsSwitch = hints.find(it => lookUpSetting(it)?.take === applyTlsSwitch)
+  const isPlaintext = security.protocol?.endsWith('plaintext') ?? isTls === false
+  if (isPlaintext && (isTls === true || tlsSwitch !== undefined))
+    warnings.push(
+      `TLS is switched on${tlsSwitch ? ` by ${describeSetting(tlsSwitch)}` : ''}, but the security protocol does not use it.`,
+    )
+  if (security.protocol === undefined && isTls === undefined && isSasl === true && (hints[0] || hasTlsSettings(draft)))
+    problems.push(
+      `${hints[0] ? describeSetting(hints[0]) : 'A certificate'} suggests TLS, but nothing switches it on: set the security protocol.`,
+    )
+}
+
+const hasTlsSettings = ({ security, trustStore, caFile }: ConnectionDraft): boolean =>
+  [security.caPem, security.certificatePem, security.verify, trustStore.path, caFile.path].some(it => it !== undefined)
 
 /**
  * Derives the protocol from the TLS and SASL switches that some clients have. A properties file must name the protocol, otherwise
@@ -175,12 +205,9 @@ function inferProtocol({ security, secrets, isTls, isSasl, problems }: Connectio
 }
 
 /** Otherwise, settings that were meant for TLS would silently result in an unencrypted connection. */
-function findUnusedTls({ bootstrap, security, isTls, trustStore, caFile }: ConnectionDraft): readonly string[] {
-  const { protocol, caPem, certificatePem, verify } = security
-  const hasTlsSettings = [caPem, certificatePem, verify, trustStore.path, caFile.path].some(it => it !== undefined)
-  if (isTls === true && protocol?.endsWith('plaintext'))
-    return ['TLS is switched on, but the security protocol does not use it: choose the protocol below.']
-  return hasTlsSettings && bootstrap !== undefined && protocol === undefined && security.username === undefined
+function findUnusedTls(draft: ConnectionDraft): readonly string[] {
+  const { bootstrap, security } = draft
+  return hasTlsSettings(draft) && bootstrap !== undefined && security.protocol === undefined && security.username === undefined
     ? ['There are TLS settings, but no security.protocol that uses them: choose the protocol below.']
     : []
 }

@@ -15,16 +15,16 @@ const isConflict = (one: KnownSetting, other: KnownSetting): boolean =>
   !isDeepStrictEqual(applyInOrder(one, other), applyInOrder(other, one))
 
 /**
- * Leaves out both settings of each conflict, and adds it to `problems`. A setting that `isLiteral` never conflicts: as in Kafka's
+ * Leaves out both settings of each conflict, and adds it to `problems`. A setting that `followsJavaRules` never conflicts: as in Kafka's
  * tools, it takes precedence over other spellings, and the last one wins.
  */
 export function removeConflicts(
   settings: readonly KnownSetting[],
-  isLiteral: (setting: Setting) => boolean,
+  followsJavaRules: (setting: Setting) => boolean,
   problems: string[],
 ): readonly KnownSetting[] {
-  const literal = settings.filter(({ setting }) => isLiteral(setting))
-  const others = settings.filter(it => !isLiteral(it.setting) && !literal.some(winner => isConflict(it, winner)))
+  const literal = settings.filter(({ setting }) => followsJavaRules(setting))
+  const others = settings.filter(it => !followsJavaRules(it.setting) && !literal.some(winner => isConflict(it, winner)))
   const firstByHandler = new Map<SettingHandler, KnownSetting>()
   const conflicting = new Set<SettingHandler>()
   for (const one of others) {

@@ -33,6 +33,7 @@ const normalizeName = (name: string): string =>
     .replace('key.store', 'keystore')
     .replace('bootstrapservers', 'bootstrap.servers')
     .replace('schemaregistry', 'schema.registry')
+    .replace(/\b(sasl|ssl|tls)\.config\./, '$1.')
 
 /** Splits a name into its normalized words. */
 export function partsOfName(name: string): readonly string[] {

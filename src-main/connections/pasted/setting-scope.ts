@@ -1,7 +1,8 @@
 // An application's configuration also has the passwords and TLS switches of its database, its mail server and so on. This module
 // alone decides which settings belong to Kafka, by comparing their prefix and section with those of the Kafka address.
 import type { Setting } from './connection-draft.ts'
-import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting } from './setting-names.ts'
+import { describeSetting, isJavaProperty, type KnownSetting, lookUpSetting, partsOfSetting } from './setting-names.ts'
+import { applyTlsSwitch, isSwitchedOn } from './tls-settings.ts'
 
 /** Prefixes of frameworks, and words that only group the settings of one client. They do not name a service. */
 const grouping = new RegExp(
@@ -10,7 +11,7 @@ const grouping = new RegExp(
     String.raw`security|authentication|auth|credentials|sasl|jaas)(?=\.|$)`,
   'g',
 )
-const kafkaWord = /^(?:kafka|confluent|ccloud|redpanda|msk)$/
+const kafkaWord = /^(?:kafka|(?:lib)?rdkafka|confluent|ccloud|redpanda|msk)$/
 
 /** Names that only Kafka's clients use, or that apply to the whole process. Any other name is generic. */
 const kafkaName =
@@ -27,8 +28,9 @@ interface Location {
   readonly setting: Setting
   /** The words of the prefix that say whose setting this is, such as `smtp` or `prod`. */
   readonly owner: readonly string[]
-  /** True if the prefix, or the name itself, says that it is for Kafka. */
-  readonly isForKafka: boolean
+  /** The opposite of generic: the name has Kafka's prefix, or only Kafka's clients use it. */
+  readonly isKafkaSpecific: boolean
+  /** True for `KAFKA_USER`, but not for `sasl.username`. */
   readonly hasKafkaPrefix: boolean
 }
 
@@ -45,15 +47,15 @@ function locate({ setting, prefix, known }: Pick<KnownSetting, 'setting' | 'pref
   return {
     setting,
     owner: words.filter(word => !kafkaWord.test(word)),
-    isForKafka: hasKafkaPrefix || isKafkaName,
+    isKafkaSpecific: hasKafkaPrefix || isKafkaName,
     hasKafkaPrefix,
   }
 }
 
 /** True if a setting is recognisably Kafka's even without an address next to it. */
 export function isKafkaSetting(known: KnownSetting): boolean {
-  const { owner, isForKafka, hasKafkaPrefix } = locate(known)
-  return hasKafkaPrefix || (isForKafka && owner.length === 0) || unmistakableName.test(known.known)
+  const { owner, isKafkaSpecific, hasKafkaPrefix } = locate(known)
+  return hasKafkaPrefix || (isKafkaSpecific && owner.length === 0) || unmistakableName.test(known.known)
 }
 
 /** Profiles and containers do not see each other's settings. The variables of a program and the files of a manifest may. */
@@ -63,9 +65,9 @@ const areSeparate = (one: Setting, other: Setting): boolean =>
 
 /** Kafka's own names also apply from an enclosing prefix. A generic name must be right next to the address. */
 function belongsTo(location: Location, address: Location): boolean {
-  const { setting, owner, isForKafka } = location
+  const { setting, owner, isKafkaSpecific } = location
   if (areSeparate(setting, address.setting) || !startsWith(address.owner, owner)) return false
-  if (isForKafka) return true
+  if (isKafkaSpecific) return true
   // Without an owner, `AUTH_USER` and `CLIENT_PASSWORD` could be those of anything.
   const isPrefixAllowed =
     owner.length > 0 || startsWith(lookUpSetting(address.setting)?.prefix ?? [], lookUpSetting(setting)?.prefix ?? [])
@@ -92,6 +94,34 @@ function findAnchors(settings: readonly KnownSetting[], all: readonly Setting[])
   return (candidates.find(found => found.length > 0) ?? []).slice(0, anchorsMax).map(locate)
 }
 
+/** True for a setting that suggests TLS and that no other service owns, such as `TLS_ENABLED=true`. Its name may be unknown. */
+function suggestsTls(setting: Setting, anchors: readonly Location[]): boolean {
+  const words = partsOfSetting(setting).filter(word => !/^(?:use|enabled?|require)$/.test(word))
+  const at = words.findIndex(word => word === 'ssl' || word === 'tls')
+  if (at < 0 || !isSwitchedOn(setting.value) || /schema\.registry/.test(words.join('.'))) return false
+  const { owner } = locate({ setting, prefix: words.slice(0, at), known: '' })
+  if (owner.length === 0 && !setting.section) return true
+  // A container may get its variables from another manifest, such as a ConfigMap.
+  const isVariable = /^[A-Z_]+$/.test(setting.name)
+  const isVisible = (other: Setting): boolean => setting.section === other.section || (isVariable && !areSeparate(setting, other))
+  return anchors.some(anchor => startsWith(anchor.owner, owner) && isVisible(anchor.setting))
+}
+
+/** Returns the settings with generic names that may as well belong to a separate host or port next to a Kafka address. */
+function findAmbiguous(known: readonly KnownSetting[], addresses: readonly Location[]): readonly KnownSetting[] {
+  const generic = known
+    .map(one => ({ one, location: locate(one) }))
+    .filter(it => it.one.kind === 'client' && !it.location.isKafkaSpecific)
+  return addresses.flatMap(address => {
+    const nearby = generic.filter(it => belongsTo(it.location, address)).map(it => it.one)
+    const [host, port] = ['host', 'port'].map(name => nearby.find(it => it.known === name)?.setting.value.trim())
+    return (host ?? port) === undefined || address.setting.value.includes(`${host}:${port}`) ? [] : nearby
+  })
+}
+
+const isHostOrPort = ({ known }: KnownSetting): boolean => known === 'host' || known === 'port'
+const isTlsSwitch = ({ take }: KnownSetting): boolean => take === applyTlsSwitch
+
 /** Bounds the work, since each setting is compared with every anchor. */
 const anchorsMax = 200
 
@@ -102,11 +132,13 @@ export interface Scope {
   /** Those with Kafka's prefix come first. */
   readonly unknown: readonly Setting[]
   readonly outOfScope: readonly Setting[]
+  /** Settings that suggest TLS and have no other owner, whether or not they are applied. */
+  readonly tlsHints: readonly Setting[]
   readonly problems: readonly string[]
 }
 
-/** Sorts the settings of one cluster by whether they are meant for Kafka. Outside of sections, one that `isLiteral` always is. */
-export function selectInScope(all: readonly Setting[], isLiteral: (setting: Setting) => boolean): Scope {
+/** Sorts the settings of one cluster by whether they are meant for Kafka. Outside of sections, one that `followsJavaRules` always is. */
+export function selectInScope(all: readonly Setting[], followsJavaRules: (setting: Setting) => boolean): Scope {
   const known = all.flatMap(setting => lookUpSetting(setting) ?? [])
   const anchors = findAnchors(known, all)
   const registries = known
@@ -116,29 +148,45 @@ export function selectInScope(all: readonly Setting[], isLiteral: (setting: Sett
   const hasAddress = known.some(({ kind }) => kind === 'address')
   // Web applications use the same names as Strimzi for their own logins.
   const usesStrimzi = known.some(it => it.known === 'oauth.token.endpoint.uri' || it.setting.value.includes('io.strimzi.'))
+  const ambiguous = new Set(hasAddress ? findAmbiguous(known, anchors) : [])
   const isInScope = (one: KnownSetting): boolean => {
-    if (hasAddress && (one.known === 'host' || one.known === 'port')) return false
-    const location = { ...locate(one), ...(usesStrimzi && one.known.startsWith('oauth.') ? { isForKafka: true } : {}) }
+    if (hasAddress && isHostOrPort(one)) return false
+    const location = { ...locate(one), ...(usesStrimzi && one.known.startsWith('oauth.') ? { isKafkaSpecific: true } : {}) }
     const scopes = one.kind === 'registry' ? [...anchors, ...registries, ...(anchors.length === 0 ? [location] : [])] : anchors
-    const isProperty = isLiteral(one.setting) && (one.setting.section ?? one.setting.subject) === undefined
-    return one.kind === 'address' || isProperty || scopes.some(anchor => belongsTo(location, anchor))
+    const isProperty = followsJavaRules(one.setting) && (one.setting.section ?? one.setting.subject) === undefined
+    return one.kind === 'address' || isProperty || (!ambiguous.has(one) && scopes.some(anchor => belongsTo(location, anchor)))
   }
   const effective = known.filter(({ kind }) => kind !== 'without-effect')
   const inScope = new Set(effective.filter(isInScope))
+  const tlsHints = new Set(all.filter(setting => suggestsTls(setting, anchors)))
+  // Switching TLS on leaks nothing, so a switch without an owner counts unless Kafka's own settings decide.
+  if (![...inScope].some(it => (isTlsSwitch(it) || it.known === 'security.protocol') && !isBlank(it)))
+    for (const one of effective) if (isTlsSwitch(one) && tlsHints.has(one.setting) && !one.setting.isExpression) inScope.add(one)
   const outside = effective.filter(it => !inScope.has(it))
   const names = new Set([...inScope].map(it => it.known))
-  const isStray = (one: KnownSetting): boolean =>
+  const isMisplacedLogin = (one: KnownSetting): boolean =>
     !names.has(one.known) && !one.setting.isContainer && isKafkaSetting(one) && /^(?:sasl\.|security\.protocol)/.test(one.known)
+  const hasOwnLogin = [...names].some(name => /^sasl\.(?:jaas\.config|.*password)$/.test(name))
+  const unclear = hasOwnLogin
+    ? []
+    : outside.filter(it => ambiguous.has(it) && !isHostOrPort(it) && !isTlsSwitch(it) && !isBlank(it))
   const unknown = all.filter(setting => lookUpSetting(setting) === undefined)
   return {
-    settings: [...inScope].filter(it => isLiteral(it.setting) || !isBlank(it)),
+    settings: [...inScope].filter(it => followsJavaRules(it.setting) || !isBlank(it)),
     withoutEffect: known.filter(({ kind }) => kind === 'without-effect').map(({ setting }) => setting),
     unknown: unknown.toSorted((a, b) => Number(/kafka/i.test(b.name)) - Number(/kafka/i.test(a.name))),
     outOfScope: outside.map(({ setting }) => setting),
-    problems: (all.some(isLiteral) ? [] : outside.filter(isStray)).map(
-      ({ setting }) =>
-        `${describeSetting(setting)} was not used, because it is not in the prefix or section of the Kafka address.`,
-    ),
+    tlsHints: [...tlsHints],
+    problems: [
+      ...(all.some(followsJavaRules) ? [] : outside.filter(isMisplacedLogin)).map(
+        ({ setting }) =>
+          `${describeSetting(setting)} was not used, because it is not in the prefix or section of the Kafka address.`,
+      ),
+      ...unclear.map(
+        ({ setting }) =>
+          `${describeSetting(setting)} was not used, because a separate host or port suggests a second service. If it is for Kafka, start its name with “kafka”.`,
+      ),
+    ],
   }
 }
 

@@ -4,6 +4,7 @@ import { settingsInProgram } from './program-text.ts'
 import { isCommand, settingsInCommand } from './command-text.ts'
 import { blankOut, createLineFinder, type Setting, type SettingsText } from './connection-draft.ts'
 import { readManifest } from './deployment-text.ts'
+import { isJavaProperty } from './setting-names.ts'
 import { readYamlDocuments } from './yaml-text.ts'
 
 // Lines such as `name = "value" # comment`, as in TOML and many ini files.
@@ -78,7 +79,7 @@ async function readOneFormat(text: string): Promise<SettingsText> {
     return { form: 'settings in a program or JSON', settings: await readManifest(settingsInProgram(text), 1, readSettingsText) }
   if (isCommand(lines)) return { form: 'command-line options', settings: settingsInCommand(text) }
   if (lines.length > 0 && isEnvironment(text)) return { form: 'environment variables', settings: settingsInEnvironment(text) }
-  const yaml = isYaml(lines) ? await settingsInYaml(text) : undefined
+  const yaml = isYaml(lines) && !isJavaWithColons(lines) ? await settingsInYaml(text) : undefined
   if (yaml !== undefined) return { form: 'YAML', settings: yaml }
   const isQuoted = hasQuotedValues(joinLists(text).split('\n'))
   const settings = settingsInProperties(joinLists(text), isQuoted)
@@ -87,6 +88,18 @@ async function readOneFormat(text: string): Promise<SettingsText> {
 }
 
 const nestedKeys = /^[\w.-]+:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*(?:[ \t]+|[ \t]*- )[\w.-]+:/m
+
+/** A value that only makes sense in YAML: quoted, a block, a list of addresses, an unescaped Windows path, or one with a comment. */
+const yamlValue = /^[^:]*:\s+(?:(["']).*\1\s*$|[|>][+-]?\s*$|\[.*:\d|[A-Za-z]:\\[^\\]|\S.*\s#\s)/
+
+/** Java also accepts `name: value`, and there a password may start with `*`, `&`, `!` or `#`, which YAML would interpret. */
+function isJavaWithColons(lines: readonly string[]): boolean {
+  const names = lines.map(line => /^\s*([a-z][\w.-]*)\s*:/i.exec(line)?.[1])
+  const isFlat = !names.includes(undefined) && !nestedKeys.test(lines.join('\n'))
+  const hasAliasWithoutAnchor = lines.some(line => line.includes(': *')) && !lines.some(line => line.includes(': &'))
+  const isYamlOnly = !hasAliasWithoutAnchor && lines.some(line => yamlValue.test(line))
+  return isFlat && !isYamlOnly && names.some((name = '') => isJavaProperty({ name, value: '' }))
+}
 
 /** Only for nested keys, because flat `key: value` lines are valid properties. The parser's message may quote a secret. */
 async function findYamlError(text: string): Promise<string | undefined> {
@@ -105,6 +118,11 @@ const linesOf = (text: string): string[] => text.split(/(?<!\\)\n/)
 
 function settingsInProperties(text: string, isQuoted: boolean): Setting[] {
   let nextLine = 1
+  const occurrences = new Map<string, number>()
+  let table = ''
+  // Each of Fluentd's blocks, such as `<match>`, is a section.
+  const hasBlocks = /^[ \t]*<\/\w+>/m.test(text)
+  const blocks: { readonly section: string }[] = []
   return sectionsOf(text).flatMap((part, index) => {
     let paragraph = {}
     // Each section begins on the empty line at which the previous one ends.
@@ -112,12 +130,22 @@ function settingsInProperties(text: string, isQuoted: boolean): Setting[] {
     const settings = linesOf(part.replace(section, '')).flatMap(content => {
       const line = nextLine
       nextLine += content.split('\n').length
+      const [, slash, tag] = (hasBlocks ? /^\s*<(\/?)(\w+)\b[^<]*$/.exec(content) : null) ?? []
+      if (slash === '/') blocks.pop()
+      else if (tag !== undefined) blocks.push({ section: `[${tag} ${line}]` })
+      if (tag !== undefined) return []
       const quoted = isQuoted ? quotedSetting(content) : undefined
       const found = quoted === undefined ? [...parseJavaProperties(content)] : [quoted]
       if (found.length === 0) paragraph = {}
-      return found.map(([name, value]) => ({ name, value, line, paragraph, isVerbatim: quoted === undefined }))
+      return found.map(([name, value]) => ({ name, value, line, paragraph, isVerbatim: quoted === undefined, ...blocks.at(-1) }))
     })
-    return inSection(settings, /^[ \t]*\[+([^\]\n=]*)\]/.exec(part)?.[1]?.trim() ?? '')
+    const title = /^[ \t]*\[+([^\]\n=]*)\]/.exec(part)?.[1]?.trim() ?? ''
+    // A repeated title starts a separate section, to which its sub-tables belong.
+    if (!title.startsWith(`${table}.`)) {
+      table = title
+      occurrences.set(table, (occurrences.get(table) ?? 0) + 1)
+    }
+    return inSection(settings, title, occurrences.get(table))
   })
 }
 
@@ -242,7 +270,7 @@ const subjectTitle =
   /^(?:default|common|global|general|main|kafka|clients?|consumer|producer|admin|streams?|security|sasl|ssl|tls|auth(?:entication)?|credentials?|schema[ ._-]?registry|registry)?$/i
 
 /** Tags settings with their section or Spring profile, unless the title only names a subject such as "security". */
-function inSection(settings: readonly Setting[], title: string): Setting[] {
+function inSection(settings: readonly Setting[], title: string, occurrence = 1): Setting[] {
   const profile = settings.find(({ name }) => /^spring\.(?:config\.activate\.on-profile|profiles)$/.test(name))?.value
   // In `[prod.sasl]`, only the first part may name a cluster.
   const [first = '', ...rest] = profile === undefined ? title.split('.') : [profile]
@@ -250,7 +278,7 @@ function inSection(settings: readonly Setting[], title: string): Setting[] {
   const subject = isSubject ? (profile ?? title) : rest.join('.')
   return settings.map(setting => ({
     ...setting,
-    ...(isSubject ? {} : { section: `[${first}]` }),
+    ...(isSubject ? {} : { section: occurrence > 1 && profile === undefined ? `[${first} ${occurrence}]` : `[${first}]` }),
     ...(subject === '' ? {} : { subject }),
   }))
 }

@@ -35,8 +35,10 @@ const applyVerification: SettingHandler = (value, { security }) => {
   return undefined
 }
 
-const applyTlsSwitch: SettingHandler = (value, draft) => {
-  draft.isTls = !['false', '0', 'no', 'off', 'disable', 'disabled', ''].includes(value.toLowerCase())
+export const isSwitchedOn = (value: string): boolean => !/^(?:false|0|no|off|disabled?|)$/i.test(value.trim())
+
+export const applyTlsSwitch: SettingHandler = (value, draft) => {
+  draft.isTls = isSwitchedOn(value)
   return undefined
 }
 
@@ -57,6 +59,7 @@ export const tlsSettings: Readonly<Record<string, SettingHandler>> = {
   'enable.ssl': applyTlsSwitch,
   'enable.tls': applyTlsSwitch,
   'tls.enable.tls': applyTlsSwitch,
+  'sasl.over.ssl': applyTlsSwitch,
   'ssl.truststore.location': file('trustStore'),
   'ssl.truststore.password': file('trustStore', 'password'),
   'ssl.truststore.type': storeType,

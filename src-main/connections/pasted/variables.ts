@@ -5,8 +5,17 @@ import { lookUpSetting, partsOfName } from './setting-names.ts'
 
 /** `${name}`, with a default as in Spring (`:`) or a shell (`:-`); `$(NAME)` of Kubernetes; and `$NAME`. */
 const reference = /\$\{([\w.-]+)(?::([-=?]?)((?:[^{}]|\{[^{}]*\})*))?\}|\$\((\w+)\)|\$([A-Z_][A-Z0-9_]*)\b/g
-/** In `${file:/path:key}` or `${vault:path}`, the first part names a provider of secrets, and the rest is not a default. */
-const isProvider = (name: string): boolean => /[a-z]/.test(name) && !/[._]/.test(name)
+const commonProvider = /^(?:file|dir|directory|env|vault|sm|secrets?)$/
+
+/**
+ * In `${file:/path:key}` or `${vault:path}`, the first part names a provider of secrets, and the rest is not a default. A provider
+ * can have any name, so only a setting of Spring or a `host:port` shows that it is none.
+ */
+function isProvider(name: string, rest: string, setting: Setting): boolean {
+  const isDefault = /^spring[._]/i.test(setting.name) || /^[\w.-]+:\d+(?:,|$)/.test(rest)
+  return commonProvider.test(name) || (!isDefault && /[a-z]/.test(name) && !/[._]/.test(name))
+}
+
 /** Bounds the work for references that are circular or multiply. */
 const substitutionsMax = 50
 const valueCharactersMax = 200_000
@@ -15,7 +24,10 @@ const valueCharactersMax = 200_000
 const relaxed = (name: string): string => partsOfName(name).join('.')
 
 /** Replaces references to other settings, and variables that have a default. Others are left for `findUnresolved` to report. */
-export function resolveVariables(settings: readonly Setting[], isLiteral: (setting: Setting) => boolean): readonly Setting[] {
+export function resolveVariables(
+  settings: readonly Setting[],
+  followsJavaRules: (setting: Setting) => boolean,
+): readonly Setting[] {
   const byName = new Map<string, Setting[]>()
   for (const setting of settings) {
     const key = relaxed(setting.name)
@@ -27,7 +39,7 @@ export function resolveVariables(settings: readonly Setting[], isLiteral: (setti
       const name = braced ?? bracketed ?? bare ?? ''
       const from = chain.at(-1) as Setting
       if (++substitutions > substitutionsMax || (bare !== undefined && from.isVerbatim)) return whole
-      if (operator === '' && isProvider(name)) return whole
+      if (operator === '' && isProvider(name, fallback ?? '', chain[0] as Setting)) return whole
       const candidates = byName.get(relaxed(name)) ?? []
       if (candidates.length > substitutionsMax) return whole
       const named = candidates.filter(it => !chain.includes(it) && (name.includes('.') || it.name === name))
@@ -43,7 +55,7 @@ export function resolveVariables(settings: readonly Setting[], isLiteral: (setti
       return value.length > valueCharactersMax ? whole : value
     })
   return settings.map(setting => {
-    if (setting.isExpression || isLiteral(setting) || lookUpSetting(setting) === undefined) return setting
+    if (setting.isExpression || followsJavaRules(setting) || lookUpSetting(setting) === undefined) return setting
     substitutions = 0
     return { ...setting, value: expand(setting.value, [setting]) }
   })
@@ -67,12 +79,12 @@ const templates = [
 const shellVariables = [asValue(String.raw`\$(?!ConnectionString\b)[A-Za-z_]\w*`), /\$[A-Z][A-Z0-9]*_[A-Z0-9_]+/]
 
 /** Returns a problem if the value is not the real one yet. The message never quotes it: it may be a password after all. */
-export function findUnresolved(setting: Setting, isLiteral: boolean): string | undefined {
+export function findUnresolved(setting: Setting, followsJavaRules: boolean): string | undefined {
   const { name, value, isExpression, isVerbatim } = setting
   // A constant such as `SecurityProtocol.SaslSsl` names its value.
   const isConstant = /protocol|mechanism/i.test(name) && !/[([]\s*['"]|\benv\b/.test(value)
   if (isExpression && !isConstant) return `${name} is computed by the program (line ${setting.line ?? 1}): enter its value.`
-  const patterns = isLiteral ? [] : isVerbatim ? templates : [...templates, ...shellVariables]
+  const patterns = followsJavaRules ? [] : isVerbatim ? templates : [...templates, ...shellVariables]
   const lines = value.split('\n').flatMap(line => line.match(/.{1,2000}/g) ?? [])
   const isUnresolved = isPlaceholder(value) || lines.some(line => patterns.some(pattern => pattern.test(line)))
   return isUnresolved ? `${name} is a placeholder or variable (line ${setting.line ?? 1}): enter the actual value.` : undefined

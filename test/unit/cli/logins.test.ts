@@ -41,6 +41,15 @@ async function resolveSasl(config: string, setup: Setup = {}) {
   return (await plainSettingsOf({ ...choice, saved: setup.saved && 'saved' }, io)).security.sasl
 }
 
+it.each([
+  ['resource "topic" "orders" {\n  partitions = 3\n}', ['WARNING: client.properties: no Kafka settings were found.']],
+  ['acks=all', []],
+])('a file without any Kafka setting causes a warning: %j', async (config, expected) => {
+  const { io, warnings } = createIo(config)
+  await plainSettingsOf(choice, io)
+  expect(warnings).toEqual(expected)
+})
+
 describe('the keys for MSK', () => {
   const iam = 'sasl.mechanism=AWS_MSK_IAM\n'
   const bearer = 'sasl.mechanism=OAUTHBEARER\nsasl.login.callback.handler.class=a.IAMOAuthBearerLoginCallbackHandler\n'

@@ -126,6 +126,19 @@ describe('settings of other services', () => {
       'kind: ConfigMap\ndata:\n  db.yml: |\n    password: other\n  kafka.yml: |\n    address: [b:1]\n    tls: true\n    user: zoe\n',
     ],
     [
+      'in another section of the same name',
+      '[OUTPUT]\n  Brokers b:1\n  rdkafka.security.protocol SASL_SSL\n  rdkafka.sasl.username zoe\n[OUTPUT]\n  User pg\n  Password other',
+    ],
+    [
+      'in another block of Fluentd',
+      '<match a>\n brokers b:1\n <buffer>\n </buffer>\n sasl_over_ssl true\n username zoe\n</match>\n<match b>\n password other\n</match>',
+    ],
+    [
+      'in another block of the same name',
+      'app {\n sink {\n  brokers = "b:1"\n  ssl = true\n  user = "zoe"\n }\n sink {\n  password = "other"\n }\n}',
+    ],
+    ['next to a second host', 'BROKERS=b:1\nSSL=true\nSASL_USERNAME=zoe\nHOST=db'],
+    [
       'in another container',
       `services:
   app:
@@ -157,6 +170,48 @@ describe('settings of other services', () => {
       problems: [expect.stringMatching(/^PROD_KAFKA_SASL_PASSWORD \(line 2\) was not used/)],
     })
   })
+})
+
+describe('a separate host or port', () => {
+  const kafka = 'BOOTSTRAP_SERVERS=b:9093\nSECURITY_PROTOCOL=SASL_SSL\nSASL_MECHANISM=PLAIN\n'
+  it.each(['HOST=db', 'HOST=b', 'PORT=5432'])('makes generic names ambiguous: %s', async other => {
+    for (const read of [paste, readCommandConfig]) {
+      const { security, secrets, problems } = await read(`${kafka}${other}\nUSER=pg\nPASSWORD=other`)
+      expect([security.username, secrets]).toEqual([undefined, {}])
+      expect(problems).toEqual([expect.stringMatching(/^USER .* second service/), expect.stringMatching(/^PASSWORD /)])
+    }
+  })
+
+  it.each([
+    'HOST=b\nPORT=9093\nUSER=zoe\nPASSWORD=s3cret',
+    'PORT=80\nKAFKA_USER=zoe\nKAFKA_PASSWORD=s3cret',
+    'HOST=db\nPASSWORD=other\nSASL_USERNAME=zoe\nSASL_PASSWORD=s3cret',
+  ])('leaves a clear login alone: %j', async login => {
+    expect(resultOf(await paste(kafka + login))).toEqual(zoe)
+  })
+})
+
+describe('a TLS setting without an owner', () => {
+  const login = 'KAFKA_BROKERS=b:1\nKAFKA_SASL_ENABLED=true\nKAFKA_USERNAME=zoe\nKAFKA_PASSWORD=s3cret\n'
+  it.each([
+    ['TLS_ENABLED=true', 'sasl-tls', /^$/],
+    ['USE_SSL=1\nTLS=false', 'sasl-tls', /^$/],
+    ['TLS_ENABLED=false\nDB_SSL=true', 'sasl-plaintext', /^$/],
+    ['SSL_CA_LOCATION=ca.pem', undefined, /^SSL_CA_LOCATION \(line 5\) suggests TLS/],
+    ['KAFKA_TLS_REQUIRED=yes', undefined, /suggests TLS/],
+    ['TLS_ENABLED=true\nKAFKA_SSL=false', 'sasl-plaintext', /^TLS is switched on by TLS_ENABLED/],
+    ['TLS_ENABLED=true\nKAFKA_SECURITY_PROTOCOL=SASL_PLAINTEXT', 'sasl-plaintext', /^TLS is switched on/],
+  ])('never silently results in a plaintext login: %j', async (text, protocol, message) => {
+    for (const read of [paste, readCommandConfig]) {
+      const { security, problems, warnings = [] } = await read(login + text)
+      expect([security.protocol, [...problems, ...warnings].join()]).toEqual([protocol, expect.stringMatching(message)])
+    }
+  })
+})
+
+it('a TLS switch in a ConfigMap applies to a container', async () => {
+  const container = 'env:\n- name: KAFKA_BROKERS\n  value: b:1'
+  expect((await paste(`kind: ConfigMap\ndata:\n  TLS_ENABLED: 'true'\n---\n${container}`)).security.protocol).toBe('tls')
 })
 
 describe('conflicting values', () => {
@@ -200,9 +255,22 @@ describe("a command's Java properties file", () => {
     ['a repeated key', `bootstrap.servers=old:1\nsasl.jaas.config=${jaas('old')}\n${file}sasl.jaas.config=${jaas('s3cret')}`],
     ['a later synonym', `${file}sasl.jaas.config=${jaas('old')}\nsasl.password=s3cret`],
     ["a Connect worker's other logins", `${file}sasl.jaas.config=${jaas('s3cret')}\nproducer.sasl.jaas.config=${jaas('other')}`],
+    [
+      "an interceptor's address",
+      `confluent.monitoring.interceptor.bootstrap.servers=m:1\n${file}sasl.jaas.config=${jaas('s3cret')}`,
+    ],
+    ['the quotes of YAML', `bootstrap.servers: b:9093\nsecurity.protocol: SASL_SSL\nsasl.jaas.config: '${jaas('s3cret')}'`],
   ])('may have %s', async (_name, text) => {
     expect(resultOf(await readCommandConfig(text))).toEqual(zoe)
   })
+
+  it.each(['*abc', '!abc', '#abc', 'a#{b}', '&ab cd', 'a{{b}}', '@abc@'])(
+    'may have colons and the password %s',
+    async password => {
+      const text = `security.protocol: SASL_SSL\nacks: all\nsasl.username: zoe\nsasl.password: ${password}`
+      expect(await readCommandConfig(text)).toMatchObject({ secrets: { password }, problems: [] })
+    },
+  )
 
   it.each(['$ecret', '$UPER_SECRET', 'pa$$word', 'a${b:c}d', '%TOP%', 'a,{'])('may have the password %s', async password => {
     for (const login of [`sasl.jaas.config=${jaas(password)}`, `sasl.username=zoe\nsasl.password=${password}`])
@@ -266,12 +334,29 @@ describe('variables', () => {
     ['sasl.password=$ecret', '$ecret'],
     ['KAFKA_PASSWORD=pa$$word', 'pa$$word'],
     ['kafka:\n  password: 007', '007'],
+    ['services:\n  app:\n    environment:\n      KAFKA_PASSWORD: $$ab$$cd', '$ab$cd'],
+    ['spring.kafka.properties.sasl.password=${password:s3cret}', 's3cret'],
   ])('are resolved, or are none: %j', async (text, password) => {
     expect((await paste(text)).secrets).toEqual({ password })
   })
 })
 
+it.each(['spring.kafka.bootstrap-servers', 'kafka.brokers'])('%s may have a default address', async name => {
+  expect(await paste(`${name}=\${brokers:host:9092}`)).toMatchObject({ bootstrap: ['host:9092'], problems: [] })
+})
+
+it('a login may be grouped in sasl_config', async () => {
+  const login = 'sasl_config:\n  mechanism: PLAIN\n  username: zoe\n  password: s3cret'
+  expect(resultOf(await paste(`bootstrap_server: b:9093\nsecurity_protocol: SASL_SSL\n${login}`))).toEqual(zoe)
+})
+
 describe('the preview', () => {
+  it("shows the registry's OAuth settings, except for its secrets", async () => {
+    const names = ['credentials.source', 'client.id', 'scope', 'logical.cluster', 'client.secret', 'token']
+    const { sources } = await paste(names.map(name => `bearer.auth.${name}=x`).join('\n'))
+    expect(sources.map(({ value }) => value)).toEqual(['x', 'x', 'x', 'x', null, null])
+  })
+
   it.each(Object.entries(formats))('has the line of each value, and no secret: %s', async (_name, write) => {
     const text = `\n${write([['db', 'user', 'root'], ...Object.entries(genericStyle).map(([name, value]): Entry => ['kafka', name, value])])}`
     const findLine = (value: string) => text.split('\n').findIndex(line => line.includes(value)) + 1
