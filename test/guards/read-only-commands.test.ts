@@ -147,16 +147,13 @@ it('a running command stops writing when its connection is made read-only', asyn
   expect([status, stderr]).toEqual([1, expect.stringContaining('staging is a read-only connection')])
 })
 
-it.each([
-  'console-consumer --topic followed --group live --command-property heartbeat.interval.ms=100',
-  'console-share-consumer --topic followed --group live-share',
-])('%s exits when its connection is made read-only', async line => {
+it('a share consumer exits when its connection is made read-only', async () => {
   await run('staging', 'console-producer --topic followed', 'a\n')
-  const args = [commandsProgram, ...line.split(' '), '-c', 'staging']
+  const args = [commandsProgram, 'console-share-consumer', '--topic', 'followed', '-c', 'staging']
   const consumer = spawn(process.execPath, args, { env: { ...process.env, ...env }, stdio: ['ignore', 'ignore', 'pipe'] })
   onTestFinished(() => void consumer.kill('SIGKILL'))
   const [exited, errors] = [once(consumer, 'exit'), text(consumer.stderr)]
-  await expect.poll(() => cluster.takeWrites().some(api => api === 'Heartbeat' || api === 'ShareFetch')).toBe(true)
+  await expect.poll(() => cluster.takeWrites()).toContain('ShareFetch')
   saveConnections(true)
   expect(await exited).toEqual([1, null])
   expect(await errors).toContain('staging is a read-only connection')

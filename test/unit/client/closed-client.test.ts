@@ -1,0 +1,28 @@
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { createClient } from '../../../broker-core/client/connect-cluster.ts'
+import { KafkaConsumer } from '../../../broker-core/client/consumer/consumer.ts'
+import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
+import { startCluster } from '../../helpers/in-process-cluster.ts'
+import { createWithKafkajs } from '../../helpers/kafkajs-topic.ts'
+
+it('a consumer fails its poll, and stops fetching, when the client that it shares is closed', async () => {
+  const cluster = await startCluster({ brokers: 1 })
+  onTestFinished(() => cluster.close())
+  const bootstrap = `127.0.0.1:${cluster.bootstrap[0]?.port}`
+  await createWithKafkajs(bootstrap, { topic: 'orders' })
+  const client = createClient({ bootstrap, clientId: 'test' }, nodeEnv())
+  const consumer = new KafkaConsumer({ 'fetch.max.wait.ms': 30_000 }, client)
+  const send = client.send.bind(client)
+  let fetches = 0
+  vi.spyOn(client, 'send').mockImplementation((api, ...rest) => {
+    // An endless loop of promises would also block the timer that fails this test.
+    if (api.name === 'Fetch' && ++fetches === 100) void consumer.abandon()
+    return send(api, ...rest)
+  })
+  consumer.assign([{ topic: 'orders', partition: 0 }])
+  const polled = consumer.poll(30_000).catch((error: unknown) => error)
+  await expect.poll(() => fetches).toBe(1)
+  await client.close()
+  expect(await polled).toMatchObject({ code: 'CLOSED' })
+  expect(fetches).toBe(1)
+})
