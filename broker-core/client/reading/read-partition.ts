@@ -74,6 +74,9 @@ async function readAt(client: KafkaClient, request: PartitionRequest): Promise<P
   const isUncommitted = request.isolation === 'read_uncommitted' && isBehindStable
   const fetched = isUncommitted ? await fetchOne(client, request, 'read_uncommitted') : committed
   if (fetched.error === 'OFFSET_OUT_OF_RANGE') return undefined
+  // After a reset, a test cluster serves earlier offsets from the start of the log, so an empty response is no gap in it.
+  if (fetched.records.length === 0 && request.offset < fetched.logStartOffset)
+    return await readAt(client, { ...request, offset: fetched.logStartOffset })
   const endOffset = request.isolation === 'read_committed' ? fetched.lastStableOffset : fetched.highWatermark
   const read = await batchesFrom(client, request, fetched, endOffset)
   const batches = isUncommitted

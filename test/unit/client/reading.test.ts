@@ -78,6 +78,29 @@ afterEach(() => client.close())
 const isolations = constantFrom<IsolationLevel[]>('read_uncommitted', 'read_committed')
 
 describe('reading a partition', () => {
+  it.each([[[]], [['new']]])(
+    'starts at the start of the log if a broker accepts an earlier offset, with %j after it',
+    async values => {
+      const log = new ScriptedLog()
+      log.append(['old', 'old'])
+      log.startOffset = 2
+      if (values.length > 0) log.append(values)
+      log.serve(cluster)
+      const respond = log.fetchAnswer()
+      cluster.answer(fetch, body => {
+        const topics = body.topics.map(it => ({ ...it, partitions: it.partitions.map(one => ({ ...one, fetchOffset: 2 })) }))
+        return respond({ ...body, topics })
+      })
+      const { batches, nextOffset } = await readPartition(client, {
+        ...at,
+        offset: 0,
+        isolation: 'read_committed',
+        bytesMax: 1_000,
+      })
+      expect([batches.length, nextOffset]).toEqual([values.length, log.endOffset])
+    },
+  )
+
   it('returns every visible record once and in order, with any response size and start offset', async () => {
     const sizes = constantFrom(1, 200, 100_000)
     const holds = asyncProperty(
