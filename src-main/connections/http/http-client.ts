@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type EndWrite, readOnlyError } from '../../../broker-core/client/write-guard.ts'
 import type { HttpAddress } from './http-address.ts'
 import { authorize } from './http-authorization.ts'
@@ -50,7 +51,7 @@ export function httpClient(address: HttpAddress, service: RestService): HttpClie
     options: RequestOptions,
   ) => {
     const url = `${options.baseUrl?.(target.url) ?? target.url}${path}`
-    const response = await send(url, target, { ...headers, ...options.headers }, { ...service, ...options })
+    const response = await sendWithRetries(url, target, { ...headers, ...options.headers }, { ...service, ...options })
     const problem = service.problemOf(response, url, 'authorization' in headers)
     if (problem !== undefined) throw problem
     return response.text
@@ -98,12 +99,29 @@ function admitWrite({ url, writeGuard }: HttpAddress, path: string, { method = '
 const lastWorkingFirst = (targets: readonly HttpTarget[], lastWorking: HttpTarget | undefined): readonly HttpTarget[] =>
   lastWorking === undefined ? targets : [lastWorking, ...targets.filter(target => target !== lastWorking)]
 
+const rateLimitRetriesMax = 3
+/** A service that demands a longer pause is reported as unavailable instead. */
+const retryAfterMaxMs = 5_000
+
+/** Repeats a request that was rejected with 429, after the pause that the service asks for. */
+async function sendWithRetries(...request: Parameters<typeof send>): Promise<HttpResponse> {
+  const { signal } = request[3]
+  for (let retries = 0; ; retries += 1) {
+    const { retryAfter, ...response } = await send(...request)
+    if (response.status !== 429 || retries === rateLimitRetriesMax) return response
+    const pauseMs = /^\d+$/.test(retryAfter ?? '') ? Number(retryAfter) * 1_000 : 250 * 2 ** retries
+    if (pauseMs > retryAfterMaxMs) return response
+    // After an abort, the next attempt fails like any cancelled request.
+    await sleep(pauseMs, undefined, { signal }).catch(() => undefined)
+  }
+}
+
 async function send(
   url: string,
   { dispatcher }: HttpTarget,
   headers: Readonly<Record<string, string>>,
   { signal, method = 'GET', body, timeoutMs, contentType, responseBytesMax }: RequestOptions & RestService,
-): Promise<HttpResponse> {
+): Promise<HttpResponse & { readonly retryAfter: string | undefined }> {
   const either = AbortSignal.any([AbortSignal.timeout(timeoutMs ?? requestTimeoutMs), ...(signal === undefined ? [] : [signal])])
   const sent =
     body === undefined
@@ -113,12 +131,13 @@ async function send(
           headers: { ...headers, 'content-type': contentType },
           body: typeof body === 'string' ? body : JSON.stringify(body),
         }
-  const sendOnce = async (): Promise<HttpResponse> => {
+  const sendOnce = async () => {
     const { request } = await import('undici')
     const response = await request(url, { ...sent, dispatcher, signal: either, headersTimeout: timeoutMs ?? null })
     return {
       status: response.statusCode,
       location: firstOf(response.headers['location']),
+      retryAfter: firstOf(response.headers['retry-after']),
       text: await boundedText(response.body, responseBytesMax),
     }
   }

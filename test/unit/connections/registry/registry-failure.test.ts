@@ -25,3 +25,19 @@ it('points to the credentials immediately, and marks only outages as retriable',
     message: 'cannot list the subjects: Subject not found',
   })
 })
+
+it.each([
+  [2, { 'retry-after': '0' }, '[]', 3],
+  [1, {}, '[]', 2],
+  [9, { 'retry-after': '0' }, 'too many requests (429)', 4],
+  [1, { 'retry-after': '60' }, 'too many requests (429)', 1],
+])('after %i responses with 429 and %j, the result is %s', async (count, headers, result, requests) => {
+  const registry = await mockRegistry([], (_request, response) => {
+    if (registry.requests.length > count) response.end('[]')
+    else response.writeHead(429, headers).end()
+    return true
+  })
+  const client = registryClient({ url: registry.url, username: null, password: null })
+  expect(await client.request('/subjects').catch((error: Error) => error.message)).toContain(result)
+  expect(registry.requests).toHaveLength(requests)
+})
