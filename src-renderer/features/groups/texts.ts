@@ -89,7 +89,8 @@ export const texts = {
     chartOf: (group: string) => `Lag of ${group}`,
     unitTexts: { count: 'records', time: 'oldest' },
     total: 'Total',
-    totalNote: 'all groups',
+    totalNote: (summed: number, all: number) =>
+      summed === all ? 'all groups' : `${summed.toLocaleString('en-US')} of ${all.toLocaleString('en-US')} groups`,
     deleted: 'deleted',
     dragHint: 'Drag over a peak to see what happened.',
     overview: 'Visible range',

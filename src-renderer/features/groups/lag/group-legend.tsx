@@ -41,7 +41,7 @@ export function GroupLegend(props: GroupLegendProps) {
       {total !== undefined && (
         <LegendEntry
           name={total.name}
-          note={words.totalNote}
+          note={words.totalNote(lags.length, summaries.size)}
           lag={formatCount(lags.length === 0 ? null : lags.reduce((sum, lag) => sum + lag, 0))}
           points={total.points}
           range={range}
