@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process'
 import { expect, type Page } from '@playwright/test'
 import type { Consumer, Kafka, Producer } from 'kafkajs'
 import type { ServeProcess } from '../../helpers/serve-process.ts'
+import { connectWorkbench } from '../../helpers/workbench-call.ts'
 import { expectAccessible } from '../accessibility.ts'
 import { commitOffsets, createTopics, createTestKafka, quickConsumer } from '../kafka-client.ts'
 import { test } from '../shared-serve.ts'
@@ -317,3 +318,17 @@ async function joined(groupId: string): Promise<Consumer> {
   await isThere
   return consumer
 }
+
+test('says how many groups the total covers if the Lag page cannot list them all', async ({ page }) => {
+  const names = Array.from({ length: 51 }, (_, index) => `many-${index}`)
+  const moves = [{ topic, partition: 0, from: null, to: 1 }]
+  const app = await connectWorkbench(server.workbench)
+  try {
+    await Promise.all(names.map(group => app.call('groups.applyReset', { connection: 'local', group, moves })))
+    await openWorkbench(page, server.workbench)
+    await goTo(page, 'Lag')
+    await expect(page.getByText(/^\d+ of 5\d groups$/)).toBeVisible()
+  } finally {
+    app.close()
+  }
+})
