@@ -83,6 +83,8 @@ export class BrokerPool {
       const connection = await slot.opening
       this.#failures.delete(addressOf(endpoint))
       await this.#throttled(slot)
+      // A connection that was opened after `close` would never be closed.
+      if (this.#isClosed) throw new KafkaClientError('CLOSED')
       if (connection.isOpen()) return connection
       this.#forget(slot)
       // The connection broke while it was idle. Opening a new one is not a retry, because nothing was sent yet. Another call may

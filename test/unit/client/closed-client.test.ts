@@ -5,7 +5,7 @@ import { nodeEnv } from '../../../broker-core/kafka/env/node/node-env.ts'
 import { startCluster } from '../../helpers/in-process-cluster.ts'
 import { createWithKafkajs } from '../../helpers/kafkajs-topic.ts'
 
-it('a consumer fails its poll, and stops fetching, when the client that it shares is closed', async () => {
+it('a consumer fails its poll, and stops fetching, when the client that it shares is closed while it connects', async () => {
   const cluster = await startCluster({ brokers: 1 })
   onTestFinished(() => cluster.close())
   const bootstrap = `127.0.0.1:${cluster.bootstrap[0]?.port}`
@@ -17,12 +17,11 @@ it('a consumer fails its poll, and stops fetching, when the client that it share
   vi.spyOn(client, 'send').mockImplementation((api, ...rest) => {
     // An endless loop of promises would also block the timer that fails this test.
     if (api.name === 'Fetch' && ++fetches === 100) void consumer.abandon()
+    // The fetcher has its own connection, which cannot be open yet by then.
+    if (api.name === 'Fetch') setImmediate(() => void client.close())
     return send(api, ...rest)
   })
   consumer.assign([{ topic: 'orders', partition: 0 }])
-  const polled = consumer.poll(30_000).catch((error: unknown) => error)
-  await expect.poll(() => fetches).toBe(1)
-  await client.close()
-  expect(await polled).toMatchObject({ code: 'CLOSED' })
+  await expect(consumer.poll(30_000)).rejects.toMatchObject({ code: 'CLOSED' })
   expect(fetches).toBe(1)
 })
