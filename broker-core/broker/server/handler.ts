@@ -25,6 +25,8 @@ export interface RequestContext {
   readonly isInternal?: boolean
   /** What the user may do; undefined where everybody may do everything. */
   readonly access?: Access | undefined
+  /** Counts a Fetch response against the client's quotas. Returns the throttle time; if it is positive, nothing may be sent. */
+  readonly throttleFetch?: (sizeBytes: number) => number
 }
 
 /**

@@ -77,6 +77,16 @@ export class FetchSessions {
     return this.#continue(ask)
   }
 
+  /**
+   * QUO-04: ends a turn whose partitions are not sent, and returns the session id for the response. An existing session continues,
+   * but a new one is closed, because a session has to begin with a full response.
+   */
+  abandon(turn: FetchTurn): number {
+    if (turn.isIncremental) return turn.sessionId
+    this.#close(turn.sessionId)
+    return 0
+  }
+
   #open(ask: FetchAsk): FetchTurn {
     if (ask.targets.length === 0 || !this.#hasRoomFor(ask)) return fullTurn(ask)
     const nowMs = this.#options.nowMs()

@@ -50,7 +50,7 @@ export function fetchHandler(deps: FetchDeps): Handler<typeof fetch> {
   return handler(fetch, (request, context) => {
     const reader = readerOf(deps, request, context)
     const turn = deps.sessions.turn(askOf(request, reader))
-    if (typeof turn === 'string') return refused(turn)
+    if (typeof turn === 'string') return rejectSession(turn, context)
     const maxBytes = Math.min(request.maxBytes, deps.maxBytes)
     // FETCH-05: do not wait for more than the response may contain.
     const minBytes = Math.min(request.minBytes, maxBytes)
@@ -186,6 +186,8 @@ function hasNews(deps: FetchDeps, reader: FetchReader, { target, highWatermark }
 }
 
 function answer(deps: FetchDeps, context: RequestContext, reader: FetchReader, turn: FetchTurn, round: Round): Response {
+  const throttleTimeMs = context.throttleFetch?.(round.sizeBytes) ?? 0
+  if (throttleTimeMs > 0) return emptyResponse('NONE', deps.sessions.abandon(turn), throttleTimeMs)
   const responses: { topic: string; topicId: string; partitions: FetchPartitionResponse[] }[] = []
   const leaders: number[] = []
   for (const read of round.reads) {
@@ -209,6 +211,12 @@ function answer(deps: FetchDeps, context: RequestContext, reader: FetchReader, t
   }
 }
 
-function refused(error: KafkaErrorName): Response {
-  return { throttleTimeMs: 0, errorCode: errorCode(error), sessionId: 0, responses: [], nodeEndpoints: [] }
+/** As in Kafka, a throttled client gets no error. The session id 0 makes it start a new session anyway. */
+function rejectSession(error: KafkaErrorName, context: RequestContext): Response {
+  const throttleTimeMs = context.throttleFetch?.(0) ?? 0
+  return emptyResponse(throttleTimeMs > 0 ? 'NONE' : error, 0, throttleTimeMs)
+}
+
+function emptyResponse(error: KafkaErrorName, sessionId: number, throttleTimeMs: number): Response {
+  return { throttleTimeMs, errorCode: errorCode(error), sessionId, responses: [], nodeEndpoints: [] }
 }

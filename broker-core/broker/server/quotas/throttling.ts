@@ -43,14 +43,13 @@ export class Throttling {
   /** Adds quotas to the handlers. */
   handlers(handlers: readonly Handler[]): Handler[] {
     return handlers.map(one => {
-      const limited = this.#timed(this.#counted(one))
+      const limited = one.api.key === fetch.key ? this.#fetch(one) : this.#timed(this.#counted(one))
       return { ...one, handle: (request, context) => (context.isInternal === true ? one : limited).handle(request, context) }
     })
   }
 
   #counted(inner: Handler): Handler {
     if (inner.api.key === produce.key) return this.#produce(inner)
-    if (inner.api.key === fetch.key) return this.#fetch(inner)
     if (inner.api.key === shareFetch.key) return this.#shareFetch(inner)
     return this.#deps.mutations.counts(inner.api) ? this.#mutating(inner) : inner
   }
@@ -68,10 +67,6 @@ export class Throttling {
     }
   }
 
-  /**
-   * QUO-03 for the time of the broker's thread: the time until the handler answers or begins to wait. Later work, such as reading
-   * for a waiting fetch, is small.
-   */
   #timed(inner: Handler): Handler {
     const { clock, quotas } = this.#deps
     return {
@@ -80,25 +75,27 @@ export class Throttling {
         if (quotas.areNone() || isOfBroker(inner.api, request)) return inner.handle(request, context)
         const startMs = clock.monotonicMs()
         const response = inner.handle(request, context)
-        const nowMs = clock.monotonicMs()
-        const percentSeconds = (nowMs - startMs) / 10
-        const waitMs = Math.min(quotas.record('request_percentage', clientOf(context), percentSeconds, nowMs), requestWaitMsMax)
+        const waitMs = this.#countTime(clientOf(context), startMs)
         if (waitMs === 0) return response
-        return Promise.resolve(response).then(answer => this.#slowedDown(inner.api, answer, context, waitMs))
+        return Promise.resolve(response).then(answer => this.#slowedDown(answer, context, waitMs))
       },
     }
   }
 
-  #slowedDown(
-    api: Api,
-    response: ResponseOf<Api> | undefined,
-    context: RequestContext,
-    waitMs: number,
-  ): ResponseOf<Api> | undefined {
+  /**
+   * QUO-03 for the time of the broker's thread: the time until the handler responds or begins to wait. Later work, such as reading
+   * for a waiting fetch, is small.
+   */
+  #countTime(client: QuotaClient, startMs: number): number {
+    const nowMs = this.#deps.clock.monotonicMs()
+    const percentSeconds = (nowMs - startMs) / 10
+    return Math.min(this.#deps.quotas.record('request_percentage', client, percentSeconds, nowMs), requestWaitMsMax)
+  }
+
+  #slowedDown(response: ResponseOf<Api> | undefined, context: RequestContext, waitMs: number): ResponseOf<Api> | undefined {
     const present: unknown = response?.throttleTimeMs
     const throttleTimeMs = Math.max(waitMs, typeof present === 'number' ? present : 0)
     this.#pause(context, throttleTimeMs)
-    if (api.key === fetch.key && response !== undefined) return this.#fetchedNothing(response, context, throttleTimeMs)
     return response === undefined || present === undefined ? response : { ...response, throttleTimeMs }
   }
 
@@ -135,25 +132,31 @@ export class Throttling {
   #fetch(inner: Handler): Handler {
     return {
       ...inner,
-      handle: (request: RequestOf<typeof fetch>, context) => {
-        const isBroker = request.replicaId >= 0 || request.replicaState.replicaId >= 0
-        return isBroker || this.#deps.quotas.areNone()
+      handle: (request: RequestOf<typeof fetch>, context) =>
+        this.#deps.quotas.areNone() || isOfBroker(fetch, request)
           ? inner.handle(request, context)
-          : this.#countedFetch(inner, request, context)
-      },
+          : this.#countedFetch(inner, request, context),
     }
   }
 
-  async #countedFetch(inner: Handler, request: RequestOf<typeof fetch>, context: RequestContext) {
+  /** QUO-04: both quotas are checked before the response is built, because a throttled fetch must not change its session. */
+  #countedFetch(inner: Handler, request: RequestOf<typeof fetch>, context: RequestContext) {
+    const { clock, quotas } = this.#deps
     const client = clientOf(context)
+    const startMs = clock.monotonicMs()
+    let requestWaitMs: number | undefined
+    const throttleFetch = (sizeBytes: number): number => {
+      requestWaitMs ??= this.#countTime(client, startMs)
+      const throttleTimeMs = Math.max(requestWaitMs, this.#count('consumer_byte_rate', client, sizeBytes))
+      if (throttleTimeMs > 0) quotas.unrecord('consumer_byte_rate', client, sizeBytes, clock.monotonicMs())
+      this.#pause(context, throttleTimeMs)
+      return throttleTimeMs
+    }
     // A response larger than a whole window could never be sent.
-    const maxBytes = Math.min(request.maxBytes, this.#deps.quotas.windowBytes('consumer_byte_rate', client))
-    const response: ResponseOf<typeof fetch> = await inner.handle({ ...request, maxBytes }, context)
-    const bytes = fetchedBytes(response)
-    const throttleTimeMs = this.#count('consumer_byte_rate', client, bytes)
-    if (throttleTimeMs === 0) return response
-    this.#pause(context, throttleTimeMs)
-    return this.#fetchedNothing(response, context, throttleTimeMs)
+    const maxBytes = Math.min(request.maxBytes, quotas.windowBytes('consumer_byte_rate', client))
+    const response = inner.handle({ ...request, maxBytes }, { ...context, throttleFetch })
+    requestWaitMs ??= this.#countTime(client, startMs)
+    return response
   }
 
   /** SH-13: acquired records have to be sent, so only the next request waits. */
@@ -170,14 +173,6 @@ export class Throttling {
         return { ...response, throttleTimeMs }
       },
     }
-  }
-
-  /** QUO-04: a client that must wait gets no data, and the bytes counted for it are subtracted. */
-  #fetchedNothing(response: ResponseOf<typeof fetch>, context: RequestContext, throttleTimeMs: number) {
-    const { clock, quotas } = this.#deps
-    const bytes = fetchedBytes(response)
-    if (bytes > 0) quotas.unrecord('consumer_byte_rate', clientOf(context), bytes, clock.monotonicMs())
-    return withoutRecords(response, throttleTimeMs)
   }
 
   #count(quota: 'producer_byte_rate' | 'consumer_byte_rate', client: QuotaClient, bytes: number): number {
@@ -229,19 +224,8 @@ function producedBytes(request: RequestOf<typeof produce>): number {
   return bytes
 }
 
-function fetchedBytes(response: ResponseOf<typeof fetch> | ResponseOf<typeof shareFetch>): number {
+function fetchedBytes(response: ResponseOf<typeof shareFetch>): number {
   let bytes = 0
   for (const topic of response.responses) for (const partition of topic.partitions) bytes += partition.records?.sizeBytes ?? 0
   return bytes
 }
-
-const nothing = { chunks: [], sizeBytes: 0 }
-
-const withoutRecords = (response: ResponseOf<typeof fetch>, throttleTimeMs: number): ResponseOf<typeof fetch> => ({
-  ...response,
-  throttleTimeMs,
-  responses: response.responses.map(topic => ({
-    ...topic,
-    partitions: topic.partitions.map(partition => ({ ...partition, records: nothing })),
-  })),
-})

@@ -42,7 +42,7 @@ function ground(catchUpLimit = limitByHand(), world = replicaWorld(), selectsByR
     selectsByRack,
     catchUpLimit,
   })
-  const ask = (wanted: Partial<Wanted> | undefined, more: Partial<Request> = {}, version = 17) => {
+  const ask = (wanted: Partial<Wanted> | undefined, more: Partial<Request> = {}, version = 17, throttleTimeMs = 0) => {
     const partition = {
       partition: 0,
       currentLeaderEpoch: -1,
@@ -56,7 +56,7 @@ function ground(catchUpLimit = limitByHand(), world = replicaWorld(), selectsByR
     }
     const topics = wanted === undefined ? [] : [{ topic: 't', topicId, partitions: [partition] }]
     const request = { ...fetch.request.zero, maxWaitMs: 500, minBytes: 1, sessionEpoch: -1, topics, ...more }
-    return handler.handle(request, contextOf(version)) as Promise<Response> | Response
+    return handler.handle(request, { ...contextOf(version), throttleFetch: () => throttleTimeMs }) as Promise<Response> | Response
   }
   const asFollower = (brokerId: number) => ({
     replicaState: { replicaId: brokerId, replicaEpoch: world.brokers.get(brokerId) ?? -1 },
@@ -83,6 +83,29 @@ async function isPending(answer: Promise<unknown> | unknown): Promise<boolean> {
   const pending = Symbol('pending')
   return (await Promise.race([Promise.resolve(answer), new Promise(resolve => setImmediate(resolve, pending))])) === pending
 }
+
+describe('QUO-04: a throttled Fetch', () => {
+  const throttled = { throttleTimeMs: 250, errorCode: 0, sessionId: 0, responses: [], nodeEndpoints: [] }
+
+  it('lists no topics, opens no session, and reports no session error', async () => {
+    const { ask, world, commit, sessions } = ground()
+    write(world.replica, 'a')
+    commit()
+    for (const session of [{ sessionEpoch: -1 }, { sessionEpoch: 0 }, { sessionId: 5, sessionEpoch: 1 }])
+      expect(await ask({}, session, 17, 250)).toEqual(throttled)
+    expect(sessions.count).toBe(0)
+  })
+
+  it('keeps its session, whose next response has the change that was withheld', async () => {
+    const { ask, world, commit } = ground()
+    const { sessionId } = await ask({}, { sessionEpoch: 0, maxWaitMs: 0 })
+    write(world.replica, 'a')
+    commit()
+    const atEnd = { fetchOffset: 1 }
+    expect(await ask(atEnd, { sessionId, sessionEpoch: 1, maxWaitMs: 0 }, 17, 250)).toEqual({ ...throttled, sessionId })
+    expect(await only(ask(undefined, { sessionId, sessionEpoch: 2, maxWaitMs: 0 }))).toMatchObject({ highWatermark: 1 })
+  })
+})
 
 describe('Fetch with a replication throttle', () => {
   const outOfSync = () => {

@@ -128,28 +128,15 @@ describe('QUO-04: throttling', () => {
   const context = (clientId: string, connectionId: number) =>
     ({ principal: 'User:ANONYMOUS', clientId, connectionId }) as RequestContext
   let maxBytes = 0
-  const partition = {
-    partitionIndex: 0,
-    errorCode: 0,
-    highWatermark: 7,
-    lastStableOffset: 7,
-    logStartOffset: 0,
-    divergingEpoch: { epoch: -1, endOffset: -1 },
-    currentLeader: { leaderId: -1, leaderEpoch: -1 },
-    snapshotId: { endOffset: -1, epoch: -1 },
-    abortedTransactions: null,
-    preferredReadReplica: -1,
-    records: records(100),
-  }
-  const fetched: ResponseOf<typeof fetch> = {
+  const fetchRecords = ({ throttleFetch }: RequestContext): ResponseOf<typeof fetch> => ({
     ...fetch.response.zero,
-    responses: [{ topic: 't', topicId: 'AAAAAAAAAAAAAAAAAAAAAA', partitions: [partition] }],
-  }
+    throttleTimeMs: throttleFetch?.(100) ?? 0,
+  })
   const [produceHandler, fetchHandler] = throttling.handlers([
     handler(produce, () => produce.response.zero),
-    handler(fetch, request => {
+    handler(fetch, (request, caller) => {
       maxBytes = request.maxBytes
-      return fetched
+      return fetchRecords(caller)
     }),
   ])
   const produceBytes = async (sizeBytes: number, clientId = 'c', connectionId = 1) => {
@@ -175,19 +162,19 @@ describe('QUO-04: throttling', () => {
     expect(handled).toBe(2)
   })
 
-  it('a fetch above the quota returns no records, and never requests more than could be sent', async () => {
+  it('a fetch above the quota is throttled, and never requests more than could be sent', async () => {
     const ask = async (request: Partial<typeof fetch.request.zero> = {}) =>
-      (await fetchHandler?.handle({ ...fetch.request.zero, maxBytes: 1_000_000, ...request }, context('d', 3))) as typeof fetched
-    expect((await ask()).responses[0]?.partitions[0]?.records?.sizeBytes).toBe(100)
+      (await fetchHandler?.handle({ ...fetch.request.zero, maxBytes: 1_000_000, ...request }, context('d', 3))) as ResponseOf<
+        typeof fetch
+      >
+    expect((await ask()).throttleTimeMs).toBe(0)
     expect(maxBytes).toBe(100)
-    const second = await ask()
-    expect(second.throttleTimeMs).toBeGreaterThan(0)
-    expect(second.responses[0]?.partitions[0]).toMatchObject({ highWatermark: 7, records: { sizeBytes: 0 } })
+    expect((await ask()).throttleTimeMs).toBeGreaterThan(0)
     const replica = await ask({ replicaState: { replicaId: 2, replicaEpoch: 1 } })
     expect([replica.throttleTimeMs, maxBytes]).toEqual([0, 1_000_000])
   })
 
-  it('a fetch of a client that has used up its request time returns no records either, and does not count as bytes', async () => {
+  it('a fetch of a client that has used up its request time is throttled too, and does not count as bytes', async () => {
     let ms = 0
     const busy = { ...clock, monotonicMs: () => ms }
     const both = new ClientQuotas(() =>
@@ -197,14 +184,13 @@ describe('QUO-04: throttling', () => {
       ]),
     )
     const [slow] = new Throttling({ quotas: both, mutations, clock: busy, timers: simTimers(time, undefined) }).handlers([
-      handler(fetch, () => {
+      handler(fetch, (_request, caller) => {
         ms += 500
-        return fetched
+        return fetchRecords(caller)
       }),
     ])
-    const answer: typeof fetched = await slow?.handle({ ...fetch.request.zero, maxBytes: 1000 }, context('e', 4))
+    const answer: ResponseOf<typeof fetch> = await slow?.handle({ ...fetch.request.zero, maxBytes: 1000 }, context('e', 4))
     expect(answer.throttleTimeMs).toBe(1000)
     expect(both.record('consumer_byte_rate', { user: 'ANONYMOUS', clientId: 'e' }, 10_000, ms)).toBe(0)
-    expect(answer.responses[0]?.partitions[0]).toMatchObject({ highWatermark: 7, records: { sizeBytes: 0 } })
   })
 })
