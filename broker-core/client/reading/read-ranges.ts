@@ -5,6 +5,7 @@ import type { KafkaClient } from '../kafka-client.ts'
 import { type FetchedPartition, fetchPartitions } from './fetch-partitions.ts'
 import { type AnswerBatch, isDamaged, readAnswer } from './fetched-batch.ts'
 import { isOtherTopic, type KnownTopic, topicRecreated, readPartition } from './read-partition.ts'
+import type { SpareBatches } from './spare-batches.ts'
 
 /** A range of offsets of one partition. `next` moves from `from` to `to`. */
 export interface ReadRange {
@@ -15,6 +16,8 @@ export interface ReadRange {
   next: number
   /** All records before this offset have been processed by `onChunk`. */
   done: number
+  /** Shared by adjacent ranges of the partition that are read one after the other. */
+  readonly spare?: SpareBatches
 }
 
 export interface FetchedChunk {
@@ -61,11 +64,12 @@ export async function readRanges(reading: RangeReading): Promise<void> {
   const state: ReadingState = {
     isEnded: false,
     progressAtMs: clock.monotonicMs(),
-    sizes: { bytes: 0, offsets: 0, batchBytesMax: 0 },
+    sizes: sizesOf(reading.known),
   }
   const isStalled = () => clock.monotonicMs() - state.progressAtMs > idleTimeoutMs
   let refusal: Error | undefined
   try {
+    for (const range of ranges) if (range.spare?.from(range.next).length) await process(advance(range, [], 0), reading, state)
     while (ranges.some(isOpen)) {
       throwIfCancelled(signal)
       const { leaders, leaderless } = await byLeader(reading, ranges.filter(isOpen))
@@ -116,13 +120,24 @@ interface ReadingState {
 interface Sizes {
   bytes: number
   offsets: number
+  batches: number
   batchBytesMax: number
+}
+
+/** Readings that belong together, such as the rounds of a search, share what they have learned about the topic's batches. */
+const sizesByTopic = new WeakMap<KnownTopic, Sizes>()
+
+function sizesOf(known: KnownTopic): Sizes {
+  const sizes = sizesByTopic.get(known) ?? { bytes: 0, offsets: 0, batches: 0, batchBytesMax: 0 }
+  sizesByTopic.set(known, sizes)
+  return sizes
 }
 
 function noteSizes(sizes: Sizes, steps: readonly Step[]): void {
   for (const batch of steps.flatMap(({ chunk }) => chunk?.batches ?? [])) {
     if (isDamaged(batch)) continue
     sizes.bytes += batch.bytes.length
+    sizes.batches += 1
     sizes.offsets += batch.header.lastOffsetDelta + 1
     sizes.batchBytesMax = Math.max(sizes.batchBytesMax, batch.bytes.length)
   }
@@ -137,10 +152,18 @@ const offsetBytesAtFirst = 1_024
 const batchesAtOnce = 16
 
 /** A request cannot name the end of a range, so its size limit keeps the broker from sending much more than is left of it. */
-function bytesFor({ next, to }: ReadRange, { bytes, offsets, batchBytesMax }: Sizes): number {
-  const expected = Math.ceil((to - next) * (offsets === 0 ? offsetBytesAtFirst : bytes / offsets)) + batchBytesMax
+function bytesFor({ next, to, spare }: ReadRange, sizes: Sizes): number {
+  const { batchBytesMax } = sizes
+  const offsetsLeft = Math.min(to, spare?.firstAfter(next) ?? to) - next
+  const expected = sizes.batches === 0 ? offsetsLeft * offsetBytesAtFirst : estimateBytes(offsetsLeft, sizes)
   const bytesMax = Math.min(answerBytesMax, Math.max(partitionBytesMax, batchesAtOnce * batchBytesMax))
   return Math.min(bytesMax, Math.max(partitionBytesMin, expected))
+}
+
+/** Counts in whole batches, with a margin, because a batch that is cut off by a few bytes is received twice. */
+function estimateBytes(offsetCount: number, { bytes, offsets, batches, batchBytesMax }: Sizes): number {
+  const expected = Math.ceil((offsetCount * batches) / offsets) * (bytes / batches)
+  return Math.max(batchBytesMax, Math.ceil(expected + Math.min(expected / 10, batchBytesMax)))
 }
 
 /** Reads the partitions that one broker leads, until they are finished. Returns the error that stopped it earlier, if any. */
@@ -248,9 +271,11 @@ async function stepsOf(
   return steps
 }
 
-/** Moves the range forward by the received batches. */
-function advance(range: ReadRange, batches: readonly AnswerBatch[], bytes: number): Step {
-  const { partition, to, next: from } = range
+/** Moves the range forward by the received batches, and by the spare ones that follow them. */
+function advance(range: ReadRange, received: readonly AnswerBatch[], bytes: number): Step {
+  const { partition, to, next: from, spare } = range
+  const batches = spare === undefined ? received : [...received, ...spare.from((received.at(-1)?.lastOffset ?? from - 1) + 1)]
+  spare?.keep(received, range)
   range.next = Math.min((batches.at(-1)?.lastOffset ?? to) + 1, to)
   return { range, chunk: { partition, from, to, batches, bytes }, done: range.next }
 }

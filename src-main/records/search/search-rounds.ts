@@ -1,4 +1,5 @@
 import type { ReadRange } from '../../../broker-core/client/reading/read-ranges.ts'
+import { SpareBatches } from '../../../broker-core/client/reading/spare-batches.ts'
 import type { OffsetRange } from '../../contract/views/search.ts'
 
 export interface SearchPosition {
@@ -24,8 +25,9 @@ interface PartitionState {
   reading?: ReadRange | undefined
   /** How far reading has progressed. Undefined until a record with a timestamp has been read. */
   edge?: SearchPosition
-  /** The number of offsets in the last batch. A smaller window would fetch that batch repeatedly. */
+  /** The number of offsets in the last batch. A smaller window would decompress that batch repeatedly. */
   batchOffsets: number
+  readonly spare: SpareBatches
 }
 
 /** The number of offsets per partition in the first round. */
@@ -38,6 +40,8 @@ const firstOffsetsOfAll = 50_000
 const roundMs = { min: 250, max: 4_000, share: 0.5 }
 
 const slicesMin = 16
+/** The memory for the batches at the borders between rounds, of all partitions together. */
+const spareBytesMax = 67_108_864
 
 /**
  * Schedules the reads of a search, so that it finds the newest or oldest matches across all partitions first. Kafka can only fetch
@@ -64,6 +68,7 @@ export class SearchRounds<T extends SearchPosition> {
       from,
       to,
       batchOffsets: 0,
+      spare: new SpareBatches(spareBytesMax / ranges.length),
     })
     this.#partitions = new Map(ranges.map(range => [range.partition, toState(range)]))
     this.#sign = direction === 'newest' ? -1 : 1
@@ -154,7 +159,7 @@ export class SearchRounds<T extends SearchPosition> {
     const size = Math.max(this.#size, state.batchOffsets)
     const from = this.#sign === 1 ? state.from : Math.max(state.from, state.to - size)
     const to = this.#sign === 1 ? Math.min(state.to, state.from + size) : state.to
-    state.reading = { partition: state.partition, from, to, next: from, done: from }
+    state.reading = { partition: state.partition, from, to, next: from, done: from, spare: state.spare }
     return state.reading
   }
 
@@ -163,6 +168,7 @@ export class SearchRounds<T extends SearchPosition> {
     if (this.#sign === 1) state.from = state.reading.to
     else state.to = state.reading.from
     state.reading = undefined
+    state.spare.narrow(state)
   }
 
   /** Drops the matches beyond the requested count. */
